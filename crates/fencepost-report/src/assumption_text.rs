@@ -5,12 +5,12 @@ use fencepost_model::{Assumption, Exceeded, Quantity, Span};
 
 /// Describes how the lock's assumptions were exceeded, without a full stop. Each fact is mentioned once.
 pub(crate) fn exceeded(all: &[Exceeded]) -> String {
-    distinct(all.iter().map(fact)).join(", and ")
+    distinct(all.iter().map(describe)).join(", and ")
 }
 
-fn fact(exceeded: &Exceeded) -> String {
+fn describe(exceeded: &Exceeded) -> String {
     let Exceeded { assumption, measured, limit, by } = exceeded;
-    let size = size(*measured, *limit);
+    let size = measured_text(*measured, *limit);
     match assumption {
         Assumption::BoundedPause if is_zero(*limit) => format!("{by} was paused {size} past its deadline"),
         Assumption::BoundedPause => format!("{by} was paused for too long ({size})"),
@@ -43,7 +43,7 @@ fn is_zero(limit: Quantity) -> bool {
 }
 
 /// Formats the measured value. If there is a limit, both are printed unrounded, because they may be close.
-fn size(measured: Quantity, limit: Quantity) -> String {
+fn measured_text(measured: Quantity, limit: Quantity) -> String {
     match measured {
         _ if !is_zero(limit) => format!("{measured}, limit {limit}"),
         Quantity::Span(span) => in_words(span),

@@ -5,7 +5,7 @@ use crate::paint::{BAD, GOOD, HEAD, MUTED, next_commands, paint};
 use fencepost_explore::store::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety};
 
 /// At most this many cases are proposed for a replay.
-const PROPOSED: usize = 3;
+const MAX_SUGGESTIONS: usize = 3;
 
 /// Lists the changes since an older run, for the terminal. `baseline` is the name of that run.
 pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
@@ -30,7 +30,7 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
         let noun = if worse == 1 { "safety property" } else { "safety properties" };
         text += &format!("  {}\n", paint(BAD, format!("{} {noun} got worse", thousands(worse))));
     }
-    let cases = comparison.worse().filter_map(|change| change.case.as_ref()).take(PROPOSED);
+    let cases = comparison.worse().filter_map(|change| change.case.as_ref()).take(MAX_SUGGESTIONS);
     text + &next_commands(5, cases.map(|case| format!("fencepost replay {case}")))
 }
 
@@ -41,11 +41,11 @@ pub fn change_in_words(change: &PropertyChange) -> String {
     let counts = format!("{before} before, {} of {} now", thousands(is), thousands(of_now));
     match change.kind {
         ChangeKind::Worse(before, now) | ChangeKind::Better(before, now) => {
-            format!("{}, {} ({counts})", step(before, "before"), step(now, "now"))
+            format!("{}, {} ({counts})", level_text(before, "before"), level_text(now, "now"))
         }
         ChangeKind::Uncovered(before, now) => {
             let seeds = "by a seed that was not run before";
-            format!("{}, {} {seeds} ({counts})", step(before, "before"), step(now, "now"))
+            format!("{}, {} {seeds} ({counts})", level_text(before, "before"), level_text(now, "now"))
         }
         ChangeKind::Moved => counts,
     }
@@ -64,8 +64,8 @@ fn line(change: &PropertyChange) -> String {
     format!("{word}  {scenario}/{variant}  {property}: {}\n", change_in_words(change))
 }
 
-fn step(step: BreakLevel, when: &str) -> String {
-    match step {
+fn level_text(level: BreakLevel, when: &str) -> String {
+    match level {
         BreakLevel::Held => format!("held {when}"),
         BreakLevel::Outside => format!("broke {when} outside the claims"),
         BreakLevel::Inside => format!("broke {when} inside the claims"),

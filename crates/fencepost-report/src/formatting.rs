@@ -3,7 +3,7 @@
 use fencepost_model::Span;
 
 /// Shortens the name of a property for narrow columns: `belief` for `exclusive-belief`.
-pub(crate) fn short(property: &str) -> &str {
+pub(crate) fn short_name(property: &str) -> &str {
     let property = property.strip_prefix("exclusive-").unwrap_or(property);
     property.strip_prefix("no-").unwrap_or(property)
 }
@@ -12,8 +12,8 @@ pub(crate) fn short(property: &str) -> &str {
 pub(crate) fn thousands(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             text.push(' ');
         }
         text.push(digit);
@@ -57,9 +57,9 @@ pub fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
 }
 
 /// Formats `number / 10^places` without trailing zeros.
-pub(crate) fn decimal(number: u64, places: usize) -> String {
-    let unit = 10_u64.pow(places as u32);
-    let text = format!("{}.{:0places$}", number / unit, number % unit);
+pub(crate) fn decimal(number: u64, decimals: usize) -> String {
+    let unit = 10_u64.pow(decimals as u32);
+    let text = format!("{}.{:0decimals$}", number / unit, number % unit);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
@@ -129,8 +129,8 @@ mod tests {
 
     #[test]
     fn short_names_are_still_words() {
-        assert_eq!(short("exclusive-belief"), "belief");
-        assert_eq!(short("no-lost-update"), "lost-update");
-        assert_eq!(short("progress"), "progress");
+        assert_eq!(short_name("exclusive-belief"), "belief");
+        assert_eq!(short_name("no-lost-update"), "lost-update");
+        assert_eq!(short_name("progress"), "progress");
     }
 }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 pub fn line(event: &RunEvent) -> Option<String> {
     let value = match event {
         RunEvent::Progress { .. } => return None,
-        RunEvent::Row(row) => describe(row, serde_json::to_value(event).ok()?),
+        RunEvent::Row(row) => with_descriptions(row, serde_json::to_value(event).ok()?),
         _ => serde_json::to_value(event).ok()?,
     };
     Some(format!("{value}\n"))
@@ -16,10 +16,10 @@ pub fn line(event: &RunEvent) -> Option<String> {
 
 /// Adds a case id and a description to each example violation, because the raw evidence refers to owners and
 /// locks only by number.
-fn describe(row: &Row, mut value: Value) -> Value {
-    for (place, property) in row.tally.properties.iter().enumerate() {
+fn with_descriptions(row: &Row, mut value: Value) -> Value {
+    for (index, property) in row.tally.properties.iter().enumerate() {
         for (number, standing) in property.standings.iter().enumerate() {
-            let example = &mut value["tally"]["properties"][place]["standings"][number]["example"];
+            let example = &mut value["tally"]["properties"][index]["standings"][number]["example"];
             let sentence =
                 sentence::violation(property.property, &standing.example.violation, &standing.example.cast);
             example["case"] = json!(row.case(standing.example.seed).to_string());

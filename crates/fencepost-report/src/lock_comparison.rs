@@ -11,13 +11,13 @@ use fencepost_model::property_name::plain_description;
 /// With fewer runs than this, a rare failure may go unnoticed.
 const MANY_RUNS: u64 = 200;
 /// Width of the first column.
-const LABEL: usize = 11;
+const LABEL_WIDTH: usize = 11;
 
 /// Lists the differences. With `whole`, also names every scenario that shows one.
-pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, whole: bool) -> String {
+pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, is_verbose: bool) -> String {
     let (own, reference) = (&locks.lock, &locks.reference);
     let differences = comparison.differences.iter();
-    let mut text: String = differences.map(|difference| describe(locks, difference, whole)).collect();
+    let mut text: String = differences.map(|difference| describe(locks, difference, is_verbose)).collect();
     let runs = comparison.summary.runs / comparison.pairs.max(1) / 2;
     let extent = format!("{}, {} each", counted(comparison.pairs, "test"), counted(runs, "run"));
     text += &match comparison.differences.len() as u64 {
@@ -52,13 +52,13 @@ pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, whole: bool) 
     text
 }
 
-fn describe(locks: &ComparedLocks, difference: &LockDifference, whole: bool) -> String {
+fn describe(locks: &ComparedLocks, difference: &LockDifference, is_verbose: bool) -> String {
     let Some((first, others)) = difference.rows.split_first() else { return String::new() };
     let property = difference.property;
     let head = format!("{} ({property})", plain_description(property));
     let mut text = format!("{}  {}\n", paint(BAD, "WORSE"), paint(HEAD, head));
     let mut line = |label: &str, content: &str| {
-        text += &format!("  {label:<LABEL$}{}\n", hanging(content, LABEL + 2));
+        text += &format!("  {label:<LABEL_WIDTH$}{}\n", hanging(content, LABEL_WIDTH + 2));
     };
     line("example", &sentence::violation(property, &first.example.violation, &first.example.cast));
     line("how often", &how_often(locks, first));
@@ -75,14 +75,14 @@ fn describe(locks: &ComparedLocks, difference: &LockDifference, whole: bool) -> 
         let also: Vec<&str> = first.also.iter().map(|property| plain_description(property)).collect();
         line("leads to", &also.join(", "));
     }
-    if whole {
+    if is_verbose {
         others.iter().for_each(|row| line("also in", &row.case));
     } else if !others.is_empty() {
         let count = counted(others.len() as u64, "other test");
         line("also in", &format!("{count}, which `-v` lists"));
     }
     let replay = format!("fencepost replay {}", first.case);
-    text + &format!("  {:<LABEL$}{}\n\n", "see it", paint(COMMAND, replay))
+    text + &format!("  {:<LABEL_WIDTH$}{}\n\n", "see it", paint(COMMAND, replay))
 }
 
 fn how_often(locks: &ComparedLocks, row: &DifferentRow) -> String {

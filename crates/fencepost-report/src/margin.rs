@@ -27,14 +27,13 @@ pub fn to_text(name: &str, margin: &Margin) -> String {
     if let Some((against, size)) = options.against {
         let _ = writeln!(text, "  against {against} of {}", against.format_value(size));
     }
-    for edge in &margin.edges {
-        let _ = writeln!(text, "  {:<17} {}", edge.property, shape(axis, &edge.shape));
-        let _ = writeln!(text, "  {:<17} claims: {}", "", formula(axis, edge, options.resolution));
-        if let Some(failing_run) = &edge.failing_run {
-            let said = sentence::violation(edge.property, &failing_run.violation, &failing_run.cast);
-            let blank = " ".repeat(20);
-            text +=
-                &wrapped(&blank, &blank, &format!("{} {said}", failing_run.violation.at.in_seconds()), TEXT);
+    for threshold in &margin.edges {
+        let _ = writeln!(text, "  {:<17} {}", threshold.property, pattern_text(axis, &threshold.shape));
+        let _ = writeln!(text, "  {:<17} claims: {}", "", claim_text(axis, threshold, options.resolution));
+        if let Some(failing_run) = &threshold.failing_run {
+            let phrase = sentence::violation(threshold.property, &failing_run.violation, &failing_run.cast);
+            let (at, blank) = (failing_run.violation.at.in_seconds(), " ".repeat(20));
+            text += &wrapped(&blank, &blank, &format!("{at} {phrase}"), TEXT);
         }
     }
     text
@@ -50,7 +49,7 @@ pub fn progress_line(axis: Axis, progress: &MarginProgress) -> String {
     }
 }
 
-fn shape(axis: Axis, shape: &ThresholdPattern) -> String {
+fn pattern_text(axis: Axis, shape: &ThresholdPattern) -> String {
     match shape {
         ThresholdPattern::Untried => "not tried: this lock has no such thing".to_owned(),
         ThresholdPattern::Safe => "safe at every value that was tried".to_owned(),
@@ -72,34 +71,34 @@ fn shape(axis: Axis, shape: &ThresholdPattern) -> String {
 }
 
 /// Compares the limit that the lock claims with the measured one.
-fn formula(axis: Axis, edge: &PropertyThreshold, resolution: u64) -> String {
-    if edge.shape == ThresholdPattern::Untried {
+fn claim_text(axis: Axis, threshold: &PropertyThreshold, resolution: u64) -> String {
+    if threshold.shape == ThresholdPattern::Untried {
         return "not compared".to_owned();
     }
-    let limit = match edge.formula {
+    let limit = match threshold.formula {
         ClaimedTolerance::NotClaimed => return "the lock promises nothing here".to_owned(),
         ClaimedTolerance::Silent => return "they depend on this setting".to_owned(),
         ClaimedTolerance::Any => {
-            return match edge.shape {
+            return match threshold.shape {
                 ThresholdPattern::Safe => "any amount: agrees".to_owned(),
                 _ => "any amount: TOO MUCH, unless something else caused the violation".to_owned(),
             };
         }
         ClaimedTolerance::UpTo(limit) => limit,
     };
-    let said = format!("up to {}", axis.format_value(limit));
-    match edge.shape {
+    let phrase = format!("up to {}", axis.format_value(limit));
+    match threshold.shape {
         ThresholdPattern::Below { breaks, .. } if breaks <= limit => {
-            format!("{said}: TOO MUCH, it breaks earlier")
+            format!("{phrase}: TOO MUCH, it breaks earlier")
         }
         ThresholdPattern::Below { breaks, .. } if breaks - limit <= resolution => {
-            format!("{said}: agrees")
+            format!("{phrase}: agrees")
         }
         ThresholdPattern::Below { breaks, .. } => {
-            format!("{said}: it tolerates {} more", axis.format_value(breaks - limit))
+            format!("{phrase}: it tolerates {} more", axis.format_value(breaks - limit))
         }
-        ThresholdPattern::Safe => format!("{said}: agrees, and no larger value was tried"),
-        _ => said,
+        ThresholdPattern::Safe => format!("{phrase}: agrees, and no larger value was tried"),
+        _ => phrase,
     }
 }
 
@@ -132,8 +131,8 @@ fn interval(broken: u64, runs: u64) -> String {
 }
 
 pub fn to_json(name: &str, margin: &Margin) -> Value {
-    let edge = |edge: &PropertyThreshold| {
-        let (kind, values) = match &edge.shape {
+    let threshold = |threshold: &PropertyThreshold| {
+        let (kind, values) = match &threshold.shape {
             ThresholdPattern::Untried => ("untried", json!(null)),
             ThresholdPattern::Safe => ("safe", json!(null)),
             ThresholdPattern::Broken => ("broken", json!(null)),
@@ -141,19 +140,19 @@ pub fn to_json(name: &str, margin: &Margin) -> Value {
             ThresholdPattern::Above { breaks, safe } => ("above", json!({ "safe": safe, "breaks": breaks })),
             ThresholdPattern::NotMonotone(changes) => ("not-monotone", json!(changes)),
         };
-        let formula = match edge.formula {
+        let formula = match threshold.formula {
             ClaimedTolerance::NotClaimed => json!("not-claimed"),
             ClaimedTolerance::Any => json!("any"),
             ClaimedTolerance::Silent => json!("silent"),
             ClaimedTolerance::UpTo(limit) => json!(limit),
         };
         json!({
-            "property": edge.property,
+            "property": threshold.property,
             "shape": kind,
             "values": values,
             "claims": formula,
-            "violation": edge.failing_run.as_ref().map(|failing_run| &failing_run.violation),
-            "faults": edge.failing_run.as_ref().map(|failing_run| &failing_run.plan.faults),
+            "violation": threshold.failing_run.as_ref().map(|failing_run| &failing_run.violation),
+            "faults": threshold.failing_run.as_ref().map(|failing_run| &failing_run.plan.faults),
         })
     };
     json!({
@@ -167,6 +166,6 @@ pub fn to_json(name: &str, margin: &Margin) -> Value {
         "runs": margin.runs,
         "stopped": margin.stopped,
         "grid": margin.grid,
-        "edges": margin.edges.iter().map(edge).collect::<Vec<_>>(),
+        "edges": margin.edges.iter().map(threshold).collect::<Vec<_>>(),
     })
 }

@@ -1,6 +1,6 @@
 //! Formats the table of remedies: for each change to a lock, the harm that remains and the costs.
 
-use crate::advice::{assigned, headline, noun, of_hazard, which_lock};
+use crate::advice::{assignment, hazard_amount, headline, lock_description, noun};
 use crate::formatting::{counted, distinct, list};
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
@@ -13,21 +13,21 @@ use std::fmt::Write;
 pub fn change(change: &RemedyChange) -> String {
     match change {
         RemedyChange::AsItIs => "as it is".to_owned(),
-        RemedyChange::Option(change) => assigned(change),
+        RemedyChange::Option(change) => assignment(change),
         RemedyChange::Expiry(ttl) => format!("the key expires after {ttl}"),
         RemedyChange::Deadline => "the owner stops at its deadline".to_owned(),
         RemedyChange::Durable => "the store syncs before it answers".to_owned(),
         RemedyChange::Replicated(count) => format!("wait for {}", counted(*count, "replica")),
         RemedyChange::CommitFirst => "the owner commits, then releases".to_owned(),
         RemedyChange::Provider => "a unique key at the provider".to_owned(),
-        RemedyChange::Gate(gate) => check(*gate).to_owned(),
+        RemedyChange::Gate(gate) => gate_description(*gate).to_owned(),
         RemedyChange::Lock { name, ttl: None } => format!("`{name}` instead"),
         RemedyChange::Lock { name, ttl: Some(ttl) } => format!("`{name}` instead, ttl {ttl}"),
-        RemedyChange::NoLock(gate) => format!("no lock, {}", check(*gate)),
+        RemedyChange::NoLock(gate) => format!("no lock, {}", gate_description(*gate)),
     }
 }
 
-fn check(gate: Gate) -> &'static str {
+fn gate_description(gate: Gate) -> &'static str {
     match gate {
         Gate::None => "no check",
         Gate::OncePerKey => "a unique key for each job",
@@ -39,7 +39,7 @@ fn check(gate: Gate) -> &'static str {
 /// Formats the answer, the conclusions and the table for the terminal.
 pub fn describe(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) -> String {
     if remedies.rows.is_empty() {
-        return format!("{}\nStopped before anything was tried.\n", which_lock(advice));
+        return format!("{}\nStopped before anything was tried.\n", lock_description(advice));
     }
     let paragraph = |text: &str| wrapped("", "", text, TEXT);
     let mut text = paragraph(&headline(advice, advised));
@@ -47,7 +47,7 @@ pub fn describe(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) ->
         sentences(remedies).iter().for_each(|sentence| text += &format!("\n{}", paragraph(sentence)));
     }
     text += &format!("\n{}", table(remedies));
-    let tried: Vec<String> = remedies.hazards.iter().map(|hazard| in_a_word(*hazard)).collect();
+    let tried: Vec<String> = remedies.hazards.iter().map(|hazard| hazard_label(*hazard)).collect();
     text += &format!("\n{}", paragraph(&format!("Tried with each change: {}.", tried.join(", "))));
     if remedies.rows.iter().any(|row| row.doubts().next().is_some()) {
         text += &paragraph("A question mark means: not promised by the lock, or not known from this file.");
@@ -71,17 +71,17 @@ pub fn describe(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) ->
 /// Returns the indexes of hazards that break a property, or that the lock is not known to tolerate.
 fn columns(remedies: &Remedies) -> Vec<usize> {
     let is_clean = |cell: &HazardOutcome| cell.broken.is_empty() && cell.doubt.is_none();
-    let breaks = |nth: &usize| remedies.rows.iter().any(|row| !is_clean(&row.cells[*nth]));
+    let breaks = |index: &usize| remedies.rows.iter().any(|row| !is_clean(&row.cells[*index]));
     (0..remedies.hazards.len()).filter(breaks).collect()
 }
 
 /// A hazard with its amount, if it has one: `pause 20s`.
-fn in_a_word((hazard, amount): (Hazard, u64)) -> String {
+fn hazard_label((hazard, amount): (Hazard, u64)) -> String {
     format!("{hazard} {}", size(hazard, amount)).trim_end().to_owned()
 }
 
 fn size(hazard: Hazard, amount: u64) -> String {
-    if hazard == Hazard::Death || amount == 0 { String::new() } else { of_hazard(hazard, amount) }
+    if hazard == Hazard::Death || amount == 0 { String::new() } else { hazard_amount(hazard, amount) }
 }
 
 /// Headings of the cost columns of the Markdown table, which follow the hazards.
@@ -108,11 +108,11 @@ fn line(cells: &[String; COLUMNS.len()]) -> String {
     };
     let columns: Vec<Vec<String>> = (0..COLUMNS.len()).map(lines).collect();
     let mut text = String::new();
-    for nth in 0..columns.iter().map(Vec::len).max().unwrap_or(0) {
+    for index in 0..columns.iter().map(Vec::len).max().unwrap_or(0) {
         let parts = columns
             .iter()
             .zip(COLUMNS)
-            .map(|(column, (_, width))| format!("{:<width$}", column.get(nth).map_or("", String::as_str)));
+            .map(|(column, (_, width))| format!("{:<width$}", column.get(index).map_or("", String::as_str)));
         let _ = writeln!(text, "{}", parts.collect::<Vec<_>>().join("  ").trim_end());
     }
     text
@@ -149,7 +149,7 @@ fn costs(row: &RemedyResult) -> [String; 4] {
     let crowd = &row.costs[1];
     let syncs = row.costs.each_ref().map(|cost| quotient(cost.syncs, cost.pieces)).join(" / ");
     let in_vain = (crowd.in_vain * 100).checked_div(crowd.pieces).unwrap_or(0);
-    let free = row.free_after.map_or_else(|| "never".to_owned(), |span| of_hazard(Hazard::Death, span.0));
+    let free = row.free_after.map_or_else(|| "never".to_owned(), |span| hazard_amount(Hazard::Death, span.0));
     [messages(row).join(" / "), syncs, format!("{in_vain} %"), free]
 }
 
@@ -192,7 +192,8 @@ fn sentences(remedies: &Remedies) -> Vec<String> {
         let better = |row: &&RemedyResult| row.harm().len() < as_it_is.harm().len();
         let parts: Vec<&RemedyResult> = parts.into_iter().filter(better).collect();
         if !parts.is_empty() {
-            let of = |row: &&RemedyResult| format!("{} ({})", change(&row.change), left(remedies, row));
+            let of =
+                |row: &&RemedyResult| format!("{} ({})", change(&row.change), remaining_harm(remedies, row));
             sentences
                 .push(format!("Stops some of it: {}.", parts.iter().map(of).collect::<Vec<_>>().join("; ")));
         }
@@ -209,7 +210,7 @@ fn untried(remedies: &Remedies) -> String {
 }
 
 /// Lists the problems that remain after a change.
-fn left(remedies: &Remedies, row: &RemedyResult) -> String {
+fn remaining_harm(remedies: &Remedies, row: &RemedyResult) -> String {
     let mut harm: Vec<&str> = row.harm().into_iter().map(property_name::plain_description).collect();
     if row.is_too_long() {
         harm.push("the work outlives the lease");
@@ -237,7 +238,7 @@ fn no_lock(tried: &[RemedyResult]) -> Option<String> {
     let rows: Vec<&RemedyResult> = tried.iter().filter(enough).collect();
     let first = rows.first()?;
     let days = first.bad_days.as_ref()?;
-    let checks: Vec<&str> = rows.iter().map(|row| check(row.gate)).collect();
+    let checks: Vec<&str> = rows.iter().map(|row| gate_description(row.gate)).collect();
     let outside = first.provider.map_or("", |_| ", and the provider takes a key for each job");
     let in_vain = first.costs[1].in_vain * 100 / first.costs[1].pieces.max(1);
     Some(format!(
@@ -288,12 +289,12 @@ pub fn to_json(advice: &Advice, remedies: &Remedies) -> Value {
 
 pub fn markdown(remedies: &Remedies) -> String {
     let shown = columns(remedies);
-    let names = shown.iter().map(|nth| in_a_word(remedies.hazards[*nth]));
+    let names = shown.iter().map(|index| hazard_label(remedies.hazards[*index]));
     let head: Vec<String> =
         ["change".to_owned()].into_iter().chain(names).chain(COSTS.map(str::to_owned)).collect();
     let mut text = format!("| {} |\n|{}\n", head.join(" | "), "---|".repeat(head.len()));
     for row in &remedies.rows {
-        let cells = shown.iter().map(|nth| plain(&row.cells[*nth]));
+        let cells = shown.iter().map(|index| outcome_text(&row.cells[*index]));
         let line: Vec<String> = [change(&row.change)].into_iter().chain(cells).chain(costs(row)).collect();
         let _ = writeln!(text, "| {} |", line.join(" | "));
     }
@@ -301,7 +302,7 @@ pub fn markdown(remedies: &Remedies) -> String {
     text
 }
 
-fn plain(cell: &HazardOutcome) -> String {
+fn outcome_text(cell: &HazardOutcome) -> String {
     let mut words: Vec<&str> =
         cell.broken.iter().map(|property| property_name::plain_description(property)).collect();
     words.extend(cell.doubt.map(|doubt| match doubt {

@@ -10,12 +10,12 @@ use serde_json::{Value, json};
 use std::fmt::Write;
 
 /// Describes a search before it begins: the scenario, the strategy and its bounds.
-pub fn begun(field: &SearchTarget<'_>, strategy: &dyn Strategy) -> String {
-    let mut text = format!("{} · {}\n", name(field), strategy.word());
+pub fn start_text(target: &SearchTarget<'_>, strategy: &dyn Strategy) -> String {
+    let mut text = format!("{} · {}\n", name(target), strategy.word());
     for line in strategy.bounds() {
         text += &wrapped("  ", "    ", &line, TEXT);
     }
-    if field.scenario.within_claims {
+    if target.scenario.within_claims {
         text += "  every fault is as large as the lock's claims allow\n";
     }
     text
@@ -43,8 +43,8 @@ pub fn progress_line(progress: &SearchProgress, runs_per_second: u64) -> String 
 }
 
 /// Describes how the search ended and everything that broke.
-pub fn ended(
-    field: &SearchTarget<'_>,
+pub fn end_text(
+    target: &SearchTarget<'_>,
     strategy: &dyn Strategy,
     end: SearchEnd,
     progress: &SearchProgress,
@@ -85,20 +85,20 @@ pub fn ended(
     if findings.breaks.is_empty() {
         text += "  no violation was found\n";
     }
-    findings.breaks.iter().for_each(|found| text += &broke(field, found));
+    findings.breaks.iter().for_each(|found| text += &violation_text(target, found));
     text
 }
 
 /// Describes one kind of violation, with the first run that shows it.
-fn broke(field: &SearchTarget<'_>, found: &FoundViolation) -> String {
-    let expected = if found.is_unexpected(field) { "UNEXPECTED" } else { "expected" };
+fn violation_text(target: &SearchTarget<'_>, found: &FoundViolation) -> String {
+    let expected = if found.is_unexpected(target) { "UNEXPECTED" } else { "expected" };
     let (property, plain) = (found.property, property_name::plain_description(found.property));
     let runs = counted(found.runs, "run");
     let head =
         format!("{property} ({plain}) broke in {runs}, first in run {} · {expected}", thousands(found.run));
     let mut text = wrapped("  ", "    ", &head, TEXT);
-    let said = sentence::violation(property, &found.violation, &found.cast);
-    text += &wrapped("    ", "    ", &format!("{} {said}", found.violation.at.in_seconds()), TEXT);
+    let what = sentence::violation(property, &found.violation, &found.cast);
+    text += &wrapped("    ", "    ", &format!("{} {what}", found.violation.at.in_seconds()), TEXT);
     let why = sentence::standing(&found.violation.standing);
     text + &wrapped("    ", "    ", &format!("Why: {why}"), TEXT)
 }
@@ -118,8 +118,8 @@ pub(crate) fn claim_status(standing: &StandingKind) -> String {
     }
 }
 
-pub fn value(
-    field: &SearchTarget<'_>,
+pub fn to_json(
+    target: &SearchTarget<'_>,
     strategy: &dyn Strategy,
     end: SearchEnd,
     progress: &SearchProgress,
@@ -129,7 +129,7 @@ pub fn value(
         json!({
             "property": found.property,
             "standing": found.standing,
-            "expected": !found.is_unexpected(field),
+            "expected": !found.is_unexpected(target),
             "runs": found.runs,
             "first-run": found.run,
             "violation": found.violation,
@@ -144,11 +144,11 @@ pub fn value(
     };
     json!({
         "event": "searched",
-        "scenario": field.scenario.id,
-        "variant": field.variant.name,
+        "scenario": target.scenario.id,
+        "variant": target.variant.name,
         "strategy": strategy.word(),
         "bounds": strategy.bounds(),
-        "within-claims": field.scenario.within_claims,
+        "within-claims": target.scenario.within_claims,
         "end": end,
         "units": progress.unit,
         "of-units": strategy.units(),
@@ -163,6 +163,6 @@ pub fn value(
     })
 }
 
-fn name(field: &SearchTarget<'_>) -> String {
-    format!("{}/{}", field.scenario.id, field.variant.name)
+fn name(target: &SearchTarget<'_>) -> String {
+    format!("{}/{}", target.scenario.id, target.variant.name)
 }

@@ -22,7 +22,7 @@ fn facts(property: &str, violation: &Violation, cast: &Cast) -> String {
         return sentence;
     }
     match &violation.evidence {
-        overlap @ Evidence::Overlap { .. } => together(property, overlap, cast),
+        overlap @ Evidence::Overlap { .. } => overlap_sentence(property, overlap, cast),
         Evidence::Inversion { site, lock, late, older, early, newer, early_at } => {
             let (lock, late, early) = (cast.lock(*lock), who(late, cast), who(early, cast));
             let after = violation.at.since(*early_at).in_seconds();
@@ -37,7 +37,7 @@ fn facts(property: &str, violation: &Violation, cast: &Cast) -> String {
                 }
             }
         }
-        token @ Evidence::Token { .. } => out_of_order(token, cast),
+        token @ Evidence::Token { .. } => token_sentence(token, cast),
         Evidence::LostUpdate { site, lock, parent, first, first_tenure, second, second_tenure } => {
             let (lock, first, second) = (cast.lock(*lock), who(first, cast), who(second, cast));
             let (one, other) = (first_tenure.0, second_tenure.0);
@@ -107,7 +107,7 @@ fn flawed_lease(flaw: LeaseFlaw, owner: &str, lock: &str, after: Span) -> String
 }
 
 /// Describes two owners that were granted the lock, or thought they held it, at the same time.
-fn together(property: &str, evidence: &Evidence, cast: &Cast) -> String {
+fn overlap_sentence(property: &str, evidence: &Evidence, cast: &Cast) -> String {
     let Evidence::Overlap { lock, first_owner, second_owner, from, until, .. } = evidence else {
         return String::new();
     };
@@ -124,7 +124,7 @@ fn together(property: &str, evidence: &Evidence, cast: &Cast) -> String {
     }
 }
 
-fn out_of_order(evidence: &Evidence, cast: &Cast) -> String {
+fn token_sentence(evidence: &Evidence, cast: &Cast) -> String {
     let Evidence::Token { lock, tenure, owner, token, before, before_token } = evidence else {
         return String::new();
     };

@@ -9,7 +9,7 @@ use fencepost_model::property_name;
 use std::fmt::Write;
 
 /// Maximum width of comments in a scenario file.
-const COMMENT: usize = 100;
+const COMMENT_WIDTH: usize = 100;
 
 /// Compares the sizes of the run before and after shrinking, for the terminal.
 pub fn to_text(shrunk: &Shrunk) -> String {
@@ -17,7 +17,7 @@ pub fn to_text(shrunk: &Shrunk) -> String {
     let plain = property_name::plain_description(shrunk.signature.property);
     let still = format!("Still breaks {} ({plain}),", shrunk.signature.property);
     let mut text = wrapped("", "  ", &format!("{still} {}", claim_status(&shrunk.signature.standing)), TEXT);
-    text += &holds(shrunk).map(|holds| wrapped("", "  ", &holds, TEXT)).unwrap_or_default();
+    text += &safe_alternatives(shrunk).map(|holds| wrapped("", "  ", &holds, TEXT)).unwrap_or_default();
     text += "\n";
     let mut row = |what: &str, before: String, after: String| {
         let _ = writeln!(text, "{what:<12} {before:>8} {after:>8}");
@@ -32,8 +32,8 @@ pub fn to_text(shrunk: &Shrunk) -> String {
     ];
     counts.iter().for_each(|(what, before, after)| row(what, thousands(*before), thousands(*after)));
     row("length", before.length.to_string(), after.length.to_string());
-    let (signature, tried) = (thousands(shrunk.successes), counted(shrunk.attempts, "attempt"));
-    let _ = write!(text, "\n{signature} of {tried} kept the violation; ");
+    let (successes, tried) = (thousands(shrunk.successes), counted(shrunk.attempts, "attempt"));
+    let _ = write!(text, "\n{successes} of {tried} kept the violation; ");
     text + if shrunk.stopped {
         "stopped before it was as small as possible\n"
     } else {
@@ -50,15 +50,15 @@ pub fn scenario_file(shrunk: &Shrunk) -> String {
     let lead = format!("Shrunk from {}. It breaks {} ({plain}),", shrunk.case, signature.property);
     let lead = format!("{lead} {}.", claim_status(&signature.standing));
     let story = format!("At {at}, {violation}. Why: {}.", sentence::standing(&shrunk.violation.standing));
-    let holds = holds(shrunk).map(|holds| comment(&holds)).unwrap_or_default();
+    let holds = safe_alternatives(shrunk).map(|holds| comment(&holds)).unwrap_or_default();
     format!("{}{}{holds}\n{}", comment(&lead), comment(&story), shrunk.text)
 }
 
-fn holds(shrunk: &Shrunk) -> Option<String> {
+fn safe_alternatives(shrunk: &Shrunk) -> Option<String> {
     (!shrunk.holds.is_empty()).then(|| format!("This does not happen {}.", either(&shrunk.holds)))
 }
 
 /// Wraps text into comment lines of a TOML file.
 fn comment(text: &str) -> String {
-    wrapped("# ", "# ", text, COMMENT)
+    wrapped("# ", "# ", text, COMMENT_WIDTH)
 }

@@ -7,11 +7,11 @@ use fencepost_explore::store::{CountedSweep, StoredRow, StoredSweep};
 use fencepost_explore::{Exit, NotRepeated, RowStatus, Summary};
 
 /// Summarises a stored run in one line.
-pub fn in_short(stored: &StoredSweep, whole: &CountedSweep) -> String {
+pub fn in_short(stored: &StoredSweep, sweep: &CountedSweep) -> String {
     let head = &stored.head;
     let part = head.partition.map(|part| format!("part {part} · ")).unwrap_or_default();
-    let (rows, runs) = (counted(head.rows.len() as u64, "row"), counted(whole.runs, "run"));
-    let missing = counted(whole.missing.iter().map(|row| row.seeds).sum(), "run");
+    let (rows, runs) = (counted(head.rows.len() as u64, "row"), counted(sweep.runs, "run"));
+    let missing = counted(sweep.missing.iter().map(|row| row.seeds).sum(), "run");
     let ended = match &head.finished {
         None => format!("not finished, {missing} missing"),
         Some(finished) if finished.stopped => format!("stopped, {missing} missing"),
@@ -26,8 +26,8 @@ pub fn in_short(stored: &StoredSweep, whole: &CountedSweep) -> String {
 
 /// Reports merged partial runs: everything that is not as expected, then the totals.
 pub fn merged(rows: &[StoredRow], not_repeated: &[NotRepeated], summary: &Summary, parts: u64) -> String {
-    let (parts, rows_told) = (counted(parts, "part"), counted(rows.len() as u64, "row"));
-    let mut text = format!("{} · {rows_told}\n", paint(HEAD, format!("{parts} merged")));
+    let (parts, row_count) = (counted(parts, "part"), counted(rows.len() as u64, "row"));
+    let mut text = format!("{} · {row_count}\n", paint(HEAD, format!("{parts} merged")));
     for finding in findings(rows, not_repeated) {
         let (word, style) = match finding.status {
             RowStatus::Unclear => ("UNCLEAR", UNCLEAR),
@@ -48,7 +48,7 @@ pub fn merged(rows: &[StoredRow], not_repeated: &[NotRepeated], summary: &Summar
         (summary.crashed, "crashed"),
         (summary.not_repeated, "not repeated"),
     ];
-    let message = counts.iter().enumerate().filter(|(place, (count, _))| *place == 0 || *count > 0);
+    let message = counts.iter().enumerate().filter(|(index, (count, _))| *index == 0 || *count > 0);
     let message: Vec<String> =
         message.map(|(_, (count, word))| format!("{} {word}", thousands(*count))).collect();
     let repeated = format!("{} repeated", thousands(summary.repeated));

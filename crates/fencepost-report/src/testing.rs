@@ -28,7 +28,7 @@ impl Default for TestRun {
 impl TestRun {
     pub fn recorded(&self) -> RecordedRun<'_> {
         let TestRun { cast, judgement, history } = self;
-        RecordedRun { faults: &[], cast, judgement, history, elsewhere: None }
+        RecordedRun { faults: &[], cast, judgement, history, imported: None }
     }
 }
 

@@ -311,12 +311,12 @@ fn picture(judged: &JudgedRun) -> String {
     let history = &judged.history;
     let diagram = HistoryDiagram {
         title: "Who had the lock, and who thought so",
-        under: "",
+        subtitle: "",
         cast: &history.cast,
         judgement: &judged.judgement,
         history: &history.events,
-        places: &[],
-        said: &[],
+        positions: &[],
+        captions: &[],
     };
     diagram.figure("run")
 }

@@ -50,7 +50,7 @@ pub(crate) fn with_profile(args: &RunArgs) -> Result<RunArgs, Refused> {
         text => text.map_err(|error| Refused::unreadable(CONFIG, error, help))?,
     };
     let profile = profile_of(CONFIG, &text, args.profile.as_deref())?;
-    Ok(profile.under(args))
+    Ok(profile.merge_into(args))
 }
 
 /// Reads a profile from `text`. `path` appears in error messages.
@@ -90,7 +90,7 @@ fn mistake(path: &str, text: &str, error: &toml::de::Error) -> Refused {
 
 impl Profile {
     /// Merges the profile into the command-line options, which take precedence.
-    fn under(self, typed: &RunArgs) -> RunArgs {
+    fn merge_into(self, typed: &RunArgs) -> RunArgs {
         let mut args = typed.clone();
         args.seeds = args.seeds.or(self.seeds);
         args.execution.jobs = args.execution.jobs.or(self.jobs);
@@ -133,7 +133,7 @@ fn word<'de, D: Deserializer<'de>, W: ValueEnum>(deserializer: D) -> Result<Opti
 }
 
 /// Whether the project has a file with profiles.
-pub(crate) fn is_there() -> bool {
+pub(crate) fn exists() -> bool {
     Path::new(CONFIG).is_file()
 }
 
@@ -155,7 +155,7 @@ store = true
     fn resolved(typed: &[&str]) -> RunArgs {
         let args = run_args(typed);
         let profile = profile_of(CONFIG, TEXT, args.profile.as_deref()).expect("there is one");
-        profile.under(&args)
+        profile.merge_into(&args)
     }
 
     fn error_text(text: &str, name: Option<&str>) -> String {

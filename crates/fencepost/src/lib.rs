@@ -128,10 +128,10 @@ fn run_supervised(catalogue: Catalogue, command: &Command) -> ExitCode {
     };
     match (ended, command) {
         (Ok(WorkOutcome::Done(code)), _) => ExitCode::from(code),
-        (Ok(WorkOutcome::Lost(finding)), Command::Replay(args)) => {
-            command::replay::lost(args, &finding).into()
+        (Ok(WorkOutcome::Fatal(finding)), Command::Replay(args)) => {
+            command::replay::report_fatal_run(args, &finding).into()
         }
-        (Ok(WorkOutcome::Lost(_)), _) => unreachable!("a sweep goes on without what ended it"),
+        (Ok(WorkOutcome::Fatal(_)), _) => unreachable!("a sweep goes on without what ended it"),
         (Ok(WorkOutcome::Unexplained(how)), _) => {
             print_stderr(&format!("error: the process that did the work ended: {how}\n"));
             print_stderr("  help: no single run causes this; did somebody stop the process?\n");

@@ -20,13 +20,13 @@ impl Progress {
         Progress { bar, watch: Stopwatch::start() }
     }
 
-    pub fn at(&self, done: u64, of: u64) {
+    pub fn set_position(&self, done: u64, of: u64) {
         self.bar.set_length(of);
         self.bar.set_position(done);
     }
 
     /// Hides the bar while `print` runs.
-    pub fn aside(&self, print: impl FnOnce()) {
+    pub fn suspend(&self, print: impl FnOnce()) {
         self.bar.suspend(print);
     }
 

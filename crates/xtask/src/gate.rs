@@ -10,7 +10,7 @@ use crate::steps::{COMPONENTS, STEPS, StepAction};
 use crate::test_results::TestResults;
 use crate::tidy;
 
-struct Row {
+struct StepResult {
     name: &'static str,
     outcome: TaskOutcome,
     seconds: f64,
@@ -21,7 +21,7 @@ struct Row {
 /// not compile.
 #[expect(clippy::disallowed_types, reason = "chores report wall time and simulate nothing")]
 pub fn run(root: &Path, quick: bool) -> TaskOutcome {
-    let mut rows: Vec<Row> = Vec::new();
+    let mut rows: Vec<StepResult> = Vec::new();
     let mut compiled = true;
     for (number, (name, step)) in STEPS.iter().enumerate() {
         let label = format!("[{}/{}] {name}", number + 1, STEPS.len());
@@ -39,7 +39,7 @@ pub fn run(root: &Path, quick: bool) -> TaskOutcome {
         }
         let seconds = begun.elapsed().as_secs_f64();
         println!("{label}: {} in {seconds:.1} s", outcome.word());
-        rows.push(Row { name, outcome, seconds, tests });
+        rows.push(StepResult { name, outcome, seconds, tests });
     }
     print!("\n{}", summary(&rows));
     verdict(&rows)
@@ -60,14 +60,14 @@ fn cargo(root: &Path, runtime: BuildRuntime, args: &[&str], tests: &mut TestResu
 }
 
 /// The worst outcome. Steps that were skipped on request do not count as a failure.
-fn verdict(rows: &[Row]) -> TaskOutcome {
+fn verdict(rows: &[StepResult]) -> TaskOutcome {
     rows.iter().map(|row| row.outcome.clone()).max().unwrap_or_else(TaskOutcome::failed)
 }
 
-fn summary(rows: &[Row]) -> String {
+fn summary(rows: &[StepResult]) -> String {
     let mut text = format!("{:<14} {:<9} {:>8} {:>6}  note\n", "step", "outcome", "seconds", "tests");
     let mut all = TestResults::default();
-    for Row { name, outcome, seconds, tests } in rows {
+    for StepResult { name, outcome, seconds, tests } in rows {
         let ran = if tests.binaries > 0 { (tests.passed + tests.failed).to_string() } else { String::new() };
         let line = format!("{name:<14} {:<9} {seconds:>8.1} {ran:>6}  {}", outcome.word(), outcome.note());
         let _ = writeln!(text, "{}", line.trim_end());
@@ -84,7 +84,7 @@ fn summary(rows: &[Row]) -> String {
     text
 }
 
-fn last_line(rows: &[Row]) -> String {
+fn last_line(rows: &[StepResult]) -> String {
     let named = |word: &str| -> Vec<&str> {
         rows.iter().filter(|row| row.outcome.word() == word).map(|row| row.name).collect()
     };
@@ -105,8 +105,8 @@ fn last_line(rows: &[Row]) -> String {
 mod tests {
     use super::*;
 
-    fn row(name: &'static str, outcome: TaskOutcome) -> Row {
-        Row { name, outcome, seconds: 1.0, tests: TestResults::default() }
+    fn row(name: &'static str, outcome: TaskOutcome) -> StepResult {
+        StepResult { name, outcome, seconds: 1.0, tests: TestResults::default() }
     }
 
     #[test]
@@ -133,10 +133,10 @@ gate: failed (FAILED: lints; NOT RUN: format; left out: bare build)
     }
 
     #[test]
-    fn the_total_stands_in_the_words_of_cargo() {
+    fn the_total_has_the_format_of_cargo() {
         let mut tests = TestResults::default();
         tests.read("test result: ok. 7 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out");
-        let rows = [Row { tests, ..row("tests", TaskOutcome::Passed) }];
+        let rows = [StepResult { tests, ..row("tests", TaskOutcome::Passed) }];
         assert!(summary(&rows).contains("\ntest result: ok. 7 passed; 0 failed; 0 ignored;"));
     }
 

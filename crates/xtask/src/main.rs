@@ -28,11 +28,11 @@ use clap::{Parser, Subcommand};
 #[command(bin_name = "cargo xtask", about = "The project's chores")]
 struct Cli {
     #[command(subcommand)]
-    chore: Chore,
+    task: Task,
 }
 
 #[derive(Subcommand)]
-enum Chore {
+enum Task {
     /// Run the whole gate: format, lints, project rules, tests, documentation
     Test {
         /// Skip the tests of `fencepost-copy`, which need a build of their own
@@ -81,16 +81,16 @@ enum Chore {
 
 fn main() -> ExitCode {
     let root = root();
-    let outcome = match Cli::parse().chore {
-        Chore::Test { quick } => gate::run(&root, quick),
-        Chore::Tidy => tidy::run(&root),
-        Chore::Programs { all: false } => programs::run(&root, ProgramSelection::Tested),
-        Chore::Programs { all: true } => programs::run(&root, ProgramSelection::All),
-        Chore::Libraries { args } => libraries::run(&root, &args),
-        Chore::Gallery => gallery::run(&root).into(),
-        Chore::Bench { only } => bench::run(&root, only),
-        Chore::Slurm { runs, binary } => slurm::run(&root, runs, binary),
-        Chore::Dist { profile } => dist::run(&root, &profile).into(),
+    let outcome = match Cli::parse().task {
+        Task::Test { quick } => gate::run(&root, quick),
+        Task::Tidy => tidy::run(&root),
+        Task::Programs { all: false } => programs::run(&root, ProgramSelection::Tested),
+        Task::Programs { all: true } => programs::run(&root, ProgramSelection::All),
+        Task::Libraries { args } => libraries::run(&root, &args),
+        Task::Gallery => gallery::run(&root).into(),
+        Task::Bench { only } => bench::run(&root, only),
+        Task::Slurm { runs, binary } => slurm::run(&root, runs, binary),
+        Task::Dist { profile } => dist::run(&root, &profile).into(),
     };
     if let TaskOutcome::Failed(why) = &outcome
         && !why.is_empty()

@@ -29,15 +29,15 @@ pub(super) fn suggestions(advice: &Advice, advised: &AdviceResult) -> Vec<Sugges
 /// The change in code of the user's library, or as a line of the advice file if there is no preset.
 fn code(advice: &Advice, change: &SuggestedChange) -> String {
     let Some(chosen) = &advice.variant.preset else {
-        return format!("settings = {{ {} }}", assigned(change));
+        return format!("settings = {{ {} }}", assignment(change));
     };
     let mut options = chosen.options.clone();
     options.set(&change.option, change.then.clone());
-    (chosen.preset.code)(&options, &change.option).unwrap_or_else(|| assigned(change))
+    (chosen.preset.code)(&options, &change.option).unwrap_or_else(|| assignment(change))
 }
 
 /// Formats a proposed setting as it is typed in an advice file: `expire = "50s"`.
-pub(crate) fn assigned(change: &SuggestedChange) -> String {
+pub(crate) fn assignment(change: &SuggestedChange) -> String {
     let SuggestedChange { option, then, .. } = change;
     match then {
         SettingValue::Span(Span::ZERO) => format!("no `{option}`"),
@@ -61,9 +61,10 @@ fn reason(advice: &Advice, advised: &AdviceResult, change: &SuggestedChange) -> 
     if !rows.is_empty() {
         let is_confirmed = rows.iter().all(|row| row.remedy.as_ref().is_some_and(|remedy| remedy.confirmed));
         let doubt = if is_confirmed { "" } else { " by the formula, but the search did not confirm it" };
-        effects.push(format!("it tolerates {}{doubt}", list(rows.iter().map(|row| tolerated(row)))));
+        effects.push(format!("it tolerates {}{doubt}", list(rows.iter().map(|row| tolerated_hazard(row)))));
     }
-    let is_doubled = advice.headroom.is_none() && rows.iter().any(|row| new_tolerance(row).is_some());
+    let is_doubled =
+        advice.headroom.is_none() && rows.iter().any(|row| tolerance_after_change(row).is_some());
     let headroom = if is_doubled {
         " The aim is twice your figure; `headroom = \"5s\"` sets another headroom."
     } else {
@@ -73,12 +74,12 @@ fn reason(advice: &Advice, advised: &AdviceResult, change: &SuggestedChange) -> 
 }
 
 /// The tolerance after the change; `None` if it is unlimited, or if the user has no figure to compare.
-fn new_tolerance(row: &HazardResult) -> Option<u64> {
+fn tolerance_after_change(row: &HazardResult) -> Option<u64> {
     row.user_amount.and(row.remedy.as_ref()?.tolerance)
 }
 
-fn tolerated(row: &HazardResult) -> String {
-    let amount = new_tolerance(row).map(|amount| format!(" of {}", words::value(row.axis, amount)));
+fn tolerated_hazard(row: &HazardResult) -> String {
+    let amount = tolerance_after_change(row).map(|amount| format!(" of {}", words::value(row.axis, amount)));
     format!("a {}{}", noun(row.hazard), amount.unwrap_or_default())
 }
 
@@ -116,15 +117,16 @@ pub(super) fn remarks(advice: &Advice, advised: &AdviceResult) -> Vec<String> {
         remarks.push(ONE_AFTER_THE_OTHER.to_owned());
     }
     remarks.extend(preset.map(|chosen| (chosen.preset.warnings)(&chosen.options)).unwrap_or_default());
-    let is_open = |row: &&HazardResult| {
+    let lacks_remedy = |row: &&HazardResult| {
         let is_short = matches!(row.headroom, Headroom::Short(_) | Headroom::None | Headroom::NotPromised);
         is_short && row.remedy.is_none()
     };
-    let open = either(advised.rows.iter().filter(is_open).map(|row| format!("a {}", noun(row.hazard))));
-    if !open.is_empty() {
+    let unremedied =
+        either(advised.rows.iter().filter(lacks_remedy).map(|row| format!("a {}", noun(row.hazard))));
+    if !unremedied.is_empty() {
         let of = preset.map_or_else(|| "this lock".to_owned(), |chosen| chosen.preset.name.to_owned());
         remarks.push(format!(
-            "no single option of {of} makes it safe against {open}. To see what does, run `fencepost remedies {}`",
+            "no single option of {of} makes it safe against {unremedied}. To see what does, run `fencepost remedies {}`",
             advice.path
         ));
     }

@@ -1,7 +1,7 @@
 //! Reports of `fencepost advise --gate`, which fails if new settings tolerate too little.
 
-use super::{headline, stands, words};
-use crate::ci::at_line;
+use super::{headline, tolerance, words};
+use crate::ci::annotation_at;
 use crate::formatting::escape_markdown;
 use fencepost_explore::advise::{
     AdviceResult, HazardResult, HeadroomLoss, HeadroomLossReason, MeasuredTolerance, OptionDifference,
@@ -12,20 +12,20 @@ use fencepost_scenario::{Advice, LeastTolerance};
 use std::fmt::Write;
 
 /// Lists every hazard for which the lock's tolerance is now too low, or says that all is well.
-pub fn verdict(advice: &Advice, old: Option<&Advice>, undercuts: &[HeadroomLoss]) -> String {
-    if undercuts.is_empty() {
+pub fn verdict(advice: &Advice, old: Option<&Advice>, shortfalls: &[HeadroomLoss]) -> String {
+    if shortfalls.is_empty() {
         return format!("CI check passed; it covers {}\n", covered(advice, old.is_some()));
     }
     let mut text = "CI check FAILED\n".to_owned();
-    for undercut in undercuts {
-        let _ = writeln!(text, "  {}:{}  {}", advice.path, undercut.line, sentence(advice, old, undercut));
+    for shortfall in shortfalls {
+        let _ = writeln!(text, "  {}:{}  {}", advice.path, shortfall.line, sentence(advice, old, shortfall));
     }
     text
 }
 
 /// Lists what `advise --gate` checked, so that a pass is not mistaken for proof that the lock is safe.
 fn covered(advice: &Advice, has_old: bool) -> String {
-    let failures: Vec<&str> = advice.floor.iter().map(|floor| failures(floor.hazard)).collect();
+    let failures: Vec<&str> = advice.floor.iter().map(|floor| plural_name(floor.hazard)).collect();
     let failures = failures.join(", ");
     match (failures.is_empty(), has_old) {
         (true, false) => "nothing, because `[floor]` is empty".to_owned(),
@@ -35,7 +35,7 @@ fn covered(advice: &Advice, has_old: bool) -> String {
     }
 }
 
-fn failures(hazard: Hazard) -> &'static str {
+fn plural_name(hazard: Hazard) -> &'static str {
     match hazard {
         Hazard::Pause => "pauses",
         Hazard::Unreachable => "outages",
@@ -52,47 +52,47 @@ fn failures(hazard: Hazard) -> &'static str {
 pub fn annotations(
     advice: &Advice,
     old: Option<&Advice>,
-    undercuts: &[HeadroomLoss],
+    shortfalls: &[HeadroomLoss],
     file: Option<&str>,
 ) -> String {
-    let of = |undercut: &HeadroomLoss| {
-        let title = format!("headroom for {} falls", undercut.hazard);
-        at_line("error", file, undercut.line, &title, &sentence(advice, old, undercut))
+    let annotation = |shortfall: &HeadroomLoss| {
+        let title = format!("headroom for {} falls", shortfall.hazard);
+        annotation_at("error", file, shortfall.line, &title, &sentence(advice, old, shortfall))
     };
-    undercuts.iter().map(of).collect()
+    shortfalls.iter().map(annotation).collect()
 }
 
 /// Describes one failure: `lockWatchdogTimeout 30s → 5s: safe pause 20s → 3.3s, floor 5s`.
-fn sentence(advice: &Advice, old: Option<&Advice>, undercut: &HeadroomLoss) -> String {
+fn sentence(advice: &Advice, old: Option<&Advice>, shortfall: &HeadroomLoss) -> String {
     let changed: Vec<String> =
-        old.map(|old| changes(advice, old)).unwrap_or_default().iter().map(change).collect();
+        old.map(|old| changes(advice, old)).unwrap_or_default().iter().map(option_change).collect();
     let what = if changed.is_empty() { String::new() } else { format!("{}: ", changed.join(", ")) };
-    let now = match undercut.now {
+    let now = match shortfall.now {
         MeasuredTolerance::Everything { .. } => "not promised".to_owned(),
-        now => measured(undercut.hazard, now),
+        now => measured(shortfall.hazard, now),
     };
-    let moved = match undercut.before {
-        Some(before) if before != undercut.now => format!("{} → {now}", measured(undercut.hazard, before)),
+    let moved = match shortfall.before {
+        Some(before) if before != shortfall.now => format!("{} → {now}", measured(shortfall.hazard, before)),
         _ => now,
     };
-    let why = match undercut.why {
+    let why = match shortfall.why {
         HeadroomLossReason::BelowFloor(LeastTolerance::Hold) => ", floor: it has to hold".to_owned(),
         HeadroomLossReason::BelowFloor(LeastTolerance::UpTo(least)) => {
-            format!(", floor {}", words::of_hazard(undercut.hazard, amount(least)))
+            format!(", floor {}", words::hazard_amount(shortfall.hazard, amount(least)))
         }
         HeadroomLossReason::NotEnoughAnyMore => ", which is not enough any more".to_owned(),
     };
-    format!("{what}{} {moved}{why}", noun(undercut.hazard))
+    format!("{what}{} {moved}{why}", tolerance_label(shortfall.hazard))
 }
 
-fn noun(hazard: Hazard) -> String {
+fn tolerance_label(hazard: Hazard) -> String {
     match hazard {
         Hazard::Death => "free again after a death".to_owned(),
         hazard => format!("safe {hazard}"),
     }
 }
 
-fn change(change: &OptionDifference) -> String {
+fn option_change(change: &OptionDifference) -> String {
     let text_of = |value: &Option<fencepost_model::SettingValue>| {
         value.as_ref().map_or_else(|| "none".to_owned(), ToString::to_string)
     };
@@ -104,8 +104,8 @@ fn measured(hazard: Hazard, measured: MeasuredTolerance) -> String {
         MeasuredTolerance::NotTried => "not offered".to_owned(),
         MeasuredTolerance::Everything { .. } => "any".to_owned(),
         MeasuredTolerance::Nothing => "none".to_owned(),
-        MeasuredTolerance::UpTo { safe, .. } => words::of_hazard(hazard, safe),
-        MeasuredTolerance::Within(longest) => words::of_hazard(hazard, longest),
+        MeasuredTolerance::UpTo { safe, .. } => words::hazard_amount(hazard, safe),
+        MeasuredTolerance::Within(longest) => words::hazard_amount(hazard, longest),
         MeasuredTolerance::Never => "never".to_owned(),
     }
 }
@@ -114,9 +114,9 @@ fn measured(hazard: Hazard, measured: MeasuredTolerance) -> String {
 pub fn markdown(
     (advice, advised): (&Advice, &AdviceResult),
     old: Option<(&Advice, &AdviceResult)>,
-    undercuts: &[HeadroomLoss],
+    shortfalls: &[HeadroomLoss],
 ) -> String {
-    let verdict = if undercuts.is_empty() { "CI check passed" } else { "CI check FAILED" };
+    let verdict = if shortfalls.is_empty() { "CI check passed" } else { "CI check FAILED" };
     let title = advice.title.as_deref().unwrap_or(&advice.variant.name);
     let answer = escape_markdown(&headline::headline(advice, advised));
     let mut text = format!("### {}: {verdict}\n\n{answer}\n\n", escape_markdown(title));
@@ -125,18 +125,18 @@ pub fn markdown(
         None => "| hazard | tolerated | yours | headroom | floor |\n|---|---|---|---|---|\n",
     };
     for row in &advised.rows {
-        let is_red = undercuts.iter().any(|undercut| undercut.hazard == row.hazard);
-        let name = if is_red { format!("**{}**", row.hazard) } else { row.hazard.to_string() };
+        let has_failed = shortfalls.iter().any(|shortfall| shortfall.hazard == row.hazard);
+        let name = if has_failed { format!("**{}**", row.hazard) } else { row.hazard.to_string() };
         let before = old.and_then(|(_, old)| old.rows.iter().find(|before| before.hazard == row.hazard));
-        let before = before.map(|before| format!(" {} |", stands(before))).unwrap_or_default();
-        let cells = [stands(row), headline::yours(row), super::headroom(row), floor(advice, row)];
+        let before = before.map(|before| format!(" {} |", tolerance(before))).unwrap_or_default();
+        let cells = [tolerance(row), headline::user_amount(row), super::headroom(row), floor(advice, row)];
         let _ = writeln!(text, "| {name} |{before} {} |", cells.join(" | "));
     }
-    for undercut in undercuts {
-        let sentence = sentence(advice, old.map(|(advice, _)| advice), undercut);
+    for shortfall in shortfalls {
+        let sentence = sentence(advice, old.map(|(advice, _)| advice), shortfall);
         let _ = writeln!(text, "\n{}", escape_markdown(&sentence));
     }
-    if undercuts.is_empty() {
+    if shortfalls.is_empty() {
         let covered = covered(advice, old.is_some());
         let _ = writeln!(text, "\nThe check covers {covered}.");
     }
@@ -148,6 +148,6 @@ fn floor(advice: &Advice, row: &HazardResult) -> String {
     match floor.map(|floor| floor.least) {
         None => "-".to_owned(),
         Some(LeastTolerance::Hold) => "hold".to_owned(),
-        Some(LeastTolerance::UpTo(least)) => words::of_hazard(row.hazard, amount(least)),
+        Some(LeastTolerance::UpTo(least)) => words::hazard_amount(row.hazard, amount(least)),
     }
 }

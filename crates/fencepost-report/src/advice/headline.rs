@@ -1,6 +1,6 @@
 //! Says in one sentence whether the lock is safe, and lists the figures that the advice file lacks.
 
-use super::words::{exact, of_hazard, stands, value};
+use super::words::{exact, hazard_amount, tolerance, value};
 use super::{AdviceResult, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance};
 use crate::formatting::{either, list};
 use fencepost_explore::advise::{LongWork, MissingFigure, deployment, environment_key};
@@ -22,14 +22,14 @@ pub fn headline(advice: &Advice, advised: &AdviceResult) -> String {
     }
     let failing_run = advised.worst().and_then(|worst| worst.failing_run.as_ref());
     let is_stuck = failing_run.is_some_and(|(property, _)| *property == property_name::PROGRESS);
-    let is_outlived = advised.long_work.as_ref().is_some_and(|work| work.harm.is_some());
+    let has_long_work_harm = advised.long_work.as_ref().is_some_and(|work| work.harm.is_some());
     let property = match use_case {
-        _ if is_stuck && !is_outlived => property_name::PROGRESS,
+        _ if is_stuck && !has_long_work_harm => property_name::PROGRESS,
         UseCase::CacheRefill => return text,
         UseCase::Pool => property_name::CAPACITY,
         _ => property_name::NO_LOST_UPDATE,
     };
-    if let Some(loss) = use_case.loss(property).filter(|_| failing_run.is_some() || is_outlived) {
+    if let Some(loss) = use_case.loss(property).filter(|_| failing_run.is_some() || has_long_work_harm) {
         text += &format!(" You may then find that {}.", loss.sentence);
     }
     text + match use_case {
@@ -53,10 +53,10 @@ fn only_wastes_work(advised: &AdviceResult) -> bool {
 
 fn answer(advice: &Advice, advised: &AdviceResult) -> String {
     if let Some(work) = advised.long_work.as_ref().filter(|work| !work.is_harmless) {
-        return format!("No: {}", outlived(work));
+        return format!("No: {}", long_work_reason(work));
     }
     if let Some(worst) = advised.worst() {
-        let why = without_fault(advice, advised).unwrap_or_else(|| broken(worst));
+        let why = fault_free_reason(advice, advised).unwrap_or_else(|| hazard_reason(worst));
         return format!("No: {why}");
     }
     let names = |is: fn(&HazardResult) -> bool| {
@@ -70,19 +70,20 @@ fn answer(advice: &Advice, advised: &AdviceResult) -> String {
     }
 
     if advised.rows.iter().any(|row| matches!(row.headroom, Headroom::NotKnown(_))) {
-        let missing = list(questions(advice, advised).iter().map(|question| format!("`{}`", question.key)));
+        let missing =
+            list(missing_keys(advice, advised).iter().map(|question| format!("`{}`", question.key)));
         return format!("Not known: it depends on {missing}, which the file does not give.");
     }
-    let unasked = names(is_unasked);
-    if !unasked.is_empty() {
+    let without_amount = names(lacks_user_amount);
+    if !without_amount.is_empty() {
         return format!(
-            "Not known: nothing in the file breaks this lock, but it gives no figure for {unasked}."
+            "Not known: nothing in the file breaks this lock, but it gives no figure for {without_amount}."
         );
     }
     "Yes: this lock tolerates everything that the file gives.".to_owned()
 }
 
-fn outlived(work: &LongWork) -> String {
+fn long_work_reason(work: &LongWork) -> String {
     let times =
         format!("the work takes up to {}, but the lock ends after {}", exact(work.hold), exact(work.lease));
     let then = match (&work.harm, work.stops) {
@@ -95,7 +96,7 @@ fn outlived(work: &LongWork) -> String {
 
 /// Explains why the lock breaks without any fault, although the lease outlasts the work. `None` if it does
 /// not.
-fn without_fault(advice: &Advice, advised: &AdviceResult) -> Option<String> {
+fn fault_free_reason(advice: &Advice, advised: &AdviceResult) -> Option<String> {
     let pause = advised.rows.iter().find(|row| row.hazard == Hazard::Pause)?;
     match pause.formula.as_ref()?.limit {
         ToleratedAmount::Nothing if advice.variant.commit == Commit::AfterRelease => Some(
@@ -110,7 +111,7 @@ fn without_fault(advice: &Advice, advised: &AdviceResult) -> Option<String> {
     }
 }
 
-fn broken(worst: &HazardResult) -> String {
+fn hazard_reason(worst: &HazardResult) -> String {
     let amount =
         worst.user_amount.map_or_else(String::new, |yours| format!(" of {}", value(worst.axis, yours)));
     let is_stuck =
@@ -123,7 +124,7 @@ fn broken(worst: &HazardResult) -> String {
             "when a holder dies, nobody gets this lock any more until somebody removes it by hand.".to_owned()
         }
         (hazard, Headroom::Short(_)) => {
-            format!("a {}{amount} breaks this lock, which tolerates only {}.", noun(hazard), stands(worst))
+            format!("a {}{amount} breaks this lock, which tolerates only {}.", noun(hazard), tolerance(worst))
         }
         (hazard, _) if is_stuck => {
             format!("a {} at the wrong moment leaves this lock taken for ever.", noun(hazard))
@@ -133,7 +134,7 @@ fn broken(worst: &HazardResult) -> String {
 }
 
 /// A key that the advice file lacks.
-pub(super) struct Question {
+pub(super) struct MissingKey {
     pub key: &'static str,
     /// An example of how to set the key in the advice file.
     pub example: &'static str,
@@ -141,9 +142,9 @@ pub(super) struct Question {
     pub why: &'static str,
 }
 
-impl Question {
+impl MissingKey {
     /// The table of the advice file that the key belongs in.
-    pub fn place(&self, advice: &Advice) -> &'static str {
+    pub fn table_name(&self, advice: &Advice) -> &'static str {
         match (deployment(advice).contains(&self.key), &advice.variant.preset) {
             (true, Some(_)) => "lock = { … }",
             (true, None) => "settings = { … }",
@@ -153,8 +154,8 @@ impl Question {
 }
 
 /// Returns the keys that the advice file lacks, most important first.
-pub(super) fn questions(advice: &Advice, advised: &AdviceResult) -> Vec<Question> {
-    let mut all: Vec<Question> = Vec::new();
+pub(super) fn missing_keys(advice: &Advice, advised: &AdviceResult) -> Vec<MissingKey> {
+    let mut all: Vec<MissingKey> = Vec::new();
     for key in deployment(advice) {
         let (example, why) = match key {
             "mount" => (r#"mount = "local""#, r#"or "nfs", or "nfs-nolock""#),
@@ -163,14 +164,14 @@ pub(super) fn questions(advice: &Advice, advised: &AdviceResult) -> Vec<Question
             "pooler" => (r#"pooler = "none""#, r#"or "session", or "transaction""#),
             _ => (r#"persistence = "none""#, r#"or "aof-everysec", or "aof-always""#),
         };
-        all.push(Question { key, example, why });
+        all.push(MissingKey { key, example, why });
     }
     let is_missing = |row: &HazardResult| row.headroom == Headroom::NotKnown(MissingFigure::Holds);
     if advised.calm.hold.is_none() && advised.rows.iter().any(is_missing) {
         let why = "how long the lock is held";
-        all.push(Question { key: "holds", example: "holds = { max = \"2m\" }", why });
+        all.push(MissingKey { key: "holds", example: "holds = { max = \"2m\" }", why });
     }
-    for row in advised.rows.iter().filter(|row| is_unasked(row)) {
+    for row in advised.rows.iter().filter(|row| lacks_user_amount(row)) {
         let (example, why) = match row.hazard {
             Hazard::Pause => ("pause = { max = \"2s\" }", "the longest pause of a client"),
             Hazard::Unreachable => ("unreachable = { max = \"5s\" }", "the longest outage of the store"),
@@ -180,13 +181,13 @@ pub(super) fn questions(advice: &Advice, advised: &AdviceResult) -> Vec<Question
             Hazard::Failover => ("failover = { detect = \"5s\", promote = \"2s\" }", "how long one takes"),
             _ => ("clock = { step = \"1s\" }", "the largest jump of a server's clock"),
         };
-        all.push(Question { key: environment_key(row.hazard).unwrap_or_default(), example, why });
+        all.push(MissingKey { key: environment_key(row.hazard).unwrap_or_default(), example, why });
     }
     all
 }
 
 /// Whether the headroom is unknown only because the user has not stated the size of this hazard.
-fn is_unasked(row: &HazardResult) -> bool {
+fn lacks_user_amount(row: &HazardResult) -> bool {
     row.headroom == Headroom::NotAsked && environment_key(row.hazard).is_some()
 }
 
@@ -204,6 +205,6 @@ pub(crate) fn noun(hazard: Hazard) -> &'static str {
 }
 
 /// The amount of a hazard that the user stated, or `-`.
-pub(super) fn yours(row: &HazardResult) -> String {
-    row.user_amount.map_or_else(|| "-".to_owned(), |yours| of_hazard(row.hazard, yours))
+pub(super) fn user_amount(row: &HazardResult) -> String {
+    row.user_amount.map_or_else(|| "-".to_owned(), |yours| hazard_amount(row.hazard, yours))
 }

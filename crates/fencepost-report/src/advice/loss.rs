@@ -24,7 +24,7 @@ pub(super) fn describe(advised: &AdviceResult) -> String {
 
 /// Describes the estimate for one hazard, with its arithmetic.
 pub fn sentence(loss: &ExpectedLoss) -> String {
-    let mut text = tail(loss);
+    let mut text = frequency(loss);
     if let Some(over) = loss.tail.too_short() {
         let over = words::long(over);
         return format!("{text}. {over} is too short for an estimate: give the log of a week or more");
@@ -45,13 +45,13 @@ pub fn sentence(loss: &ExpectedLoss) -> String {
     text
 }
 
-fn tail(loss: &ExpectedLoss) -> String {
+fn frequency(loss: &ExpectedLoss) -> String {
     let what = match loss.hazard {
         Hazard::Pause => "pauses",
         Hazard::Unreachable => "outages",
         _ => "failovers",
     };
-    let beyond = words::of_hazard(loss.hazard, loss.beyond.0);
+    let beyond = words::hazard_amount(loss.hazard, loss.beyond.0);
     match loss.tail {
         HazardFrequency::NotSeen { over } => format!("no {what} above {beyond} in {}", words::long(over)),
         HazardFrequency::NotSeenAnyTime => {
@@ -93,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn small_numbers_stay_numbers() {
+    fn percentages_and_rates_are_rounded() {
         assert_eq!(percent(10_000), "1 %");
         assert_eq!(percent(578_703), "58 %");
         assert_eq!(percent(100), "0.01 %");

@@ -1,6 +1,6 @@
 //! Formats a map of the tolerance over the values of one or two options.
 
-use super::words::of_hazard;
+use super::words::hazard_amount;
 use fencepost_explore::advise::{ToleranceCell, ToleranceMap};
 use fencepost_model::{Span, ToleratedAmount};
 use std::fmt::Write;
@@ -11,21 +11,21 @@ pub fn map(map: &ToleranceMap) -> String {
     let hazard = map.hazard;
     let mut text = format!("{hazard}: what the lock tolerates by the formula");
     if let Some(yours) = map.yours {
-        let _ = write!(text, "; ✗ where the search found harm at yours, {}", of_hazard(hazard, yours));
+        let _ = write!(text, "; ✗ where the search found harm at yours, {}", hazard_amount(hazard, yours));
     }
     let (across, values) = &map.across;
-    let lead = map.down.as_ref().map_or(0, |(name, _)| name.chars().count().max(10));
+    let label_width = map.down.as_ref().map_or(0, |(name, _)| name.chars().count().max(10));
     let _ = write!(
         text,
-        "\n\n  {:lead$}  {across} =\n  {:lead$}",
+        "\n\n  {:label_width$}  {across} =\n  {:label_width$}",
         "",
         map.down.as_ref().map_or("", |(name, _)| name)
     );
     values.iter().for_each(|value| text += &format!("  {:>12}", short(*value)));
     text.push('\n');
-    for (place, row) in map.cells.iter().enumerate() {
-        let name = map.down.as_ref().map_or_else(String::new, |(_, values)| short(values[place]));
-        let _ = write!(text, "  {name:>lead$}");
+    for (index, row) in map.cells.iter().enumerate() {
+        let name = map.down.as_ref().map_or_else(String::new, |(_, values)| short(values[index]));
+        let _ = write!(text, "  {name:>label_width$}");
         row.iter().for_each(|cell| text += &format!("  {:>12}", describe(map, *cell)));
         text.push('\n');
     }
@@ -41,7 +41,7 @@ pub(super) fn describe(map: &ToleranceMap, cell: ToleranceCell) -> String {
                 Some(ToleratedAmount::Nothing) => "nothing".to_owned(),
                 Some(ToleratedAmount::Everything) => "any".to_owned(),
                 Some(ToleratedAmount::UpTo(limit)) => {
-                    of_hazard(map.hazard, fencepost_explore::advise::amount(limit))
+                    hazard_amount(map.hazard, fencepost_explore::advise::amount(limit))
                 }
             };
             if holds == Some(false) { format!("✗ {limit}") } else { limit }
@@ -51,9 +51,9 @@ pub(super) fn describe(map: &ToleranceMap, cell: ToleranceCell) -> String {
 
 /// Formats a duration, truncated to whole milliseconds and four significant digits.
 pub(super) fn short(value: Span) -> String {
-    let mut grain = 1_000_000;
-    while value.0 / grain >= 10_000 {
-        grain *= 10;
+    let mut precision = 1_000_000;
+    while value.0 / precision >= 10_000 {
+        precision *= 10;
     }
-    Span(value.0 / grain * grain).to_string()
+    Span(value.0 / precision * precision).to_string()
 }

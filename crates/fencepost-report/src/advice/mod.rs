@@ -17,14 +17,14 @@ use fencepost_scenario::{Advice, TimeSample};
 use serde_json::{Value, json};
 use std::fmt::Write;
 
-pub(crate) use changes::assigned;
+pub(crate) use changes::assignment;
 pub use gate::{annotations, markdown, verdict};
 pub use headline::headline;
 pub(crate) use headline::noun;
 pub use map::map;
 pub use page::{PageExtras, page};
-pub(crate) use words::of_hazard;
-pub use words::{headroom, stands};
+pub(crate) use words::hazard_amount;
+pub use words::{headroom, tolerance};
 
 /// Formats the advice for the terminal: the answer, the table, what to change, and what was assumed.
 pub fn describe(advice: &Advice, advised: &AdviceResult) -> String {
@@ -39,11 +39,11 @@ pub fn describe(advice: &Advice, advised: &AdviceResult) -> String {
         let _ = writeln!(text, "  {}", hanging(&sentence, 2));
     }
     if !advised.stopped {
-        text += &asked(advice, advised);
+        text += &missing_keys_text(advice, advised);
         text += &changes::describe(advice, advised);
     }
     text += &loss::describe(advised);
-    text += &format!("\n{}", head(advice, advised));
+    text += &format!("\n{}", assumptions(advice, advised));
     if advised.stopped {
         let rest = Hazard::ALL.iter().map(|(hazard, ..)| *hazard);
         let rest = rest.filter(|hazard| advised.rows.iter().all(|row| row.hazard != *hazard));
@@ -57,8 +57,8 @@ pub fn describe(advice: &Advice, advised: &AdviceResult) -> String {
 pub fn derivation(advised: &AdviceResult) -> String {
     let mut text = "\nWhere the figures come from\n".to_owned();
     for row in &advised.rows {
-        for (place, note) in notes(row).into_iter().enumerate() {
-            let name = if place == 0 { row.hazard.word() } else { "" };
+        for (index, note) in notes(row).into_iter().enumerate() {
+            let name = if index == 0 { row.hazard.word() } else { "" };
             let _ = writeln!(text, "  {name:<12} {}", hanging(&note, INDENT));
         }
     }
@@ -72,23 +72,23 @@ const INDENT: usize = 15;
 fn table(advised: &AdviceResult) -> String {
     let mut text = format!("  {:<12} {:<22} {:<10} headroom\n", "hazard", "tolerated", "yours");
     for row in &advised.rows {
-        let (name, stands, yours, headroom) =
-            (row.hazard.word(), stands(row), headline::yours(row), headroom(row));
-        let _ = writeln!(text, "  {name:<12} {stands:<22} {yours:<10} {headroom}");
+        let (name, tolerance, yours, headroom) =
+            (row.hazard.word(), tolerance(row), headline::user_amount(row), headroom(row));
+        let _ = writeln!(text, "  {name:<12} {tolerance:<22} {yours:<10} {headroom}");
     }
     text
 }
 
 /// Asks for the keys that the advice file lacks. Empty if it lacks none.
-fn asked(advice: &Advice, advised: &AdviceResult) -> String {
-    let questions = headline::questions(advice, advised);
+fn missing_keys_text(advice: &Advice, advised: &AdviceResult) -> String {
+    let questions = headline::missing_keys(advice, advised);
     if questions.is_empty() {
         return String::new();
     }
     let mut text = format!("\nAdd your own values to {}\n", advice.path);
     let mut last = "";
     for question in questions {
-        let place = question.place(advice);
+        let place = question.table_name(advice);
         if std::mem::replace(&mut last, place) != place {
             let _ = writeln!(text, "  in {place}");
         }
@@ -98,12 +98,12 @@ fn asked(advice: &Advice, advised: &AdviceResult) -> String {
 }
 
 /// Describes the lock and the fault-free run that hazards are added to.
-fn head(advice: &Advice, advised: &AdviceResult) -> String {
+fn assumptions(advice: &Advice, advised: &AdviceResult) -> String {
     let mut text = "What this answer assumes\n".to_owned();
-    let mut lines = vec![which_lock(advice), habits(advice, advised)];
+    let mut lines = vec![lock_description(advice), usage(advice, advised)];
     lines.extend(advised.calm.assumed.iter().cloned());
     lines.extend(data_during_outage(advised).filter(|_| !advice.variant.is_semaphore()));
-    for line in lines.into_iter().chain(read(advice)) {
+    for line in lines.into_iter().chain(log_summaries(advice)) {
         let _ = writeln!(text, "  - {}", hanging(&line, 4));
     }
     text
@@ -120,23 +120,23 @@ fn data_during_outage(advised: &AdviceResult) -> Option<String> {
         format!(
             "your data stay reachable during an outage. If they are on the lock's server, the outage delays \
              a write as a pause does, and the lock tolerates at most {}",
-            words::stands(pause)
+            words::tolerance(pause)
         )
     })
 }
 
 /// Describes hold times, response times, and whether owners obey their deadline.
-fn habits(advice: &Advice, advised: &AdviceResult) -> String {
+fn usage(advice: &Advice, advised: &AdviceResult) -> String {
     let calm = &advised.calm;
     let held = calm.hold.map_or_else(
         || "held for an unknown time".to_owned(),
         |hold| format!("held for up to {}", words::exact(hold)),
     );
-    let looks = if advice.obeys_deadline { ", the owner stops at its deadline" } else { "" };
-    format!("{held}, round trips of up to {}{looks}", calm.round_trip)
+    let obeys = if advice.obeys_deadline { ", the owner stops at its deadline" } else { "" };
+    format!("{held}, round trips of up to {}{obeys}", calm.round_trip)
 }
 
-pub(crate) fn which_lock(advice: &Advice) -> String {
+pub(crate) fn lock_description(advice: &Advice) -> String {
     let lock = advice.variant.descriptor.name;
     let like = advice.variant.preset.as_ref().map_or_else(
         || format!("`{lock}`"),
@@ -147,7 +147,7 @@ pub(crate) fn which_lock(advice: &Advice) -> String {
 }
 
 /// Summarises the pauses read from log files, and the lines that could not be read.
-fn read(advice: &Advice) -> Vec<String> {
+fn log_summaries(advice: &Advice) -> Vec<String> {
     let environment = &advice.environment;
     let samples = [&environment.pause, &environment.unreachable, &environment.round_trip];
     let of = |sample: &TimeSample| {
@@ -172,24 +172,24 @@ fn notes(row: &HazardResult) -> Vec<String> {
     if matches!(row.headroom, Headroom::NotKnown(_) | Headroom::BrokenAnyway) {
         return notes;
     }
-    if let Some(stand) = &row.formula {
-        notes.push(format!("formula: {}{}", stand.arithmetic, outcome(row, stand.limit)));
+    if let Some(formula) = &row.formula {
+        notes.push(format!("formula: {}{}", formula.arithmetic, formula_result(row, formula.limit)));
     }
-    notes.push(searched(row));
+    notes.push(search_note(row));
     if let Some((property, _)) = &row.failing_run {
         notes.push(format!("then {property} breaks: {}", property_name::plain_description(property)));
     }
     notes
 }
 
-fn outcome(row: &HazardResult, limit: ToleratedAmount) -> String {
+fn formula_result(row: &HazardResult, limit: ToleratedAmount) -> String {
     match limit {
         ToleratedAmount::Nothing | ToleratedAmount::Everything => String::new(),
         ToleratedAmount::UpTo(limit) => format!(" = {}", words::value(row.axis, amount(limit))),
     }
 }
 
-fn searched(row: &HazardResult) -> String {
+fn search_note(row: &HazardResult) -> String {
     let places = counted(row.placements as u64, "place");
     let value = |amount| words::value(row.axis, amount);
     let found = match row.searched {
@@ -219,13 +219,14 @@ fn searched(row: &HazardResult) -> String {
     format!("search at {places}: {found}{agree}")
 }
 
-pub fn value(advice: &Advice, advised: &AdviceResult) -> Value {
+/// The advice as one JSON object.
+pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
     let rows = advised.rows.iter().map(|row| {
         json!({
             "hazard": row.hazard,
             "axis": row.axis.map(Axis::word),
             "formula": row.formula,
-            "stands": stands(row),
+            "stands": tolerance(row),
             "safe": match row.measured {
                 MeasuredTolerance::UpTo { safe, .. } | MeasuredTolerance::Everything { tried: safe } => Some(safe),
                 MeasuredTolerance::Nothing => Some(0),
@@ -254,7 +255,7 @@ pub fn value(advice: &Advice, advised: &AdviceResult) -> Value {
         "preset": advice.variant.preset.as_ref().map(|chosen| chosen.preset.name),
         "safe": advised.is_safe(),
         "answer": headline(advice, advised),
-        "say-first": headline::questions(advice, advised).iter().map(|question| question.key).collect::<Vec<_>>(),
+        "say-first": headline::missing_keys(advice, advised).iter().map(|question| question.key).collect::<Vec<_>>(),
         "changes": suggested.collect::<Vec<_>>(),
         "hold": advised.calm.hold,
         "round-trip": advised.calm.round_trip,

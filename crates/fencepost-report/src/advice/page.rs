@@ -1,8 +1,8 @@
 //! The advice as a self-contained HTML page.
 
-use super::{changes, gate, habits, headline, headroom, loss, map, notes, read, stands, words};
-use crate::page::{document, figure};
-use crate::replay::{first_screen, story_of};
+use super::{changes, gate, headline, headroom, log_summaries, loss, map, notes, tolerance, usage, words};
+use crate::page::{document, format};
+use crate::replay::{first_screen, narrative_of};
 use fencepost_explore::Replayed;
 use fencepost_explore::advise::{
     AdviceResult, HazardResult, Headroom, HeadroomLoss, MeasuredTolerance, ToleranceMap,
@@ -17,29 +17,29 @@ pub struct PageExtras<'a> {
     pub story: Option<(&'a Replayed, String)>,
     pub map: Option<&'a ToleranceMap>,
     /// The hazards that failed the headroom check; `None` if neither `--gate` nor `--against` was given.
-    pub undercuts: Option<&'a [HeadroomLoss]>,
+    pub shortfalls: Option<&'a [HeadroomLoss]>,
     /// The command that regenerates the page.
     pub command: String,
 }
 
-pub fn page(advice: &Advice, advised: &AdviceResult, beside: &PageExtras<'_>) -> String {
+pub fn page(advice: &Advice, advised: &AdviceResult, extras: &PageExtras<'_>) -> String {
     let title = advice.title.as_deref().unwrap_or(&advice.variant.name);
     let body = html! {
         main.story {
             (head(advice, advised, title))
             (headrooms(advised))
-            (to_do(advice, advised))
-            @if let Some((replayed, path)) = &beside.story { section #story {
+            (next_steps(advice, advised))
+            @if let Some((replayed, path)) = &extras.story { section #story {
                 h2 { "How it breaks" } (story(advised, replayed, path))
             } }
             @if !advised.losses.is_empty() { section #losses { h2 { "How often this may happen" } (losses(advised)) } }
-            @if let Some(map) = beside.map { section #map { h2 { "Other settings" } (swept(map)) } }
-            @if let Some(undercuts) = beside.undercuts { section #gate {
-                h2 { "CI check" } pre { (gate::verdict(advice, None, undercuts)) }
+            @if let Some(map) = extras.map { section #map { h2 { "Other settings" } (tolerance_map(map)) } }
+            @if let Some(shortfalls) = extras.shortfalls { section #gate {
+                h2 { "CI check" } pre { (gate::verdict(advice, None, shortfalls)) }
             } }
-            section #figures { h2 { "Where the figures come from" } (figures(advised)) }
+            section #figures { h2 { "Where the figures come from" } (derivation(advised)) }
             section #modelled { h2 { "What is simulated" } (modelled(advice, advised)) }
-            section #repeat { h2 { "Run it again" } pre { (beside.command) } details { summary { "The advice file" } pre { (advice.text) } } }
+            section #repeat { h2 { "Run it again" } pre { (extras.command) } details { summary { "The advice file" } pre { (advice.text) } } }
         }
     };
     document(title, &body)
@@ -51,26 +51,26 @@ fn head(advice: &Advice, advised: &AdviceResult, title: &str) -> Markup {
     html! {
         header {
             p.eyebrow { "fencepost advise · " (advice.path) " · " (title) }
-            h1 { "Is this lock safe? " (figure::yes_or_no(word)) }
-            p.verdict { (figure::opening(reason)) }
+            h1 { "Is this lock safe? " (format::yes_or_no(word)) }
+            p.verdict { (format::capitalised(reason)) }
         }
     }
 }
 
 /// Lists what to change, and the figures to add to the advice file. Empty if there is nothing to do.
-fn to_do(advice: &Advice, advised: &AdviceResult) -> Markup {
+fn next_steps(advice: &Advice, advised: &AdviceResult) -> Markup {
     let suggestions = changes::suggestions(advice, advised);
     let remarks = changes::remarks(advice, advised);
-    let questions = headline::questions(advice, advised);
+    let questions = headline::missing_keys(advice, advised);
     html! {
         @if !suggestions.is_empty() || !remarks.is_empty() { section #change {
             h2 { "What to change" }
-            @for suggestion in &suggestions { pre { (suggestion.code) } p { (figure::opening(&suggestion.reason)) } }
-            @if !remarks.is_empty() { ul { @for line in &remarks { li { (figure::opening(line)) } } } }
+            @for suggestion in &suggestions { pre { (suggestion.code) } p { (format::capitalised(&suggestion.reason)) } }
+            @if !remarks.is_empty() { ul { @for line in &remarks { li { (format::capitalised(line)) } } } }
         } }
         @if !questions.is_empty() { section #questions {
             h2 { "Add to " (advice.path) }
-            dl.words { @for question in &questions { dt { code { (question.example) } } dd { (question.why) "; in " code { (question.place(advice)) } } } }
+            dl.words { @for question in &questions { dt { code { (question.example) } } dd { (question.why) "; in " code { (question.table_name(advice)) } } } }
         } }
     }
 }
@@ -80,13 +80,13 @@ fn headrooms(advised: &AdviceResult) -> Markup {
     html! {
         div.scroll { table.stack {
             thead { tr {
-                (figure::headings(&["hazard", "tolerated", "yours"]))
+                (format::headings(&["hazard", "tolerated", "yours"]))
                 th.plot scope="col" { "" } th scope="col" { "headroom" }
             } }
             tbody { @for row in &advised.rows { tr {
                 th scope="row" { (row.hazard.word()) }
-                td data-label="tolerated" { (stands(row)) }
-                td data-label="yours" { (headline::yours(row)) }
+                td data-label="tolerated" { (tolerance(row)) }
+                td data-label="yours" { (headline::user_amount(row)) }
                 td.plot { (bar(row)) }
                 td data-label="headroom" { @if matches!(row.headroom, Headroom::None | Headroom::Short(_) | Headroom::BrokenAnyway | Headroom::NotPromised) { strong.bad { (headroom(row)) } } @else { (headroom(row)) } }
             } } }
@@ -97,7 +97,7 @@ fn headrooms(advised: &AdviceResult) -> Markup {
 const WIDTH: u64 = 160;
 
 fn bar(row: &HazardResult) -> Markup {
-    let (stood, open) = match row.measured {
+    let (tolerated, is_unlimited) = match row.measured {
         // Draw an empty bar: a search that happened to find no harm must not look like a tolerance.
         _ if matches!(row.headroom, Headroom::NotPromised | Headroom::None) => (0, false),
         MeasuredTolerance::Everything { .. } => (u64::MAX, true),
@@ -108,15 +108,18 @@ fn bar(row: &HazardResult) -> Markup {
         }
     };
     let yours = row.user_amount.unwrap_or(0);
-    let whole =
-        if open { yours.max(1).saturating_mul(2) } else { (stood.max(yours).max(1)).saturating_mul(6) / 5 };
-    let place = |value: u64| (u128::from(value.min(whole)) * u128::from(WIDTH) / u128::from(whole)) as u64;
-    let label = format!("tolerated {}, yours {}", stands(row), words::of_hazard(row.hazard, yours));
+    let whole = if is_unlimited {
+        yours.max(1).saturating_mul(2)
+    } else {
+        (tolerated.max(yours).max(1)).saturating_mul(6) / 5
+    };
+    let position = |value: u64| (u128::from(value.min(whole)) * u128::from(WIDTH) / u128::from(whole)) as u64;
+    let label = format!("tolerated {}, yours {}", tolerance(row), words::hazard_amount(row.hazard, yours));
     html! {
         svg viewBox={ "0 0 " (WIDTH) " 14" } role="img" aria-label=(label) preserveAspectRatio="none" {
             rect.headroom-back x="0" y="3" width=(WIDTH) height="8" rx="2" {}
-            rect.headroom-bar x="0" y="3" width=(if open { WIDTH } else { place(stood) }) height="8" rx="2" {}
-            @if row.user_amount.is_some() { rect.headroom-yours x=(place(yours).min(WIDTH - 2)) y="0" width="2" height="14" {} }
+            rect.headroom-bar x="0" y="3" width=(if is_unlimited { WIDTH } else { position(tolerated) }) height="8" rx="2" {}
+            @if row.user_amount.is_some() { rect.headroom-yours x=(position(yours).min(WIDTH - 2)) y="0" width="2" height="14" {} }
         }
     }
 }
@@ -127,12 +130,12 @@ fn story(advised: &AdviceResult, replayed: &Replayed, path: &str) -> Markup {
             p { "The shortest run that shows it, with a " strong { (headline::noun(row.hazard)) } "." }
         }
         (first_screen(replayed).0)
-        ol.events { @for sentence in story_of(replayed) { li { (figure::sentence(&sentence)) } } }
+        ol.events { @for sentence in narrative_of(replayed) { li { (format::sentence(&sentence)) } } }
         pre { "fencepost replay " (path) }
     }
 }
 
-fn figures(advised: &AdviceResult) -> Markup {
+fn derivation(advised: &AdviceResult) -> Markup {
     html! {
         p {
             "Each figure was found in two ways: by a formula, and by a search that put the fault at every place of \
@@ -155,7 +158,7 @@ fn losses(advised: &AdviceResult) -> Markup {
     }
 }
 
-fn swept(map: &ToleranceMap) -> Markup {
+fn tolerance_map(map: &ToleranceMap) -> Markup {
     let (across, values) = &map.across;
     html! {
         p { "What the lock tolerates of " (map.hazard.word()) " by the formula; ✗ where the search found harm at "
@@ -182,11 +185,11 @@ fn modelled(advice: &Advice, advised: &AdviceResult) -> Markup {
         p {
             "The lock and its servers are models, with your settings. This page is about these settings, not about \
              bugs in the "
-            "code of a library. The lock is " (habits(advice, advised)) "."
-            @for assumed in advised.calm.assumed.iter().chain(&read(advice)) { " " (figure::opening(assumed)) "." }
+            "code of a library. The lock is " (usage(advice, advised)) "."
+            @for assumed in advised.calm.assumed.iter().chain(&log_summaries(advice)) { " " (format::capitalised(assumed)) "." }
         }
         dl.words {
-            dt { (descriptor.name) } dd { (figure::sentence(descriptor.about)) " Left out: " (descriptor.not_modelled) "." }
+            dt { (descriptor.name) } dd { (format::sentence(descriptor.about)) " Left out: " (descriptor.not_modelled) "." }
             @if let Some(chosen) = &advice.variant.preset {
                 dt { (chosen.preset.name) }
                 dd {

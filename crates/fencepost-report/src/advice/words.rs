@@ -35,7 +35,7 @@ pub(super) fn long(span: Span) -> String {
 }
 
 /// Formats an amount of a hazard in its unit: a duration, a drift or a count.
-pub(crate) fn of_hazard(hazard: Hazard, amount: u64) -> String {
+pub(crate) fn hazard_amount(hazard: Hazard, amount: u64) -> String {
     match hazard {
         Hazard::Drift => value(Some(Axis::DriftPpm), amount),
         Hazard::LostReply => value(Some(Axis::LossCount), amount),
@@ -55,7 +55,7 @@ fn time(nanos: u64) -> String {
 }
 
 /// Says how much of the hazard the lock tolerates.
-pub fn stands(row: &HazardResult) -> String {
+pub fn tolerance(row: &HazardResult) -> String {
     match row.measured {
         MeasuredTolerance::NotTried if matches!(row.headroom, Headroom::NotKnown(_)) => {
             "not known".to_owned()

@@ -16,20 +16,30 @@ pub fn annotations(findings: &[CiFinding], file: &dyn Fn(&str) -> Option<String>
 }
 
 fn annotation(finding: &CiFinding, file: &dyn Fn(&str) -> Option<String>) -> String {
-    let word = if finding.status == RowStatus::Unclear { "warning" } else { "error" };
+    let level = if finding.status == RowStatus::Unclear { "warning" } else { "error" };
     let CiFinding { scenario, variant, title, text, next, line, .. } = finding;
     let title = format!("{scenario}/{variant}: {title}");
-    at_line(word, file(&finding.path).as_deref(), *line, &title, &format!("{text}\nNext  {next}"))
+    annotation_at(level, file(&finding.path).as_deref(), *line, &title, &format!("{text}\nNext  {next}"))
 }
 
 /// Formats an `error` or `warning`. `file` is relative to the root of the repository.
-pub(crate) fn at_line(word: &str, file: Option<&str>, line: usize, title: &str, message: &str) -> String {
-    let place = file.map(|file| format!("file={},line={line},", property(file))).unwrap_or_default();
-    format!("::{word} {place}title={}::{}\n", property(title), data(message))
+pub(crate) fn annotation_at(
+    level: &str,
+    file: Option<&str>,
+    line: usize,
+    title: &str,
+    message: &str,
+) -> String {
+    let place = file.map(|file| format!("file={},line={line},", escape_parameter(file))).unwrap_or_default();
+    format!("::{level} {place}title={}::{}\n", escape_parameter(title), escape_message(message))
 }
 
 /// Returns one annotation for each safety property that got worse. `file` is as in [`annotations`].
-pub fn worse(comparison: &Comparison, rows: &[StoredRow], file: &dyn Fn(&str) -> Option<String>) -> String {
+pub fn regression_annotations(
+    comparison: &Comparison,
+    rows: &[StoredRow],
+    file: &dyn Fn(&str) -> Option<String>,
+) -> String {
     let finding = |change: &PropertyChange| {
         let is_it =
             |row: &&StoredRow| row.head.scenario == change.scenario && row.head.variant == change.variant;
@@ -37,19 +47,25 @@ pub fn worse(comparison: &Comparison, rows: &[StoredRow], file: &dyn Fn(&str) ->
         let case = change.case.clone().unwrap_or_default();
         let title = format!("{}/{}: {} got worse", change.scenario, change.variant, change.property);
         let text = format!("{}\nNext  fencepost replay {case}", change_in_words(change));
-        Some(at_line("error", file(&row.of.path).as_deref(), row.line_of(&change.property), &title, &text))
+        Some(annotation_at(
+            "error",
+            file(&row.of.path).as_deref(),
+            row.line_of(&change.property),
+            &title,
+            &text,
+        ))
     };
     comparison.worse().filter_map(finding).collect()
 }
 
 /// Escapes the message of a workflow command.
-fn data(text: &str) -> String {
+fn escape_message(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
 /// Escapes a parameter of a workflow command, such as its title.
-fn property(text: &str) -> String {
-    data(text).replace(':', "%3A").replace(',', "%2C")
+fn escape_parameter(text: &str) -> String {
+    escape_message(text).replace(':', "%3A").replace(',', "%2C")
 }
 
 #[cfg(test)]

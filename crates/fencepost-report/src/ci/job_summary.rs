@@ -1,13 +1,13 @@
 //! The summary of a job on GitHub, as Markdown. Unexpected results come first.
 
 use super::finding::{CiFinding, findings};
-use crate::formatting::{counted, escape_markdown, roughly, short, thousands};
+use crate::formatting::{counted, escape_markdown, roughly, short_name, thousands};
 use fencepost_explore::store::StoredRow;
 use fencepost_explore::{NotRepeated, Opinion, RowStatus, Summary};
 
 /// Limits on findings and table rows, because GitHub accepts only 1 MiB per step.
-const FULL: usize = 30;
-const ROWS: usize = 500;
+const MAX_FINDINGS: usize = 30;
+const MAX_ROWS: usize = 500;
 
 /// Summarises a run, or merged partial runs. `command` is the command that repeats it.
 pub fn job_summary(
@@ -24,13 +24,13 @@ pub fn job_summary(
         roughly(summary.virtual_time),
         thousands(summary.as_expected),
         counted(rows.len() as u64, "row"),
-        code(command)
+        inline_code(command)
     );
-    for finding in found.iter().take(FULL) {
+    for finding in found.iter().take(MAX_FINDINGS) {
         text += &describe(finding);
     }
-    if found.len() > FULL {
-        text += &format!("\nand {} more\n", thousands((found.len() - FULL) as u64));
+    if found.len() > MAX_FINDINGS {
+        text += &format!("\nand {} more\n", thousands((found.len() - MAX_FINDINGS) as u64));
     }
     text + &table(rows)
 }
@@ -44,8 +44,8 @@ fn verdict(summary: &Summary, found: &[CiFinding]) -> String {
         None => "as expected".to_owned(),
         Some(RowStatus::Unclear) => format!("{} unclear", counted(found.len() as u64, "finding")),
         Some(_) => {
-            let grave = found.iter().filter(|finding| finding.status > RowStatus::Unclear).count();
-            counted(grave as u64, "unexpected finding")
+            let unexpected = found.iter().filter(|finding| finding.status > RowStatus::Unclear).count();
+            counted(unexpected as u64, "unexpected finding")
         }
     }
 }
@@ -59,8 +59,8 @@ fn describe(finding: &CiFinding) -> String {
         escape_markdown(variant),
         escape_markdown(title),
         lines.join("  \n"),
-        code(path),
-        code(next)
+        inline_code(path),
+        inline_code(next)
     )
 }
 
@@ -69,18 +69,19 @@ fn table(rows: &[StoredRow]) -> String {
     text += "| --- | --- | --- | ---: | --- | --- |\n";
     let mut sorted: Vec<&StoredRow> = rows.iter().collect();
     sorted.sort_by_key(|row| std::cmp::Reverse(row.status));
-    for row in sorted.iter().take(ROWS) {
+    for row in sorted.iter().take(MAX_ROWS) {
         let names = [&row.head.scenario, &row.head.variant, &row.head.lock].map(|name| escape_markdown(name));
         let broken = escape_markdown(&broken(row));
-        text += &format!("| {} | {} | {} | {broken} |\n", names.join(" | "), row.runs, word(row.status));
+        text +=
+            &format!("| {} | {} | {} | {broken} |\n", names.join(" | "), row.runs, status_word(row.status));
     }
-    if rows.len() > ROWS {
-        text += &format!("\nand {}\n", counted((rows.len() - ROWS) as u64, "more row"));
+    if rows.len() > MAX_ROWS {
+        text += &format!("\nand {}\n", counted((rows.len() - MAX_ROWS) as u64, "more row"));
     }
     text + "\nCounts are of stress runs, not a probability.\n"
 }
 
-fn word(status: RowStatus) -> &'static str {
+fn status_word(status: RowStatus) -> &'static str {
     match status {
         RowStatus::Ok => "ok",
         RowStatus::Deferred => "deferred",
@@ -97,13 +98,13 @@ fn broken(row: &StoredRow) -> String {
             Opinion::Broke | Opinion::BrokeInsideClaims => "!",
             _ => "",
         };
-        format!("{} {}{mark}", short(&property.property), property.broken)
+        format!("{} {}{mark}", short_name(&property.property), property.broken)
     });
     text.collect::<Vec<_>>().join(", ")
 }
 
 /// Makes text safe to put between backticks.
-fn code(text: &str) -> String {
+fn inline_code(text: &str) -> String {
     text.replace('`', "'").replace(['\n', '\r'], " ")
 }
 
@@ -114,6 +115,6 @@ mod tests {
     #[test]
     fn markup_in_names_is_shown_and_does_nothing() {
         assert_eq!(escape_markdown("a|b <i>@x</i>\n"), r"a\|b &lt;i&gt;&#64;x&lt;/i&gt; ");
-        assert_eq!(code("a`b"), "a'b");
+        assert_eq!(inline_code("a`b"), "a'b");
     }
 }

@@ -7,7 +7,7 @@ mod job_summary;
 mod junit;
 
 pub use finding::{CiFinding, findings};
-pub(crate) use github::at_line;
-pub use github::{annotations, worse};
+pub(crate) use github::annotation_at;
+pub use github::{annotations, regression_annotations};
 pub use job_summary::job_summary;
 pub use junit::{junit, xml};

@@ -1,7 +1,7 @@
 //! The index page of the library survey: a table with each library's answer to each question.
 
 use super::{LibraryDefect, LibraryResult, OmittedLibrary, SurveyGrade, SurveyQuestion, kebab_name};
-use crate::page::{document, figure};
+use crate::page::{document, format};
 use maud::{Markup, html};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -154,7 +154,7 @@ fn limits(omitted: &[OmittedLibrary]) -> Markup {
                 code { "fencepost try" } " does both, with "
                 code { "--copies 3" } " and " code { "--pairs" } "."
             }
-            @for library in omitted { li { (library.name) ": " (figure::sentence(&library.reason)) } }
+            @for library in omitted { li { (library.name) ": " (format::sentence(&library.reason)) } }
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The page of one library: the run behind each answer, and a report for each defect.
 
 use super::{LibraryDefect, LibraryResult, SurveyAnswer, SurveyQuestion, SurveyRun, kebab_name};
-use crate::page::{document, figure};
+use crate::page::{document, format};
 use crate::program::{story_table, story_text};
 use maud::{Markup, html};
 
@@ -13,7 +13,7 @@ pub fn library_page(result: &LibraryResult) -> String {
             header {
                 p.eyebrow { a href="index.html" { "All libraries" } " · measured on " (result.date) }
                 h1 { (title) }
-                p.verdict { (figure::opening(&worker.settings)) ", against " (result.server) "." }
+                p.verdict { (format::capitalised(&worker.settings)) ", against " (result.server) "." }
                 p.note {
                     "w1, w2 and w3 are copies of " a href="#program" { "one program" } ". "
                     code { "cargo xtask programs --all" } " installs it, and "
@@ -46,12 +46,12 @@ fn answer(result: &LibraryResult, answer: &SurveyAnswer) -> Markup {
     html! {
         p.verdict { strong { (answer.marked()) } }
         @if let Some((worst, others)) = answer.runs.split_first() {
-            p { (figure::sentence(&worst.summary)) }
+            p { (format::sentence(&worst.summary)) }
             (story_table(&worst.story))
             pre { (command(result, worst)) }
             @if answer.repeats == Some(false) { p.note { "† A second run with the same fault took another course." } }
             @for run in others {
-                details { summary { (figure::sentence(&run.summary)) } pre { (command(result, run)) } }
+                details { summary { (format::sentence(&run.summary)) } pre { (command(result, run)) } }
             }
         }
     }

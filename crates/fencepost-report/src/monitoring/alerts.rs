@@ -24,9 +24,9 @@ pub fn alert_rules(locks: &[MonitoredLock]) -> String {
     for lock in locks {
         let name = lock.labels.iter().map(|(_, value)| value.as_str()).collect::<Vec<_>>().join("/");
         text += &format!("  - name: {}\n", quoted(&name));
-        let mut alerts = of_promises(lock);
+        let mut alerts = promise_alerts(lock);
         for bound @ Bound { assumption, limit } in assumptions(lock) {
-            match of_assumption(bound) {
+            match assumption_alert(bound) {
                 Some(alert) => alerts.push(alert),
                 None => text += &format!("    # Also assumed, without a rule: {assumption} ({limit}).\n"),
             }
@@ -43,7 +43,7 @@ pub fn alert_rules(locks: &[MonitoredLock]) -> String {
     text
 }
 
-fn of_promises(lock: &MonitoredLock) -> Vec<Alert> {
+fn promise_alerts(lock: &MonitoredLock) -> Vec<Alert> {
     let (rules, labels) = (&lock.rules, lock.label_text());
     let above = |name, metric: &str, limit: Span, summary| {
         let query = format!("lock_{metric}_max_seconds{{{labels}}} > {}", limit.as_millis() as f64 / 1e3);
@@ -88,7 +88,7 @@ fn assumptions(lock: &MonitoredLock) -> &[Bound] {
 
 /// Builds an alert that fires when an assumption of the lock is exceeded; `None` if no common metric shows
 /// that.
-fn of_assumption(bound: &Bound) -> Option<Alert> {
+fn assumption_alert(bound: &Bound) -> Option<Alert> {
     // Two clocks may be off in opposite directions, so each gets half of the limit.
     let (name, query) = match (bound.assumption, bound.limit) {
         (Assumption::BoundedDrift, Quantity::Ppm(ppm @ 1..)) => (

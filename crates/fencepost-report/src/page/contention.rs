@@ -1,7 +1,7 @@
 //! The page that shows locks under 1 to 10,000 contenders.
 
 use super::document;
-use super::figure::{counted, headings, share, thousands, time, time_cell};
+use super::format::{counted, headings, share, thousands, time, time_cell};
 use super::plot::{Curve, Panel, PlotAxis};
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_explore::CROWDS;

@@ -10,11 +10,11 @@ use fencepost_explore::store::{RowHead, StoredRow};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Variants in fewer scenarios than this are not compared.
-const SCENARIOS: usize = 3;
+const MIN_SCENARIOS: usize = 3;
 
 /// The lock variants that a report compares, in the order of the stored results.
 pub struct Contest<'a> {
-    pub reading: &'a LoadedRun,
+    pub loaded: &'a LoadedRun,
     pub contestants: Vec<Contestant<'a>>,
     /// The scenario without faults. If there are several, the one with the most runs.
     pub calm: Option<&'a str>,
@@ -28,35 +28,35 @@ pub struct Contestant<'a> {
     pub head: &'a RowHead,
     pub rows: Vec<usize>,
     /// Whether this is the first variant with its lock and settings. Later ones have the same costs.
-    pub is_first_of_its_kind: bool,
+    pub is_new_configuration: bool,
 }
 
 impl<'a> Contest<'a> {
     /// Selects the lock variants to compare in a stored run. There may be none.
-    pub fn of(reading: &'a LoadedRun) -> Contest<'a> {
+    pub fn of(loaded: &'a LoadedRun) -> Contest<'a> {
         let mut variants: Vec<Vec<usize>> = Vec::new();
-        let head = |rows: &[usize]| &reading.rows[rows[0]].head;
-        for (place, row) in reading.rows.iter().enumerate().filter(|(_, row)| !row.of.is_pattern()) {
+        let head = |rows: &[usize]| &loaded.rows[rows[0]].head;
+        for (index, row) in loaded.rows.iter().enumerate().filter(|(_, row)| !row.of.is_pattern()) {
             match variants.iter_mut().find(|rows| is_same(head(rows), &row.head)) {
-                Some(rows) => rows.push(place),
-                None => variants.push(vec![place]),
+                Some(rows) => rows.push(index),
+                None => variants.push(vec![index]),
             }
         }
         let mut contestants: Vec<Contestant<'a>> = Vec::new();
         for rows in
-            variants.into_iter().filter(|rows| rows.len() >= SCENARIOS && head(rows).defects.is_empty())
+            variants.into_iter().filter(|rows| rows.len() >= MIN_SCENARIOS && head(rows).defects.is_empty())
         {
             let head = head(&rows);
-            let is_first_of_its_kind = !contestants.iter().any(|known| costs_the_same(known.head, head));
-            contestants.push(Contestant { name: &head.variant, head, rows, is_first_of_its_kind });
+            let is_new_configuration = !contestants.iter().any(|known| costs_the_same(known.head, head));
+            contestants.push(Contestant { name: &head.variant, head, rows, is_new_configuration });
         }
         if contestants.len() < 2 {
             contestants.clear();
         }
-        let mut contest = Contest { reading, contestants, calm: None, paired: BTreeMap::new() };
-        let calm = reading.compared().filter(|id| contest.is_calm(id));
-        contest.calm = calm.rev().max_by_key(|id| reading.rows_of(id).map(|row| row.runs).sum::<u64>());
-        for scenario in &reading.head.scenarios {
+        let mut contest = Contest { loaded, contestants, calm: None, paired: BTreeMap::new() };
+        let calm = loaded.compared().filter(|id| contest.is_calm(id));
+        contest.calm = calm.rev().max_by_key(|id| loaded.rows_of(id).map(|row| row.runs).sum::<u64>());
+        for scenario in &loaded.head.scenarios {
             contest.paired.insert(&scenario.id, contest.seeds_of(&scenario.id));
         }
         contest
@@ -67,47 +67,47 @@ impl<'a> Contest<'a> {
     }
 
     /// One variant for each distinct combination of lock and settings.
-    pub fn kinds(&self) -> impl Iterator<Item = &Contestant<'a>> {
-        self.contestants.iter().filter(|one| one.is_first_of_its_kind)
+    pub fn configurations(&self) -> impl Iterator<Item = &Contestant<'a>> {
+        self.contestants.iter().filter(|one| one.is_new_configuration)
     }
 
-    pub fn families(&self) -> Vec<(&'a str, Vec<&Contestant<'a>>)> {
-        families(self.kinds())
+    pub fn by_lock(&self) -> Vec<(&'a str, Vec<&Contestant<'a>>)> {
+        by_lock(self.configurations())
     }
 
-    pub fn row(&self, place: usize) -> &'a StoredRow {
-        &self.reading.rows[place]
+    pub fn row(&self, index: usize) -> &'a StoredRow {
+        &self.loaded.rows[index]
     }
 
     /// The fault-free scenarios other than the main one (`calm`). They differ in the number of contenders.
-    pub fn crowds(&self) -> impl Iterator<Item = &'a str> + '_ {
-        self.reading.compared().filter(|id| self.is_calm(id) && Some(*id) != self.calm)
+    pub fn contention_scenarios(&self) -> impl Iterator<Item = &'a str> + '_ {
+        self.loaded.compared().filter(|id| self.is_calm(id) && Some(*id) != self.calm)
     }
 
     fn is_calm(&self, scenario: &str) -> bool {
-        self.reading.rows_of(scenario).all(|row| row.faults.is_empty())
+        self.loaded.rows_of(scenario).all(|row| row.faults.is_empty())
     }
 
     /// The scenario's seeds on which locks are compared: those in which each fault took effect for every lock
     /// that it applies to.
     fn seeds_of(&self, scenario: &str) -> BTreeSet<u64> {
         let places = self.contestants.iter().flat_map(|one| &one.rows).copied();
-        let theirs =
-            places.filter(|place| self.row(*place).head.scenario == scenario && self.takes_part(*place));
-        let fired = theirs.map(|place| self.reading.measured[place].iter().filter(|run| run.fired));
+        let theirs = places
+            .filter(|index| self.row(*index).head.scenario == scenario && self.all_faults_fired(*index));
+        let fired = theirs.map(|index| self.loaded.measured[index].iter().filter(|run| run.fired));
         let seeds = fired.map(|runs| runs.map(|run| run.seed).collect::<BTreeSet<u64>>());
         seeds.reduce(|common, more| &common & &more).unwrap_or_default()
     }
 
     /// Whether each kind of fault fired at least once for this scenario variant. If not, it has no say in
     /// which seeds are compared; otherwise one stuck lock would rule out every seed.
-    fn takes_part(&self, place: usize) -> bool {
-        self.row(place).faults.iter().all(|fault| fault.fired > 0)
+    fn all_faults_fired(&self, index: usize) -> bool {
+        self.row(index).faults.iter().all(|fault| fault.fired > 0)
     }
 
     /// The number of seeds of a scenario that are compared, and the number that were run.
-    pub fn pairs(&self, scenario: &str) -> (usize, u64) {
-        let of = self.reading.rows_of(scenario).map(|row| row.runs).max();
+    pub fn compared_seeds(&self, scenario: &str) -> (usize, u64) {
+        let of = self.loaded.rows_of(scenario).map(|row| row.runs).max();
         (self.paired.get(scenario).map_or(0, BTreeSet::len), of.unwrap_or(0))
     }
 
@@ -116,31 +116,31 @@ impl<'a> Contest<'a> {
         contestant: &'s Contestant<'a>,
         scenario: &'s str,
     ) -> impl Iterator<Item = &'a RunMeasurements> + use<'s, 'a> {
-        let place = contestant.rows.iter().find(|place| self.row(**place).head.scenario == scenario);
+        let index = contestant.rows.iter().find(|index| self.row(**index).head.scenario == scenario);
         let measured =
-            place.filter(|place| self.takes_part(**place)).map(|place| &self.reading.measured[*place]);
+            index.filter(|index| self.all_faults_fired(**index)).map(|index| &self.loaded.measured[*index]);
         let seeds = self.paired.get(scenario);
         measured.into_iter().flatten().filter(move |run| seeds.is_some_and(|seeds| seeds.contains(&run.seed)))
     }
 
     /// A variant's runs in all scenarios with faults, limited to the seeds on which locks are compared.
-    pub fn stressed<'s>(
+    pub fn runs_with_faults<'s>(
         &'s self,
         contestant: &'s Contestant<'a>,
     ) -> impl Iterator<Item = &'a RunMeasurements> + use<'s, 'a> {
-        let faulty = self.reading.compared().filter(|id| !self.is_calm(id));
+        let faulty = self.loaded.compared().filter(|id| !self.is_calm(id));
         faulty.flat_map(move |scenario| self.runs(contestant, scenario))
     }
 
     /// The number of a variant's runs that violated at least one of these properties.
     pub fn broken(&self, contestant: &Contestant<'_>, properties: &[&str]) -> u64 {
-        let measured = contestant.rows.iter().flat_map(|place| &self.reading.measured[*place]);
+        let measured = contestant.rows.iter().flat_map(|index| &self.loaded.measured[*index]);
         measured.filter(|run| run.breaks(properties)).count() as u64
     }
 }
 
 /// Groups the compared variants by lock.
-pub fn families<'s, 'a: 's>(
+pub fn by_lock<'s, 'a: 's>(
     contestants: impl Iterator<Item = &'s Contestant<'a>>,
 ) -> Vec<(&'a str, Vec<&'s Contestant<'a>>)> {
     let all: Vec<_> = contestants.collect();

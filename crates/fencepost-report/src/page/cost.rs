@@ -34,8 +34,8 @@ impl GrantCost {
         fairness.sort_unstable();
         Some(GrantCost {
             grants,
-            messages: each(sum(|run| run.rest.messages)),
-            syncs: each(sum(|run| run.rest.syncs)),
+            messages: each(sum(|run| run.measures.messages)),
+            syncs: each(sum(|run| run.measures.syncs)),
             median_us: u64::from(quantile(&took, 50)?),
             p99_us: u64::from(quantile(&took, 99)?),
             fairness_ppm: quantile(&fairness, 50),
@@ -54,7 +54,7 @@ pub struct RecoveryTimes {
 
 /// A crash counts towards recovery times only if the run continues for at least this many microseconds after
 /// it.
-pub const LEFT_US: u64 = 6_000_000;
+pub const MIN_REMAINING_US: u64 = 6_000_000;
 
 /// Whether this fault kills a process or a machine.
 fn is_death(word: &str) -> bool {
@@ -62,16 +62,17 @@ fn is_death(word: &str) -> bool {
 }
 
 impl RecoveryTimes {
-    /// Collects recovery times from runs without other kinds of faults. Skips crashes less than [`LEFT_US`]
+    /// Collects recovery times from runs without other kinds of faults. Skips crashes less than [`MIN_REMAINING_US`]
     /// before the final fault-free period, because their recovery may have been cut off.
     pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>, of: Bereft, deaths: &[Death]) -> Self {
         let mut recoveries = RecoveryTimes::default();
         let runs = contest
-            .stressed(contestant)
-            .filter(|run| run.rest.windows.iter().all(|window| is_death(&window.word)));
+            .runs_with_faults(contestant)
+            .filter(|run| run.measures.windows.iter().all(|window| is_death(&window.word)));
         for run in runs {
-            let crashes = run.rest.recoveries.iter().filter(|it| it.of == of && deaths.contains(&it.death));
-            for crash in crashes.filter(|crash| crash.at_us + LEFT_US <= run.rest.until_us) {
+            let crashes =
+                run.measures.recoveries.iter().filter(|it| it.of == of && deaths.contains(&it.death));
+            for crash in crashes.filter(|crash| crash.at_us + MIN_REMAINING_US <= run.measures.until_us) {
                 recoveries.took_us.extend(crash.took_us);
                 recoveries.never += u64::from(crash.took_us.is_none());
             }
@@ -117,7 +118,7 @@ mod tests {
     /// Crashes without a recovery count as the slowest. Otherwise a lock that rarely recovers would look
     /// fast.
     #[test]
-    fn who_never_came_back_is_counted_as_the_slowest() {
+    fn crashes_without_a_recovery_count_as_the_slowest() {
         let recoveries = RecoveryTimes { took_us: vec![5, 7], never: 3 };
         assert_eq!((recoveries.count(), recoveries.quantile(40)), (5, Some(7)));
         assert_eq!(recoveries.quantile(50), None);

@@ -1,19 +1,19 @@
 //! A decision record in Markdown, in the format of MADR (Markdown Any Decision Records): context,
 //! drivers, options, outcome, consequences, and how to confirm it.
 
-use super::figure::{list, thousands};
+use super::format::{list, thousands};
 use super::recommendation::{LockResults, Requirement};
-use super::summary::{KEY, OUTSIDE, broke, costs, names};
+use super::summary::{EXTERNAL_WORK, IDEMPOTENCY_ADVICE, costs, failure_shares, names};
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::formatting::escape_markdown;
 use std::collections::BTreeSet;
 
 /// Writes a draft decision record with the measurements filled in. The choice is left to the reader.
-pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
-    let report = ReportContext::of(reading, sheets, None);
+pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
+    let report = ReportContext::of(loaded, sheets, None);
     let (command, runs, version) =
-        (reading.head.asked.command(), thousands(reading.runs()), &reading.head.version);
-    let status = match reading.unexpected().len() {
+        (loaded.head.asked.command(), thousands(loaded.runs()), &loaded.head.version);
+    let status = match loaded.unexpected().len() {
         0 => "In the runs below nothing happened that their scenarios do not expect.".to_owned(),
         bad => format!("{bad} rows of the runs below are not as their scenarios expect: look at them first."),
     };
@@ -36,22 +36,26 @@ pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
     }
     text += "| lock | cost | in runs with faults |\n| --- | --- | --- |\n";
     for record in &report.records {
-        text += &format!("| {} | {} | {} |\n", escape_markdown(record.name), costs(record), broke(record));
+        let name = escape_markdown(record.name);
+        text += &format!("| {name} | {} | {} |\n", costs(record), failure_shares(record));
     }
     text += "\n## Decision outcome\n\nOne of these, by what the work touches:\n\n";
-    text += &format!("- {OUTSIDE}: no lock is enough, {KEY}.\n");
-    for (need, question) in Requirement::ALL {
-        let picks = report.picks(need);
+    text += &format!("- {EXTERNAL_WORK}: no lock is enough, {IDEMPOTENCY_ADVICE}.\n");
+    for (requirement, question) in Requirement::ALL {
+        let picks = report.picks(requirement);
         text += &match picks.first() {
             None => format!("- {question}: none of these will do.\n"),
-            Some(record) => format!("- {question}: {}. {}\n", names(&picks), rests(need, record)),
+            Some(record) => {
+                format!("- {question}: {}. {}\n", names(&picks), assumption_sentence(requirement, record))
+            }
         };
     }
     text += "\n### Consequences\n\n";
     let mut seen = BTreeSet::new();
-    let picked = Requirement::ALL.iter().flat_map(|(need, _)| report.picks(*need));
+    let picked = Requirement::ALL.iter().flat_map(|(requirement, _)| report.picks(*requirement));
     for record in picked.filter(|record| seen.insert(record.name)) {
-        text += &format!("- {}: {}; {}.\n", escape_markdown(record.name), costs(record), broke(record));
+        text +=
+            &format!("- {}: {}; {}.\n", escape_markdown(record.name), costs(record), failure_shares(record));
     }
     text + &format!(
         "- The assumptions above are now ours to keep: pauses, clocks, what survives a restart, and a resource \
@@ -62,10 +66,11 @@ pub fn decision(reading: &LoadedRun, sheets: &DataSheets) -> String {
     )
 }
 
-fn rests(need: Requirement, record: &LockResults<'_>) -> String {
-    let place = usize::from(need != Requirement::Efficiency);
-    let assumptions = record.rests_on[place].iter().flatten().map(|one| one.name_and_meaning().0.to_owned());
-    let gate = record.gate.filter(|_| need != Requirement::Efficiency);
+fn assumption_sentence(requirement: Requirement, record: &LockResults<'_>) -> String {
+    let index = usize::from(requirement != Requirement::Efficiency);
+    let assumptions =
+        record.assumptions[index].iter().flatten().map(|one| one.name_and_meaning().0.to_owned());
+    let gate = record.gate.filter(|_| requirement != Requirement::Efficiency);
     let gate = gate.map(|gate| format!("the resource checks (gate `{gate}`)"));
     let all: Vec<String> = gate.into_iter().chain(assumptions).collect();
     if all.is_empty() {

@@ -32,7 +32,7 @@ pub struct RunMeasurements {
     pub by_owner: Vec<u64>,
     pub broken: Vec<String>,
     /// All other measurements. `grants` is empty here, because `waits` replaces it.
-    pub rest: Measures,
+    pub measures: Measures,
 }
 
 /// A granted acquire.
@@ -50,7 +50,7 @@ impl LoadedRun {
     pub fn of(stored: &StoredSweep) -> Result<LoadedRun, Refused> {
         let mut measured: Vec<Vec<RunMeasurements>> = vec![Vec::new(); stored.head.rows.len()];
         let whole =
-            stored.count_runs_with(&mut |place, run| measured[place].extend(RunMeasurements::of(run)))?;
+            stored.count_runs_with(&mut |index, run| measured[index].extend(RunMeasurements::of(run)))?;
         let (head, cases) = (stored.head.clone(), stored.cases()?);
         let (rows, missing, torn) = (whole.rows, whole.missing, whole.torn);
         Ok(LoadedRun { head, rows, missing, torn, measured, cases })
@@ -58,9 +58,9 @@ impl LoadedRun {
 
     /// Returns the diagram of a case as SVG, if it was stored.
     pub fn lanes(&self, scenario: &str, variant: &str, seed: u64) -> Option<String> {
-        let of_it =
+        let is_wanted =
             |case: &CaseHead| case.scenario == scenario && case.variant == variant && case.seed == seed;
-        let (folder, _) = self.cases.iter().find(|(_, case)| of_it(case))?;
+        let (folder, _) = self.cases.iter().find(|(_, case)| is_wanted(case))?;
         fs::read_to_string(folder.join("lanes.svg")).ok()
     }
 
@@ -88,8 +88,8 @@ impl RunMeasurements {
     pub(super) fn of(run: &StoredRun) -> Option<RunMeasurements> {
         let measures = run.measures.as_ref()?;
         let waits = measures.grants.iter().map(|grant| GrantedAcquire {
-            at_ms: small(grant.at_us / 1_000),
-            took_us: small(grant.took_us),
+            at_ms: saturating_u32(grant.at_us / 1_000),
+            took_us: saturating_u32(grant.took_us),
             under_fault: grant.under_fault,
         });
 
@@ -99,14 +99,14 @@ impl RunMeasurements {
             waits: waits.collect(),
             by_owner: measures.grants_by_owner(),
             broken: run.broken.iter().map(|violation| violation.property.clone()).collect(),
-            rest: Measures { grants: Vec::new(), ..measures.clone() },
+            measures: Measures { grants: Vec::new(), ..measures.clone() },
         })
     }
 
     /// A lower bound on acquires that were never granted: those that ended without a grant, or the
     /// owners that never got the lock, whichever is larger.
     pub fn never_served(&self) -> u64 {
-        let ended = self.rest.gave_up + self.rest.refused + self.rest.unknown;
+        let ended = self.measures.gave_up + self.measures.refused + self.measures.unknown;
         let without = self.by_owner.iter().filter(|grants| **grants == 0).count() as u64;
         ended.max(without)
     }
@@ -117,6 +117,6 @@ impl RunMeasurements {
     }
 }
 
-fn small(number: u64) -> u32 {
+fn saturating_u32(number: u64) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

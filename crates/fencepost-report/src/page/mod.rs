@@ -15,7 +15,7 @@ mod contest;
 mod cost;
 mod data_sheets;
 mod decision;
-pub(crate) mod figure;
+pub(crate) mod format;
 mod loaded_run;
 mod plot;
 mod recommendation;
@@ -43,7 +43,7 @@ pub fn sections() -> impl Iterator<Item = (&'static str, &'static str)> {
 
 /// The data that sections are built from.
 pub(crate) struct ReportContext<'a> {
-    pub reading: &'a LoadedRun,
+    pub loaded: &'a LoadedRun,
     pub sheets: &'a DataSheets,
     pub contest: Contest<'a>,
     /// The measurements of each compared lock, in the order of `Contest::contestants`.
@@ -53,32 +53,32 @@ pub(crate) struct ReportContext<'a> {
 
 impl<'a> ReportContext<'a> {
     pub fn of(
-        reading: &'a LoadedRun,
+        loaded: &'a LoadedRun,
         sheets: &'a DataSheets,
         against: Option<&'a LoadedRun>,
     ) -> ReportContext<'a> {
-        let contest = Contest::of(reading);
+        let contest = Contest::of(loaded);
         let records = contest.contestants.iter().map(|one| LockResults::of(&contest, one, sheets)).collect();
-        ReportContext { reading, sheets, contest, records, against }
+        ReportContext { loaded, sheets, contest, records, against }
     }
 
-    fn picks(&self, need: Requirement) -> Vec<&LockResults<'a>> {
-        recommendation::picks(need, &self.records)
+    fn picks(&self, requirement: Requirement) -> Vec<&LockResults<'a>> {
+        recommendation::picks(requirement, &self.records)
     }
 }
 
 /// Renders the report on a stored run. `against` is an earlier run to compare it with.
-pub fn page(reading: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
-    let report = ReportContext::of(reading, sheets, against);
+pub fn page(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
+    let report = ReportContext::of(loaded, sheets, against);
 
     let body = html! {
         (hatching())
         main {
-            (section::first(&report))
+            (section::header(&report))
             // Put each anchor inside its `details` element, so that following a link expands the section.
             @for Section { anchor, title, render } in section::SECTIONS {
                 @if let Some(body) = render(&report) {
-                    details.section open[*anchor == "unexpected" && !reading.unexpected().is_empty()] {
+                    details.section open[*anchor == "unexpected" && !loaded.unexpected().is_empty()] {
                         summary { h2 { (title) } }
                         div id=(anchor) { (body) }
                     }

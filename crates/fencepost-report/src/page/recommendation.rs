@@ -74,13 +74,13 @@ pub struct LockResults<'a> {
     pub server: RecoveryTimes,
     /// The assumptions behind two of the lock's claims: that only one owner thinks it holds the lock, and
     /// that data stays undamaged. `None` if unknown or not claimed.
-    pub rests_on: [Option<BTreeSet<Assumption>>; 2],
+    pub assumptions: [Option<BTreeSet<Assumption>>; 2],
     /// The assumptions that were exceeded in runs with damage. `None` stands for damage that none excuses.
     pub damaged_by: BTreeSet<Option<Assumption>>,
 }
 
 /// The libraries that implement any of these locks, each named once. Empty if no data sheet is known.
-pub fn to_install(picks: &[&LockResults<'_>]) -> Vec<&'static str> {
+pub fn libraries_to_install(picks: &[&LockResults<'_>]) -> Vec<&'static str> {
     distinct(picks.iter().filter_map(|pick| pick.libraries).flatten().copied())
 }
 
@@ -101,8 +101,8 @@ impl<'a> LockResults<'a> {
             libraries: sheet.map(|sheet| (sheet.libraries)(&one.head.settings)),
             machines: sheet.map(|sheet| (sheet.machines)(&one.head.settings).len()),
             server: RecoveryTimes::of(contest, one, Bereft::Server, &[Death::Kill, Death::PowerCut]),
-            rests_on: [&[property_name::EXCLUSIVE_BELIEF][..], &DAMAGE]
-                .map(|properties| rests_on(contest, one, sheets, properties)),
+            assumptions: [&[property_name::EXCLUSIVE_BELIEF][..], &DAMAGE]
+                .map(|properties| assumptions(contest, one, sheets, properties)),
             damaged_by: damaged_by(contest, one),
         }
     }
@@ -119,19 +119,19 @@ impl<'a> LockResults<'a> {
 }
 
 /// The locks to recommend for a requirement. Several mean a tie; none means that no lock qualifies.
-pub fn picks<'r, 'a>(need: Requirement, records: &'r [LockResults<'a>]) -> Vec<&'r LockResults<'a>> {
+pub fn picks<'r, 'a>(requirement: Requirement, records: &'r [LockResults<'a>]) -> Vec<&'r LockResults<'a>> {
     let is_fit = |record: &LockResults<'_>| {
-        let can_be_had = record.libraries.is_none_or(|libraries| !libraries.is_empty());
+        let is_installable = record.libraries.is_none_or(|libraries| !libraries.is_empty());
         let is_gated = record.gate.is_some() && record.damaged == 0 && !record.gets_stuck();
-        can_be_had
-            && match need {
+        is_installable
+            && match requirement {
                 Requirement::Efficiency => record.gate.is_none() && !record.gets_stuck(),
                 Requirement::Correctness => is_gated,
                 Requirement::Available => is_gated && record.server.quantile(50).is_some(),
             }
     };
     let mut fit = records.iter().filter(|record| is_fit(record)).collect();
-    if need == Requirement::Available {
+    if requirement == Requirement::Available {
         keep_least(&mut fit, SAME_RECOVERY, |record| record.server.quantile(50).unwrap_or(u64::MAX));
     }
     keep_least(&mut fit, 0, |record| record.machines.unwrap_or(0) as u64);
@@ -147,7 +147,7 @@ fn keep_least(locks: &mut Vec<&LockResults<'_>>, percent: u64, amount: fn(&LockR
 
 /// The assumptions behind the claims on these properties, over all scenarios whose claims are known. If a
 /// claim has alternative sets of assumptions, the smallest is used.
-fn rests_on(
+fn assumptions(
     contest: &Contest<'_>,
     one: &Contestant<'_>,
     sheets: &DataSheets,
@@ -198,6 +198,6 @@ mod tests {
         let picked = picks(Requirement::Efficiency, &records);
         let names: Vec<_> = picked.iter().map(|record| record.name).collect();
         assert_eq!(names, ["cheap", "nearly as cheap"], "up to 50 % are a tie");
-        assert_eq!(to_install(&picked), ["redsync", "redislock"]);
+        assert_eq!(libraries_to_install(&picked), ["redsync", "redislock"]);
     }
 }

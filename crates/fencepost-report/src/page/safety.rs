@@ -1,7 +1,7 @@
 //! Answers whether the locks of a run are safe.
 
 use super::LoadedRun;
-use super::figure::{counted, of, thousands};
+use super::format::{counted, of, thousands};
 use super::recommendation::DAMAGE;
 use fencepost_explore::store::StoredRow;
 use fencepost_model::property_name;
@@ -15,9 +15,9 @@ pub struct Safety {
 
 impl Safety {
     /// Judges a run. Any harm counts, even if the scenario expects it.
-    pub fn of(reading: &LoadedRun) -> Safety {
+    pub fn of(loaded: &LoadedRun) -> Safety {
         // Ignore variants with planted defects, whose failures say nothing about the real lock.
-        let rows = || reading.rows.iter().filter(|row| row.head.defects.is_empty());
+        let rows = || loaded.rows.iter().filter(|row| row.head.defects.is_empty());
         let worst = rows().filter_map(|row| harm(row).map(|(property, runs)| (runs, property, row)));
         if let Some((runs, property, row)) =
             worst.max_by_key(|(runs, property, _)| (DAMAGE.contains(property), *runs))
@@ -34,8 +34,8 @@ impl Safety {
         }
         let runs = rows().map(|row| row.runs).sum::<u64>();
 
-        let is_finished = reading.head.finished.as_ref().is_some_and(|finished| !finished.stopped);
-        let is_whole = is_finished && reading.missing.is_empty() && !reading.torn;
+        let is_finished = loaded.head.finished.as_ref().is_some_and(|finished| !finished.stopped);
+        let is_whole = is_finished && loaded.missing.is_empty() && !loaded.torn;
         let (word, why) = if runs == 0 {
             ("Not known", "every lock in this run has a bug on purpose".to_owned())
         } else if !is_whole || rows().any(|row| row.crashes > 0 || row.lost.is_some()) {

@@ -1,11 +1,11 @@
 //! A short summary for pull requests, in Markdown.
 
-use super::figure::{counted, either, list, rounded, share, thousands, time};
-use super::recommendation::{LockResults, Requirement, to_install};
+use super::format::{counted, either, list, rounded, share, thousands, time};
+use super::recommendation::{LockResults, Requirement, libraries_to_install};
 use super::safety::Safety;
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::comparison::change_in_words;
-use crate::formatting::{escape_markdown, short};
+use crate::formatting::{escape_markdown, short_name};
 use fencepost_explore::RowStatus;
 use fencepost_explore::store::Comparison;
 use std::fmt::Write;
@@ -14,17 +14,17 @@ use std::fmt::Write;
 const ROWS: usize = 20;
 
 /// Summarises whether the lock is safe or which one to choose, then unexpected results and changes.
-pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
-    let report = ReportContext::of(reading, sheets, against);
-    let bad = reading.unexpected();
-    let rows = counted(reading.rows.len() as u64, "row");
+pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
+    let report = ReportContext::of(loaded, sheets, against);
+    let bad = loaded.unexpected();
+    let rows = counted(loaded.rows.len() as u64, "row");
     let expected = match bad.len() {
         0 => "Everything is as the scenarios expect".to_owned(),
         some => format!("{} not as expected", counted(some as u64, "row")),
     };
-    let runs = thousands(reading.runs());
+    let runs = thousands(loaded.runs());
     let title = if report.contest.is_empty() {
-        let safety = Safety::of(reading);
+        let safety = Safety::of(loaded);
         format!("Is it safe? {}: {}", safety.word, escape_markdown(&safety.why))
     } else {
         "Which lock".to_owned()
@@ -37,7 +37,8 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
             let broken = row.properties.iter().filter(|one| one.opinion.status() >= RowStatus::Unexpected);
             let (mut words, mut seed) = (Vec::new(), None);
             for property in broken {
-                words.push(format!("{} ({} of {})", short(&property.property), property.broken, row.runs));
+                let short = short_name(&property.property);
+                words.push(format!("{short} ({} of {})", property.broken, row.runs));
                 seed = seed.or(property.first);
             }
             let repeat = seed.map(|seed| format!("`fencepost replay {name}@{seed}`")).unwrap_or_default();
@@ -49,7 +50,7 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
         text.push('\n');
     }
     if let Some(baseline) = against {
-        let comparison = Comparison::of(&baseline.rows, &reading.rows);
+        let comparison = Comparison::of(&baseline.rows, &loaded.rows);
         let (changed, worse) = (comparison.changes.len() as u64, comparison.worse().count());
         let _ =
             writeln!(text, "Against the baseline: {}, {worse} for the worse.\n", counted(changed, "change"));
@@ -68,14 +69,15 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
             text,
             "| the work touches | take | cost | in runs with faults |\n| --- | --- | --- | --- |"
         );
-        let _ = writeln!(text, "| {} | **no lock is enough**: {KEY} | | |", OUTSIDE.to_lowercase());
-        for (need, question) in Requirement::ALL {
-            let picks = report.picks(need);
-            let (name, cost, broke) = picks.first().map_or_else(
+        let external = EXTERNAL_WORK.to_lowercase();
+        let _ = writeln!(text, "| {external} | **no lock is enough**: {IDEMPOTENCY_ADVICE} | | |");
+        for (requirement, question) in Requirement::ALL {
+            let picks = report.picks(requirement);
+            let (name, cost, failures) = picks.first().map_or_else(
                 || ("none of these".to_owned(), String::new(), String::new()),
-                |record| (names(&picks), costs(record), broke(record)),
+                |record| (names(&picks), costs(record), failure_shares(record)),
             );
-            let _ = writeln!(text, "| {} | {name} | {cost} | {broke} |", question.to_lowercase());
+            let _ = writeln!(text, "| {} | {name} | {cost} | {failures} |", question.to_lowercase());
         }
         let _ = writeln!(text, "\nOf stress runs, not a probability; servers are models.");
     }
@@ -83,15 +85,15 @@ pub fn summary(reading: &LoadedRun, sheets: &DataSheets, against: Option<&Loaded
 }
 
 /// The description of work with external effects, which no lock protects.
-pub(super) const OUTSIDE: &str = "It charges a card, sends mail or calls a partner";
-pub(super) const KEY: &str =
+pub(super) const EXTERNAL_WORK: &str = "It charges a card, sends mail or calls a partner";
+pub(super) const IDEMPOTENCY_ADVICE: &str =
     "send a key with each job that stays the same when it is tried again (`Idempotency-Key: order-4711`)";
 
 /// Names the software to install, and the recommended locks as the report calls them. Tied locks are joined
 /// with "or".
 pub(super) fn names(picks: &[&LockResults<'_>]) -> String {
     let names = either(picks.iter().map(|pick| escape_markdown(pick.name)));
-    match to_install(picks) {
+    match libraries_to_install(picks) {
         libraries if libraries.is_empty() => format!("**{names}**"),
         libraries => format!("**{}** (in the report: {names})", either(&libraries)),
     }
@@ -116,7 +118,7 @@ pub(super) fn costs(record: &LockResults<'_>) -> String {
     }
 }
 
-pub(super) fn broke(record: &LockResults<'_>) -> String {
+pub(super) fn failure_shares(record: &LockResults<'_>) -> String {
     let runs = record.runs;
     format!(
         "damage in {} of runs, two holders at once in {}, granted twice in {}",

@@ -18,8 +18,8 @@ const SCENARIOS: [&str; 4] = ["calm", "<script>alert(1)</script>", "dies", "one-
 const VARIANTS: [&str; 3] = ["plain", "\"><b onload='x'>gated", "none|`less`"];
 
 /// The properties that a pause violates in the variant with this index. Only the second one checks tokens.
-fn broken_by_a_pause(place: usize) -> &'static [&'static str] {
-    if place == 1 { &[EXCLUSIVE_BELIEF] } else { &[EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT] }
+fn broken_by_a_pause(index: usize) -> &'static [&'static str] {
+    if index == 1 { &[EXCLUSIVE_BELIEF] } else { &[EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT] }
 }
 
 fn head() -> Head {
@@ -34,18 +34,18 @@ fn head() -> Head {
         seeds: 8,
         within_claims: false,
     };
-    let row = |(scenario, place): (&&str, usize)| {
-        let may_break = if *scenario == "calm" { &[] } else { broken_by_a_pause(place) };
+    let row = |(scenario, index): (&&str, usize)| {
+        let may_break = if *scenario == "calm" { &[] } else { broken_by_a_pause(index) };
         let mut settings = Settings::default();
         settings.set("ttl", SettingValue::Span(Span::from_secs(2)));
-        settings.set("number", SettingValue::Number(place as u64));
+        settings.set("number", SettingValue::Number(index as u64));
         RowHead {
             scenario: (*scenario).to_owned(),
-            variant: VARIANTS[place].to_owned(),
-            lock: format!("lock-{place}"),
+            variant: VARIANTS[index].to_owned(),
+            lock: format!("lock-{index}"),
             settings,
             defects: Vec::new(),
-            gate: if place == 1 { "token" } else { "none" }.to_owned(),
+            gate: if index == 1 { "token" } else { "none" }.to_owned(),
             commit: Commit::AtOnce,
             provider: None,
             use_case: None,
@@ -59,7 +59,7 @@ fn head() -> Head {
         }
     };
     let places =
-        SCENARIOS.iter().flat_map(|scenario| (0..VARIANTS.len()).map(move |place| (scenario, place)));
+        SCENARIOS.iter().flat_map(|scenario| (0..VARIANTS.len()).map(move |index| (scenario, index)));
     Head {
         format: STORE_FORMAT,
         version: "0.0.0".to_owned(),
@@ -92,8 +92,8 @@ fn violation(property: &str) -> StoredViolation {
 }
 
 /// A run with a kill or a pause, depending on the scenario, and with violations on odd seeds.
-fn run(scenario: &str, place: usize, seed: u64) -> StoredRun {
-    let (cost, calm) = (place as u64 + 1, scenario == "calm");
+fn run(scenario: &str, index: usize, seed: u64) -> StoredRun {
+    let (cost, calm) = (index as u64 + 1, scenario == "calm");
     let fault = match scenario {
         "calm" => None,
         "dies" => Some("kill"),
@@ -114,7 +114,7 @@ fn run(scenario: &str, place: usize, seed: u64) -> StoredRun {
     };
     let died =
         Recovery { at_us: 2_000_000, death: Death::Kill, of: Bereft::Server, took_us: Some(900_000 / cost) };
-    let broken = if fault == Some("pause") && seed % 2 == 1 { broken_by_a_pause(place) } else { &[] };
+    let broken = if fault == Some("pause") && seed % 2 == 1 { broken_by_a_pause(index) } else { &[] };
     let fired = |word: &str| StoredFault { word: word.to_owned(), fired: 1, ..StoredFault::default() };
     let measures = Measures {
         until_us: 12_000_000,
@@ -130,7 +130,7 @@ fn run(scenario: &str, place: usize, seed: u64) -> StoredRun {
     };
     StoredRun {
         scenario: scenario.to_owned(),
-        variant: VARIANTS[place].to_owned(),
+        variant: VARIANTS[index].to_owned(),
         seed,
         messages: 800 * cost,
         broken: broken.iter().copied().map(violation).collect(),
@@ -140,14 +140,14 @@ fn run(scenario: &str, place: usize, seed: u64) -> StoredRun {
     }
 }
 
-fn reading() -> LoadedRun {
+fn loaded() -> LoadedRun {
     let head = head();
     let mut counted = RowCounter::new(&head);
     let mut measured = vec![Vec::new(); head.rows.len()];
     for scenario in SCENARIOS {
-        for place in 0..VARIANTS.len() {
+        for index in 0..VARIANTS.len() {
             for seed in 0..8 {
-                let run = run(scenario, place, seed);
+                let run = run(scenario, index, seed);
                 let row = counted.add(&run).expect("the row is there");
                 measured[row].extend(RunMeasurements::of(&run));
             }
@@ -157,16 +157,16 @@ fn reading() -> LoadedRun {
     LoadedRun { head, rows, missing: Vec::new(), torn: false, measured, cases: Vec::new() }
 }
 
-fn page(reading: &LoadedRun, against: Option<&LoadedRun>) -> String {
-    super::page(reading, &DataSheets::default(), against)
+fn page(loaded: &LoadedRun, against: Option<&LoadedRun>) -> String {
+    super::page(loaded, &DataSheets::default(), against)
 }
 
-fn summary(reading: &LoadedRun, against: Option<&LoadedRun>) -> String {
-    super::summary(reading, &DataSheets::default(), against)
+fn summary(loaded: &LoadedRun, against: Option<&LoadedRun>) -> String {
+    super::summary(loaded, &DataSheets::default(), against)
 }
 
 fn whole_page() -> String {
-    page(&reading(), Some(&reading()))
+    page(&loaded(), Some(&loaded()))
 }
 
 /// Markup in names is escaped, so that a browser does not run it.
@@ -179,7 +179,7 @@ fn names_with_markup_are_text() {
     );
     assert!(page.contains("&lt;script&gt;alert(1)&lt;/script&gt;"));
     assert!(page.contains("owner &lt;i&gt;c1&lt;/i&gt; &amp; another"));
-    let short = summary(&reading(), None);
+    let short = summary(&loaded(), None);
     assert!(!short.contains("<script") && !short.contains("| none|"), "{short}");
 }
 
@@ -190,7 +190,7 @@ fn the_same_run_gives_the_same_page() {
 
 /// The page needs no network and no script.
 #[test]
-fn the_page_stands_by_itself() {
+fn the_page_is_self_contained() {
     let page = whole_page();
     for outside in ["http://", "https://", "src=", "@import", "<link rel=\"stylesheet\""] {
         assert!(!page.contains(outside), "{outside}");
@@ -215,10 +215,10 @@ fn every_section_is_there_and_every_link_leads_somewhere() {
 /// Recommendations follow the measurements: fewest messages for efficiency, no damage for correctness.
 #[test]
 fn the_answer_is_computed() {
-    let reading = reading();
+    let loaded = loaded();
     let sheets = DataSheets::default();
-    let report = super::ReportContext::of(&reading, &sheets, None);
-    let names = |need| report.picks(need).iter().map(|record| record.name).collect::<Vec<_>>();
+    let report = super::ReportContext::of(&loaded, &sheets, None);
+    let names = |requirement| report.picks(requirement).iter().map(|record| record.name).collect::<Vec<_>>();
     assert_eq!(names(Requirement::Efficiency), [VARIANTS[0]], "the fewest messages");
     assert_eq!(names(Requirement::Correctness), [VARIANTS[1]], "no damage");
     let record = report.picks(Requirement::Correctness)[0];
@@ -231,13 +231,13 @@ fn the_answer_is_computed() {
 /// Locks whose costs differ by only 5 % are both recommended, as a tie.
 #[test]
 fn locks_that_cost_nearly_the_same_are_a_tie() {
-    let mut reading = reading();
+    let mut loaded = loaded();
     let calm =
-        reading.rows.iter().position(|row| row.head.scenario == "calm" && row.head.variant == VARIANTS[2]);
-    for run in &mut reading.measured[calm.expect("it is there")] {
-        run.rest.messages = 840;
+        loaded.rows.iter().position(|row| row.head.scenario == "calm" && row.head.variant == VARIANTS[2]);
+    for run in &mut loaded.measured[calm.expect("it is there")] {
+        run.measures.messages = 840;
     }
-    let page = page(&reading, None);
+    let page = page(&loaded, None);
     assert!(page.contains("plain or none|`less`"), "the plain one sends 800");
     assert!(page.contains("They are a tie"));
 }
@@ -245,12 +245,12 @@ fn locks_that_cost_nearly_the_same_are_a_tie() {
 /// A recommendation names the libraries to install, not just the variant.
 #[test]
 fn a_recommendation_names_what_to_install() {
-    let (reading, sheets) = (reading(), DataSheets::default());
-    let mut report = super::ReportContext::of(&reading, &sheets, None);
+    let (loaded, sheets) = (loaded(), DataSheets::default());
+    let mut report = super::ReportContext::of(&loaded, &sheets, None);
     for record in &mut report.records {
         record.libraries = Some(&["`Lock` of redis-py", "redislock"]);
     }
-    let first = super::section::first(&report).into_string();
+    let first = super::section::header(&report).into_string();
     assert!(
         first.contains(
             "<code>Lock</code> of redis-py</p><p class=\"pick\"><span class=\"or\">or \
@@ -267,7 +267,7 @@ fn no_lock_is_recommended_for_what_leaves_the_system() {
     let page = whole_page();
     let first = page.split("<article class=\"card\">").nth(1).expect("there are cards");
     assert!(first.contains("No lock is enough") && first.contains("Idempotency-Key: "), "{first}");
-    for text in [summary(&reading(), None), decision(&reading(), &DataSheets::default())] {
+    for text in [summary(&loaded(), None), decision(&loaded(), &DataSheets::default())] {
         assert!(text.contains("no lock is enough") && text.contains("Idempotency-Key: "), "{text}");
     }
 }
@@ -276,23 +276,23 @@ fn no_lock_is_recommended_for_what_leaves_the_system() {
 #[test]
 fn the_question_is_answered() {
     let of = |places: &[usize], scenario: &str| {
-        let mut reading = reading();
+        let mut loaded = loaded();
         let is_kept = |row: &fencepost_explore::store::StoredRow| {
-            row.head.scenario == scenario && places.iter().any(|place| row.head.variant == VARIANTS[*place])
+            row.head.scenario == scenario && places.iter().any(|index| row.head.variant == VARIANTS[*index])
         };
-        reading.rows.retain(is_kept);
-        reading.measured = vec![Vec::new(); reading.rows.len()];
-        reading.head.finished = Some(Finished {
+        loaded.rows.retain(is_kept);
+        loaded.measured = vec![Vec::new(); loaded.rows.len()];
+        loaded.head.finished = Some(Finished {
             runs: 8,
             repeated: 0,
             not_repeated: Vec::new(),
             stopped: false,
             exit: Exit::AsExpected,
         });
-        reading
+        loaded
     };
-    let answer = |reading: &LoadedRun| {
-        let page = page(reading, None);
+    let answer = |loaded: &LoadedRun| {
+        let page = page(loaded, None);
         let answer = page.split("Is it safe? ").nth(1).expect("it is asked");
         answer.split("</p>").next().expect("there is an answer").replace('\u{202f}', " ")
     };
@@ -312,26 +312,26 @@ fn the_question_is_answered() {
 /// A seed is compared only if its fault took effect for every lock.
 #[test]
 fn runs_are_paired() {
-    let mut reading = reading();
-    let row = reading.rows.iter().position(|row| row.head.scenario == "dies").expect("it is there");
-    reading.measured[row][3].fired = false;
-    let contest = super::Contest::of(&reading);
-    assert_eq!(contest.pairs("dies"), (7, 8));
+    let mut loaded = loaded();
+    let row = loaded.rows.iter().position(|row| row.head.scenario == "dies").expect("it is there");
+    loaded.measured[row][3].fired = false;
+    let contest = super::Contest::of(&loaded);
+    assert_eq!(contest.compared_seeds("dies"), (7, 8));
     let other = &contest.contestants[2];
     assert!(contest.runs(other, "dies").all(|run| run.seed != 3), "nor for the others");
 }
 
 #[test]
 fn a_run_that_was_cut_off_says_so() {
-    let mut reading = reading();
-    reading.torn = true;
-    let page = page(&reading, None);
+    let mut loaded = loaded();
+    loaded.torn = true;
+    let page = page(&loaded, None);
     assert!(page.contains("The last result is incomplete: ") && page.contains("The run has not finished."));
 }
 
 #[test]
 fn a_decision_record_names_what_it_rests_on() {
-    let text = decision(&reading(), &DataSheets::default());
+    let text = decision(&loaded(), &DataSheets::default());
     assert!(text.starts_with("# Which distributed lock"), "{text}");
     assert!(text.contains("the resource checks (gate `token`)"), "{text}");
 }
@@ -344,7 +344,7 @@ fn nothing_changed_against_itself() {
 /// The page and the summary describe changes since an earlier run in the same words as `run --against`.
 #[test]
 fn what_got_worse_is_told() {
-    let (now, mut baseline) = (reading(), reading());
+    let (now, mut baseline) = (loaded(), loaded());
     let breaks = |property: &&mut StoredProperty| property.broken > 0 && is_safety(&property.property);
     let mut properties = baseline.rows.iter_mut().flat_map(|row| &mut row.properties);
     let held = properties.find(breaks).expect("something breaks");
@@ -371,7 +371,7 @@ fn detection_results_are_shown_even_from_files_with_the_old_names() {
     let detection = crate::detection::DetectionResults::read(text).expect("it is right");
     let mut sheets = DataSheets::default();
     sheets.detection = Some(detection);
-    let page = super::page(&reading(), &sheets, None);
+    let page = super::page(&loaded(), &sheets, None);
     for message in [
         "<strong>1 of 2 were found</strong>, with 1 false alarm",
         "&lt;b&gt;",

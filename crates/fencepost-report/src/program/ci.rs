@@ -1,7 +1,7 @@
 //! Reports of `fencepost try` for continuous integration: JUnit and GitHub annotations.
 
 use super::{Found, Moment, Program};
-use crate::ci::at_line;
+use crate::ci::annotation_at;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 /// Returns one failed test case for each kind of damage, and one error for each obstacle to a clear
@@ -35,9 +35,9 @@ pub fn junit(program: &Program) -> String {
 /// at the first line of `file`, if there is one.
 pub fn annotations(program: &Program, file: Option<&str>) -> String {
     let harm = program.findings.iter().filter(|found| found.is_harm);
-    let harm = harm.map(|found| at_line("error", file, 1, &found.what, &story(found)));
+    let harm = harm.map(|found| annotation_at("error", file, 1, &found.what, &story(found)));
     let unclear =
-        program.unclear.iter().map(|it| at_line("warning", file, 1, "fencepost try is unclear", it));
+        program.unclear.iter().map(|it| annotation_at("warning", file, 1, "fencepost try is unclear", it));
     harm.chain(unclear).collect()
 }
 

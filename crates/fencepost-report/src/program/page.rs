@@ -2,7 +2,7 @@
 //! its picture.
 
 use super::{Found, Moment, Program};
-use crate::page::{document, figure};
+use crate::page::{document, format};
 use maud::{Markup, PreEscaped, html};
 
 pub fn page(program: &Program) -> String {
@@ -35,7 +35,7 @@ fn head(program: &Program, worst: Option<&Found>) -> Markup {
                 @match worst {
                     Some(found) => { "After " (found.after.join("; ")) ". " },
                     None if program.unclear.is_empty() => { "That says nothing about faults that were not tried." },
-                    None => { @for unclear in &program.unclear { (figure::opening(unclear)) ". " } },
+                    None => { @for unclear in &program.unclear { (format::capitalised(unclear)) ". " } },
                 }
                 @if let Some(tolerance) = &program.tolerance { (tolerance) }
             }
@@ -59,7 +59,7 @@ pub(crate) fn story(story: &[Moment]) -> Markup {
                     td { (moment.at) " s" }
                     th scope="row" { (moment.who) }
                     td.words {
-                        (figure::sentence(&moment.text))
+                        (format::sentence(&moment.text))
                         @if let Some(wrong) = &moment.wrong { " " strong.bad { "✗ " (wrong) } }
                     }
                 }
@@ -84,7 +84,7 @@ fn other(found: &Found) -> Markup {
         details {
             summary {
                 @if found.is_harm { strong.bad { "✗ " } }
-                (figure::opening(&found.what)) " " span.tally { "after " (found.after.join("; ")) }
+                (format::capitalised(&found.what)) " " span.tally { "after " (found.after.join("; ")) }
             }
             (PreEscaped(&found.picture))
             (story(&found.story))
@@ -95,11 +95,11 @@ fn other(found: &Found) -> Markup {
 
 fn tried(program: &Program) -> Markup {
     html! {
-        p { (figure::sentence(&program.setting)) ". " (program.calm) }
+        p { (format::sentence(&program.setting)) ". " (program.calm) }
         @if !program.tried.is_empty() { ul { @for tried in &program.tried { li { (tried) } } } }
         @if let Some(untried) = &program.untried { p { (untried) } }
         @if !program.is_complete { p { "More was planned: a longer " code { "--for" } " tries it." } }
-        @if let Some(advised) = &program.advised { p { (figure::sentence(advised)) } }
+        @if let Some(advised) = &program.advised { p { (format::sentence(advised)) } }
         @if program.is_harmed() {
             @for unclear in &program.unclear { p { strong.open { "Not clear: " } (unclear) "." } }
         }

@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_found_is_no_promise() {
+    fn a_clean_result_does_not_claim_safety() {
         let text = summary(&Program { tried: vec!["1 pause".to_owned()], ..Program::default() }, None, false);
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(text.contains("says nothing about faults that were not tried"), "{text}");

@@ -9,17 +9,17 @@ use fencepost_model::{
 use fencepost_sim::FaultOutcome;
 
 /// Summarises the faults. With `whole`, also lists them and all machines whose clocks are off.
-pub(super) fn drew(plan: &Plan, fates: &[FaultOutcome], whole: bool) -> String {
-    let fired = fates.iter().filter(|fate| matches!(fate, FaultOutcome::Fired { .. })).count();
+pub(super) fn summary(plan: &Plan, outcomes: &[FaultOutcome], is_verbose: bool) -> String {
+    let fired = outcomes.iter().filter(|outcome| matches!(outcome, FaultOutcome::Fired { .. })).count();
     let line = match (plan.faults.len(), fired) {
         (0, _) => "no faults".to_owned(),
         (1, 1) => "1 fault".to_owned(),
         (planned, fired) => format!("{planned} faults, of which {fired} took effect"),
     };
     let mut text = format!("{}\n", paint(MUTED, line));
-    if whole {
-        for (fault, fate) in plan.faults.iter().zip(fates) {
-            text += &format!("  {:<6}{}: {}\n", fault.name, described(fault), became(fate));
+    if is_verbose {
+        for (fault, outcome) in plan.faults.iter().zip(outcomes) {
+            text += &format!("  {:<6}{}: {}\n", fault.name, described(fault), outcome_text(outcome));
         }
         let is_off = |machine: &&MachinePlan| machine.wall_offset != 0 || machine.ppm != 0;
         if !plan.machines.iter().any(|machine| is_off(&machine)) {
@@ -36,8 +36,8 @@ pub(super) fn drew(plan: &Plan, fates: &[FaultOutcome], whole: bool) -> String {
     text
 }
 
-pub(super) fn became(fate: &FaultOutcome) -> String {
-    match fate {
+pub(super) fn outcome_text(outcome: &FaultOutcome) -> String {
+    match outcome {
         FaultOutcome::Fired { at, target } => format!("at {} on {target}", at.in_seconds()),
         FaultOutcome::NotFired => "did not take effect".to_owned(),
         FaultOutcome::NotOffered => "not possible with this lock".to_owned(),
@@ -57,7 +57,7 @@ pub(crate) fn described(fault: &PlannedFault) -> String {
                 trigger.nth
             )
         }
-        Placement::AtPoint(point) => format!(" at {}", spot(point)),
+        Placement::AtPoint(point) => format!(" at {}", point_text(point)),
         Placement::WithMessage => String::new(),
     };
     format!("{}{place}", what(&fault.what))
@@ -110,7 +110,7 @@ fn phrase(fault: &Fault, key: &str) -> String {
 }
 
 /// Describes the point at which a fault is injected, such as `send of acquire by c1 number 2`.
-fn spot(point: &Point) -> String {
+fn point_text(point: &Point) -> String {
     let word = point.kind.word();
     let message = point.message.as_deref().map(|message| format!(" of {message}")).unwrap_or_default();
     let who = point.who.as_deref().map(|who| format!(" by {who}")).unwrap_or_default();

@@ -2,7 +2,7 @@
 //! fits.
 
 use super::recorded_run::RecordedRun;
-use super::svg::{PictureForm, PictureOptions, drawn};
+use super::svg::{PictureForm, PictureOptions, draw};
 use fencepost_explore::Replayed;
 use maud::{Markup, PreEscaped, html};
 
@@ -24,8 +24,8 @@ pub(super) fn of_replay(replayed: &Replayed, options: PictureOptions) -> (Markup
 pub(super) fn figure(run: RecordedRun<'_>, titles: (&str, &str), options: PictureOptions) -> (Markup, usize) {
     let phone =
         PictureOptions { name: format!("{}-phone", options.name), form: PictureForm::Phone, ..options };
-    let wide = drawn(run, titles, &PictureOptions { form: PictureForm::Page, ..options });
-    let narrow = drawn(run, titles, &phone);
+    let wide = draw(run, titles, &PictureOptions { form: PictureForm::Page, ..options });
+    let narrow = draw(run, titles, &phone);
     let markup = html! {
         figure.run {
             div.wide { (PreEscaped(wide.svg)) }

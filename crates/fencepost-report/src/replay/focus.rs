@@ -12,9 +12,9 @@ use fencepost_model::{
 use std::collections::BTreeMap;
 
 /// The maximum number of tenures (single holdings of a lock) that a replay shows.
-const FOLLOWED: usize = 6;
+const MAX_TENURES: usize = 6;
 /// The maximum number of tenures (single holdings of a lock) to show if nothing was violated.
-const SAMPLED: usize = 3;
+const SAMPLE_TENURES: usize = 3;
 
 /// The part of a run that is shown.
 pub(super) struct Focus {
@@ -30,30 +30,31 @@ pub(super) struct Focus {
 
 impl Focus {
     /// Selects what to show of a run, with lanes for at most `room` owners.
-    pub fn of(run: &RecordedRun<'_>, room: usize) -> Focus {
+    pub fn of(run: &RecordedRun<'_>, max_owners: usize) -> Focus {
         let timeline = Timeline::of(run.cast, run.history);
-        let lives = &timeline.tenures;
-        let firsts = run.judgement.properties.iter().filter_map(|report| report.verdict.violations().first());
-        let firsts: Vec<&Violation> = firsts.collect();
+        let periods = &timeline.tenures;
+        let violations =
+            run.judgement.properties.iter().filter_map(|report| report.verdict.violations().first());
+        let violations: Vec<&Violation> = violations.collect();
         let mut tenures: Vec<TenureId> = Vec::new();
         let mut owners: Vec<OwnerId> = Vec::new();
-        for violation in &firsts {
+        for violation in &violations {
             owners.extend(sentence::owners(&violation.evidence));
-            tenures.extend(followed(violation, lives));
+            tenures.extend(related_tenures(violation, periods));
         }
         if tenures.is_empty() {
-            tenures = sample(lives);
+            tenures = sample(periods);
         }
         tenures = distinct(tenures);
-        tenures.truncate(FOLLOWED);
-        owners.extend(tenures.iter().filter_map(|tenure| lives.get(tenure)).map(|life| life.owner));
+        tenures.truncate(MAX_TENURES);
+        owners.extend(tenures.iter().filter_map(|tenure| periods.get(tenure)).map(|period| period.owner));
         owners = distinct(owners);
-        let left_out = owners.split_off(owners.len().min(room));
+        let left_out = owners.split_off(owners.len().min(max_owners));
         owners.sort_unstable();
-        let followed = || tenures.iter().filter_map(|tenure| lives.get(tenure));
-        let violated = || firsts.iter().map(|violation| violation.at);
-        let from = followed().map(|life| life.first).min().or(violated().min()).unwrap_or(Instant::START);
-        let to = followed().map(|life| life.last).chain(violated()).max().unwrap_or(Instant::NEVER);
+        let shown = || tenures.iter().filter_map(|tenure| periods.get(tenure));
+        let violated = || violations.iter().map(|violation| violation.at);
+        let from = shown().map(|period| period.first).min().or(violated().min()).unwrap_or(Instant::START);
+        let to = shown().map(|period| period.last).chain(violated()).max().unwrap_or(Instant::NEVER);
         Focus { tenures, owners, left_out, window: (from, to), timeline }
     }
 
@@ -100,9 +101,9 @@ impl Focus {
 }
 
 /// The tenures that a violation refers to, or else the latest related ones before it.
-fn followed(violation: &Violation, lives: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
+fn related_tenures(violation: &Violation, periods: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
     let before = |fits: &dyn Fn(&TenurePeriod) -> bool, count: usize| {
-        let earlier = lives.iter().rev().filter(|(_, life)| life.first <= violation.at && fits(life));
+        let earlier = periods.iter().rev().filter(|(_, period)| period.first <= violation.at && fits(period));
         earlier.take(count).map(|(tenure, _)| *tenure).collect()
     };
     match &violation.evidence {
@@ -111,7 +112,7 @@ fn followed(violation: &Violation, lives: &BTreeMap<TenureId, TenurePeriod>) -> 
         Evidence::OverCapacity { tenures, .. } => tenures.clone(),
         Evidence::ChangedRead { tenures, .. } => tenures.to_vec(),
         Evidence::HalfDone { tenure, .. } => vec![*tenure],
-        Evidence::MissedJob { due, .. } => before(&|life| life.first <= *due, 1),
+        Evidence::MissedJob { due, .. } => before(&|period| period.first <= *due, 1),
         Evidence::Token { before, tenure, .. } => vec![*before, *tenure],
         Evidence::LostUpdate { first_tenure, second_tenure, .. } => vec![*first_tenure, *second_tenure],
         Evidence::DeadHolder { tenure, .. }
@@ -120,22 +121,22 @@ fn followed(violation: &Violation, lives: &BTreeMap<TenureId, TenurePeriod>) -> 
         | Evidence::Overtaken { tenure, .. }
         | Evidence::Unbalanced { tenure, .. } => vec![*tenure],
         Evidence::Foreign { tenure, by, .. } => {
-            [vec![*tenure], before(&|life| life.owner == by.owner, 1)].concat()
+            [vec![*tenure], before(&|period| period.owner == by.owner, 1)].concat()
         }
-        Evidence::FalseReply { tag, .. } => before(&|life| life.owner == tag.owner, 1),
-        Evidence::Circle { owners, .. } => before(&|life| owners.contains(&life.owner), owners.len()),
+        Evidence::FalseReply { tag, .. } => before(&|period| period.owner == tag.owner, 1),
+        Evidence::Circle { owners, .. } => before(&|period| owners.contains(&period.owner), owners.len()),
         Evidence::NoHandOver { lock, .. } | Evidence::Blocked { lock, .. } => {
-            before(&|life| life.lock == *lock, 2)
+            before(&|period| period.lock == *lock, 2)
         }
-        Evidence::Misbehaviour { owner: Some(owner), .. } => before(&|life| life.owner == *owner, 1),
+        Evidence::Misbehaviour { owner: Some(owner), .. } => before(&|period| period.owner == *owner, 1),
         Evidence::Misbehaviour { owner: None, .. } | Evidence::Disagreement { .. } => before(&|_| true, 1),
     }
 }
 
 /// Selects tenures of a run without violations: the first one that ended other than by a release,
 /// and those after it. If there is none, the first tenures.
-fn sample(lives: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
+fn sample(periods: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
     let unusual =
-        lives.values().position(|life| life.belief_end.is_some_and(|end| end != BeliefEnd::Released));
-    lives.keys().skip(unusual.unwrap_or(0)).take(SAMPLED).copied().collect()
+        periods.values().position(|period| period.belief_end.is_some_and(|end| end != BeliefEnd::Released));
+    periods.keys().skip(unusual.unwrap_or(0)).take(SAMPLE_TENURES).copied().collect()
 }

@@ -3,7 +3,7 @@
 use fencepost_model::{Evidence, Judgement, Site, UseCase, Verdict, Violation, property_name};
 
 /// The most severe kinds of violations, worst first. All others follow in the order of the report.
-const GRAVEST: [&str; 5] = [
+const BY_SEVERITY: [&str; 5] = [
     property_name::NO_LOST_UPDATE,
     property_name::EXCLUSIVE_EFFECT,
     property_name::STABLE_READ,
@@ -12,19 +12,20 @@ const GRAVEST: [&str; 5] = [
 ];
 
 /// Returns the first violation of the most severe kind, with its property.
-pub(super) fn gravest(judgement: &Judgement) -> Option<(&'static str, &Violation)> {
-    let rank = |property: &str| GRAVEST.iter().position(|known| *known == property).unwrap_or(GRAVEST.len());
+pub(super) fn most_severe(judgement: &Judgement) -> Option<(&'static str, &Violation)> {
+    let rank =
+        |property: &str| BY_SEVERITY.iter().position(|known| *known == property).unwrap_or(BY_SEVERITY.len());
     let broken = judgement.properties.iter().filter(|report| report.verdict.is_violated());
     let worst = broken.min_by_key(|report| rank(report.property))?;
     Some((worst.property, worst.verdict.violations().first()?))
 }
 
 pub(super) fn headline(judgement: &Judgement, use_case: Option<UseCase>) -> String {
-    if let Some((property, violation)) = gravest(judgement) {
+    if let Some((property, violation)) = most_severe(judgement) {
         let loss = use_case.and_then(|use_case| use_case.loss(property));
         return match loss {
             Some(loss) => loss.sentence[..1].to_uppercase() + &loss.sentence[1..],
-            None => of(property, &violation.evidence).to_owned(),
+            None => violation_headline(property, &violation.evidence).to_owned(),
         };
     }
     match judgement.properties.iter().any(|report| matches!(report.verdict, Verdict::Unclear(_))) {
@@ -33,7 +34,7 @@ pub(super) fn headline(judgement: &Judgement, use_case: Option<UseCase>) -> Stri
     }
 }
 
-fn of<'a>(property: &'a str, evidence: &Evidence) -> &'a str {
+fn violation_headline<'a>(property: &'a str, evidence: &Evidence) -> &'a str {
     let at_provider = matches!(
         evidence,
         Evidence::LostUpdate { site: Site::Provider, .. } | Evidence::Inversion { site: Site::Provider, .. }

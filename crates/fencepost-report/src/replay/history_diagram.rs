@@ -1,6 +1,6 @@
 //! Diagrams of histories that were recorded outside the simulator.
 
-use super::recorded_run::{Elsewhere, RecordedRun};
+use super::recorded_run::{ImportedTexts, RecordedRun};
 use super::{PictureOptions, ReplayOptions, figure, lanes, svg};
 use fencepost_model::{Cast, Event, Judgement};
 
@@ -9,21 +9,22 @@ use fencepost_model::{Cast, Event, Judgement};
 pub struct HistoryDiagram<'a> {
     pub title: &'a str,
     /// A line below the title.
-    pub under: &'a str,
+    pub subtitle: &'a str,
     pub cast: &'a Cast,
     /// The violations to mark.
     pub judgement: &'a Judgement,
     pub history: &'a [Event],
     /// The position of each event in its file. It is shown instead of the true time, which is unknown.
-    pub places: &'a [String],
+    pub positions: &'a [String],
     /// Sentences to show below the diagram.
-    pub said: &'a [String],
+    pub captions: &'a [String],
 }
 
 impl HistoryDiagram<'_> {
     fn recorded(&self) -> RecordedRun<'_> {
-        let HistoryDiagram { cast, judgement, history, places, said, .. } = *self;
-        RecordedRun { faults: &[], cast, judgement, history, elsewhere: Some(Elsewhere { places, said }) }
+        let HistoryDiagram { cast, judgement, history, positions, captions, .. } = *self;
+        let imported = Some(ImportedTexts { positions, captions });
+        RecordedRun { faults: &[], cast, judgement, history, imported }
     }
 
     /// Draws the diagram as text. It may exceed `width` if there is no room for two owners.
@@ -33,15 +34,15 @@ impl HistoryDiagram<'_> {
 
     /// Draws the diagram as SVG. `name` consists of letters, digits and `-`, and must be unique on a page.
     pub fn svg(&self, name: &str) -> String {
-        svg::drawn(self.recorded(), (self.title, self.under), &PictureOptions::new(name, true, usize::MAX))
+        svg::draw(self.recorded(), (self.title, self.subtitle), &PictureOptions::new(name, true, usize::MAX))
             .svg
     }
 
     /// Draws the most important events for a page, with the times of the events. The name is as for
     /// [`HistoryDiagram::svg`].
     pub fn figure(&self, name: &str) -> String {
-        let run = RecordedRun { elsewhere: None, ..self.recorded() };
+        let run = RecordedRun { imported: None, ..self.recorded() };
         let options = PictureOptions::new(name, true, figure::FIRST_SCREEN);
-        figure::figure(run, (self.title, self.under), options).0.into_string()
+        figure::figure(run, (self.title, self.subtitle), options).0.into_string()
     }
 }

@@ -1,16 +1,15 @@
 //! A replay as a self-contained HTML page. The result and the picture that shows it come first.
 
 use super::svg::{PictureOptions, messages};
-use super::{fault_text, figure, headline, recorded_run, story_of};
-use crate::page::document;
-use crate::page::figure as format;
+use super::{fault_text, figure, headline, narrative_of, recorded_run};
+use crate::page::{document, format};
 use crate::sentence;
 use fencepost_explore::Replayed;
 use fencepost_model::{Verdict, Violation, property_name};
 use maud::{Markup, PreEscaped, html};
 
 /// The maximum number of rows in the page's detailed diagram, unless every event is requested.
-const ROWS: usize = 80;
+const MAX_ROWS: usize = 80;
 
 pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
     let (first, left_out) = figure::first_screen(replayed);
@@ -26,7 +25,7 @@ pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
                 h2 { "Messages" }
                 details {
                     summary { "Who sent what to whom, and when it arrived" }
-                    figure.lanes { (PreEscaped(messages(replayed, &PictureOptions::new("messages", every_event, ROWS)).svg)) }
+                    figure.lanes { (PreEscaped(messages(replayed, &PictureOptions::new("messages", every_event, MAX_ROWS)).svg)) }
                 }
             }
             section #repeat { h2 { "Run it again" } pre { "fencepost replay " (replayed.called) } }
@@ -38,13 +37,13 @@ pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
 
 fn head(replayed: &Replayed) -> Markup {
     let (plan, result) = (&replayed.plan, &replayed.result);
-    let gravest = headline::gravest(&result.judgement);
+    let most_severe = headline::most_severe(&result.judgement);
     html! {
         header {
             p.eyebrow { "fencepost replay · " (plan.case) " · lock " (plan.variant.lock) }
-            h1 { @if gravest.is_some() { span.bad { "✗ " } } (headline::headline(&result.judgement, result.cast.use_case)) }
-            @if let Some((property, violation)) = gravest {
-                p.verdict { (format::opening(&sentence::violation(property, violation, &result.cast))) "." }
+            h1 { @if most_severe.is_some() { span.bad { "✗ " } } (headline::headline(&result.judgement, result.cast.use_case)) }
+            @if let Some((property, violation)) = most_severe {
+                p.verdict { (format::capitalised(&sentence::violation(property, violation, &result.cast))) "." }
             }
             @if !replayed.repeated() {
                 p.verdict { strong.bad { "This run did not repeat: it depends on more than its plan." } }
@@ -54,12 +53,12 @@ fn head(replayed: &Replayed) -> Markup {
 }
 
 fn steps(replayed: &Replayed, every_event: bool) -> Markup {
-    let rows = if every_event { usize::MAX } else { ROWS };
+    let rows = if every_event { usize::MAX } else { MAX_ROWS };
     figure::of_replay(replayed, PictureOptions::new("steps", every_event, rows)).0
 }
 
 fn story(replayed: &Replayed) -> Markup {
-    let sentences = story_of(replayed);
+    let sentences = narrative_of(replayed);
     html! {
         @if let Some(scenario) = &replayed.scenario {
             p.note { strong { (scenario.title) } ". " (format::sentence(&scenario.about)) }
@@ -86,18 +85,18 @@ fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Marku
     html! {
         article.finding {
             h3 { strong.bad { "✗ " (property_name::plain_description(property)) } " " code { (property) } }
-            p.run { (format::opening(&text)) "." }
-            p.aside { (format::opening(&sentence::standing(&violation.standing))) "." }
+            p.run { (format::capitalised(&text)) "." }
+            p.aside { (format::capitalised(&sentence::standing(&violation.standing))) "." }
         }
     }
 }
 
 fn faults(replayed: &Replayed) -> Markup {
-    let (faults, fates) = (&replayed.plan.faults, &replayed.result.fates);
+    let (faults, outcomes) = (&replayed.plan.faults, &replayed.result.fates);
     html! {
         @if faults.is_empty() { p { "None." } } @else {
-            ul { @for (fault, fate) in faults.iter().zip(fates) {
-                li { (format::sentence(&fault_text::described(fault))) span.note { " (" (fault_text::became(fate)) ")" } }
+            ul { @for (fault, outcome) in faults.iter().zip(outcomes) {
+                li { (format::sentence(&fault_text::described(fault))) span.note { " (" (fault_text::outcome_text(outcome)) ")" } }
             } }
         }
     }

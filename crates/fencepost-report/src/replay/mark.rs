@@ -12,7 +12,7 @@ use fencepost_model::{
 };
 
 /// If a message takes longer than this, the time at which it was sent is shown as well.
-pub(super) const LONG_FLIGHT: Span = Span::from_millis(100);
+pub(super) const LONG_DELAY: Span = Span::from_millis(100);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Lane {
@@ -134,7 +134,9 @@ impl Marker<'_> {
                 self.note(self.every_event, tag.owner, call_word(*call))
             }
             ClientEvent::Returned { tag, outcome, .. } => self.returned(tag, outcome),
-            ClientEvent::HeldBack { tag } => self.note(self.is_of_followed(tag), tag.owner, "skips a write"),
+            ClientEvent::HeldBack { tag } => {
+                self.note(self.is_of_shown_tenure(tag), tag.owner, "skips a write")
+            }
             ClientEvent::Finished { owner, .. } => self.note(self.every_event, *owner, "is done"),
             ClientEvent::Misbehaved { owner: id, finding } => {
                 let text = format!("the lock's code {}", sentence::finding(finding));
@@ -160,14 +162,14 @@ impl Marker<'_> {
             Outcome::Refused { reason } => refusal(*reason),
             Outcome::Unknown => "answer unknown",
         };
-        self.note(self.is_of_followed(tag) || self.every_event, tag.owner, text)
+        self.note(self.is_of_shown_tenure(tag) || self.every_event, tag.owner, text)
     }
 
     fn note(&self, is_shown: bool, id: OwnerId, text: &str) -> Option<Mark> {
         Some(Mark::new(self.focus.lane(id).filter(|_| is_shown)?, text))
     }
 
-    fn is_of_followed(&self, tag: &OpTag) -> bool {
+    fn is_of_shown_tenure(&self, tag: &OpTag) -> bool {
         let tenure = self.focus.timeline.attempts.get(&tag.of_attempt());
         tenure.is_some_and(|tenure| self.every_event || self.focus.tenures.contains(tenure))
     }
@@ -178,10 +180,10 @@ impl Marker<'_> {
 
     fn resource(&self, event: &ResourceEvent, at: &Event) -> Mark {
         let ResourceEvent::Decided { tag, tenure, access, accepted, sent, .. } = event;
-        let is_late = at.at.since(*sent) > LONG_FLIGHT;
+        let is_late = at.at.since(*sent) > LONG_DELAY;
         let answer = match access {
             // Imported histories have no meaningful data versions.
-            _ if self.run.elsewhere.is_some() => if *accepted { "accepted" } else { "refused" }.to_owned(),
+            _ if self.run.imported.is_some() => if *accepted { "accepted" } else { "refused" }.to_owned(),
             _ if is_late => format!("{}sent {}", if *accepted { "" } else { "refused, " }, sent.in_seconds()),
             _ if !accepted => "refused".to_owned(),
             Access::Read { version }
@@ -203,7 +205,7 @@ impl Marker<'_> {
                 return Some(Mark::new(Lane::Across, "── faults end: everything works again ──"));
             }
             WorldEvent::Paused { process } | WorldEvent::Resumed { process }
-                if self.sleeps(index, *process) =>
+                if self.is_machine_suspension(index, *process) =>
             {
                 return None;
             }
@@ -248,7 +250,7 @@ impl Marker<'_> {
 
     /// Whether the process stops or wakes only because its machine is suspended or resumed, which is shown
     /// separately.
-    fn sleeps(&self, index: usize, process: ProcessId) -> bool {
+    fn is_machine_suspension(&self, index: usize, process: ProcessId) -> bool {
         let machine = self.run.cast.machine_of(process);
         self.run.coincides(index, WorldEvent::Suspended { machine })
             || self.run.coincides(index, WorldEvent::Woken { machine })

@@ -44,25 +44,25 @@ impl Default for ReplayOptions {
 }
 
 /// The text of a replay, followed by commands to type next.
-pub fn replay_text(replayed: &Replayed, detail: &ReplayOptions) -> String {
-    replay_story(replayed, detail) + &next(replayed)
+pub fn replay_text(replayed: &Replayed, options: &ReplayOptions) -> String {
+    replay_story(replayed, options) + &next(replayed)
 }
 
 /// The text of a replay: basic facts, the diagram, an account in prose, and the verdicts.
-pub fn replay_story(replayed: &Replayed, detail: &ReplayOptions) -> String {
+pub fn replay_story(replayed: &Replayed, options: &ReplayOptions) -> String {
     let result = &replayed.result;
     let run = recorded_run::RecordedRun::of(replayed);
     let mut text = header(replayed);
-    text += &fault_text::drew(&replayed.plan, &result.fates, detail.messages);
-    text += &format!("\n{}\n", lanes::lanes(&run, detail));
-    for sentence in story_of(replayed) {
-        text += &wrapped("", "  ", &sentence, detail.width.min(TEXT));
+    text += &fault_text::summary(&replayed.plan, &result.fates, options.messages);
+    text += &format!("\n{}\n", lanes::lanes(&run, options));
+    for sentence in narrative_of(replayed) {
+        text += &wrapped("", "  ", &sentence, options.width.min(TEXT));
     }
     text + &format!("\n{}", verdicts::verdicts(replayed))
 }
 
-pub(crate) fn story_of(replayed: &Replayed) -> Vec<String> {
-    narrative::account(&recorded_run::RecordedRun::of(replayed))
+pub(crate) fn narrative_of(replayed: &Replayed) -> Vec<String> {
+    narrative::sentences(&recorded_run::RecordedRun::of(replayed))
 }
 
 fn header(replayed: &Replayed) -> String {

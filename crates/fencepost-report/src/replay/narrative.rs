@@ -3,8 +3,8 @@
 use super::event_words::{end_word, with_token};
 use super::fault_text;
 use super::focus::Focus;
-use super::mark::LONG_FLIGHT;
-use super::recorded_run::{RecordedRun, flags};
+use super::mark::LONG_DELAY;
+use super::recorded_run::{RecordedRun, violations_by_event};
 use crate::formatting::thousands;
 use fencepost_model::{
     Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, Mode, OwnerId, ProcessId,
@@ -13,16 +13,16 @@ use fencepost_model::{
 use std::collections::BTreeSet;
 
 /// The maximum number of sentences in the description of a run. The diagram shows the rest.
-const SENTENCES: usize = 16;
+const MAX_SENTENCES: usize = 16;
 const FAULT: &str = "A fault";
 /// The maximum number of owners to describe. Unlike the diagram, the text is not limited by width.
-const OWNERS: usize = 8;
+const MAX_OWNERS: usize = 8;
 
-pub(super) fn account(run: &RecordedRun<'_>) -> Vec<String> {
-    let focus = Focus::of(run, OWNERS);
-    let flagged = flags(run).into_keys().collect();
+pub(super) fn sentences(run: &RecordedRun<'_>) -> Vec<String> {
+    let focus = Focus::of(run, MAX_OWNERS);
+    let flagged = violations_by_event(run).into_keys().collect();
     let mut narrator =
-        Narrator { run: *run, focus: &focus, flagged, promise_over: BTreeSet::new(), wrote: BTreeSet::new() };
+        Narrator { run: *run, focus: &focus, flagged, ended_leases: BTreeSet::new(), wrote: BTreeSet::new() };
     let events = run.history.iter().enumerate();
     let mut clauses = events.filter_map(|(index, event)| narrator.clause(index, event)).peekable();
     let mut sentences = Vec::new();
@@ -33,8 +33,8 @@ pub(super) fn account(run: &RecordedRun<'_>) -> Vec<String> {
             None => format!("{subject} {predicate}."),
         });
     }
-    let more = sentences.len().saturating_sub(SENTENCES);
-    sentences.truncate(SENTENCES);
+    let more = sentences.len().saturating_sub(MAX_SENTENCES);
+    sentences.truncate(MAX_SENTENCES);
     if more > 0 {
         sentences.push(format!("{} more events follow.", thousands(more as u64)));
     }
@@ -51,7 +51,7 @@ struct Narrator<'a> {
     /// The sequence numbers of the events that violate a property.
     flagged: BTreeSet<u64>,
     /// Tenures whose lease has been seen to end, so that this is mentioned only once.
-    promise_over: BTreeSet<TenureId>,
+    ended_leases: BTreeSet<TenureId>,
     /// Tenures whose first write has been mentioned.
     wrote: BTreeSet<(TenureId, Site)>,
 }
@@ -79,7 +79,7 @@ impl Narrator<'_> {
         let when = self.run.history[index].at.in_seconds();
         match event {
             TenureEvent::PromiseEnded { tenure, .. } => {
-                let is_first = self.promise_over.insert(*tenure);
+                let is_first = self.ended_leases.insert(*tenure);
                 let owner = self.believer(*tenure, index)?;
                 is_first.then(|| {
                     let predicate = format!(
@@ -92,7 +92,7 @@ impl Narrator<'_> {
             // Skip the server's side of a release, because the owner's side is already described.
             TenureEvent::Gone { reason: EndReason::Released | EndReason::ReleasedElsewhere, .. } => None,
             TenureEvent::Gone { tenure, reason: EndReason::Expired, .. }
-                if self.promise_over.contains(tenure) =>
+                if self.ended_leases.contains(tenure) =>
             {
                 None
             }
@@ -121,7 +121,7 @@ impl Narrator<'_> {
         match event {
             ClientEvent::BeliefStarted { tenure, tag, lock, token, mode, .. } => {
                 let granted = self.focus.timeline.tenures[tenure].first;
-                let late = (at.since(granted) > LONG_FLIGHT)
+                let late = (at.since(granted) > LONG_DELAY)
                     .then(|| format!(", granted at {}", granted.in_seconds()));
                 let (lock, late) = (self.run.cast.lock(*lock), late.unwrap_or_default());
                 let token = with_token(*token);
@@ -159,8 +159,9 @@ impl Narrator<'_> {
         }
         let is_write = access.is_write();
         let wrote = (*tenure, access.site());
-        let is_told = self.flagged.contains(&at.n) || is_write && (!accepted || self.wrote.insert(wrote));
-        is_told.then_some(())?;
+        let is_mentioned =
+            self.flagged.contains(&at.n) || is_write && (!accepted || self.wrote.insert(wrote));
+        is_mentioned.then_some(())?;
         let what = match (access, accepted) {
             (Access::Read { .. }, _) => "read",
             (Access::Charge { .. }, true) => "had a job done by the provider",
@@ -168,10 +169,10 @@ impl Narrator<'_> {
             (_, true) => "wrote",
             (_, false) => "tried to write and was refused",
         };
-        let sent = (at.at.since(*sent) > LONG_FLIGHT).then(|| format!(", sent at {}", sent.in_seconds()));
+        let sent = (at.at.since(*sent) > LONG_DELAY).then(|| format!(", sent at {}", sent.in_seconds()));
         let (sent, when) = (sent.unwrap_or_default(), at.at.in_seconds());
         let late =
-            if *accepted && self.promise_over.contains(tenure) { ", after its lease had ended" } else { "" };
+            if *accepted && self.ended_leases.contains(tenure) { ", after its lease had ended" } else { "" };
         Some((self.owner(tag.owner), format!("{what} at {when}{sent}{late}")))
     }
 
@@ -265,7 +266,7 @@ mod tests {
     #[test]
     fn the_classic_in_sentences() {
         assert_eq!(
-            account(&testing::TestRun::default().recorded()),
+            sentences(&testing::TestRun::default().recorded()),
             [
                 "c1.1 got the lock `orders` at 7.413s (tenure #1, token 1), then was paused at 7.415s for 3.000s, \
                  1.003s past its lease.",

@@ -1,6 +1,6 @@
 //! The data from which a run's diagrams and descriptions are made.
 
-use crate::formatting::short;
+use crate::formatting::short_name;
 use fencepost_explore::Replayed;
 use fencepost_model::{
     Cast, Event, EventKind, Instant, Judgement, MachineId, PlannedFault, ProcessId, ProcessRole, Site,
@@ -16,17 +16,17 @@ pub(crate) struct RecordedRun<'a> {
     pub judgement: &'a Judgement,
     pub history: &'a [Event],
     /// Extra texts for an imported history; `None` for a simulated run.
-    pub elsewhere: Option<Elsewhere<'a>>,
+    pub imported: Option<ImportedTexts<'a>>,
 }
 
 /// Texts to show instead of times and verdicts for an imported history, one that was recorded outside the
 /// simulator.
 #[derive(Clone, Copy)]
-pub(crate) struct Elsewhere<'a> {
+pub(crate) struct ImportedTexts<'a> {
     /// The position of each event in its file.
-    pub places: &'a [String],
+    pub positions: &'a [String],
     /// Sentences to show below the diagram.
-    pub said: &'a [String],
+    pub captions: &'a [String],
 }
 
 impl<'a> RecordedRun<'a> {
@@ -37,7 +37,7 @@ impl<'a> RecordedRun<'a> {
             cast: &result.cast,
             judgement: &result.judgement,
             history: &result.history,
-            elsewhere: None,
+            imported: None,
         }
     }
 
@@ -91,8 +91,8 @@ impl<'a> RecordedRun<'a> {
 
     /// The text for the time column of an event.
     pub fn stamp(&self, index: usize) -> String {
-        match self.elsewhere {
-            Some(elsewhere) => elsewhere.places.get(index).cloned().unwrap_or_default(),
+        match self.imported {
+            Some(imported) => imported.positions.get(index).cloned().unwrap_or_default(),
             None => self.history[index].at.in_seconds(),
         }
     }
@@ -108,17 +108,17 @@ pub(crate) fn service_name(cast: &Cast) -> String {
 }
 
 /// The heading of the lane of the resource.
-pub(crate) fn behind(cast: &Cast) -> &'static str {
+pub(crate) fn resource_name(cast: &Cast) -> &'static str {
     if cast.process_at(Site::Provider).is_some() { "resource, provider" } else { Site::Resource.name() }
 }
 
 /// The violated properties by event number.
-pub(crate) fn flags(run: &RecordedRun<'_>) -> BTreeMap<u64, Vec<&'static str>> {
+pub(crate) fn violations_by_event(run: &RecordedRun<'_>) -> BTreeMap<u64, Vec<&'static str>> {
     let mut flags: BTreeMap<u64, Vec<&'static str>> = BTreeMap::new();
     for (property, violation) in run.violations() {
         let names = flags.entry(violation.event).or_default();
-        if !names.contains(&short(property)) {
-            names.push(short(property));
+        if !names.contains(&short_name(property)) {
+            names.push(short_name(property));
         }
     }
     flags

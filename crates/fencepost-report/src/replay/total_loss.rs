@@ -83,7 +83,7 @@ fn money(history: &[Event]) -> Option<String> {
         let debit = *debits.entry(transfer_of.get(&write.of_attempt())).or_insert(write);
         if write == debit { -AMOUNT } else { AMOUNT }
     });
-    let fate = if balance < 0 { "vanished" } else { "appeared from nowhere" };
+    let verb = if balance < 0 { "vanished" } else { "appeared from nowhere" };
     let transfers = counted(debits.len() as u64, "transfer");
-    (balance != 0).then(|| format!("${} {fate} in {transfers} of ${AMOUNT}", balance.abs()))
+    (balance != 0).then(|| format!("${} {verb} in {transfers} of ${AMOUNT}", balance.abs()))
 }

@@ -27,7 +27,7 @@ pub enum Verbosity {
 /// Turns the events of a sweep into text. The caller prints each text at once.
 #[derive(Default)]
 pub struct SweepReport {
-    detail: Verbosity,
+    verbosity: Verbosity,
     scenarios: Vec<ScenarioTexts>,
     started: Option<Started>,
     rows: Vec<Row>,
@@ -44,8 +44,8 @@ struct ScenarioTexts {
 }
 
 impl SweepReport {
-    pub fn new(detail: Verbosity) -> SweepReport {
-        SweepReport { detail, ..SweepReport::default() }
+    pub fn new(verbosity: Verbosity) -> SweepReport {
+        SweepReport { verbosity, ..SweepReport::default() }
     }
 
     /// Takes the titles of scenarios from this selection. Without them, ids are shown.
@@ -71,7 +71,7 @@ impl SweepReport {
             RunEvent::Progress { .. } => String::new(),
             RunEvent::Started(started) => {
                 self.started = Some(started.clone());
-                match self.detail {
+                match self.verbosity {
                     Verbosity::Normal if self.is_overview() => overview::header(),
                     Verbosity::Quiet | Verbosity::Normal => String::new(),
                     Verbosity::Verbose => header(started),
@@ -85,21 +85,21 @@ impl SweepReport {
             RunEvent::Finished(summary) => {
                 let mut text = self.end_of_scenario();
                 text += &self.not_as_expected();
-                text + &summary::summary(summary, &self.rows, &self.not_repeated, self.detail)
+                text + &summary::summary(summary, &self.rows, &self.not_repeated, self.verbosity)
             }
         }
     }
 
     /// Whether the output has just one line per scenario.
     fn is_overview(&self) -> bool {
-        self.detail == Verbosity::Normal && self.started.as_ref().is_some_and(|it| it.scenarios > 1)
+        self.verbosity == Verbosity::Normal && self.started.as_ref().is_some_and(|it| it.scenarios > 1)
     }
 
     fn row(&mut self, row: &Row) -> String {
         let is_new = self.rows.last().is_none_or(|last| last.scenario != row.scenario);
         let mut text = if is_new { self.end_of_scenario() } else { String::new() };
         self.rows.push(row.clone());
-        if self.detail == Verbosity::Quiet || self.is_overview() {
+        if self.verbosity == Verbosity::Quiet || self.is_overview() {
             return text;
         }
         if is_new {
@@ -107,7 +107,7 @@ impl SweepReport {
         }
         let width = self.started.as_ref().map_or(0, |started| started.widths.1);
         text += &result::line(row, width);
-        if self.detail == Verbosity::Verbose {
+        if self.verbosity == Verbosity::Verbose {
             text += &result::details(row);
         }
         text
@@ -120,7 +120,7 @@ impl SweepReport {
         let texts = self.texts(&first.scenario);
         let text = match texts {
             _ if self.is_overview() => overview::line(texts, rows),
-            Some(texts) if self.detail != Verbosity::Quiet && !texts.cure.is_empty() => {
+            Some(texts) if self.verbosity != Verbosity::Quiet && !texts.cure.is_empty() => {
                 format!("  Prevented by: {}\n", texts.cure)
             }
             _ => String::new(),

@@ -8,11 +8,12 @@ use crate::width::{TEXT, wrapped};
 use fencepost_explore::Row;
 
 /// Widths of the first two columns.
-const TITLE: usize = 40;
-const DAMAGE: usize = 15;
+const TITLE_WIDTH: usize = 40;
+const DAMAGE_WIDTH: usize = 15;
 
 pub(super) fn header() -> String {
-    let line = format!("{:<TITLE$}{:<DAMAGE$}{}", "What goes wrong", "Damage", "What prevents it");
+    let line =
+        format!("{:<TITLE_WIDTH$}{:<DAMAGE_WIDTH$}{}", "What goes wrong", "Damage", "What prevents it");
     format!("{}\n", paint(HEAD, line))
 }
 
@@ -20,11 +21,11 @@ pub(super) fn header() -> String {
 pub(super) fn line(texts: Option<&ScenarioTexts>, rows: &[Row]) -> String {
     let title = texts.map_or(rows[0].scenario.as_str(), |texts| &texts.title);
     let damage = worst_of(rows).map_or("none found", |damage| damage.words);
-    let blank = " ".repeat(TITLE + DAMAGE);
-    let first = if title.chars().count() < TITLE {
-        format!("{title:<TITLE$}{damage:<DAMAGE$}")
+    let blank = " ".repeat(TITLE_WIDTH + DAMAGE_WIDTH);
+    let first = if title.chars().count() < TITLE_WIDTH {
+        format!("{title:<TITLE_WIDTH$}{damage:<DAMAGE_WIDTH$}")
     } else {
-        format!("{}{:TITLE$}{damage:<DAMAGE$}", wrapped("", "  ", title, TEXT), "")
+        format!("{}{:TITLE_WIDTH$}{damage:<DAMAGE_WIDTH$}", wrapped("", "  ", title, TEXT), "")
     };
     let status = rows.iter().map(|row| row.status).max().unwrap_or_default();
     let cure = texts.map_or("", |texts| &texts.cure);

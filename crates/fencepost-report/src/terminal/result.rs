@@ -9,7 +9,7 @@ use fencepost_explore::{Opinion, Row, RowStatus, StandingTally};
 use fencepost_model::UseCase;
 
 /// At most this many explanations of violations are listed for one lock.
-const REASONS: usize = 3;
+const MAX_REASONS: usize = 3;
 
 /// Formats one lock's result as a line. `width` is the length of the longest name.
 pub(super) fn line(row: &Row, width: usize) -> String {
@@ -60,12 +60,12 @@ pub(super) fn details(row: &Row) -> String {
             text += &format!("    {name} did not break yet; the scenario has {declared}\n");
         }
     }
-    text += &facts("why", &reasons(row).join("; "));
-    text += &facts("events", &seen(row).join(", "));
-    text + &facts("faults", &fired(row).join(", "))
+    text += &labelled("why", &reasons(row).join("; "));
+    text += &labelled("events", &seen(row).join(", "));
+    text + &labelled("faults", &fired(row).join(", "))
 }
 
-fn facts(label: &str, text: &str) -> String {
+fn labelled(label: &str, text: &str) -> String {
     if text.is_empty() {
         return String::new();
     }
@@ -87,8 +87,8 @@ fn reasons(row: &Row) -> Vec<String> {
             None => kinds.push(standing),
         }
     }
-    let more = kinds.len().saturating_sub(REASONS);
-    kinds.truncate(REASONS);
+    let more = kinds.len().saturating_sub(MAX_REASONS);
+    kinds.truncate(MAX_REASONS);
     let text = kinds.iter().map(|kind| sentence::standing(&kind.example.violation.standing));
     let more = (more > 0).then(|| format!("and {}", counted(more as u64, "other reason")));
     text.chain(more).collect()

@@ -10,14 +10,14 @@ use fencepost_explore::{
 use fencepost_model::property_name;
 
 /// At most this many commands are proposed.
-const PROPOSED: usize = 3;
+const MAX_SUGGESTIONS: usize = 3;
 
 /// Returns the totals, and commands that replay the most interesting cases.
 pub(super) fn summary(
     summary: &Summary,
     rows: &[Row],
     not_repeated: &[NotRepeated],
-    detail: Verbosity,
+    verbosity: Verbosity,
 ) -> String {
     let counts = [
         (summary.as_expected, "as expected", Style::new()),
@@ -34,7 +34,7 @@ pub(super) fn summary(
     }
     let mut text = format!("\n{}  {}", paint(HEAD, "Summary"), parts.join(", "));
     text += &format!(" · {}", counted(summary.runs, "run"));
-    if detail == Verbosity::Verbose {
+    if verbosity == Verbosity::Verbose {
         let (time, repeated) = (roughly(summary.virtual_time), thousands(summary.repeated));
         text += &format!(" · {time} simulated · {repeated} repeated");
     }
@@ -42,29 +42,30 @@ pub(super) fn summary(
         text += " · stopped early";
     }
     text.push('\n');
-    text + &next_commands(5, next(rows, not_repeated).iter().map(|case| format!("fencepost replay {case}")))
+    let cases = cases_to_replay(rows, not_repeated);
+    text + &next_commands(5, cases.iter().map(|case| format!("fencepost replay {case}")))
 }
 
 /// The cases to look at next: unexpected or unclear ones, or else an expected violation.
-fn next(rows: &[Row], not_repeated: &[NotRepeated]) -> Vec<String> {
+fn cases_to_replay(rows: &[Row], not_repeated: &[NotRepeated]) -> Vec<String> {
     let mut cases: Vec<String> = not_repeated.iter().map(|one| one.case.to_string()).collect();
     for wanted in [RowStatus::Crashed, RowStatus::Unexpected, RowStatus::Unclear] {
-        let those = rows.iter().filter(|row| row.status == wanted);
-        cases.extend(those.filter_map(|row| telling_seed(row).map(|seed| row.typed(seed))));
+        let matching = rows.iter().filter(|row| row.status == wanted);
+        cases.extend(matching.filter_map(|row| seed_to_replay(row).map(|seed| row.typed(seed))));
     }
     if cases.is_empty() {
-        cases.extend(rows.iter().rev().max_by_key(|row| instructive(row)).and_then(first_break));
+        cases.extend(rows.iter().rev().max_by_key(|row| example_score(row)).and_then(first_break));
     }
     cases.dedup();
-    cases.truncate(PROPOSED);
+    cases.truncate(MAX_SUGGESTIONS);
     cases
 }
 
 /// Scores a result as an example to replay. Damage caused by an exceeded assumption scores highest.
-fn instructive(row: &Row) -> usize {
+fn example_score(row: &Row) -> usize {
     let excused = |standing: &StandingTally| matches!(standing.standing, StandingKind::Outside(_));
-    let is_told = |property: &&PropertyTally| property.standings.iter().any(excused);
-    let text = row.tally.properties.iter().filter(is_told);
+    let is_excused = |property: &&PropertyTally| property.standings.iter().any(excused);
+    let text = row.tally.properties.iter().filter(is_excused);
     text.map(|property| if property.property == property_name::EXCLUSIVE_EFFECT { 2 } else { 1 })
         .max()
         .unwrap_or(0)
@@ -75,10 +76,10 @@ fn first_break(row: &Row) -> Option<String> {
 }
 
 /// The seed to replay to see why this scenario variant got its status.
-fn telling_seed(row: &Row) -> Option<u64> {
+fn seed_to_replay(row: &Row) -> Option<u64> {
     let of = |wanted: RowStatus| {
-        let those = row.properties().filter(move |(_, opinion)| opinion.status() == wanted);
-        those.filter_map(|(property, opinion)| match opinion {
+        let matching = row.properties().filter(move |(_, opinion)| opinion.status() == wanted);
+        matching.filter_map(|(property, opinion)| match opinion {
             Opinion::CheckerPanicked => property.first_panic.as_ref().map(|(seed, _)| *seed),
             Opinion::Unclear => property.first_unclear.as_ref().map(|(seed, _)| *seed),
             Opinion::NeverBroke => Some(row.seeds.from),

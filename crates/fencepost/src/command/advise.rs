@@ -12,7 +12,7 @@ use crate::text_source::text_source;
 use clap::{Args, ValueEnum};
 use fencepost_explore::advise::{
     AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, ToleranceMap,
-    advise as study, headroom_losses, sweep,
+    advise as compute_advice, headroom_losses, sweep,
 };
 use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, StopFlag, ViolationSignature, replay, shrink_found,
@@ -71,57 +71,58 @@ pub(crate) enum AdviseFormat {
 
 pub(crate) fn advise(catalogue: &Catalogue, args: &AdviseArgs, supervision: &Supervision) -> Outcome {
     let watch = Stopwatch::start();
-    let exit = Asked::begin(catalogue, args, supervision)?.tell()?;
+    let exit = AdviseCommand::prepare(catalogue, args, supervision)?.run()?;
     let has_more = !args.verbose && args.format == AdviseFormat::Pretty;
     let more = if has_more { ". Add -v to see where the figures come from." } else { "" };
     print_stderr(&format!("{:.1} s{more}\n", watch.elapsed().as_secs_f64()));
     Ok(exit)
 }
 
-struct Asked<'a> {
+struct AdviseCommand<'a> {
     catalogue: &'a Catalogue,
     args: &'a AdviseArgs,
     advice: Advice,
     old: Option<Advice>,
-    how: AdviseOptions,
+    options: AdviseOptions,
     stop: StopFlag,
 }
 
-impl<'a> Asked<'a> {
+impl<'a> AdviseCommand<'a> {
     /// Reads all files before the first run, so that mistakes are reported at once.
-    fn begin(
+    fn prepare(
         catalogue: &'a Catalogue,
         args: &'a AdviseArgs,
         supervision: &Supervision,
-    ) -> Result<Asked<'a>, ReplayError> {
+    ) -> Result<AdviseCommand<'a>, ReplayError> {
         check_writable(&[args.html.as_deref()])?;
         let advice = read(catalogue, &args.file)?;
         let old = args.against.as_deref().map(|old| read(catalogue, old)).transpose()?;
-        let how = args.execution.advise_options()?;
-        Ok(Asked { catalogue, args, advice, old, how, stop: supervision.stop_on_ctrl_c() })
+        let options = args.execution.advise_options()?;
+        Ok(AdviseCommand { catalogue, args, advice, old, options, stop: supervision.stop_on_ctrl_c() })
     }
 
-    fn tell(&self) -> Result<Exit, ReplayError> {
+    fn run(&self) -> Result<Exit, ReplayError> {
         let advice = &self.advice;
-        let live = ProgressLine::new();
-        let show = &mut |hazard| live.show(&format!("trying: {hazard}"));
-        let mut study = |advice| study(self.catalogue, advice, self.how, &self.stop, show);
-        let (advised, before) = (study(advice)?, self.old.as_ref().map(study).transpose()?);
-        live.end();
+        let status_line = ProgressLine::new();
+        let show = &mut |hazard| status_line.show(&format!("trying: {hazard}"));
+        let mut compute = |advice| compute_advice(self.catalogue, advice, self.options, &self.stop, show);
+        let (advised, before) = (compute(advice)?, self.old.as_ref().map(compute).transpose()?);
+        status_line.end();
         let before = self.old.as_ref().zip(before.as_ref());
-        let found = headroom_losses(advice, &advised, before);
-        let is_asked = self.args.gate || before.is_some();
+        let shortfalls = headroom_losses(advice, &advised, before);
+        let is_checked = self.args.gate || before.is_some();
         let map = self.map(&advised)?;
-        let path = self.story(&advised)?;
-        let page = || self.page(&advised, path.as_deref(), map.as_ref(), is_asked.then_some(&found[..]));
+        let path = self.save_failing_run(&advised)?;
+        let page =
+            || self.page(&advised, path.as_deref(), map.as_ref(), is_checked.then_some(&shortfalls[..]));
         if self.args.html.as_deref().is_some_and(is_stdout) {
             print_data(&page()?);
-            return Ok(self.exit(&found));
+            return Ok(self.exit(&shortfalls));
         }
         let old = self.old.as_ref();
         match self.args.format {
-            AdviseFormat::Json => print_data(&format!("{}\n", report::value(advice, &advised))),
-            AdviseFormat::Markdown => print_data(&report::markdown((advice, &advised), before, &found)),
+            AdviseFormat::Json => print_data(&format!("{}\n", report::to_json(advice, &advised))),
+            AdviseFormat::Markdown => print_data(&report::markdown((advice, &advised), before, &shortfalls)),
             AdviseFormat::Pretty | AdviseFormat::Github => {
                 print(&report::describe(advice, &advised));
                 if self.args.verbose {
@@ -130,8 +131,8 @@ impl<'a> Asked<'a> {
                 if let Some(map) = &map {
                     print(&format!("\n{}\n", report::map(map)));
                 }
-                if is_asked || !advice.floor.is_empty() {
-                    print(&report::verdict(advice, old, &found));
+                if is_checked || !advice.floor.is_empty() {
+                    print(&report::verdict(advice, old, &shortfalls));
                 }
                 if let Some(path) = &path {
                     print(&format!("\nNext   fencepost replay {}\n", path.display()));
@@ -140,19 +141,19 @@ impl<'a> Asked<'a> {
         }
         if self.args.format == AdviseFormat::Github {
             let file = outcome::file_in_repository(&advice.path);
-            print_data(&report::annotations(advice, old, &found, file.as_deref()));
-            outcome::summarise(&report::markdown((advice, &advised), before, &found));
+            print_data(&report::annotations(advice, old, &shortfalls, file.as_deref()));
+            outcome::append_to_job_summary(&report::markdown((advice, &advised), before, &shortfalls));
         }
         if let Some(html) = &self.args.html {
             save_and_say("Page   ", html, &page()?)?;
         }
-        Ok(self.exit(&found))
+        Ok(self.exit(&shortfalls))
     }
 
-    fn exit(&self, found: &[HeadroomLoss]) -> Exit {
+    fn exit(&self, shortfalls: &[HeadroomLoss]) -> Exit {
         if self.stop.is_raised() {
             Exit::Stopped
-        } else if self.args.gate && !found.is_empty() {
+        } else if self.args.gate && !shortfalls.is_empty() {
             Exit::Unexpected
         } else {
             Exit::AsExpected
@@ -173,17 +174,23 @@ impl<'a> Asked<'a> {
             None => advised.worst().filter(is_number).map_or(Hazard::Pause, |row| row.hazard),
         };
         let options: Vec<&str> = self.args.sweep.iter().map(|option| option.trim()).collect();
-        sweep(self.catalogue, &self.advice, (hazard, &options), self.how, &self.stop).map(Some)
+        sweep(self.catalogue, &self.advice, (hazard, &options), self.options, &self.stop).map(Some)
     }
 
     /// Writes the smallest run that shows the worst hazard to a file. `None` if no run shows one.
-    fn story(&self, advised: &AdviceResult) -> Result<Option<PathBuf>, ReplayError> {
+    fn save_failing_run(&self, advised: &AdviceResult) -> Result<Option<PathBuf>, ReplayError> {
         let Some(row) = advised.worst() else { return Ok(None) };
         let Some((property, failing_run)) = &row.failing_run else { return Ok(None) };
         let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.cast);
         let (catalogue, scenario) = (self.catalogue, &advised.scenario);
-        let smaller =
-            shrink_found(catalogue, scenario, &failing_run.plan, &signature, self.how.runtime, &self.stop)?;
+        let smaller = shrink_found(
+            catalogue,
+            scenario,
+            &failing_run.plan,
+            &signature,
+            self.options.runtime,
+            &self.stop,
+        )?;
         let folder = self.args.folder.join("advice");
         fs::create_dir_all(&folder).map_err(|error| {
             Refused::bad(
@@ -203,14 +210,14 @@ impl<'a> Asked<'a> {
         advised: &AdviceResult,
         story: Option<&Path>,
         map: Option<&ToleranceMap>,
-        undercuts: Option<&[HeadroomLoss]>,
+        shortfalls: Option<&[HeadroomLoss]>,
     ) -> Result<String, ReplayError> {
         let called = story.map(|path| path.display().to_string());
-        let replay = |called| replay(self.catalogue, &index(self.catalogue)?, called, self.how.runtime);
+        let replay = |called| replay(self.catalogue, &index(self.catalogue)?, called, self.options.runtime);
         let run = called.as_deref().map(replay).transpose()?;
         let command = format!("fencepost advise {}", self.args.file.display());
-        let beside = PageExtras { story: run.as_ref().zip(called), map, undercuts, command };
-        Ok(report::page(&self.advice, advised, &beside))
+        let extras = PageExtras { story: run.as_ref().zip(called), map, shortfalls, command };
+        Ok(report::page(&self.advice, advised, &extras))
     }
 }
 

@@ -37,7 +37,7 @@ pub(crate) fn compare(
     let (runtime, index) = (runtime(args.execution.runtime)?, index(catalogue)?);
     let mut locks =
         ComparedLocks::resolve(catalogue, &index, args.lock.as_deref(), args.reference.as_deref())?;
-    locks.selection.fatal_runs = supervision.lost();
+    locks.selection.fatal_runs = supervision.fatal_sweep_runs();
     let seeds = Some(args.seeds.unwrap_or(Seeds::first(RUNS)));
     let mut options = SweepOptions { seeds, jobs: args.execution.jobs, runtime, ..SweepOptions::default() };
     let watch = supervision.watch(options.threads());
@@ -48,7 +48,8 @@ pub(crate) fn compare(
         return Ok(Exit::AsExpected);
     }
     let progress = Progress::start(true);
-    let mut comparison = locks.run(catalogue, options, &stop, &mut |done, of| progress.at(done, of));
+    let mut comparison =
+        locks.run(catalogue, options, &stop, &mut |done, of| progress.set_position(done, of));
     progress.finish();
     if !stop.is_raised() {
         comparison.find_needed_faults(catalogue, &index, runtime);

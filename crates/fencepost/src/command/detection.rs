@@ -101,9 +101,9 @@ impl DefectTest<'_> {
         let PlantedDefect { lock, defect, place } = self.planted;
         let mut strategies = Vec::new();
         if let Some((scenario, variant)) = place {
-            let field = SearchTarget::new(self.catalogue, scenario, variant, self.runtime)?;
-            for (way, _) in DetectionMethod::ALL {
-                strategies.push(self.column(&field, way)?);
+            let target = SearchTarget::new(self.catalogue, scenario, variant, self.runtime)?;
+            for (method, _) in DetectionMethod::ALL {
+                strategies.push(self.measure(&target, method)?);
             }
         }
         let place = place.as_ref().map(|(scenario, variant)| format!("{}/{variant}", scenario.id));
@@ -111,26 +111,32 @@ impl DefectTest<'_> {
         Ok(DefectResult { lock: lock.to_string(), defect: defect.to_string(), place, caught, strategies })
     }
 
-    fn column(&self, field: &SearchTarget<'_>, way: DetectionMethod) -> Result<StrategyResult, ReplayError> {
+    fn measure(
+        &self,
+        target: &SearchTarget<'_>,
+        method: DetectionMethod,
+    ) -> Result<StrategyResult, ReplayError> {
         let budget = AttemptLimits { runs: self.args.runs, jobs: self.args.jobs };
         let mut searches: Vec<(DetectionResult, Duration)> = Vec::new();
         for start in (0..self.args.starts).take_while(|_| !self.stop.is_raised()) {
-            let (watch, over) = (Stopwatch::start(), StopFlag::new());
-            let found =
-                search_for_defect(field, way, start, budget, &over, &mut |_| self.look(&watch, &over));
+            let (watch, time_up) = (Stopwatch::start(), StopFlag::new());
+            let found = search_for_defect(target, method, start, budget, &time_up, &mut |_| {
+                self.stop_if_due(&watch, &time_up)
+            });
             searches.push((found, watch.elapsed()));
         }
-        let (watch, over) = (Stopwatch::start(), StopFlag::new());
+        let (watch, time_up) = (Stopwatch::start(), StopFlag::new());
         let twins = AttemptLimits { runs: self.args.twin_runs, ..budget };
-        let on_progress = &mut |_: &_| self.look(&watch, &over);
-        let alarms = false_alarms(self.catalogue, self.planted, way, twins, self.runtime, &over, on_progress);
-        Ok(StrategyResult::of(way, &searches, alarms.map_err(ReplayError::Internal)?))
+        let on_progress = &mut |_: &_| self.stop_if_due(&watch, &time_up);
+        let alarms =
+            false_alarms(self.catalogue, self.planted, method, twins, self.runtime, &time_up, on_progress);
+        Ok(StrategyResult::of(method, &searches, alarms.map_err(ReplayError::Internal)?))
     }
 
     /// Ends a search when its time is up or the user stops the command.
-    fn look(&self, watch: &Stopwatch, over: &StopFlag) {
+    fn stop_if_due(&self, watch: &Stopwatch, time_up: &StopFlag) {
         if self.stop.is_raised() || watch.elapsed() >= Duration::from_nanos(self.args.budget.0) {
-            over.raise();
+            time_up.raise();
         }
     }
 }

@@ -25,7 +25,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Interval at which the state of a search is saved.
-const WRITTEN: Duration = Duration::from_secs(2);
+const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Args)]
 pub(crate) struct ExploreArgs {
@@ -36,8 +36,8 @@ pub(crate) struct ExploreArgs {
     #[arg(long, value_name = "GLOB")]
     pub lock: Option<String>,
     /// Method of choosing plans
-    #[arg(long, value_enum, default_value_t = How::Random)]
-    pub strategy: How,
+    #[arg(long, value_enum, default_value_t = StrategyArg::Random)]
+    pub strategy: StrategyArg,
     /// Systematic: maximum number of faults in a plan
     #[arg(long, value_name = "N", default_value_t = 2)]
     pub deviations: usize,
@@ -90,7 +90,7 @@ pub(crate) struct ExploreArgs {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum How {
+pub(crate) enum StrategyArg {
     /// Random plans, each with its own configuration
     Random,
     /// Every plan with a small number of faults
@@ -109,17 +109,18 @@ pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, supervision: &S
     let runtime = args.common.runtime()?;
     let request = RunRequest { what: args.what.clone(), lock: args.lock.clone(), scenario: None };
     let selection = select(catalogue, &request)?;
-    if args.strategy == How::Random && args.budget.is_none() && args.runs.is_none() && !args.first {
+    if args.strategy == StrategyArg::Random && args.budget.is_none() && args.runs.is_none() && !args.first {
         let help = "add `--for 1m`, `--runs 100000`, `--first` or `--strategy systematic`";
         return Err(Refused::bad("a random search has no end of its own", help).into());
     }
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
     let (stop, mut exit) = (supervision.stop_on_ctrl_c(), Exit::AsExpected);
     for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
-        let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
-        let goes_on = supervision.is_again() || !args.anew;
-        let hunt = VariantSearch { catalogue, args, partition, goes_on, field: &field, runtime, stop: &stop };
-        exit = exit.worst(hunt.explore()?);
+        let target = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
+        let resumes = supervision.is_restart() || !args.anew;
+        let search =
+            VariantSearch { catalogue, args, partition, resumes, target: &target, runtime, stop: &stop };
+        exit = exit.worst(search.explore()?);
     }
     Ok(if stop.is_raised() { exit.worst(Exit::Stopped) } else { exit })
 }
@@ -130,8 +131,8 @@ struct VariantSearch<'a> {
     /// This machine's share of the search, from `--partition`; `None` for the whole search.
     partition: Option<Partition>,
     /// Whether to continue a search that was interrupted, or begun by an earlier process.
-    goes_on: bool,
-    field: &'a SearchTarget<'a>,
+    resumes: bool,
+    target: &'a SearchTarget<'a>,
     runtime: Runtime,
     stop: &'a StopFlag,
 }
@@ -142,10 +143,10 @@ impl VariantSearch<'_> {
         let strategy = self.strategy()?;
         let pretty = self.args.common.format == Format::Pretty;
         if pretty {
-            print(&report::begun(self.field, &*strategy));
+            print(&report::start_text(self.target, &*strategy));
         }
         let state = self.state_file(&*strategy);
-        let mut progress = self.go_on(&state, &*strategy)?;
+        let mut progress = self.resume(&state, &*strategy)?;
         let (end, seconds) = self.search(&*strategy, &mut progress, &state, &watch);
         match end {
             SearchEnd::Stopped | SearchEnd::RunsSpent => self.write(&state, &*strategy, &progress)?,
@@ -153,24 +154,24 @@ impl VariantSearch<'_> {
             SearchEnd::Exhausted | SearchEnd::Broken => drop(fs::remove_file(&state)),
         }
         if pretty {
-            print(&report::ended(self.field, &*strategy, end, &progress));
+            print(&report::end_text(self.target, &*strategy, end, &progress));
         } else {
-            let value = report::value(self.field, &*strategy, end, &progress);
+            let value = report::to_json(self.target, &*strategy, end, &progress);
             print_data(&format!("{value}\n"));
         }
         print_stderr(&format!("{seconds}\n"));
         let findings = &progress.findings;
-        let gravest = findings.most_severe(self.field);
+        let most_severe = findings.most_severe(self.target);
         for found in findings.breaks.iter() {
-            let is_shown =
-                self.args.shrink_all || gravest.is_some_and(|gravest| std::ptr::eq(gravest, found));
+            let is_shown = self.args.shrink_all
+                || most_severe.is_some_and(|most_severe| std::ptr::eq(most_severe, found));
             if is_shown && !self.args.no_shrink {
                 self.shrink(found, pretty);
             }
         }
         Ok(if findings.crashes > 0 {
             Exit::Internal
-        } else if findings.unexpected(self.field).next().is_some() {
+        } else if findings.unexpected(self.target).next().is_some() {
             Exit::Unexpected
         } else if findings.unclear.is_some() {
             Exit::Unclear
@@ -186,10 +187,10 @@ impl VariantSearch<'_> {
 
     fn strategy(&self) -> Result<Box<dyn Strategy>, ReplayError> {
         let whole: Box<dyn Strategy> = match self.args.strategy {
-            How::Random => {
+            StrategyArg::Random => {
                 Box::new(RandomStrategy { from: self.args.from, as_written: self.args.as_written })
             }
-            How::Systematic => {
+            StrategyArg::Systematic => {
                 let options = SystematicOptions {
                     deviations: self.args.deviations,
                     reach: match self.args.points {
@@ -200,7 +201,7 @@ impl VariantSearch<'_> {
                     seed: self.args.from,
                     merge: !self.args.no_merge,
                 };
-                Box::new(SystematicStrategy::new(self.field, options).map_err(ReplayError::Internal)?)
+                Box::new(SystematicStrategy::new(self.target, options).map_err(ReplayError::Internal)?)
             }
         };
         Ok(match self.partition {
@@ -218,31 +219,31 @@ impl VariantSearch<'_> {
         watch: &Stopwatch,
     ) -> (SearchEnd, String) {
         let is_unexpected: fn(&SearchTarget<'_>, &FoundViolation) -> bool =
-            |field, found| found.is_unexpected(field);
+            |target, found| found.is_unexpected(target);
         let until = self.args.first.then_some(is_unexpected);
-        let is_endless = self.args.strategy == How::Random && self.args.runs.is_none();
+        let is_endless = self.args.strategy == StrategyArg::Random && self.args.runs.is_none();
         let budget = self.args.budget.or(is_endless.then_some(Span::from_secs(60)));
         let options = SearchOptions { jobs: self.args.jobs, runs: self.args.runs, until };
-        let (over, before) = (StopFlag::new(), progress.findings.runs);
-        let (mut written, mut first_break, live) = (Duration::ZERO, None, ProgressLine::new());
-        let end = search(self.field, strategy, options, progress, &over, &mut |progress| {
+        let (search_stop, before) = (StopFlag::new(), progress.findings.runs);
+        let (mut written, mut first_break, status_line) = (Duration::ZERO, None, ProgressLine::new());
+        let end = search(self.target, strategy, options, progress, &search_stop, &mut |progress| {
             let spent = watch.elapsed();
             let is_late = budget.is_some_and(|budget| spent >= Duration::from_nanos(budget.0));
             if self.stop.is_raised() || is_late {
-                over.raise();
+                search_stop.raise();
             }
             if first_break.is_none() && !progress.findings.breaks.is_empty() {
                 first_break = Some(spent);
             }
             let runs = progress.findings.runs - before;
-            live.show(&report::progress_line(progress, watch.per_second(runs)));
-            if spent >= written + WRITTEN {
+            status_line.show(&report::progress_line(progress, watch.per_second(runs)));
+            if spent >= written + CHECKPOINT_INTERVAL {
                 written = spent;
                 // Ignore errors when saving a checkpoint; the final save reports them.
-                let _ = SearchState::of(self.field, strategy, progress).write(state);
+                let _ = SearchState::of(self.target, strategy, progress).write(state);
             }
         });
-        live.end();
+        status_line.end();
         let (spent, runs) = (watch.elapsed(), progress.findings.runs - before);
         let mut seconds = format!("{:.2}s, {} runs per second", spent.as_secs_f64(), watch.per_second(runs));
         if let Some(first) = first_break {
@@ -252,20 +253,20 @@ impl VariantSearch<'_> {
     }
 
     fn state_file(&self, strategy: &dyn Strategy) -> PathBuf {
-        let (scenario, variant) = (&self.field.scenario.id, &self.field.variant.name);
+        let (scenario, variant) = (&self.target.scenario.id, &self.target.variant.name);
         let name = format!("{scenario}.{variant}.{}{}.json", strategy.word(), self.part_name());
         self.args.folder.join("explore").join(name)
     }
 
-    fn go_on(&self, state: &Path, strategy: &dyn Strategy) -> Result<SearchProgress, Refused> {
-        if !self.goes_on {
+    fn resume(&self, state: &Path, strategy: &dyn Strategy) -> Result<SearchProgress, Refused> {
+        if !self.resumes {
             // Delete the saved state, so that a later command does not resume from it.
             let _ = fs::remove_file(state);
             return Ok(SearchProgress::default());
         }
         let path = state.display();
         let help = "add `--anew` to start over";
-        match SearchState::read(state, self.field, strategy) {
+        match SearchState::read(state, self.target, strategy) {
             Ok(None) => Ok(SearchProgress::default()),
             Ok(Some(progress)) => {
                 print_stderr(&format!("continuing after {} runs, from `{path}`\n", progress.findings.runs));
@@ -281,7 +282,7 @@ impl VariantSearch<'_> {
     }
 
     fn write(&self, path: &Path, strategy: &dyn Strategy, progress: &SearchProgress) -> Result<(), Refused> {
-        SearchState::of(self.field, strategy, progress)
+        SearchState::of(self.target, strategy, progress)
             .write(path)
             .map_err(|error| Refused::unwritable(path, error, "name another folder with `--folder`"))
     }
@@ -290,9 +291,9 @@ impl VariantSearch<'_> {
     fn shrink(&self, found: &FoundViolation, pretty: bool) {
         let watch = Stopwatch::start();
         let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
-        let scenario = self.field.scenario;
+        let scenario = self.target.scenario;
         let folder = self.args.folder.join("found");
-        let (variant, part) = (&self.field.variant.name, self.part_name());
+        let (variant, part) = (&self.target.variant.name, self.part_name());
         let name = format!("{}-{variant}-{}-run-{}{part}", scenario.id, found.property, found.run);
         let smaller =
             shrink_found(self.catalogue, scenario, &found.plan, &signature, self.runtime, self.stop).ok();

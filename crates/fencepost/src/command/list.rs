@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn no_table_is_torn() {
+    fn a_long_name_keeps_the_table_within_the_width() {
         let long = "a-name-that-is-longer-than-twenty-letters";
         let text = table([("short", "one"), (long, "two words that follow each other again and again")]);
         assert!(

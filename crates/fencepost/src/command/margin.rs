@@ -17,7 +17,7 @@ use fencepost_report::margin as report;
 use std::path::PathBuf;
 
 /// Properties to measure if none is named.
-const USUAL: [&str; 4] = [
+const DEFAULT_PROPERTIES: [&str; 4] = [
     property_name::EXCLUSIVE_GRANT,
     property_name::EXCLUSIVE_BELIEF,
     property_name::EXCLUSIVE_EFFECT,
@@ -70,14 +70,14 @@ pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Sup
     let properties = properties(catalogue, args)?;
     let stop = supervision.stop_on_ctrl_c();
     for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
-        let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
-        let asked = Asked { catalogue, args, axis, properties: &properties, stop: &stop };
-        asked.measure(&field)?;
+        let target = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
+        let command = MarginCommand { catalogue, args, axis, properties: &properties, stop: &stop };
+        command.measure(&target)?;
     }
     Ok(if stop.is_raised() { Exit::Stopped } else { Exit::AsExpected })
 }
 
-struct Asked<'a> {
+struct MarginCommand<'a> {
     catalogue: &'a Catalogue,
     args: &'a MarginArgs,
     axis: Axis,
@@ -85,37 +85,37 @@ struct Asked<'a> {
     stop: &'a StopFlag,
 }
 
-impl Asked<'_> {
-    fn measure(&self, field: &SearchTarget<'_>) -> Result<(), ReplayError> {
-        let (watch, options) = (Stopwatch::start(), self.options(field)?);
-        let name = format!("{}/{}", field.scenario.id, field.variant.name);
-        let live = ProgressLine::new();
+impl MarginCommand<'_> {
+    fn measure(&self, target: &SearchTarget<'_>) -> Result<(), ReplayError> {
+        let (watch, options) = (Stopwatch::start(), self.options(target)?);
+        let name = format!("{}/{}", target.scenario.id, target.variant.name);
+        let status_line = ProgressLine::new();
         let on_progress =
-            &mut |progress: &MarginProgress| live.show(&report::progress_line(self.axis, progress));
-        let measured = measure(field, self.axis, self.properties, &options, self.stop, on_progress);
-        live.end();
+            &mut |progress: &MarginProgress| status_line.show(&report::progress_line(self.axis, progress));
+        let measured = measure(target, self.axis, self.properties, &options, self.stop, on_progress);
+        status_line.end();
         let measured = measured.map_err(ReplayError::Internal)?;
         if self.args.common.format == Format::Json {
             print_data(&format!("{}\n", report::to_json(&name, &measured)));
         } else {
             print(&report::to_text(&name, &measured));
             let written: Vec<PathBuf> =
-                measured.edges.iter().filter_map(|edge| self.write(field, edge)).collect();
+                measured.edges.iter().filter_map(|threshold| self.write(target, threshold)).collect();
             if let Some(path) = written.last() {
                 print(&format!("Next  fencepost replay {}\n", path.display()));
             }
         }
         if let Some(seeds) = self.args.rates {
             let values: Vec<u64> = measured.grid.iter().map(|(value, _)| *value).collect();
-            let rates = rates(field, self.axis, &values, seeds, self.stop).map_err(ReplayError::Internal)?;
+            let rates = rates(target, self.axis, &values, seeds, self.stop).map_err(ReplayError::Internal)?;
             print(&report::rates(&name, self.axis, &rates, self.properties));
         }
         print_stderr(&format!("{:.2}s\n", watch.elapsed().as_secs_f64()));
         Ok(())
     }
 
-    fn options(&self, field: &SearchTarget<'_>) -> Result<MarginOptions, Refused> {
-        let mut options = MarginOptions::of(self.axis, field);
+    fn options(&self, target: &SearchTarget<'_>) -> Result<MarginOptions, Refused> {
+        let mut options = MarginOptions::of(self.axis, target);
         let set = |text: &Option<String>, value: &mut u64| match text {
             Some(text) => value_of(self.axis, text).map(|read| *value = read),
             None => Ok(()),
@@ -132,10 +132,10 @@ impl Asked<'_> {
             options.against = Some((against, value_of(against, value)?));
         }
         if let Some(name) = self.axis.setting()
-            && field.variant.descriptor.settings.iter().all(|spec| spec.name != name)
+            && target.variant.descriptor.settings.iter().all(|spec| spec.name != name)
         {
             return Err(Refused::bad(
-                format!("`{}` has no setting `{name}`", field.variant.descriptor.name),
+                format!("`{}` has no setting `{name}`", target.variant.descriptor.name),
                 "take another axis; `fencepost explain LOCK` shows its settings",
             ));
         }
@@ -143,10 +143,10 @@ impl Asked<'_> {
     }
 
     /// Writes the failing run whose value is closest to a safe one, and returns its path.
-    fn write(&self, field: &SearchTarget<'_>, edge: &PropertyThreshold) -> Option<PathBuf> {
-        let (plan, axis) = (&edge.failing_run.as_ref()?.plan, self.axis.word().replace('.', "-"));
-        let name = format!("{}-{}-{axis}-{}", field.scenario.id, field.variant.name, edge.property);
-        let scenario = ScenarioDraft::written(self.catalogue, field.scenario, plan, &[edge.property]);
+    fn write(&self, target: &SearchTarget<'_>, threshold: &PropertyThreshold) -> Option<PathBuf> {
+        let (plan, axis) = (&threshold.failing_run.as_ref()?.plan, self.axis.word().replace('.', "-"));
+        let name = format!("{}-{}-{axis}-{}", target.scenario.id, target.variant.name, threshold.property);
+        let scenario = ScenarioDraft::written(self.catalogue, target.scenario, plan, &[threshold.property]);
         save_run(&self.args.folder.join("margin"), &name, scenario, plan)
     }
 }
@@ -166,7 +166,7 @@ fn value_of(axis: Axis, text: &str) -> Result<u64, Refused> {
 }
 
 fn properties(catalogue: &Catalogue, args: &MarginArgs) -> Result<Vec<&'static str>, Refused> {
-    let Some(name) = &args.property else { return Ok(USUAL.to_vec()) };
+    let Some(name) = &args.property else { return Ok(DEFAULT_PROPERTIES.to_vec()) };
     let known = catalogue.properties();
     let unknown =
         || Refused::no_such("property", name, known.clone(), "`fencepost list properties` shows them");

@@ -91,7 +91,7 @@ pub(crate) fn report_error(error: &ReplayError) -> Exit {
 }
 
 /// Prints a note if a scenario file replaces a different built-in scenario with the same id.
-fn tell_what_is_hidden(index: &ScenarioIndex, scenario: &Scenario) {
+fn note_overridden_scenario(index: &ScenarioIndex, scenario: &Scenario) {
     if index.hides_built_in(&scenario.path) {
         let Scenario { id, path, .. } = scenario;
         print_stderr(&format!("note: `{path}` replaces the built-in scenario `{id}`\n"));
@@ -107,7 +107,7 @@ pub(crate) fn index(catalogue: &Catalogue) -> Result<ScenarioIndex, Refused> {
 fn select(catalogue: &Catalogue, request: &RunRequest) -> Result<Selection, Refused> {
     let index = index(catalogue)?;
     let selection = Selection::resolve(catalogue, &index, request)?;
-    selection.scenarios.iter().for_each(|chosen| tell_what_is_hidden(&index, &chosen.scenario));
+    selection.scenarios.iter().for_each(|chosen| note_overridden_scenario(&index, &chosen.scenario));
     Ok(selection)
 }
 

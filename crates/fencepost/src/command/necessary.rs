@@ -43,13 +43,13 @@ pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision
     let selection = Selection::resolve(catalogue, &index, &request)?;
     let (stop, mut exit) = (supervision.stop_on_ctrl_c(), Exit::AsExpected);
     for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
-        let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
-        let (live, since) = (ProgressLine::new(), Stopwatch::start());
+        let target = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
+        let (status_line, since) = (ProgressLine::new(), Stopwatch::start());
         let on_progress = &mut |progress: &SearchProgress| {
-            live.show(&search::progress_line(progress, since.per_second(progress.findings.runs)));
+            status_line.show(&search::progress_line(progress, since.per_second(progress.findings.runs)));
         };
-        let found = matrix(&field, args.deviations, &stop, on_progress);
-        live.end();
+        let found = matrix(&target, args.deviations, &stop, on_progress);
+        status_line.end();
         let found = found.map_err(ReplayError::Internal)?;
         let name = format!("{}/{} · {}", scenario.id, variant.name, variant.descriptor.name);
         match args.common.format {

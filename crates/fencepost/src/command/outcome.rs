@@ -53,7 +53,7 @@ impl RequestedReports {
     }
 
     /// Writes the reports. Returns [`Exit::Unexpected`] if a safety property got worse.
-    pub fn tell(&self, results: &ResultsToReport<'_>) -> Result<Exit, Refused> {
+    pub fn write(&self, results: &ResultsToReport<'_>) -> Result<Exit, Refused> {
         let ResultsToReport { rows, not_repeated, summary, command } = results;
         let mut exit = Exit::AsExpected;
         if let Some(baseline) = &self.against {
@@ -63,12 +63,12 @@ impl RequestedReports {
                 exit = Exit::Unexpected;
             }
             if self.github {
-                print_data(&ci::worse(&compared, rows, &file_in_repository));
+                print_data(&ci::regression_annotations(&compared, rows, &file_in_repository));
             }
         }
         if self.github {
             print_data(&ci::annotations(&ci::findings(rows, not_repeated), &file_in_repository));
-            summarise(&ci::job_summary(rows, not_repeated, summary, command));
+            append_to_job_summary(&ci::job_summary(rows, not_repeated, summary, command));
         }
         if let Some(path) = &self.junit {
             save(path, &ci::junit(rows, not_repeated))?;
@@ -101,7 +101,7 @@ pub(super) fn file_in_repository(path: &str) -> Option<String> {
 
 /// Appends text to the summary of the job on GitHub, if there is one. An error only prints a note,
 /// because everything in the summary was also printed before.
-pub(super) fn summarise(text: &str) {
+pub(super) fn append_to_job_summary(text: &str) {
     let Some(path) = std::env::var_os(STEP_SUMMARY).filter(|path| !path.is_empty()) else { return };
     let file = OpenOptions::new().append(true).create(true).open(&path);
     if let Err(error) = file.and_then(|mut file| file.write_all(text.as_bytes())) {

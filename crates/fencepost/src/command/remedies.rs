@@ -9,7 +9,7 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::{Args, ValueEnum};
 use fencepost_explore::advise::advise;
-use fencepost_explore::remedies::remedies as study;
+use fencepost_explore::remedies::remedies as compare_remedies;
 use fencepost_explore::{Catalogue, Exit};
 use fencepost_report::remedies as report;
 use std::path::PathBuf;
@@ -37,16 +37,16 @@ pub(crate) enum RemediesFormat {
 pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, supervision: &Supervision) -> Outcome {
     let watch = Stopwatch::start();
     let advice = read(catalogue, &args.file)?;
-    let how = args.execution.advise_options()?;
+    let options = args.execution.advise_options()?;
     let stop = supervision.stop_on_ctrl_c();
-    let live = ProgressLine::new();
-    let advised = advise(catalogue, &advice, how, &stop, &mut |hazard| {
-        live.show(&format!("trying the lock as it is: {hazard}"));
+    let status_line = ProgressLine::new();
+    let advised = advise(catalogue, &advice, options, &stop, &mut |hazard| {
+        status_line.show(&format!("trying the lock as it is: {hazard}"));
     })?;
-    let found = study(catalogue, &advice, &advised, how, &stop, &mut |change| {
-        live.show(&format!("trying: {}", report::change(change)));
+    let found = compare_remedies(catalogue, &advice, &advised, options, &stop, &mut |change| {
+        status_line.show(&format!("trying: {}", report::change(change)));
     });
-    live.end();
+    status_line.end();
     let found = found?;
     match args.format {
         RemediesFormat::Pretty => print(&report::describe(&advice, &advised, &found)),

@@ -1,6 +1,6 @@
 //! `fencepost replay`: runs one case again and shows what happened.
 
-use super::{Outcome, index, tell_what_is_hidden};
+use super::{Outcome, index, note_overridden_scenario};
 use crate::args::{Export, Format, ReplayArgs};
 use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save};
@@ -21,10 +21,10 @@ pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, supervision: &Sup
 }
 
 /// Reports that the replayed run hung or crashed its process. There are no events to show.
-pub(crate) fn lost(args: &ReplayArgs, finding: &Finding) -> Exit {
+pub(crate) fn report_fatal_run(args: &ReplayArgs, finding: &Finding) -> Exit {
     let text = fatal_plan::describe(&args.case, "", finding);
     match args.common.format {
-        Format::Pretty if drawings(args) == [None; 3] => print(&text),
+        Format::Pretty if picture_paths(args) == [None; 3] => print(&text),
         _ => print_stderr(&text),
     }
     Exit::Unexpected
@@ -40,13 +40,13 @@ fn show_plan(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayErr
 
 fn show_run(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayError> {
     let runtime = args.common.runtime()?;
-    check_writable(&drawings(args))?;
+    check_writable(&picture_paths(args))?;
     let replayed = replay_here(catalogue, args, runtime)?;
-    let detail = ReplayOptions { width: terminal_width(), messages: args.verbose, every_event: args.all };
+    let options = ReplayOptions { width: terminal_width(), messages: args.verbose, every_event: args.all };
     match (args.export, args.common.format) {
-        _ if drawings(args) != [None; 3] => draw(args, &replayed)?,
+        _ if picture_paths(args) != [None; 3] => draw(args, &replayed)?,
         (Some(export), _) => print_data(&exported(catalogue, &replayed, export)),
-        (None, Format::Pretty) => print(&replay_text(&replayed, &detail)),
+        (None, Format::Pretty) => print(&replay_text(&replayed, &options)),
         (None, Format::Json) => print_data(&json::replay(&replayed)),
     }
     Ok(replayed.exit())
@@ -65,7 +65,7 @@ fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Re
             ));
         }
         Some(_) => {}
-        None => replayed.scenario.iter().for_each(|scenario| tell_what_is_hidden(&index, scenario)),
+        None => replayed.scenario.iter().for_each(|scenario| note_overridden_scenario(&index, scenario)),
     }
     Ok(replayed)
 }
@@ -87,16 +87,16 @@ fn exported(catalogue: &Catalogue, replayed: &Replayed, export: Export) -> Strin
 }
 
 /// The output files of `--svg`, `--messages` and `--html`.
-fn drawings(args: &ReplayArgs) -> [Option<&Path>; 3] {
+fn picture_paths(args: &ReplayArgs) -> [Option<&Path>; 3] {
     [&args.svg, &args.messages, &args.html].map(Option::as_deref)
 }
 
 fn draw(args: &ReplayArgs, replayed: &Replayed) -> Result<(), Refused> {
-    let detail = PictureOptions { every_event: args.all, ..PictureOptions::default() };
-    let lanes = || picture(replayed, &detail).svg;
+    let options = PictureOptions { every_event: args.all, ..PictureOptions::default() };
+    let lanes = || picture(replayed, &options).svg;
     let renderers: [&dyn Fn() -> String; 3] =
-        [&lanes, &|| messages(replayed, &detail).svg, &|| replay_html(replayed, args.all)];
-    for (path, render) in drawings(args).into_iter().zip(renderers) {
+        [&lanes, &|| messages(replayed, &options).svg, &|| replay_html(replayed, args.all)];
+    for (path, render) in picture_paths(args).into_iter().zip(renderers) {
         let Some(path) = path else { continue };
         save(path, &render())?;
         if !is_stdout(path) {
@@ -139,8 +139,8 @@ mod tests {
         for (scenario, variant) in selection.variants() {
             let variant = format!("{}/{}", scenario.id, variant.name);
             let Some(replayed) = first_violation(&catalogue, &index, &variant) else { continue };
-            let detail = PictureOptions::default();
-            for picture in [picture(&replayed, &detail), messages(&replayed, &detail)] {
+            let options = PictureOptions::default();
+            for picture in [picture(&replayed, &options), messages(&replayed, &options)] {
                 assert_eq!(overlaps(&picture), [], "{}", replayed.plan.case);
                 let right = picture.labels.iter().map(|label| label.right).max();
                 assert!(right <= Some(picture.width), "{}: a text leaves the picture", replayed.plan.case);

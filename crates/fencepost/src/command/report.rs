@@ -12,20 +12,20 @@ use std::path::Path;
 
 pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Refused> {
     let stored = find(args.run.as_deref())?;
-    let reading = LoadedRun::of(&stored)?;
+    let loaded = LoadedRun::of(&stored)?;
     let against = args.against.as_deref().map(|run| LoadedRun::of(&find(Some(run))?));
     let against = against.transpose()?;
-    let mut sheets = DataSheets::of(catalogue, &index(catalogue)?, &reading.head);
+    let mut sheets = DataSheets::of(catalogue, &index(catalogue)?, &loaded.head);
     sheets.detection = args.detection.as_deref().map(detection).transpose()?;
     if args.decision || args.summary {
         let text = match args.decision {
-            true => decision(&reading, &sheets),
-            false => summary(&reading, &sheets, against.as_ref()),
+            true => decision(&loaded, &sheets),
+            false => summary(&loaded, &sheets, against.as_ref()),
         };
         return save(args.out.as_deref().unwrap_or(Path::new("-")), &text);
     }
     let out = args.out.clone().unwrap_or_else(|| stored.dir.join("index.html"));
-    save_and_say("Report   ", &out, &page(&reading, &sheets, against.as_ref()))
+    save_and_say("Report   ", &out, &page(&loaded, &sheets, against.as_ref()))
 }
 
 fn detection(path: &Path) -> Result<DetectionResults, Refused> {

@@ -20,7 +20,7 @@ pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Sup
     if args.out.as_deref().is_some_and(is_stdout) {
         print_data(&shrunk::scenario_file(&smaller));
     } else {
-        let path = args.out.clone().unwrap_or_else(|| usual_place(&smaller));
+        let path = args.out.clone().unwrap_or_else(|| default_path(&smaller));
         write(&path, &format!("{}\n{}", schema_line(&path), shrunk::scenario_file(&smaller)))?;
         print(&shrunk::to_text(&smaller));
         let path = path.display();
@@ -29,7 +29,7 @@ pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Sup
     Ok(if smaller.stopped { Exit::Stopped } else { Exit::AsExpected })
 }
 
-fn usual_place(smaller: &Shrunk) -> PathBuf {
+fn default_path(smaller: &Shrunk) -> PathBuf {
     Path::new(SCENARIO_FOLDER).join(REGRESSIONS).join(format!("{}.toml", smaller.name))
 }
 

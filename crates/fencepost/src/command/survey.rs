@@ -1,7 +1,7 @@
 //! `fencepost survey`: tests an example program for each of many lock libraries, records the results, and
 //! writes comparison pages.
 
-use super::try_program::{Setting, TryArgs};
+use super::try_program::{TestSetup, TryArgs};
 use crate::output::print_stderr;
 use crate::output_file::{save, save_and_say};
 use crate::stopwatch::Stopwatch;
@@ -48,7 +48,7 @@ struct Listing {
     library: Vec<OmittedLibrary>,
 }
 
-struct Project {
+struct WorkerProject {
     folder: PathBuf,
     worker: LibraryWorker,
 }
@@ -77,14 +77,14 @@ fn listing(path: &Path) -> Result<Listing, Refused> {
 impl SurveyArgs {
     fn run(&self, date: &str, stop: &StopFlag) -> Result<Exit, Refused> {
         let projects = self.projects()?;
-        let chosen: Vec<&Project> = projects
+        let chosen: Vec<&WorkerProject> = projects
             .iter()
             .filter(|it| self.only.as_ref().is_none_or(|only| only.contains(&it.worker.id)))
             .collect();
         if self.check.is_empty() {
             fs::create_dir_all(self.out.join("results")).map_err(|error| unusable(&self.out, error))?;
         }
-        let work = |project: &&Project, job| {
+        let work = |project: &&WorkerProject, job| {
             let (id, watch) = (&project.worker.id, Stopwatch::start());
             let result = self.measure(project, date, job, stop);
             if stop.is_raised() {
@@ -107,12 +107,12 @@ impl SurveyArgs {
     }
 
     /// Returns each worker with its folder, sorted by language and id.
-    fn projects(&self) -> Result<Vec<Project>, Refused> {
+    fn projects(&self) -> Result<Vec<WorkerProject>, Refused> {
         let mut projects = Vec::new();
         for entry in fs::read_dir(&self.programs).map_err(|error| unusable(&self.programs, error))?.flatten()
         {
             let workers = listing(&entry.path().join("library.toml"))?.worker;
-            projects.extend(workers.into_iter().map(|worker| Project { folder: entry.path(), worker }));
+            projects.extend(workers.into_iter().map(|worker| WorkerProject { folder: entry.path(), worker }));
         }
         projects.sort_by_key(|it| (it.worker.language.clone(), it.worker.id.clone()));
         let ids: Vec<&str> = projects.iter().map(|it| it.worker.id.as_str()).collect();
@@ -125,7 +125,7 @@ impl SurveyArgs {
 
     fn measure(
         &self,
-        Project { folder, worker }: &Project,
+        WorkerProject { folder, worker }: &WorkerProject,
         date: &str,
         job: usize,
         stop: &StopFlag,
@@ -173,9 +173,9 @@ impl SurveyArgs {
         Ok(exit)
     }
 
-    fn write_pages(&self, projects: &[Project]) -> Result<(), Refused> {
+    fn write_pages(&self, projects: &[WorkerProject]) -> Result<(), Refused> {
         let (mut results, mut omitted) = (Vec::new(), listing(&self.programs.join("not-run.toml"))?.library);
-        for Project { worker, .. } in projects {
+        for WorkerProject { worker, .. } in projects {
             if !self.result_file(worker).exists() {
                 let reason = "no result has been recorded.".to_owned();
                 omitted.push(OmittedLibrary { name: worker.id.clone(), reason });
@@ -194,10 +194,10 @@ impl SurveyArgs {
 fn prepare(words: Vec<String>, folder: &Path, stop: &StopFlag) -> io::Result<PreparedSearch> {
     let command = TryArgs::augment_args(clap::Command::new("try").no_binary_name(true));
     let args = command.try_get_matches_from(words).and_then(|matches| TryArgs::from_arg_matches(&matches));
-    let mut setting = Setting::of(&args.map_err(io::Error::other)?, stop)
+    let mut test = TestSetup::of(&args.map_err(io::Error::other)?, stop)
         .map_err(|it| io::Error::other(format!("{it:?}")))?;
-    setting.search.setup.copies.iter_mut().for_each(|copy| copy.folder = Some(folder.to_owned()));
-    Ok(PreparedSearch { options: setting.options(), command: setting.command_line(), search: setting.search })
+    test.search.setup.copies.iter_mut().for_each(|copy| copy.folder = Some(folder.to_owned()));
+    Ok(PreparedSearch { options: test.options(), command: test.command_line(), search: test.search })
 }
 
 /// Whether two answers are the same. Times may differ by half a second, because waiters use random delays.

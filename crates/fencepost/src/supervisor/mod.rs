@@ -10,7 +10,7 @@ mod progress_file;
 mod start_time;
 mod supervision;
 
-pub(crate) use start_time::WorkStart;
+pub(crate) use start_time::CommandStart;
 pub(crate) use supervision::Supervision;
 
 use crate::output::{print_stderr, unwritable};
@@ -26,7 +26,7 @@ use std::sync::{Arc, Mutex};
 /// The variable that gives a child the path of its [`ProgressFile`].
 const PROGRESS_FILE: &str = "FENCEPOST_PROGRESS_FILE";
 /// The supervisor gives up once this many plans have hung or crashed the child process.
-const MOST_FATAL_PLANS: usize = 8;
+const MAX_FATAL_PLANS: usize = 8;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WorkKind {
@@ -42,7 +42,7 @@ pub(crate) enum WorkOutcome {
     /// The child finished and exited with this code.
     Done(u8),
     /// The lock under test hung or crashed the child process. Only for commands that consist of a single run.
-    Lost(Finding),
+    Fatal(Finding),
     /// The child process died, but no single run reproduces the crash. Holds a description of its exit
     /// status.
     Unexplained(String),
@@ -52,24 +52,24 @@ pub(crate) enum WorkOutcome {
 /// no child can be started; the caller then runs the command itself.
 pub(crate) fn supervise(kind: WorkKind) -> io::Result<WorkOutcome> {
     let mut supervisor = Supervisor::new(kind);
-    let mut instructions = Instructions { began: WorkStart::now(), fatal: Vec::new(), suspects: None };
+    let mut instructions = Instructions { began: CommandStart::now(), fatal: Vec::new(), suspects: None };
     loop {
         let (status, progress) = supervisor.run_child(&instructions)?;
         if progress.is_done {
             return Ok(WorkOutcome::Done(exit_code(status, &instructions)));
         }
         if kind == WorkKind::OneRun {
-            return Ok(WorkOutcome::Lost(finding(status, &progress)));
+            return Ok(WorkOutcome::Fatal(finding(status, &progress)));
         }
         print_stderr("the lock's code ended the process: looking for the run that does it\n");
         let found = supervisor.find_fatal_run(progress, &instructions)?;
         let Some(found) = found.filter(|found| !instructions.fatal.contains(found)) else {
-            return Ok(WorkOutcome::Unexplained(how(status)));
+            return Ok(WorkOutcome::Unexplained(describe_exit(status)));
         };
         if let (Runs::Plan(plan), finding) = &found {
             fatal_plan::report(plan, finding);
-            if instructions.fatal.len() + 1 == MOST_FATAL_PLANS {
-                print_stderr(&format!("{MOST_FATAL_PLANS} runs never returned: stopping\n"));
+            if instructions.fatal.len() + 1 == MAX_FATAL_PLANS {
+                print_stderr(&format!("{MAX_FATAL_PLANS} runs never returned: stopping\n"));
                 return Ok(WorkOutcome::Done(Exit::Unexpected.code()));
             }
         }
@@ -121,7 +121,7 @@ impl Supervisor {
         if let Ok(mut input) = self.child_input.lock() {
             *input = child.stdin.take();
         }
-        let passed = child.stdout.take().map_or(Ok(()), |output| pass_on(output, &mut self.printed));
+        let passed = child.stdout.take().map_or(Ok(()), |output| forward_output(output, &mut self.printed));
         let status = child.wait()?;
         passed?;
         Ok((status, ProgressFile::read(&self.progress_file)?))
@@ -158,7 +158,7 @@ impl Drop for Supervisor {
 
 /// Forwards the child's output to standard output, skipping the first `printed` bytes, which an earlier child
 /// has already produced. Stops without an error if standard output is closed.
-fn pass_on(mut output: ChildStdout, printed: &mut u64) -> io::Result<()> {
+fn forward_output(mut output: ChildStdout, printed: &mut u64) -> io::Result<()> {
     let (mut buffer, mut position, mut stdout) = ([0; 16 * 1024], 0_u64, io::stdout());
     loop {
         let count = match output.read(&mut buffer) {
@@ -179,7 +179,7 @@ fn pass_on(mut output: ChildStdout, printed: &mut u64) -> io::Result<()> {
 }
 
 fn finding(status: ExitStatus, progress: &WorkProgress) -> Finding {
-    if progress.hung.is_some() { Finding::Hung } else { Finding::EndedProcess(how(status)) }
+    if progress.hung.is_some() { Finding::Hung } else { Finding::EndedProcess(describe_exit(status)) }
 }
 
 /// The exit code to use once a child has finished. Plans that hung or crashed an earlier child count as
@@ -194,7 +194,7 @@ fn exit_code(status: ExitStatus, instructions: &Instructions) -> u8 {
 }
 
 /// Describes how a process ended, without details that depend on the machine.
-fn how(status: ExitStatus) -> String {
+fn describe_exit(status: ExitStatus) -> String {
     let text = status.to_string().replace(" (core dumped)", "");
     if text.contains("SIGABRT") || text.contains("SIGSEGV") {
         return format!("{text}, as when the stack overflows");

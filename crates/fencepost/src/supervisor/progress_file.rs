@@ -1,7 +1,7 @@
 //! The file that a supervisor shares with its child. The first line has the child's instructions.
 //! The child keeps overwriting the second line with its progress.
 
-use super::WorkStart;
+use super::CommandStart;
 use fencepost_explore::Seeds;
 use fencepost_model::{Finding, Plan};
 use serde::{Deserialize, Serialize};
@@ -20,7 +20,7 @@ pub(super) enum Runs {
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Instructions {
-    pub began: WorkStart,
+    pub began: CommandStart,
     /// Runs that hung or crashed an earlier child process. They are reported without being run again.
     pub fatal: Vec<(Runs, Finding)>,
     /// If set, the child looks for the run that caused a crash, by executing and recording one run at a time.

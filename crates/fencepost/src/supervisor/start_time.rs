@@ -7,18 +7,18 @@ use std::time::{Duration, UNIX_EPOCH};
 
 /// The process id and start time of the user's command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub(crate) struct WorkStart {
+pub(crate) struct CommandStart {
     process: u32,
     since_epoch: Duration,
 }
 
-impl WorkStart {
+impl CommandStart {
     /// The current process and time.
     #[expect(clippy::disallowed_types, reason = "the time at which a person began, which no run sees")]
-    pub fn now() -> WorkStart {
+    pub fn now() -> CommandStart {
         // Times before 1970 count as 1970.
         let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        WorkStart { process: std::process::id(), since_epoch }
+        CommandStart { process: std::process::id(), since_epoch }
     }
 
     /// A unique id for this invocation of fencepost. It begins with the process id.
@@ -37,8 +37,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_word_says_when_it_was() {
-        let began = WorkStart { process: 7, since_epoch: Duration::from_secs(86_400) };
+    fn the_start_time_is_formatted_as_rfc_3339() {
+        let began = CommandStart { process: 7, since_epoch: Duration::from_secs(86_400) };
         assert_eq!(began.at(), "1970-01-02T00:00:00Z");
     }
 }

@@ -2,7 +2,7 @@
 //! detects runs that hang.
 
 use super::progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
-use super::{PROGRESS_FILE, WorkStart};
+use super::{CommandStart, PROGRESS_FILE};
 use crate::output::print_stderr;
 use fencepost_explore::{
     ActiveCall, ActivePlanCall, Exit, FatalRun, PlanMonitor, RunMonitor, Seeds, StopFlag,
@@ -17,7 +17,7 @@ use std::time::Duration;
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// A call into the lock's code counts as hung after this many consecutive checks, or ten seconds. Counting
 /// checks instead of reading a clock avoids false alarms after the machine was suspended.
-const MOST_CHECKS: u32 = 20;
+const CHECKS_UNTIL_HUNG: u32 = 20;
 
 /// The instructions from a supervising process. Empty if there is none.
 #[derive(Clone, Default)]
@@ -35,8 +35,8 @@ impl Supervision {
     }
 
     /// When the command was started: the supervisor's start time, or now if there is no supervisor.
-    pub fn began(&self) -> WorkStart {
-        self.instructions.as_ref().map_or_else(WorkStart::now, |instructions| instructions.began)
+    pub fn began(&self) -> CommandStart {
+        self.instructions.as_ref().map_or_else(CommandStart::now, |instructions| instructions.began)
     }
 
     fn fatal(&self) -> impl Iterator<Item = (Runs, Finding)> {
@@ -44,7 +44,7 @@ impl Supervision {
     }
 
     /// The runs of a sweep that hung or crashed an earlier child process.
-    pub fn lost(&self) -> Vec<FatalRun> {
+    pub fn fatal_sweep_runs(&self) -> Vec<FatalRun> {
         let of_sweep = |(runs, finding)| match runs {
             Runs::Seeds(row, seeds) => Some(FatalRun { row, seed: seeds.from, finding }),
             Runs::Plan(_) => None,
@@ -98,7 +98,7 @@ impl Supervision {
     }
 
     /// Whether this process repeats the command after an earlier child process hung or crashed.
-    pub fn is_again(&self) -> bool {
+    pub fn is_restart(&self) -> bool {
         self.suspects().is_some() || self.fatal().next().is_some()
     }
 
@@ -121,10 +121,10 @@ impl Supervision {
     /// one no more runs are started; the second one ends the process at once.
     pub fn stop_on_ctrl_c(&self) -> StopFlag {
         let (stop, supervision) = (StopFlag::new(), self.clone());
-        let heard = stop.clone();
+        let flag = stop.clone();
         let request_stop = move || {
-            if heard.raise() {
-                supervision.leave();
+            if flag.raise() {
+                supervision.exit_stopped();
             }
             print_stderr("\nstopping after the current runs; press Ctrl-C again to quit at once\n");
         };
@@ -137,7 +137,7 @@ impl Supervision {
                 }
                 // The supervisor was killed, so nobody reads the results or removes its file.
                 let _ = std::env::var_os(PROGRESS_FILE).map(std::fs::remove_file);
-                supervision.leave();
+                supervision.exit_stopped();
             });
             ctrlc::set_handler(|| {})
         } else {
@@ -150,7 +150,7 @@ impl Supervision {
         stop
     }
 
-    fn leave(&self) -> ! {
+    fn exit_stopped(&self) -> ! {
         self.done();
         std::process::exit(i32::from(Exit::Stopped.code()))
     }
@@ -171,7 +171,7 @@ fn watch_for_hang<T>(calls: impl Fn() -> Vec<T>, is_same: fn(&T, &T) -> bool, hu
         for call in calls() {
             let same = before.iter().find(|(other, _)| is_same(&call, other));
             let checks = same.map_or(0, |(_, checks)| checks + 1);
-            if checks >= MOST_CHECKS {
+            if checks >= CHECKS_UNTIL_HUNG {
                 return hung(call);
             }
             seen.push((call, checks));

@@ -6,26 +6,26 @@ use fencepost_explore::{Opinion, Row};
 use fencepost_report::{ReplayOptions, replay_story};
 
 /// Returns the message without colours, because the output of tests often goes to files.
-pub(super) fn describe(tried: &TrialResult) -> String {
-    let mut text = tried.table.not_as_expected();
-    if let Some(example) = &tried.example {
+pub(super) fn describe(result: &TrialResult) -> String {
+    let mut text = result.table.not_as_expected();
+    if let Some(example) = &result.example {
         text += &format!("\n{}", replay_story(example, &ReplayOptions::default()));
     }
-    text += &next(tried);
+    text += &next(result);
     strip_str(&text).to_string().trim_end().to_owned()
 }
 
 /// Suggests what to do next, as calls to add to the test or commands to type.
-fn next(tried: &TrialResult) -> String {
+fn next(result: &TrialResult) -> String {
     let mut steps: Vec<(String, String)> = Vec::new();
-    if let Some(example) = &tried.example {
+    if let Some(example) = &result.example {
         let seed = example.plan.case.seed;
         steps.push((format!(".case({seed})"), "this run alone".to_owned()));
     }
-    let broken = broken(&tried.row);
-    for variant in tried.scenario.own_variants().iter().filter(|variant| !variant.is_planted()) {
+    let broken = broken(&result.row);
+    for variant in result.scenario.own_variants().iter().filter(|variant| !variant.is_planted()) {
         let excused =
-            broken.iter().all(|property| tried.scenario.expect.may_violate(&variant.name, property));
+            broken.iter().all(|property| result.scenario.expect.may_violate(&variant.name, property));
         if excused && !broken.is_empty() {
             let why = format!("if it need not be better than `{}`, which breaks the same", variant.name);
             steps.push((format!(".like(\"{}\")", variant.name), why));
@@ -60,9 +60,9 @@ mod tests {
 
     fn describe(trial: crate::Trial) -> String {
         match trial.run() {
-            Ok(tried) => {
-                assert!(!tried.is_as_expected(), "this was as expected");
-                tried.message()
+            Ok(result) => {
+                assert!(!result.is_as_expected(), "this was as expected");
+                result.message()
             }
             Err(refused) => refused.to_string(),
         }
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_break_that_is_known_has_to_come() {
+    fn an_expected_violation_has_to_occur() {
         trial().like("plain").expect_broken("exclusive-belief").assert_expected();
         let text =
             describe(trial().like("plain").setting("reserve", "0s").expect_broken("ownership").seeds(0..200));
@@ -134,8 +134,8 @@ mod tests {
     #[test]
     fn more_owners_make_more_contention() {
         let granted = |trial: crate::Trial| {
-            let tried = trial.like("plain").case(0).run().unwrap_or_else(|refused| panic!("{refused}"));
-            tried.row.tally.messages
+            let result = trial.like("plain").case(0).run().unwrap_or_else(|refused| panic!("{refused}"));
+            result.row.tally.messages
         };
         assert!(granted(trial().owners(3)) > granted(trial()));
     }

@@ -153,8 +153,8 @@ impl Trial {
     #[track_caller]
     pub fn assert_expected(self) {
         match self.run() {
-            Ok(tried) if tried.is_as_expected() => {}
-            Ok(tried) => panic!("{}", tried.message()),
+            Ok(result) if result.is_as_expected() => {}
+            Ok(result) => panic!("{}", result.message()),
             Err(refused) => panic!("{}", refused.to_string().trim_end()),
         }
     }
@@ -182,7 +182,7 @@ impl Trial {
             table.handle_event(event);
         });
         let row = rows.pop().expect("one variant is one row");
-        let example = first_of(&row).map(|seed| {
+        let example = first_surprising_seed(&row).map(|seed| {
             let called = format!("{}/{name}@{seed}", scenario.id);
             let plan = scenario.plan(name, seed);
             replay_plan(catalogue, &called, plan, Some(scenario.clone()), runtime)
@@ -210,7 +210,7 @@ impl Trial {
 }
 
 /// The first seed that shows something unexpected, or else something unclear.
-fn first_of(row: &Row) -> Option<u64> {
+fn first_surprising_seed(row: &Row) -> Option<u64> {
     let unexpected = row.properties().filter(|(_, opinion)| {
         matches!(opinion, Opinion::Broke | Opinion::BrokeInsideClaims | Opinion::CheckerPanicked)
     });

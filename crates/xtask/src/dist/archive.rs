@@ -36,12 +36,12 @@ mod tests {
 
     #[test]
     fn the_same_files_are_the_same_archive_whenever_they_were_written() -> io::Result<()> {
-        let place = tempfile::tempdir()?;
+        let dist_folder = tempfile::tempdir()?;
         let mut archives = Vec::new();
         for (turn, order) in
             [["b.txt", "a/c.txt", "fencepost"], ["fencepost", "a/c.txt", "b.txt"]].iter().enumerate()
         {
-            let folder = place.path().join(turn.to_string());
+            let folder = dist_folder.path().join(turn.to_string());
             fs::create_dir_all(folder.join("a"))?;
             for path in order {
                 fs::write(folder.join(path), path)?;
@@ -49,7 +49,7 @@ mod tests {
             if turn == 0 {
                 File::open(folder.join("b.txt"))?.set_modified(std::time::UNIX_EPOCH)?;
             }
-            let archive = place.path().join(format!("{turn}.tar.gz"));
+            let archive = dist_folder.path().join(format!("{turn}.tar.gz"));
             write(&folder, "fencepost-1", &archive)?;
             archives.push(fs::read(archive)?);
         }

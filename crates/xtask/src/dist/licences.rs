@@ -23,7 +23,8 @@ pub fn collect_licences(programs: &[(PathBuf, &str)]) -> io::Result<String> {
         command.manifest_path(manifest).env("RUSTFLAGS", "--cfg madsim");
         command.other_options(["--locked".to_owned()]);
         let metadata = command.exec().map_err(io::Error::other)?;
-        let others = in_it(&metadata, program).into_iter().filter(|package| package.source.is_some());
+        let others =
+            dependencies_of(&metadata, program).into_iter().filter(|package| package.source.is_some());
         packages.extend(others.map(|one| (format!("{} {}", one.name, one.version), one.clone())));
     }
     for (name, package) in &packages {
@@ -40,7 +41,7 @@ pub fn collect_licences(programs: &[(PathBuf, &str)]) -> io::Result<String> {
 }
 
 /// The crates that a program depends on, excluding dev and build dependencies.
-fn in_it<'m>(metadata: &'m Metadata, program: &str) -> Vec<&'m Package> {
+fn dependencies_of<'m>(metadata: &'m Metadata, program: &str) -> Vec<&'m Package> {
     let nodes = metadata.resolve.iter().flat_map(|resolve| &resolve.nodes);
     let nodes: BTreeMap<&PackageId, _> = nodes.map(|node| (&node.id, node)).collect();
     let binary = metadata.packages.iter().find(|package| package.name.as_str() == program);

@@ -36,17 +36,17 @@ const COPIER: Program = Program {
 };
 
 pub fn run(root: &Path, profile: &str) -> io::Result<()> {
-    let place = process::target(root).join("dist");
-    let binary = build(root, &place, &MAIN, profile)?;
+    let dist_folder = process::target(root).join("dist");
+    let binary = build(root, &dist_folder, &MAIN, profile)?;
     // Build `fencepost-copy` with a standard cargo profile, because `dist` is defined only in the main
     // workspace.
-    let copier = build(root, &place, &COPIER, if profile == "dev" { profile } else { "release" })?;
+    let copier = build(root, &dist_folder, &COPIER, if profile == "dev" { profile } else { "release" })?;
     let name = format!("fencepost-{}-{ARCH}-{OS}", env!("CARGO_PKG_VERSION"));
-    let stage = place.join(&name);
+    let stage = dist_folder.join(&name);
     stage_all(root, [&binary, &copier].map(PathBuf::as_path), &stage)
         .map_err(|error| io::Error::other(format!("{}: {error}", stage.display())))?;
     smoke_test(&stage)?;
-    let archive = place.join(format!("{name}.tar.gz"));
+    let archive = dist_folder.join(format!("{name}.tar.gz"));
     archive::write(&stage, &name, &archive)
         .map_err(|error| io::Error::other(format!("{}: {error}", archive.display())))?;
     println!("Wrote  {}", archive.display());
@@ -54,14 +54,14 @@ pub fn run(root: &Path, profile: &str) -> io::Result<()> {
 }
 
 /// Builds a program and returns its path.
-fn build(root: &Path, place: &Path, program: &Program, profile: &str) -> io::Result<PathBuf> {
+fn build(root: &Path, dist_folder: &Path, program: &Program, profile: &str) -> io::Result<PathBuf> {
     let Program { name, manifest, runtime } = program;
     let args = ["build", "--locked", "--manifest-path", manifest, "-p", name, "--profile", profile];
     let mut build = process::cargo(root, *runtime, &args);
     // This build has its own folder, because its flags differ from those of all other builds.
-    let folder = place.join("build").join(name);
+    let folder = dist_folder.join("build").join(name);
     build.env("CARGO_TARGET_DIR", &folder);
-    build.env("CARGO_ENCODED_RUSTFLAGS", without_places(root, *runtime));
+    build.env("CARGO_ENCODED_RUSTFLAGS", reproducible_flags(root, *runtime));
     process::run(build)?;
     let folder = folder.join(if profile == "dev" { "debug" } else { profile });
     Ok(folder.join(format!("{name}{EXE_SUFFIX}")))
@@ -69,13 +69,14 @@ fn build(root: &Path, place: &Path, program: &Program, profile: &str) -> io::Res
 
 /// The compiler flags for the runtime, plus flags that strip local paths, which would otherwise appear in
 /// panic messages.
-fn without_places(root: &Path, runtime: BuildRuntime) -> String {
+fn reproducible_flags(root: &Path, runtime: BuildRuntime) -> String {
     let mut flags: Vec<String> = runtime.flags().split_whitespace().map(str::to_owned).collect();
     let home = std::env::var_os("HOME").map(|home| PathBuf::from(home).join(".cargo"));
     let crates = std::env::var_os("CARGO_HOME").map(PathBuf::from).or(home);
     let places = [(Some(root.to_owned()), "fencepost"), (crates, "cargo")];
-    for (place, name) in places.into_iter().filter_map(|(place, name)| Some((place?, name))) {
-        flags.push(format!("--remap-path-prefix={}={name}", place.display()));
+    for (dist_folder, name) in places.into_iter().filter_map(|(dist_folder, name)| Some((dist_folder?, name)))
+    {
+        flags.push(format!("--remap-path-prefix={}={name}", dist_folder.display()));
     }
     flags.join("\x1f")
 }

@@ -17,7 +17,7 @@ use serde::Serialize;
 use crate::outcome::TaskOutcome;
 use crate::process;
 use languages::Language;
-use project::Project;
+use project::ExampleProject;
 use tools::Tools;
 
 /// The folder of the projects, relative to the root of the repository.
@@ -86,7 +86,7 @@ pub fn run(root: &Path, selection: ProgramSelection) -> TaskOutcome {
 
 /// Returns all programs, and the problems that keep some of them, or their tests, from running.
 fn prepare(folder: &Path, selection: ProgramSelection) -> io::Result<(Vec<Program>, Vec<String>)> {
-    let mut projects = Project::all(folder)?;
+    let mut projects = ExampleProject::all(folder)?;
     projects.retain(|project| selection == ProgramSelection::All || TESTED.contains(&project.name.as_str()));
     projects.sort_by_key(|project| project.language.name);
     let needed = projects.iter().flat_map(|project| project.language.tools);
@@ -104,9 +104,10 @@ fn prepare(folder: &Path, selection: ProgramSelection) -> io::Result<(Vec<Progra
 /// Installs projects that are sorted by language. Returns the problem of each, or `None` if it is ready.
 ///
 /// Languages run in parallel. The projects of one language run in turn, because they share a cache.
-fn install(projects: &[Project], tools: &Tools) -> Vec<Option<String>> {
-    let install_one =
-        |project: &Project| tools.problem(project.language.tools).or_else(|| project.install(tools).err());
+fn install(projects: &[ExampleProject], tools: &Tools) -> Vec<Option<String>> {
+    let install_one = |project: &ExampleProject| {
+        tools.problem(project.language.tools).or_else(|| project.install(tools).err())
+    };
     thread::scope(|scope| {
         let threads: Vec<_> = projects
             .chunk_by(|first, second| first.language.name == second.language.name)
@@ -146,7 +147,7 @@ mod tests {
     #[test]
     fn each_unfenced_program_is_described() {
         let folder = crate::root().join(FOLDER);
-        for project in Project::all(&folder).expect("the folder can be read") {
+        for project in ExampleProject::all(&folder).expect("the folder can be read") {
             let programs = project.programs(None).expect("the project can be read");
             let unfenced = programs.iter().filter(|program| !program.fenced).count();
             let description = folder.join(&project.name).join(project::DESCRIPTION);

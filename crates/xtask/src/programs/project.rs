@@ -14,27 +14,27 @@ use crate::process;
 pub const DESCRIPTION: &str = "library.toml";
 
 /// A folder with example programs and the manifest of their package manager.
-pub struct Project {
+pub struct ExampleProject {
     pub name: String,
     folder: PathBuf,
     pub language: &'static Language,
 }
 
-impl Project {
+impl ExampleProject {
     /// The projects in a folder, sorted by name. Fails if a subfolder has no known manifest.
-    pub fn all(folder: &Path) -> io::Result<Vec<Project>> {
+    pub fn all(folder: &Path) -> io::Result<Vec<ExampleProject>> {
         let folders = names(folder)?.into_iter().filter(|name| folder.join(name).is_dir());
-        folders.map(|name| Project::open(folder.join(&name), name)).collect()
+        folders.map(|name| ExampleProject::open(folder.join(&name), name)).collect()
     }
 
-    fn open(folder: PathBuf, name: String) -> io::Result<Project> {
+    fn open(folder: PathBuf, name: String) -> io::Result<ExampleProject> {
         let language = Language::ALL.iter().find(|language| folder.join(language.manifest).is_file());
         let unknown = || {
             let manifests: Vec<_> = Language::ALL.iter().map(|language| language.manifest).collect();
             io::Error::other(format!("{} has none of {}", folder.display(), manifests.join(", ")))
         };
         let language = language.ok_or_else(unknown)?;
-        Ok(Project { name, folder, language })
+        Ok(ExampleProject { name, folder, language })
     }
 
     /// Installs and builds the project, unless this was done before with the same files and tools.
@@ -139,11 +139,11 @@ mod tests {
         command: &["src/{}.sh", "{}"],
     };
 
-    fn project(folder: &Path) -> Project {
+    fn project(folder: &Path) -> ExampleProject {
         fs::create_dir(folder.join("src")).expect("a new folder");
         fs::write(folder.join("src/Fenced.sh"), "").expect("written");
         fs::write(folder.join("manifest"), "true").expect("written");
-        Project { name: "shell".into(), folder: folder.to_owned(), language: &SHELL }
+        ExampleProject { name: "shell".into(), folder: folder.to_owned(), language: &SHELL }
     }
 
     #[test]
@@ -182,7 +182,7 @@ mod tests {
     fn a_folder_without_a_manifest_is_an_error() {
         let folder = tempfile::tempdir().expect("a folder");
         fs::create_dir(folder.path().join("cobol")).expect("a new folder");
-        let error = Project::all(folder.path()).err().expect("no manifest").to_string();
+        let error = ExampleProject::all(folder.path()).err().expect("no manifest").to_string();
         assert!(error.contains("cobol has none of requirements.txt, "), "{error}");
     }
 }

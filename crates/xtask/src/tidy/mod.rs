@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn findings_stand_in_the_order_of_the_files() {
+    fn findings_are_sorted_by_file() {
         let tree = FileTree::of(&[("z.md", "text\n"), ("a/b.md", "text\n")]);
         let shown: Vec<String> = findings(&tree).iter().map(ToString::to_string).collect();
         assert!(shown[0].starts_with("a/b.md:1: "), "{shown:?}");

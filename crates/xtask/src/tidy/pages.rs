@@ -21,7 +21,7 @@ pub fn check(tree: &FileTree) -> Vec<TidyFinding> {
             TidyFinding::new(&page.path, 1, what, "let its first line be `# ...`")
         });
     let dead = pages().flat_map(|page| dead_links(tree, page));
-    untitled.chain(dead).chain(mute_packages(tree)).chain(undescribed_systems(tree)).collect()
+    untitled.chain(dead).chain(undocumented_packages(tree)).chain(undescribed_systems(tree)).collect()
 }
 
 fn dead_links(tree: &FileTree, page: &SourceFile) -> Vec<TidyFinding> {
@@ -88,17 +88,17 @@ fn resolve(folder: &str, target: &str) -> Option<String> {
 }
 
 /// Finds packages with neither a `//!` header nor a README. Skips the example programs, which share one page.
-fn mute_packages(tree: &FileTree) -> impl Iterator<Item = TidyFinding> {
+fn undocumented_packages(tree: &FileTree) -> impl Iterator<Item = TidyFinding> {
     let packages = tree.files().filter_map(|file| file.path.strip_suffix("/Cargo.toml"));
     let ours = packages.filter(|folder| !folder.starts_with(programs::FOLDER));
-    ours.filter(|folder| !speaks(tree, folder)).map(|folder| {
+    ours.filter(|folder| !is_documented(tree, folder)).map(|folder| {
         let what = "the package does not say what it is for";
         let help = "begin its root module with `//!`, or add a README.md";
         TidyFinding::new(&format!("{folder}/Cargo.toml"), 1, what, help)
     })
 }
 
-fn speaks(tree: &FileTree, folder: &str) -> bool {
+fn is_documented(tree: &FileTree, folder: &str) -> bool {
     let documented = |name: &&str| {
         let file = tree.file(&format!("{folder}/{name}"));
         file.is_some_and(|file| file.text.as_ref().is_ok_and(|text| text.starts_with("//!")))

@@ -4,10 +4,10 @@ use super::finding::TidyFinding;
 use super::tree::{FileTree, SourceFile, line_of};
 
 /// User-specific path prefixes. Each is split in two, so that this check does not flag its own source.
-const PRIVATE: [&str; 4] =
+const USER_FOLDERS: [&str; 4] =
     [concat!("/ho", "me/"), concat!("/Us", "ers/"), concat!("/ro", "ot/"), concat!(":\\Us", "ers\\")];
 
-const TEXT: [&str; 14] = [
+const TEXT_SUFFIXES: [&str; 14] = [
     ".rs", ".toml", ".lock", ".md", ".sh", ".json", ".jsonl", ".yml", ".yaml", ".html", ".css", ".js",
     ".svg", ".txt",
 ];
@@ -17,15 +17,15 @@ pub fn check(tree: &FileTree) -> Vec<TidyFinding> {
 }
 
 fn not_utf8(file: &SourceFile) -> Option<TidyFinding> {
-    let is_text = TEXT.iter().any(|ending| file.path.ends_with(ending));
+    let is_text = TEXT_SUFFIXES.iter().any(|ending| file.path.ends_with(ending));
     let line = *file.text.as_ref().err()?;
     is_text.then(|| TidyFinding::new(&file.path, line, "not UTF-8", "store it as UTF-8"))
 }
 
 fn machine_paths(file: &SourceFile, root: &str) -> Vec<TidyFinding> {
     let text = file.text.as_deref().unwrap_or_default();
-    let own = own_places(root);
-    let places = PRIVATE.into_iter().chain(own.iter().map(String::as_str));
+    let own = checkout_folders(root);
+    let places = USER_FOLDERS.into_iter().chain(own.iter().map(String::as_str));
     let found = places.flat_map(|place| starts(text, place).map(move |at| (at, place)));
     let finding = |(at, place)| {
         let what = format!("`{place}...` is a path of one machine");
@@ -36,17 +36,17 @@ fn machine_paths(file: &SourceFile, root: &str) -> Vec<TidyFinding> {
 }
 
 /// The checkout's folder and its parent, except for folders such as `/tmp` that exist on every machine.
-fn own_places(root: &str) -> Vec<String> {
-    let around = root.rsplit_once('/').map_or("", |(around, _)| around);
-    let folders = [root, around].into_iter().filter(|folder| !["", "/", "/tmp", "/src"].contains(folder));
+fn checkout_folders(root: &str) -> Vec<String> {
+    let parent = root.rsplit_once('/').map_or("", |(parent, _)| parent);
+    let folders = [root, parent].into_iter().filter(|folder| !["", "/", "/tmp", "/src"].contains(folder));
     folders.map(|folder| format!("{folder}/")).collect()
 }
 
 /// The positions at which a path begins with `place`. Paths that only contain it are skipped.
 fn starts<'t>(text: &'t str, place: &'t str) -> impl Iterator<Item = usize> + 't {
-    let goes_on = |c: char| c.is_alphanumeric() || "_.-*~}/$".contains(c);
+    let continues_path = |c: char| c.is_alphanumeric() || "_.-*~}/$".contains(c);
     let drive = place.starts_with(':');
-    let begins = move |at: &usize| drive || !text[..*at].chars().next_back().is_some_and(goes_on);
+    let begins = move |at: &usize| drive || !text[..*at].chars().next_back().is_some_and(continues_path);
     text.match_indices(place).map(|(at, _)| at).filter(begins)
 }
 
@@ -65,8 +65,8 @@ mod tests {
 
     #[test]
     fn paths_of_one_machine_are_found() {
-        let [home, users, ..] = PRIVATE;
-        let bad = format!("one\nsee {home}me/x\n\"C{}me\" and {users}me", PRIVATE[3]);
+        let [home, users, ..] = USER_FOLDERS;
+        let bad = format!("one\nsee {home}me/x\n\"C{}me\" and {users}me", USER_FOLDERS[3]);
         let good = format!("https://example.org{home}x, docs{home}x, ./a{users}x, /tmp/x, /locks/mutex-1");
         let tree = FileTree::of(&[("a.rs", &bad), ("b.rs", &good)]);
         assert_eq!(places(&check(&tree)), [("a.rs", 2), ("a.rs", 3), ("a.rs", 3)]);

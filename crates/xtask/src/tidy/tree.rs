@@ -26,7 +26,7 @@ pub struct SourceFile {
 }
 
 /// Whether the file or folder was built or written locally and does not belong to the repository.
-fn is_made_here(path: &str) -> bool {
+fn is_generated(path: &str) -> bool {
     let report = path.strip_prefix("reports/");
     path == ".git"
         || path == "target"
@@ -46,7 +46,7 @@ impl FileTree {
             path.strip_prefix(root).unwrap_or(path).to_string_lossy().replace(MAIN_SEPARATOR, "/")
         };
         for entry in
-            WalkDir::new(root).into_iter().filter_entry(|entry| !is_made_here(&relative(entry.path())))
+            WalkDir::new(root).into_iter().filter_entry(|entry| !is_generated(&relative(entry.path())))
         {
             let entry = entry?;
             if entry.file_type().is_file() {
@@ -100,12 +100,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_made_here_is_not_read() {
+    fn generated_files_are_not_read() {
         for made in [".git", "target", "target-x", "reports/run-1"] {
-            assert!(is_made_here(made), "{made}");
+            assert!(is_generated(made), "{made}");
         }
         for kept in ["reports", "reports/README.md", "reports/gallery", ".ci", "crates/x/target.rs"] {
-            assert!(!is_made_here(kept), "{kept}");
+            assert!(!is_generated(kept), "{kept}");
         }
     }
 

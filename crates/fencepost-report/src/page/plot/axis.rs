@@ -40,12 +40,12 @@ impl PlotAxis {
         self.marks.len()
     }
 
-    fn part(&self, value: f64) -> f64 {
-        let held = value.clamp(self.from.min(self.to), self.to.max(self.from));
+    fn share_of_axis(&self, value: f64) -> f64 {
+        let clamped = value.clamp(self.from.min(self.to), self.to.max(self.from));
         if self.is_log {
-            (held / self.from).ln() / (self.to / self.from).ln()
+            (clamped / self.from).ln() / (self.to / self.from).ln()
         } else {
-            (held - self.from) / (self.to - self.from)
+            (clamped - self.from) / (self.to - self.from)
         }
     }
 }
@@ -55,7 +55,7 @@ impl Ranged for PlotAxis {
     type ValueType = f64;
 
     fn map(&self, value: &f64, limit: (i32, i32)) -> i32 {
-        limit.0 + (self.part(*value) * f64::from(limit.1 - limit.0)).round() as i32
+        limit.0 + (self.share_of_axis(*value) * f64::from(limit.1 - limit.0)).round() as i32
     }
 
     fn key_points<Hint: KeyPointHint>(&self, _: Hint) -> Vec<f64> {

@@ -43,13 +43,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_part_of_nothing_is_not_drawn() {
+    fn an_empty_part_is_not_drawn() {
         let svg = bar("shares", &[0.5, 0.0, 0.5]);
         assert!(svg.contains("fs0") && !svg.contains("fs1") && svg.contains("fs2"), "{svg}");
     }
 
     #[test]
-    fn a_spread_stays_inside() {
+    fn a_range_stays_inside_the_plot() {
         let svg = range("times", -1.0, 0.5, 7.0);
         assert!(svg.contains("viewBox=\"0 0 160 14\"") && !svg.contains('#'), "{svg}");
     }

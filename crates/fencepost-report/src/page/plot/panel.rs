@@ -1,7 +1,7 @@
 //! A small plot with curves, confidence intervals and the times of faults. Pages show several side by side.
 
 use super::axis::PlotAxis;
-use super::theme::{Area, Drawn, GRID, INK, SERIES, SHADE, render};
+use super::theme::{DrawResult, GRID, PlotArea, SERIES, SHADE, TEXT_COLOUR, render};
 use fencepost_explore::Interval;
 use plotters::coord::ranged1d::Ranged;
 use plotters::prelude::{ChartBuilder, Circle, DashedLineSeries, LineSeries, PathElement, Rectangle};
@@ -44,14 +44,14 @@ impl Panel {
         render(SIZE, &self.name, |root| self.draw_on(root))
     }
 
-    fn draw_on(&self, root: &Area<'_>) -> Drawn {
+    fn draw_on(&self, root: &PlotArea<'_>) -> DrawResult {
         let mut chart = ChartBuilder::on(root)
             .margin_top(8)
             .margin_right(18)
             .x_label_area_size(38)
             .y_label_area_size(46)
             .build_cartesian_2d(self.x.clone(), self.y.clone())?;
-        let text = || ("sans-serif", 13).into_font().color(&INK);
+        let text = || ("sans-serif", 13).into_font().color(&TEXT_COLOUR);
         chart
             .configure_mesh()
             .light_line_style(GRID.mix(0.0))

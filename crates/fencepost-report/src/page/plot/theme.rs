@@ -4,7 +4,7 @@ use plotters::coord::Shift;
 use plotters::prelude::{DrawingArea, IntoDrawingArea, SVGBackend};
 use plotters::style::RGBColor;
 
-pub const INK: RGBColor = RGBColor(1, 1, 1);
+pub const TEXT_COLOUR: RGBColor = RGBColor(1, 1, 1);
 pub const GRID: RGBColor = RGBColor(2, 2, 2);
 /// The colour that shades periods in which a fault is active.
 pub const SHADE: RGBColor = RGBColor(3, 3, 3);
@@ -12,26 +12,26 @@ pub const SHADE: RGBColor = RGBColor(3, 3, 3);
 pub const SERIES: [RGBColor; 4] =
     [RGBColor(11, 1, 1), RGBColor(12, 1, 1), RGBColor(13, 1, 1), RGBColor(14, 1, 1)];
 
-pub type Area<'a> = DrawingArea<SVGBackend<'a>, Shift>;
-pub type Drawn = Result<(), Box<dyn std::error::Error>>;
+pub type PlotArea<'a> = DrawingArea<SVGBackend<'a>, Shift>;
+pub type DrawResult = Result<(), Box<dyn std::error::Error>>;
 
 /// Draws a plot of this size in pixels, and returns it as SVG to embed in a page.
-pub fn render(size: (u32, u32), name: &str, draw: impl FnOnce(&Area<'_>) -> Drawn) -> String {
+pub fn render(size: (u32, u32), name: &str, draw: impl FnOnce(&PlotArea<'_>) -> DrawResult) -> String {
     let mut svg = String::new();
     // The backend finishes the document when it is dropped.
     draw(&SVGBackend::with_string(&mut svg, size).into_drawing_area()).expect("a string takes everything");
-    dress(&svg, name)
+    adapt_to_page(&svg, name)
 }
 
 /// Adapts SVG from `plotters` to a page: colours become CSS classes, the size follows the view box,
 /// and `name` describes the plot to screen readers.
-fn dress(svg: &str, name: &str) -> String {
+fn adapt_to_page(svg: &str, name: &str) -> String {
     let (head, body) = svg.split_once('>').unwrap_or(("", svg));
     let view = head.split_once("viewBox=\"").and_then(|(_, rest)| rest.split_once('"'));
     let view = view.map_or("0 0 1 1", |(view, _)| view);
     let mut body = body.replace(" opacity=\"1\"", "").replace(" font-family=\"sans-serif\"", "");
     body = body.replace(" stroke-width=\"1\"", "").replace('\n', "");
-    let roles = [(INK, "i"), (GRID, "g"), (SHADE, "h")]
+    let roles = [(TEXT_COLOUR, "i"), (GRID, "g"), (SHADE, "h")]
         .into_iter()
         .chain(SERIES.into_iter().zip(["s0", "s1", "s2", "s3"]));
     for (RGBColor(red, green, blue), class) in roles {
@@ -50,9 +50,9 @@ mod tests {
 
     #[test]
     fn a_name_with_markup_is_text() {
-        let dressed = dress("<svg width=\"1\" height=\"1\" viewBox=\"0 0 1 1\"></svg>", "<script>\"");
+        let adapted = adapt_to_page("<svg width=\"1\" height=\"1\" viewBox=\"0 0 1 1\"></svg>", "<script>\"");
         assert_eq!(
-            dressed,
+            adapted,
             "<svg viewBox=\"0 0 1 1\" role=\"img\" aria-label=\"&lt;script&gt;&quot;\"></svg>"
         );
     }

@@ -4,13 +4,13 @@ use crate::comparison::change_in_words;
 use crate::page::ReportContext;
 use crate::page::contest::Contest;
 use crate::page::cost::GrantCost;
-use crate::page::figure::{headings, rounded};
+use crate::page::format::{headings, rounded};
 use fencepost_explore::store::Comparison;
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let baseline = report.against?;
-    let changes = Comparison::of(&baseline.rows, &report.reading.rows).changes;
+    let changes = Comparison::of(&baseline.rows, &report.loaded.rows).changes;
     let moves = cost_changes(&report.contest, &Contest::of(baseline));
     Some(html! {
         p { "Compared with the run of " (baseline.head.started) ", version " (baseline.head.version) "." }
@@ -40,7 +40,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 /// Returns a table row for each cost per grant that changed by more than 5 %.
 fn cost_changes(contest: &Contest<'_>, baseline: &Contest<'_>) -> Vec<Markup> {
     let mut rows = Vec::new();
-    for one in contest.kinds() {
+    for one in contest.configurations() {
         let Some(other) = baseline.contestants.iter().find(|other| other.name == one.name) else { continue };
         let Some((old, new)) = GrantCost::of(baseline, other).zip(GrantCost::of(contest, one)) else {
             continue;

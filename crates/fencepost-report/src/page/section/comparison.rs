@@ -1,7 +1,7 @@
 //! Report section: the costs of each lock without faults.
 
 use crate::page::ReportContext;
-use crate::page::figure::{headings, rounded, thousands, time};
+use crate::page::format::{headings, rounded, thousands, time};
 use crate::page::plot::bar;
 use crate::page::recommendation::LockResults;
 use maud::{Markup, PreEscaped, html};
@@ -13,7 +13,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         });
     }
     let calm = report.contest.calm?;
-    let names: Vec<&str> = report.contest.kinds().map(|one| one.name).collect();
+    let names: Vec<&str> = report.contest.configurations().map(|one| one.name).collect();
     let records: Vec<&LockResults<'_>> =
         report.records.iter().filter(|one| names.contains(&one.name) && one.cost.is_some()).collect();
     let most = |of: fn(&LockResults<'_>) -> f64| records.iter().map(|one| of(one)).fold(0.0, f64::max);

@@ -2,7 +2,7 @@
 
 use crate::detection::{DefectResult, DetectionResults, StrategyResult};
 use crate::page::ReportContext;
-use crate::page::figure::{counted, list, thousands, time};
+use crate::page::format::{counted, list, thousands, time};
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {

@@ -1,7 +1,7 @@
 //! Report section: the terms of the report, and what the models leave out.
 
 use crate::page::ReportContext;
-use crate::page::figure::sentence;
+use crate::page::format::sentence;
 use fencepost_explore::StandingKind;
 use fencepost_model::{Assumption, property_name};
 use maud::{Markup, html};
@@ -23,7 +23,7 @@ const WORDS: [(&str, &str); 12] = [
 ];
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let rows = &report.reading.rows;
+    let rows = &report.loaded.rows;
     let locks: BTreeSet<&str> = rows.iter().map(|row| row.head.lock.as_str()).collect();
     let judged: BTreeSet<&str> =
         rows.iter().flat_map(|row| &row.properties).map(|property| property.property.as_str()).collect();
@@ -35,7 +35,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         h3 { "Properties" }
         dl.words { @for (name, plain) in known { dt { code { (name) } } dd { (plain) } } }
         h3 { "Assumptions" }
-        dl.words { @for assumption in named(report) { @let (name, meaning) = assumption.name_and_meaning(); dt { (name) } dd { (meaning) } } }
+        dl.words { @for assumption in mentioned_assumptions(report) { @let (name, meaning) = assumption.name_and_meaning(); dt { (name) } dd { (meaning) } } }
         h3 #left-out { "What the models leave out" }
         p { "The servers are models of real ones. They leave out:" }
         dl.words { @for lock in locks { @if let Some(sheet) = report.sheets.lock(lock) {
@@ -47,13 +47,14 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 /// The assumptions that occur on this page.
-fn named(report: &ReportContext<'_>) -> BTreeSet<Assumption> {
+fn mentioned_assumptions(report: &ReportContext<'_>) -> BTreeSet<Assumption> {
     let standings =
-        report.reading.rows.iter().flat_map(|row| &row.properties).flat_map(|property| &property.standings);
+        report.loaded.rows.iter().flat_map(|row| &row.properties).flat_map(|property| &property.standings);
     let broken = standings.filter_map(|standing| match &standing.standing {
         StandingKind::Outside(assumptions) => Some(assumptions.iter().copied()),
         StandingKind::Inside | StandingKind::NotClaimed => None,
     });
-    let rested = report.records.iter().flat_map(|record| record.rests_on.iter().flatten().flatten().copied());
-    broken.flatten().chain(rested).collect()
+    let claimed =
+        report.records.iter().flat_map(|record| record.assumptions.iter().flatten().flatten().copied());
+    broken.flatten().chain(claimed).collect()
 }

@@ -18,8 +18,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
              hold it. "
             "Solid lines: without faults. Dashed lines: during a fault. Clients that never got the lock are left out."
         }
-        div.panels { @for (lock, members) in contest.families() { (curves(contest, lock, &members)) } }
-        (crowds(contest))
+        div.panels { @for (lock, members) in contest.by_lock() { (curves(contest, lock, &members)) } }
+        (contention_scenarios(contest))
     })
 }
 
@@ -28,7 +28,7 @@ fn curves(contest: &Contest<'_>, lock: &str, members: &[&Contestant<'_>]) -> Mar
     let mut curves = Vec::new();
     for (series, one) in members.iter().enumerate() {
         let calm = contest.runs(one, calm).flat_map(|run| &run.waits).map(|wait| wait.took_us).collect();
-        let waits = contest.stressed(one).flat_map(|run| &run.waits).filter(|wait| wait.under_fault);
+        let waits = contest.runs_with_faults(one).flat_map(|run| &run.waits).filter(|wait| wait.under_fault);
         let stressed = waits.map(|wait| wait.took_us).collect();
         for (is_dashed, took) in [(false, calm), (true, stressed)] {
             curves.push(Curve { series, is_dashed, points: cumulative(took), ..Curve::default() });
@@ -59,8 +59,8 @@ fn cumulative(mut took: Vec<u32>) -> Vec<(f64, f64)> {
     took.sort_unstable();
     let Some(first) = took.first().copied() else { return Vec::new() };
     let at = |step: usize| {
-        let place = (took.len() * step).div_ceil(200).clamp(1, took.len()) - 1;
-        (f64::from(took[place]), step as f64 / 200.0)
+        let index = (took.len() * step).div_ceil(200).clamp(1, took.len()) - 1;
+        (f64::from(took[index]), step as f64 / 200.0)
     };
     let mut points = vec![(f64::from(first), 0.0)];
     points.extend((1..=200).map(at));
@@ -69,8 +69,8 @@ fn cumulative(mut took: Vec<u32>) -> Vec<(f64, f64)> {
 }
 
 /// Plots waiting time and throughput against the number of contenders.
-fn crowds(contest: &Contest<'_>) -> Markup {
-    let scenarios: Vec<&str> = contest.crowds().collect();
+fn contention_scenarios(contest: &Contest<'_>) -> Markup {
+    let scenarios: Vec<&str> = contest.contention_scenarios().collect();
     if scenarios.len() < 2 {
         return html! {};
     }
@@ -103,7 +103,7 @@ fn median(runs: &[&RunMeasurements]) -> Option<f64> {
 /// Grants per second of simulated time.
 fn rate(runs: &[&RunMeasurements]) -> Option<f64> {
     let grants: usize = runs.iter().map(|run| run.waits.len()).sum();
-    let micros: u64 = runs.iter().map(|run| run.rest.until_us).sum();
+    let micros: u64 = runs.iter().map(|run| run.measures.until_us).sum();
     (grants > 0 && micros > 0).then(|| grants as f64 * 1e6 / micros as f64)
 }
 
@@ -118,7 +118,7 @@ fn crowd_panels(
     let curve = |(series, one): (usize, &&Contestant<'_>)| {
         let point = |scenario: &&str| {
             let runs: Vec<&RunMeasurements> = contest.runs(one, scenario).collect();
-            Some((f64::from(runs.first()?.rest.owners), height(&runs)?))
+            Some((f64::from(runs.first()?.measures.owners), height(&runs)?))
         };
         let mut points: Vec<(f64, f64)> = scenarios.iter().filter_map(point).collect();
         points.sort_by(|left, right| left.0.total_cmp(&right.0));
@@ -130,13 +130,14 @@ fn crowd_panels(
         let curves = members.iter().enumerate().map(curve).collect();
         figure(lock, members, &Panel::new(name, x, "clients", y.clone(), curves))
     };
-    html! { div.panels { @for (lock, members) in contest.families() { (panel(lock, &members)) } } }
+    html! { div.panels { @for (lock, members) in contest.by_lock() { (panel(lock, &members)) } } }
 }
 
 /// Shows throughput and the share of owners that ever got the lock, for each number of contenders.
 fn served(contest: &Contest<'_>, scenarios: &[&str]) -> Markup {
-    let owners =
-        |scenario| Some(contest.kinds().flat_map(|one| contest.runs(one, scenario)).next()?.rest.owners);
+    let owners = |scenario| {
+        Some(contest.configurations().flat_map(|one| contest.runs(one, scenario)).next()?.measures.owners)
+    };
     let mut columns: Vec<(u32, &str)> = scenarios.iter().filter_map(|id| Some((owners(id)?, *id))).collect();
     columns.sort_unstable();
     html! {
@@ -144,7 +145,7 @@ fn served(contest: &Contest<'_>, scenarios: &[&str]) -> Markup {
             summary { "Grants per second, and the share of clients that ever got the lock" }
             div.scroll { table.grid {
                 thead { tr { th scope="col" { "lock" } @for (owners, _) in &columns { th scope="col" { (owners) } } } }
-                tbody { @for one in contest.kinds() { tr {
+                tbody { @for one in contest.configurations() { tr {
                     th scope="row" { (one.name) }
                     @for (_, scenario) in &columns { td { (throughput(contest, one, scenario)) } }
                 } } }
@@ -157,7 +158,7 @@ fn throughput(contest: &Contest<'_>, one: &Contestant<'_>, scenario: &str) -> St
     let (mut grants, mut micros, mut served, mut owners) = (0, 0, 0, 0);
     for run in contest.runs(one, scenario) {
         grants += run.waits.len() as u64;
-        micros += run.rest.until_us;
+        micros += run.measures.until_us;
         served += run.by_owner.iter().filter(|grants| **grants > 0).count() as u64;
         owners += run.by_owner.len() as u64;
     }
@@ -165,7 +166,7 @@ fn throughput(contest: &Contest<'_>, one: &Contestant<'_>, scenario: &str) -> St
         0 => "–".to_owned(),
         _ => {
             let rate = grants as f64 * 1e6 / micros as f64;
-            format!("{rate:.0}/s, {}", crate::page::figure::share(served, owners))
+            format!("{rate:.0}/s, {}", crate::page::format::share(served, owners))
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Report section: how often each property broke, by scenario and lock.
 
-use crate::formatting::{distinct, short};
+use crate::formatting::{distinct, short_name};
 use crate::page::ReportContext;
-use crate::page::figure::{counted, list, thousands};
+use crate::page::format::{counted, list, thousands};
 use crate::page::recommendation::LockResults;
 use fencepost_explore::Opinion;
 use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow};
@@ -24,7 +24,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
              that the lock "
             "has no such feature. " strong.bad { "Unexpected violations have an exclamation mark." }
         }
-        @for scenario in &report.reading.head.scenarios { (of_scenario(report, scenario)) }
+        @for scenario in &report.loaded.head.scenarios { (scenario_table(report, scenario)) }
     })
 }
 
@@ -45,15 +45,15 @@ fn damaged_by(record: &LockResults<'_>) -> String {
     list(record.damaged_by.iter().map(name))
 }
 
-fn of_scenario(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
-    let rows: Vec<&StoredRow> = report.reading.rows_of(&scenario.id).collect();
+fn scenario_table(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
+    let rows: Vec<&StoredRow> = report.loaded.rows_of(&scenario.id).collect();
     let always = [
         property_name::EXCLUSIVE_GRANT,
         property_name::EXCLUSIVE_BELIEF,
         property_name::EXCLUSIVE_EFFECT,
         property_name::NO_LOST_UPDATE,
     ];
-    let notable = rows.iter().flat_map(|row| &row.properties).filter(|one| is_worth_telling(one));
+    let notable = rows.iter().flat_map(|row| &row.properties).filter(|one| is_notable(one));
     let notable: Vec<&str> = notable.map(|one| one.property.as_str()).collect();
     let all = rows.iter().flat_map(|row| &row.properties).map(|one| one.property.as_str());
     let shown = distinct(always.into_iter().chain(all.filter(|name| notable.contains(name))));
@@ -69,12 +69,12 @@ fn of_scenario(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
             div.scroll { table.grid {
                 thead { tr {
                     th scope="col" { "lock" }
-                    @for property in &shown { th scope="col" title=(property_name::plain_description(property)) { (short(property)) } }
+                    @for property in &shown { th scope="col" title=(property_name::plain_description(property)) { (short_name(property)) } }
                 } }
                 tbody { @for row in &rows { tr id={ (scenario.id) "." (row.head.variant) } {
                     th scope="row" { (row.head.variant) }
                     @for property in &shown {
-                        (of_property(row.properties.iter().find(|one| one.property == *property)))
+                        (property_cell(row.properties.iter().find(|one| one.property == *property)))
                     }
                 } } }
             } }
@@ -82,11 +82,11 @@ fn of_scenario(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
     }
 }
 
-fn is_worth_telling(property: &StoredProperty) -> bool {
+fn is_notable(property: &StoredProperty) -> bool {
     !matches!(property.opinion, Opinion::Held | Opinion::NotOffered)
 }
 
-fn of_property(property: Option<&StoredProperty>) -> Markup {
+fn property_cell(property: Option<&StoredProperty>) -> Markup {
     let Some(property) = property else { return html! { td.held { "" } } };
     let count = thousands(property.broken);
     match property.opinion {

@@ -3,7 +3,7 @@
 use crate::page::ReportContext;
 use crate::page::contest::Contestant;
 use crate::page::cost::quantile;
-use crate::page::figure::{headings, thousands, time};
+use crate::page::format::{headings, thousands, time};
 use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::range;
 use maud::{Markup, PreEscaped, html};
@@ -20,13 +20,13 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         return None;
     }
     let kinds: [(&str, Lengths); 2] = [
-        ("Two clients thought that they held it", |run| &run.rest.belief_overlaps_us),
-        ("The service gave it to two clients", |run| &run.rest.grant_overlaps_us),
+        ("Two clients thought that they held it", |run| &run.measures.belief_overlaps_us),
+        ("The service gave it to two clients", |run| &run.measures.grant_overlaps_us),
     ];
     let stale: Vec<(&str, u64)> = contest
         .contestants
         .iter()
-        .map(|one| (one.name, contest.stressed(one).map(|run| run.rest.stale_writes).sum()))
+        .map(|one| (one.name, contest.runs_with_faults(one).map(|run| run.measures.stale_writes).sum()))
         .filter(|(_, writes)| *writes > 0)
         .collect();
     Some(html! {
@@ -64,16 +64,16 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 fn lengths(report: &ReportContext<'_>, one: &Contestant<'_>, of: Lengths) -> Option<Markup> {
-    let mut lengths: Vec<u64> = report.contest.stressed(one).flat_map(of).copied().collect();
+    let mut lengths: Vec<u64> = report.contest.runs_with_faults(one).flat_map(of).copied().collect();
     lengths.sort_unstable();
     let at = |percent: usize| quantile(&lengths, percent);
-    let place = |us: u64| (us.max(100) as f64 / 100.0).log10() / DECADES;
+    let position = |us: u64| (us.max(100) as f64 / 100.0).log10() / DECADES;
     let (low, middle, high, most) = (at(10)?, at(50)?, at(90)?, *lengths.last()?);
     Some(html! { tr {
         th scope="row" { (one.name) }
         td { (thousands(lengths.len() as u64)) }
         td { (time(middle)) }
-        td.plot { (PreEscaped(range("length of overlaps", place(low), place(middle), place(high)))) }
+        td.plot { (PreEscaped(range("length of overlaps", position(low), position(middle), position(high)))) }
         td { (time(most)) }
     } })
 }

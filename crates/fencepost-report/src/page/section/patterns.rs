@@ -1,7 +1,7 @@
 //! Report section: what goes wrong with each locking pattern and workload, and what prevents it.
 
 use crate::page::ReportContext;
-use crate::page::figure::counted;
+use crate::page::format::counted;
 use crate::terminal::damage::rank;
 use fencepost_explore::store::StoredRow;
 use fencepost_model::Gate;
@@ -9,7 +9,7 @@ use fencepost_model::property_name::EXCLUSIVE_EFFECT;
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let mut scenarios = report.reading.head.scenarios.iter().filter(|it| it.is_pattern()).peekable();
+    let mut scenarios = report.loaded.head.scenarios.iter().filter(|it| it.is_pattern()).peekable();
     scenarios.peek()?;
     Some(html! {
         div.scroll { table {
@@ -19,7 +19,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             tbody { @for scenario in scenarios { tr {
                 th scope="row" { a href={ "#s-" (scenario.id) } { (scenario.title) } }
                 td style="text-align:left" {
-                    @for row in report.reading.rows_of(&scenario.id) {
+                    @for row in report.loaded.rows_of(&scenario.id) {
                         div { code { (row.head.variant) } " " (worst(row)) }
                     }
                 }

@@ -2,12 +2,12 @@
 
 use crate::formatting::distinct;
 use crate::page::ReportContext;
-use crate::page::figure::{headings, thousands};
+use crate::page::format::{headings, thousands};
 use fencepost_model::Settings;
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let head = &report.reading.head;
+    let head = &report.loaded.head;
     // Several scenarios may use the same variant.
     let variants =
         head.rows.iter().map(|it| (&it.variant, &it.lock, &it.gate, it.commit, it.provider, &it.settings));

@@ -2,14 +2,14 @@
 
 use crate::formatting::distinct;
 use crate::page::ReportContext;
-use crate::page::figure::list;
+use crate::page::format::list;
 use fencepost_explore::store::StoredRow;
 use fencepost_explore::{Opinion, SightOpinion};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let rows = &report.reading.rows;
+    let rows = &report.loaded.rows;
     let unclear: Vec<Markup> = rows.iter().flat_map(unclear_of).collect();
     let lacking = lacking(rows);
     let faults = faults_not_offered(rows);
@@ -48,12 +48,12 @@ fn unclear_of(row: &StoredRow) -> Vec<Markup> {
         });
     }
     for (sight, opinion) in &row.sights {
-        let said = match opinion {
+        let text = match opinion {
             SightOpinion::NeverSeen => "no run had the event",
             SightOpinion::Deferred => "no run has had this event yet:",
             SightOpinion::Seen | SightOpinion::NotOffered => continue,
         };
-        lines.push(html! { strong { (name) } ": " (said) " " code { (sight) } });
+        lines.push(html! { strong { (name) } ": " (text) " " code { (sight) } });
     }
     lines
 }
@@ -70,11 +70,11 @@ fn lacking(rows: &[StoredRow]) -> BTreeMap<&str, Vec<&str>> {
 }
 
 fn faults_not_offered(rows: &[StoredRow]) -> BTreeMap<(&str, &str), Vec<&str>> {
-    let mut aimless: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
+    let mut variants: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
     for row in rows {
         for fault in row.faults.iter().filter(|fault| fault.not_offered > 0) {
-            aimless.entry((&row.head.scenario, &fault.word)).or_default().push(&row.head.variant);
+            variants.entry((&row.head.scenario, &fault.word)).or_default().push(&row.head.variant);
         }
     }
-    aimless
+    variants
 }

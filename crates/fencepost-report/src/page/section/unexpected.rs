@@ -1,17 +1,17 @@
 //! Report section: everything that is not as expected.
 
 use crate::page::ReportContext;
-use crate::page::figure::{counted, sentence};
+use crate::page::format::{counted, sentence};
 use fencepost_explore::store::{StoredProperty, StoredRow};
 use fencepost_explore::{Opinion, RowStatus};
 use maud::{Markup, PreEscaped, html};
 
 /// At most this many results are shown expanded and with diagrams, to keep the page small.
-const OPEN: usize = 12;
+const MAX_EXPANDED: usize = 12;
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let rows = report.reading.unexpected();
-    let (open, rest) = rows.split_at(rows.len().min(OPEN));
+    let rows = report.loaded.unexpected();
+    let (open, rest) = rows.split_at(rows.len().min(MAX_EXPANDED));
     Some(html! {
         @if rows.is_empty() {
             p { "None. Each failure that was found is one that its scenario expects, and no lock broke a promise." }
@@ -35,12 +35,12 @@ fn finding(report: &ReportContext<'_>, row: &StoredRow, with_picture: bool) -> M
         found.iter().find_map(|property| property.standings.first()).map(|standing| &standing.example);
     let picture = example.filter(|_| with_picture);
     let picture =
-        picture.and_then(|example| report.reading.lanes(&head.scenario, &head.variant, example.seed));
+        picture.and_then(|example| report.loaded.lanes(&head.scenario, &head.variant, example.seed));
     html! {
         article.finding {
             h3 { (head.scenario) " / " (head.variant) }
             ul { @for property in &found {
-                li { strong.bad { (row.head.describe(&property.property)) } ": " (what(row, property)) }
+                li { strong.bad { (row.head.describe(&property.property)) } ": " (explanation(row, property)) }
             } }
             @if let Some(example) = example {
                 p.report { (sentence(&example.violation.sentence)) ". " span.aside { (sentence(&example.violation.excuse)) "." } }
@@ -55,7 +55,7 @@ fn finding(report: &ReportContext<'_>, row: &StoredRow, with_picture: bool) -> M
     }
 }
 
-fn what(row: &StoredRow, property: &StoredProperty) -> Markup {
+fn explanation(row: &StoredRow, property: &StoredProperty) -> Markup {
     let (name, runs) = (&property.property, counted(row.runs, "run"));
     html! {
         @match property.opinion {

@@ -11,21 +11,21 @@ const NARROWEST: usize = 15;
 const ARROW: usize = 6;
 
 /// The positions of the lanes: one for the servers, one per owner, and one for the resource.
-pub(super) struct Sheet {
+pub(super) struct LaneColumns {
     names: Vec<String>,
     widths: Vec<usize>,
     /// Whether some texts are cut off, because there is no room.
     pub is_clipped: bool,
 }
 
-impl Sheet {
+impl LaneColumns {
     /// The number of owners that fit into this width. At least two, because a conflict needs two.
-    pub fn room(width: usize) -> usize {
+    pub fn max_owners(width: usize) -> usize {
         (width.saturating_sub(START + 2 * NARROWEST + 5) / NARROWEST).max(2)
     }
 
     /// Makes every lane as wide as its text, then narrows the widest until all of them fit.
-    pub fn new(width: usize, names: Vec<String>, marks: &[Mark]) -> Sheet {
+    pub fn new(width: usize, names: Vec<String>, marks: &[Mark]) -> LaneColumns {
         let last = names.len() - 1;
         let length = |text: &str| text.chars().count();
         let mut widths: Vec<usize> = names.iter().map(|name| length(name) + 2).collect();
@@ -48,9 +48,9 @@ impl Sheet {
             }
             *widest -= 1;
         }
-        let mut sheet = Sheet { names, widths, is_clipped: false };
-        sheet.is_clipped = marks.iter().any(|mark| length(&mark.text) > sheet.room_for(mark));
-        sheet
+        let mut columns = LaneColumns { names, widths, is_clipped: false };
+        columns.is_clipped = marks.iter().any(|mark| length(&mark.text) > columns.room_for(mark));
+        columns
     }
 
     /// The number of characters that fit into the lane of this diagram entry.
@@ -83,8 +83,8 @@ impl Sheet {
     pub fn row(&self, at: &str, mark: &Mark, states: &[LaneState]) -> String {
         let mut line = Line::default();
         line.put(0, &format!("{at:>9}"));
-        for (index, stand) in states.iter().enumerate() {
-            line.put(self.column(index + 1), &stand.glyph().to_string());
+        for (index, state) in states.iter().enumerate() {
+            line.put(self.column(index + 1), &state.glyph().to_string());
         }
         match mark.lane {
             Lane::Service => line.put(START, &clipped(&mark.text, self.room_for(mark))),
@@ -127,19 +127,19 @@ struct Line(Vec<char>);
 
 impl Line {
     fn put(&mut self, column: usize, text: &str) {
-        for (place, letter) in (column..).zip(text.chars()) {
-            if self.0.len() <= place {
-                self.0.resize(place + 1, ' ');
+        for (index, letter) in (column..).zip(text.chars()) {
+            if self.0.len() <= index {
+                self.0.resize(index + 1, ' ');
             }
-            self.0[place] = letter;
+            self.0[index] = letter;
         }
     }
 
     /// Draws dashes from one column up to another, and marks where they cross a lane.
     fn dash(&mut self, from: usize, to: usize) {
-        for place in from..to {
-            let crossing = matches!(self.0.get(place), Some('│' | '┊'));
-            self.put(place, if crossing { "┼" } else { "─" });
+        for index in from..to {
+            let crossing = matches!(self.0.get(index), Some('│' | '┊'));
+            self.put(index, if crossing { "┼" } else { "─" });
         }
     }
 

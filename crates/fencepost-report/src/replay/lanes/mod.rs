@@ -16,35 +16,36 @@ use super::ReplayOptions;
 use super::focus::Focus;
 use super::lane_state::LaneState;
 use super::mark::{Mark, Marker};
-use super::recorded_run::{RecordedRun, behind, flags, service_name};
+use super::recorded_run::{RecordedRun, resource_name, service_name, violations_by_event};
 use crate::formatting::counted;
 use crate::paint::{BAD, HEAD, MUTED, paint};
 use crate::width::wrapped;
-use canvas::Sheet;
+use canvas::LaneColumns;
 use fencepost_model::EventKind;
 
 /// At most this many rows are drawn, unless every event or messages are requested.
-const ROWS: usize = 80;
+const MAX_ROWS: usize = 80;
 
-pub(super) fn lanes(run: &RecordedRun<'_>, detail: &ReplayOptions) -> String {
-    let focus = Focus::of(run, Sheet::room(detail.width));
-    let (rows, more) = rows(run, &focus, detail);
+pub(super) fn lanes(run: &RecordedRun<'_>, options: &ReplayOptions) -> String {
+    let focus = Focus::of(run, LaneColumns::max_owners(options.width));
+    let (rows, more) = rows(run, &focus, options);
     let owners = focus.owners.iter().map(|owner| run.cast.owner(*owner).to_owned());
-    let names = [service_name(run.cast)].into_iter().chain(owners).chain([behind(run.cast).to_owned()]);
+    let names =
+        [service_name(run.cast)].into_iter().chain(owners).chain([resource_name(run.cast).to_owned()]);
     let marks: Vec<Mark> = rows.iter().map(|row| row.mark.clone()).collect();
-    let sheet = Sheet::new(detail.width, names.collect(), &marks);
-    let mut text = format!("{}\n", paint(HEAD, sheet.head()));
+    let columns = LaneColumns::new(options.width, names.collect(), &marks);
+    let mut text = format!("{}\n", paint(HEAD, columns.head()));
     for row in &rows {
-        let line = sheet.row(&row.stamp, &row.mark, &row.states);
-        let fits = line.chars().count() + 3 + row.flag.chars().count() <= detail.width;
+        let line = columns.row(&row.stamp, &row.mark, &row.states);
+        let fits = line.chars().count() + 3 + row.flag.chars().count() <= options.width;
         let gap = if fits { "   ".to_owned() } else { format!("\n{:11}", "") };
         let flag = if row.flag.is_empty() { String::new() } else { gap + &paint(BAD, &row.flag) };
         text += &format!("{line}{flag}\n");
     }
     let clipped =
-        sheet.is_clipped.then(|| "some texts are cut off: for more room, set `COLUMNS=120`".to_owned());
+        columns.is_clipped.then(|| "some texts are cut off: for more room, set `COLUMNS=120`".to_owned());
     for note in notes(run, &focus, rows.len(), more).into_iter().chain(clipped) {
-        text += &paint(MUTED, wrapped("", "  ", &note, detail.width).trim_end());
+        text += &paint(MUTED, wrapped("", "  ", &note, options.width).trim_end());
         text.push('\n');
     }
     text
@@ -60,9 +61,9 @@ struct DiagramRow {
 }
 
 /// Returns the rows to draw, and the number of those that were left out.
-fn rows(run: &RecordedRun<'_>, focus: &Focus, detail: &ReplayOptions) -> (Vec<DiagramRow>, usize) {
-    let flags = flags(run);
-    let marker = Marker { run: *run, focus, every_event: detail.every_event, messages: detail.messages };
+fn rows(run: &RecordedRun<'_>, focus: &Focus, options: &ReplayOptions) -> (Vec<DiagramRow>, usize) {
+    let flags = violations_by_event(run);
+    let marker = Marker { run: *run, focus, every_event: options.every_event, messages: options.messages };
     let mut rows = Vec::new();
     marker.for_each_event(|index, mark, states| {
         let (Some(mark), event) = (mark, &run.history[index]) else { return };
@@ -70,7 +71,7 @@ fn rows(run: &RecordedRun<'_>, focus: &Focus, detail: &ReplayOptions) -> (Vec<Di
         let flag = flag.map(|names| format!("✗ {}", names.join(", "))).unwrap_or_default();
         rows.push(DiagramRow { stamp: run.stamp(index), mark, states: states.to_vec(), flag });
     });
-    let most = if detail.every_event || detail.messages { rows.len() } else { ROWS };
+    let most = if options.every_event || options.messages { rows.len() } else { MAX_ROWS };
     let more = rows.len().saturating_sub(most);
     rows.truncate(most);
     (rows, more)

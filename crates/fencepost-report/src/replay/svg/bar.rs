@@ -3,7 +3,7 @@
 
 use super::columns::BAR;
 use super::diagram_layout::DiagramLayout;
-use super::intervals::{Disruption, is_owed};
+use super::intervals::{Outage, is_lost_early};
 use super::svg_writer::{Hatching, SvgWriter};
 use crate::replay::event_words::with_token;
 use crate::replay::mark::Lane;
@@ -12,55 +12,55 @@ use fencepost_check::{BeliefPeriod, PromisePeriod};
 /// Draws the vertical line of each lane.
 pub(super) fn guides(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     let (top, bottom) = (layout.scale.top - 6, layout.scale.bottom);
-    for lane in layout.sheet.lanes() {
+    for lane in layout.columns.lanes() {
         let x = match lane {
-            Lane::Owner(index) => layout.sheet.owner(index) + BAR / 2,
-            Lane::Resource => layout.sheet.resource,
-            Lane::Service | Lane::Across => layout.sheet.promise(0) + BAR / 2,
+            Lane::Owner(index) => layout.columns.owner(index) + BAR / 2,
+            Lane::Resource => layout.columns.resource,
+            Lane::Service | Lane::Across => layout.columns.promise(0) + BAR / 2,
         };
         svg.path(&format!("M{x}.5 {top}V{bottom}"), "guide", "");
     }
 }
 
 pub(super) fn bars(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
-    for (column, promise) in &layout.held.promises {
-        promised(svg, layout, layout.sheet.promise(*column), promise);
+    for (column, promise) in &layout.intervals.promises {
+        grant_bar(svg, layout, layout.columns.promise(*column), promise);
     }
-    for (lane, belief) in &layout.held.beliefs {
-        believed(svg, layout, layout.sheet.owner(*lane), belief);
+    for (lane, belief) in &layout.intervals.beliefs {
+        belief_bar(svg, layout, layout.columns.owner(*lane), belief);
     }
-    for stop in &layout.held.stops {
-        stopped(svg, layout, stop);
+    for outage in &layout.intervals.outages {
+        outage_bar(svg, layout, outage);
     }
-    for (column, promise) in &layout.held.promises {
+    for (column, promise) in &layout.intervals.promises {
         let title = format!("the promised time of #{} is over", promise.tenure.0);
-        ticks(svg, layout, layout.sheet.promise(*column), &promise.extended, (promise.ended, 3, &title));
+        ticks(svg, layout, layout.columns.promise(*column), &promise.extended, (promise.ended, 3, &title));
     }
-    for (lane, belief) in &layout.held.beliefs {
+    for (lane, belief) in &layout.intervals.beliefs {
         let (number, owner) = (belief.tenure.0, layout.run.cast.owner(belief.owner));
         let title = format!("the deadline of #{number} passes on the clock of {owner}");
-        ticks(svg, layout, layout.sheet.owner(*lane), &belief.extended, (belief.deadline, 5, &title));
+        ticks(svg, layout, layout.columns.owner(*lane), &belief.extended, (belief.deadline, 5, &title));
     }
 }
 
 /// Draws a grant. The bar is hollow while the grant is still valid but the server has lost its data.
-fn promised(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, promise: &PromisePeriod) {
+fn grant_bar(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, promise: &PromisePeriod) {
     let cast = layout.run.cast;
-    let (top, bottom) = layout.reach(promise.from, promise.gone.map(|(gone, _)| gone));
+    let (top, bottom) = layout.vertical_extent(promise.from, promise.gone.map(|(gone, _)| gone));
     let (number, node, owner) = (promise.tenure.0, cast.process(promise.node), cast.owner(promise.owner));
     let title = format!("{node} promises #{number} to {owner}{}", with_token(promise.token));
     let times = layout.times(promise.from, promise.gone.map(|(gone, _)| gone));
-    if is_owed(promise) {
+    if is_lost_early(promise) {
         let end = promise.ended.map_or(layout.scale.bottom, |ended| layout.event(ended));
-        let says = format!("the state of #{number} is gone, and its promise to {owner} still stands");
-        svg.rect((x, bottom, BAR, (end - bottom).max(4)), "owed", &says);
+        let tooltip = format!("the state of #{number} is gone, and its promise to {owner} still stands");
+        svg.rect((x, bottom, BAR, (end - bottom).max(4)), "owed", &tooltip);
     }
     svg.rect((x, top, BAR, (bottom - top).max(4)), "promise", &format!("{title}: {times}"));
 }
 
-fn believed(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, belief: &BeliefPeriod) {
+fn belief_bar(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, belief: &BeliefPeriod) {
     let (owner, until) = (layout.run.cast.owner(belief.owner), belief.until);
-    let (top, bottom) = layout.reach(belief.from, until);
+    let (top, bottom) = layout.vertical_extent(belief.from, until);
     let (number, times) = (belief.tenure.0, layout.times(belief.from, until));
     let title = format!("{owner} believes that it holds #{number}{}: {times}", with_token(belief.token));
     svg.rect((x, top, BAR, (bottom - top).max(4)), "belief", &title);
@@ -84,23 +84,23 @@ fn ticks(
     }
 }
 
-fn stopped(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, stop: &Disruption) {
-    let (from, until) = layout.reach(stop.from, stop.until);
+fn outage_bar(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, outage: &Outage) {
+    let (from, until) = layout.vertical_extent(outage.from, outage.until);
     let (from, until) = (from.max(layout.scale.top), until.min(layout.scale.bottom));
     if until <= from {
         return;
     }
-    let (bar, wide) = match stop.lane {
-        Lane::Owner(index) => (layout.sheet.owner(index), BAR),
-        Lane::Resource => (layout.sheet.resource - 4, 9),
+    let (bar, wide) = match outage.lane {
+        Lane::Owner(index) => (layout.columns.owner(index), BAR),
+        Lane::Resource => (layout.columns.resource - 4, 9),
         Lane::Service | Lane::Across => {
-            let first = layout.sheet.promise(0);
-            (first, layout.sheet.promise(layout.held.columns.max(1) - 1) + BAR - first)
+            let first = layout.columns.promise(0);
+            (first, layout.columns.promise(layout.intervals.columns.max(1) - 1) + BAR - first)
         }
     };
     // Draw a network fault next to the bar rather than over it, because the process may still be running.
-    let (left, wide) = if stop.kind == Hatching::CUT { (bar - 8, 6) } else { (bar - 2, wide + 5) };
+    let (left, wide) = if outage.kind == Hatching::CUT { (bar - 8, 6) } else { (bar - 2, wide + 5) };
 
-    let title = format!("{}: {}", stop.what, layout.times(stop.from, stop.until));
-    svg.hatched((left, from, wide, until - from), stop.kind, &title);
+    let title = format!("{}: {}", outage.what, layout.times(outage.from, outage.until));
+    svg.hatched((left, from, wide, until - from), outage.kind, &title);
 }

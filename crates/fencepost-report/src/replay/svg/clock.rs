@@ -7,9 +7,9 @@ use fencepost_model::{EventKind, Instant, MachineId, Span, WorldEvent};
 use fencepost_sim::{EPOCH, MachineClock};
 
 /// Nanoseconds that a clock may differ from true time and still count as correct.
-const TRUE: u64 = 20_000_000;
+const TOLERATED_ERROR: u64 = 20_000_000;
 /// At most this many clocks get a column.
-const COLUMNS: usize = 3;
+const MAX_CLOCKS: usize = 3;
 
 /// The readings of one clock at each row.
 #[derive(Clone, Debug)]
@@ -22,18 +22,18 @@ pub(super) struct LocalClock {
     /// Readings by row, in nanoseconds since the start of the run.
     pub readings: Vec<i64>,
     /// Differences from true time by row, in nanoseconds.
-    off: Vec<i64>,
+    errors: Vec<i64>,
 }
 
 impl LocalClock {
     /// Whether the error of the clock changed noticeably since the previous row.
-    pub fn turns(&self, row: usize) -> bool {
-        let change = |row: usize| (self.off[row] - self.off[row - 1]).unsigned_abs();
-        row > 0 && change(row) > TRUE
+    pub fn error_changes(&self, row: usize) -> bool {
+        let change = |row: usize| (self.errors[row] - self.errors[row - 1]).unsigned_abs();
+        row > 0 && change(row) > TOLERATED_ERROR
     }
 
-    fn farthest(&self) -> u64 {
-        self.off.iter().map(|off| off.unsigned_abs()).max().unwrap_or(0)
+    fn largest_error(&self) -> u64 {
+        self.errors.iter().map(|errors| errors.unsigned_abs()).max().unwrap_or(0)
     }
 
     /// The reading at a row, in seconds since the start of the run.
@@ -60,10 +60,11 @@ pub(super) fn clocks(
             all.extend(read(run, machine, &lanes, rows));
         }
     }
-    all.sort_by_key(|clock| std::cmp::Reverse(clock.farthest()));
-    let wrong = all.iter().take_while(|clock| clock.farthest() > TRUE).count().min(COLUMNS);
+    all.sort_by_key(|clock| std::cmp::Reverse(clock.largest_error()));
+    let wrong =
+        all.iter().take_while(|clock| clock.largest_error() > TOLERATED_ERROR).count().min(MAX_CLOCKS);
     let others = all.split_off(wrong);
-    let farthest = others.first().map(|clock| Span(clock.farthest()));
+    let farthest = others.first().map(|clock| Span(clock.largest_error()));
     all.sort_by_key(|clock| (clock.lanes.first() != Some(&Lane::Service), clock.machine));
     (all, farthest)
 }
@@ -78,7 +79,7 @@ fn read(
     let entry = &run.cast.machines[machine.index()];
     let mut clock = MachineClock::new(0, entry.wall_offset, entry.ppm);
     let new =
-        |name| LocalClock { machine, name, lanes: lanes.to_vec(), readings: Vec::new(), off: Vec::new() };
+        |name| LocalClock { machine, name, lanes: lanes.to_vec(), readings: Vec::new(), errors: Vec::new() };
     let (mut wall, mut mono) = (new("wall clock"), new("monotonic"));
     let (mut next, mut has_power) = (0, true);
     for (before, at) in rows {
@@ -102,11 +103,11 @@ fn read(
             }
         }
         next = next.max(*before);
-        let said = (clock.wall(*at).0 - EPOCH, i64::try_from(clock.mono(*at).0).unwrap_or(i64::MAX));
+        let readings = (clock.wall(*at).0 - EPOCH, i64::try_from(clock.mono(*at).0).unwrap_or(i64::MAX));
         let truth = i64::try_from(at.0).unwrap_or(i64::MAX);
-        for (clock, reading) in [(&mut wall, said.0), (&mut mono, said.1)] {
+        for (clock, reading) in [(&mut wall, readings.0), (&mut mono, readings.1)] {
             clock.readings.push(reading);
-            clock.off.push(reading.saturating_sub(truth));
+            clock.errors.push(reading.saturating_sub(truth));
         }
     }
     [wall, mono]

@@ -6,18 +6,18 @@ use crate::replay::mark::Lane;
 /// Free space on all sides.
 pub(super) const MARGIN: i64 = 14;
 /// Width of a picture, unless it needs more.
-const USUAL: i64 = 1_000;
+const DEFAULT_WIDTH: i64 = 1_000;
 /// Width of the column that shows the simulator's true time.
-const TIME: i64 = 84;
+const TIME_WIDTH: i64 = 84;
 /// Width of the column for a clock.
 pub(super) const CLOCK: i64 = 84;
 pub(super) const BAR: i64 = 9;
 /// Distance between the bars of simultaneous grants.
-pub(super) const BESIDE: i64 = 13;
+pub(super) const BAR_SPACING: i64 = 13;
 /// Free space to the left of an owner's bar, and between its bar and its text.
-const BESIDE_BAR: (i64, i64) = (8, 9);
+const BAR_PADDING: (i64, i64) = (8, 9);
 /// Width of the column for violations.
-const FLAGS: i64 = 118;
+const FLAGS_WIDTH: i64 = 118;
 /// The width reserved for the arrow of each delayed operation.
 pub(super) const FLIGHT: i64 = 12;
 /// Distance from the line of the resource to its text. Links between operations are drawn there.
@@ -57,7 +57,7 @@ pub(super) struct ColumnLayout {
 
 /// The contents that the columns have to hold.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Needs {
+pub(super) struct ColumnContents {
     pub clocks: i64,
     pub promises: i64,
     pub owners: usize,
@@ -68,20 +68,21 @@ pub(super) struct Needs {
 }
 
 impl ColumnLayout {
-    pub fn new(needs: Needs) -> ColumnLayout {
-        let count = needs.owners.max(1) as i64;
-        let flags = if needs.has_flags { FLAGS } else { 0 };
-        let fixed = MARGIN * 2 + TIME + needs.clocks * CLOCK + 12 + needs.promises * BESIDE + 16;
-        let fixed = fixed + needs.flights * FLIGHT + 20 + LINKS + flags + 8;
-        let room = USUAL - fixed - count * (BESIDE_BAR.0 + BAR + BESIDE_BAR.1);
-        let (service, owner, resource) = shares(needs.texts, count, room);
-        let owner_width = BESIDE_BAR.0 + BAR + BESIDE_BAR.1 + owner;
-        let clocks = MARGIN + TIME;
-        let lane = clocks + needs.clocks * CLOCK + 12;
-        let text = lane + needs.promises * BESIDE + 4;
+    pub fn new(contents: ColumnContents) -> ColumnLayout {
+        let count = contents.owners.max(1) as i64;
+        let flags = if contents.has_flags { FLAGS_WIDTH } else { 0 };
+        let fixed =
+            MARGIN * 2 + TIME_WIDTH + contents.clocks * CLOCK + 12 + contents.promises * BAR_SPACING + 16;
+        let fixed = fixed + contents.flights * FLIGHT + 20 + LINKS + flags + 8;
+        let room = DEFAULT_WIDTH - fixed - count * (BAR_PADDING.0 + BAR + BAR_PADDING.1);
+        let (service, owner, resource) = text_widths(contents.texts, count, room);
+        let owner_width = BAR_PADDING.0 + BAR + BAR_PADDING.1 + owner;
+        let clocks = MARGIN + TIME_WIDTH;
+        let lane = clocks + contents.clocks * CLOCK + 12;
+        let text = lane + contents.promises * BAR_SPACING + 4;
         let owners = text + service + 12;
         let flights = owners + count * owner_width;
-        let line = flights + needs.flights * FLIGHT + 20;
+        let line = flights + contents.flights * FLIGHT + 20;
         let flag = line + LINKS + resource + 8;
         let width = flag + flags + MARGIN;
         ColumnLayout {
@@ -92,7 +93,7 @@ impl ColumnLayout {
             service_text: (text, service),
             owners,
             owner_width,
-            count: needs.owners,
+            count: contents.owners,
             flights,
             resource: line,
             resource_text: resource,
@@ -105,8 +106,8 @@ impl ColumnLayout {
     pub fn narrow(promises: i64, count: usize, heads: (i64, i64)) -> ColumnLayout {
         let clocks = 54;
         let service = clocks + 5;
-        let owners = service + (promises.min(5) * BESIDE).max(heads.0.min(60));
-        let owner_width = (heads.1 + 4).clamp(BESIDE_BAR.0 + BAR + 6, 60);
+        let owners = service + (promises.min(5) * BAR_SPACING).max(heads.0.min(60));
+        let owner_width = (heads.1 + 4).clamp(BAR_PADDING.0 + BAR + 6, 60);
         let flights = owners + count as i64 * owner_width;
         let resource = flights + 14;
         let text = resource + NARROW_LINKS;
@@ -139,12 +140,12 @@ impl ColumnLayout {
 
     /// The left edge of the bar of a grant.
     pub fn promise(&self, column: i64) -> i64 {
-        self.service + column * BESIDE
+        self.service + column * BAR_SPACING
     }
 
     /// The left edge of an owner's bar.
     pub fn owner(&self, index: usize) -> i64 {
-        self.owners + index as i64 * self.owner_width + BESIDE_BAR.0
+        self.owners + index as i64 * self.owner_width + BAR_PADDING.0
     }
 
     /// The left and right edge of a lane.
@@ -166,8 +167,8 @@ impl ColumnLayout {
             _ if self.is_narrow => self.service_text,
             Lane::Service => self.service_text,
             Lane::Owner(index) => {
-                let left = self.owner(index) + BAR + BESIDE_BAR.1;
-                (left, self.owner_width - BESIDE_BAR.0 - BAR - BESIDE_BAR.1)
+                let left = self.owner(index) + BAR + BAR_PADDING.1;
+                (left, self.owner_width - BAR_PADDING.0 - BAR - BAR_PADDING.1)
             }
             Lane::Resource => (self.resource + LINKS, self.resource_text),
             Lane::Across => (self.service_text.0, self.flags - 4 - self.service_text.0),
@@ -182,7 +183,7 @@ impl ColumnLayout {
 
 /// Divides the space between the texts of the servers, of each owner and of the resource. If the
 /// wanted widths do not fit, texts shrink down to their minimum widths.
-fn shares(wanted: (i64, i64, i64), count: i64, room: i64) -> (i64, i64, i64) {
+fn text_widths(wanted: (i64, i64, i64), count: i64, room: i64) -> (i64, i64, i64) {
     let clamp = |wanted: i64, (least, most): (i64, i64)| wanted.clamp(least, most);
     let mut service = clamp(wanted.0, SERVICE_TEXT);
     let mut owner = clamp(wanted.1, OWNER_TEXT);
@@ -198,8 +199,8 @@ fn shares(wanted: (i64, i64, i64), count: i64, room: i64) -> (i64, i64, i64) {
 }
 
 /// Wraps a text to the width of its lane.
-pub(super) fn fitted(sheet: &ColumnLayout, lane: Lane, text: &str) -> Vec<String> {
-    wrap(text, SMALL, sheet.text(lane).1)
+pub(super) fn fitted(columns: &ColumnLayout, lane: Lane, text: &str) -> Vec<String> {
+    wrap(text, SMALL, columns.text(lane).1)
 }
 
 pub(super) fn widest<'t>(texts: impl Iterator<Item = &'t str>) -> i64 {

@@ -1,11 +1,11 @@
 //! The data and layout that all parts of a picture are drawn from.
 
 use super::clock::{LocalClock, clocks};
-use super::columns::{ColumnLayout, Needs, widest};
+use super::columns::{ColumnContents, ColumnLayout, widest};
 use super::intervals::Intervals;
 use super::row::{Row, rows};
 use super::scale::{Placed, Scale};
-use super::svg_writer::Letters;
+use super::svg_writer::TextStyle;
 use super::violation_marks;
 use super::{PictureForm, PictureOptions};
 use crate::replay::focus::Focus;
@@ -22,24 +22,24 @@ pub(super) struct DiagramLayout<'a> {
     pub rows: Vec<Row>,
     /// The number of rows that were left out at the end.
     pub more: usize,
-    pub held: Intervals,
+    pub intervals: Intervals,
     pub clocks: Vec<LocalClock>,
     /// The largest error among the clocks whose readings the diagram does not show.
     pub other_clocks: Option<Span>,
-    pub sheet: ColumnLayout,
+    pub columns: ColumnLayout,
     pub scale: Scale,
 }
 
 impl<'a> DiagramLayout<'a> {
     /// Computes the layout of a run.
-    pub fn new(run: RecordedRun<'a>, detail: &PictureOptions) -> DiagramLayout<'a> {
-        let is_narrow = detail.form == PictureForm::Phone;
+    pub fn new(run: RecordedRun<'a>, options: &PictureOptions) -> DiagramLayout<'a> {
+        let is_narrow = options.form == PictureForm::Phone;
         let focus = Focus::of(&run, if is_narrow { OWNERS.1 } else { OWNERS.0 });
-        let (mut rows, more) = rows(&run, &focus, detail);
+        let (mut rows, more) = rows(&run, &focus, options);
         if is_narrow {
             rows.iter_mut().for_each(|row| row.name_owner(run.cast, &focus.owners));
         }
-        let held = Intervals::of(&run, &focus, detail.every_event);
+        let intervals = Intervals::of(&run, &focus, options.every_event);
         let before: Vec<(usize, Instant)> = rows.iter().map(|row| (before(&run, row), row.at)).collect();
         let (clocks, other_clocks) = clocks(&run, &focus, &before);
         let of = |wanted: fn(Lane) -> bool| {
@@ -47,9 +47,9 @@ impl<'a> DiagramLayout<'a> {
         };
         let answers = widest(rows.iter().filter_map(|row| row.answer.as_deref()));
         let resource = of(|lane| lane == Lane::Resource).min(150);
-        let needs = Needs {
+        let contents = ColumnContents {
             clocks: clocks.len() as i64,
-            promises: held.columns.max(1),
+            promises: intervals.columns.max(1),
             owners: focus.owners.len(),
             flights: rows.iter().filter_map(|row| row.delayed_operation(&run)).count().min(3) as i64,
             texts: (
@@ -59,16 +59,16 @@ impl<'a> DiagramLayout<'a> {
             ),
             has_flags: rows.iter().any(|row| !row.flags.is_empty()),
         };
-        let sheet = if is_narrow {
-            let owners = focus.owners.iter().map(|owner| Letters::HEADING.width(run.cast.owner(*owner)));
-            let heads = (Letters::HEADING.width(&service_name(run.cast)), owners.max().unwrap_or(0));
-            ColumnLayout::narrow(needs.promises, needs.owners, heads)
+        let columns = if is_narrow {
+            let owners = focus.owners.iter().map(|owner| TextStyle::HEADING.width(run.cast.owner(*owner)));
+            let heads = (TextStyle::HEADING.width(&service_name(run.cast)), owners.max().unwrap_or(0));
+            ColumnLayout::narrow(contents.promises, contents.owners, heads)
         } else {
-            ColumnLayout::new(needs)
+            ColumnLayout::new(contents)
         };
-        let space = (detail.form.top(), detail.form.longest_gap());
-        let scale = Scale::new(&rows, &sheet, space, |row| violation_marks::lines(&run, row).len());
-        DiagramLayout { run, focus, rows, more, held, clocks, other_clocks, sheet, scale }
+        let space = (options.form.top(), options.form.longest_gap());
+        let scale = Scale::new(&rows, &columns, space, |row| violation_marks::lines(&run, row).len());
+        DiagramLayout { run, focus, rows, more, intervals, clocks, other_clocks, columns, scale }
     }
 
     /// Each row with its position and its wrapped texts.
@@ -83,7 +83,7 @@ impl<'a> DiagramLayout<'a> {
 
     /// The top and bottom of an interval between two events. Without an end, it extends to the bottom of the
     /// diagram.
-    pub fn reach(&self, from: usize, until: Option<usize>) -> (i64, i64) {
+    pub fn vertical_extent(&self, from: usize, until: Option<usize>) -> (i64, i64) {
         (self.event(from), until.map_or(self.scale.bottom, |until| self.event(until)))
     }
 

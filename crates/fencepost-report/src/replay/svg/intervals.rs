@@ -9,7 +9,7 @@ use fencepost_check::{BeliefPeriod, PromisePeriod};
 use fencepost_model::{EndReason, EventKind, MachineId, ProcessId, ShownAs, Target, TenureId, WorldEvent};
 
 /// Whether the server lost the lock's data while the lease was still valid.
-pub(super) fn is_owed(promise: &PromisePeriod) -> bool {
+pub(super) fn is_lost_early(promise: &PromisePeriod) -> bool {
     let Some((gone, reason)) = promise.gone else { return false };
     let lost = matches!(
         reason,
@@ -31,7 +31,7 @@ enum Cause {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Disruption {
+pub(super) struct Outage {
     pub lane: Lane,
     pub kind: Hatching,
     cause: Cause,
@@ -47,34 +47,34 @@ pub(super) struct Intervals {
     pub promises: Vec<(i64, PromisePeriod)>,
     /// Each belief with the lane of its owner.
     pub beliefs: Vec<(usize, BeliefPeriod)>,
-    pub stops: Vec<Disruption>,
+    pub outages: Vec<Outage>,
     /// The largest number of simultaneous grants.
     pub columns: i64,
 }
 
 impl Intervals {
     pub fn of(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Intervals {
-        let mut held = Intervals::default();
+        let mut intervals = Intervals::default();
         for (index, event) in run.history.iter().enumerate() {
             if let EventKind::World(world) = &event.kind {
-                held.world(index, world, run, focus);
+                intervals.world(index, world, run, focus);
             }
         }
         let is_drawn = |tenure: &TenureId| every_event || focus.tenures.contains(tenure);
-        held.place_promises(focus.timeline.promises.iter().filter(|promise| is_drawn(&promise.tenure)));
+        intervals.place_promises(focus.timeline.promises.iter().filter(|promise| is_drawn(&promise.tenure)));
         let beliefs = focus.timeline.beliefs.iter().filter(|belief| is_drawn(&belief.tenure));
-        held.beliefs = beliefs.filter_map(|it| Some((focus.position(it.owner)?, it.clone()))).collect();
-        held.one_stop_each(run);
-        held
+        intervals.beliefs = beliefs.filter_map(|it| Some((focus.position(it.owner)?, it.clone()))).collect();
+        intervals.remove_covered_pauses(run);
+        intervals
     }
 
     /// Removes pauses of processes that are suspended together with their machine.
-    fn one_stop_each(&mut self, run: &RecordedRun<'_>) {
-        let at = |stop: &Disruption| run.history[stop.from].at;
-        let wider: Vec<(Lane, Hatching, _)> = self.stops.iter().map(|s| (s.lane, s.kind, at(s))).collect();
-        self.stops.retain(|stop| {
-            let is_covered = wider.contains(&(stop.lane, Hatching::SUSPENDED, at(stop)));
-            !(stop.kind == Hatching::PAUSED && is_covered)
+    fn remove_covered_pauses(&mut self, run: &RecordedRun<'_>) {
+        let at = |outage: &Outage| run.history[outage.from].at;
+        let wider: Vec<(Lane, Hatching, _)> = self.outages.iter().map(|s| (s.lane, s.kind, at(s))).collect();
+        self.outages.retain(|outage| {
+            let is_covered = wider.contains(&(outage.lane, Hatching::SUSPENDED, at(outage)));
+            !(outage.kind == Hatching::PAUSED && is_covered)
         });
     }
 
@@ -82,7 +82,7 @@ impl Intervals {
     fn place_promises<'a>(&mut self, promises: impl Iterator<Item = &'a PromisePeriod>) {
         let mut free_from: Vec<usize> = Vec::new();
         for promise in promises {
-            let end = if is_owed(promise) { promise.ended } else { promise.gone.map(|(gone, _)| gone) };
+            let end = if is_lost_early(promise) { promise.ended } else { promise.gone.map(|(gone, _)| gone) };
             let column = free_from.iter().position(|from| *from < promise.from).unwrap_or(free_from.len());
             free_from.resize(free_from.len().max(column + 1), 0);
             free_from[column] = end.unwrap_or(usize::MAX);
@@ -97,7 +97,7 @@ impl Intervals {
             for lane in focus.lanes_of(process, run.cast) {
                 let (cause, what) =
                     (Cause::Process(process), format!("{} {state}", run.cast.process(process)));
-                self.stops.push(Disruption { lane, kind, cause, from: index, until: None, what });
+                self.outages.push(Outage { lane, kind, cause, from: index, until: None, what });
             }
         };
         let on = |machine: &MachineId| run.process_on(*machine);
@@ -121,17 +121,17 @@ impl Intervals {
                 self.end(index, &[Hatching::CUT], Cause::Fault(fault.index()));
             }
             WorldEvent::CalmTail => {
-                let cut = self.stops.iter_mut();
-                let cut = cut.filter(|stop| stop.kind == Hatching::CUT && stop.until.is_none());
-                cut.for_each(|stop| stop.until = Some(index));
+                let cut = self.outages.iter_mut();
+                let cut = cut.filter(|outage| outage.kind == Hatching::CUT && outage.until.is_none());
+                cut.for_each(|outage| outage.until = Some(index));
             }
             _ => {}
         }
     }
 
     fn end(&mut self, index: usize, kinds: &[Hatching], cause: Cause) {
-        let open = self.stops.iter_mut().filter(|stop| stop.until.is_none() && stop.cause == cause);
-        open.filter(|stop| kinds.contains(&stop.kind)).for_each(|stop| stop.until = Some(index));
+        let open = self.outages.iter_mut().filter(|outage| outage.until.is_none() && outage.cause == cause);
+        open.filter(|outage| kinds.contains(&outage.kind)).for_each(|outage| outage.until = Some(index));
     }
 
     /// Adds a fault on links or a disk to the lanes at both ends.
@@ -145,7 +145,7 @@ impl Intervals {
         for end in [Some(target), other].into_iter().flatten().filter_map(|name| run.process_named(name)) {
             for lane in focus.lanes_of(end, run.cast) {
                 let (kind, what) = (Hatching::CUT, fault_text::what(fault));
-                self.stops.push(Disruption { lane, kind, cause, from: index, until: None, what });
+                self.outages.push(Outage { lane, kind, cause, from: index, until: None, what });
             }
         }
     }

@@ -5,12 +5,12 @@
 //! SVG element with its own light and dark styles. It needs no script, font or other file. Several
 //! pictures on one page need different names.
 
-mod act;
 mod bar;
 mod clock;
 mod columns;
 mod diagram_layout;
-mod foot;
+mod events;
+mod footer;
 mod intervals;
 mod messages;
 mod operation;
@@ -26,11 +26,11 @@ pub use messages::messages;
 pub use svg_writer::PlacedText;
 
 use super::mark::Lane;
-use super::recorded_run::{RecordedRun, behind, service_name};
+use super::recorded_run::{RecordedRun, resource_name, service_name};
 use columns::MARGIN;
 use diagram_layout::DiagramLayout;
 use fencepost_explore::Replayed;
-use svg_writer::{Anchor, Hatching, Letters, SvgWriter};
+use svg_writer::{Anchor, Hatching, SvgWriter, TextStyle};
 use text::escaped;
 
 const STYLE: &str = include_str!("style.css");
@@ -100,54 +100,59 @@ pub struct Picture {
     pub labels: Vec<PlacedText>,
 }
 
-pub fn picture(replayed: &Replayed, detail: &PictureOptions) -> Picture {
+pub fn picture(replayed: &Replayed, options: &PictureOptions) -> Picture {
     let run = RecordedRun::of(replayed);
     let lock = &replayed.plan.variant.lock;
     let title = replayed.scenario.as_ref().map(|scenario| scenario.title.as_str());
-    let under = title.map_or_else(|| format!("lock {lock}"), |title| format!("{title} · lock {lock}"));
-    drawn(run, (&replayed.plan.case.to_string(), &under), detail)
+    let subtitle = title.map_or_else(|| format!("lock {lock}"), |title| format!("{title} · lock {lock}"));
+    draw(run, (&replayed.plan.case.to_string(), &subtitle), options)
 }
 
 /// Draws the picture layer by layer, from back to front. `titles` holds the title and the subtitle.
-pub(super) fn drawn(run: RecordedRun<'_>, titles: (&str, &str), detail: &PictureOptions) -> Picture {
-    let layout = DiagramLayout::new(run, detail);
+pub(super) fn draw(run: RecordedRun<'_>, titles: (&str, &str), options: &PictureOptions) -> Picture {
+    let layout = DiagramLayout::new(run, options);
     let mut svg = SvgWriter::default();
-    violation_marks::under(&mut svg, &layout);
+    violation_marks::draw_bands(&mut svg, &layout);
     bar::guides(&mut svg, &layout);
-    act::threads(&mut svg, &layout);
+    events::row_guides(&mut svg, &layout);
     bar::bars(&mut svg, &layout);
-    act::tears(&mut svg, &layout);
+    events::time_gaps(&mut svg, &layout);
     operation::operations(&mut svg, &layout);
-    act::times(&mut svg, &layout);
-    act::words(&mut svg, &layout);
+    events::times(&mut svg, &layout);
+    events::words(&mut svg, &layout);
     violation_marks::margin(&mut svg, &layout);
-    let spoken = format!("{}: {}", titles.0, titles.1);
-    if detail.form == PictureForm::File {
+    let description = format!("{}: {}", titles.0, titles.1);
+    if options.form == PictureForm::File {
         title(&mut svg, &layout, titles);
     }
-    heads(&mut svg, &layout, detail.form);
-    let height = match detail.form {
-        PictureForm::File => foot::foot(&mut svg, &layout),
-        PictureForm::Page | PictureForm::Phone => foot::legend(&mut svg, &layout, layout.scale.bottom + 14),
+    heads(&mut svg, &layout, options.form);
+    let height = match options.form {
+        PictureForm::File => footer::footer(&mut svg, &layout),
+        PictureForm::Page | PictureForm::Phone => footer::legend(&mut svg, &layout, layout.scale.bottom + 14),
     };
     let height = height + MARGIN;
     let left_out = layout.rows.iter().map(|row| row.left_out).sum::<usize>() + layout.more;
-    Picture { left_out, ..framed(svg, (layout.sheet.width, height), &spoken, detail) }
+    Picture { left_out, ..finish(svg, (layout.columns.width, height), &description, options) }
 }
 
 /// Wraps the drawing in an SVG element, which becomes wider if a text needs it.
-fn framed(writer: SvgWriter, (width, height): (i64, i64), spoken: &str, detail: &PictureOptions) -> Picture {
+fn finish(
+    writer: SvgWriter,
+    (width, height): (i64, i64),
+    description: &str,
+    options: &PictureOptions,
+) -> Picture {
     let SvgWriter { body, labels } = writer;
-    let is_narrow = detail.form == PictureForm::Phone;
+    let is_narrow = options.form == PictureForm::Phone;
     let margin = if is_narrow { 0 } else { MARGIN };
     let width = labels.iter().map(|label| label.right + margin).max().unwrap_or(0).max(width);
     let class = if is_narrow { "fp-lanes fp-narrow" } else { "fp-lanes" };
-    let name: String = detail.name.chars().filter(|c| c.is_ascii_alphanumeric() || *c == '-').collect();
+    let name: String = options.name.chars().filter(|c| c.is_ascii_alphanumeric() || *c == '-').collect();
     let svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" class=\"{class}\" width=\"{width}\" height=\"{height}\" \
          viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{}\">\n<style>{STYLE}</style>\n<defs>\n{}\
          </defs>\n<rect width=\"{width}\" height=\"{height}\" class=\"paper\"/>\n{}</svg>\n",
-        escaped(spoken),
+        escaped(description),
         patterns(&name),
         body.replace("url(#@-", &format!("url(#{name}-")),
     );
@@ -155,9 +160,9 @@ fn framed(writer: SvgWriter, (width, height): (i64, i64), spoken: &str, detail: 
 }
 
 fn title(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, (title, run): (&str, &str)) {
-    let room = layout.sheet.width - 2 * MARGIN;
-    svg.text(MARGIN, 26, Letters::TITLE, Anchor::Start, &clipped(Letters::TITLE, title, room));
-    svg.text(MARGIN, 50, Letters::PROSE, Anchor::Start, &clipped(Letters::PROSE, run, room));
+    let room = layout.columns.width - 2 * MARGIN;
+    svg.text(MARGIN, 26, TextStyle::TITLE, Anchor::Start, &clipped(TextStyle::TITLE, title, room));
+    svg.text(MARGIN, 50, TextStyle::PROSE, Anchor::Start, &clipped(TextStyle::PROSE, run, room));
 }
 
 /// Writes the headings of the lanes.
@@ -166,43 +171,43 @@ fn heads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, form: PictureForm) {
     let is_narrow = form == PictureForm::Phone;
     let names = if is_narrow { form.top() - 17 } else { form.top() - 40 };
     let mut head = |x: i64, anchor: Anchor, room: i64, name: &str, word: &str| {
-        svg.text(x, names, Letters::HEADING, anchor, &clipped(Letters::HEADING, name, room));
+        svg.text(x, names, TextStyle::HEADING, anchor, &clipped(TextStyle::HEADING, name, room));
         if !is_narrow && !word.is_empty() {
-            svg.text(x, below, Letters::MUTED, anchor, &clipped(Letters::MUTED, word, room));
+            svg.text(x, below, TextStyle::MUTED, anchor, &clipped(TextStyle::MUTED, word, room));
         }
     };
-    let (time, whose) = if layout.run.elsewhere.is_some() { ("line", "in the file") } else { ("time", "") };
-    head(layout.sheet.times(), Anchor::End, 60, time, whose);
+    let (time, whose) = if layout.run.imported.is_some() { ("line", "in the file") } else { ("time", "") };
+    head(layout.columns.times(), Anchor::End, 60, time, whose);
     if !is_narrow {
         for (column, clock) in (1..).zip(&layout.clocks) {
-            let x = layout.sheet.clock(column);
+            let x = layout.columns.clock(column);
             head(x, Anchor::End, columns::CLOCK - 8, layout.run.cast.machine(clock.machine), clock.name);
         }
     }
-    for lane in layout.sheet.lanes() {
-        let (left, right) = layout.sheet.lane(lane);
+    for lane in layout.columns.lanes() {
+        let (left, right) = layout.columns.lane(lane);
         // On a phone, start each heading at the lane's left edge rather than at its bar, to gain space.
         let place = |bar: i64| if is_narrow { left + 2 } else { bar };
         let (x, name, word) = match lane {
-            Lane::Service => (place(layout.sheet.promise(0)), service_name(layout.run.cast), "grants"),
+            Lane::Service => (place(layout.columns.promise(0)), service_name(layout.run.cast), "grants"),
             Lane::Owner(index) => {
                 let name = layout.run.cast.owner(layout.focus.owners[index]).to_owned();
-                (place(layout.sheet.owner(index)), name, "holds")
+                (place(layout.columns.owner(index)), name, "holds")
             }
-            Lane::Resource | Lane::Across => (left, behind(layout.run.cast).to_owned(), "accepts"),
+            Lane::Resource | Lane::Across => (left, resource_name(layout.run.cast).to_owned(), "accepts"),
         };
         head(x, Anchor::Start, right - x, &name, word);
     }
 }
 
 /// Cuts text to this width in pixels.
-fn clipped(letters: Letters, text: &str, room: i64) -> String {
+fn clipped(style: TextStyle, text: &str, room: i64) -> String {
     let text: String = text.chars().take(400).collect();
-    if letters.width(&text) <= room {
+    if style.width(&text) <= room {
         return text;
     }
     let mut kept = text;
-    while letters.width(&format!("{kept}…")) > room && kept.pop().is_some() {}
+    while style.width(&format!("{kept}…")) > room && kept.pop().is_some() {}
     kept + "…"
 }
 

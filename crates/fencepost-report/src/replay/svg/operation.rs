@@ -6,7 +6,7 @@ use super::row::{DelayedOperation, Row};
 use super::scale::Placed;
 use super::svg_writer::SvgWriter;
 use super::text::{SMALL, width};
-use super::violation_marks::is_of;
+use super::violation_marks::is_at_event;
 use crate::replay::event_words::with_token;
 use crate::replay::mark::Lane;
 use fencepost_model::{Access, Event, EventKind, Evidence, Instant, OpTag, ResourceEvent, Site};
@@ -16,24 +16,24 @@ pub(super) fn operations(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
         .placed_rows()
         .filter_map(|(row, placed)| Some((row, placed, row.delayed_operation(&layout.run)?)));
     for (column, (row, placed, operation)) in (0..).zip(delayed) {
-        fly(svg, layout, (row, placed), column, &operation);
+        delayed_arrow(svg, layout, (row, placed), column, &operation);
     }
     for (row, placed) in layout.placed_rows() {
         if let Some(EventKind::Resource(decided)) = row.kind(&layout.run) {
-            decide(svg, layout, (row, placed), decided);
+            arrival(svg, layout, (row, placed), decided);
         }
     }
     links(svg, layout);
 }
 
-fn decide(
+fn arrival(
     svg: &mut SvgWriter,
     layout: &DiagramLayout<'_>,
     (row, placed): (&Row, &Placed),
     decided: &ResourceEvent,
 ) {
     let ResourceEvent::Decided { tag, tenure, access, token, accepted, sent, .. } = decided;
-    let (x, y, is_wrong) = (layout.sheet.resource, placed.y, !row.flags.is_empty());
+    let (x, y, is_wrong) = (layout.columns.resource, placed.y, !row.flags.is_empty());
     let owner = layout.run.cast.owner(tag.owner);
     let token = with_token(*token);
     let what = match access {
@@ -58,9 +58,9 @@ fn decide(
         row.at.in_seconds()
     );
     if let Lane::Owner(_) = row.lane {
-        let from = behind_text(layout, row, placed);
+        let from = arrow_start(layout, row, placed);
         svg.path(&format!("M{from} {y}.5H{}", x - 7), if is_wrong { "wrongflow" } else { "flow" }, &title);
-        head(svg, x - 6, y, is_wrong);
+        arrow_head(svg, x - 6, y, is_wrong);
     }
     match (accepted, is_wrong) {
         (false, _) => svg.path(&refused(x, y), "refused", &title),
@@ -71,10 +71,10 @@ fn decide(
 
 /// The x position at which an arrow from an owner starts: after the text in its lane, or after its bar if the
 /// text is elsewhere.
-fn behind_text(layout: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
+fn arrow_start(layout: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
     match row.lane {
-        Lane::Owner(index) if layout.sheet.is_narrow => layout.sheet.owner(index) + BAR + 3,
-        lane => layout.sheet.text(lane).0 + placed.lines.first().map_or(0, |line| width(line, SMALL)) + 5,
+        Lane::Owner(index) if layout.columns.is_narrow => layout.columns.owner(index) + BAR + 3,
+        lane => layout.columns.text(lane).0 + placed.lines.first().map_or(0, |line| width(line, SMALL)) + 5,
     }
 }
 
@@ -98,13 +98,13 @@ fn refused(x: i64, y: i64) -> String {
 }
 
 /// Draws the head of an arrow that points to the right.
-fn head(svg: &mut SvgWriter, x: i64, y: i64, is_wrong: bool) {
-    let (size, look) = if is_wrong { (4, "wrongflow") } else { (3, "flow") };
-    svg.path(&format!("M{} {}.5l{size} {size} -{size} {size}", x - size, y - size), look, "");
+fn arrow_head(svg: &mut SvgWriter, x: i64, y: i64, is_wrong: bool) {
+    let (size, class) = if is_wrong { (4, "wrongflow") } else { (3, "flow") };
+    svg.path(&format!("M{} {}.5l{size} {size} -{size} {size}", x - size, y - size), class, "");
 }
 
 /// Draws the arrow of a delayed operation: to the right, then down to its arrival.
-fn fly(
+fn delayed_arrow(
     svg: &mut SvgWriter,
     layout: &DiagramLayout<'_>,
     (row, placed): (&Row, &Placed),
@@ -112,14 +112,14 @@ fn fly(
     operation: &DelayedOperation,
 ) {
     let is_wrong = !row.flags.is_empty();
-    let (x, end) = (layout.sheet.flights + 6 + column.min(2) * FLIGHT, layout.sheet.resource - 7);
+    let (x, end) = (layout.columns.flights + 6 + column.min(2) * FLIGHT, layout.columns.resource - 7);
     let lasted = row.at.since(operation.sent).in_seconds();
     let title = format!("from {}: {lasted} under way", layout.run.cast.owner(operation.owner));
     let number = format!("#{}", operation.tenure.0);
     let is_departure = |row: &Row| row.departs && row.at == operation.sent && row.text.ends_with(&number);
     // There is no row for the departure if the owner has no lane.
     let start = match layout.placed_rows().find(|(row, _)| is_departure(row)) {
-        Some((row, placed)) => format!("M{} {}.5H{x}", behind_text(layout, row, placed), placed.y),
+        Some((row, placed)) => format!("M{} {}.5H{x}", arrow_start(layout, row, placed), placed.y),
         None => format!("M{x} {}", layout.scale.at(operation.sent)),
     };
     svg.path(
@@ -127,47 +127,47 @@ fn fly(
         if is_wrong { "wrongflight" } else { "flight" },
         &title,
     );
-    head(svg, end + 1, placed.y, is_wrong);
+    arrow_head(svg, end + 1, placed.y, is_wrong);
 }
 
 /// Links each late write, and each write that overwrote another, to the earlier operation.
 fn links(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     let mut drawn: Vec<(usize, usize)> = Vec::new();
     for (_, violation) in layout.run.violations() {
-        let (earlier, says) = match &violation.evidence {
+        let (earlier, tooltip) = match &violation.evidence {
             Evidence::Inversion { early, early_at, newer, .. } => {
-                let says = format!("an operation of the newer tenure #{} came before", newer.0);
-                (of_tag(layout, early, Some(*early_at)), says)
+                let tooltip = format!("an operation of the newer tenure #{} came before", newer.0);
+                (row_of_operation(layout, early, Some(*early_at)), tooltip)
             }
             Evidence::LostUpdate { site, first, first_tenure, .. } => {
-                let says = match site {
+                let tooltip = match site {
                     Site::Resource => format!(
                         "the write of tenure #{} is lost: both were made from one version",
                         first_tenure.0
                     ),
                     Site::Provider => format!("done before, for tenure #{}", first_tenure.0),
                 };
-                (of_tag(layout, first, None), says)
+                (row_of_operation(layout, first, None), tooltip)
             }
             _ => continue,
         };
-        let late = layout.rows.iter().position(|row| is_of(violation, &layout.run, row));
+        let late = layout.rows.iter().position(|row| is_at_event(violation, &layout.run, row));
         let (Some(earlier), Some(late)) = (earlier, late) else { continue };
         if drawn.contains(&(earlier, late)) || drawn.len() == 3 {
             continue;
         }
-        let x = layout.sheet.resource;
-        let step = if layout.sheet.is_narrow { 3 } else { 5 };
+        let x = layout.columns.resource;
+        let step = if layout.columns.is_narrow { 3 } else { 5 };
         let (bow, from) = (10 + step * drawn.len() as i64, layout.scale.placed[earlier].y);
         let to = layout.scale.placed[late].y;
         let path = format!("M{} {from}.5H{}V{to}.5H{}", x + 6, x + bow, x + 8);
-        svg.path(&path, "bracket", &says);
+        svg.path(&path, "bracket", &tooltip);
         drawn.push((earlier, late));
     }
 }
 
 /// Finds the row of an operation at the resource.
-fn of_tag(layout: &DiagramLayout<'_>, of: &OpTag, at: Option<Instant>) -> Option<usize> {
+fn row_of_operation(layout: &DiagramLayout<'_>, of: &OpTag, at: Option<Instant>) -> Option<usize> {
     let is_it = |event: &Event| match &event.kind {
         EventKind::Resource(ResourceEvent::Decided { tag, access, accepted, .. }) => {
             let is_update =

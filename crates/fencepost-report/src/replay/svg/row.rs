@@ -1,10 +1,10 @@
 //! Selects and labels the rows of a picture, one for each event.
 
 use super::PictureOptions;
-use crate::formatting::short;
+use crate::formatting::short_name;
 use crate::replay::focus::Focus;
-use crate::replay::mark::{LONG_FLIGHT, Lane, Mark, Marker};
-use crate::replay::recorded_run::{RecordedRun, flags};
+use crate::replay::mark::{LONG_DELAY, Lane, Mark, Marker};
+use crate::replay::recorded_run::{RecordedRun, violations_by_event};
 use fencepost_model::{
     Access, Cast, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, TenureEvent,
     TenureId, Violation, WorldEvent,
@@ -52,7 +52,7 @@ impl Row {
         else {
             return None;
         };
-        (self.at.since(sent) > LONG_FLIGHT).then_some(DelayedOperation {
+        (self.at.since(sent) > LONG_DELAY).then_some(DelayedOperation {
             owner: tag.owner,
             tenure,
             access,
@@ -73,22 +73,22 @@ impl Row {
 }
 
 /// Returns the rows to draw, and the number of rows that were left out after the last one.
-pub(super) fn rows(run: &RecordedRun<'_>, focus: &Focus, detail: &PictureOptions) -> (Vec<Row>, usize) {
-    let mut rows = of_events(run, focus, detail.every_event);
+pub(super) fn rows(run: &RecordedRun<'_>, focus: &Focus, options: &PictureOptions) -> (Vec<Row>, usize) {
+    let mut rows = of_events(run, focus, options.every_event);
     rows.extend(departures(run, focus, &rows));
-    rows.extend(bounds(run, &rows));
+    rows.extend(time_limit_rows(run, &rows));
     rows.sort_by_key(|row| row.at);
-    if detail.rows == usize::MAX {
+    if options.rows == usize::MAX {
         return (rows, 0);
     }
-    let (rows, _) = kept(rows, |rows| {
+    let (rows, _) = keep_chosen(rows, |rows| {
         let is_steady = |row: &Row| row.flags.is_empty() && extends(run, row);
         let steady: Vec<bool> = rows.iter().map(is_steady).collect();
-        (0..rows.len()).map(|index| !is_amid(&steady, index)).collect()
+        (0..rows.len()).map(|index| !is_amid_renewals(&steady, index)).collect()
     });
-    kept(rows, |rows| {
+    keep_chosen(rows, |rows| {
         let ranks: Vec<u8> = rows.iter().map(|row| rank(run, row)).collect();
-        near(rows, &ranks, detail.rows)
+        choose_by_priority(rows, &ranks, options.rows)
     })
 }
 
@@ -120,14 +120,14 @@ fn extends(run: &RecordedRun<'_>, row: &Row) -> bool {
 }
 
 /// Whether this row and the two on either side are all routine renewals, so that it can be left out.
-fn is_amid(steady: &[bool], index: usize) -> bool {
+fn is_amid_renewals(steady: &[bool], index: usize) -> bool {
     const SHOWN: usize = 2;
-    let around = index.checked_sub(SHOWN).and_then(|from| steady.get(from..=index + SHOWN));
-    around.is_some_and(|around| around.iter().all(|steady| *steady))
+    let window = index.checked_sub(SHOWN).and_then(|from| steady.get(from..=index + SHOWN));
+    window.is_some_and(|window| window.iter().all(|steady| *steady))
 }
 
 fn of_events(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Vec<Row> {
-    let flags = flags(run);
+    let flags = violations_by_event(run);
     let mut rows = Vec::new();
     Marker { run: *run, focus, every_event, messages: false }.for_each_event(|index, mark, _| {
         let Some(mark) = mark.or_else(|| deadline(run, focus, index, every_event)) else { return };
@@ -138,7 +138,7 @@ fn of_events(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Vec<Row
             event: Some(index),
             answer,
             flags,
-            ..Row::new(event.at, mark.lane, worded(run, index, mark.text))
+            ..Row::new(event.at, mark.lane, with_early_loss(run, index, mark.text))
         };
         // A delayed operation is described in the resource's lane, where it arrives.
         if let Some(operation) = row.delayed_operation(run)
@@ -166,7 +166,7 @@ fn deadline(run: &RecordedRun<'_>, focus: &Focus, index: usize, every_event: boo
 }
 
 /// If a server lost a grant early, appends how early to the text.
-fn worded(run: &RecordedRun<'_>, index: usize, text: String) -> String {
+fn with_early_loss(run: &RecordedRun<'_>, index: usize, text: String) -> String {
     let event = &run.history[index];
     let EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) = &event.kind else { return text };
     let end = EventKind::Tenure(TenureEvent::PromiseEnded { tenure: *tenure, node: *node });
@@ -196,20 +196,23 @@ fn departures(run: &RecordedRun<'_>, focus: &Focus, rows: &[Row]) -> Vec<Row> {
 }
 
 /// Adds rows for violations at times without an event, such as an exceeded time limit.
-fn bounds(run: &RecordedRun<'_>, rows: &[Row]) -> Vec<Row> {
+fn time_limit_rows(run: &RecordedRun<'_>, rows: &[Row]) -> Vec<Row> {
     let mut missing: Vec<Row> = Vec::new();
     for report in &run.judgement.properties {
         let Some(violation) = report.verdict.violations().first() else { continue };
-        let name = short(report.property);
+        let name = short_name(report.property);
         if rows.iter().any(|row| row.flags.contains(&name)) {
             continue;
         }
-        missing.push(Row { flags: vec![name], ..Row::new(violation.at, Lane::Service, bound(violation)) });
+        missing.push(Row {
+            flags: vec![name],
+            ..Row::new(violation.at, Lane::Service, time_limit_text(violation))
+        });
     }
     missing
 }
 
-fn bound(violation: &Violation) -> String {
+fn time_limit_text(violation: &Violation) -> String {
     match &violation.evidence {
         Evidence::DeadHolder { tenure, bound, .. } | Evidence::Orphan { tenure, bound, .. } => {
             format!("still keeps #{} after {}", tenure.0, bound.in_seconds())
@@ -224,7 +227,7 @@ fn bound(violation: &Violation) -> String {
 
 /// Keeps the chosen rows and counts the others. Each row records how many were left out before it;
 /// the second value is the number left out at the end.
-fn kept(rows: Vec<Row>, choose: impl FnOnce(&[Row]) -> Vec<bool>) -> (Vec<Row>, usize) {
+fn keep_chosen(rows: Vec<Row>, choose: impl FnOnce(&[Row]) -> Vec<bool>) -> (Vec<Row>, usize) {
     let chosen = choose(&rows);
     let (mut kept, mut left_out) = (Vec::new(), 0);
     for (row, is_chosen) in rows.into_iter().zip(chosen) {
@@ -240,11 +243,11 @@ fn kept(rows: Vec<Row>, choose: impl FnOnce(&[Row]) -> Vec<bool>) -> (Vec<Row>, 
 
 /// Chooses `count` rows by priority (lowest value in `ranks` first), then by closeness to a violation.
 /// Without violations, earlier rows win.
-fn near(rows: &[Row], ranks: &[u8], count: usize) -> Vec<bool> {
+fn choose_by_priority(rows: &[Row], ranks: &[u8], count: usize) -> Vec<bool> {
     let flagged: Vec<usize> = (0..rows.len()).filter(|index| !rows[*index].flags.is_empty()).collect();
-    let far = |index: usize| flagged.iter().map(|flag| flag.abs_diff(index)).min().unwrap_or(index);
+    let distance = |index: usize| flagged.iter().map(|flag| flag.abs_diff(index)).min().unwrap_or(index);
     let mut by_distance: Vec<usize> = (0..rows.len()).collect();
-    by_distance.sort_by_key(|index| (ranks[*index], far(*index)));
+    by_distance.sort_by_key(|index| (ranks[*index], distance(*index)));
     let mut chosen = vec![false; rows.len()];
     by_distance.iter().take(count).for_each(|index| chosen[*index] = true);
     chosen
@@ -260,7 +263,7 @@ mod tests {
     fn rows_far_from_what_is_violated_go_first() {
         let row = |index, flags| Row { flags, ..Row::new(Instant(index), Lane::Service, String::new()) };
         let rows = (0..500).map(|index| row(index, if index == 300 { vec!["belief"] } else { Vec::new() }));
-        let (kept, after) = kept(rows.collect(), |rows| near(rows, &[0; 500], 80));
+        let (kept, after) = keep_chosen(rows.collect(), |rows| choose_by_priority(rows, &[0; 500], 80));
         assert_eq!(kept.len(), 80);
         assert_eq!(kept[0].left_out as u64, kept[0].at.0);
         assert_eq!(kept[0].left_out + kept.len() + after, 500);
@@ -268,14 +271,14 @@ mod tests {
     }
 
     #[test]
-    fn of_many_steady_rows_the_first_and_the_last_are_enough() {
+    fn only_the_first_and_last_of_many_renewals_are_kept() {
         let steady = [true, true, true, true, true, true, false, true, true];
-        let amid: Vec<bool> = (0..steady.len()).map(|index| is_amid(&steady, index)).collect();
+        let amid: Vec<bool> = (0..steady.len()).map(|index| is_amid_renewals(&steady, index)).collect();
         assert_eq!(amid, [false, false, true, true, false, false, false, false, false]);
     }
 
     #[test]
-    fn a_bound_that_passes_in_silence_is_a_row_of_its_own() {
+    fn an_exceeded_time_limit_without_an_event_gets_a_row() {
         let (since, bound) = (testing::ms(20_000), Span::from_secs(20));
         let evidence = Evidence::NoHandOver { lock: LockId(0), since, bound };
         let mut run = testing::TestRun::default();

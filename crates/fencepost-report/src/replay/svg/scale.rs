@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 /// Minimum distance between two rows in pixels.
 const ROW: i64 = 17;
 /// Height of the mark where time was cut out.
-pub(super) const TEAR: i64 = 20;
+pub(super) const GAP_HEIGHT: i64 = 20;
 
 pub(super) struct Placed {
     at: Instant,
@@ -22,7 +22,7 @@ pub(super) struct Placed {
 }
 
 /// An idle period that was cut out of the time axis.
-pub(super) struct Tear {
+pub(super) struct TimeGap {
     /// Vertical middle of the mark.
     pub y: i64,
     pub lasted: Span,
@@ -33,7 +33,7 @@ pub(super) struct Tear {
 /// Vertical positions of rows, events and times.
 pub(super) struct Scale {
     pub placed: Vec<Placed>,
-    pub tears: Vec<Tear>,
+    pub time_gaps: Vec<TimeGap>,
     pub top: i64,
     pub bottom: i64,
     by_event: BTreeMap<usize, usize>,
@@ -44,32 +44,36 @@ impl Scale {
     /// longer periods are cut out.
     pub fn new(
         rows: &[Row],
-        sheet: &ColumnLayout,
+        columns: &ColumnLayout,
         (top, most): (i64, i64),
         flag_lines: impl Fn(&Row) -> usize,
     ) -> Scale {
         let unit = unit(rows, most);
-        let lanes = sheet.lanes();
+        let lanes = columns.lanes();
         // The lowest occupied position in each lane, and last in the column for violations.
         let mut floors = vec![top; lanes.len() + 1];
         let lowest = |floors: &[i64]| floors.iter().copied().max().unwrap_or(top);
         let by_event = rows.iter().enumerate().filter_map(|(index, row)| Some((row.event?, index))).collect();
-        let mut scale = Scale { placed: Vec::new(), tears: Vec::new(), top, bottom: top, by_event };
+        let mut scale = Scale { placed: Vec::new(), time_gaps: Vec::new(), top, bottom: top, by_event };
         let mut y = top;
         for (index, row) in rows.iter().enumerate() {
             let passed = if index == 0 { Span::ZERO } else { row.at.since(rows[index - 1].at) };
             let room = i64::try_from(passed.as_nanos() / unit).unwrap_or(i64::MAX);
             if room > most || row.left_out > 0 {
                 let lowest = lowest(&floors).max(y + 10);
-                scale.tears.push(Tear { y: lowest + TEAR / 2, lasted: passed, rows: row.left_out });
-                y = lowest + TEAR + 10;
+                scale.time_gaps.push(TimeGap {
+                    y: lowest + GAP_HEIGHT / 2,
+                    lasted: passed,
+                    rows: row.left_out,
+                });
+                y = lowest + GAP_HEIGHT + 10;
             } else {
                 y += ROW + room;
             }
-            let lines = fitted(sheet, row.lane, &row.text);
-            let answer = row.answer.as_deref().map(|answer| fitted(sheet, Lane::Resource, answer));
+            let lines = fitted(columns, row.lane, &row.text);
+            let answer = row.answer.as_deref().map(|answer| fitted(columns, Lane::Resource, answer));
             let answer = answer.unwrap_or_default();
-            if sheet.is_narrow {
+            if columns.is_narrow {
                 y = y.max(lowest(&floors) + 9);
                 let high = lines.len() + flag_lines(row);
                 floors[0] = y - 8 + LINE * high as i64;
@@ -145,10 +149,10 @@ fn unit(rows: &[Row], most: i64) -> u64 {
     let gaps: Vec<u64> = rows.windows(2).map(|pair| pair[1].at.since(pair[0].at).as_nanos()).collect();
     let most = most as u64;
     let room = ROW as u64 * rows.len() as u64 * most / 40;
-    let tears = (rows.len() / 10).max(2);
+    let time_gaps = (rows.len() / 10).max(2);
     let fits = |unit: &u64| {
         let needed: u64 = gaps.iter().map(|gap| (gap / unit).min(most)).sum();
-        needed <= room && gaps.iter().filter(|gap| **gap / unit > most).count() <= tears
+        needed <= room && gaps.iter().filter(|gap| **gap / unit > most).count() <= time_gaps
     };
     let units = (3..18).flat_map(|zeros| [1, 2, 5].map(|digit| digit * 10_u64.pow(zeros)));
     units.into_iter().find(fits).unwrap_or(u64::MAX)

@@ -22,24 +22,24 @@ impl PlacedText {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Letters {
+pub(super) struct TextStyle {
     /// Class in the style sheet.
     pub class: &'static str,
     pub size: i64,
     pub bold: bool,
 }
 
-impl Letters {
-    pub const TITLE: Letters = Letters { class: "title", size: 16, bold: true };
-    pub const HEADING: Letters = Letters { class: "head", size: 12, bold: true };
-    pub const PROSE: Letters = Letters { class: "say", size: 12, bold: false };
-    pub const BAD_HEADING: Letters = Letters { class: "badhead", ..Letters::HEADING };
-    pub const LABEL: Letters = Letters { class: "mark", size: SMALL, bold: false };
-    pub const BAD_LABEL: Letters = Letters { class: "badmark mark", ..Letters::LABEL };
-    pub const VIOLATION: Letters = Letters { class: "badmark", bold: true, ..Letters::LABEL };
-    pub const TIME: Letters = Letters { class: "time", ..Letters::LABEL };
-    pub const CLOCK: Letters = Letters { class: "clock", ..Letters::LABEL };
-    pub const MUTED: Letters = Letters { class: "mute", ..Letters::LABEL };
+impl TextStyle {
+    pub const TITLE: TextStyle = TextStyle { class: "title", size: 16, bold: true };
+    pub const HEADING: TextStyle = TextStyle { class: "head", size: 12, bold: true };
+    pub const PROSE: TextStyle = TextStyle { class: "say", size: 12, bold: false };
+    pub const BAD_HEADING: TextStyle = TextStyle { class: "badhead", ..TextStyle::HEADING };
+    pub const LABEL: TextStyle = TextStyle { class: "mark", size: SMALL, bold: false };
+    pub const BAD_LABEL: TextStyle = TextStyle { class: "badmark mark", ..TextStyle::LABEL };
+    pub const VIOLATION: TextStyle = TextStyle { class: "badmark", bold: true, ..TextStyle::LABEL };
+    pub const TIME: TextStyle = TextStyle { class: "time", ..TextStyle::LABEL };
+    pub const CLOCK: TextStyle = TextStyle { class: "clock", ..TextStyle::LABEL };
+    pub const MUTED: TextStyle = TextStyle { class: "mute", ..TextStyle::LABEL };
 
     /// The largest width in pixels that a text may have in this style.
     pub fn width(self, text: &str) -> i64 {
@@ -81,27 +81,27 @@ pub(super) struct SvgWriter {
 
 impl SvgWriter {
     /// Writes a line of text. `y` is the middle of the line.
-    pub fn text(&mut self, x: i64, y: i64, letters: Letters, anchor: Anchor, text: &str) {
-        let wide = letters.width(text);
+    pub fn text(&mut self, x: i64, y: i64, style: TextStyle, anchor: Anchor, text: &str) {
+        let wide = style.width(text);
         let (left, end) = match anchor {
             Anchor::Start => (x, ""),
             Anchor::End => (x - wide, " text-anchor=\"end\""),
         };
-        let (top, base) = (y - letters.size * 11 / 20, y + letters.size * 9 / 25);
-        let bottom = top + letters.size * 6 / 5;
+        let (top, base) = (y - style.size * 11 / 20, y + style.size * 9 / 25);
+        let bottom = top + style.size * 6 / 5;
         self.labels.push(PlacedText { text: text.to_owned(), left, top, right: left + wide, bottom });
         let _ = writeln!(
             self.body,
             "<text x=\"{x}\" y=\"{base}\" class=\"{}\"{end}>{}</text>",
-            letters.class,
+            style.class,
             escaped(text)
         );
     }
 
     /// Writes several lines of text. `y` is the middle of the first one.
-    pub fn lines(&mut self, x: i64, y: i64, letters: Letters, lines: &[String]) {
+    pub fn lines(&mut self, x: i64, y: i64, style: TextStyle, lines: &[String]) {
         for (place, line) in (0..).zip(lines) {
-            self.text(x, y + place * LINE, letters, Anchor::Start, line);
+            self.text(x, y + place * LINE, style, Anchor::Start, line);
         }
     }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 const CLASSIC: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/replay/svg/classic.svg");
 
 fn picture_of(run: &TestRun, title: &str) -> Picture {
-    drawn(run.recorded(), ("pause/plain@17", &format!("{title} · lock lease")), &PictureOptions::default())
+    draw(run.recorded(), ("pause/plain@17", &format!("{title} · lock lease")), &PictureOptions::default())
 }
 
 fn classic() -> Picture {
@@ -64,7 +64,7 @@ fn no_two_texts_meet() {
 #[test]
 fn a_phone_shows_the_same_in_one_column() {
     let run = TestRun::default();
-    let of = |form| drawn(run.recorded(), ("", ""), &PictureOptions { form, ..PictureOptions::default() });
+    let of = |form| draw(run.recorded(), ("", ""), &PictureOptions { form, ..PictureOptions::default() });
     let phone = of(PictureForm::Phone);
     assert_legible(&phone);
     assert!(phone.width <= 340, "{}", phone.width);
@@ -79,8 +79,8 @@ fn a_phone_shows_the_same_in_one_column() {
 #[test]
 fn the_first_screen_has_the_pause_and_the_damage() {
     let run = TestRun::default();
-    let detail = PictureOptions { rows: 6, form: PictureForm::Phone, ..PictureOptions::default() };
-    let picture = drawn(run.recorded(), ("a case", "a lock"), &detail);
+    let options = PictureOptions { rows: 6, form: PictureForm::Phone, ..PictureOptions::default() };
+    let picture = draw(run.recorded(), ("a case", "a lock"), &options);
     assert!(
         has_text(&picture, "c1.1 paused") && has_text(&picture, "✗ effect") && picture.left_out > 0,
         "{:?}",
@@ -109,8 +109,8 @@ fn names_are_never_markup() {
 fn pictures_in_one_page_have_hatchings_of_their_own() {
     let run = TestRun::default();
     let recorded = run.recorded();
-    let detail = PictureOptions { name: "case-7\"><b>".to_owned(), ..PictureOptions::default() };
-    let picture = drawn(recorded, ("a case", "a lock"), &detail);
+    let options = PictureOptions { name: "case-7\"><b>".to_owned(), ..PictureOptions::default() };
+    let picture = draw(recorded, ("a case", "a lock"), &options);
     assert!(picture.svg.contains("<pattern id=\"case-7b-pause\""), "{}", picture.svg);
     assert!(picture.svg.contains("url(#case-7b-pause)"));
     assert!(!picture.svg.contains("#@"));
@@ -133,7 +133,7 @@ fn a_clock_that_is_set_gets_a_column_and_a_true_one_does_not() {
 }
 
 #[test]
-fn what_was_long_under_way_is_told_where_it_arrives() {
+fn a_delayed_write_gets_an_arrow_from_where_it_was_sent() {
     let mut run = TestRun::default();
     let late = run.history.iter_mut().find_map(|event| match &mut event.kind {
         EventKind::Resource(ResourceEvent::Decided { tag, sent, .. }) if tag.owner.0 == 0 => Some(sent),
@@ -148,7 +148,7 @@ fn what_was_long_under_way_is_told_where_it_arrives() {
 }
 
 #[test]
-fn a_cut_server_is_hatched_until_it_is_whole() {
+fn a_dead_server_is_hatched() {
     let mut run = TestRun::default();
     let kill = WorldEvent::Killed { process: ProcessId(0) };
     run.history[3].kind = EventKind::World(kill);

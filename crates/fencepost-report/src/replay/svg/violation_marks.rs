@@ -2,9 +2,9 @@
 
 use super::diagram_layout::DiagramLayout;
 use super::row::Row;
-use super::svg_writer::{Letters, SvgWriter};
+use super::svg_writer::{SvgWriter, TextStyle};
 use super::text::LINE;
-use crate::formatting::short;
+use crate::formatting::short_name;
 use crate::replay::mark::Lane;
 use crate::replay::recorded_run::RecordedRun;
 use crate::sentence;
@@ -20,7 +20,7 @@ pub(super) fn lines(run: &RecordedRun<'_>, row: &Row) -> Vec<String> {
         lines.push(format!("✗ {name}"));
         let lasted = run
             .violations()
-            .filter(|(property, violation)| short(property) == *name && is_at(violation, run, row))
+            .filter(|(property, violation)| short_name(property) == *name && is_at(violation, run, row))
             .find_map(|(_, violation)| lasted(violation));
         lines.extend(lasted);
     }
@@ -28,17 +28,17 @@ pub(super) fn lines(run: &RecordedRun<'_>, row: &Row) -> Vec<String> {
 }
 
 /// Whether the violation occurred at the event in this row.
-pub(super) fn is_of(violation: &Violation, run: &RecordedRun<'_>, row: &Row) -> bool {
+pub(super) fn is_at_event(violation: &Violation, run: &RecordedRun<'_>, row: &Row) -> bool {
     row.event.is_some_and(|index| run.history[index].n == violation.event)
 }
 
 /// Whether the violation belongs to this diagram row: by the row's event, or by its time if it has no event.
 fn is_at(violation: &Violation, run: &RecordedRun<'_>, row: &Row) -> bool {
-    is_of(violation, run, row) || (row.event.is_none() && row.at == violation.at)
+    is_at_event(violation, run, row) || (row.event.is_none() && row.at == violation.at)
 }
 
 fn lasted(violation: &Violation) -> Option<String> {
-    let (from, until) = stretch(violation)?;
+    let (from, until) = period(violation)?;
     match &violation.evidence {
         Evidence::Overlap { .. } => until.map(|until| format!("for {}", until.since(from).in_seconds())),
         _ => Some(format!("since {}", from.in_seconds())),
@@ -51,25 +51,25 @@ struct Band {
     bottom: i64,
     left: i64,
     right: i64,
-    says: String,
+    tooltip: String,
 }
 
 fn bands(layout: &DiagramLayout<'_>) -> Vec<Band> {
     let band = |(property, violation): (&str, &Violation)| {
-        let (from, until) = stretch(violation)?;
-        let (left, right) = across(layout, property, violation)?;
-        let row = layout.rows.iter().position(|row| is_of(violation, &layout.run, row));
+        let (from, until) = period(violation)?;
+        let (left, right) = horizontal_extent(layout, property, violation)?;
+        let row = layout.rows.iter().position(|row| is_at_event(violation, &layout.run, row));
         let begins = row.filter(|row| layout.rows[*row].at == from);
         let top = begins.map_or_else(|| layout.scale.at(from), |row| layout.scale.placed[row].y);
         let bottom = until.map_or(layout.scale.bottom, |until| layout.scale.at(until));
-        let says = format!("{property}: {}", sentence::violation(property, violation, layout.run.cast));
-        Some(Band { top, bottom: bottom.max(top + 6), left, right, says })
+        let tooltip = format!("{property}: {}", sentence::violation(property, violation, layout.run.cast));
+        Some(Band { top, bottom: bottom.max(top + 6), left, right, tooltip })
     };
     layout.run.violations().filter_map(band).collect()
 }
 
 /// The start of a violation that has a duration, and its end if that came before the end of the run.
-pub(super) fn stretch(violation: &Violation) -> Option<(Instant, Option<Instant>)> {
+pub(super) fn period(violation: &Violation) -> Option<(Instant, Option<Instant>)> {
     match &violation.evidence {
         Evidence::Overlap { from, until, .. } => Some((*from, *until)),
         Evidence::NoHandOver { since, .. }
@@ -82,45 +82,49 @@ pub(super) fn stretch(violation: &Violation) -> Option<(Instant, Option<Instant>
 }
 
 /// The left and right edge of the lanes that the violation involves.
-fn across(layout: &DiagramLayout<'_>, property: &str, violation: &Violation) -> Option<(i64, i64)> {
+fn horizontal_extent(
+    layout: &DiagramLayout<'_>,
+    property: &str,
+    violation: &Violation,
+) -> Option<(i64, i64)> {
     let lane = |owner: OwnerId| layout.focus.position(owner);
     let owners = match &violation.evidence {
         Evidence::Overlap { first_owner, second_owner, .. } if property != property_name::EXCLUSIVE_GRANT => {
             vec![lane(*first_owner)?, lane(*second_owner)?]
         }
         Evidence::Circle { owners, .. } => owners.iter().filter_map(|owner| lane(*owner)).collect(),
-        _ => return Some(layout.sheet.lane(Lane::Service)),
+        _ => return Some(layout.columns.lane(Lane::Service)),
     };
     let (first, last) = (owners.iter().min()?, owners.iter().max()?);
-    Some((layout.sheet.lane(Lane::Owner(*first)).0, layout.sheet.lane(Lane::Owner(*last)).1))
+    Some((layout.columns.lane(Lane::Owner(*first)).0, layout.columns.lane(Lane::Owner(*last)).1))
 }
 
 /// Draws the bands, below everything else.
-pub(super) fn under(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
+pub(super) fn draw_bands(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     for band in bands(layout) {
         let place = (band.left, band.top, band.right - band.left, band.bottom - band.top);
-        svg.rect(place, "band", &band.says);
+        svg.rect(place, "band", &band.tooltip);
     }
 }
 
 /// Draws the margin: brackets for the first few violations that have a duration, and each row's violation
 /// text.
 pub(super) fn margin(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
-    if layout.sheet.is_narrow {
+    if layout.columns.is_narrow {
         for (row, placed) in layout.placed_rows() {
             let below = placed.y + LINE * placed.lines.len() as i64;
-            svg.lines(layout.sheet.text(row.lane).0, below, Letters::VIOLATION, &lines(&layout.run, row));
+            svg.lines(layout.columns.text(row.lane).0, below, TextStyle::VIOLATION, &lines(&layout.run, row));
         }
         return;
     }
     let bands = bands(layout);
     for (place, band) in (0..).zip(&bands).take(3) {
-        let x = layout.sheet.flags + place * BRACKET;
+        let x = layout.columns.flags + place * BRACKET;
         let path = format!("M{} {}H{x}V{}H{}", x + 4, band.top, band.bottom, x + 4);
-        svg.path(&path, "bracket", &band.says);
+        svg.path(&path, "bracket", &band.tooltip);
     }
-    let text = layout.sheet.flags + bands.len().min(3) as i64 * BRACKET + 6;
+    let text = layout.columns.flags + bands.len().min(3) as i64 * BRACKET + 6;
     for (row, placed) in layout.placed_rows() {
-        svg.lines(text, placed.y, Letters::VIOLATION, &lines(&layout.run, row));
+        svg.lines(text, placed.y, TextStyle::VIOLATION, &lines(&layout.run, row));
     }
 }

@@ -20,19 +20,19 @@ struct ConvertedRun {
     cast: Cast,
     judgement: Judgement,
     history: Vec<Event>,
-    places: Vec<String>,
+    positions: Vec<String>,
 }
 
 impl ConvertedRun {
     fn diagram(&self) -> HistoryDiagram<'_> {
-        let ConvertedRun { cast, judgement, history, places } = self;
-        HistoryDiagram { title: "", under: "", cast, judgement, history, places, said: &[] }
+        let ConvertedRun { cast, judgement, history, positions } = self;
+        HistoryDiagram { title: "", subtitle: "", cast, judgement, history, positions, captions: &[] }
     }
 }
 
 /// Draws the diagram as text. `None` if the counter-example does not involve tenures.
 pub(super) fn lanes(checked: &Checked, row: &PropertyVerdict, width: usize) -> Option<String> {
-    Some(state(checked, row)?.diagram().lanes(width))
+    Some(convert_example(checked, row)?.diagram().lanes(width))
 }
 
 /// Draws the first counter-example that involves tenures as SVG. Violations come before unclear
@@ -41,16 +41,16 @@ pub(super) fn svg(checked: &Checked) -> Option<String> {
     let rows = &checked.report.rows;
     let broken = rows.iter().filter(|row| matches!(row.opinion, HistoryVerdict::Violated(_)));
     let unclear = rows.iter().filter(|row| matches!(row.opinion, HistoryVerdict::Unclear(_)));
-    let (row, state) = broken.chain(unclear).find_map(|row| Some((row, state(checked, row)?)))?;
-    let said = [format!("{} {}: {}", row.property, story::word(&row.opinion), story::why(checked, row))];
+    let (row, run) = broken.chain(unclear).find_map(|row| Some((row, convert_example(checked, row)?)))?;
+    let captions = [format!("{} {}: {}", row.property, story::word(&row.opinion), story::why(checked, row))];
     let title = super::display_name(&checked.file);
-    let under = format!("model {}", checked.rules.model);
-    Some(HistoryDiagram { title, under: &under, said: &said, ..state.diagram() }.svg("lanes"))
+    let subtitle = format!("model {}", checked.rules.model);
+    Some(HistoryDiagram { title, subtitle: &subtitle, captions: &captions, ..run.diagram() }.svg("lanes"))
 }
 
-fn state(checked: &Checked, row: &PropertyVerdict) -> Option<ConvertedRun> {
+fn convert_example(checked: &Checked, row: &PropertyVerdict) -> Option<ConvertedRun> {
     let example = row.opinion.example()?;
-    let tells = matches!(
+    let is_relevant = matches!(
         example.story,
         ViolationKind::Overlap { .. }
             | ViolationKind::TakenAgain
@@ -59,12 +59,12 @@ fn state(checked: &Checked, row: &PropertyVerdict) -> Option<ConvertedRun> {
             | ViolationKind::TwoTokens
             | ViolationKind::StaleWrite
     );
-    tells.then_some(())?;
+    is_relevant.then_some(())?;
     let owners = distinct(example.events.iter().map(|event| event.who));
     let tenures = tenures(example, &owners);
-    let places = example.events.iter().map(|event| format!("line {}", event.stamp.line)).collect();
+    let positions = example.events.iter().map(|event| format!("line {}", event.stamp.line)).collect();
     let convert = |(n, (event, tenure)): (u64, (&CitedEvent, &TenureId))| {
-        Some(Event { n, at: at(example, n as usize), kind: kind(event, *tenure, &owners)? })
+        Some(Event { n, at: time_of(example, n as usize), kind: event_kind(event, *tenure, &owners)? })
     };
     let history = (0..).zip(example.events.iter().zip(&tenures)).map(convert).collect::<Option<_>>()?;
     let violated = matches!(row.opinion, HistoryVerdict::Violated(_));
@@ -72,32 +72,32 @@ fn state(checked: &Checked, row: &PropertyVerdict) -> Option<ConvertedRun> {
     let verdict = violations.map_or(Verdict::Holds, |violation| Verdict::Violated(vec![violation]));
     let properties = vec![PropertyReport { property: row.property, verdict }];
     let judgement = Judgement { properties, seen: Vec::new() };
-    Some(ConvertedRun { cast: cast(checked, example, &owners), judgement, history, places })
+    Some(ConvertedRun { cast: cast(checked, example, &owners), judgement, history, positions })
 }
 
 /// The time since the first event. If the history has no times, events are one second apart.
-fn at(example: &CounterExample, place: usize) -> Instant {
+fn time_of(example: &CounterExample, index: usize) -> Instant {
     let times: Option<Vec<i64>> = example.events.iter().map(|event| event.stamp.at).collect();
     let since = times.and_then(|times| {
         let first = times.iter().min()?;
-        u64::try_from(times[place].checked_sub(*first)?).ok()
+        u64::try_from(times[index].checked_sub(*first)?).ok()
     });
-    Instant(since.unwrap_or(place as u64 * 1_000_000_000))
+    Instant(since.unwrap_or(index as u64 * 1_000_000_000))
 }
 
 /// Returns the tenure (one holding of the lock) of each event. Every acquire or grant begins a new one. For a
 /// stale write, tenures are numbered in reverse, because the last event belongs to the older holder.
 fn tenures(example: &CounterExample, owners: &[HistoryOwnerId]) -> Vec<TenureId> {
-    let is_taken = matches!(example.story, ViolationKind::StaleWrite);
+    let is_stale_write = matches!(example.story, ViolationKind::StaleWrite);
     let mut now: Vec<Option<TenureId>> = vec![None; owners.len()];
     let mut count = 0;
     let mut new = || {
         count += 1;
-        TenureId(if is_taken { 3_u32.saturating_sub(count) } else { count })
+        TenureId(if is_stale_write { 3_u32.saturating_sub(count) } else { count })
     };
     let each = example.events.iter().map(|event| {
-        let whose = &mut now[place_of(event.who, owners)];
-        if begins(event) || whose.is_none() {
+        let whose = &mut now[owner_index(event.who, owners)];
+        if begins_tenure(event) || whose.is_none() {
             *whose = Some(new());
         }
         whose.unwrap_or_default()
@@ -105,22 +105,22 @@ fn tenures(example: &CounterExample, owners: &[HistoryOwnerId]) -> Vec<TenureId>
     each.collect()
 }
 
-fn begins(event: &CitedEvent) -> bool {
+fn begins_tenure(event: &CitedEvent) -> bool {
     let grants = matches!(event.action, Action::Granted | Action::GrantedShared);
     grants || event.action.is_acquire() && event.phase == Phase::Ok
 }
 
-fn place_of(who: HistoryOwnerId, owners: &[HistoryOwnerId]) -> usize {
+fn owner_index(who: HistoryOwnerId, owners: &[HistoryOwnerId]) -> usize {
     owners.iter().position(|known| *known == who).unwrap_or(0)
 }
 
 fn tag(event: &CitedEvent, tenure: TenureId, owners: &[HistoryOwnerId]) -> OpTag {
-    let owner = OwnerId(place_of(event.who, owners) as u32);
+    let owner = OwnerId(owner_index(event.who, owners) as u32);
     OpTag { owner, incarnation: 1, attempt: tenure.0, op: tenure.0 }
 }
 
 /// Converts a history event to a simulator event. `None` if there is no equivalent.
-fn kind(event: &CitedEvent, tenure: TenureId, owners: &[HistoryOwnerId]) -> Option<EventKind> {
+fn event_kind(event: &CitedEvent, tenure: TenureId, owners: &[HistoryOwnerId]) -> Option<EventKind> {
     let (tag, token) = (tag(event, tenure, owners), event.token.map(Token));
     let shared = matches!(event.action, Action::AcquireShared | Action::GrantedShared);
     let mode = if shared { Mode::Shared } else { Mode::Exclusive };
@@ -156,11 +156,11 @@ fn kind(event: &CitedEvent, tenure: TenureId, owners: &[HistoryOwnerId]) -> Opti
 /// The violation to mark, at the last event that begins a tenure or is a stale write.
 fn violation(example: &CounterExample, tenures: &[TenureId], owners: &[HistoryOwnerId]) -> Option<Violation> {
     let changes = |action| matches!(action, Action::GuardedWrite | Action::Charge);
-    let is_taken = matches!(example.story, ViolationKind::StaleWrite);
-    let tells = |event: &CitedEvent| begins(event) || is_taken && changes(event.action);
-    let place = example.events.iter().rposition(tells)?;
-    let (first, last) = (example.events.first()?, &example.events[place]);
-    let (first_tenure, last_tenure) = (tenures[0], tenures[place]);
+    let is_stale_write = matches!(example.story, ViolationKind::StaleWrite);
+    let is_relevant = |event: &CitedEvent| begins_tenure(event) || is_stale_write && changes(event.action);
+    let index = example.events.iter().rposition(is_relevant)?;
+    let (first, last) = (example.events.first()?, &example.events[index]);
+    let (first_tenure, last_tenure) = (tenures[0], tenures[index]);
     let owner = |event: &CitedEvent| tag(event, TenureId(0), owners).owner;
     let evidence = match example.story {
         ViolationKind::StaleWrite => Evidence::Inversion {
@@ -170,7 +170,7 @@ fn violation(example: &CounterExample, tenures: &[TenureId], owners: &[HistoryOw
             older: last_tenure,
             early: tag(first, first_tenure, owners),
             newer: first_tenure,
-            early_at: at(example, 0),
+            early_at: time_of(example, 0),
         },
         _ => Evidence::Overlap {
             lock: LOCK,
@@ -178,11 +178,12 @@ fn violation(example: &CounterExample, tenures: &[TenureId], owners: &[HistoryOw
             first_owner: owner(first),
             second: last_tenure,
             second_owner: owner(last),
-            from: at(example, place),
+            from: time_of(example, index),
             until: None,
         },
     };
-    Some(Violation { at: at(example, place), event: place as u64, evidence, standing: Standing::NotClaimed })
+    let at = time_of(example, index);
+    Some(Violation { at, event: index as u64, evidence, standing: Standing::NotClaimed })
 }
 
 fn cast(checked: &Checked, example: &CounterExample, owners: &[HistoryOwnerId]) -> Cast {

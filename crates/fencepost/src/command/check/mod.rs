@@ -90,21 +90,21 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
 }
 
 fn judge(args: &CheckArgs) -> Result<Checked, Refused> {
-    let checked = examine(args, source(&args.file)?, false)?;
+    let checked = read_and_judge(args, source(&args.file)?, false)?;
     if !checked.report.needs_search() || args.file == "-" {
         return Ok(checked);
     }
-    examine(args, source(&args.file)?, true)
+    read_and_judge(args, source(&args.file)?, true)
 }
 
 /// Reads and judges the history in one pass. With `search`, it also searches for a valid order of operations,
 /// which keeps the whole history in memory.
-fn examine(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Checked, Refused> {
+fn read_and_judge(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Checked, Refused> {
     let unreadable = |refusal: ReadError| refused(&args.file, &refusal);
     let mut reader = Reader::open(source, None).map_err(unreadable)?;
     let model = match args.model {
         Some(model) => model,
-        None => reader.guess_model().map_err(unreadable)?.ok_or_else(|| which_lock(&args.file))?,
+        None => reader.guess_model().map_err(unreadable)?.ok_or_else(|| unknown_model(&args.file))?,
     };
     let rules = HistoryRules {
         lease: args.lease.unwrap_or(LeaseTerm::Unknown),
@@ -148,7 +148,7 @@ fn display_name(file: &str) -> &str {
     if file == "-" { "standard input" } else { file }
 }
 
-fn which_lock(file: &str) -> Refused {
+fn unknown_model(file: &str) -> Refused {
     Refused::bad(
         format!("`{file}` does not say which kind of lock it is about"),
         "add --model with mutex (anybody may release it), owned-mutex, fenced, reentrant, reentrant-fenced, \
@@ -208,7 +208,7 @@ mod tests {
     }
 
     fn checked(text: &str, args: &CheckArgs) -> Result<Checked, Refused> {
-        examine(args, text.as_bytes(), false)
+        read_and_judge(args, text.as_bytes(), false)
     }
 
     #[test]
@@ -269,7 +269,7 @@ Next  fencepost explain exclusive-grant
     }
 
     #[test]
-    fn programs_and_build_servers_are_told_the_same() {
+    fn json_and_junit_report_the_same_violation() {
         let checked = checked(DOUBLE, &args(None)).unwrap();
         let json: serde_json::Value = serde_json::from_str(&json::line(&checked)).unwrap();
         assert_eq!(json["properties"][0]["verdict"], "broken");

@@ -29,15 +29,15 @@ pub(super) fn why(checked: &Checked, row: &PropertyVerdict) -> String {
             "an overlap is excluded".to_owned()
         }
         HistoryVerdict::Holds | HistoryVerdict::NotOffered => String::new(),
-        HistoryVerdict::Violated(example) => happened(checked, example),
-        HistoryVerdict::Unclear(doubt) => doubted(checked, doubt),
+        HistoryVerdict::Violated(example) => describe_violation(checked, example),
+        HistoryVerdict::Unclear(doubt) => explain_uncertainty(checked, doubt),
     }
 }
 
-fn doubted(checked: &Checked, doubt: &Uncertainty) -> String {
+fn explain_uncertainty(checked: &Checked, doubt: &Uncertainty) -> String {
     match doubt {
         Uncertainty::SilentOwner(example) => {
-            let text = happened(checked, example);
+            let text = describe_violation(checked, example);
             match checked.rules.lease {
                 LeaseTerm::Unknown => format!(
                     "{text}, or a lease ran out: add `--lease 30s` with your lease, or `--lease none`"
@@ -46,7 +46,7 @@ fn doubted(checked: &Checked, doubt: &Uncertainty) -> String {
             }
         }
         Uncertainty::Possible(example) => {
-            let text = happened(checked, example);
+            let text = describe_violation(checked, example);
             match checked.rules.clock_error {
                 Some(error) => format!("possibly {text}; clocks may be {error} apart"),
                 None if matches!(checked.rules.lease, LeaseTerm::Of(_)) => {
@@ -56,7 +56,7 @@ fn doubted(checked: &Checked, doubt: &Uncertainty) -> String {
             }
         }
         Uncertainty::NeedsSearch(example) => {
-            let text = happened(checked, example);
+            let text = describe_violation(checked, example);
             let advice = match (checked.file.as_str(), checked.rules.lease) {
                 ("-", _) => ": give the history as a file, so that it can be searched",
                 (_, LeaseTerm::Never) => "",
@@ -71,12 +71,12 @@ fn doubted(checked: &Checked, doubt: &Uncertainty) -> String {
     }
 }
 
-fn happened(checked: &Checked, example: &CounterExample) -> String {
-    let who = |place: usize| {
-        let event = example.events.get(place).or(example.events.last());
+fn describe_violation(checked: &Checked, example: &CounterExample) -> String {
+    let who = |index: usize| {
+        let event = example.events.get(index).or(example.events.last());
         event.map_or("?", |event| checked.owners.name(event.who.0))
     };
-    let token = |place: usize| example.events.get(place).and_then(|event| event.token).unwrap_or(0);
+    let token = |index: usize| example.events.get(index).and_then(|event| event.token).unwrap_or(0);
     let text = match example.story {
         ViolationKind::Overlap { certainty, lasted } => {
             let sure = match (certainty, checked.rules.clock_error) {

@@ -1,6 +1,6 @@
 //! Pages for terms of the project itself, of reports, and of scenario files.
 
-use super::page::{Family, Page};
+use super::page::{Category, Page};
 use super::terms;
 use fencepost_explore::{Catalogue, ScenarioIndex};
 use fencepost_model::{SettingKind, SettingValue};
@@ -9,19 +9,20 @@ use std::collections::BTreeMap;
 
 pub(super) fn pages(vocabulary: &Vocabulary) -> Vec<Page> {
     let mut pages: Vec<Page> = Vec::new();
-    pages.extend(terms::of(Family::Concept).map(|term| Page::new(term.name, Family::Concept, &term.text)));
-    pages.extend(terms::of(Family::Report).map(|term| {
-        Page::new(term.name, Family::Report, &term.text)
+    pages
+        .extend(terms::of(Category::Concept).map(|term| Page::new(term.name, Category::Concept, &term.text)));
+    pages.extend(terms::of(Category::Report).map(|term| {
+        Page::new(term.name, Category::Report, &term.text)
             .row("where", "results of `fencepost run` and `fencepost replay`")
     }));
-    pages.extend(terms::of(Family::Target).map(|term| target(term.name, &term.text)));
+    pages.extend(terms::of(Category::Target).map(|term| target(term.name, &term.text)));
     pages.extend(roles(vocabulary));
     pages.extend(values(vocabulary));
     pages
 }
 
 fn target(name: &str, about: &str) -> Page {
-    Page::new(name, Family::Target, about)
+    Page::new(name, Category::Target, about)
         .row("where", "`who` and `from` of [[fault]]")
         .row("example", format!("pause = {{ who = \"{name}\", hold = \"2s\" }}"))
 }
@@ -49,14 +50,14 @@ fn values(vocabulary: &Vocabulary) -> Vec<Page> {
                 let is_default = (spec.default)() == SettingValue::Word((*word).to_owned());
                 let default = if is_default { "yes" } else { "" };
                 let example = format!("settings = {{ {} = \"{word}\" }}", spec.name);
-                let page = Page::new(*word, Family::Value, format!("{}: {about}", spec.about));
+                let page = Page::new(*word, Category::Value, format!("{}: {about}", spec.about));
                 let page = page.row("where", format!("`{}` of `{}`", spec.name, lock.name));
                 pages.push(page.row("default", default).row("example", example));
             }
         }
     }
     let transport = |(name, about): &(&str, &str)| {
-        Page::new(*name, Family::Value, *about)
+        Page::new(*name, Category::Value, *about)
             .row("where", "`transport` of [workload]: how messages reach the resource")
             .row("example", format!("transport = \"{name}\""))
     };
@@ -70,7 +71,7 @@ pub(super) fn scenarios(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Pag
     let page = |source: &fencepost_explore::ScenarioSource| {
         let scenario = source.parse(&vocabulary).ok()?;
         let names: Vec<&str> = scenario.variants.iter().map(|variant| variant.name.as_str()).collect();
-        let page = Page::new(&scenario.id, Family::Scenario, &scenario.title).paragraph(&scenario.about);
+        let page = Page::new(&scenario.id, Category::Scenario, &scenario.title).paragraph(&scenario.about);
         let page = page.row("where", &source.path).row("variants", names.join(", "));
         Some(page.row("example", format!("fencepost run {}", scenario.id)))
     };

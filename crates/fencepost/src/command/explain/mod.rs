@@ -13,7 +13,7 @@ use crate::args::ExplainArgs;
 use fencepost_explore::{Catalogue, Refused};
 use fencepost_report::formatting::distinct;
 use fencepost_report::width::{TEXT, wrapped};
-use page::{Family, Page};
+use page::{Category, Page};
 
 /// Terms that people know from elsewhere, and the names of their pages.
 const SYNONYMS: [(&str, &str); 3] =
@@ -21,17 +21,17 @@ const SYNONYMS: [(&str, &str); 3] =
 
 pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Result<String, Refused> {
     let pages = words::pages(catalogue, &index(catalogue)?);
-    if args.word.is_empty() { Ok(all(&pages)) } else { several(&pages, &args.word) }
+    if args.word.is_empty() { Ok(list_terms(&pages)) } else { explain_terms(&pages, &args.word) }
 }
 
 /// Returns the pages of all terms. A term may consist of several words: `bounded pause`.
-fn several(pages: &[Page], words: &[String]) -> Result<String, Refused> {
+fn explain_terms(pages: &[Page], words: &[String]) -> Result<String, Refused> {
     let (mut rest, mut texts) = (words, Vec::new());
     while !rest.is_empty() {
         let longest = (1..=rest.len())
             .rev()
-            .find_map(|count| Some((count, one(pages, &rest[..count].join(" ")).ok()?)));
-        let Some((count, text)) = longest else { return one(pages, &rest.join(" ")) };
+            .find_map(|count| Some((count, explain_term(pages, &rest[..count].join(" ")).ok()?)));
+        let Some((count, text)) = longest else { return explain_term(pages, &rest.join(" ")) };
         texts.push(text);
         rest = &rest[count..];
     }
@@ -39,7 +39,7 @@ fn several(pages: &[Page], words: &[String]) -> Result<String, Refused> {
 }
 
 /// Returns the pages of a term, which may have several meanings.
-fn one(pages: &[Page], word: &str) -> Result<String, Refused> {
+fn explain_term(pages: &[Page], word: &str) -> Result<String, Refused> {
     // Accept spaces in place of hyphens, because reports print some terms that way.
     let name = word.trim().replace(' ', "-").to_lowercase();
     let name = SYNONYMS.iter().find(|(other, _)| *other == name).map_or(name, |(_, ours)| (*ours).to_owned());
@@ -51,11 +51,11 @@ fn one(pages: &[Page], word: &str) -> Result<String, Refused> {
     Err(Refused::no_such("term", &name, names, "`fencepost explain` lists all terms"))
 }
 
-fn all(pages: &[Page]) -> String {
+fn list_terms(pages: &[Page]) -> String {
     let mut text = String::new();
-    for (family, _, several) in Family::ALL {
+    for (category, _, several) in Category::ALL {
         let names =
-            distinct(pages.iter().filter(|page| page.family == *family).map(|page| page.name.as_str()));
+            distinct(pages.iter().filter(|page| page.category == *category).map(|page| page.name.as_str()));
         if !names.is_empty() {
             text += &format!("{several}\n{}\n", wrapped("  ", "  ", &names.join(", "), TEXT));
         }
@@ -75,14 +75,15 @@ mod tests {
     }
 
     #[test]
-    fn every_family_has_words_and_every_word_a_page() {
+    fn every_category_has_terms_and_every_term_a_page() {
         let pages = pages();
-        for (family, ..) in Family::ALL {
-            let expected = !matches!(family, Family::Defect); // A build may have no lock with defects.
-            assert!(!expected || pages.iter().any(|page| page.family == *family), "{family:?}");
+        for (category, ..) in Category::ALL {
+            let expected = !matches!(category, Category::Defect); // A build may have no lock with defects.
+            assert!(!expected || pages.iter().any(|page| page.category == *category), "{category:?}");
         }
         for page in &pages {
-            let text = one(&pages, &page.name).unwrap_or_else(|_| panic!("{} has no page", page.name));
+            let text =
+                explain_term(&pages, &page.name).unwrap_or_else(|_| panic!("{} has no page", page.name));
             assert!(text.lines().count() > 2, "{text}");
         }
     }
@@ -109,20 +110,20 @@ mod tests {
             "UNEXPECTED",
             "lease",
         ] {
-            assert!(one(&pages(), word).is_ok(), "{word}");
+            assert!(explain_term(&pages(), word).is_ok(), "{word}");
         }
     }
 
     #[test]
     fn a_word_of_several_meanings_has_several_pages() {
-        let text = one(&pages(), "duplicate").unwrap_or_default();
+        let text = explain_term(&pages(), "duplicate").unwrap_or_default();
         assert!(text.starts_with("duplicate (fault)\n"), "{text}");
         assert!(text.contains("\nduplicate (key)\n"), "{text}");
     }
 
     #[test]
     fn a_preset_tells_what_each_option_is_here() {
-        let text = one(&pages(), "redisson-rlock").unwrap_or_default();
+        let text = explain_term(&pages(), "redisson-rlock").unwrap_or_default();
         assert!(text.starts_with("redisson-rlock (preset)\n"), "{text}");
         let words: Vec<&str> = text.split_whitespace().collect();
         assert!(words.join(" ").contains("renew = lockWatchdogTimeout / 3"), "{text}");
@@ -133,7 +134,7 @@ mod tests {
     #[test]
     fn a_check_at_the_resource_is_shown_in_sql() {
         for (gate, word, _) in fencepost_model::Gate::ALL {
-            let text = one(&pages(), word).unwrap_or_default();
+            let text = explain_term(&pages(), word).unwrap_or_default();
             let is_shown =
                 text.contains("UPDATE orders SET") || text.contains("ON CONFLICT (job) DO NOTHING");
             assert_eq!(is_shown, *word != "none" && !gate.is_flawed(), "{text}");
@@ -143,16 +144,16 @@ mod tests {
 
     #[test]
     fn an_unknown_word_gets_the_nearest() {
-        let text = one(&pages(), "exclusive-believe").expect_err("no such word").render(false);
+        let text = explain_term(&pages(), "exclusive-believe").expect_err("no such word").render(false);
         assert!(text.contains("did you mean `exclusive-belief`?"), "{text}");
-        let text = one(&pages(), "quasiperiodic").expect_err("no such word").render(false);
+        let text = explain_term(&pages(), "quasiperiodic").expect_err("no such word").render(false);
         assert!(text.contains("`fencepost explain` lists all terms"), "{text}");
     }
 
     #[test]
     fn several_terms_are_explained_at_once() {
         let explain =
-            |words: &str| several(&pages(), &words.split(' ').map(str::to_owned).collect::<Vec<_>>());
+            |words: &str| explain_terms(&pages(), &words.split(' ').map(str::to_owned).collect::<Vec<_>>());
         let text = explain("bounded pause holder").unwrap_or_default();
         assert!(
             text.starts_with("bounded-pause (assumption)") && text.contains("\nholder (target)"),
@@ -163,9 +164,9 @@ mod tests {
     }
 
     #[test]
-    fn the_list_has_every_word_once_in_its_family() {
+    fn the_list_has_every_term() {
         let pages = pages();
-        let text = all(&pages);
+        let text = list_terms(&pages);
         assert!(pages.iter().all(|page| text.contains(&page.name)));
         assert!(text.lines().all(|line| line.chars().count() <= TEXT), "{text}");
     }

@@ -4,7 +4,7 @@ use fencepost_report::width::{TEXT, two_columns, wrapped};
 
 /// Categories of terms, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Family {
+pub(super) enum Category {
     Concept,
     Report,
     Property,
@@ -12,7 +12,7 @@ pub(super) enum Family {
     Fault,
     Gate,
     Commit,
-    Sight,
+    RunEvent,
     Trigger,
     Point,
     Message,
@@ -28,40 +28,40 @@ pub(super) enum Family {
     Scenario,
 }
 
-impl Family {
+impl Category {
     /// Every category of terms, with its singular and plural name.
-    pub const ALL: &[(Family, &str, &str)] = &[
-        (Family::Concept, "term", "Terms"),
-        (Family::Report, "term in reports", "Terms in reports"),
-        (Family::Property, "property", "Properties"),
-        (Family::Assumption, "assumption", "Assumptions"),
-        (Family::Fault, "fault", "Faults"),
-        (Family::Gate, "gate", "Gates"),
-        (Family::Commit, "time of a commit", "Commits"),
-        (Family::Sight, "event of a run", "Events of a run"),
-        (Family::Trigger, "trigger of a fault", "Triggers"),
-        (Family::Point, "decision point", "Decision points"),
-        (Family::Message, "kind of message", "Messages"),
-        (Family::Target, "target", "Targets"),
-        (Family::Lock, "lock", "Locks"),
-        (Family::Preset, "preset", "Presets"),
-        (Family::Workload, "workload", "Workloads"),
-        (Family::Setting, "setting", "Settings"),
-        (Family::Value, "value", "Values"),
-        (Family::Defect, "defect", "Defects"),
-        (Family::Key, "key", "Keys in files"),
-        (Family::Exit, "exit code", "Exit codes"),
-        (Family::Scenario, "scenario", "Scenarios"),
+    pub const ALL: &[(Category, &str, &str)] = &[
+        (Category::Concept, "term", "Terms"),
+        (Category::Report, "term in reports", "Terms in reports"),
+        (Category::Property, "property", "Properties"),
+        (Category::Assumption, "assumption", "Assumptions"),
+        (Category::Fault, "fault", "Faults"),
+        (Category::Gate, "gate", "Gates"),
+        (Category::Commit, "time of a commit", "Commits"),
+        (Category::RunEvent, "event of a run", "Events of a run"),
+        (Category::Trigger, "trigger of a fault", "Triggers"),
+        (Category::Point, "decision point", "Decision points"),
+        (Category::Message, "kind of message", "Messages"),
+        (Category::Target, "target", "Targets"),
+        (Category::Lock, "lock", "Locks"),
+        (Category::Preset, "preset", "Presets"),
+        (Category::Workload, "workload", "Workloads"),
+        (Category::Setting, "setting", "Settings"),
+        (Category::Value, "value", "Values"),
+        (Category::Defect, "defect", "Defects"),
+        (Category::Key, "key", "Keys in files"),
+        (Category::Exit, "exit code", "Exit codes"),
+        (Category::Scenario, "scenario", "Scenarios"),
     ];
 
     /// Looks up a category by its singular name.
-    pub fn named(name: &str) -> Family {
-        let known = Family::ALL.iter().find(|(_, one, _)| *one == name);
+    pub fn named(name: &str) -> Category {
+        let known = Category::ALL.iter().find(|(_, one, _)| *one == name);
         known.unwrap_or_else(|| panic!("no family of terms is called `{name}`")).0
     }
 
-    fn one(self) -> &'static str {
-        Family::ALL.iter().find(|(family, ..)| *family == self).map_or("word", |(_, one, _)| one)
+    fn singular(self) -> &'static str {
+        Category::ALL.iter().find(|(category, ..)| *category == self).map_or("word", |(_, one, _)| one)
     }
 }
 
@@ -69,7 +69,7 @@ impl Family {
 #[derive(Debug)]
 pub(super) struct Page {
     pub name: String,
-    pub family: Family,
+    pub category: Category,
     paragraphs: Vec<String>,
     rows: Vec<(String, String)>,
     /// Further rows, in groups with a heading.
@@ -78,9 +78,9 @@ pub(super) struct Page {
 }
 
 impl Page {
-    pub fn new(name: impl Into<String>, family: Family, meaning: impl Into<String>) -> Page {
+    pub fn new(name: impl Into<String>, category: Category, meaning: impl Into<String>) -> Page {
         let paragraphs = vec![sentence(meaning.into())];
-        Page { name: name.into(), family, paragraphs, rows: Vec::new(), sections: Vec::new(), code: &[] }
+        Page { name: name.into(), category, paragraphs, rows: Vec::new(), sections: Vec::new(), code: &[] }
     }
 
     /// Adds a paragraph, unless it is empty.
@@ -124,7 +124,7 @@ impl Page {
     }
 
     pub fn render(&self) -> String {
-        let mut text = format!("{} ({})\n", self.name, self.family.one());
+        let mut text = format!("{} ({})\n", self.name, self.category.singular());
         for paragraph in &self.paragraphs {
             text += &format!("\n{}", wrapped("  ", "  ", paragraph, TEXT));
         }
@@ -160,7 +160,8 @@ mod tests {
 
     #[test]
     fn a_page_reads_from_meaning_to_facts() {
-        let page = Page::new("pause", Family::Fault, "the process does not run").row("example", "pause = {}");
+        let page =
+            Page::new("pause", Category::Fault, "the process does not run").row("example", "pause = {}");
         assert_eq!(page.render(), "pause (fault)\n\n  The process does not run.\n\n  example  pause = {}\n");
     }
 }

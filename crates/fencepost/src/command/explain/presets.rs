@@ -1,6 +1,6 @@
 //! Pages for presets: how the options of a library are modelled, and features that are not.
 
-use super::page::{Family, Page};
+use super::page::{Category, Page};
 use super::systems::with_default;
 use fencepost_model::{MappedSettings, Preset, PresetOption, Settings};
 use fencepost_scenario::Vocabulary;
@@ -14,7 +14,7 @@ fn page(preset: &Preset) -> Page {
     let written =
         |option: &PresetOption| format!(", {} = {}", option.spec.name, (option.spec.default)().to_toml());
     let first = preset.options.first().map(written).unwrap_or_default();
-    let page = Page::new(name, Family::Preset, preset.about)
+    let page = Page::new(name, Category::Preset, preset.about)
         .paragraph(format!("Source: {}", preset.follows))
         .paragraph("It models the settings of the library, not its code")
         .row("where", "`lock` of [variant.NAME]; `settings` of the variant override it")

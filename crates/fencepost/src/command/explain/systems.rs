@@ -1,6 +1,6 @@
 //! Pages for locks, settings, defects and workloads.
 
-use super::page::{Family, Page};
+use super::page::{Category, Page};
 use fencepost_model::{
     Alternative, Assumption, Bound, Claim, ClaimContext, Descriptor, Features, Quantity, SettingSpec,
     Settings, Span,
@@ -10,14 +10,14 @@ use fencepost_scenario::{Vocabulary, parse};
 pub(super) fn pages(vocabulary: &Vocabulary) -> Vec<Page> {
     let mut pages: Vec<Page> = vocabulary.systems.iter().map(|lock| page(vocabulary, lock)).collect();
     let workload = |spec: &fencepost_model::WorkloadSpec| {
-        Page::new(spec.name, Family::Workload, spec.about)
+        Page::new(spec.name, Category::Workload, spec.about)
             .row("where", "`use` of [workload]: what owners do while they hold the lock")
             .row("example", format!("use = \"{}\"", spec.name))
     };
     pages.extend(vocabulary.workloads.iter().map(workload));
     pages.extend(settings(vocabulary));
     let defect = |(lock, spec): (&Descriptor, &fencepost_model::DefectSpec)| {
-        Page::new(spec.name, Family::Defect, spec.about)
+        Page::new(spec.name, Category::Defect, spec.about)
             .row("where", format!("`defects` of a [variant.NAME] with `lock = \"{}\"`", lock.name))
             .row("example", format!("defects = [\"{}\"]", spec.name))
     };
@@ -35,7 +35,7 @@ fn page(vocabulary: &Vocabulary, lock: &Descriptor) -> Page {
     };
     let roles: Vec<String> = lock.roles.iter().map(|(role, about)| format!("{role}: {about}")).collect();
     let defects = lock.defects.iter().map(|spec| (spec.name, spec.about.to_owned()));
-    Page::new(lock.name, Family::Lock, lock.about)
+    Page::new(lock.name, Category::Lock, lock.about)
         .paragraph(leaves_out)
         .row("where", "`lock` of [variant.NAME], and `locks`")
         .row("example", format!("lock = \"{}\"", lock.name))
@@ -94,7 +94,7 @@ fn settings(vocabulary: &Vocabulary) -> Vec<Page> {
     }
     let page = |(spec, locks): (&SettingSpec, Vec<&str>)| {
         let default = (spec.default)();
-        Page::new(spec.name, Family::Setting, spec.about)
+        Page::new(spec.name, Category::Setting, spec.about)
             .row("takes", spec.kind.to_string())
             .row("default", default.to_string())
             .row("example", format!("settings = {{ {} = {} }}", spec.name, default.to_toml()))
@@ -137,7 +137,7 @@ pub(super) fn claimants(vocabulary: &Vocabulary, property: &str) -> String {
 }
 
 /// Lists the locks whose claims depend on an assumption with default settings.
-pub(super) fn that_assume(vocabulary: &Vocabulary, assumption: Assumption) -> String {
+pub(super) fn locks_that_assume(vocabulary: &Vocabulary, assumption: Assumption) -> String {
     let rests = |lock: &&Descriptor| {
         let claims = claims(vocabulary, lock);
         let mut bounds = claims.iter().flat_map(|claim| claim.alternatives.iter().flatten());

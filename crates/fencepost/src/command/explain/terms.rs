@@ -1,10 +1,10 @@
 //! Reads the explanations in `terms.txt`, and in `explain.txt` of each lock's folder.
 
-use super::page::{Family, Page};
+use super::page::{Category, Page};
 use std::sync::LazyLock;
 
 pub(super) struct Term {
-    pub family: Family,
+    pub category: Category,
     pub name: &'static str,
     /// The explanation. Empty if it is generated from the code instead.
     pub text: String,
@@ -15,16 +15,16 @@ pub(super) struct Term {
 static ALL: LazyLock<Vec<Term>> = LazyLock::new(|| {
     let sections = include_str!("terms.txt").split("\n== ").skip(1);
     let terms = sections.flat_map(|section| {
-        let (family, terms) = section.split_once("\n\n").expect("a section has terms");
-        let family = Family::named(family);
-        terms.split("\n\n").map(move |term| Term::read(family, term))
+        let (category, terms) = section.split_once("\n\n").expect("a section has terms");
+        let category = Category::named(category);
+        terms.split("\n\n").map(move |term| Term::read(category, term))
     });
     let of_locks = fencepost_catalogue::EXPLANATIONS.iter().flat_map(|file| file.split("\n\n"));
-    terms.chain(of_locks.map(|term| Term::read(Family::Lock, term))).collect()
+    terms.chain(of_locks.map(|term| Term::read(Category::Lock, term))).collect()
 });
 
 impl Term {
-    fn read(family: Family, term: &'static str) -> Term {
+    fn read(category: Category, term: &'static str) -> Term {
         let (name, body) = term.split_at(term.find('\n').expect("a term has an explanation"));
         let mut parts =
             body.split("\n  - ").map(|part| part.split_whitespace().collect::<Vec<_>>().join(" "));
@@ -33,23 +33,23 @@ impl Term {
             let (label, value) = part.split_once(": ").expect("a row has a label");
             (label.to_owned(), value.to_owned())
         };
-        Term { family, name, text, rows: parts.map(row).collect() }
+        Term { category, name, text, rows: parts.map(row).collect() }
     }
 }
 
 /// The terms in this category, in the order of `terms.txt`.
-pub(super) fn of(family: Family) -> impl Iterator<Item = &'static Term> {
-    ALL.iter().filter(move |term| term.family == family)
+pub(super) fn of(category: Category) -> impl Iterator<Item = &'static Term> {
+    ALL.iter().filter(move |term| term.category == category)
 }
 
 /// The explanation of a term; empty if there is none.
-pub(super) fn text(family: Family, name: &str) -> &'static str {
-    of(family).find(|term| term.name == name).map_or("", |term| &term.text)
+pub(super) fn text(category: Category, name: &str) -> &'static str {
+    of(category).find(|term| term.name == name).map_or("", |term| &term.text)
 }
 
 /// Adds the labelled facts that `terms.txt` has for the page's term, if any.
 pub(super) fn with_rows(page: Page) -> Page {
-    let term = of(page.family).find(|term| term.name == page.name);
+    let term = of(page.category).find(|term| term.name == page.name);
     let rows = term.into_iter().flat_map(|term| &term.rows);
     rows.fold(page, |page, (label, value)| page.row(label, value))
 }
@@ -61,8 +61,8 @@ mod tests {
     use crate::args::Cli;
     use clap::Parser;
 
-    const WITH_ADVICE: [Family; 5] =
-        [Family::Property, Family::Assumption, Family::Fault, Family::Lock, Family::Exit];
+    const WITH_ADVICE: [Category; 5] =
+        [Category::Property, Category::Assumption, Category::Fault, Category::Lock, Category::Exit];
 
     /// Every entry of `terms.txt` has a page, so a renamed term cannot silently lose its explanation.
     #[test]
@@ -70,20 +70,20 @@ mod tests {
         let pages = pages();
         for term in ALL.iter() {
             let is_shown =
-                pages.iter().any(|page| (page.family, page.name.as_str()) == (term.family, term.name));
-            assert!(is_shown, "{:?} {} is no term any more", term.family, term.name);
+                pages.iter().any(|page| (page.category, page.name.as_str()) == (term.category, term.name));
+            assert!(is_shown, "{:?} {} is no term any more", term.category, term.name);
         }
-        for page in pages.iter().filter(|page| WITH_ADVICE.contains(&page.family)) {
-            let advice = of(page.family).filter(|term| term.name == page.name && term.rows.len() == 3);
-            assert_eq!(advice.count(), 1, "{:?} {}", page.family, page.name);
+        for page in pages.iter().filter(|page| WITH_ADVICE.contains(&page.category)) {
+            let advice = of(page.category).filter(|term| term.name == page.name && term.rows.len() == 3);
+            assert_eq!(advice.count(), 1, "{:?} {}", page.category, page.name);
             assert!(page.render().lines().count() >= 7, "{}", page.render());
         }
     }
 
     #[test]
     fn every_property_and_assumption_is_explained() {
-        for family in [Family::Property, Family::Assumption] {
-            of(family).for_each(|term| assert!(!term.text.is_empty(), "{}", term.name));
+        for category in [Category::Property, Category::Assumption] {
+            of(category).for_each(|term| assert!(!term.text.is_empty(), "{}", term.name));
         }
     }
 

@@ -1,6 +1,6 @@
 //! Builds the help pages for all terms from their definitions in the code.
 
-use super::page::{Family, Page};
+use super::page::{Category, Page};
 use super::{concepts, presets, sql, systems, terms};
 use fencepost_explore::{Catalogue, Exit, ScenarioIndex};
 use fencepost_model::{Assumption, Commit, Gate, PointKind, TriggerEvent, property_name};
@@ -16,8 +16,8 @@ pub(super) fn pages(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {
     pages.extend(faults(&vocabulary));
     pages.extend(gates(&vocabulary));
     pages.extend(commits());
-    pages.extend(sights());
-    pages.extend(places());
+    pages.extend(run_events());
+    pages.extend(fault_triggers());
     pages.extend(systems::pages(&vocabulary));
     pages.extend(presets::pages(&vocabulary));
     pages.extend(keys(&vocabulary));
@@ -28,8 +28,8 @@ pub(super) fn pages(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {
 
 fn properties(vocabulary: &Vocabulary) -> Vec<Page> {
     let page = |name: &&'static str| {
-        let page = Page::new(*name, Family::Property, property_name::plain_description(name))
-            .paragraph(terms::text(Family::Property, name));
+        let page = Page::new(*name, Category::Property, property_name::plain_description(name))
+            .paragraph(terms::text(Category::Property, name));
         page.row("where", "`always` of [expect]; for single variants in [expect.broken]")
             .row("example", format!("always = [\"{name}\"]"))
             .row("promised", systems::claimants(vocabulary, name))
@@ -40,10 +40,10 @@ fn properties(vocabulary: &Vocabulary) -> Vec<Page> {
 fn assumptions(vocabulary: &Vocabulary) -> Vec<Page> {
     let page = |(assumption, name, short): &(Assumption, &'static str, &'static str)| {
         let name = name.replace(' ', "-");
-        let text = terms::text(Family::Assumption, &name);
-        Page::new(name, Family::Assumption, *short)
+        let text = terms::text(Category::Assumption, &name);
+        Page::new(name, Category::Assumption, *short)
             .paragraph(text)
-            .row("assumed", systems::that_assume(vocabulary, *assumption))
+            .row("assumed", systems::locks_that_assume(vocabulary, *assumption))
     };
     Assumption::ALL.iter().map(page).collect()
 }
@@ -52,7 +52,7 @@ fn faults(vocabulary: &Vocabulary) -> Vec<Page> {
     let page = |kind: &&'static str| {
         let key = FAULT.key(kind).unwrap_or_else(|| unreachable!("`{kind}` is no fault"));
         let KeyType::Table(table) = key.takes else { unreachable!("`{kind}` takes no table") };
-        let page = Page::new(*kind, Family::Fault, key.about).paragraph(table.about);
+        let page = Page::new(*kind, Category::Fault, key.about).paragraph(table.about);
         let page = page.row("where", "[[fault]]").row("example", key.example(vocabulary));
         table.keys.iter().fold(page, |page, key| page.row(key.name, describe(key)))
     };
@@ -77,7 +77,7 @@ fn gates(vocabulary: &Vocabulary) -> Vec<Page> {
             true => format!("a lock that hands out tokens: {}", systems::with_tokens(vocabulary)),
             false => "no tokens".to_owned(),
         };
-        Page::new(*name, Family::Gate, *about)
+        Page::new(*name, Category::Gate, *about)
             .row("where", format!("`gate` of [variant.NAME]: what the resource checks{outside}"))
             .row("example", format!("gate = \"{name}\""))
             .row("needs", needs)
@@ -89,17 +89,17 @@ fn gates(vocabulary: &Vocabulary) -> Vec<Page> {
 
 fn commits() -> Vec<Page> {
     let page = |(_, name, about): &(Commit, &'static str, &'static str)| {
-        Page::new(*name, Family::Commit, *about)
+        Page::new(*name, Category::Commit, *about)
             .row("where", "`commit` of [variant.NAME]: when an owner commits what it wrote under the lock")
             .row("example", format!("commit = \"{name}\""))
     };
     Commit::ALL.iter().map(page).collect()
 }
 
-fn sights() -> Vec<Page> {
+fn run_events() -> Vec<Page> {
     let page = |name: String, about: &str| {
         let example = format!("sometimes = [\"{name}\"]");
-        Page::new(name, Family::Sight, about)
+        Page::new(name, Category::RunEvent, about)
             .row("where", "`sometimes` of [expect]: has to happen at least once for each variant")
             .row("example", example)
     };
@@ -110,14 +110,14 @@ fn sights() -> Vec<Page> {
 }
 
 /// Returns pages for everything that can trigger a fault: events, decision points and messages.
-fn places() -> Vec<Page> {
+fn fault_triggers() -> Vec<Page> {
     let trigger = |(_, name, about): &(TriggerEvent, &'static str, &'static str)| {
-        Page::new(*name, Family::Trigger, *about)
+        Page::new(*name, Category::Trigger, *about)
             .row("where", "`on` of [[fault]]")
             .row("example", format!("on = {{ event = \"{name}\", after = \"10ms\" }}"))
     };
     let point = |(_, name, about): &(PointKind, &'static str, &'static str)| {
-        Page::new(*name, Family::Point, *about)
+        Page::new(*name, Category::Point, *about)
             .row("where", "`at-point` of [[fault]]")
             .row("example", format!("at-point = {{ kind = \"{name}\", nth = 3 }}"))
     };
@@ -129,7 +129,7 @@ fn places() -> Vec<Page> {
         let is_there = matches!(what, "read" | "write" | "commit" | "rollback");
         let whom = if is_there { "at the resource" } else { "of the lock" };
         let call = if what.starts_with(['a', 'e']) { "an" } else { "a" };
-        Page::new(*name, Family::Message, format!("{way} {call} {what} {whom}"))
+        Page::new(*name, Category::Message, format!("{way} {call} {what} {whom}"))
             .row("where", "`message` of [[fault]], and `at-point`")
             .row("example", format!("message = {{ kind = \"{name}\", nth = 3, delay = \"2s\" }}"))
     };
@@ -156,7 +156,7 @@ fn keys(vocabulary: &Vocabulary) -> Vec<Page> {
     }
     let page = |(key, tables): &(&KeySpec, Vec<&TableSpec>)| {
         let names: Vec<&str> = tables.iter().map(|table| table.name.trim_end_matches(" = { … }")).collect();
-        let page = Page::new(key.name, Family::Key, key.about)
+        let page = Page::new(key.name, Category::Key, key.about)
             .row("where", names.join(", "))
             .row("takes", key.takes.to_string())
             .row("default", key.default.trim_start_matches("absent"))
@@ -177,7 +177,7 @@ fn keys(vocabulary: &Vocabulary) -> Vec<Page> {
 
 fn exits() -> Vec<Page> {
     let page = |(exit, meaning): &(Exit, &str)| {
-        Page::new(exit.code().to_string(), Family::Exit, *meaning)
+        Page::new(exit.code().to_string(), Category::Exit, *meaning)
             .row("where", "the exit code of `fencepost`")
     };
     let mut all: Vec<_> = Exit::ALL.iter().collect();

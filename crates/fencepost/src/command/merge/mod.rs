@@ -5,14 +5,14 @@ mod object_store;
 use super::outcome::{RequestedReports, ResultsToReport};
 use crate::args::{MergeArgs, MergeFormat};
 use crate::output::{print, print_stderr};
-use crate::supervisor::WorkStart;
+use crate::supervisor::CommandStart;
 use fencepost_explore::store::{merge as merge_parts, open_parts};
 use fencepost_explore::{Exit, Refused, Summary};
 use fencepost_report::stored;
 
 pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     let github = args.format == MergeFormat::Github;
-    let wishes = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
+    let reports = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
     let (mut folders, mut copied) = (Vec::new(), Vec::new());
     for place in &args.parts {
         match place.to_str().filter(|place| place.contains("://")) {
@@ -22,7 +22,7 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     }
     folders.extend(copied.iter().cloned());
     let parts = open_parts(&folders)?;
-    let run = merge_parts(&parts, &args.out, &WorkStart::now().token())?;
+    let run = merge_parts(&parts, &args.out, &CommandStart::now().token())?;
     for folder in copied {
         // Ignore errors: a leftover download is harmless.
         let _ = std::fs::remove_dir_all(folder);
@@ -33,7 +33,7 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     summary.take_end(finished);
     let (rows, not_repeated) = (&whole.rows, &finished.not_repeated);
     print(&stored::merged(rows, not_repeated, &summary, parts.len() as u64));
-    let exit = wishes.tell(&ResultsToReport {
+    let exit = reports.write(&ResultsToReport {
         rows,
         not_repeated,
         summary: &summary,

@@ -6,12 +6,12 @@ use fencepost_report::width::{TEXT, wrapped};
 use std::path::Path;
 
 #[derive(Default)]
-pub(super) struct Created {
+pub(super) struct CreatedFiles {
     files: String,
     notes: String,
 }
 
-impl Created {
+impl CreatedFiles {
     /// Writes a new file. Fails if there is one already.
     pub fn write(&mut self, path: &Path, text: &str) -> Result<(), Refused> {
         write(path, text)?;

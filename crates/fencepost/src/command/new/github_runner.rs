@@ -1,6 +1,6 @@
 //! Installs fencepost on a GitHub Actions runner, without a Rust toolchain.
 
-use super::{Created, unwritable};
+use super::{CreatedFiles, unwritable};
 use fencepost_explore::Refused;
 use fencepost_explore::store::quoted;
 use flate2::Compression;
@@ -15,7 +15,7 @@ const EMBEDDED: &str = ".github/fencepost.gz";
 
 /// The step of a workflow that installs fencepost: from the archive at the URL `binary`, or else
 /// from a copy of this program, which is written into the repository.
-pub(super) fn install_step(binary: Option<&str>, created: &mut Created) -> Result<String, Refused> {
+pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> Result<String, Refused> {
     let unpack = match binary {
         Some(url) => format!("curl -fsSL {} | tar -xz -C ~/fencepost --strip-components=1", quoted(url)),
         None => {
@@ -34,7 +34,7 @@ pub(super) fn install_step(binary: Option<&str>, created: &mut Created) -> Resul
     ))
 }
 
-fn embed(path: &Path, created: &mut Created) -> Result<(), Refused> {
+fn embed(path: &Path, created: &mut CreatedFiles) -> Result<(), Refused> {
     if path.exists() {
         created.keep(path);
         return Ok(());

@@ -36,7 +36,7 @@ pub(super) fn new(
             let message = format!("`{}` is no checkout of fencepost", named.display());
             return Err(Refused::bad(message, "name the folder that has `crates/fencepost` in it"));
         }
-        None => checkout_around(),
+        None => enclosing_checkout(),
     };
     fs::create_dir_all(&folder).map_err(|error| unwritable(&folder, &error))?;
     let source = source(&folder, checkout.as_deref());
@@ -99,7 +99,7 @@ fn source(folder: &Path, checkout: Option<&Path>) -> String {
     let there = checkout.and_then(|checkout| fs::canonicalize(checkout.join(CRATE)).ok());
     match here.zip(there) {
         Some((here, there)) => {
-            let path = from_to(&here, &there).to_string_lossy().replace('\\', "/");
+            let path = relative_path(&here, &there).to_string_lossy().replace('\\', "/");
             format!("path = {path:?}")
         }
         None => format!("version = {:?}", env!("CARGO_PKG_VERSION")),
@@ -114,7 +114,7 @@ pub(super) fn is_checkout(folder: &Path) -> bool {
 }
 
 /// Finds a fencepost checkout that contains the current package, the current folder or this executable.
-fn checkout_around() -> Option<PathBuf> {
+fn enclosing_checkout() -> Option<PathBuf> {
     let by_cargo = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let starts = [by_cargo, std::env::current_dir().ok(), std::env::current_exe().ok()];
     let mut folders = starts.iter().flatten().flat_map(|start| start.ancestors());
@@ -122,7 +122,7 @@ fn checkout_around() -> Option<PathBuf> {
 }
 
 /// The relative path from one absolute folder to another.
-fn from_to(here: &Path, there: &Path) -> PathBuf {
+fn relative_path(here: &Path, there: &Path) -> PathBuf {
     let (mut from, mut to) = (here.components().peekable(), there.components().peekable());
     while from.peek().is_some() && from.peek() == to.peek() {
         from.next();
@@ -169,8 +169,8 @@ mod tests {
     }
 
     #[test]
-    fn the_way_goes_up_and_down() {
-        let way = |here, there| from_to(Path::new(here), Path::new(there));
+    fn relative_paths_go_up_and_down() {
+        let way = |here, there| relative_path(Path::new(here), Path::new(there));
         assert_eq!(way("/a/b/mine", "/a/fencepost/crates"), Path::new("../../fencepost/crates"));
         assert_eq!(way("/a", "/a/b"), Path::new("b"));
         assert_eq!(way("/a", "/a"), Path::new("."));

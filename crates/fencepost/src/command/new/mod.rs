@@ -12,7 +12,7 @@ mod workflow;
 pub(super) use scenario::schema_line;
 
 use crate::args::NewArgs;
-use created::Created;
+use created::CreatedFiles;
 use fencepost_explore::{Catalogue, Refused};
 use std::fs::{self, OpenOptions};
 use std::io::{ErrorKind, Write};

@@ -62,7 +62,7 @@ pub(super) fn write_page(
                 break;
             }
             let done = all.len() * CROWDS.len() + points.len();
-            progress.at(done as u64, (chosen.variants.len() * CROWDS.len()) as u64);
+            progress.set_position(done as u64, (chosen.variants.len() * CROWDS.len()) as u64);
             let watch = Stopwatch::start();
             points.push((count, measure_crowd(catalogue, &chosen.scenario, name, count, runtime)?));
             seconds = [seconds[1], watch.elapsed().as_secs_f64()];

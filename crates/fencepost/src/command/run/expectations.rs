@@ -34,9 +34,9 @@ pub(super) fn accept_all(catalogue: &Catalogue, rows: &mut [StoredRow], weaker: 
 
 fn changes(row: &StoredRow, weaker: bool) -> Vec<ExpectationChange> {
     let change = |property: &StoredProperty| {
-        let as_what = accepted(row, property, weaker)?;
+        let expected = accepted(row, property, weaker)?;
         let (variant, property) = (row.head.variant.clone(), property.property.clone());
-        Some(ExpectationChange { variant, property, expected: as_what })
+        Some(ExpectationChange { variant, property, expected })
     };
     row.properties.iter().filter_map(change).collect()
 }
@@ -84,11 +84,11 @@ fn write(catalogue: &Catalogue, row: &StoredRow, changes: &[ExpectationChange]) 
     let changed =
         changed.map_err(|error| Refused::bad(format!("`{path}`: {error}"), "edit `[expect]` by hand"))?;
     let expect = parse(id, path, &changed, &vocabulary)?.expect;
-    let is_in = |change: &ExpectationChange| {
+    let is_applied = |change: &ExpectationChange| {
         let property = change.property.as_str();
         expect.may_violate(&change.variant, property) == (change.expected != NewExpectation::Held)
     };
-    if !changes.iter().all(is_in) {
+    if !changes.iter().all(is_applied) {
         return Err(Refused::bad(format!("`[expect]` of `{path}` cannot be changed"), "edit it by hand"));
     }
     save(Path::new(path), &changed)

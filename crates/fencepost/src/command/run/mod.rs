@@ -22,15 +22,15 @@ use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
 use time_taken::TimeTaken;
 
 pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Outcome {
-    prepare(catalogue, args, supervision)?.go(catalogue, supervision)
+    prepare(catalogue, args, supervision)?.execute(catalogue, supervision)
 }
 
 /// Everything that is prepared before the first run.
-struct Work {
+struct PreparedRun {
     args: RunArgs,
     selection: Selection,
     options: SweepOptions,
-    wishes: RequestedReports,
+    reports: RequestedReports,
     head: Head,
 }
 
@@ -40,41 +40,41 @@ struct SweepResults {
     summary: Summary,
 }
 
-fn prepare(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Result<Work, Refused> {
+fn prepare(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Result<PreparedRun, Refused> {
     let args = with_profile(args)?;
     let runtime = runtime(args.execution.runtime)?;
     let mut selection = select(catalogue, &args.request())?;
-    selection.fatal_runs = supervision.lost();
+    selection.fatal_runs = supervision.fatal_sweep_runs();
     let (seeds, jobs) = (args.seeds, args.execution.jobs);
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
     let mut options =
         SweepOptions { seeds, partition, jobs, runtime, watch: None, measure: args.monitoring.is_wanted() };
     options.watch = Some(supervision.watch(options.threads()));
     let github = args.format == Some(RunFormat::Github);
-    let wishes = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
+    let reports = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
     let asked = Asked::of(&args.request(), seeds);
     let head = Head::of(catalogue, &selection, asked, partition, runtime, &supervision.began().at());
     args.monitoring.check()?;
     args.contention.iter().try_for_each(|path| contention::check(&selection, path))?;
-    Ok(Work { args, selection, options, wishes, head })
+    Ok(PreparedRun { args, selection, options, reports, head })
 }
 
-impl Work {
-    fn go(self, catalogue: &Catalogue, supervision: &Supervision) -> Outcome {
+impl PreparedRun {
+    fn execute(self, catalogue: &Catalogue, supervision: &Supervision) -> Outcome {
         let stop = supervision.stop_on_ctrl_c();
         if let (Some(suspects), Some(watch)) = (supervision.suspects(), self.options.watch) {
             find_fatal_run(catalogue, &self.selection, suspects, self.options.runtime, watch);
             return Ok(Exit::AsExpected);
         }
         let store = storage::open(&self.args, &self.head, &supervision.began())?;
-        let swept = self.sweep(catalogue, &stop, store.as_ref());
+        let results = self.sweep(catalogue, &stop, store.as_ref());
         if let Some(store) = &store {
-            storage::close(&self.args, store, &swept.summary, &swept.not_repeated)?;
+            storage::close(&self.args, store, &results.summary, &results.not_repeated)?;
         }
         if self.options.measure {
-            self.args.monitoring.write(&contention::monitored(&self.selection, &swept.rows))?;
+            self.args.monitoring.write(&contention::monitored(&self.selection, &results.rows))?;
         }
-        let exit = self.after(catalogue, swept)?;
+        let exit = self.accept_and_report(catalogue, results)?;
         // Skip the `--contention` page if a lock has hung or crashed the process, because the page's runs are
         // not supervised.
         let page = self.args.contention.as_ref().filter(|_| self.selection.fatal_runs.is_empty());
@@ -84,12 +84,12 @@ impl Work {
     }
 
     fn sweep(&self, catalogue: &Catalogue, stop: &StopFlag, store: Option<&Store>) -> SweepResults {
-        let mut table = SweepReport::new(detail(&self.args)).with_titles(&self.selection);
+        let mut table = SweepReport::new(verbosity(&self.args)).with_titles(&self.selection);
         let (mut rows, mut not_repeated, mut taken) = (Vec::new(), Vec::new(), TimeTaken::default());
         let progress = Progress::start(!self.args.quiet);
         let summary = sweep_and_store(catalogue, &self.selection, self.options, stop, store, &mut |event| {
             match event {
-                RunEvent::Progress { done, of } => progress.at(*done, *of),
+                RunEvent::Progress { done, of } => progress.set_position(*done, *of),
                 RunEvent::Row(row) => {
                     taken.add(row, &self.selection);
                     if self.wants_rows() || self.options.measure {
@@ -103,7 +103,7 @@ impl Work {
             let text =
                 if is_data { json::line(event).unwrap_or_default() } else { table.handle_event(event) };
             if !text.is_empty() {
-                progress.aside(|| if is_data { print_data(&text) } else { print(&text) });
+                progress.suspend(|| if is_data { print_data(&text) } else { print(&text) });
             }
             if is_stdout_closed() {
                 stop.raise();
@@ -117,7 +117,7 @@ impl Work {
     }
 
     fn wants_rows(&self) -> bool {
-        self.wishes.any() || self.accepts()
+        self.reports.any() || self.accepts()
     }
 
     fn accepts(&self) -> bool {
@@ -125,8 +125,8 @@ impl Work {
     }
 
     /// Updates expectations and writes reports, once all results are known.
-    fn after(&self, catalogue: &Catalogue, swept: SweepResults) -> Result<Exit, Refused> {
-        let SweepResults { rows, not_repeated, summary } = swept;
+    fn accept_and_report(&self, catalogue: &Catalogue, results: SweepResults) -> Result<Exit, Refused> {
+        let SweepResults { rows, not_repeated, summary } = results;
         if !self.wants_rows() {
             return Ok(summary.exit);
         }
@@ -142,11 +142,11 @@ impl Work {
         let command = self.head.asked.command();
         let outcome =
             ResultsToReport { rows: &rows, not_repeated: &not_repeated, summary: &summary, command };
-        Ok(exit.worst(self.wishes.tell(&outcome)?))
+        Ok(exit.worst(self.reports.write(&outcome)?))
     }
 }
 
-fn detail(args: &RunArgs) -> Verbosity {
+fn verbosity(args: &RunArgs) -> Verbosity {
     match (args.quiet, args.verbose) {
         (true, _) => Verbosity::Quiet,
         (_, true) => Verbosity::Verbose,

@@ -3,20 +3,20 @@
 use crate::args::RunArgs;
 use crate::config;
 use crate::output::print_stderr;
-use crate::supervisor::WorkStart;
+use crate::supervisor::CommandStart;
 use fencepost_explore::store::{Head, MeasurementScope, REPORTS, Store, folder_name, point_latest};
 use fencepost_explore::{NotRepeated, Refused, Summary};
 use fencepost_report::StoredTextRenderer;
 use std::path::Path;
 
 /// If this environment variable is `never`, runs are stored only on request.
-const WISH: &str = "FENCEPOST_STORE";
+const STORE_VARIABLE: &str = "FENCEPOST_STORE";
 /// Maximum number of runs of one suite that may begin in the same second.
-const MOST: u32 = 100;
+const MAX_SUFFIX: u32 = 100;
 
 /// Opens the folder for the run's results; `None` if they are not to be stored. Fails early if it is not
 /// writable.
-pub(super) fn open(args: &RunArgs, head: &Head, began: &WorkStart) -> Result<Option<Store>, Refused> {
+pub(super) fn open(args: &RunArgs, head: &Head, began: &CommandStart) -> Result<Option<Store>, Refused> {
     if !is_wanted(args) {
         return Ok(None);
     }
@@ -36,15 +36,16 @@ fn is_wanted(args: &RunArgs) -> bool {
     let is_asked_for = args.store || args.out.is_some();
     // Store results by default inside a project, which is recognised by `reports/` or
     // `.config/fencepost.toml`.
-    let is_project = || Path::new(REPORTS).is_dir() || config::is_there();
-    let is_forbidden = || std::env::var_os(WISH).is_some_and(|wish| wish == "never");
+    let is_project = || Path::new(REPORTS).is_dir() || config::exists();
+    let is_forbidden = || std::env::var_os(STORE_VARIABLE).is_some_and(|value| value == "never");
     !args.no_store && (is_asked_for || (is_project() && !is_forbidden()))
 }
 
 /// Returns a folder name for the run. If another run has taken `name`, because it began in the same second,
 /// a number is added.
 fn unused_name(name: &str, token: &str) -> String {
-    let mut names = [name.to_owned()].into_iter().chain((2..MOST).map(|number| format!("{name}-{number}")));
+    let mut names =
+        [name.to_owned()].into_iter().chain((2..MAX_SUFFIX).map(|number| format!("{name}-{number}")));
     let is_free = |name: &String| {
         let dir = Path::new(REPORTS).join(name);
         !dir.exists() || Store::is_begun_by(&dir, token)

@@ -135,7 +135,7 @@ pub(crate) struct Options {
     pub after: Option<String>,
     /// Kinds of faults to try [default: all]
     #[arg(long, value_enum, value_name = "KIND", value_delimiter = ',')]
-    pub faults: Vec<KindWord>,
+    pub faults: Vec<FaultKindArg>,
     /// If no single fault does damage, go on with two faults in each run
     #[arg(long)]
     pub pairs: bool,
@@ -171,7 +171,7 @@ pub(crate) enum TryFormat {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum KindWord {
+pub(crate) enum FaultKindArg {
     /// A copy is paused for longer than its lease
     Pause,
     /// A connection breaks, so that a command or its reply is lost
@@ -194,19 +194,19 @@ pub(crate) enum KindWord {
     Failover,
 }
 
-impl KindWord {
+impl FaultKindArg {
     pub const fn kind(self) -> FaultType {
         match self {
-            KindWord::Pause => FaultType::Pause,
-            KindWord::Cut => FaultType::Cut,
-            KindWord::SlowWork => FaultType::SlowWork,
-            KindWord::Restart => FaultType::Restart,
-            KindWord::Failover => FaultType::Failover,
-            KindWord::Kill => FaultType::Kill,
-            KindWord::Error => FaultType::Error,
-            KindWord::Refuse => FaultType::Refuse,
-            KindWord::Silence => FaultType::Silence,
-            KindWord::Clock => FaultType::Clock,
+            FaultKindArg::Pause => FaultType::Pause,
+            FaultKindArg::Cut => FaultType::Cut,
+            FaultKindArg::SlowWork => FaultType::SlowWork,
+            FaultKindArg::Restart => FaultType::Restart,
+            FaultKindArg::Failover => FaultType::Failover,
+            FaultKindArg::Kill => FaultType::Kill,
+            FaultKindArg::Error => FaultType::Error,
+            FaultKindArg::Refuse => FaultType::Refuse,
+            FaultKindArg::Silence => FaultType::Silence,
+            FaultKindArg::Clock => FaultType::Clock,
         }
     }
 }
@@ -224,10 +224,10 @@ impl TryArgs {
         let Some(path) = &self.file else { return Ok(self.clone()) };
         let help = "a program of yours comes after `--`: `fencepost try -- python worker.py`";
         let text = std::fs::read_to_string(path).map_err(|error| Refused::unreadable(path, error, help))?;
-        let file: Options = toml::from_str(&text).map_err(|error| wrong(path, &error))?;
+        let file: Options = toml::from_str(&text).map_err(|error| invalid_file(path, &error))?;
         let own = self.options.clone();
         let options = Options {
-            redis: either(own.redis, file.redis),
+            redis: non_empty_or(own.redis, file.redis),
             replica: own.replica || file.replica,
             pairs: own.pairs || file.pairs,
             sentinel: own.sentinel.or(file.sentinel),
@@ -243,20 +243,20 @@ impl TryArgs {
             copies: own.copies.or(file.copies),
             permits: own.permits.or(file.permits),
             program: Vec::new(),
-            lock: either(own.lock, file.lock),
-            postgres: either(own.postgres, file.postgres),
+            lock: non_empty_or(own.lock, file.lock),
+            postgres: non_empty_or(own.postgres, file.postgres),
             inside: own.inside.or(file.inside),
             effect: own.effect.or(file.effect),
             workload: own.workload.or(file.workload),
             preset: own.preset.or(file.preset),
             before: own.before.or(file.before),
             after: own.after.or(file.after),
-            faults: either(own.faults, file.faults),
+            faults: non_empty_or(own.faults, file.faults),
             budget: own.budget.or(file.budget),
             real_time: own.real_time || file.real_time,
             jobs: own.jobs.or(file.jobs),
         };
-        let program = either(self.program.clone(), file.program);
+        let program = non_empty_or(self.program.clone(), file.program);
         Ok(TryArgs { program, options, ..self.clone() })
     }
 }
@@ -275,11 +275,11 @@ fn one_or_several<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Vec<u16>
 }
 
 /// Returns the first list, or the second one if the first is empty.
-fn either<T>(first: Vec<T>, second: Vec<T>) -> Vec<T> {
+fn non_empty_or<T>(first: Vec<T>, second: Vec<T>) -> Vec<T> {
     if first.is_empty() { second } else { first }
 }
 
-fn wrong(path: &Path, error: &toml::de::Error) -> Refused {
+fn invalid_file(path: &Path, error: &toml::de::Error) -> Refused {
     Refused::bad(
         format!("`{}` is no file for `fencepost try`\n{}", path.display(), error.to_string().trim_end()),
         "`fencepost new try` writes one to start from",

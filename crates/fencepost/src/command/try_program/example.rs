@@ -1,7 +1,7 @@
 //! The output of `fencepost try` for its example program: the failure, its cause and the fix.
 
-use super::Trying;
-use super::setting::Setting;
+use super::TryCommand;
+use super::test_setup::TestSetup;
 use fencepost_explore::{Refused, StopFlag};
 use fencepost_report::program::{Program, margin_note};
 use fencepost_try::search::FaultRun;
@@ -13,7 +13,7 @@ That works, until one of them is paused for longer than its lease:
 ";
 
 /// The time limit for the example, including its fixed version. It is short, because the user is waiting.
-const LONGEST: Duration = Duration::from_secs(8);
+const TIME_LIMIT: Duration = Duration::from_secs(8);
 
 /// The number of pauses tried on the program with a fencing token, and how many did damage.
 pub(super) struct CureResult {
@@ -22,27 +22,27 @@ pub(super) struct CureResult {
 }
 
 /// Tests the example program again, with a fencing token. Returns `None` if it is stopped before a result.
-pub(super) fn try_cure(trying: &Trying<'_>) -> Result<Option<CureResult>, Refused> {
-    let setting = Setting::cure(trying.stop)?;
-    let search = &setting.search;
-    let broke_down = |error| setting.broke_down(&error);
-    trying.line.show("trying the same with a fencing token");
+pub(super) fn try_cure(command: &TryCommand<'_>) -> Result<Option<CureResult>, Refused> {
+    let test = TestSetup::cure(command.stop)?;
+    let search = &test.search;
+    let explain_io_error = |error| test.explain_io_error(&error);
+    command.line.show("trying the same with a fencing token");
     let calm = search.calm(0);
-    if trying.stop.is_raised() {
+    if command.stop.is_raised() {
         return Ok(None);
     }
-    let calm = calm.map_err(broke_down)?;
-    let (mut result, over) = (CureResult { tried: 0, harmed: 0 }, StopFlag::new());
+    let calm = calm.map_err(explain_io_error)?;
+    let (mut result, search_stop) = (CureResult { tried: 0, harmed: 0 }, StopFlag::new());
     let mut count = |attempt: FaultRun| {
         result.tried += 1;
         result.harmed += usize::from(attempt.judged.is_harmed());
-        if trying.stop.is_raised() || trying.watch.elapsed() > LONGEST {
-            over.raise();
+        if command.stop.is_raised() || command.watch.elapsed() > TIME_LIMIT {
+            search_stop.raise();
         }
     };
     let plan: Vec<_> = search.plan(&calm).into_iter().map(|planned| vec![planned]).collect();
-    search.try_all(&calm, &plan, &over, &mut count).map_err(broke_down)?;
-    trying.line.end();
+    search.try_all(&calm, &plan, &search_stop, &mut count).map_err(explain_io_error)?;
+    command.line.end();
     Ok(Some(result).filter(|result| result.tried > 0))
 }
 

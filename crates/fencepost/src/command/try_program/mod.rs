@@ -4,7 +4,7 @@ mod advised;
 mod args;
 mod example;
 mod servers;
-mod setting;
+mod test_setup;
 
 #[cfg(test)]
 pub(super) use args::Options;
@@ -25,9 +25,9 @@ use fencepost_try::obstacle::obstacle;
 use fencepost_try::report::Results;
 use fencepost_try::search::{FaultFreeRun, FaultRun};
 use fencepost_try::tolerance::FaultTolerance;
-pub(super) use setting::Setting;
 use std::path::Path;
 use std::time::Duration;
+pub(super) use test_setup::TestSetup;
 
 pub(crate) fn try_program(
     catalogue: &Catalogue,
@@ -35,11 +35,11 @@ pub(crate) fn try_program(
     supervision: &Supervision,
 ) -> Result<Exit, Refused> {
     let stop = supervision.stop_on_ctrl_c();
-    Setting::of(args, &stop).and_then(|setting| Trying::begin(catalogue, &setting, &stop)).map_err(fitted)
+    TestSetup::of(args, &stop).and_then(|test| TryCommand::run(catalogue, &test, &stop)).map_err(wrap_message)
 }
 
 /// Word-wraps an error message, which may contain long paths and program output.
-fn fitted(refused: Refused) -> Refused {
+fn wrap_message(refused: Refused) -> Refused {
     match refused {
         Refused::Bad { message, help } if !message.contains('\n') => {
             Refused::bad(report::hint(&message, "error: ".len()), report::hint(&help, "  help: ".len()))
@@ -48,9 +48,9 @@ fn fitted(refused: Refused) -> Refused {
     }
 }
 
-struct Trying<'a> {
+struct TryCommand<'a> {
     catalogue: &'a Catalogue,
-    setting: &'a Setting,
+    test: &'a TestSetup,
     calm: &'a FaultFreeRun,
     stop: &'a StopFlag,
     watch: Stopwatch,
@@ -61,58 +61,57 @@ struct Trying<'a> {
     contention: ContentionMetrics,
 }
 
-impl<'a> Trying<'a> {
-    fn begin(catalogue: &'a Catalogue, setting: &'a Setting, stop: &'a StopFlag) -> Result<Exit, Refused> {
-        check_writable(&[setting.args.html.as_deref(), setting.args.junit.as_deref()])?;
-        setting.args.monitoring.check()?;
-        if let Some(preset) = &setting.args.options.preset {
+impl<'a> TryCommand<'a> {
+    fn run(catalogue: &'a Catalogue, test: &'a TestSetup, stop: &'a StopFlag) -> Result<Exit, Refused> {
+        check_writable(&[test.args.html.as_deref(), test.args.junit.as_deref()])?;
+        test.args.monitoring.check()?;
+        if let Some(preset) = &test.args.options.preset {
             advised::check_name(preset)?;
         }
         let (watch, line) = (Stopwatch::start(), ProgressLine::new());
         line.show("running without faults");
-        let calm = setting.search.calm(0);
+        let calm = test.search.calm(0);
         line.end();
         if stop.is_raised() {
             return Ok(Exit::Stopped);
         }
-        let calm = calm.map_err(|error| setting.broke_down(&error))?;
+        let calm = calm.map_err(|error| test.explain_io_error(&error))?;
 
-        let program = setting.args.program.first().map_or("fencepost", String::as_str);
+        let program = test.args.program.first().map_or("fencepost", String::as_str);
         if let Some((message, help)) = obstacle(&calm, program) {
             return Err(Refused::Bad { message, help });
         }
         let (calm, contention) = (&calm, ContentionMetrics::default());
-        let mut trying = Trying { catalogue, setting, calm, stop, watch, line, shown: None, contention };
-        match setting.args.planned() {
-            Some(faults) if !faults.is_empty() => trying.once(&faults),
-            _ if calm.judged.is_harmed() => trying.show_broken_without_fault(),
-            Some(_) => trying.once(&[]),
-            None => trying.search(),
+        let mut command = TryCommand { catalogue, test, calm, stop, watch, line, shown: None, contention };
+        match test.args.planned() {
+            Some(faults) if !faults.is_empty() => command.run_once(&faults),
+            _ if calm.judged.is_harmed() => command.show_broken_without_fault(),
+            Some(_) => command.run_once(&[]),
+            None => command.search(),
         }
     }
 
     fn results(&self) -> Results<'a> {
-        let setting = self.setting;
-        let mut results =
-            Results::new(setting.command_line(), setting.options(), setting.store_name(), self.calm);
-        results.use_case = setting.use_case;
-        results.is_checked = setting.args.options.after.is_some();
+        let test = self.test;
+        let mut results = Results::new(test.command_line(), test.options(), test.store_name(), self.calm);
+        results.use_case = test.use_case;
+        results.is_checked = test.args.options.after.is_some();
         results
     }
 
     fn measure(&mut self, run: &FaultRun) {
-        if self.setting.args.monitoring.is_wanted() && !run.faults.is_empty() {
+        if self.test.args.monitoring.is_wanted() && !run.faults.is_empty() {
             self.contention.merge(&contention::measure(&run.outcome, &run.judged.history, &self.calm.locks));
         }
     }
 
     fn is_for_people(&self) -> bool {
-        self.setting.args.format != TryFormat::Json
+        self.test.args.format != TryFormat::Json
     }
 
     /// Runs once with these faults, and prints the whole story.
-    fn once(&mut self, faults: &[PlacedFault]) -> Result<Exit, Refused> {
-        let search = &self.setting.search;
+    fn run_once(&mut self, faults: &[PlacedFault]) -> Result<Exit, Refused> {
+        let search = &self.test.search;
         let attempt = if faults.is_empty() {
             Ok(self.calm.clone().into())
         } else {
@@ -121,7 +120,7 @@ impl<'a> Trying<'a> {
         if self.stop.is_raised() {
             return Ok(Exit::Stopped);
         }
-        let attempt = attempt.map_err(|error| self.setting.broke_down(&error))?;
+        let attempt = attempt.map_err(|error| self.test.explain_io_error(&error))?;
         if !attempt.was_struck() {
             let place =
                 faults.iter().map(|planned| planned.place.to_string()).collect::<Vec<_>>().join(" and ");
@@ -141,7 +140,7 @@ impl<'a> Trying<'a> {
         let tolerance = self.tolerance(&mut results)?;
         let program = results.program(tolerance, true);
         if self.is_for_people() {
-            print(&report::summary(&program, Some(shown), self.setting.args.verbose));
+            print(&report::summary(&program, Some(shown), self.test.args.verbose));
         }
         self.write(&program)
     }
@@ -156,22 +155,22 @@ impl<'a> Trying<'a> {
             let why = "No fault was needed for this, so none was tried. If the data were wrong before the run, reset \
                        them with `--before COMMAND`.";
             print(&format!("\n{}", report::margin_note("Why", why)));
-            print(&report::summary(&program, shown, self.setting.args.verbose));
+            print(&report::summary(&program, shown, self.test.args.verbose));
         }
         self.write(&program)
     }
 
     /// Tries one fault after another until the time is up.
     fn search(&mut self) -> Result<Exit, Refused> {
-        let search = &self.setting.search;
+        let search = &self.test.search;
         let mut plan = search.plan(self.calm);
-        if let Some(partition) = self.setting.partition {
+        if let Some(partition) = self.test.partition {
             // Split the faults between machines by name rather than by position, because each machine may
             // plan a slightly different list.
             plan.retain(|planned| partition.contains(&format!("{planned:?}")));
         }
         let mut results = self.results();
-        let (is_for_people, is_example) = (self.is_for_people(), self.setting.is_short_example());
+        let (is_for_people, is_example) = (self.is_for_people(), self.test.is_short_example());
         if is_for_people {
             let setup = if is_example {
                 example::INTRODUCTION.to_owned()
@@ -201,7 +200,7 @@ impl<'a> Trying<'a> {
             let cure = example::try_cure(self)?;
             print(&example::summary(&program, cure));
         } else if is_for_people {
-            print(&report::summary(&program, self.shown.as_ref(), self.setting.args.verbose));
+            print(&report::summary(&program, self.shown.as_ref(), self.test.args.verbose));
             print_stderr(&format!("{:.1} s\n", self.watch.elapsed().as_secs_f64()));
         }
         self.write(&program)
@@ -209,7 +208,7 @@ impl<'a> Trying<'a> {
 
     /// The time to set aside for one more run. In virtual time it is negligible.
     fn time_of_a_try(&self) -> Duration {
-        let search = &self.setting.search;
+        let search = &self.test.search;
         Duration::from_nanos(if search.real_time { search.estimated_run_time(self.calm).0 } else { 0 })
     }
 
@@ -220,17 +219,17 @@ impl<'a> Trying<'a> {
         plan: &[Vec<PlacedFault>],
         results: &mut Results<'_>,
     ) -> Result<(usize, Vec<Vec<PlacedFault>>), Refused> {
-        let (setting, calm, over) = (self.setting, self.calm, StopFlag::new());
+        let (test, calm, search_stop) = (self.test, self.calm, StopFlag::new());
         let (mut done, mut harmed, mut pairs) = (0, 0, Vec::new());
         // Metrics need all runs. After an early end they would depend on which runs happened to be under way.
-        let ends_at_finding = setting.is_short_example() && !setting.args.monitoring.is_wanted();
-        let tried = setting.search.try_all(calm, plan, &over, &mut |attempt: FaultRun| {
+        let ends_at_finding = test.is_short_example() && !test.args.monitoring.is_wanted();
+        let tried = test.search.try_all(calm, plan, &search_stop, &mut |attempt: FaultRun| {
             if attempt.was_struck() {
                 done += 1;
                 self.measure(&attempt);
                 harmed += usize::from(attempt.judged.is_harmed());
-                if setting.args.options.pairs && attempt.faults.len() == 1 {
-                    pairs.extend(setting.search.second_faults(calm, &attempt).into_iter().enumerate());
+                if test.args.options.pairs && attempt.faults.len() == 1 {
+                    pairs.extend(test.search.second_faults(calm, &attempt).into_iter().enumerate());
                 }
                 if let Some(found) = results.add(attempt).filter(|_| self.shown.is_none()) {
                     self.line.end();
@@ -240,14 +239,14 @@ impl<'a> Trying<'a> {
                     self.shown = Some(found);
                 }
             }
-            let left = setting.budget.saturating_sub(self.watch.elapsed());
+            let left = test.budget.saturating_sub(self.watch.elapsed());
             let (all, seconds) = (plan.len(), left.as_secs());
             self.line.show(&format!("{done} of {all} faults tried, {harmed} did damage, {seconds} s left"));
             if left <= self.time_of_a_try() || ends_at_finding && self.shown.is_some() {
-                over.raise();
+                search_stop.raise();
             }
         });
-        tried.map_err(|error| setting.broke_down(&error))?;
+        tried.map_err(|error| test.explain_io_error(&error))?;
         // Interleave the fault pairs: try each first fault with its most promising second fault, then each
         // with its next best, and so on.
         pairs.sort_by_key(|(rank, _)| *rank);
@@ -257,18 +256,19 @@ impl<'a> Trying<'a> {
     /// Finds the longest harmless duration of a fault that did damage, and what `fencepost advise` predicts
     /// for it.
     fn tolerance(&self, results: &mut Results<'_>) -> Result<Option<FaultTolerance>, Refused> {
-        let search = &self.setting.search;
+        let search = &self.test.search;
         if search.real_time {
             return Ok(None);
         }
         self.line.show("looking for the longest fault of this kind that does no harm");
         // Allow at least three runs, even past the time limit. They usually give a rough estimate of the
         // tolerated duration.
-        let longest = self.setting.budget + self.setting.budget / 4;
-        let goes_on = |tried: usize| !self.stop.is_raised() && (tried < 3 || self.watch.elapsed() < longest);
-        let found = search.tolerance(self.calm, &results.harmful, 0, &goes_on);
-        let found = found.map_err(|error| self.setting.broke_down(&error))?;
-        let preset = self.setting.args.options.preset.as_deref();
+        let longest = self.test.budget + self.test.budget / 4;
+        let should_continue =
+            |tried: usize| !self.stop.is_raised() && (tried < 3 || self.watch.elapsed() < longest);
+        let found = search.tolerance(self.calm, &results.harmful, 0, &should_continue);
+        let found = found.map_err(|error| self.test.explain_io_error(&error))?;
+        let preset = self.test.args.options.preset.as_deref();
         results.advised =
             found.and_then(|found| advised::limit(self.catalogue, self.calm, preset, found.kind));
         self.line.end();
@@ -277,7 +277,7 @@ impl<'a> Trying<'a> {
 
     /// Writes the requested files and returns the exit code.
     fn write(&self, program: &Program) -> Result<Exit, Refused> {
-        let args = &self.setting.args;
+        let args = &self.test.args;
         match args.format {
             TryFormat::Pretty => {}
             TryFormat::Json => {

@@ -4,7 +4,7 @@
 use crate::replay::event_words::{belief_end, end_word};
 use crate::replay::fault_text;
 use crate::replay::focus::Focus;
-use crate::replay::recorded_run::{RecordedRun, flags};
+use crate::replay::recorded_run::{RecordedRun, violations_by_event};
 use fencepost_model::{
     Access, ClientEvent, Event, EventKind, Instant, ProcessId, ResourceEvent, TenureEvent, WorldEvent,
 };
@@ -19,7 +19,7 @@ pub(super) struct Note {
 }
 
 /// A bar on a process's timeline: a period in which it thinks it holds the lock, or does not run.
-pub(super) struct Stretch {
+pub(super) struct Bar {
     pub process: ProcessId,
     pub from: Instant,
     /// The end of the bar; `None` if it lasts until the end of the run.
@@ -28,7 +28,7 @@ pub(super) struct Stretch {
 }
 
 pub(super) fn notes(run: &RecordedRun<'_>, focus: &Focus) -> Vec<Note> {
-    let flags = flags(run);
+    let flags = violations_by_event(run);
     let note = |event: &Event| {
         let (process, text) = words(run, focus, &event.kind)?;
         let flags = flags.get(&event.n).cloned().unwrap_or_default();
@@ -80,20 +80,20 @@ fn words(run: &RecordedRun<'_>, focus: &Focus, kind: &EventKind) -> Option<(Proc
 }
 
 /// Returns the bars for beliefs, pauses and dead processes.
-pub(super) fn stretches(run: &RecordedRun<'_>, focus: &Focus) -> Vec<Stretch> {
+pub(super) fn bars(run: &RecordedRun<'_>, focus: &Focus) -> Vec<Bar> {
     let beliefs = focus.timeline.beliefs.iter().filter(|belief| focus.tenures.contains(&belief.tenure));
     let beliefs: Vec<_> = beliefs.collect();
-    let stretch = |(index, event): (usize, &Event)| {
+    let bar = |(index, event): (usize, &Event)| {
         if let EventKind::World(WorldEvent::Paused { process } | WorldEvent::Killed { process }) = event.kind
         {
             let until = runs_again(run, process, event.at);
-            return Some(Stretch { process, from: event.at, until, is_belief: false });
+            return Some(Bar { process, from: event.at, until, is_belief: false });
         }
         let belief = beliefs.iter().find(|belief| belief.from == index)?;
         let until = belief.until.map(|until| run.history[until].at);
-        Some(Stretch { process: run.cast.process_of(belief.owner), from: event.at, until, is_belief: true })
+        Some(Bar { process: run.cast.process_of(belief.owner), from: event.at, until, is_belief: true })
     };
-    run.history.iter().enumerate().filter_map(stretch).collect()
+    run.history.iter().enumerate().filter_map(bar).collect()
 }
 
 fn runs_again(run: &RecordedRun<'_>, stopped: ProcessId, since: Instant) -> Option<Instant> {

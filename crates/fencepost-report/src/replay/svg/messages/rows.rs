@@ -1,6 +1,6 @@
 //! Computes vertical positions: one row for each text, so that texts never overlap.
 
-use super::flights::Flight;
+use super::flights::Message;
 use super::notes::Note;
 use crate::replay::svg::scale::interpolate;
 use fencepost_model::{Instant, Span};
@@ -18,7 +18,7 @@ const FIRST: usize = 40;
 const BEFORE: usize = 80;
 const AFTER: usize = 40;
 
-pub(super) enum What {
+pub(super) enum RowContent {
     /// One process sends these messages, all with the same name.
     Departure(Vec<usize>),
     Arrival,
@@ -29,7 +29,7 @@ pub(super) enum What {
 pub(super) struct Row {
     pub at: Instant,
     pub y: i64,
-    pub what: What,
+    pub content: RowContent,
 }
 
 pub(super) struct Rows {
@@ -43,20 +43,21 @@ pub(super) struct Rows {
 }
 
 impl Rows {
-    pub fn new(flights: &[Flight], notes: &[Note], top: i64) -> Rows {
-        let mut all = unplaced(flights, notes);
+    pub fn new(messages: &[Message], notes: &[Note], top: i64) -> Rows {
+        let mut all = unplaced(messages, notes);
         // Order rows with the same timestamp: arriving messages first, then their effects, then outgoing
         // messages.
         all.sort_by_key(|row| {
-            let order = match row.what {
-                What::Arrival => 0,
-                What::Note(_) => 1,
-                What::Departure(_) => 2,
+            let order = match row.content {
+                RowContent::Arrival => 0,
+                RowContent::Note(_) => 1,
+                RowContent::Departure(_) => 2,
             };
             (row.at, order)
         });
         let whole = all.len();
-        let violates = |row: &Row| matches!(row.what, What::Note(index) if !notes[index].flags.is_empty());
+        let violates =
+            |row: &Row| matches!(row.content, RowContent::Note(index) if !notes[index].flags.is_empty());
         if whole > FIRST + BEFORE + AFTER {
             let middle = all.iter().position(violates).unwrap_or(FIRST + BEFORE);
             all.truncate(middle + AFTER);
@@ -70,15 +71,16 @@ impl Rows {
                 gaps.push((y + GAP_ROOM / 2 + 4, passed));
                 y += GAP_ROOM;
             }
-            y += if matches!(row.what, What::Arrival) { ARRIVAL } else { ROW };
+            y += if matches!(row.content, RowContent::Arrival) { ARRIVAL } else { ROW };
             row.y = y;
         }
         Rows { all, gaps, bottom: y + 16, left_out, top }
     }
 
     /// The position at which a message is sent. `None` if its row was left out.
-    pub fn left(&self, flight: usize) -> Option<i64> {
-        let leaves = |row: &&Row| matches!(&row.what, What::Departure(all) if all.contains(&flight));
+    pub fn departure_y(&self, message: usize) -> Option<i64> {
+        let leaves =
+            |row: &&Row| matches!(&row.content, RowContent::Departure(all) if all.contains(&message));
         self.all.iter().find(leaves).map(|row| row.y)
     }
 
@@ -88,25 +90,26 @@ impl Rows {
     }
 }
 
-fn unplaced(flights: &[Flight], notes: &[Note]) -> Vec<Row> {
+fn unplaced(messages: &[Message], notes: &[Note]) -> Vec<Row> {
     let mut all: Vec<Row> = Vec::new();
-    for (index, flight) in flights.iter().enumerate() {
+    for (index, message) in messages.iter().enumerate() {
         let is_same =
-            |it: &Flight| (it.sent, it.source, it.label) == (flight.sent, flight.source, flight.label);
-        if !flights[..index].iter().any(is_same) {
-            let together = (index..flights.len()).filter(|other| is_same(&flights[*other]));
-            all.push(Row { at: flight.sent, y: 0, what: What::Departure(together.collect()) });
+            |it: &Message| (it.sent, it.source, it.label) == (message.sent, message.source, message.label);
+        if !messages[..index].iter().any(is_same) {
+            let together = (index..messages.len()).filter(|other| is_same(&messages[*other]));
+            all.push(Row { at: message.sent, y: 0, content: RowContent::Departure(together.collect()) });
         }
-        if let Some(at) = flight.arrived {
-            all.push(Row { at, y: 0, what: What::Arrival });
+        if let Some(at) = message.arrived {
+            all.push(Row { at, y: 0, content: RowContent::Arrival });
         }
     }
     for (index, note) in notes.iter().enumerate() {
-        all.push(Row { at: note.at, y: 0, what: What::Note(index) });
+        all.push(Row { at: note.at, y: 0, content: RowContent::Note(index) });
     }
     all.sort_by_key(|row| row.at);
     all.dedup_by(|one, other| {
-        one.at == other.at && matches!((&one.what, &other.what), (What::Arrival, What::Arrival))
+        one.at == other.at
+            && matches!((&one.content, &other.content), (RowContent::Arrival, RowContent::Arrival))
     });
     all
 }

@@ -1,7 +1,7 @@
 //! `fencepost new sweep`: writes a file that splits a run between the machines of a scheduler.
 
 use super::github_runner::install_step;
-use super::{Created, check_free};
+use super::{CreatedFiles, check_free};
 use crate::args::{Cli, Command};
 use clap::Parser;
 use fencepost_explore::store::quoted;
@@ -28,7 +28,7 @@ pub(super) fn new(
     let is_valid: Result<Partition, String> = format!("1/{parts}").parse();
     is_valid.map_err(|_| Refused::bad(format!("{parts} is no number of parts"), "type `--parts 8`"))?;
     let arguments = arguments(run)?;
-    let mut created = Created::default();
+    let mut created = CreatedFiles::default();
     let (file, template, next) = match scheduler {
         Some("slurm") => ("sweep.sh", include_str!("slurm.sh"), "sbatch sweep.sh"),
         Some("kubernetes") => (

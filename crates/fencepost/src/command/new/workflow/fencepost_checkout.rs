@@ -1,6 +1,6 @@
 //! Clones fencepost on the CI runner, if the user's package has a path dependency on it.
 
-use super::super::{Created, lock};
+use super::super::{CreatedFiles, lock};
 use fencepost_explore::Refused;
 use fencepost_explore::store::quoted;
 use std::fs;
@@ -9,7 +9,7 @@ use std::process::Command;
 
 /// The step of the workflow that clones fencepost to where `Cargo.toml` expects it. Empty if the
 /// package gets fencepost in another way.
-pub(super) fn step(created: &mut Created) -> Result<String, Refused> {
+pub(super) fn step(created: &mut CreatedFiles) -> Result<String, Refused> {
     let Some(checkout) = checkout(Path::new("Cargo.toml"))? else { return Ok(String::new()) };
     let git = |args: &[&str]| {
         let output = Command::new("git").arg("-C").arg(&checkout).args(args).output().ok()?;

@@ -3,7 +3,7 @@
 mod fencepost_checkout;
 
 use super::github_runner::install_step;
-use super::{Created, advice, check_free, try_program};
+use super::{CreatedFiles, advice, check_free, try_program};
 use fencepost_explore::Refused;
 use std::path::{Path, PathBuf};
 
@@ -25,7 +25,7 @@ pub(super) fn new(
             "leave out what comes after `--`",
         ));
     }
-    let mut created = Created::default();
+    let mut created = CreatedFiles::default();
     check_free(&path)?;
     let next = match kind {
         "advice" => {

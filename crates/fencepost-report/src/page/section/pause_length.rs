@@ -2,7 +2,7 @@
 
 use super::latency::figure;
 use crate::page::ReportContext;
-use crate::page::contest::{Contest, Contestant, families};
+use crate::page::contest::{Contest, Contestant, by_lock};
 use crate::page::plot::{Curve, Panel, PlotAxis};
 use crate::page::recommendation::DAMAGE;
 use fencepost_explore::exact_interval;
@@ -10,17 +10,17 @@ use fencepost_model::{SettingValue, property_name};
 use maud::{Markup, html};
 
 /// Pauses are grouped into intervals of this length, in leases.
-const WIDTH: f64 = 0.375;
+const BIN_WIDTH: f64 = 0.375;
 /// The longest pause that the plot shows, as a multiple of the lease.
 const LONGEST: f64 = 3.0;
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let contest = &report.contest;
-    let scenario = report.reading.compared().find(|id| has_edge(contest, id))?;
+    let scenario = report.loaded.compared().find(|id| has_single_pause(contest, id))?;
     // When plotting overlapping holders, draw one curve for variants that differ only in the resource's
     // check, which cannot affect overlaps.
     let rows = |properties: &'static [&'static str], with_gates: bool| -> Vec<Markup> {
-        families(contest.contestants.iter().filter(|one| with_gates || one.is_first_of_its_kind))
+        by_lock(contest.contestants.iter().filter(|one| with_gates || one.is_new_configuration))
             .into_iter()
             .filter_map(|(lock, members)| panel(contest, scenario, lock, &members, properties))
             .collect()
@@ -41,10 +41,10 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 /// Whether every run of the scenario has exactly one fault, a pause.
-fn has_edge(contest: &Contest<'_>, scenario: &str) -> bool {
+fn has_single_pause(contest: &Contest<'_>, scenario: &str) -> bool {
     let mut runs = contest.contestants.iter().flat_map(|one| contest.runs(one, scenario)).peekable();
     runs.peek().is_some()
-        && runs.all(|run| run.rest.windows.len() == 1 && run.rest.windows[0].word == "pause")
+        && runs.all(|run| run.measures.windows.len() == 1 && run.measures.windows[0].word == "pause")
 }
 
 /// The lease in microseconds; `None` if the lock has no setting `ttl`.
@@ -82,19 +82,19 @@ fn curve(
     properties: &[&str],
 ) -> Option<Curve> {
     let lease = lease(one)?;
-    let mut bins = [(0u64, 0u64); (LONGEST / WIDTH) as usize];
+    let mut bins = [(0u64, 0u64); (LONGEST / BIN_WIDTH) as usize];
     for run in contest.runs(one, scenario) {
-        let window = &run.rest.windows[0];
+        let window = &run.measures.windows[0];
         let ratio = (window.until_us - window.from_us) as f64 / lease;
-        if let Some((hits, runs)) = bins.get_mut((ratio / WIDTH) as usize) {
+        if let Some((hits, runs)) = bins.get_mut((ratio / BIN_WIDTH) as usize) {
             *runs += 1;
             *hits += u64::from(run.breaks(properties));
         }
     }
     let mut curve = Curve { series, has_dots: true, ..Curve::default() };
-    for (place, (hits, runs)) in bins.iter().enumerate().filter(|(_, (_, runs))| *runs > 0) {
+    for (index, (hits, runs)) in bins.iter().enumerate().filter(|(_, (_, runs))| *runs > 0) {
         // Shift the curves of one lock slightly, so that their confidence intervals do not overlap.
-        let at = (place as f64 + 0.5) * WIDTH + (series % 4) as f64 * 0.03 - 0.045;
+        let at = (index as f64 + 0.5) * BIN_WIDTH + (series % 4) as f64 * 0.03 - 0.045;
         curve.points.push((at, *hits as f64 / *runs as f64));
         curve.whiskers.push((at, exact_interval(*hits, *runs)));
     }

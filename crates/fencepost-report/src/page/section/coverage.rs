@@ -2,18 +2,18 @@
 
 use crate::formatting::roughly;
 use crate::page::ReportContext;
-use crate::page::figure::{headings, list, thousands};
+use crate::page::format::{headings, list, thousands};
 use fencepost_explore::store::StoredRow;
 use fencepost_model::Span;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let time: u64 = report.reading.rows.iter().map(|row| row.virtual_time.as_nanos()).sum();
-    let messages: u64 = report.reading.rows.iter().map(|row| row.messages).sum();
+    let time: u64 = report.loaded.rows.iter().map(|row| row.virtual_time.as_nanos()).sum();
+    let messages: u64 = report.loaded.rows.iter().map(|row| row.messages).sum();
     Some(html! {
         p {
-            (thousands(report.reading.runs())) " runs, " (roughly(Span(time))) " of simulated time, " (thousands(messages))
+            (thousands(report.loaded.runs())) " runs, " (roughly(Span(time))) " of simulated time, " (thousands(messages))
             " messages. A run proves nothing about a fault that did not happen in it, so here is what did."
         }
         div.scroll { table.stack {
@@ -22,15 +22,15 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
                 th.words scope="col" { "events, with the number of runs" }
                 @if !report.contest.is_empty() { th scope="col" { "runs compared" } }
             } }
-            tbody { @for scenario in &report.reading.head.scenarios {
-                @let rows = report.reading.rows_of(&scenario.id).collect::<Vec<_>>();
+            tbody { @for scenario in &report.loaded.head.scenarios {
+                @let rows = report.loaded.rows_of(&scenario.id).collect::<Vec<_>>();
                 tr {
                     th scope="row" { (scenario.id) }
                     td data-label="runs" { (thousands(rows.iter().map(|row| row.runs).sum())) }
                     td.words data-label="faults" { (fired(&rows)) }
                     td.words data-label="events" { (seen(&rows)) }
                     @if !report.contest.is_empty() {
-                        @let (paired, all) = report.contest.pairs(&scenario.id);
+                        @let (paired, all) = report.contest.compared_seeds(&scenario.id);
                         td data-label="runs compared" { (paired) " of " (all) }
                     }
                 }

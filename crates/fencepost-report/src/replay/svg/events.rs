@@ -3,32 +3,32 @@
 use super::columns::{BAR, MARGIN};
 use super::diagram_layout::DiagramLayout;
 use super::row::Row;
-use super::scale::{TEAR, Tear};
-use super::svg_writer::{Anchor, Letters, SvgWriter};
+use super::scale::{GAP_HEIGHT, TimeGap};
+use super::svg_writer::{Anchor, SvgWriter, TextStyle};
 use super::text::{SMALL, width};
 use crate::formatting::counted;
 use crate::replay::mark::Lane;
 use fencepost_model::{EventKind, StoreEvent, WorldEvent};
 
 /// Draws the gaps where time was cut out, on top of the bars.
-pub(super) fn tears(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
-    for tear in &layout.scale.tears {
-        let right = layout.sheet.flags - 4;
-        let half = TEAR / 2 - 3;
-        svg.rect((0, tear.y - half, right, 2 * half), "paper", "");
-        let text = describe(tear);
+pub(super) fn time_gaps(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
+    for gap in &layout.scale.time_gaps {
+        let right = layout.columns.flags - 4;
+        let half = GAP_HEIGHT / 2 - 3;
+        svg.rect((0, gap.y - half, right, 2 * half), "paper", "");
+        let text = describe(gap);
         let from = MARGIN + width(&text, SMALL) + 8;
-        for y in [tear.y - half, tear.y + half] {
+        for y in [gap.y - half, gap.y + half] {
             let teeth = "l5 -3 5 3".repeat(((right - from) / 10).max(0) as usize);
             svg.path(&format!("M{from} {y}{teeth}"), "tear", "");
         }
-        svg.text(MARGIN, tear.y, Letters::MUTED, Anchor::Start, &text);
+        svg.text(MARGIN, gap.y, TextStyle::MUTED, Anchor::Start, &text);
     }
 }
 
-fn describe(tear: &Tear) -> String {
-    let lasted = tear.lasted.in_seconds();
-    match tear.rows {
+fn describe(gap: &TimeGap) -> String {
+    let lasted = gap.lasted.in_seconds();
+    match gap.rows {
         0 => format!("{lasted} cut out"),
         rows => format!("{lasted} cut out, with {}", counted(rows as u64, "row")),
     }
@@ -40,17 +40,17 @@ pub(super) fn times(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     for (index, (row, placed)) in layout.placed_rows().enumerate() {
         let time = row.event.map_or_else(|| row.at.in_seconds(), |event| layout.run.stamp(event));
         if time != last {
-            svg.text(layout.sheet.times(), placed.y, Letters::TIME, Anchor::End, &time);
+            svg.text(layout.columns.times(), placed.y, TextStyle::TIME, Anchor::End, &time);
         }
         last = time;
-        for (column, clock) in (1..).zip(&layout.clocks).filter(|_| !layout.sheet.is_narrow) {
+        for (column, clock) in (1..).zip(&layout.clocks).filter(|_| !layout.columns.is_narrow) {
             let is_first = index == 0 || index + 1 == layout.rows.len();
             let is_its_own = clock.lanes.contains(&row.lane) || !row.flags.is_empty();
-            if is_first || is_its_own || clock.turns(index) {
+            if is_first || is_its_own || clock.error_changes(index) {
                 svg.text(
-                    layout.sheet.clock(column),
+                    layout.columns.clock(column),
                     placed.y,
-                    Letters::CLOCK,
+                    TextStyle::CLOCK,
                     Anchor::End,
                     &clock.describe(index),
                 );
@@ -60,13 +60,13 @@ pub(super) fn times(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
 }
 
 /// Draws thin lines from the times to the lanes, below everything else.
-pub(super) fn threads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
+pub(super) fn row_guides(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     for (row, placed) in layout.placed_rows() {
-        let to = match layout.sheet.is_narrow {
-            true => layout.sheet.text(row.lane).0 - 3,
-            false => sign_at(layout, row).0 - 8,
+        let to = match layout.columns.is_narrow {
+            true => layout.columns.text(row.lane).0 - 3,
+            false => symbol_edges(layout, row).0 - 8,
         };
-        let from = layout.sheet.times() + 6;
+        let from = layout.columns.times() + 6;
         if row.lane != Lane::Across && to > from {
             svg.path(&format!("M{from} {}.5H{to}", placed.y), "row", "");
         }
@@ -76,30 +76,30 @@ pub(super) fn threads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
 /// Writes the text of each row and draws its symbol.
 pub(super) fn words(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     for (row, placed) in layout.placed_rows() {
-        let x = layout.sheet.text(row.lane).0;
+        let x = layout.columns.text(row.lane).0;
         if row.lane == Lane::Across {
-            let x = layout.sheet.text(Lane::Service).0;
+            let x = layout.columns.text(Lane::Service).0;
             let text = row.text.trim_matches(['─', ' ']).to_owned();
             let from = x + width(&text, SMALL) + 8;
-            let path = format!("M{from} {}.5H{}", placed.y, layout.sheet.lane(Lane::Across).1);
+            let path = format!("M{from} {}.5H{}", placed.y, layout.columns.lane(Lane::Across).1);
             svg.path(&path, "calm", "");
             svg.rect((x - 2, placed.y - 9, from - x + 2, 18), "paper", "");
-            svg.text(x, placed.y, Letters::LABEL, Anchor::Start, &text);
+            svg.text(x, placed.y, TextStyle::LABEL, Anchor::Start, &text);
             continue;
         }
-        sign(svg, layout, row, placed.y);
-        svg.lines(x, placed.y, Letters::LABEL, &placed.lines);
-        svg.lines(layout.sheet.text(Lane::Resource).0, placed.y, Letters::LABEL, &placed.answer);
+        symbol(svg, layout, row, placed.y);
+        svg.lines(x, placed.y, TextStyle::LABEL, &placed.lines);
+        svg.lines(layout.columns.text(Lane::Resource).0, placed.y, TextStyle::LABEL, &placed.answer);
     }
 }
 
 /// Returns the left and right edge of a row's symbol.
-fn sign_at(layout: &DiagramLayout<'_>, row: &Row) -> (i64, i64) {
+fn symbol_edges(layout: &DiagramLayout<'_>, row: &Row) -> (i64, i64) {
     match row.lane {
-        Lane::Owner(index) => (layout.sheet.owner(index), layout.sheet.owner(index) + BAR),
-        Lane::Resource => (layout.sheet.resource - 4, layout.sheet.resource + 4),
+        Lane::Owner(index) => (layout.columns.owner(index), layout.columns.owner(index) + BAR),
+        Lane::Resource => (layout.columns.resource - 4, layout.columns.resource + 4),
         Lane::Service | Lane::Across => {
-            let left = layout.sheet.promise(promise_column(layout, row).unwrap_or(0));
+            let left = layout.columns.promise(promise_column(layout, row).unwrap_or(0));
             (left, left + BAR)
         }
     }
@@ -108,11 +108,11 @@ fn sign_at(layout: &DiagramLayout<'_>, row: &Row) -> (i64, i64) {
 fn promise_column(layout: &DiagramLayout<'_>, row: &Row) -> Option<i64> {
     let EventKind::Tenure(event) = row.kind(&layout.run)? else { return None };
     let of = event.promise()?;
-    layout.held.promises.iter().find(|(_, it)| (it.tenure, it.node) == of).map(|(column, _)| *column)
+    layout.intervals.promises.iter().find(|(_, it)| (it.tenure, it.node) == of).map(|(column, _)| *column)
 }
 
-fn sign(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, row: &Row, y: i64) {
-    let (left, right) = sign_at(layout, row);
+fn symbol(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, row: &Row, y: i64) {
+    let (left, right) = symbol_edges(layout, row);
     let x = (left + right) / 2;
     match row.kind(&layout.run) {
         Some(EventKind::World(WorldEvent::Stepped { .. } | WorldEvent::RateChanged { .. })) => {
@@ -126,8 +126,8 @@ fn sign(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, row: &Row, y: i64) {
             svg.path(&path, "dead", &row.text);
         }
         Some(EventKind::Resource(_)) => {}
-        _ if row.lane != Lane::Resource && !layout.sheet.is_narrow => {
-            let to = layout.sheet.text(row.lane).0 - 3;
+        _ if row.lane != Lane::Resource && !layout.columns.is_narrow => {
+            let to = layout.columns.text(row.lane).0 - 3;
             svg.path(&format!("M{} {y}.5H{to}", right + 1), "guide", "");
         }
         _ => {}

@@ -4,12 +4,12 @@ use super::latency::figure;
 use crate::page::ReportContext;
 use crate::page::contest::{Contest, Contestant};
 use crate::page::cost::RecoveryTimes;
-use crate::page::figure::{headings, share, thousands, time, time_cell};
+use crate::page::format::{headings, share, thousands, time, time_cell};
 use crate::page::plot::{Curve, Panel, PlotAxis, bar, range};
 use fencepost_check::measure::{Bereft, Death, TimeShares};
 use maud::{Markup, PreEscaped, html};
 
-const WHOM: [(Bereft, Death, &str, &str); 5] = [
+const CRASH_KINDS: [(Bereft, Death, &str, &str); 5] = [
     (Bereft::Holder, Death::Kill, "The holder's process is killed", "its connections close at once"),
     (Bereft::Holder, Death::PowerCut, "The holder's machine loses power", "its connections stay open"),
     (Bereft::Server, Death::Restart, "The server restarts", "and is back at once"),
@@ -24,7 +24,7 @@ const WHOM: [(Bereft, Death, &str, &str); 5] = [
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let contest = &report.contest;
-    let tables: Vec<Markup> = WHOM.iter().filter_map(|whom| recoveries(contest, *whom)).collect();
+    let tables: Vec<Markup> = CRASH_KINDS.iter().filter_map(|kind| recoveries(contest, *kind)).collect();
     if tables.is_empty() {
         return None;
     }
@@ -47,7 +47,7 @@ fn recoveries(
     (of, death, title, about): (Bereft, Death, &str, &str),
 ) -> Option<Markup> {
     let rows: Vec<(&Contestant<'_>, RecoveryTimes)> = contest
-        .kinds()
+        .configurations()
         .map(|one| (one, RecoveryTimes::of(contest, one, of, &[death])))
         .filter(|(_, recoveries)| recoveries.count() > 0)
         .collect();
@@ -57,7 +57,7 @@ fn recoveries(
     // Use a square-root scale, so that tenths of a second stay visible next to ten seconds.
     let slow = rows.iter().filter_map(|(_, one)| one.quantile(90).or(one.took_us.last().copied()));
     let slowest = slow.max().unwrap_or(1);
-    let place = |us: Option<u64>| us.map_or(1.0, |us| (us as f64 / slowest.max(1) as f64).sqrt());
+    let position = |us: Option<u64>| us.map_or(1.0, |us| (us as f64 / slowest.max(1) as f64).sqrt());
     Some(html! {
         h3 { (title) " " span.aside { (about) } }
         div.scroll { table {
@@ -70,7 +70,7 @@ fn recoveries(
                 th scope="row" { (one.name) }
                 (time_cell(took.quantile(50), "not in time"))
                 td.plot {
-                    (PreEscaped(range("time to the next grant", place(took.quantile(10)), place(took.quantile(50)), place(took.quantile(90)))))
+                    (PreEscaped(range("time to the next grant", position(took.quantile(10)), position(took.quantile(50)), position(took.quantile(90)))))
                 }
                 (time_cell(took.quantile(10), "not in time"))
                 (time_cell(took.quantile(90), "not in time"))
@@ -81,13 +81,13 @@ fn recoveries(
 }
 
 /// The width of a time bucket in the plot, in milliseconds. `FROM` and `TO` are relative to the crash.
-const SLOT: i64 = 250;
-const FROM: i64 = -2_000;
-const TO: i64 = 8_000;
+const BUCKET_MS: i64 = 250;
+const FROM_MS: i64 = -2_000;
+const TO_MS: i64 = 8_000;
 
 /// Plots the grants over time around the death of a server.
 fn availability(contest: &Contest<'_>) -> Markup {
-    let families = contest.families();
+    let families = contest.by_lock();
     let panels: Vec<_> =
         families.iter().filter_map(|(lock, members)| around_death(contest, lock, members)).collect();
     html! {
@@ -103,43 +103,44 @@ fn availability(contest: &Contest<'_>) -> Markup {
 
 fn around_death(contest: &Contest<'_>, lock: &str, members: &[&Contestant<'_>]) -> Option<Markup> {
     let mut curves = Vec::new();
-    let mut away: Vec<u64> = Vec::new();
+    let mut downtime: Vec<u64> = Vec::new();
     for (series, one) in members.iter().enumerate() {
-        let mut slots = vec![0u64; ((TO - FROM) / SLOT) as usize];
-        for run in contest.stressed(one) {
+        let mut slots = vec![0u64; ((TO_MS - FROM_MS) / BUCKET_MS) as usize];
+        for run in contest.runs_with_faults(one) {
             // Skip runs with several crashes, whose effects on the grants would overlap.
-            let [window] = &run.rest.windows[..] else { continue };
-            let [recovery] = &run.rest.recoveries[..] else { continue };
-            if recovery.of != Bereft::Server || run.rest.until_us < recovery.at_us + TO as u64 * 1_000 {
+            let [window] = &run.measures.windows[..] else { continue };
+            let [recovery] = &run.measures.recoveries[..] else { continue };
+            if recovery.of != Bereft::Server || run.measures.until_us < recovery.at_us + TO_MS as u64 * 1_000
+            {
                 continue;
             }
-            away.push((window.until_us - window.from_us) / 1_000);
+            downtime.push((window.until_us - window.from_us) / 1_000);
             let died = (recovery.at_us / 1_000) as i64;
             for wait in &run.waits {
-                let slot = (i64::from(wait.at_ms) - died - FROM).div_euclid(SLOT);
+                let slot = (i64::from(wait.at_ms) - died - FROM_MS).div_euclid(BUCKET_MS);
                 if let Some(slot) = usize::try_from(slot).ok().and_then(|slot| slots.get_mut(slot)) {
                     *slot += 1;
                 }
             }
         }
-        let before = (-FROM / SLOT) as usize;
+        let before = (-FROM_MS / BUCKET_MS) as usize;
         let usual = slots[..before].iter().sum::<u64>() as f64 / before as f64;
         if usual > 0.0 {
-            let at = |slot: usize| (FROM + SLOT * slot as i64 + SLOT / 2) as f64;
+            let at = |slot: usize| (FROM_MS + BUCKET_MS * slot as i64 + BUCKET_MS / 2) as f64;
             let points =
                 slots.iter().enumerate().map(|(slot, grants)| (at(slot), *grants as f64 / usual)).collect();
             curves.push(Curve { series, points, ..Curve::default() });
         }
     }
-    away.sort_unstable();
-    let away = *away.get(away.len() / 2)?;
+    downtime.sort_unstable();
+    let downtime = *downtime.get(downtime.len() / 2)?;
     let marks = [-2e3, 0.0, 2e3, 4e3, 6e3, 8e3];
     let panel = Panel {
         name: format!("{lock}: grants around the crash of a server"),
-        x: PlotAxis::linear(FROM as f64, TO as f64, &marks, |ms| format!("{} s", ms / 1e3)),
+        x: PlotAxis::linear(FROM_MS as f64, TO_MS as f64, &marks, |ms| format!("{} s", ms / 1e3)),
         x_label: "since the crash",
         y: PlotAxis::linear(0.0, 1.5, &[0.0, 0.5, 1.0, 1.5], |part| format!("{:.0} %", part * 100.0)),
-        shades: vec![(0.0, (away as f64).min(TO as f64))],
+        shades: vec![(0.0, (downtime as f64).min(TO_MS as f64))],
         curves,
     };
     (!panel.curves.is_empty()).then(|| figure(lock, members, &panel))
@@ -158,17 +159,17 @@ fn shares(contest: &Contest<'_>) -> Markup {
                 th scope="col" { "lock" } th.plot scope="col" { "share of the time" }
                 (headings(&["held", "waited in vain", "not wanted"]))
             } }
-            tbody { @for one in contest.kinds() { (spent(contest, one)) } }
+            tbody { @for one in contest.configurations() { (time_shares_row(contest, one)) } }
         } }
     }
 }
 
-fn spent(contest: &Contest<'_>, one: &Contestant<'_>) -> Markup {
+fn time_shares_row(contest: &Contest<'_>, one: &Contestant<'_>) -> Markup {
     let mut sum = TimeShares::default();
-    for run in contest.stressed(one) {
-        sum.held_us += run.rest.time.held_us;
-        sum.free_us += run.rest.time.free_us;
-        sum.blocked_us += run.rest.time.blocked_us;
+    for run in contest.runs_with_faults(one) {
+        sum.held_us += run.measures.time.held_us;
+        sum.free_us += run.measures.time.free_us;
+        sum.blocked_us += run.measures.time.blocked_us;
     }
     let all = (sum.held_us + sum.free_us + sum.blocked_us).max(1);
     let parts = [sum.held_us as f64 / all as f64, sum.blocked_us as f64 / all as f64];

@@ -20,14 +20,14 @@ pub fn counted(number: u64, noun: &str) -> String {
 /// Converts a sentence to HTML. Names in backquotes are set as code.
 pub fn sentence(text: &str) -> Markup {
     html! {
-        @for (place, part) in text.split('`').enumerate() {
-            @if place % 2 == 1 { code { (part) } } @else { (part) }
+        @for (index, part) in text.split('`').enumerate() {
+            @if index % 2 == 1 { code { (part) } } @else { (part) }
         }
     }
 }
 
 /// Converts a sentence to HTML and begins it with a capital letter, unless it begins with a name.
-pub fn opening(text: &str) -> Markup {
+pub fn capitalised(text: &str) -> Markup {
     let first = text.split(' ').next().unwrap_or_default();
     let is_word = first.chars().all(char::is_alphabetic);
     let mut letters = text.chars();

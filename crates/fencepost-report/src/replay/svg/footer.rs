@@ -2,11 +2,11 @@
 
 use super::columns::{BAR, MARGIN};
 use super::diagram_layout::DiagramLayout;
-use super::intervals::{Intervals, is_owed};
+use super::intervals::{Intervals, is_lost_early};
 use super::operation;
-use super::svg_writer::{Anchor, Hatching, Letters, SvgWriter};
+use super::svg_writer::{Anchor, Hatching, SvgWriter, TextStyle};
 use super::text::wrap;
-use super::violation_marks::stretch;
+use super::violation_marks::period;
 use crate::formatting::counted;
 use crate::sentence;
 use fencepost_model::{Access, EventKind, Evidence, ResourceEvent, Verdict, WorldEvent, property_name};
@@ -16,45 +16,46 @@ use std::collections::BTreeMap;
 const LINE: i64 = 17;
 
 /// Draws everything below the lanes and returns the bottom edge.
-pub(super) fn foot(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) -> i64 {
+pub(super) fn footer(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) -> i64 {
     let mut y = legend(svg, layout, layout.scale.bottom + 22) + 28;
-    if let Some(elsewhere) = layout.run.elsewhere {
-        for text in elsewhere.said {
-            y = say(svg, layout, y, Letters::PROSE, text);
+    if let Some(imported) = layout.run.imported {
+        for text in imported.captions {
+            y = paragraph(svg, layout, y, TextStyle::PROSE, text);
         }
         return y;
     }
     for (property, violation) in layout.run.violations() {
         let plain = property_name::plain_description(property);
-        y = say(
+        y = paragraph(
             svg,
             layout,
             y,
-            Letters::BAD_HEADING,
+            TextStyle::BAD_HEADING,
             &format!("✗ {} {property} ({plain})", violation.at.in_seconds()),
         );
-        y = say(svg, layout, y, Letters::PROSE, &sentence::violation(property, violation, layout.run.cast));
-        y = say(svg, layout, y, Letters::PROSE, &sentence::standing(&violation.standing)) + 8;
+        let what = sentence::violation(property, violation, layout.run.cast);
+        y = paragraph(svg, layout, y, TextStyle::PROSE, &what);
+        y = paragraph(svg, layout, y, TextStyle::PROSE, &sentence::standing(&violation.standing)) + 8;
     }
     for (property, why) in layout.run.unclear() {
-        y = say(svg, layout, y, Letters::PROSE, &format!("? {property} is unclear: {why}"));
+        y = paragraph(svg, layout, y, TextStyle::PROSE, &format!("? {property} is unclear: {why}"));
     }
     let held = layout.run.judged(&Verdict::Holds);
     if !held.is_empty() {
-        y = say(svg, layout, y, Letters::PROSE, &format!("✓ held in this run: {held}")) + 8;
+        y = paragraph(svg, layout, y, TextStyle::PROSE, &format!("✓ held in this run: {held}")) + 8;
     }
     for note in notes(layout) {
-        y = say(svg, layout, y, Letters::MUTED, &note);
+        y = paragraph(svg, layout, y, TextStyle::MUTED, &note);
     }
     y
 }
 
-fn say(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, y: i64, letters: Letters, text: &str) -> i64 {
+fn paragraph(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, y: i64, style: TextStyle, text: &str) -> i64 {
     // Wrap bold text at a narrower width, because wrapping measures with the regular font.
-    let room = (layout.sheet.width - 2 * MARGIN) * if letters.bold { 85 } else { 100 } / 100;
-    let lines = wrap(text, letters.size, room);
-    for (place, line) in (0..).zip(&lines) {
-        svg.text(MARGIN, y + place * LINE, letters, Anchor::Start, line);
+    let room = (layout.columns.width - 2 * MARGIN) * if style.bold { 85 } else { 100 } / 100;
+    let lines = wrap(text, style.size, room);
+    for (index, line) in (0..).zip(&lines) {
+        svg.text(MARGIN, y + index * LINE, style, Anchor::Start, line);
     }
     y + lines.len() as i64 * LINE
 }
@@ -65,41 +66,40 @@ type DrawSymbol<'a> = &'a dyn Fn(&mut SvgWriter, i64, i64);
 /// Draws a legend for the symbols in use. Returns the position of its last line.
 pub(super) fn legend(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, top: i64) -> i64 {
     let (mut x, mut y) = (MARGIN, top);
-    let mut key = |is_used: bool, words: &str, draw: DrawSymbol<'_>| {
+    let mut entry = |is_used: bool, words: &str, draw: DrawSymbol<'_>| {
         if !is_used {
             return;
         }
-        let wide = 26 + Letters::MUTED.width(words) + 18;
-        if x + wide > layout.sheet.width - MARGIN && x > MARGIN {
+        let wide = 26 + TextStyle::MUTED.width(words) + 18;
+        if x + wide > layout.columns.width - MARGIN && x > MARGIN {
             (x, y) = (MARGIN, y + 20);
         }
         draw(svg, x, y);
-        svg.text(x + 26, y, Letters::MUTED, Anchor::Start, words);
+        svg.text(x + 26, y, TextStyle::MUTED, Anchor::Start, words);
         x += wide;
     };
-    keys_of_bars(&layout.held, &mut key);
-    keys_of_events(layout, &mut key);
+    bar_entries(&layout.intervals, &mut entry);
+    event_entries(layout, &mut entry);
     y
 }
 
-fn keys_of_bars(held: &Intervals, key: &mut impl FnMut(bool, &str, DrawSymbol<'_>)) {
-    let bar = |look| move |svg: &mut SvgWriter, x, y| svg.rect((x + 6, y - 6, BAR, 12), look, "");
-    key(!held.promises.is_empty() || !held.beliefs.is_empty(), "holds the lock", &bar("belief"));
-    let has_owed = held.promises.iter().any(|(_, promise)| is_owed(promise));
-    key(has_owed, "promised, but lost by the store", &bar("owed"));
-    let has_deadline = held.beliefs.iter().any(|(_, belief)| belief.deadline.is_some())
-        || held.promises.iter().any(|(_, promise)| promise.ended.is_some());
-    key(has_deadline, "lease or deadline ends", &|svg, x, y| {
+fn bar_entries(intervals: &Intervals, entry: &mut impl FnMut(bool, &str, DrawSymbol<'_>)) {
+    let bar = |class| move |svg: &mut SvgWriter, x, y| svg.rect((x + 6, y - 6, BAR, 12), class, "");
+    entry(!intervals.promises.is_empty() || !intervals.beliefs.is_empty(), "holds the lock", &bar("belief"));
+    let has_owed = intervals.promises.iter().any(|(_, promise)| is_lost_early(promise));
+    entry(has_owed, "promised, but lost by the store", &bar("owed"));
+    let has_deadline = intervals.beliefs.iter().any(|(_, belief)| belief.deadline.is_some())
+        || intervals.promises.iter().any(|(_, promise)| promise.ended.is_some());
+    entry(has_deadline, "lease or deadline ends", &|svg, x, y| {
         svg.path(&format!("M{x} {y}h20"), "deadline", "");
     });
     for hatching in Hatching::ALL {
-        key(held.stops.iter().any(|stop| stop.kind == hatching), hatching.legend, &|svg, x, y| {
-            svg.hatched((x, y - 7, 20, 14), hatching, "");
-        });
+        let is_used = intervals.outages.iter().any(|outage| outage.kind == hatching);
+        entry(is_used, hatching.legend, &|svg, x, y| svg.hatched((x, y - 7, 20, 14), hatching, ""));
     }
 }
 
-fn keys_of_events(layout: &DiagramLayout<'_>, key: &mut impl FnMut(bool, &str, DrawSymbol<'_>)) {
+fn event_entries(layout: &DiagramLayout<'_>, entry: &mut impl FnMut(bool, &str, DrawSymbol<'_>)) {
     let (mut has_clock_change, mut has_refusal, mut has_late, mut accesses) =
         (false, false, false, Vec::new());
     for row in &layout.rows {
@@ -115,19 +115,19 @@ fn keys_of_events(layout: &DiagramLayout<'_>, key: &mut impl FnMut(bool, &str, D
             _ => {}
         }
     }
-    key(has_clock_change, "a clock is changed", &|svg, x, y| svg.diamond((x + 10, y), "step", ""));
+    entry(has_clock_change, "a clock is changed", &|svg, x, y| svg.diamond((x + 10, y), "step", ""));
     let meanings: BTreeMap<_, _> = accesses.iter().map(|access| (meaning(access), access)).collect();
     for ((_, words), access) in meanings {
-        key(true, words, &|svg, x, y| operation::symbol(svg, (x + 10, y), access, ""));
+        entry(true, words, &|svg, x, y| operation::symbol(svg, (x + 10, y), access, ""));
     }
-    key(has_refusal, "refused", &|svg, x, y| {
+    entry(has_refusal, "refused", &|svg, x, y| {
         svg.path(&format!("M{} {}h10v10h-10zl10 10", x + 5, y - 5), "refused", "");
     });
-    key(has_late, "accepted, but too late", &|svg, x, y| svg.diamond((x + 10, y), "wrong", ""));
+    entry(has_late, "accepted, but too late", &|svg, x, y| svg.diamond((x + 10, y), "wrong", ""));
     for (is_overlap, words) in [(true, "two holders at once"), (false, "stuck")] {
-        let mut bands = layout.run.violations().filter(|(_, violation)| stretch(violation).is_some());
+        let mut bands = layout.run.violations().filter(|(_, violation)| period(violation).is_some());
         let is_used = bands.any(|(_, it)| matches!(it.evidence, Evidence::Overlap { .. }) == is_overlap);
-        key(is_used, words, &|svg, x, y| svg.rect((x, y - 6, 20, 12), "band", ""));
+        entry(is_used, words, &|svg, x, y| svg.rect((x, y - 6, 20, 12), "band", ""));
     }
 }
 
@@ -150,8 +150,8 @@ fn notes(layout: &DiagramLayout<'_>) -> Vec<String> {
         notes.push("nobody took the lock".to_owned());
     } else {
         let scale = "time runs down, not to scale";
-        let torn =
-            if layout.scale.tears.is_empty() { "" } else { "; a torn edge marks a part that was cut out" };
+        let is_whole = layout.scale.time_gaps.is_empty();
+        let torn = if is_whole { "" } else { "; a torn edge marks a part that was cut out" };
         notes.push(format!("{scale}{torn}"));
     }
     if layout.more > 0 {

@@ -1,6 +1,6 @@
 //! The setup of a test: the program, its copies, and the Redis server.
 
-use super::args::{KindWord, Options, Server, TryArgs};
+use super::args::{FaultKindArg, Options, Server, TryArgs};
 use super::servers;
 use crate::scheduler::PartitionArg;
 use fencepost_explore::store::quoted;
@@ -16,22 +16,22 @@ use std::path::Path;
 use std::time::Duration;
 
 /// The default port of Redis.
-const REDIS: u16 = 6379;
+const REDIS_PORT: u16 = 6379;
 /// Separates different programs on the command line.
 const SEPARATOR: &str = "//";
 /// The maximum number of program copies. Each costs a process, pipes and connections, and more rarely reveal
 /// anything new.
-const MOST_COPIES: usize = 64;
+const MAX_COPIES: usize = 64;
 
 /// Default time limits of a search: for a user's program, and for the example program.
-const LONG: Duration = Duration::from_secs(60);
-const BRIEF: Duration = Duration::from_secs(4);
+const DEFAULT_BUDGET: Duration = Duration::from_secs(60);
+const EXAMPLE_BUDGET: Duration = Duration::from_secs(4);
 /// A run in real time may take as long as the whole search, but always at least this long.
 const SHORTEST_LIMIT: Duration = Duration::from_secs(60);
 /// Default time limit of a search in real time.
-const IN_REAL_TIME: Duration = Duration::from_secs(300);
+const REAL_TIME_BUDGET: Duration = Duration::from_secs(300);
 
-pub(crate) struct Setting {
+pub(crate) struct TestSetup {
     pub args: TryArgs,
     pub search: FaultSearch,
     pub budget: Duration,
@@ -40,20 +40,21 @@ pub(crate) struct Setting {
     pub partition: Option<Partition>,
 }
 
-impl Setting {
+impl TestSetup {
     /// The example program with a fencing token, tested with pauses only.
-    pub fn cure(stop: &StopFlag) -> Result<Setting, Refused> {
-        let program = own_worker(&Options::default()).into_iter().chain(["--fenced".to_owned()]).collect();
+    pub fn cure(stop: &StopFlag) -> Result<TestSetup, Refused> {
+        let program =
+            example_program(&Options::default()).into_iter().chain(["--fenced".to_owned()]).collect();
         let options =
-            Options { faults: vec![KindWord::Pause], server: Some(Server::Model), ..Options::default() };
-        Setting::of(&TryArgs { program, options, ..TryArgs::default() }, stop)
+            Options { faults: vec![FaultKindArg::Pause], server: Some(Server::Model), ..Options::default() };
+        TestSetup::of(&TryArgs { program, options, ..TryArgs::default() }, stop)
     }
 
     /// Prepares a test. Raising `stop` ends its runs early.
-    pub fn of(args: &TryArgs, stop: &StopFlag) -> Result<Setting, Refused> {
+    pub fn of(args: &TryArgs, stop: &StopFlag) -> Result<TestSetup, Refused> {
         let args = args.with_file()?;
         let options = &args.options;
-        let is_own = args.program.is_empty();
+        let is_example = args.program.is_empty();
         let mut setup = Setup {
             stagger: options.stagger.unwrap_or(Span::ZERO),
             limit: options.limit.unwrap_or(USUAL_LIMIT),
@@ -65,13 +66,13 @@ impl Setting {
             ..Setup::new(copies(&args)?)
         };
         check_permits(&setup)?;
-        servers::choose(&mut setup, options, is_own)?;
+        servers::choose(&mut setup, options, is_example)?;
         let kinds = fault_kinds(&args, &setup)?;
         let jobs = options.jobs.unwrap_or_else(|| threads(None)).max(1);
         let usual = match options.real_time {
-            true => IN_REAL_TIME,
-            false if is_own => BRIEF,
-            false => LONG,
+            true => REAL_TIME_BUDGET,
+            false if is_example => EXAMPLE_BUDGET,
+            false => DEFAULT_BUDGET,
         };
         let budget = options.budget.map_or(usual, |budget| Duration::from_nanos(budget.0));
         // Run one at a time in real time or with the user's own database, because parallel runs would share a
@@ -91,7 +92,7 @@ impl Setting {
         };
         let partition = args.partition.map(PartitionArg::resolve).transpose()?;
         let use_case = options.workload.as_deref().map(use_case).transpose()?;
-        Ok(Setting { search, use_case, budget, partition, args })
+        Ok(TestSetup { search, use_case, budget, partition, args })
     }
 
     /// Whether this is the built-in example, with brief output.
@@ -102,7 +103,7 @@ impl Setting {
     /// The command line of the program under test.
     pub fn command_line(&self) -> String {
         if self.args.program.is_empty() {
-            let own = own_worker(&self.args.options);
+            let own = example_program(&self.args.options);
             return format!("fencepost {}", own[1..].join(" "));
         }
         let words = self.args.program.iter().map(|word| quoted(word));
@@ -157,7 +158,7 @@ impl Setting {
     }
 
     /// Converts an I/O error that prevented a run into a message with a hint for the user.
-    pub fn broke_down(&self, error: &io::Error) -> Refused {
+    pub fn explain_io_error(&self, error: &io::Error) -> Refused {
         match error.kind() {
             // The error contains the name of the program.
             io::ErrorKind::NotFound => {
@@ -209,7 +210,7 @@ fn use_case(name: &str) -> Result<UseCase, Refused> {
 }
 
 fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {
-    let own = own_worker(&args.options);
+    let own = example_program(&args.options);
     let program = if args.program.is_empty() { &own } else { &args.program };
     let programs: Vec<&[String]> = program.split(|word| word == SEPARATOR).collect();
     if programs.iter().any(|program| program.is_empty()) {
@@ -217,9 +218,9 @@ fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {
     }
     let count = args.options.copies.unwrap_or(args.options.permits.unwrap_or(1).saturating_add(1).max(2));
     let copies: Vec<_> = match (programs.as_slice(), count) {
-        ([only], copies @ 2..=MOST_COPIES) => vec![ProgramCommand::new(only); copies],
+        ([only], copies @ 2..=MAX_COPIES) => vec![ProgramCommand::new(only); copies],
         ([_], _) => {
-            let message = format!("a test needs 2 to {MOST_COPIES} copies of the program");
+            let message = format!("a test needs 2 to {MAX_COPIES} copies of the program");
             return Err(Refused::bad(message, "type `--copies 2`"));
         }
         (different, _) => different.iter().map(|program| ProgramCommand::new(program)).collect(),
@@ -247,7 +248,7 @@ fn fault_kinds(args: &TryArgs, setup: &Setup) -> Result<Vec<FaultType>, Refused>
         )),
         _ => None,
     };
-    let kinds: Vec<FaultType> = args.options.faults.iter().copied().map(KindWord::kind).collect();
+    let kinds: Vec<FaultType> = args.options.faults.iter().copied().map(FaultKindArg::kind).collect();
     let planned = args.planned().into_iter().flatten().map(|planned| planned.fault.kind());
     match kinds.iter().copied().chain(planned).find_map(impossible) {
         Some(refused) => Err(refused),
@@ -291,13 +292,13 @@ fn missing_program(program: &str) -> String {
 }
 
 /// The command line of the example program.
-fn own_worker(options: &Options) -> Vec<String> {
+fn example_program(options: &Options) -> Vec<String> {
     let fencepost = std::env::current_exe().map_or("fencepost".to_owned(), |path| path.display().to_string());
     let mut words = vec![fencepost, "worker".to_owned()];
     if options.real_time {
         // In real time, give the example a short lease, because waiting out the default 30 s would take too
         // long.
-        let port = options.redis.first().unwrap_or(&REDIS).to_string();
+        let port = options.redis.first().unwrap_or(&REDIS_PORT).to_string();
         words.extend(["--lease", "2s", "--redis", &port].map(str::to_owned));
     }
     words

@@ -1,24 +1,24 @@
 //! The top of the report: whether the locks are safe, and which ones are recommended.
 
 use crate::page::ReportContext;
-use crate::page::figure::{
-    counted, either, headings, list, opening, sentence, share, thousands, time, time_cell, yes_or_no,
+use crate::page::format::{
+    capitalised, counted, either, headings, list, sentence, share, thousands, time, time_cell, yes_or_no,
 };
-use crate::page::recommendation::{LockResults, Requirement, to_install};
+use crate::page::recommendation::{LockResults, Requirement, libraries_to_install};
 use crate::page::safety::Safety;
-use crate::page::summary::OUTSIDE;
+use crate::page::summary::EXTERNAL_WORK;
 use fencepost_explore::Exit;
 use maud::{Markup, html};
 
 pub fn title(report: &ReportContext<'_>) -> String {
     match report.contest.is_empty() {
-        true => format!("fencepost: {}", asked(report)),
+        true => format!("fencepost: {}", selection_name(report)),
         false => "fencepost: which lock, at what cost, under which assumptions".to_owned(),
     }
 }
 
-fn asked(report: &ReportContext<'_>) -> String {
-    let what = &report.reading.head.asked.what;
+fn selection_name(report: &ReportContext<'_>) -> String {
+    let what = &report.loaded.head.asked.what;
     match what.len() {
         0 => "the shipped suites".to_owned(),
         1..=3 => list(what),
@@ -27,21 +27,21 @@ fn asked(report: &ReportContext<'_>) -> String {
 }
 
 /// Renders everything above the first section.
-pub fn first(report: &ReportContext<'_>) -> Markup {
-    let runs = thousands(report.reading.runs());
+pub fn header(report: &ReportContext<'_>) -> Markup {
+    let runs = thousands(report.loaded.runs());
     html! {
         header {
-            p.eyebrow { "fencepost report · " (asked(report)) " · " (runs) " runs" }
+            p.eyebrow { "fencepost report · " (selection_name(report)) " · " (runs) " runs" }
             @if report.contest.is_empty() {
                 (safety(report))
-                (trouble(report))
+                (warnings(report))
             } @else {
                 h1 { "Which lock should you use?" }
-                (trouble(report))
+                (warnings(report))
                 p.verdict { "That depends on what the work under the lock changes:" }
                 div.answers {
-                    (outside())
-                    @for (need, question) in Requirement::ALL { (card(report, need, question)) }
+                    (external_work_card())
+                    @for (requirement, question) in Requirement::ALL { (card(report, requirement, question)) }
                 }
                 (all_locks(report))
             }
@@ -54,21 +54,21 @@ pub fn first(report: &ReportContext<'_>) -> Markup {
 }
 
 fn safety(report: &ReportContext<'_>) -> Markup {
-    let safety = Safety::of(report.reading);
+    let safety = Safety::of(report.loaded);
     html! {
         h1 { "Is it safe? " (yes_or_no(safety.word)) }
-        p.verdict { (opening(&safety.why)) "." }
+        p.verdict { (capitalised(&safety.why)) "." }
     }
 }
 
 /// Warns about unexpected results and missing runs. Empty if there are none.
-fn trouble(report: &ReportContext<'_>) -> Markup {
-    let bad = report.reading.unexpected().len() as u64;
-    let missing = &report.reading.missing;
+fn warnings(report: &ReportContext<'_>) -> Markup {
+    let bad = report.loaded.unexpected().len() as u64;
+    let missing = &report.loaded.missing;
     html! {
         @if bad > 0 {
             p.verdict {
-                strong.bad { (counted(bad, "result")) " of " (thousands(report.reading.rows.len() as u64)) " not as expected. " }
+                strong.bad { (counted(bad, "result")) " of " (thousands(report.loaded.rows.len() as u64)) " not as expected. " }
                 a href="#unexpected" { "Which ones" }
             }
         }
@@ -78,10 +78,10 @@ fn trouble(report: &ReportContext<'_>) -> Markup {
                 ", the first of them " code { (one.scenario) "/" (one.variant) "@" (one.first) } "."
             }
         }
-        @if report.reading.torn {
+        @if report.loaded.torn {
             p.verdict { strong.open { "The last result is incomplete: " } "its line was cut off while it was written." }
         }
-        @match report.reading.head.finished.as_ref() {
+        @match report.loaded.head.finished.as_ref() {
             None => p.verdict { strong.open { "The run has not finished." } " It was killed, or is still going on." },
             Some(finished) if finished.exit == Exit::Stopped => p.verdict { strong.open { "The run was stopped early." } },
             Some(finished) if !finished.not_repeated.is_empty() => p.verdict {
@@ -94,10 +94,10 @@ fn trouble(report: &ReportContext<'_>) -> Markup {
 }
 
 /// Explains why no lock protects calls to external systems.
-fn outside() -> Markup {
+fn external_work_card() -> Markup {
     html! {
         article.card {
-            h2 { (OUTSIDE) }
+            h2 { (EXTERNAL_WORK) }
             p.pick { "No lock is enough" }
             p {
                 "A holder can die after the call and before it has noted that. The next one calls again, and the \
@@ -111,13 +111,13 @@ fn outside() -> Markup {
     }
 }
 
-fn card(report: &ReportContext<'_>, need: Requirement, question: &str) -> Markup {
-    let picks = report.picks(need);
+fn card(report: &ReportContext<'_>, requirement: Requirement, question: &str) -> Markup {
+    let picks = report.picks(requirement);
     html! {
         article.card {
             h2 { (question) }
             @match picks.first() {
-                Some(record) => (answer(need, record, &picks)),
+                Some(record) => (answer(requirement, record, &picks)),
                 None => {
                     p.pick { "None of these" }
                     p { "Each of them damaged data or got stuck in some run, or cannot be installed." }
@@ -127,18 +127,18 @@ fn card(report: &ReportContext<'_>, need: Requirement, question: &str) -> Markup
     }
 }
 
-fn answer(need: Requirement, record: &LockResults<'_>, picks: &[&LockResults<'_>]) -> Markup {
+fn answer(requirement: Requirement, record: &LockResults<'_>, picks: &[&LockResults<'_>]) -> Markup {
     let names: Vec<&str> = picks.iter().map(|pick| pick.name).collect();
-    let libraries = to_install(picks);
+    let libraries = libraries_to_install(picks);
     html! {
         @if libraries.is_empty() { p.pick { (either(&names)) } }
-        @else { @for (place, library) in libraries.iter().enumerate() {
-            p.pick { @if place > 0 { span.or { "or " } } (sentence(library)) }
+        @else { @for (index, library) in libraries.iter().enumerate() {
+            p.pick { @if index > 0 { span.or { "or " } } (sentence(library)) }
         } }
         dl {
-            dt { "Is it safe?" } dd { (is_safe(need, record)) }
+            dt { "Is it safe?" } dd { (is_safe(requirement, record)) }
             dt { "Cost" } dd { (costs(record)) }
-            dt { "If its server dies" } dd { (dies(record)) }
+            dt { "If its server dies" } dd { (recovery(record)) }
         }
         p.about {
             "In the table: " (either(&names)) "."
@@ -147,10 +147,10 @@ fn answer(need: Requirement, record: &LockResults<'_>, picks: &[&LockResults<'_>
     }
 }
 
-fn is_safe(need: Requirement, record: &LockResults<'_>) -> Markup {
+fn is_safe(requirement: Requirement, record: &LockResults<'_>) -> Markup {
     let twice = share(record.believed_twice, record.runs);
     html! {
-        @if need == Requirement::Efficiency {
+        @if requirement == Requirement::Efficiency {
             strong { "No." } " Two clients held it at once in " (twice) " of the runs. Here that only costs time."
         } @else {
             strong { "Yes, if your store checks" } ": "
@@ -178,7 +178,7 @@ fn costs(record: &LockResults<'_>) -> Markup {
     }
 }
 
-fn dies(record: &LockResults<'_>) -> Markup {
+fn recovery(record: &LockResults<'_>) -> Markup {
     let server = &record.server;
     html! {
         @match (server.count(), server.quantile(50)) {
