@@ -23,14 +23,14 @@ impl Server {
             server.stdout(Stdio::null()).stderr(Stdio::null()).spawn()
         };
         let process = spawn(Path::new("moto_server")).or_else(|_| spawn(&install_moto()));
-        let process = process.expect("it is installed");
+        let process = process.expect("moto_server starts");
         let server = Server { process, port };
         for _ in 0..600 {
             if let Ok(mut connection) = TcpStream::connect(("127.0.0.1", port)) {
                 let request = "PUT /sweeps HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
-                connection.write_all(request.as_bytes()).expect("it listens");
+                connection.write_all(request.as_bytes()).expect("the request is sent");
                 let mut answer = String::new();
-                connection.read_to_string(&mut answer).expect("it answers");
+                connection.read_to_string(&mut answer).expect("the response is read");
                 assert!(answer.contains("200 OK"), "{answer}");
                 return server;
             }
@@ -44,7 +44,7 @@ impl Server {
         command.args([from, to]).env("AWS_ENDPOINT_URL", format!("http://127.0.0.1:{}", self.port));
         command.env("AWS_ALLOW_HTTP", "true").env("AWS_REGION", "us-east-1");
         command.env("AWS_ACCESS_KEY_ID", "nobody").env("AWS_SECRET_ACCESS_KEY", "nothing");
-        command.output().expect("it runs")
+        command.output().expect("fencepost-copy starts")
     }
 }
 
@@ -55,7 +55,7 @@ fn install_moto() -> PathBuf {
         let status = Command::new(program).args(args).stdout(Stdio::null()).status();
         assert!(status.is_ok_and(|status| status.success()), "{} {args:?} failed", program.display());
     };
-    run(Path::new("python3"), &["-m", "venv", folder.to_str().expect("a path of letters")]);
+    run(Path::new("python3"), &["-m", "venv", folder.to_str().expect("the path is UTF-8")]);
     run(&folder.join("bin/pip"), &["install", "--quiet", "moto[server]"]);
     folder.join("bin/moto_server")
 }
@@ -70,7 +70,7 @@ impl Drop for Server {
 #[test]
 fn a_folder_comes_back_as_it_was() {
     let folder = tempfile::tempdir().expect("a folder");
-    let place = |name: &str| folder.path().join(name).to_str().expect("a path of letters").to_owned();
+    let place = |name: &str| folder.path().join(name).to_str().expect("the path is UTF-8").to_owned();
     let large: Vec<u8> = (0..12_000_000_u32).map(|number| (number % 251) as u8).collect();
     let files = [
         ("part-1/run.json", b"{}".as_slice()),
@@ -90,7 +90,7 @@ fn a_folder_comes_back_as_it_was() {
         assert!(output.status.success() && text.contains("Copied 3 files"), "{text}");
     }
     for (name, bytes) in files {
-        assert!(fs::read(Path::new(&place("back")).join(name)).expect("it came back") == bytes, "{name}");
+        assert!(fs::read(Path::new(&place("back")).join(name)).expect("downloaded") == bytes, "{name}");
     }
     for (from, error) in [("s3://sweeps/none", "there is nothing"), ("s3://other/of", "NoSuchBucket")] {
         let output = server.copy(from, &place("none"));

@@ -4,7 +4,7 @@ use crate::formatting::{counted, thousands};
 use crate::paint::{BAD, GOOD, HEAD, MUTED, next_commands, paint};
 use fencepost_explore::store::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety};
 
-/// At most this many cases are proposed for a replay.
+/// The maximum number of `fencepost replay` commands to suggest.
 const MAX_SUGGESTIONS: usize = 3;
 
 /// Lists the changes since an older run, for the terminal. `baseline` is the name of that run.

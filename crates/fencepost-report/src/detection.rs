@@ -36,7 +36,7 @@ pub struct DetectionHead {
 pub struct DefectResult {
     pub lock: String,
     pub defect: String,
-    /// The scenario and variant with only this defect. `None` if there is none.
+    /// The `scenario/variant` that switches on this defect and no other. `None` if there is none.
     pub place: Option<String>,
     /// Whether any strategy found the defect.
     pub caught: bool,
@@ -122,7 +122,7 @@ impl DefectResult {
 }
 
 fn line(line: &Line) -> String {
-    serde_json::to_string(line).expect("a line has no maps with odd keys") + "\n"
+    serde_json::to_string(line).expect("plain data can be written as JSON") + "\n"
 }
 
 impl StrategyResult {
@@ -216,7 +216,8 @@ mod tests {
         };
         let text = head.line() + &bug.line();
         assert_eq!(DetectionResults::read(&text), Ok(DetectionResults { head, defects: vec![bug] }));
-        let wrong = DetectionResults::read("{\"event\":\"defect\"}").expect_err("it lacks a lock");
+        let wrong =
+            DetectionResults::read("{\"event\":\"defect\"}").expect_err("the line has no `lock` field");
         assert!(wrong.starts_with("line 1: "), "{wrong}");
     }
 }

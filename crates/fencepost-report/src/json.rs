@@ -29,7 +29,7 @@ fn with_descriptions(row: &Row, mut value: Value) -> Value {
     value
 }
 
-/// Format version of the output of [`replay`].
+/// The version of the format that `fencepost replay --format json` prints.
 pub const REPLAY_FORMAT: u32 = 1;
 
 /// Formats a replay as JSON Lines: format version, plan and participants, then events, then verdicts.

@@ -13,7 +13,7 @@ const MANY_RUNS: u64 = 200;
 /// Width of the first column.
 const LABEL_WIDTH: usize = 11;
 
-/// Lists the differences. With `whole`, also names every scenario that shows one.
+/// Lists the differences between two locks. With `is_verbose`, also names every scenario that shows one.
 pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, is_verbose: bool) -> String {
     let (own, reference) = (&locks.lock, &locks.reference);
     let differences = comparison.differences.iter();

@@ -36,7 +36,7 @@ pub struct Program {
     pub is_complete: bool,
 }
 
-/// One kind of thing that went wrong.
+/// One kind of failure that `fencepost try` found, with a run that shows it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Found {
     /// Whether data was damaged. Other findings are informational.
@@ -64,7 +64,7 @@ pub struct Moment {
     pub at: String,
     /// The process that acts, such as `w1` or `redis`.
     pub who: String,
-    /// The rest of the sentence that begins with `who`.
+    /// The action, as a sentence without its subject: `reads stock`.
     pub text: String,
     /// The reason why this action is wrong, if it is.
     pub wrong: Option<String>,

@@ -101,7 +101,7 @@ fn table(remedies: &Remedies) -> String {
     text
 }
 
-/// Formats a row. The first two cells are wrapped.
+/// Formats a table row, with each cell wrapped to the width of its column.
 fn line(cells: &[String; COLUMNS.len()]) -> String {
     let lines = |column: usize| -> Vec<String> {
         wrapped("", "", &cells[column], COLUMNS[column].1).lines().map(str::to_owned).collect()

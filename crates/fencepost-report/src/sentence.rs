@@ -262,7 +262,7 @@ fn one_line(text: &str) -> String {
     if text.chars().nth(LONGEST).is_some() { shown + "…" } else { shown }
 }
 
-/// Returns the owners that the evidence names, each once.
+/// Returns the owners that a violation's evidence names.
 pub(crate) fn owners(evidence: &Evidence) -> Vec<OwnerId> {
     let mut owners = match evidence {
         Evidence::Overlap { first_owner, second_owner, .. } => vec![*first_owner, *second_owner],

@@ -12,7 +12,7 @@ const C1: OwnerId = OwnerId(0);
 const C2: OwnerId = OwnerId(1);
 const LOCK: LockId = LockId(0);
 
-/// All parts of the run. [`RecordedRun`] only borrows them.
+/// A hand-written run that owns its participants, verdicts and events, so that tests can change them.
 pub(crate) struct TestRun {
     pub cast: Cast,
     pub judgement: Judgement,

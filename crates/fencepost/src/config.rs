@@ -154,7 +154,7 @@ store = true
 
     fn resolved(typed: &[&str]) -> RunArgs {
         let args = run_args(typed);
-        let profile = profile_of(CONFIG, TEXT, args.profile.as_deref()).expect("there is one");
+        let profile = profile_of(CONFIG, TEXT, args.profile.as_deref()).expect("the profile exists");
         profile.merge_into(&args)
     }
 
@@ -168,7 +168,7 @@ store = true
         assert_eq!(args.seeds, Some(Seeds { from: 50, to: 100 }));
         assert_eq!(args.format, Some(RunFormat::Github));
         assert!(args.store && !args.no_store);
-        assert_eq!(args.execution.jobs, None, "one profile says nothing about another");
+        assert_eq!(args.execution.jobs, None, "profiles do not inherit from `default`");
         let args = resolved(&["--profile", "ci", "--seeds", "7", "--format", "json", "--no-store"]);
         assert_eq!(args.seeds, Some(Seeds::first(7)));
         assert_eq!(args.format, Some(RunFormat::Json));

@@ -36,7 +36,7 @@
 //! commands and Lua scripts: see [`stores::kv::Command`]. Clients of `raft` can only use the built-in
 //! lock table.
 //!
-//! Everything that the binary does is also available from code: find scenarios on a [`ScenarioIndex`], make
+//! Everything that the binary does is also available from code: find scenarios in a [`ScenarioIndex`], make
 //! a [`Selection`], and [`sweep`] it.
 //!
 //! ```
@@ -131,7 +131,9 @@ fn run_supervised(catalogue: Catalogue, command: &Command) -> ExitCode {
         (Ok(WorkOutcome::Fatal(finding)), Command::Replay(args)) => {
             command::replay::report_fatal_run(args, &finding).into()
         }
-        (Ok(WorkOutcome::Fatal(_)), _) => unreachable!("a sweep goes on without what ended it"),
+        (Ok(WorkOutcome::Fatal(_)), _) => {
+            unreachable!("only a replay ends at a fatal run; other commands skip it")
+        }
         (Ok(WorkOutcome::Unexplained(how)), _) => {
             print_stderr(&format!("error: the process that did the work ended: {how}\n"));
             print_stderr("  help: no single run causes this; did somebody stop the process?\n");

@@ -16,7 +16,7 @@ impl Progress {
         let bar = ProgressBar::with_draw_target(None, target);
         let style =
             ProgressStyle::with_template("{bar:30} {human_pos} of {human_len} runs · {per_sec} · {eta} left");
-        bar.set_style(style.expect("the template is fixed"));
+        bar.set_style(style.expect("the template is valid"));
         Progress { bar, watch: Stopwatch::start() }
     }
 

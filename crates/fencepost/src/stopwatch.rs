@@ -1,16 +1,16 @@
 //! Measures wall time for time limits and speeds. Runs and their results never depend on it.
 
 use std::time::Duration;
-#[expect(clippy::disallowed_types, reason = "the time that a person waits, which no run sees")]
+#[expect(clippy::disallowed_types, reason = "wall time for the user; simulated runs never see it")]
 use std::time::Instant;
 
 pub(crate) struct Stopwatch {
-    #[expect(clippy::disallowed_types, reason = "the time that a person waits, which no run sees")]
+    #[expect(clippy::disallowed_types, reason = "wall time for the user; simulated runs never see it")]
     since: Instant,
 }
 
 impl Stopwatch {
-    #[expect(clippy::disallowed_types, reason = "the time that a person waits, which no run sees")]
+    #[expect(clippy::disallowed_types, reason = "wall time for the user; simulated runs never see it")]
     pub fn start() -> Stopwatch {
         Stopwatch { since: Instant::now() }
     }

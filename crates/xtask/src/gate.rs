@@ -19,7 +19,7 @@ struct StepResult {
 
 /// Runs all steps of `cargo xtask test`. After a failed step the others still run, unless the workspace does
 /// not compile.
-#[expect(clippy::disallowed_types, reason = "chores report wall time and simulate nothing")]
+#[expect(clippy::disallowed_types, reason = "tasks report wall time and simulate nothing")]
 pub fn run(root: &Path, quick: bool) -> TaskOutcome {
     let mut rows: Vec<StepResult> = Vec::new();
     let mut compiled = true;

@@ -103,5 +103,5 @@ fn main() -> ExitCode {
 /// The root of the checkout that this binary was built in.
 fn root() -> PathBuf {
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    here.ancestors().nth(2).expect("the crate lies two folders below the root").to_owned()
+    here.ancestors().nth(2).expect("the crate is two folders below the root").to_owned()
 }

@@ -138,7 +138,7 @@ pub(super) struct MissingKey {
     pub key: &'static str,
     /// An example of how to set the key in the advice file.
     pub example: &'static str,
-    /// The meaning of the key.
+    /// The key's meaning or its other values, printed next to the example.
     pub why: &'static str,
 }
 

@@ -7,7 +7,7 @@ use fencepost_explore::advise::{ExpectedLoss, HazardFrequency};
 use fencepost_model::Hazard;
 use std::fmt::Write;
 
-/// A share of 100 %, in parts per million.
+/// 100 % in parts per million.
 const ALL: u64 = 1_000_000;
 
 /// Formats the estimate for each hazard. Empty if the user's figures are not sufficient.

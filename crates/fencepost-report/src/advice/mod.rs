@@ -66,7 +66,7 @@ pub fn derivation(advised: &AdviceResult) -> String {
     text
 }
 
-/// The column at which the text of a hazard begins.
+/// The terminal column at which the text after a hazard's name begins.
 const INDENT: usize = 15;
 
 fn table(advised: &AdviceResult) -> String {
@@ -79,7 +79,7 @@ fn table(advised: &AdviceResult) -> String {
     text
 }
 
-/// Asks for the keys that the advice file lacks. Empty if it lacks none.
+/// Lists, with examples, the keys that the advice file lacks. Empty if it lacks none.
 fn missing_keys_text(advice: &Advice, advised: &AdviceResult) -> String {
     let questions = headline::missing_keys(advice, advised);
     if questions.is_empty() {

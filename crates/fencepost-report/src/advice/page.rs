@@ -98,7 +98,7 @@ const WIDTH: u64 = 160;
 
 fn bar(row: &HazardResult) -> Markup {
     let (tolerated, is_unlimited) = match row.measured {
-        // Draw an empty bar: a search that happened to find no harm must not look like a tolerance.
+        // Draw an empty bar if the lock guarantees nothing, even if the search happened to find no harm.
         _ if matches!(row.headroom, Headroom::NotPromised | Headroom::None) => (0, false),
         MeasuredTolerance::Everything { .. } => (u64::MAX, true),
         MeasuredTolerance::UpTo { safe, .. } => (safe, false),

@@ -9,7 +9,7 @@ use fencepost_explore::{NotRepeated, Opinion, RowStatus, SightOpinion};
 pub struct CiFinding {
     pub scenario: String,
     pub variant: String,
-    /// The property or `sometimes` condition, or `run` if the run as a whole went wrong.
+    /// The name of the affected property or expected event, or `run` if a run crashed or did not repeat.
     pub what: String,
     pub status: RowStatus,
     /// A short description, without the names of scenario and variant.
@@ -19,7 +19,7 @@ pub struct CiFinding {
     /// The command to type next.
     pub next: String,
     pub path: String,
-    /// The 1-based line of the scenario file that concerns `what`.
+    /// The 1-based line in the scenario file that states the unmet expectation.
     pub line: usize,
 }
 

@@ -34,7 +34,8 @@ pub(crate) fn annotation_at(
     format!("::{level} {place}title={}::{}\n", escape_parameter(title), escape_message(message))
 }
 
-/// Returns one annotation for each safety property that got worse. `file` is as in [`annotations`].
+/// Returns one annotation for each safety property that got worse. `file` makes a scenario's path
+/// relative to the root of the repository.
 pub fn regression_annotations(
     comparison: &Comparison,
     rows: &[StoredRow],

@@ -16,7 +16,7 @@ pub struct MonitoredLock {
     /// The labels of the lock's metrics, as names and values.
     pub labels: Vec<(&'static str, String)>,
     pub metrics: ContentionMetrics,
-    /// Whether leases were visible. If not, only waits and holds are reported.
+    /// Whether the leases in the lock's store could be observed. If not, only waits and holds are reported.
     pub is_store_visible: bool,
     /// The lock's claims and time limits, from which alert rules are derived.
     pub rules: Rules,

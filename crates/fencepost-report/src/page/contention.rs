@@ -8,17 +8,17 @@ use fencepost_explore::CROWDS;
 use fencepost_model::{Span, WorkloadPlan};
 use maud::{Markup, PreEscaped, html};
 
-/// The number of curves that colours can tell apart.
+/// The number of curve colours, and so the maximum number of curves in one plot.
 const COLOURS: usize = 4;
 
 /// A variant, with its metrics for each number of clients.
 pub struct CrowdSeries<'a> {
     pub name: &'a str,
-    /// Fewer than [`CROWDS`] if there was no time for the largest ones.
+    /// Each number of clients with its metrics. The largest numbers are missing if they would have taken too long.
     pub points: Vec<(u64, ContentionMetrics)>,
 }
 
-/// Renders the results of [`measure_crowd`](fencepost_explore::measure_crowd).
+/// Renders a page with the waits and throughput of each variant for growing numbers of clients.
 pub fn contention_page(scenario: &str, work: &WorkloadPlan, all: &[CrowdSeries<'_>]) -> String {
     let (title, span) =
         (format!("From 1 to {} clients", thousands(10_000)), |span: Span| time(span.0 / 1_000));

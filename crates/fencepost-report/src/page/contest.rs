@@ -22,10 +22,11 @@ pub struct Contest<'a> {
     paired: BTreeMap<&'a str, BTreeSet<u64>>,
 }
 
-/// A variant that takes part in several scenarios.
+/// A lock variant that the report compares with others. It was run in several scenarios.
 pub struct Contestant<'a> {
     pub name: &'a str,
     pub head: &'a RowHead,
+    /// The indexes of this variant's results in the stored run, one per scenario.
     pub rows: Vec<usize>,
     /// Whether this is the first variant with its lock and settings. Later ones have the same costs.
     pub is_new_configuration: bool,
@@ -79,7 +80,7 @@ impl<'a> Contest<'a> {
         &self.loaded.rows[index]
     }
 
-    /// The fault-free scenarios other than the main one (`calm`). They differ in the number of contenders.
+    /// The fault-free scenarios that vary the number of clients: all except the one that costs are measured in.
     pub fn contention_scenarios(&self) -> impl Iterator<Item = &'a str> + '_ {
         self.loaded.compared().filter(|id| self.is_calm(id) && Some(*id) != self.calm)
     }
@@ -99,8 +100,8 @@ impl<'a> Contest<'a> {
         seeds.reduce(|common, more| &common & &more).unwrap_or_default()
     }
 
-    /// Whether each kind of fault fired at least once for this scenario variant. If not, it has no say in
-    /// which seeds are compared; otherwise one stuck lock would rule out every seed.
+    /// Whether each kind of fault fired at least once for this scenario variant. Other variants are ignored
+    /// when choosing the seeds to compare, because one stuck lock would rule out every seed.
     fn all_faults_fired(&self, index: usize) -> bool {
         self.row(index).faults.iter().all(|fault| fault.fired > 0)
     }

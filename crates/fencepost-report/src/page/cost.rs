@@ -62,8 +62,8 @@ fn is_death(word: &str) -> bool {
 }
 
 impl RecoveryTimes {
-    /// Collects recovery times from runs without other kinds of faults. Skips crashes less than [`MIN_REMAINING_US`]
-    /// before the final fault-free period, because their recovery may have been cut off.
+    /// Collects recovery times from runs that have only crashes. Skips crashes shortly before the final
+    /// fault-free period, because their recovery may have been cut off.
     pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>, of: Bereft, deaths: &[Death]) -> Self {
         let mut recoveries = RecoveryTimes::default();
         let runs = contest

@@ -30,12 +30,13 @@ pub struct RunMeasurements {
     pub waits: Vec<GrantedAcquire>,
     /// The number of grants of each owner, including owners without any.
     pub by_owner: Vec<u64>,
+    /// The names of the violated properties.
     pub broken: Vec<String>,
-    /// All other measurements. `grants` is empty here, because `waits` replaces it.
+    /// All other measurements. Their list of grants is left empty, because `waits` holds it more compactly.
     pub measures: Measures,
 }
 
-/// A granted acquire.
+/// The time and duration of a successful acquire.
 #[derive(Clone, Copy, Debug)]
 pub struct GrantedAcquire {
     /// Milliseconds since the start of the run.

@@ -148,7 +148,7 @@ fn loaded() -> LoadedRun {
         for index in 0..VARIANTS.len() {
             for seed in 0..8 {
                 let run = run(scenario, index, seed);
-                let row = counted.add(&run).expect("the row is there");
+                let row = counted.add(&run).expect("the run belongs to a row of the sweep");
                 measured[row].extend(RunMeasurements::of(&run));
             }
         }
@@ -175,7 +175,7 @@ fn names_with_markup_are_text() {
     let page = whole_page();
     assert!(
         !page.contains("<script") && !page.contains("<b onload") && !page.contains("<i>c1"),
-        "it is markup"
+        "a name was not escaped"
     );
     assert!(page.contains("&lt;script&gt;alert(1)&lt;/script&gt;"));
     assert!(page.contains("owner &lt;i&gt;c1&lt;/i&gt; &amp; another"));
@@ -234,7 +234,7 @@ fn locks_that_cost_nearly_the_same_are_a_tie() {
     let mut loaded = loaded();
     let calm =
         loaded.rows.iter().position(|row| row.head.scenario == "calm" && row.head.variant == VARIANTS[2]);
-    for run in &mut loaded.measured[calm.expect("it is there")] {
+    for run in &mut loaded.measured[calm.expect("the variant has a fault-free row")] {
         run.measures.messages = 840;
     }
     let page = page(&loaded, None);
@@ -293,7 +293,7 @@ fn the_question_is_answered() {
     };
     let answer = |loaded: &LoadedRun| {
         let page = page(loaded, None);
-        let answer = page.split("Is it safe? ").nth(1).expect("it is asked");
+        let answer = page.split("Is it safe? ").nth(1).expect("the page asks whether the lock is safe");
         answer.split("</p>").next().expect("there is an answer").replace('\u{202f}', " ")
     };
     let pauses = answer(&of(&[0, 1], "one-pause"));
@@ -313,12 +313,15 @@ fn the_question_is_answered() {
 #[test]
 fn runs_are_paired() {
     let mut loaded = loaded();
-    let row = loaded.rows.iter().position(|row| row.head.scenario == "dies").expect("it is there");
+    let row = loaded.rows.iter().position(|row| row.head.scenario == "dies").expect("the scenario has rows");
     loaded.measured[row][3].fired = false;
     let contest = super::Contest::of(&loaded);
     assert_eq!(contest.compared_seeds("dies"), (7, 8));
     let other = &contest.contestants[2];
-    assert!(contest.runs(other, "dies").all(|run| run.seed != 3), "nor for the others");
+    assert!(
+        contest.runs(other, "dies").all(|run| run.seed != 3),
+        "the seed is skipped for the other locks too"
+    );
 }
 
 #[test]
@@ -368,7 +371,7 @@ fn detection_results_are_shown_even_from_files_with_the_old_names() {
     let text = r#"{"event":"teeth","version":"1","most-millis":60000,"most-runs":500,"twin-runs":20,"starts":3,"jobs":2}
 {"event":"tooth","lock":"<b>","defect":"a","place":"one/planted","caught":true,"strategies":[{"strategy":"random","starts":3,"caught":2,"property":"fair","median-runs":7,"median-millis":20,"most-runs":9,"failed":null,"false-alarms":[["twin","fair",4]]}]}
 {"event":"tooth","lock":"x","defect":"b","place":null,"caught":false,"strategies":[]}"#;
-    let detection = crate::detection::DetectionResults::read(text).expect("it is right");
+    let detection = crate::detection::DetectionResults::read(text).expect("the JSON Lines are valid");
     let mut sheets = DataSheets::default();
     sheets.detection = Some(detection);
     let page = super::page(&loaded(), &sheets, None);

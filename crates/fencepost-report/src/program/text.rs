@@ -79,7 +79,7 @@ pub fn summary(program: &Program, shown: Option<&Found>, is_verbose: bool) -> St
     text
 }
 
-/// Formats a summary line: the label `word` in the left margin, followed by `note`.
+/// Formats a summary line: a label such as `Cure` in the left margin, followed by wrapped text.
 pub fn margin_note(word: &str, note: &str) -> String {
     format!("{}{}\n", paint(HEAD, format!("{word:<8}")), hanging(note, 8))
 }
@@ -90,7 +90,7 @@ pub fn hint(text: &str, indent: usize) -> String {
     const UNBROKEN: &str = "\u{a0}";
     let mut paragraphs = vec![String::new()];
     for (index, part) in text.split('`').enumerate() {
-        let last = paragraphs.last_mut().expect("it begins with one");
+        let last = paragraphs.last_mut().expect("the list starts with an empty paragraph");
         if index % 2 == 0 {
             *last += part;
         } else if indent + part.chars().count() + 2 <= TEXT {

@@ -8,7 +8,7 @@ use fencepost_model::{
 };
 use fencepost_sim::FaultOutcome;
 
-/// Summarises the faults. With `whole`, also lists them and all machines whose clocks are off.
+/// Summarises the faults. With `is_verbose`, also lists them and all machines whose clocks are off.
 pub(super) fn summary(plan: &Plan, outcomes: &[FaultOutcome], is_verbose: bool) -> String {
     let fired = outcomes.iter().filter(|outcome| matches!(outcome, FaultOutcome::Fired { .. })).count();
     let line = match (plan.faults.len(), fired) {

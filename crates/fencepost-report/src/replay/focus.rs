@@ -29,7 +29,7 @@ pub(super) struct Focus {
 }
 
 impl Focus {
-    /// Selects what to show of a run, with lanes for at most `room` owners.
+    /// Selects what to show of a run, with lanes for at most `max_owners` owners.
     pub fn of(run: &RecordedRun<'_>, max_owners: usize) -> Focus {
         let timeline = Timeline::of(run.cast, run.history);
         let periods = &timeline.tenures;

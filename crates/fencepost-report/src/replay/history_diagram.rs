@@ -8,7 +8,6 @@ use fencepost_model::{Cast, Event, Judgement};
 #[derive(Clone, Copy, Debug)]
 pub struct HistoryDiagram<'a> {
     pub title: &'a str,
-    /// A line below the title.
     pub subtitle: &'a str,
     pub cast: &'a Cast,
     /// The violations to mark.
@@ -38,8 +37,8 @@ impl HistoryDiagram<'_> {
             .svg
     }
 
-    /// Draws the most important events for a page, with the times of the events. The name is as for
-    /// [`HistoryDiagram::svg`].
+    /// Draws the most important events for a page, with the times of the events. `name` is the prefix
+    /// of its ids, and must be unique on the page.
     pub fn figure(&self, name: &str) -> String {
         let run = RecordedRun { imported: None, ..self.recorded() };
         let options = PictureOptions::new(name, true, figure::FIRST_SCREEN);

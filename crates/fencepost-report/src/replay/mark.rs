@@ -19,7 +19,7 @@ pub(super) enum Lane {
     Service,
     Owner(usize),
     Resource,
-    /// Across all lanes, starting at the servers' lane.
+    /// No single lane: the text spans the whole width of the diagram.
     Across,
 }
 

@@ -110,7 +110,8 @@ impl Narrator<'_> {
         }
     }
 
-    /// The owner of a tenure that is described, if it thinks that it holds the lock at this event.
+    /// The tenure's owner, if it thinks that it holds the lock at this event. `None` for tenures that the text
+    /// leaves out.
     fn believer(&self, tenure: TenureId, index: usize) -> Option<OwnerId> {
         let belief = self.focus.timeline.believed_at(index).find(|belief| belief.tenure == tenure)?;
         self.focus.tenures.contains(&tenure).then_some(belief.owner)

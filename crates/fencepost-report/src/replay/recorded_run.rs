@@ -112,7 +112,7 @@ pub(crate) fn resource_name(cast: &Cast) -> &'static str {
     if cast.process_at(Site::Provider).is_some() { "resource, provider" } else { Site::Resource.name() }
 }
 
-/// The violated properties by event number.
+/// The short names of the violated properties, keyed by the number of the event that violates them.
 pub(crate) fn violations_by_event(run: &RecordedRun<'_>) -> BTreeMap<u64, Vec<&'static str>> {
     let mut flags: BTreeMap<u64, Vec<&'static str>> = BTreeMap::new();
     for (property, violation) in run.violations() {

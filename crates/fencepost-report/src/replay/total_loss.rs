@@ -56,7 +56,8 @@ fn sums(history: &[Event], change_of: &mut dyn FnMut(OpTag) -> i64) -> (i64, i64
     (made, last.values().sum())
 }
 
-/// The jobs that were done, with repetitions: those of the provider, or else the updates.
+/// Lists the completed jobs, including repeated ones. Jobs are calls to an external provider if the run has
+/// any, and otherwise updates of the resource.
 fn jobs(history: &[Event]) -> Vec<(LockId, u64)> {
     let at = |site| -> Vec<_> {
         let there = history.iter().filter_map(Event::accepted).filter(|(.., access)| access.site() == site);
@@ -66,7 +67,8 @@ fn jobs(history: &[Event]) -> Vec<(LockId, u64)> {
     if outside.is_empty() { at(Site::Resource) } else { outside }
 }
 
-/// A transfer lasts from an owner's acquire to its next release. Its first write is the debit.
+/// Says how much money vanished or appeared; `None` if the accounts balance. A transfer lasts from an owner's
+/// acquire to its next release, and its first write is the debit.
 fn money(history: &[Event]) -> Option<String> {
     let (mut open, mut transfer_of, mut debits) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
     for event in history {

@@ -66,7 +66,7 @@ pub(crate) fn rank(property: &str) -> Option<usize> {
     DAMAGE.iter().position(|(name, _)| *name == property)
 }
 
-/// The work that the lock protected, such as a payment, in the runs that broke this property.
+/// The kind of work, such as payments, in the runs that violated this property.
 pub(super) fn use_case(property: &PropertyTally) -> Option<UseCase> {
     property.standings.first()?.example.cast.use_case
 }

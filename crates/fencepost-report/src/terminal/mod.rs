@@ -31,7 +31,7 @@ pub struct SweepReport {
     scenarios: Vec<ScenarioTexts>,
     started: Option<Started>,
     rows: Vec<Row>,
-    /// The number of rows that have been printed.
+    /// The number of results in `rows` whose scenario is finished and printed.
     printed: usize,
     not_repeated: Vec<NotRepeated>,
 }

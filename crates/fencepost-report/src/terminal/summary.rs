@@ -9,7 +9,7 @@ use fencepost_explore::{
 };
 use fencepost_model::property_name;
 
-/// At most this many commands are proposed.
+/// The maximum number of `fencepost replay` commands to suggest.
 const MAX_SUGGESTIONS: usize = 3;
 
 /// Returns the totals, and commands that replay the most interesting cases.

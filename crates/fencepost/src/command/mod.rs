@@ -111,11 +111,12 @@ fn select(catalogue: &Catalogue, request: &RunRequest) -> Result<Selection, Refu
     Ok(selection)
 }
 
-/// Writes a failing run as a `scenario`, or as a JSON plan if no scenario file can express it. An error only prints
-/// a note, and gives `None`.
+/// Writes a failing run as a scenario file, or as a JSON plan if `scenario` is `None`. Returns the path, or
+/// prints a note and returns `None` if writing fails.
 fn save_run(folder: &Path, name: &str, scenario: Option<String>, plan: &Plan) -> Option<PathBuf> {
     let path = folder.join(format!("{name}.{}", if scenario.is_some() { "toml" } else { "json" }));
-    let text = scenario.unwrap_or_else(|| serde_json::to_string_pretty(plan).expect("a plan is data"));
+    let text = scenario
+        .unwrap_or_else(|| serde_json::to_string_pretty(plan).expect("a plan can be written as JSON"));
     let written = fs::create_dir_all(folder).and_then(|()| fs::write(&path, text));
     let note = |error| print_stderr(&format!("note: `{}` cannot be written: {error}\n", path.display()));
     written.map_err(note).ok().map(|()| path)

@@ -73,7 +73,7 @@ fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Re
 /// Converts the run to a history for other tools.
 fn exported(catalogue: &Catalogue, replayed: &Replayed, export: Export) -> String {
     let lock = &replayed.plan.variant.lock;
-    let system = catalogue.system(lock).expect("its lock has just been run");
+    let system = catalogue.system(lock).expect("the replayed lock is in the catalogue");
     let rules = Arc::new(Rules::of(&system.descriptor(), &replayed.plan));
     let downgrades = replayed.plan.workload.use_case() == Some(fencepost_model::UseCase::Downgrade);
     if rules.features.permits.is_some() || downgrades {

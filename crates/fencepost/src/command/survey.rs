@@ -99,7 +99,7 @@ impl SurveyArgs {
         };
         let (jobs, mut exit) = (threads(None), Exit::AsExpected);
         in_parallel(&chosen, jobs, stop, work, &mut |one| exit = exit.worst(one))
-            .expect("the work returns no error");
+            .expect("errors of single workers are turned into exit codes");
         if self.check.is_empty() {
             self.write_pages(&projects)?;
         }

@@ -31,7 +31,7 @@ fn store(plan: &Plan) -> io::Result<PathBuf> {
     let name = |n: usize| format!("{}-{}-lost-{n}.json", plan.case.scenario, plan.case.variant);
     let mut paths = (1..).map(|n| Path::new(FOUND).join(name(n)));
     let is_free = |path: &PathBuf| fs::read_to_string(path).map_or(true, |there| there == text);
-    let path = paths.find(is_free).expect("there is always a further number");
+    let path = paths.find(is_free).expect("the range of numbers is endless");
     fs::write(&path, text)?;
     Ok(path)
 }

@@ -1,7 +1,7 @@
 //! The time at which the user started the command. It stays the same when the supervisor restarts its child
 //! process.
 
-#[expect(clippy::disallowed_types, reason = "the time at which a person began, which no run sees")]
+#[expect(clippy::disallowed_types, reason = "wall time for the user; simulated runs never see it")]
 use std::time::SystemTime;
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -14,7 +14,7 @@ pub(crate) struct CommandStart {
 
 impl CommandStart {
     /// The current process and time.
-    #[expect(clippy::disallowed_types, reason = "the time at which a person began, which no run sees")]
+    #[expect(clippy::disallowed_types, reason = "wall time for the user; simulated runs never see it")]
     pub fn now() -> CommandStart {
         // Times before 1970 count as 1970.
         let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();

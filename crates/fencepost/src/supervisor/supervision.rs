@@ -162,7 +162,7 @@ impl Supervision {
 }
 
 /// Polls the active calls into the lock's code, and passes the first one that lasts too long to `hung`.
-#[expect(clippy::disallowed_methods, reason = "wall time is what is watched, outside of every run")]
+#[expect(clippy::disallowed_methods, reason = "hangs are measured in wall time, outside simulated runs")]
 fn watch_for_hang<T>(calls: impl Fn() -> Vec<T>, is_same: fn(&T, &T) -> bool, hung: impl Fn(T)) {
     let mut seen: Vec<(T, u32)> = Vec::new();
     loop {

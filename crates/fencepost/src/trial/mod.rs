@@ -168,7 +168,8 @@ impl Trial {
         };
         let scenario = self.scenario(catalogue)?;
         let name = &self.external.name;
-        let selection = Selection::of(scenario.clone(), name).expect("the guest was let in");
+        let selection =
+            Selection::of(scenario.clone(), name).expect("the lock was added to the scenario as a variant");
         let runtime = Runtime::best();
         let options = SweepOptions { seeds: self.seeds, jobs: self.jobs, runtime, ..SweepOptions::default() };
         if self.seeds.is_some_and(|seeds| seeds.count() == 0) {
@@ -181,7 +182,7 @@ impl Trial {
             }
             table.handle_event(event);
         });
-        let row = rows.pop().expect("one variant is one row");
+        let row = rows.pop().expect("the selected variant has a result");
         let example = first_surprising_seed(&row).map(|seed| {
             let called = format!("{}/{name}@{seed}", scenario.id);
             let plan = scenario.plan(name, seed);

@@ -76,13 +76,13 @@ mod tests {
     fn what_is_in_the_binary_is_named_and_what_is_not_is_not() {
         let root = crate::root();
         let text =
-            collect_licences(&[(root.join("Cargo.toml"), "fencepost")]).expect("cargo knows its crates");
+            collect_licences(&[(root.join("Cargo.toml"), "fencepost")]).expect("`cargo metadata` succeeds");
         for inside in ["\nclap 4", "\nserde 1", "\nraft 0", "\nmadsim 0"] {
             assert!(text.contains(inside), "{inside}");
         }
         for outside in ["\ncriterion ", "\nsnapbox ", "\nfencepost-model "] {
             assert!(!text.contains(outside), "{outside}");
         }
-        assert!(text.contains("Permission is hereby granted"), "the texts stand in it");
+        assert!(text.contains("Permission is hereby granted"), "the licence texts are included");
     }
 }

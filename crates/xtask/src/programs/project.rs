@@ -159,7 +159,7 @@ mod tests {
         assert_eq!(installed_after("true"), (true, 1));
         assert_eq!(installed_after("true"), (true, 1));
         assert_eq!(installed_after("exit 3"), (false, 2));
-        assert_eq!(installed_after("true"), (true, 3), "the failure before may have left half of it");
+        assert_eq!(installed_after("true"), (true, 3), "a failed installation is repeated");
     }
 
     #[test]

@@ -36,6 +36,7 @@ impl PlotAxis {
         PlotAxis::log(from_us, to_us, label)
     }
 
+    /// The number of labelled marks.
     pub fn count(&self) -> usize {
         self.marks.len()
     }

@@ -19,7 +19,8 @@ pub type DrawResult = Result<(), Box<dyn std::error::Error>>;
 pub fn render(size: (u32, u32), name: &str, draw: impl FnOnce(&PlotArea<'_>) -> DrawResult) -> String {
     let mut svg = String::new();
     // The backend finishes the document when it is dropped.
-    draw(&SVGBackend::with_string(&mut svg, size).into_drawing_area()).expect("a string takes everything");
+    draw(&SVGBackend::with_string(&mut svg, size).into_drawing_area())
+        .expect("drawing into a string cannot fail");
     adapt_to_page(&svg, name)
 }
 

@@ -9,7 +9,7 @@ use fencepost_explore::exact_interval;
 use fencepost_model::{SettingValue, property_name};
 use maud::{Markup, html};
 
-/// Pauses are grouped into intervals of this length, in leases.
+/// The width of a histogram bin for pause lengths, as a multiple of the lease.
 const BIN_WIDTH: f64 = 0.375;
 /// The longest pause that the plot shows, as a multiple of the lease.
 const LONGEST: f64 = 3.0;

@@ -9,6 +9,7 @@ use crate::page::plot::{Curve, Panel, PlotAxis, bar, range};
 use fencepost_check::measure::{Bereft, Death, TimeShares};
 use maud::{Markup, PreEscaped, html};
 
+/// The crashes that get a table: who is hit, how, the heading, and a note after it.
 const CRASH_KINDS: [(Bereft, Death, &str, &str); 5] = [
     (Bereft::Holder, Death::Kill, "The holder's process is killed", "its connections close at once"),
     (Bereft::Holder, Death::PowerCut, "The holder's machine loses power", "its connections stay open"),
@@ -80,8 +81,9 @@ fn recoveries(
     })
 }
 
-/// The width of a time bucket in the plot, in milliseconds. `FROM` and `TO` are relative to the crash.
+/// The width of one time bucket in the plot of grants around a crash.
 const BUCKET_MS: i64 = 250;
+/// The plot's start and end, relative to the crash.
 const FROM_MS: i64 = -2_000;
 const TO_MS: i64 = 8_000;
 

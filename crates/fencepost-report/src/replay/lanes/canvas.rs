@@ -42,7 +42,10 @@ impl LaneColumns {
             widths[last] = widths[last].max(mark.answer.as_deref().map_or(0, length));
         }
         while START + widths.iter().sum::<usize>() > width {
-            let widest = widths.iter_mut().max_by_key(|width| **width).expect("there are lanes");
+            let widest = widths
+                .iter_mut()
+                .max_by_key(|width| **width)
+                .expect("the servers and the resource always have a lane");
             if *widest <= NARROWEST {
                 break;
             }

@@ -44,9 +44,8 @@ impl LocalClock {
     }
 }
 
-/// Returns the clocks that differ most from true time, and the largest error of all others. Each of
-/// `rows` is an index into the history, with the time of the row. Only events before that index
-/// have taken effect on the clocks.
+/// Returns the clocks that differ most from true time, and the largest error of all others. `rows` holds
+/// for each diagram row the number of events that have happened so far, and its time.
 pub(super) fn clocks(
     run: &RecordedRun<'_>,
     focus: &Focus,

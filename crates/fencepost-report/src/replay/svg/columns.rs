@@ -5,7 +5,7 @@ use crate::replay::mark::Lane;
 
 /// Free space on all sides.
 pub(super) const MARGIN: i64 = 14;
-/// Width of a picture, unless it needs more.
+/// Width of a picture whose contents need no more room.
 const DEFAULT_WIDTH: i64 = 1_000;
 /// Width of the column that shows the simulator's true time.
 const TIME_WIDTH: i64 = 84;
@@ -25,7 +25,7 @@ pub(super) const LINKS: i64 = 26;
 
 /// Width of a picture for a phone.
 const NARROW: i64 = 318;
-/// The same as [`LINKS`] in a picture for a phone.
+/// Distance from the line of the resource to the text column, in a picture for a phone.
 const NARROW_LINKS: i64 = 20;
 
 /// Minimum and maximum widths of texts.
@@ -39,7 +39,7 @@ pub(super) struct ColumnLayout {
     pub width: i64,
     /// Whether this is the phone layout: bars close together, with a single text column to their right.
     pub is_narrow: bool,
-    /// Start of the clock columns.
+    /// The left edge of the columns with readings of local clocks.
     clocks: i64,
     service: i64,
     service_text: (i64, i64),

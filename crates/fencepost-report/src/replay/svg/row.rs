@@ -152,7 +152,7 @@ fn of_events(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Vec<Row
     rows
 }
 
-/// Adds a row for a deadline that passes unnoticed, because its owner is stopped or ignores it.
+/// Returns an entry for a deadline that passes unnoticed, because its owner is stopped or ignores it.
 fn deadline(run: &RecordedRun<'_>, focus: &Focus, index: usize, every_event: bool) -> Option<Mark> {
     let EventKind::Client(ClientEvent::DeadlineReached { tenure }) = &run.history[index].kind else {
         return None;
@@ -185,7 +185,7 @@ fn with_token(event: &Event, answer: String) -> String {
     }
 }
 
-/// Adds rows for the times at which slow operations were sent.
+/// Returns extra rows for the times at which slow operations were sent.
 fn departures(run: &RecordedRun<'_>, focus: &Focus, rows: &[Row]) -> Vec<Row> {
     let began = |row: &Row| {
         let DelayedOperation { owner, tenure, access, sent } = row.delayed_operation(run)?;
@@ -195,7 +195,7 @@ fn departures(run: &RecordedRun<'_>, focus: &Focus, rows: &[Row]) -> Vec<Row> {
     rows.iter().filter_map(began).collect()
 }
 
-/// Adds rows for violations at times without an event, such as an exceeded time limit.
+/// Returns extra rows for violations at times without an event, such as an exceeded time limit.
 fn time_limit_rows(run: &RecordedRun<'_>, rows: &[Row]) -> Vec<Row> {
     let mut missing: Vec<Row> = Vec::new();
     for report in &run.judgement.properties {

@@ -40,17 +40,17 @@ pub(super) struct Scale {
 }
 
 impl Scale {
-    /// Places rows below `top`. `most` is the maximum extra distance for the time between two rows;
-    /// longer periods are cut out.
+    /// Places rows below `top`. The time between two rows adds at most `max_gap` pixels; longer periods are cut
+    /// out.
     pub fn new(
         rows: &[Row],
         columns: &ColumnLayout,
-        (top, most): (i64, i64),
+        (top, max_gap): (i64, i64),
         flag_lines: impl Fn(&Row) -> usize,
     ) -> Scale {
-        let unit = unit(rows, most);
+        let unit = unit(rows, max_gap);
         let lanes = columns.lanes();
-        // The lowest occupied position in each lane, and last in the column for violations.
+        // For each lane, the vertical position where its last text ends. One extra entry is for the violations.
         let mut floors = vec![top; lanes.len() + 1];
         let lowest = |floors: &[i64]| floors.iter().copied().max().unwrap_or(top);
         let by_event = rows.iter().enumerate().filter_map(|(index, row)| Some((row.event?, index))).collect();
@@ -59,7 +59,7 @@ impl Scale {
         for (index, row) in rows.iter().enumerate() {
             let passed = if index == 0 { Span::ZERO } else { row.at.since(rows[index - 1].at) };
             let room = i64::try_from(passed.as_nanos() / unit).unwrap_or(i64::MAX);
-            if room > most || row.left_out > 0 {
+            if room > max_gap || row.left_out > 0 {
                 let lowest = lowest(&floors).max(y + 10);
                 scale.time_gaps.push(TimeGap {
                     y: lowest + GAP_HEIGHT / 2,
@@ -145,14 +145,14 @@ fn touched(row: &Row, lanes: &[Lane]) -> Vec<usize> {
 
 /// Chooses the scale in nanoseconds per pixel, as 1, 2 or 5 times a power of ten. It is the finest scale that
 /// cuts out few periods and adds little height.
-fn unit(rows: &[Row], most: i64) -> u64 {
+fn unit(rows: &[Row], max_gap: i64) -> u64 {
     let gaps: Vec<u64> = rows.windows(2).map(|pair| pair[1].at.since(pair[0].at).as_nanos()).collect();
-    let most = most as u64;
-    let room = ROW as u64 * rows.len() as u64 * most / 40;
+    let max_gap = max_gap as u64;
+    let room = ROW as u64 * rows.len() as u64 * max_gap / 40;
     let time_gaps = (rows.len() / 10).max(2);
     let fits = |unit: &u64| {
-        let needed: u64 = gaps.iter().map(|gap| (gap / unit).min(most)).sum();
-        needed <= room && gaps.iter().filter(|gap| **gap / unit > most).count() <= time_gaps
+        let needed: u64 = gaps.iter().map(|gap| (gap / unit).min(max_gap)).sum();
+        needed <= room && gaps.iter().filter(|gap| **gap / unit > max_gap).count() <= time_gaps
     };
     let units = (3..18).flat_map(|zeros| [1, 2, 5].map(|digit| digit * 10_u64.pow(zeros)));
     units.into_iter().find(fits).unwrap_or(u64::MAX)

@@ -23,7 +23,7 @@ impl PlacedText {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct TextStyle {
-    /// Class in the style sheet.
+    /// The CSS class in `style.css`.
     pub class: &'static str,
     pub size: i64,
     pub bold: bool,
@@ -111,7 +111,7 @@ impl SvgWriter {
     }
 
     pub fn hatched(&mut self, area: Rectangle, hatching: Hatching, title: &str) {
-        // `@` is replaced by the name of the picture when it is finished.
+        // `@` is a placeholder for the picture's name, which keeps pattern ids unique on a page.
         self.element("rect", &format!("{} fill=\"url(#@-{})\"", rectangle(area), hatching.id), "stop", title);
     }
 

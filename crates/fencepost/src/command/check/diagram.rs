@@ -30,7 +30,7 @@ impl ConvertedRun {
     }
 }
 
-/// Draws the diagram as text. `None` if the counter-example does not involve tenures.
+/// Draws a counter-example as text. `None` if it is not about who held the lock.
 pub(super) fn lanes(checked: &Checked, row: &PropertyVerdict, width: usize) -> Option<String> {
     Some(convert_example(checked, row)?.diagram().lanes(width))
 }
@@ -153,7 +153,7 @@ fn event_kind(event: &CitedEvent, tenure: TenureId, owners: &[HistoryOwnerId]) -
     })
 }
 
-/// The violation to mark, at the last event that begins a tenure or is a stale write.
+/// Builds the violation to mark in the diagram. It is placed at the last grant or stale write.
 fn violation(example: &CounterExample, tenures: &[TenureId], owners: &[HistoryOwnerId]) -> Option<Violation> {
     let changes = |action| matches!(action, Action::GuardedWrite | Action::Charge);
     let is_stale_write = matches!(example.story, ViolationKind::StaleWrite);

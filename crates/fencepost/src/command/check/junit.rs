@@ -16,7 +16,7 @@ pub(super) fn document(checked: &Checked) -> String {
             }
             HistoryVerdict::NotOffered => (TestCaseStatus::skipped(), "not offered".to_owned()),
         };
-        // A passed test ignores its message.
+        // For a passed test, `quick_junit` writes no message.
         status.set_message(message);
         if let Some(example) = row.opinion.example() {
             status.set_description(events::list(checked, example));

@@ -57,7 +57,7 @@ impl Category {
     /// Looks up a category by its singular name.
     pub fn named(name: &str) -> Category {
         let known = Category::ALL.iter().find(|(_, one, _)| *one == name);
-        known.unwrap_or_else(|| panic!("no family of terms is called `{name}`")).0
+        known.unwrap_or_else(|| panic!("no category of terms is called `{name}`")).0
     }
 
     fn singular(self) -> &'static str {

@@ -195,7 +195,7 @@ mod tests {
         for (path, _) in FILES {
             assert!(place.join(path).is_file(), "{path}");
         }
-        let refused = new(&catalogue, "mine", Some(&place), None).expect_err("it is there already");
+        let refused = new(&catalogue, "mine", Some(&place), None).expect_err("the folder exists");
         assert!(refused.to_string().contains("nothing is overwritten"), "{refused}");
         let nowhere = new(&catalogue, "mine", Some(&place.join("x")), Some(&place)).expect_err("no checkout");
         assert!(nowhere.to_string().contains("is no checkout of fencepost"), "{nowhere}");

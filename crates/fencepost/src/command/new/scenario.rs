@@ -60,9 +60,9 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("mine.toml");
         new("mine", Some(&path)).expect("a new file");
-        let refused = new("mine", Some(&path)).expect_err("it is there already").render(false);
+        let refused = new("mine", Some(&path)).expect_err("the file exists").render(false);
         assert!(refused.contains("nothing is overwritten"), "{refused}");
-        assert!(fs::read_to_string(&path).expect("the first one").contains(TEMPLATE));
+        assert!(fs::read_to_string(&path).expect("the first file is kept").contains(TEMPLATE));
     }
 
     #[test]

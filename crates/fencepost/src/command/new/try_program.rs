@@ -33,10 +33,10 @@ mod tests {
 
     #[test]
     fn the_file_to_start_from_is_right_and_so_is_what_it_leaves_out() {
-        let options: Options = toml::from_str(TEMPLATE).expect("it is right");
+        let options: Options = toml::from_str(TEMPLATE).expect("the file is valid");
         assert_eq!(options.copies, Some(2));
         let typed = ["sh", "-c", r#"echo "it's" \ here"#].map(str::to_owned);
-        let options: Options = toml::from_str(&text(&typed)).expect("it is right");
+        let options: Options = toml::from_str(&text(&typed)).expect("the file is valid");
         assert_eq!(options.program, typed);
         let uncommented =
             |line: &'static str| line.strip_prefix("# ").filter(|rest| rest.contains(" = ")).unwrap_or(line);

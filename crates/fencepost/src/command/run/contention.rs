@@ -32,7 +32,7 @@ pub(super) fn monitored(selection: &Selection, rows: &[Row]) -> Vec<MonitoredLoc
     locks.collect()
 }
 
-/// A crowd is left out if its run is expected to take more seconds than this.
+/// A number of clients is skipped if its run is expected to take more seconds than this.
 const LONGEST_RUN: f64 = 60.0;
 
 /// Fails before anything is run if the page cannot be written.
@@ -80,7 +80,8 @@ pub(super) fn write_page(
     Ok(if stop.is_raised() { Exit::Stopped } else { Exit::AsExpected })
 }
 
-/// Extrapolates from the last two runs. Three times the clients cost between 3 and 27 times as much.
+/// Estimates the next run's seconds from the last two. It has three times the clients, which takes between 3
+/// and 27 times as long.
 fn next_duration([before, last]: [f64; 2]) -> f64 {
     last * (last / before.max(0.1)).clamp(3.0, 27.0)
 }

@@ -10,7 +10,8 @@ use fencepost_explore::{Catalogue, Opinion, Refused};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept, parse};
 use std::path::Path;
 
-/// Updates the files, prints a note for each result that is not accepted, and judges again.
+/// Writes new expectations into the scenario files and updates `rows` to match. Prints a note for each result
+/// that cannot be accepted.
 pub(super) fn accept_all(catalogue: &Catalogue, rows: &mut [StoredRow], weaker: bool) -> Result<(), Refused> {
     for rows in rows.chunk_by_mut(|one, next| one.head.scenario == next.head.scenario) {
         let changes: Vec<ExpectationChange> = rows.iter().flat_map(|row| changes(row, weaker)).collect();

@@ -25,7 +25,7 @@ pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervisi
     prepare(catalogue, args, supervision)?.execute(catalogue, supervision)
 }
 
-/// Everything that is prepared before the first run.
+/// The checked options and selected scenarios of `fencepost run`.
 struct PreparedRun {
     args: RunArgs,
     selection: Selection,

@@ -55,7 +55,7 @@ struct TryCommand<'a> {
     stop: &'a StopFlag,
     watch: Stopwatch,
     line: ProgressLine,
-    /// The finding whose story was printed during the search.
+    /// The first finding, which was printed in full while the search was still running.
     shown: Option<Found>,
     /// Contention metrics summed over all runs with faults. Collected only on request.
     contention: ContentionMetrics,
@@ -109,7 +109,7 @@ impl<'a> TryCommand<'a> {
         self.test.args.format != TryFormat::Json
     }
 
-    /// Runs once with these faults, and prints the whole story.
+    /// Runs once with these faults, and prints every step of the run.
     fn run_once(&mut self, faults: &[PlacedFault]) -> Result<Exit, Refused> {
         let search = &self.test.search;
         let attempt = if faults.is_empty() {

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 /// Pairs of request and reply that are drawn only if the request actually acquires or releases the lock.
 const POLLING_PAIRS: [(&str, &str); 2] = [("acquire", "acquire-reply"), ("release", "release-reply")];
 
-/// A message on its way.
+/// A message between two processes, with the times at which it was sent and delivered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Message {
     pub source: ProcessId,

@@ -17,15 +17,15 @@ use flights::Message;
 use notes::{Bar, Note};
 use rows::{RowContent, Rows};
 
-/// At most this many owners are shown, each by the line of its client.
+/// The maximum number of owners whose client process gets a vertical line.
 const MAX_OWNERS: usize = 4;
 /// Vertical position at which the lines begin.
 const TOP: i64 = 108;
 /// Width of the column with times.
 const TIMES: i64 = 78;
-/// Minimum and maximum distance between lines.
+/// Minimum and maximum distance in pixels between the vertical lines of two processes.
 const SPACING: (i64, i64) = (128, 230);
-/// Width of a picture, unless it needs more.
+/// Width in pixels of a picture whose contents need no more room.
 const DEFAULT_WIDTH: i64 = 1_000;
 
 struct Diagram<'a> {
@@ -82,7 +82,7 @@ impl Diagram<'_> {
     fn lines(&self, svg: &mut SvgWriter) {
         let bottom = self.rows.bottom;
         for process in &self.columns {
-            let x = self.x(*process).expect("it has a line");
+            let x = self.x(*process).expect("every column has a position");
             svg.path(&format!("M{x}.5 {}V{bottom}", TOP - 8), "guide", "");
         }
         for bar in &self.bars {
@@ -176,7 +176,7 @@ impl Diagram<'_> {
         );
         svg.text(MARGIN + TIMES - 14, TOP - 40, TextStyle::HEADING, Anchor::End, "time");
         for process in &self.columns {
-            let x = self.x(*process).expect("it has a line");
+            let x = self.x(*process).expect("every column has a position");
             let name = clipped(TextStyle::HEADING, self.run.cast.process(*process), self.spacing - 14);
             svg.text(x - 6, TOP - 40, TextStyle::HEADING, Anchor::Start, &name);
             let role = match self.run.cast.processes[process.index()].role {

@@ -7,7 +7,7 @@ use fencepost_model::{Instant, Span};
 
 /// Distance between rows in pixels.
 const ROW: i64 = 22;
-/// Distance between a row and an arrival after it.
+/// The height in pixels of a row in which a message arrives. It is lower, because it has no text.
 const ARRIVAL: i64 = 12;
 /// Gaps longer than this are labelled with their duration.
 const GAP: Span = Span::from_millis(100);
@@ -19,7 +19,7 @@ const BEFORE: usize = 80;
 const AFTER: usize = 40;
 
 pub(super) enum RowContent {
-    /// One process sends these messages, all with the same name.
+    /// A process sends one message to one or more receivers. Holds an index into the messages for each.
     Departure(Vec<usize>),
     Arrival,
     /// A label, as an index into the notes.
