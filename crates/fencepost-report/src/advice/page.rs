@@ -138,9 +138,8 @@ fn story(advised: &AdviceResult, replayed: &Replayed, path: &str) -> Markup {
 fn derivation(advised: &AdviceResult) -> Markup {
     html! {
         p {
-            "Each figure was found in two ways: by a formula, and by a search that put the fault at every place of \
-             an ordinary "
-            "run (" (crate::formatting::counted(advised.runs, "run")) "). "
+            "Each figure was found in two ways: by a formula, and by a search that put the fault at every place of "
+            "an ordinary run (" (crate::formatting::counted(advised.runs, "run")) "). "
             @if advised.disagreements().next().is_none() { "They agree." }
             @else { "Where they differ, the worse value counts." }
         }
@@ -183,9 +182,8 @@ fn modelled(advice: &Advice, advised: &AdviceResult) -> Markup {
     let descriptor = &advice.variant.descriptor;
     html! {
         p {
-            "The lock and its servers are models, with your settings. This page is about these settings, not about \
-             bugs in the "
-            "code of a library. The lock is " (usage(advice, advised)) "."
+            "The lock and its servers are models, with your settings. This page is about these settings, not about "
+            "bugs in the code of a library. The lock is " (usage(advice, advised)) "."
             @for assumed in advised.calm.assumed.iter().chain(&log_summaries(advice)) { " " (format::capitalised(assumed)) "." }
         }
         dl.words {

@@ -71,9 +71,8 @@ pub(crate) fn story(story: &[Moment]) -> Markup {
 fn cure(found: &Found) -> Markup {
     html! {
         p {
-            "A fencing token: the lock hands out a number with each grant, and the store refuses a write whose \
-             number is "
-            "smaller than the largest that it has seen."
+            "A fencing token: the lock hands out a number with each grant, and the store refuses a write whose "
+            "number is smaller than the largest that it has seen."
         }
         @if let Some(topic) = found.cure { pre { "fencepost explain " (topic) } }
     }

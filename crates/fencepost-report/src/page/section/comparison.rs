@@ -21,9 +21,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let syncs = most(|one| one.cost.map_or(0.0, |cost| cost.syncs));
     Some(html! {
         p {
-            "Measured in the scenario " code { (calm) } ". The messages include four between the client and the "
-            "data that the "
-            "lock protects. The wait includes the time in which other clients hold the lock."
+            "Measured in the scenario " code { (calm) } ". The messages include four between the client and the data "
+            "that the lock protects. The wait includes the time in which other clients hold the lock."
         }
         div.scroll { table {
             thead { tr {

@@ -38,9 +38,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         } }
         @if !report.contest.is_empty() {
             p.note {
-                "With the same seed, every lock meets the same clients and the same faults at the same times. Costs \
-                 and waiting "
-                "times are compared only over seeds with which the faults hit every lock."
+                "With the same seed, every lock meets the same clients and the same faults at the same times. Costs "
+                "and waiting times are compared only over seeds with which the faults hit every lock."
             }
         }
     })

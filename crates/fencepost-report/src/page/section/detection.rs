@@ -13,9 +13,9 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         longest.into_iter().flatten().map(|column| column.strategy.as_str()).collect();
     Some(html! {
         p {
-            "Each lock has bugs that can be switched on. The search has to find them, and must not report anything \
-             for the same "
-            "lock without the bug. " strong { (caught) " of " (all) " were found" } ", with " (alarms(results)) ". Each search "
+            "Each lock has bugs that can be switched on. The search has to find them, and must not report anything "
+            "for the same lock without the "
+            "bug. " strong { (caught) " of " (all) " were found" } ", with " (alarms(results)) ". Each search "
             "was started " (counted(results.head.starts, "time")) " on " (counted(results.head.jobs, "thread")) ", and gave up after "
             (thousands(results.head.most_runs)) " runs or " (time(results.head.most_millis * 1_000)) "."
         }

@@ -31,9 +31,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     Some(html! {
         @if groups.is_empty() { p { "There were no expected failures." } }
         @else {
-            p { "Each kind of failure, with the assumption that did not hold, and one run that shows it. The \
-                 scenarios expect "
-                "these failures: no lock promises to prevent them." }
+            p { "Each kind of failure, with the assumption that did not hold, and one run that shows it. The "
+                "scenarios expect these failures: no lock promises to prevent them." }
         }
         @for (key @ (_, property, assumptions), group) in &groups {
             @let is_drawn = drawn.clone().any(|one| one == key);

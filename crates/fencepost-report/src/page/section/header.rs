@@ -100,9 +100,8 @@ fn external_work_card() -> Markup {
             h2 { (EXTERNAL_WORK) }
             p.pick { "No lock is enough" }
             p {
-                "A holder can die after the call and before it has noted that. The next one calls again, and the \
-                 customer "
-                "is charged twice. Send a key that stays the same for each job:"
+                "A holder can die after the call and before it has noted that. The next one calls again, and the "
+                "customer is charged twice. Send a key that stays the same for each job:"
             }
             pre { "POST /charges\nIdempotency-Key: order-4711" }
             p.about { "Store the key before the first call. If the other side takes no keys, ask it what it has \

@@ -14,9 +14,9 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     }
     Some(html! {
         p {
-            "The share of clients that got the lock within a time. The time includes waiting for other clients that \
-             hold it. "
-            "Solid lines: without faults. Dashed lines: during a fault. Clients that never got the lock are left out."
+            "The share of clients that got the lock within a time. The time includes waiting for other clients that "
+            "hold it. Solid lines: without faults. Dashed lines: during a fault. Clients that never got the lock are "
+            "left out."
         }
         div.panels { @for (lock, members) in contest.by_lock() { (curves(contest, lock, &members)) } }
         (contention_scenarios(contest))

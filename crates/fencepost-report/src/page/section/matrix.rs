@@ -20,9 +20,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         }
         @if !report.contest.is_empty() { (causes(&report.records)) }
         p.note {
-            "For each scenario, the number of runs in which a property was violated. A dot means never; a dash, \
-             that the lock "
-            "has no such feature. " strong.bad { "Unexpected violations have an exclamation mark." }
+            "For each scenario, the number of runs in which a property was violated. A dot means never; a dash, that "
+            "the lock has no such feature. " strong.bad { "Unexpected violations have an exclamation mark." }
         }
         @for scenario in &report.loaded.head.scenarios { (scenario_table(report, scenario)) }
     })

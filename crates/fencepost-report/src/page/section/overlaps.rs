@@ -31,9 +31,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         .collect();
     Some(html! {
         p {
-            "How long two clients held the lock at the same time, in the scenarios with faults. The bar reaches \
-             from the 10th "
-            "to the 90th percentile, on a logarithmic scale from 0.1 ms to 100 s."
+            "How long two clients held the lock at the same time, in the scenarios with faults. The bar reaches from "
+            "the 10th to the 90th percentile, on a logarithmic scale from 0.1 ms to 100 s."
         }
         @for (title, of) in kinds {
             @let rows = contest.contestants.iter().filter_map(|one| lengths(report, one, of)).collect::<Vec<_>>();
@@ -52,9 +51,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         h3 { "Late writes" }
         @if stale.is_empty() { p { "None were accepted." } }
         @else {
-            p { "Writes that were accepted from a client that had lost the lock, after the next holder had read or \
-                 written. A "
-                "store that checks tokens refuses them." }
+            p { "Writes that were accepted from a client that had lost the lock, after the next holder had read or "
+                "written. A store that checks tokens refuses them." }
             div.scroll { table.narrow {
                 thead { tr { (headings(&["lock", "late writes"])) } }
                 tbody { @for (name, writes) in stale { tr { th scope="row" { (name) } td { (thousands(writes)) } } } }

@@ -27,11 +27,9 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     };
     Some(html! {
         p {
-            "In " code { (scenario) } " a holder is paused once in each run. The curves show the share of runs that \
-                                       failed, "
-            "by the length of the pause in leases; the vertical lines are 95 % confidence intervals. Locks without \
-             a lease "
-            "are left out."
+            "In " code { (scenario) } " a holder is paused once in each run. The curves show the share of runs that "
+            "failed, by the length of the pause in leases; the vertical lines are 95 % confidence intervals. Locks "
+            "without a lease are left out."
         }
         h3 { "Two clients thought that they held the lock" }
         div.panels { @for panel in rows(&[property_name::EXCLUSIVE_BELIEF], false) { (panel) } }

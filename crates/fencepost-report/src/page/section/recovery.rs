@@ -31,11 +31,10 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     }
     Some(html! {
         p {
-            "The time from a crash until the next client gets the lock. If its holder is dead, the lock stays taken \
-             until the "
-            "lease ends (the setting " code { "ttl" } "). " em { "Not in time" } " means that nobody got it before "
-            "the run ended, "
-            "at least six seconds later."
+            "The time from a crash until the next client gets the lock. If its holder is dead, the lock stays taken "
+            "until the lease ends (the "
+            "setting " code { "ttl" } "). " em { "Not in time" } " means that nobody got it before "
+            "the run ended, at least six seconds later."
         }
         @for table in tables { (table) }
         (availability(contest))
@@ -95,9 +94,8 @@ fn availability(contest: &Contest<'_>) -> Markup {
     html! {
         @if !panels.is_empty() {
             h3 { "While a server is down" }
-            p { "How often the lock was granted around the crash of a server, compared with before. The server is \
-                 down in the "
-                "hatched area." }
+            p { "How often the lock was granted around the crash of a server, compared with before. The server is "
+                "down in the hatched area." }
             div.panels { @for panel in panels { (panel) } }
         }
     }

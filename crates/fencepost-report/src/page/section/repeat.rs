@@ -16,9 +16,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         pre { (head.asked.command()) }
         p {
             "fencepost " (head.version) ", " (head.runtime) " runtime, started " (head.started) ". The same "
-            "scenarios and seeds "
-            "give "
-            "the same runs on any machine, with any number of threads. "
+            "scenarios and seeds give the same runs on any machine, with any number of threads. "
             @if repeated > 0 { (thousands(repeated)) " runs were repeated to check that." }
         }
         details {

@@ -62,8 +62,7 @@ fn explanation(row: &StoredRow, property: &StoredProperty) -> Markup {
             Opinion::NeverBroke => { "the scenario expects " code { (name) } " to be violated, but in " (runs) " it never was." },
             Opinion::BrokeInsideClaims => {
                 code { (name) } " was violated in " (property.broken) " of " (runs) ", at least once although "
-                "everything that the "
-                "lock assumes was true."
+                "everything that the lock assumes was true."
             },
             Opinion::CheckerPanicked => { "the checker of " code { (name) } " panicked. That is a bug in fencepost." },
             _ => { code { (name) } " was violated in " (property.broken) " of " (runs) ", which the scenario does "
