@@ -4,8 +4,8 @@ use crate::formatting::{counted, thousands};
 use crate::paint::{BAD, GOOD, HEAD, MUTED, next_commands, paint};
 use fencepost_explore::store::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety};
 
-/// At most this many cases are proposed for a replay.
-const PROPOSED: usize = 3;
+/// The maximum number of `fencepost replay` commands to suggest.
+const MAX_SUGGESTIONS: usize = 3;
 
 /// Lists the changes since an older run, for the terminal. `baseline` is the name of that run.
 pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
@@ -13,14 +13,13 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
     for change in &comparison.changes {
         text += &line(change);
     }
-    let names = |rows: &[String]| rows.join(", ");
     let message = [
         (&comparison.gone, "not in this run"),
         (&comparison.new, "not in that run"),
         (&comparison.edited, "edited since"),
     ];
     for (rows, word) in message.iter().filter(|(rows, _)| !rows.is_empty()) {
-        text += &paint(MUTED, format!("  {word}: {}\n", names(rows)));
+        text += &paint(MUTED, format!("  {word}: {}\n", rows.join(", ")));
     }
     let worse = comparison.worse().count() as u64;
     if comparison.changes.is_empty() {
@@ -31,27 +30,22 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
         let noun = if worse == 1 { "safety property" } else { "safety properties" };
         text += &format!("  {}\n", paint(BAD, format!("{} {noun} got worse", thousands(worse))));
     }
-    let cases = comparison.worse().filter_map(|change| change.case.as_ref()).take(PROPOSED);
+    let cases = comparison.worse().filter_map(|change| change.case.as_ref()).take(MAX_SUGGESTIONS);
     text + &next_commands(5, cases.map(|case| format!("fencepost replay {case}")))
 }
 
 /// Describes a change: `held before, broke now inside the claims (0 of 9 runs before, …)`.
 pub fn change_in_words(change: &PropertyChange) -> String {
     let [(was, of), (is, of_now)] = change.counts;
-    let counts = format!(
-        "{} of {} before, {} of {} now",
-        thousands(was),
-        counted(of, "run"),
-        thousands(is),
-        thousands(of_now)
-    );
+    let before = format!("{} of {}", thousands(was), counted(of, "run"));
+    let counts = format!("{before} before, {} of {} now", thousands(is), thousands(of_now));
     match change.kind {
         ChangeKind::Worse(before, now) | ChangeKind::Better(before, now) => {
-            format!("{}, {} ({counts})", step(before, "before"), step(now, "now"))
+            format!("{}, {} ({counts})", level_text(before, "before"), level_text(now, "now"))
         }
         ChangeKind::Uncovered(before, now) => {
             let seeds = "by a seed that was not run before";
-            format!("{}, {} {seeds} ({counts})", step(before, "before"), step(now, "now"))
+            format!("{}, {} {seeds} ({counts})", level_text(before, "before"), level_text(now, "now"))
         }
         ChangeKind::Moved => counts,
     }
@@ -70,8 +64,8 @@ fn line(change: &PropertyChange) -> String {
     format!("{word}  {scenario}/{variant}  {property}: {}\n", change_in_words(change))
 }
 
-fn step(step: BreakLevel, when: &str) -> String {
-    match step {
+fn level_text(level: BreakLevel, when: &str) -> String {
+    match level {
         BreakLevel::Held => format!("held {when}"),
         BreakLevel::Outside => format!("broke {when} outside the claims"),
         BreakLevel::Inside => format!("broke {when} inside the claims"),

@@ -3,7 +3,7 @@
 use fencepost_model::Span;
 
 /// Shortens the name of a property for narrow columns: `belief` for `exclusive-belief`.
-pub(crate) fn short(property: &str) -> &str {
+pub(crate) fn short_name(property: &str) -> &str {
     let property = property.strip_prefix("exclusive-").unwrap_or(property);
     property.strip_prefix("no-").unwrap_or(property)
 }
@@ -12,8 +12,8 @@ pub(crate) fn short(property: &str) -> &str {
 pub(crate) fn thousands(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();
-    for (place, digit) in digits.chars().enumerate() {
-        if place > 0 && (digits.len() - place).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             text.push(' ');
         }
         text.push(digit);
@@ -27,9 +27,18 @@ pub(crate) fn counted(number: u64, noun: &str) -> String {
     format!("{} {noun}{plural}", thousands(number))
 }
 
-/// Joins words as in a sentence: `a, b and c` if `conjunction` is `and`.
-pub(crate) fn listed(words: &[impl AsRef<str>], conjunction: &str) -> String {
-    let words: Vec<&str> = words.iter().map(AsRef::as_ref).collect();
+/// Joins words as in a sentence: `a`, `a and b`, `a, b and c`.
+pub fn list(words: impl IntoIterator<Item: ToString>) -> String {
+    joined(words, "and")
+}
+
+/// Joins alternatives: `a`, `a or b`, `a, b or c`.
+pub(crate) fn either(words: impl IntoIterator<Item: ToString>) -> String {
+    joined(words, "or")
+}
+
+fn joined(words: impl IntoIterator<Item: ToString>, conjunction: &str) -> String {
+    let words: Vec<String> = words.into_iter().map(|word| word.to_string()).collect();
     match words.split_last() {
         Some((last, rest)) if !rest.is_empty() => format!("{} {conjunction} {last}", rest.join(", ")),
         _ => words.concat(),
@@ -37,7 +46,7 @@ pub(crate) fn listed(words: &[impl AsRef<str>], conjunction: &str) -> String {
 }
 
 /// The items in their order, without repetitions.
-pub(crate) fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+pub fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut kept = Vec::new();
     for item in items {
         if !kept.contains(&item) {
@@ -48,9 +57,9 @@ pub(crate) fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<
 }
 
 /// Formats `number / 10^places` without trailing zeros.
-pub(crate) fn decimal(number: u64, places: usize) -> String {
-    let unit = 10_u64.pow(places as u32);
-    let text = format!("{}.{:0places$}", number / unit, number % unit);
+pub(crate) fn decimal(number: u64, decimals: usize) -> String {
+    let unit = 10_u64.pow(decimals as u32);
+    let text = format!("{}.{:0decimals$}", number / unit, number % unit);
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
@@ -112,9 +121,16 @@ mod tests {
     }
 
     #[test]
+    fn a_list_reads_like_a_sentence() {
+        assert_eq!(list(["a"]), "a");
+        assert_eq!(list(["a", "b", "c"]), "a, b and c");
+        assert_eq!(list([""; 0]), "");
+    }
+
+    #[test]
     fn short_names_are_still_words() {
-        assert_eq!(short("exclusive-belief"), "belief");
-        assert_eq!(short("no-lost-update"), "lost-update");
-        assert_eq!(short("progress"), "progress");
+        assert_eq!(short_name("exclusive-belief"), "belief");
+        assert_eq!(short_name("no-lost-update"), "lost-update");
+        assert_eq!(short_name("progress"), "progress");
     }
 }

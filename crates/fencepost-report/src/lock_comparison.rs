@@ -2,22 +2,22 @@
 
 use crate::formatting::{counted, thousands};
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, paint};
-use crate::program::wrapped;
 use crate::replay::fault_in_words;
 use crate::sentence;
+use crate::width::hanging;
 use fencepost_explore::{ComparedLocks, DifferentRow, LockComparison, LockDifference};
 use fencepost_model::property_name::plain_description;
 
 /// With fewer runs than this, a rare failure may go unnoticed.
 const MANY_RUNS: u64 = 200;
 /// Width of the first column.
-const LABEL: usize = 11;
+const LABEL_WIDTH: usize = 11;
 
-/// Lists the differences. With `whole`, also names every scenario that shows one.
-pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, whole: bool) -> String {
+/// Lists the differences between two locks. With `is_verbose`, also names every scenario that shows one.
+pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, is_verbose: bool) -> String {
     let (own, reference) = (&locks.lock, &locks.reference);
     let differences = comparison.differences.iter();
-    let mut text: String = differences.map(|difference| describe(locks, difference, whole)).collect();
+    let mut text: String = differences.map(|difference| describe(locks, difference, is_verbose)).collect();
     let runs = comparison.summary.runs / comparison.pairs.max(1) / 2;
     let extent = format!("{}, {} each", counted(comparison.pairs, "test"), counted(runs, "run"));
     text += &match comparison.differences.len() as u64 {
@@ -33,7 +33,7 @@ pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, whole: bool) 
              from `env`?",
             first.case
         );
-        text += &format!("{}  {}\n", paint(BAD, "NOT REPEATED"), wrapped(&why, 14));
+        text += &format!("{}  {}\n", paint(BAD, "NOT REPEATED"), hanging(&why, 14));
     }
     let mut notes = vec![format!("Both locks ran under the same faults: {extent}.")];
     if runs < MANY_RUNS && comparison.differences.is_empty() {
@@ -47,18 +47,18 @@ pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, whole: bool) 
         ));
     }
     for note in notes {
-        text += &format!("{}\n", paint(MUTED, wrapped(&note, 0)));
+        text += &format!("{}\n", paint(MUTED, hanging(&note, 0)));
     }
     text
 }
 
-fn describe(locks: &ComparedLocks, difference: &LockDifference, whole: bool) -> String {
+fn describe(locks: &ComparedLocks, difference: &LockDifference, is_verbose: bool) -> String {
     let Some((first, others)) = difference.rows.split_first() else { return String::new() };
     let property = difference.property;
     let head = format!("{} ({property})", plain_description(property));
     let mut text = format!("{}  {}\n", paint(BAD, "WORSE"), paint(HEAD, head));
     let mut line = |label: &str, content: &str| {
-        text += &format!("  {label:<LABEL$}{}\n", wrapped(content, LABEL + 2));
+        text += &format!("  {label:<LABEL_WIDTH$}{}\n", hanging(content, LABEL_WIDTH + 2));
     };
     line("example", &sentence::violation(property, &first.example.violation, &first.example.cast));
     line("how often", &how_often(locks, first));
@@ -75,14 +75,14 @@ fn describe(locks: &ComparedLocks, difference: &LockDifference, whole: bool) -> 
         let also: Vec<&str> = first.also.iter().map(|property| plain_description(property)).collect();
         line("leads to", &also.join(", "));
     }
-    if whole {
+    if is_verbose {
         others.iter().for_each(|row| line("also in", &row.case));
     } else if !others.is_empty() {
         let count = counted(others.len() as u64, "other test");
         line("also in", &format!("{count}, which `-v` lists"));
     }
     let replay = format!("fencepost replay {}", first.case);
-    text + &format!("  {:<LABEL$}{}\n\n", "see it", paint(COMMAND, replay))
+    text + &format!("  {:<LABEL_WIDTH$}{}\n\n", "see it", paint(COMMAND, replay))
 }
 
 fn how_often(locks: &ComparedLocks, row: &DifferentRow) -> String {

@@ -8,7 +8,6 @@ pub(crate) use ci::story_text;
 pub use ci::{annotations, junit};
 pub use page::page;
 pub(crate) use page::story as story_table;
-pub(crate) use text::wrapped;
 pub use text::{finding_text, hint, margin_note, setup_text, summary};
 
 use serde::{Deserialize, Serialize};
@@ -37,7 +36,7 @@ pub struct Program {
     pub is_complete: bool,
 }
 
-/// One kind of thing that went wrong.
+/// One kind of failure that `fencepost try` found, with a run that shows it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Found {
     /// Whether data was damaged. Other findings are informational.
@@ -65,7 +64,7 @@ pub struct Moment {
     pub at: String,
     /// The process that acts, such as `w1` or `redis`.
     pub who: String,
-    /// The rest of the sentence that begins with `who`.
+    /// The action, as a sentence without its subject: `reads stock`.
     pub text: String,
     /// The reason why this action is wrong, if it is.
     pub wrong: Option<String>,

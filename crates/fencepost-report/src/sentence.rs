@@ -22,7 +22,7 @@ fn facts(property: &str, violation: &Violation, cast: &Cast) -> String {
         return sentence;
     }
     match &violation.evidence {
-        overlap @ Evidence::Overlap { .. } => together(property, overlap, cast),
+        overlap @ Evidence::Overlap { .. } => overlap_sentence(property, overlap, cast),
         Evidence::Inversion { site, lock, late, older, early, newer, early_at } => {
             let (lock, late, early) = (cast.lock(*lock), who(late, cast), who(early, cast));
             let after = violation.at.since(*early_at).in_seconds();
@@ -37,7 +37,7 @@ fn facts(property: &str, violation: &Violation, cast: &Cast) -> String {
                 }
             }
         }
-        token @ Evidence::Token { .. } => out_of_order(token, cast),
+        token @ Evidence::Token { .. } => token_sentence(token, cast),
         Evidence::LostUpdate { site, lock, parent, first, first_tenure, second, second_tenure } => {
             let (lock, first, second) = (cast.lock(*lock), who(first, cast), who(second, cast));
             let (one, other) = (first_tenure.0, second_tenure.0);
@@ -107,7 +107,7 @@ fn flawed_lease(flaw: LeaseFlaw, owner: &str, lock: &str, after: Span) -> String
 }
 
 /// Describes two owners that were granted the lock, or thought they held it, at the same time.
-fn together(property: &str, evidence: &Evidence, cast: &Cast) -> String {
+fn overlap_sentence(property: &str, evidence: &Evidence, cast: &Cast) -> String {
     let Evidence::Overlap { lock, first_owner, second_owner, from, until, .. } = evidence else {
         return String::new();
     };
@@ -124,7 +124,7 @@ fn together(property: &str, evidence: &Evidence, cast: &Cast) -> String {
     }
 }
 
-fn out_of_order(evidence: &Evidence, cast: &Cast) -> String {
+fn token_sentence(evidence: &Evidence, cast: &Cast) -> String {
     let Evidence::Token { lock, tenure, owner, token, before, before_token } = evidence else {
         return String::new();
     };
@@ -212,8 +212,7 @@ fn call_name(call: Call) -> &'static str {
 
 /// Joins the names of owners: `c1.1, c2.1 and c3.1`.
 fn names(owners: &[OwnerId], cast: &Cast) -> String {
-    let names: Vec<&str> = owners.iter().map(|owner| cast.owner(*owner)).collect();
-    crate::formatting::listed(&names, "and")
+    crate::formatting::list(owners.iter().map(|owner| cast.owner(*owner)))
 }
 
 fn who<'a>(tag: &OpTag, cast: &'a Cast) -> &'a str {
@@ -263,7 +262,7 @@ fn one_line(text: &str) -> String {
     if text.chars().nth(LONGEST).is_some() { shown + "…" } else { shown }
 }
 
-/// Returns the owners that the evidence names, each once.
+/// Returns the owners that a violation's evidence names.
 pub(crate) fn owners(evidence: &Evidence) -> Vec<OwnerId> {
     let mut owners = match evidence {
         Evidence::Overlap { first_owner, second_owner, .. } => vec![*first_owner, *second_owner],
@@ -296,10 +295,13 @@ mod tests {
     use crate::testing;
     use fencepost_model::Token;
 
+    fn first_violation(property: &str) -> Violation {
+        testing::judgement().of(property).expect("the test run judges this property").violations()[0].clone()
+    }
+
     #[test]
     fn the_same_overlap_is_told_by_its_property() {
-        let (cast, judgement) = (testing::cast(), testing::judgement());
-        let overlap = &judgement.of(property_name::EXCLUSIVE_BELIEF).expect("it was judged").violations()[0];
+        let (cast, overlap) = (testing::cast(), &first_violation(property_name::EXCLUSIVE_BELIEF));
         assert_eq!(
             violation(property_name::EXCLUSIVE_BELIEF, overlap, &cast),
             "c1.1 and c2.1 both thought that they held `orders` for 0.469s (9.431s to 9.900s)"
@@ -312,9 +314,7 @@ mod tests {
 
     #[test]
     fn a_late_write_is_told_with_how_late_it_was() {
-        let (cast, judgement) = (testing::cast(), testing::judgement());
-        let inversion =
-            &judgement.of(property_name::EXCLUSIVE_EFFECT).expect("it was judged").violations()[0];
+        let (cast, inversion) = (testing::cast(), &first_violation(property_name::EXCLUSIVE_EFFECT));
         assert_eq!(
             violation(property_name::EXCLUSIVE_EFFECT, inversion, &cast),
             "a write of c1.1 (tenure #1) was accepted 0.975s after c2.1 (tenure #2), a newer holder of `orders`, had \
@@ -324,8 +324,7 @@ mod tests {
 
     #[test]
     fn a_second_token_of_one_tenure_reads_differently_from_an_older_token() {
-        let (cast, judgement) = (testing::cast(), testing::judgement());
-        let some = &judgement.of(property_name::EXCLUSIVE_BELIEF).expect("it was judged").violations()[0];
+        let (cast, some) = (testing::cast(), first_violation(property_name::EXCLUSIVE_BELIEF));
         let text_of = |before: u32| {
             let evidence = Evidence::Token {
                 lock: LockId(0),

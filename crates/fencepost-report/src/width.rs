@@ -1,8 +1,6 @@
 //! The width of terminal output.
 
-/// Columns to use if `COLUMNS` is unset or invalid.
-pub const DEFAULT: usize = TEXT;
-/// Width of prose and tables.
+/// The width in columns of prose and tables, and of diagrams if `COLUMNS` is unset or invalid.
 pub const TEXT: usize = 80;
 /// The minimum width in columns. Narrower diagrams would be unreadable.
 const NARROWEST: usize = 60;
@@ -14,7 +12,7 @@ const WIDEST: usize = 240;
 pub fn of_columns(columns: Option<&str>) -> usize {
     let wanted =
         columns.and_then(|columns| columns.trim().parse::<usize>().ok()).filter(|columns| *columns > 0);
-    wanted.map_or(DEFAULT, |columns| columns.clamp(NARROWEST, WIDEST))
+    wanted.map_or(TEXT, |columns| columns.clamp(NARROWEST, WIDEST))
 }
 
 /// Wraps text. The first line begins with `first`, all others with `rest`. Commands and code in
@@ -33,6 +31,33 @@ pub fn wrapped(first: &str, rest: &str, text: &str, width: usize) -> String {
         is_empty = false;
     }
     lines + &format!("{}\n", line.trim_end())
+}
+
+/// Formats names and their descriptions in two columns. Descriptions are wrapped.
+pub fn two_columns(indent: &str, rows: &[(impl AsRef<str>, impl AsRef<str>)]) -> String {
+    let width = rows.iter().map(|(name, _)| name.as_ref().chars().count()).max().unwrap_or(0) + 2;
+    let blank = " ".repeat(indent.len() + width);
+    let line = |name: &str, about: &str| wrapped(&format!("{indent}{name:<width$}"), &blank, about, TEXT);
+    rows.iter().map(|(name, about)| line(name.as_ref(), about.as_ref())).collect()
+}
+
+/// Wraps text that begins at column `indent`, and indents all further lines to that column. Unlike
+/// [`wrapped`], it keeps runs of spaces, may break inside backticks, and adds no final line break.
+pub(crate) fn hanging(text: &str, indent: usize) -> String {
+    let (mut lines, mut column) = (String::new(), indent);
+    for word in text.split(' ') {
+        let length = word.chars().count();
+        if column > indent && column + 1 + length > TEXT {
+            lines += &format!("\n{}", " ".repeat(indent));
+            column = indent;
+        } else if column > indent {
+            lines.push(' ');
+            column += 1;
+        }
+        lines += word;
+        column += length;
+    }
+    lines
 }
 
 /// Splits text at spaces, except for those inside backticks.

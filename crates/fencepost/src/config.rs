@@ -50,7 +50,7 @@ pub(crate) fn with_profile(args: &RunArgs) -> Result<RunArgs, Refused> {
         text => text.map_err(|error| Refused::unreadable(CONFIG, error, help))?,
     };
     let profile = profile_of(CONFIG, &text, args.profile.as_deref())?;
-    Ok(profile.under(args))
+    Ok(profile.merge_into(args))
 }
 
 /// Reads a profile from `text`. `path` appears in error messages.
@@ -90,12 +90,12 @@ fn mistake(path: &str, text: &str, error: &toml::de::Error) -> Refused {
 
 impl Profile {
     /// Merges the profile into the command-line options, which take precedence.
-    fn under(self, typed: &RunArgs) -> RunArgs {
+    fn merge_into(self, typed: &RunArgs) -> RunArgs {
         let mut args = typed.clone();
         args.seeds = args.seeds.or(self.seeds);
-        args.jobs = args.jobs.or(self.jobs);
+        args.execution.jobs = args.execution.jobs.or(self.jobs);
         args.format = args.format.or(self.format);
-        args.runtime = args.runtime.or(self.runtime);
+        args.execution.runtime = args.execution.runtime.or(self.runtime);
         args.junit = args.junit.or(self.junit);
         args.against = args.against.or(self.against);
         args.measure |= self.measure.unwrap_or(false);
@@ -133,15 +133,14 @@ fn word<'de, D: Deserializer<'de>, W: ValueEnum>(deserializer: D) -> Result<Opti
 }
 
 /// Whether the project has a file with profiles.
-pub(crate) fn is_there() -> bool {
+pub(crate) fn exists() -> bool {
     Path::new(CONFIG).is_file()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::args::{Cli, Command};
-    use clap::Parser;
+    use crate::args::run_args;
 
     const TEXT: &str = "\
 [profile.default]
@@ -153,18 +152,10 @@ junit = \"junit.xml\"
 store = true
 ";
 
-    fn run(typed: &[&str]) -> RunArgs {
-        let words = ["fencepost", "run"].iter().chain(typed);
-        match Cli::try_parse_from(words).expect("it can be typed").command {
-            Command::Run(args) => args,
-            other => panic!("{other:?}"),
-        }
-    }
-
     fn resolved(typed: &[&str]) -> RunArgs {
-        let args = run(typed);
-        let profile = profile_of(CONFIG, TEXT, args.profile.as_deref()).expect("there is one");
-        profile.under(&args)
+        let args = run_args(typed);
+        let profile = profile_of(CONFIG, TEXT, args.profile.as_deref()).expect("the profile exists");
+        profile.merge_into(&args)
     }
 
     fn error_text(text: &str, name: Option<&str>) -> String {
@@ -177,12 +168,12 @@ store = true
         assert_eq!(args.seeds, Some(Seeds { from: 50, to: 100 }));
         assert_eq!(args.format, Some(RunFormat::Github));
         assert!(args.store && !args.no_store);
-        assert_eq!(args.jobs, None, "one profile says nothing about another");
+        assert_eq!(args.execution.jobs, None, "profiles do not inherit from `default`");
         let args = resolved(&["--profile", "ci", "--seeds", "7", "--format", "json", "--no-store"]);
         assert_eq!(args.seeds, Some(Seeds::first(7)));
         assert_eq!(args.format, Some(RunFormat::Json));
         assert!(!args.store && args.no_store);
-        assert_eq!(resolved(&[]).jobs, NonZero::new(3), "without a name it is `default`");
+        assert_eq!(resolved(&[]).execution.jobs, NonZero::new(3), "without a name it is `default`");
     }
 
     #[test]

@@ -36,7 +36,7 @@
 //! commands and Lua scripts: see [`stores::kv::Command`]. Clients of `raft` can only use the built-in
 //! lock table.
 //!
-//! Everything that the binary does is also available from code: find scenarios on a [`ScenarioIndex`], make
+//! Everything that the binary does is also available from code: find scenarios in a [`ScenarioIndex`], make
 //! a [`Selection`], and [`sweep`] it.
 //!
 //! ```
@@ -62,7 +62,6 @@ mod help;
 mod output;
 mod output_file;
 mod progress;
-mod progress_line;
 mod scheduler;
 mod stopwatch;
 mod supervisor;
@@ -89,7 +88,7 @@ pub use trial::{ComparisonResult, ComparisonTrial, Trial, TrialResult, compare, 
 
 use args::{Cli, Command};
 use clap::FromArgMatches;
-use output::{Output, print_stderr};
+use output::{print, print_stderr};
 use std::process::ExitCode;
 use supervisor::{Supervision, WorkKind, WorkOutcome, supervise};
 
@@ -108,7 +107,7 @@ pub fn run_cli(catalogue: Catalogue) -> ExitCode {
                 print_stderr(&text);
                 return Exit::Usage.into();
             }
-            Output::stdout().print(&text);
+            print(&text);
             Exit::AsExpected.into()
         }
     }
@@ -129,10 +128,12 @@ fn run_supervised(catalogue: Catalogue, command: &Command) -> ExitCode {
     };
     match (ended, command) {
         (Ok(WorkOutcome::Done(code)), _) => ExitCode::from(code),
-        (Ok(WorkOutcome::Lost(finding)), Command::Replay(args)) => {
-            command::replay::lost(args, &finding).into()
+        (Ok(WorkOutcome::Fatal(finding)), Command::Replay(args)) => {
+            command::replay::report_fatal_run(args, &finding).into()
         }
-        (Ok(WorkOutcome::Lost(_)), _) => unreachable!("a sweep goes on without what ended it"),
+        (Ok(WorkOutcome::Fatal(_)), _) => {
+            unreachable!("only a replay ends at a fatal run; other commands skip it")
+        }
         (Ok(WorkOutcome::Unexplained(how)), _) => {
             print_stderr(&format!("error: the process that did the work ended: {how}\n"));
             print_stderr("  help: no single run causes this; did somebody stop the process?\n");

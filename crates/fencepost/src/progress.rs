@@ -1,4 +1,4 @@
-//! Shows a progress bar on standard error, which keeps it out of the results on standard output.
+//! Shows progress on standard error, which keeps it out of the results on standard output.
 
 use crate::stopwatch::Stopwatch;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -16,17 +16,17 @@ impl Progress {
         let bar = ProgressBar::with_draw_target(None, target);
         let style =
             ProgressStyle::with_template("{bar:30} {human_pos} of {human_len} runs · {per_sec} · {eta} left");
-        bar.set_style(style.expect("the template is fixed"));
+        bar.set_style(style.expect("the template is valid"));
         Progress { bar, watch: Stopwatch::start() }
     }
 
-    pub fn at(&self, done: u64, of: u64) {
+    pub fn set_position(&self, done: u64, of: u64) {
         self.bar.set_length(of);
         self.bar.set_position(done);
     }
 
     /// Hides the bar while `print` runs.
-    pub fn aside(&self, print: impl FnOnce()) {
+    pub fn suspend(&self, print: impl FnOnce()) {
         self.bar.suspend(print);
     }
 
@@ -34,5 +34,25 @@ impl Progress {
     pub fn finish(&self) -> Duration {
         self.bar.finish_and_clear();
         self.watch.elapsed()
+    }
+}
+
+/// A status line that is updated in place. It is hidden if standard error is not a terminal.
+pub(crate) struct ProgressLine {
+    bar: ProgressBar,
+}
+
+impl ProgressLine {
+    pub fn new() -> ProgressLine {
+        ProgressLine { bar: ProgressBar::new_spinner() }
+    }
+
+    pub fn show(&self, text: &str) {
+        self.bar.set_message(text.to_owned());
+        self.bar.tick();
+    }
+
+    pub fn end(&self) {
+        self.bar.finish_and_clear();
     }
 }

@@ -2,12 +2,12 @@
 
 use super::{AdviceResult, INDENT, words};
 use crate::formatting::{decimal, thousands};
-use crate::program::wrapped;
+use crate::width::hanging;
 use fencepost_explore::advise::{ExpectedLoss, HazardFrequency};
 use fencepost_model::Hazard;
 use std::fmt::Write;
 
-/// A share of 100 %, in parts per million.
+/// 100 % in parts per million.
 const ALL: u64 = 1_000_000;
 
 /// Formats the estimate for each hazard. Empty if the user's figures are not sufficient.
@@ -17,21 +17,17 @@ pub(super) fn describe(advised: &AdviceResult) -> String {
     }
     let mut text = "\nHow often this may happen (assuming faults are as likely under the lock)\n".to_owned();
     for loss in &advised.losses {
-        let _ = writeln!(text, "  {:<12} {}", loss.hazard.word(), wrapped(&sentence(loss), INDENT));
+        let _ = writeln!(text, "  {:<12} {}", loss.hazard.word(), hanging(&sentence(loss), INDENT));
     }
     text
 }
 
 /// Describes the estimate for one hazard, with its arithmetic.
 pub fn sentence(loss: &ExpectedLoss) -> String {
-    let mut text = tail(loss);
+    let mut text = frequency(loss);
     if let Some(over) = loss.tail.too_short() {
-        let _ = write!(
-            text,
-            ". {} is too short for an estimate: give the log of a week or more",
-            words::long(over)
-        );
-        return text;
+        let over = words::long(over);
+        return format!("{text}. {over} is too short for an estimate: give the log of a week or more");
     }
     if let HazardFrequency::Share { ppm: ALL, count: None, .. } = loss.tail {
         return text + ". A quantile below that, such as `p50` or `p99`, would tell";
@@ -49,13 +45,13 @@ pub fn sentence(loss: &ExpectedLoss) -> String {
     text
 }
 
-fn tail(loss: &ExpectedLoss) -> String {
+fn frequency(loss: &ExpectedLoss) -> String {
     let what = match loss.hazard {
         Hazard::Pause => "pauses",
         Hazard::Unreachable => "outages",
         _ => "failovers",
     };
-    let beyond = words::of_hazard(loss.hazard, loss.beyond.0);
+    let beyond = words::hazard_amount(loss.hazard, loss.beyond.0);
     match loss.tail {
         HazardFrequency::NotSeen { over } => format!("no {what} above {beyond} in {}", words::long(over)),
         HazardFrequency::NotSeenAnyTime => {
@@ -97,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn small_numbers_stay_numbers() {
+    fn percentages_and_rates_are_rounded() {
         assert_eq!(percent(10_000), "1 %");
         assert_eq!(percent(578_703), "58 %");
         assert_eq!(percent(100), "0.01 %");

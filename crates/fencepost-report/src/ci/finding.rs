@@ -9,7 +9,7 @@ use fencepost_explore::{NotRepeated, Opinion, RowStatus, SightOpinion};
 pub struct CiFinding {
     pub scenario: String,
     pub variant: String,
-    /// The property or `sometimes` condition, or `run` if the run as a whole went wrong.
+    /// The name of the affected property or expected event, or `run` if a run crashed or did not repeat.
     pub what: String,
     pub status: RowStatus,
     /// A short description, without the names of scenario and variant.
@@ -19,7 +19,7 @@ pub struct CiFinding {
     /// The command to type next.
     pub next: String,
     pub path: String,
-    /// The 1-based line of the scenario file that concerns `what`.
+    /// The 1-based line in the scenario file that states the unmet expectation.
     pub line: usize,
 }
 
@@ -50,7 +50,8 @@ pub(super) fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFin
     all.extend(row.properties.iter().filter_map(|property| of_property(row, property)));
     let unseen = row.sights.iter().filter(|(_, opinion)| *opinion == SightOpinion::NeverSeen);
     all.extend(unseen.map(|(sight, _)| {
-        let text = format!("none of {} saw it, so what held may have held for want of it", runs(row));
+        let text =
+            format!("none of {} saw it, so what held may have held for want of it", counted(row.runs, "run"));
         finding(row, sight, RowStatus::Unclear, format!("no run saw {sight}"), text, None)
     }));
     all
@@ -70,12 +71,12 @@ fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> 
                 violation.sentence,
                 violation.excuse,
                 property.broken,
-                runs(row)
+                counted(row.runs, "run")
             );
             (format!("{name} ({plain}) {lead}"), text, Some(worst.example.seed))
         }
         Opinion::NeverBroke => {
-            let text = format!("the scenario expects a break, and none came in {}", runs(row));
+            let text = format!("the scenario expects a break, and none came in {}", counted(row.runs, "run"));
             (format!("{name} ({plain}) never breaks"), text, None)
         }
         Opinion::Unclear => {
@@ -89,10 +90,6 @@ fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> 
         _ => return None,
     };
     Some(finding(row, name, property.opinion.status(), title, text, seed))
-}
-
-fn runs(row: &StoredRow) -> String {
-    counted(row.runs, "run")
 }
 
 fn finding(

@@ -1,24 +1,24 @@
 //! The page that shows locks under 1 to 10,000 contenders.
 
 use super::document;
-use super::figure::{counted, headings, share, thousands, time, time_cell};
+use super::format::{counted, headings, share, thousands, time, time_cell};
 use super::plot::{Curve, Panel, PlotAxis};
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_explore::CROWDS;
 use fencepost_model::{Span, WorkloadPlan};
 use maud::{Markup, PreEscaped, html};
 
-/// The number of curves that colours can tell apart.
+/// The number of curve colours, and so the maximum number of curves in one plot.
 const COLOURS: usize = 4;
 
 /// A variant, with its metrics for each number of clients.
 pub struct CrowdSeries<'a> {
     pub name: &'a str,
-    /// Fewer than [`CROWDS`] if there was no time for the largest ones.
+    /// Each number of clients with its metrics. The largest numbers are missing if they would have taken too long.
     pub points: Vec<(u64, ContentionMetrics)>,
 }
 
-/// Renders the results of [`measure_crowd`](fencepost_explore::measure_crowd).
+/// Renders a page with the waits and throughput of each variant for growing numbers of clients.
 pub fn contention_page(scenario: &str, work: &WorkloadPlan, all: &[CrowdSeries<'_>]) -> String {
     let (title, span) =
         (format!("From 1 to {} clients", thousands(10_000)), |span: Span| time(span.0 / 1_000));
@@ -54,11 +54,8 @@ fn per_second(count: u64, metrics: &ContentionMetrics) -> f64 {
 }
 
 fn capacity(series: &CrowdSeries<'_>) -> String {
-    let served = series
-        .points
-        .iter()
-        .take_while(|(_, it)| it.waits.count > 0 && failed(it) * 100 <= ended(it))
-        .count();
+    let is_served = |it: &ContentionMetrics| it.waits.count > 0 && failed(it) * 100 <= ended(it);
+    let served = series.points.iter().take_while(|(_, it)| is_served(it)).count();
     let enough = series.points[..served].last().map(|(clients, _)| {
         format!("It grants at least 99 % of the acquires of {}. ", counted(*clients, "client"))
     });
@@ -73,8 +70,7 @@ fn capacity(series: &CrowdSeries<'_>) -> String {
 
 fn panels(group: &[CrowdSeries<'_>]) -> Markup {
     let powers = |from: i32, to: i32| {
-        let marks = (from..=to).map(|power| 10_f64.powi(power)).map(|at| (at, at.to_string()));
-        PlotAxis::log(0.8 * 10_f64.powi(from), 1.4 * 10_f64.powi(to), marks.collect())
+        PlotAxis::log(0.8 * 10_f64.powi(from), 1.4 * 10_f64.powi(to), |at| at.to_string())
     };
     let panel = |name: &str, y: PlotAxis, height: fn(&ContentionMetrics) -> Option<f64>| {
         let curve = |(series, one): (usize, &CrowdSeries<'_>)| {

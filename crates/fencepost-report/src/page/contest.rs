@@ -10,11 +10,11 @@ use fencepost_explore::store::{RowHead, StoredRow};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Variants in fewer scenarios than this are not compared.
-const SCENARIOS: usize = 3;
+const MIN_SCENARIOS: usize = 3;
 
 /// The lock variants that a report compares, in the order of the stored results.
 pub struct Contest<'a> {
-    pub reading: &'a LoadedRun,
+    pub loaded: &'a LoadedRun,
     pub contestants: Vec<Contestant<'a>>,
     /// The scenario without faults. If there are several, the one with the most runs.
     pub calm: Option<&'a str>,
@@ -22,42 +22,42 @@ pub struct Contest<'a> {
     paired: BTreeMap<&'a str, BTreeSet<u64>>,
 }
 
-/// A variant that takes part in several scenarios.
+/// A lock variant that the report compares with others. It was run in several scenarios.
 pub struct Contestant<'a> {
     pub name: &'a str,
     pub head: &'a RowHead,
+    /// The indexes of this variant's results in the stored run, one per scenario.
     pub rows: Vec<usize>,
     /// Whether this is the first variant with its lock and settings. Later ones have the same costs.
-    pub is_first_of_its_kind: bool,
+    pub is_new_configuration: bool,
 }
 
 impl<'a> Contest<'a> {
     /// Selects the lock variants to compare in a stored run. There may be none.
-    pub fn of(reading: &'a LoadedRun) -> Contest<'a> {
-        let mut contestants: Vec<Contestant<'a>> = Vec::new();
-        for (place, row) in reading.rows.iter().enumerate().filter(|(_, row)| !row.of.is_pattern()) {
-            match contestants.iter_mut().find(|known| is_same(known.head, &row.head)) {
-                Some(known) => known.rows.push(place),
-                None => contestants.push(Contestant {
-                    name: &row.head.variant,
-                    head: &row.head,
-                    rows: vec![place],
-                    is_first_of_its_kind: false,
-                }),
+    pub fn of(loaded: &'a LoadedRun) -> Contest<'a> {
+        let mut variants: Vec<Vec<usize>> = Vec::new();
+        let head = |rows: &[usize]| &loaded.rows[rows[0]].head;
+        for (index, row) in loaded.rows.iter().enumerate().filter(|(_, row)| !row.of.is_pattern()) {
+            match variants.iter_mut().find(|rows| is_same(head(rows), &row.head)) {
+                Some(rows) => rows.push(index),
+                None => variants.push(vec![index]),
             }
         }
-        contestants.retain(|one| one.rows.len() >= SCENARIOS && one.head.defects.is_empty());
+        let mut contestants: Vec<Contestant<'a>> = Vec::new();
+        for rows in
+            variants.into_iter().filter(|rows| rows.len() >= MIN_SCENARIOS && head(rows).defects.is_empty())
+        {
+            let head = head(&rows);
+            let is_new_configuration = !contestants.iter().any(|known| costs_the_same(known.head, head));
+            contestants.push(Contestant { name: &head.variant, head, rows, is_new_configuration });
+        }
         if contestants.len() < 2 {
             contestants.clear();
         }
-        for place in 0..contestants.len() {
-            let (before, rest) = contestants.split_at_mut(place);
-            let is_known = before.iter().any(|known| costs_the_same(known.head, rest[0].head));
-            rest[0].is_first_of_its_kind = !is_known;
-        }
-        let mut contest = Contest { reading, contestants, calm: None, paired: BTreeMap::new() };
-        contest.calm = contest.calmest();
-        for scenario in &reading.head.scenarios {
+        let mut contest = Contest { loaded, contestants, calm: None, paired: BTreeMap::new() };
+        let calm = loaded.compared().filter(|id| contest.is_calm(id));
+        contest.calm = calm.rev().max_by_key(|id| loaded.rows_of(id).map(|row| row.runs).sum::<u64>());
+        for scenario in &loaded.head.scenarios {
             contest.paired.insert(&scenario.id, contest.seeds_of(&scenario.id));
         }
         contest
@@ -68,66 +68,47 @@ impl<'a> Contest<'a> {
     }
 
     /// One variant for each distinct combination of lock and settings.
-    pub fn kinds(&self) -> impl Iterator<Item = &Contestant<'a>> {
-        self.contestants.iter().filter(|one| one.is_first_of_its_kind)
+    pub fn configurations(&self) -> impl Iterator<Item = &Contestant<'a>> {
+        self.contestants.iter().filter(|one| one.is_new_configuration)
     }
 
-    pub fn families(&self) -> Vec<(&'a str, Vec<&Contestant<'a>>)> {
-        families(self.kinds())
+    pub fn by_lock(&self) -> Vec<(&'a str, Vec<&Contestant<'a>>)> {
+        by_lock(self.configurations())
     }
 
-    pub fn row(&self, place: usize) -> &'a StoredRow {
-        &self.reading.rows[place]
+    pub fn row(&self, index: usize) -> &'a StoredRow {
+        &self.loaded.rows[index]
     }
 
-    /// The scenarios with faults.
-    pub fn faulty(&self) -> impl Iterator<Item = &'a str> + '_ {
-        let ids = self.reading.compared();
-        ids.filter(|id| !self.is_calm(id))
-    }
-
-    /// The fault-free scenarios other than the main one (`calm`). They differ in the number of contenders.
-    pub fn crowds(&self) -> impl Iterator<Item = &'a str> + '_ {
-        let ids = self.reading.compared();
-        ids.filter(|id| self.is_calm(id) && Some(*id) != self.calm)
+    /// The fault-free scenarios that vary the number of clients: all except the one that costs are measured in.
+    pub fn contention_scenarios(&self) -> impl Iterator<Item = &'a str> + '_ {
+        self.loaded.compared().filter(|id| self.is_calm(id) && Some(*id) != self.calm)
     }
 
     fn is_calm(&self, scenario: &str) -> bool {
-        let mut rows = self.reading.rows.iter().filter(|row| row.head.scenario == scenario);
-        rows.all(|row| row.faults.is_empty())
-    }
-
-    fn calmest(&self) -> Option<&'a str> {
-        let reading = self.reading;
-        let ids = reading.compared();
-        let runs = |id: &str| -> u64 {
-            reading.rows.iter().filter(|row| row.head.scenario == id).map(|row| row.runs).sum()
-        };
-        let calm = ids.filter(|id| self.is_calm(id));
-        calm.rev().max_by_key(|id| runs(id))
+        self.loaded.rows_of(scenario).all(|row| row.faults.is_empty())
     }
 
     /// The scenario's seeds on which locks are compared: those in which each fault took effect for every lock
     /// that it applies to.
     fn seeds_of(&self, scenario: &str) -> BTreeSet<u64> {
         let places = self.contestants.iter().flat_map(|one| &one.rows).copied();
-        let theirs =
-            places.filter(|place| self.row(*place).head.scenario == scenario && self.takes_part(*place));
-        let fired = theirs.map(|place| self.reading.measured[place].iter().filter(|run| run.fired));
+        let theirs = places
+            .filter(|index| self.row(*index).head.scenario == scenario && self.all_faults_fired(*index));
+        let fired = theirs.map(|index| self.loaded.measured[index].iter().filter(|run| run.fired));
         let seeds = fired.map(|runs| runs.map(|run| run.seed).collect::<BTreeSet<u64>>());
         seeds.reduce(|common, more| &common & &more).unwrap_or_default()
     }
 
-    /// Whether each kind of fault fired at least once for this scenario variant. If not, it has no say in
-    /// which seeds are compared; otherwise one stuck lock would rule out every seed.
-    fn takes_part(&self, place: usize) -> bool {
-        self.row(place).faults.iter().all(|fault| fault.fired > 0)
+    /// Whether each kind of fault fired at least once for this scenario variant. Other variants are ignored
+    /// when choosing the seeds to compare, because one stuck lock would rule out every seed.
+    fn all_faults_fired(&self, index: usize) -> bool {
+        self.row(index).faults.iter().all(|fault| fault.fired > 0)
     }
 
     /// The number of seeds of a scenario that are compared, and the number that were run.
-    pub fn pairs(&self, scenario: &str) -> (usize, u64) {
-        let of =
-            self.reading.rows.iter().filter(|row| row.head.scenario == scenario).map(|row| row.runs).max();
+    pub fn compared_seeds(&self, scenario: &str) -> (usize, u64) {
+        let of = self.loaded.rows_of(scenario).map(|row| row.runs).max();
         (self.paired.get(scenario).map_or(0, BTreeSet::len), of.unwrap_or(0))
     }
 
@@ -136,32 +117,31 @@ impl<'a> Contest<'a> {
         contestant: &'s Contestant<'a>,
         scenario: &'s str,
     ) -> impl Iterator<Item = &'a RunMeasurements> + use<'s, 'a> {
-        let place = contestant.rows.iter().find(|place| self.row(**place).head.scenario == scenario);
+        let index = contestant.rows.iter().find(|index| self.row(**index).head.scenario == scenario);
         let measured =
-            place.filter(|place| self.takes_part(**place)).map(|place| &self.reading.measured[*place]);
+            index.filter(|index| self.all_faults_fired(**index)).map(|index| &self.loaded.measured[*index]);
         let seeds = self.paired.get(scenario);
         measured.into_iter().flatten().filter(move |run| seeds.is_some_and(|seeds| seeds.contains(&run.seed)))
     }
 
     /// A variant's runs in all scenarios with faults, limited to the seeds on which locks are compared.
-    pub fn stressed<'s>(
+    pub fn runs_with_faults<'s>(
         &'s self,
         contestant: &'s Contestant<'a>,
     ) -> impl Iterator<Item = &'a RunMeasurements> + use<'s, 'a> {
-        self.faulty().flat_map(move |scenario| self.runs(contestant, scenario))
+        let faulty = self.loaded.compared().filter(|id| !self.is_calm(id));
+        faulty.flat_map(move |scenario| self.runs(contestant, scenario))
     }
 
-    /// The number of a variant's runs, and how many of them violated at least one of these properties.
-    pub fn broken(&self, contestant: &Contestant<'_>, properties: &[&str]) -> (u64, u64) {
-        let runs = contestant.rows.iter().map(|place| self.row(*place).runs).sum();
-        let measured = contestant.rows.iter().flat_map(|place| &self.reading.measured[*place]);
-        let hit = measured.filter(|run| properties.iter().any(|property| run.breaks(property)));
-        (runs, hit.count() as u64)
+    /// The number of a variant's runs that violated at least one of these properties.
+    pub fn broken(&self, contestant: &Contestant<'_>, properties: &[&str]) -> u64 {
+        let measured = contestant.rows.iter().flat_map(|index| &self.loaded.measured[*index]);
+        measured.filter(|run| run.breaks(properties)).count() as u64
     }
 }
 
 /// Groups the compared variants by lock.
-pub fn families<'s, 'a: 's>(
+pub fn by_lock<'s, 'a: 's>(
     contestants: impl Iterator<Item = &'s Contestant<'a>>,
 ) -> Vec<(&'a str, Vec<&'s Contestant<'a>>)> {
     let all: Vec<_> = contestants.collect();

@@ -1,8 +1,8 @@
 //! A stored run, reduced to the data that a page needs.
 
 use fencepost_check::measure::Measures;
-use fencepost_explore::Refused;
 use fencepost_explore::store::{CaseHead, Head, MissingRuns, StoredRow, StoredRun, StoredSweep};
+use fencepost_explore::{Refused, RowStatus};
 use std::fs;
 use std::path::PathBuf;
 
@@ -30,12 +30,13 @@ pub struct RunMeasurements {
     pub waits: Vec<GrantedAcquire>,
     /// The number of grants of each owner, including owners without any.
     pub by_owner: Vec<u64>,
+    /// The names of the violated properties.
     pub broken: Vec<String>,
-    /// All other measurements. `grants` is empty here, because `waits` replaces it.
-    pub rest: Measures,
+    /// All other measurements. Their list of grants is left empty, because `waits` holds it more compactly.
+    pub measures: Measures,
 }
 
-/// A granted acquire.
+/// The time and duration of a successful acquire.
 #[derive(Clone, Copy, Debug)]
 pub struct GrantedAcquire {
     /// Milliseconds since the start of the run.
@@ -50,7 +51,7 @@ impl LoadedRun {
     pub fn of(stored: &StoredSweep) -> Result<LoadedRun, Refused> {
         let mut measured: Vec<Vec<RunMeasurements>> = vec![Vec::new(); stored.head.rows.len()];
         let whole =
-            stored.count_runs_with(&mut |place, run| measured[place].extend(RunMeasurements::of(run)))?;
+            stored.count_runs_with(&mut |index, run| measured[index].extend(RunMeasurements::of(run)))?;
         let (head, cases) = (stored.head.clone(), stored.cases()?);
         let (rows, missing, torn) = (whole.rows, whole.missing, whole.torn);
         Ok(LoadedRun { head, rows, missing, torn, measured, cases })
@@ -58,15 +59,24 @@ impl LoadedRun {
 
     /// Returns the diagram of a case as SVG, if it was stored.
     pub fn lanes(&self, scenario: &str, variant: &str, seed: u64) -> Option<String> {
-        let of_it =
+        let is_wanted =
             |case: &CaseHead| case.scenario == scenario && case.variant == variant && case.seed == seed;
-        let (folder, _) = self.cases.iter().find(|(_, case)| of_it(case))?;
+        let (folder, _) = self.cases.iter().find(|(_, case)| is_wanted(case))?;
         fs::read_to_string(folder.join("lanes.svg")).ok()
     }
 
     /// The ids of the scenarios in which locks are compared with each other.
     pub(super) fn compared(&self) -> impl DoubleEndedIterator<Item = &str> {
         self.head.scenarios.iter().filter(|it| !it.is_pattern()).map(|it| it.id.as_str())
+    }
+
+    pub(super) fn rows_of(&self, scenario: &str) -> impl Iterator<Item = &StoredRow> {
+        self.rows.iter().filter(move |row| row.head.scenario == scenario)
+    }
+
+    /// The results that crashed, or are not as their scenario expects.
+    pub(super) fn unexpected(&self) -> Vec<&StoredRow> {
+        self.rows.iter().filter(|row| row.status >= RowStatus::Unexpected).collect()
     }
 
     /// The number of completed runs over all scenarios and variants.
@@ -79,36 +89,35 @@ impl RunMeasurements {
     pub(super) fn of(run: &StoredRun) -> Option<RunMeasurements> {
         let measures = run.measures.as_ref()?;
         let waits = measures.grants.iter().map(|grant| GrantedAcquire {
-            at_ms: small(grant.at_us / 1_000),
-            took_us: small(grant.took_us),
+            at_ms: saturating_u32(grant.at_us / 1_000),
+            took_us: saturating_u32(grant.took_us),
             under_fault: grant.under_fault,
         });
 
-        let mut broken: Vec<String> = run.broken.iter().map(|violation| violation.property.clone()).collect();
-        broken.dedup();
         Some(RunMeasurements {
             seed: run.seed,
             fired: run.faults.iter().all(|fault| fault.fired > 0),
             waits: waits.collect(),
             by_owner: measures.grants_by_owner(),
-            broken,
-            rest: Measures { grants: Vec::new(), ..measures.clone() },
+            broken: run.broken.iter().map(|violation| violation.property.clone()).collect(),
+            measures: Measures { grants: Vec::new(), ..measures.clone() },
         })
     }
 
     /// A lower bound on acquires that were never granted: those that ended without a grant, or the
     /// owners that never got the lock, whichever is larger.
     pub fn never_served(&self) -> u64 {
-        let ended = self.rest.gave_up + self.rest.refused + self.rest.unknown;
+        let ended = self.measures.gave_up + self.measures.refused + self.measures.unknown;
         let without = self.by_owner.iter().filter(|grants| **grants == 0).count() as u64;
         ended.max(without)
     }
 
-    pub fn breaks(&self, property: &str) -> bool {
-        self.broken.iter().any(|broken| broken == property)
+    /// Whether the run violated at least one of these properties.
+    pub fn breaks(&self, properties: &[&str]) -> bool {
+        self.broken.iter().any(|broken| properties.contains(&broken.as_str()))
     }
 }
 
-fn small(number: u64) -> u32 {
+fn saturating_u32(number: u64) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

@@ -10,13 +10,12 @@
 //!                  measures      at what cost
 //! ```
 
-mod baseline;
 mod contention;
 mod contest;
 mod cost;
 mod data_sheets;
 mod decision;
-pub(crate) mod figure;
+pub(crate) mod format;
 mod loaded_run;
 mod plot;
 mod recommendation;
@@ -33,9 +32,9 @@ pub use loaded_run::LoadedRun;
 pub use summary::summary;
 
 use contest::Contest;
-use fencepost_explore::RowStatus;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use recommendation::{LockResults, Requirement};
+use section::Section;
 
 /// The sections that a page may have, as anchor and heading, in reading order.
 pub fn sections() -> impl Iterator<Item = (&'static str, &'static str)> {
@@ -44,7 +43,7 @@ pub fn sections() -> impl Iterator<Item = (&'static str, &'static str)> {
 
 /// The data that sections are built from.
 pub(crate) struct ReportContext<'a> {
-    pub reading: &'a LoadedRun,
+    pub loaded: &'a LoadedRun,
     pub sheets: &'a DataSheets,
     pub contest: Contest<'a>,
     /// The measurements of each compared lock, in the order of `Contest::contestants`.
@@ -54,41 +53,35 @@ pub(crate) struct ReportContext<'a> {
 
 impl<'a> ReportContext<'a> {
     pub fn of(
-        reading: &'a LoadedRun,
+        loaded: &'a LoadedRun,
         sheets: &'a DataSheets,
         against: Option<&'a LoadedRun>,
     ) -> ReportContext<'a> {
-        let contest = Contest::of(reading);
+        let contest = Contest::of(loaded);
         let records = contest.contestants.iter().map(|one| LockResults::of(&contest, one, sheets)).collect();
-        ReportContext { reading, sheets, contest, records, against }
+        ReportContext { loaded, sheets, contest, records, against }
     }
 
-    fn picks(&self, need: Requirement) -> Vec<&LockResults<'a>> {
-        recommendation::picks(need, &self.records)
-    }
-
-    /// Whether a result is not as its scenario expects.
-    fn has_surprises(&self) -> bool {
-        self.reading.rows.iter().any(|row| row.status >= RowStatus::Unexpected)
+    fn picks(&self, requirement: Requirement) -> Vec<&LockResults<'a>> {
+        recommendation::picks(requirement, &self.records)
     }
 }
 
 /// Renders the report on a stored run. `against` is an earlier run to compare it with.
-pub fn page(reading: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
-    let report = ReportContext::of(reading, sheets, against);
-    let sections: Vec<(&str, &str, Markup)> = section::SECTIONS
-        .iter()
-        .filter_map(|section| Some((section.anchor, section.title, (section.tell)(&report)?)))
-        .collect();
+pub fn page(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
+    let report = ReportContext::of(loaded, sheets, against);
+
     let body = html! {
         (hatching())
         main {
-            (section::first(&report))
+            (section::header(&report))
             // Put each anchor inside its `details` element, so that following a link expands the section.
-            @for (anchor, title, body) in &sections {
-                details.section open[*anchor == "unexpected" && report.has_surprises()] {
-                    summary { h2 { (title) } }
-                    div id=(anchor) { (body) }
+            @for Section { anchor, title, render } in section::SECTIONS {
+                @if let Some(body) = render(&report) {
+                    details.section open[*anchor == "unexpected" && !loaded.unexpected().is_empty()] {
+                        summary { h2 { (title) } }
+                        div id=(anchor) { (body) }
+                    }
                 }
             }
         }

@@ -1,19 +1,26 @@
 //! Tests of report pages, with synthetic runs.
 
 use super::loaded_run::RunMeasurements;
-use super::{DataSheets, LoadedRun, decision, page, summary};
+use super::recommendation::Requirement;
+use super::{DataSheets, LoadedRun, decision};
 use fencepost_check::measure::{Bereft, Death, GrantTaken, Measures, Recovery, TimeShares, Window};
 use fencepost_explore::store::{
     Asked, Finished, Head, RowCounter, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault,
     StoredProperty, StoredRun, StoredViolation, is_safety,
 };
 use fencepost_explore::{Exit, Seeds};
+use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT};
 use fencepost_model::{
     Assumption, Commit, Exceeded, Instant, Quantity, SettingValue, Settings, Span, Standing, property_name,
 };
 
 const SCENARIOS: [&str; 4] = ["calm", "<script>alert(1)</script>", "dies", "one-pause"];
 const VARIANTS: [&str; 3] = ["plain", "\"><b onload='x'>gated", "none|`less`"];
+
+/// The properties that a pause violates in the variant with this index. Only the second one checks tokens.
+fn broken_by_a_pause(index: usize) -> &'static [&'static str] {
+    if index == 1 { &[EXCLUSIVE_BELIEF] } else { &[EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT] }
+}
 
 fn head() -> Head {
     let scenario = |id: &&str| ScenarioHead {
@@ -27,17 +34,18 @@ fn head() -> Head {
         seeds: 8,
         within_claims: false,
     };
-    let row = |(scenario, place): (&&str, usize)| {
+    let row = |(scenario, index): (&&str, usize)| {
+        let may_break = if *scenario == "calm" { &[] } else { broken_by_a_pause(index) };
         let mut settings = Settings::default();
         settings.set("ttl", SettingValue::Span(Span::from_secs(2)));
-        settings.set("number", SettingValue::Number(place as u64));
+        settings.set("number", SettingValue::Number(index as u64));
         RowHead {
             scenario: (*scenario).to_owned(),
-            variant: VARIANTS[place].to_owned(),
-            lock: format!("lock-{place}"),
+            variant: VARIANTS[index].to_owned(),
+            lock: format!("lock-{index}"),
             settings,
             defects: Vec::new(),
-            gate: if place == 1 { "token" } else { "none" }.to_owned(),
+            gate: if index == 1 { "token" } else { "none" }.to_owned(),
             commit: Commit::AtOnce,
             provider: None,
             use_case: None,
@@ -45,20 +53,13 @@ fn head() -> Head {
             properties: property_name::PROPERTIES.iter().map(|(name, _)| (*name).to_owned()).collect(),
             expect: StoredExpect {
                 broken: Vec::new(),
-                may_break: match (*scenario, place) {
-                    ("calm", _) => Vec::new(),
-                    (_, 1) => vec![property_name::EXCLUSIVE_BELIEF.to_owned()],
-                    _ => vec![
-                        property_name::EXCLUSIVE_BELIEF.to_owned(),
-                        property_name::EXCLUSIVE_EFFECT.to_owned(),
-                    ],
-                },
+                may_break: may_break.iter().map(|name| (*name).to_owned()).collect(),
                 ..StoredExpect::default()
             },
         }
     };
     let places =
-        SCENARIOS.iter().flat_map(|scenario| (0..VARIANTS.len()).map(move |place| (scenario, place)));
+        SCENARIOS.iter().flat_map(|scenario| (0..VARIANTS.len()).map(move |index| (scenario, index)));
     Head {
         format: STORE_FORMAT,
         version: "0.0.0".to_owned(),
@@ -91,8 +92,8 @@ fn violation(property: &str) -> StoredViolation {
 }
 
 /// A run with a kill or a pause, depending on the scenario, and with violations on odd seeds.
-fn run(scenario: &str, place: usize, seed: u64) -> StoredRun {
-    let (cost, calm) = (place as u64 + 1, scenario == "calm");
+fn run(scenario: &str, index: usize, seed: u64) -> StoredRun {
+    let (cost, calm) = (index as u64 + 1, scenario == "calm");
     let fault = match scenario {
         "calm" => None,
         "dies" => Some("kill"),
@@ -113,13 +114,8 @@ fn run(scenario: &str, place: usize, seed: u64) -> StoredRun {
     };
     let died =
         Recovery { at_us: 2_000_000, death: Death::Kill, of: Bereft::Server, took_us: Some(900_000 / cost) };
-    let broken: Vec<StoredViolation> = match (fault, place, seed % 2) {
-        (Some("pause"), 1, 1) => vec![violation(property_name::EXCLUSIVE_BELIEF)],
-        (Some("pause"), _, 1) => {
-            [property_name::EXCLUSIVE_BELIEF, property_name::EXCLUSIVE_EFFECT].map(violation).to_vec()
-        }
-        _ => Vec::new(),
-    };
+    let broken = if fault == Some("pause") && seed % 2 == 1 { broken_by_a_pause(index) } else { &[] };
+    let fired = |word: &str| StoredFault { word: word.to_owned(), fired: 1, ..StoredFault::default() };
     let measures = Measures {
         until_us: 12_000_000,
         owners: 3,
@@ -134,28 +130,25 @@ fn run(scenario: &str, place: usize, seed: u64) -> StoredRun {
     };
     StoredRun {
         scenario: scenario.to_owned(),
-        variant: VARIANTS[place].to_owned(),
+        variant: VARIANTS[index].to_owned(),
         seed,
         messages: 800 * cost,
-        broken,
-        faults: fault
-            .map(|word| StoredFault { word: word.to_owned(), fired: 1, ..StoredFault::default() })
-            .into_iter()
-            .collect(),
+        broken: broken.iter().copied().map(violation).collect(),
+        faults: fault.map(fired).into_iter().collect(),
         measures: Some(measures),
         ..StoredRun::default()
     }
 }
 
-fn reading() -> LoadedRun {
+fn loaded() -> LoadedRun {
     let head = head();
     let mut counted = RowCounter::new(&head);
     let mut measured = vec![Vec::new(); head.rows.len()];
     for scenario in SCENARIOS {
-        for place in 0..VARIANTS.len() {
+        for index in 0..VARIANTS.len() {
             for seed in 0..8 {
-                let run = run(scenario, place, seed);
-                let row = counted.add(&run).expect("the row is there");
+                let run = run(scenario, index, seed);
+                let row = counted.add(&run).expect("the run belongs to a row of the sweep");
                 measured[row].extend(RunMeasurements::of(&run));
             }
         }
@@ -164,8 +157,16 @@ fn reading() -> LoadedRun {
     LoadedRun { head, rows, missing: Vec::new(), torn: false, measured, cases: Vec::new() }
 }
 
+fn page(loaded: &LoadedRun, against: Option<&LoadedRun>) -> String {
+    super::page(loaded, &DataSheets::default(), against)
+}
+
+fn summary(loaded: &LoadedRun, against: Option<&LoadedRun>) -> String {
+    super::summary(loaded, &DataSheets::default(), against)
+}
+
 fn whole_page() -> String {
-    page(&reading(), &DataSheets::default(), Some(&reading()))
+    page(&loaded(), Some(&loaded()))
 }
 
 /// Markup in names is escaped, so that a browser does not run it.
@@ -174,11 +175,11 @@ fn names_with_markup_are_text() {
     let page = whole_page();
     assert!(
         !page.contains("<script") && !page.contains("<b onload") && !page.contains("<i>c1"),
-        "it is markup"
+        "a name was not escaped"
     );
     assert!(page.contains("&lt;script&gt;alert(1)&lt;/script&gt;"));
     assert!(page.contains("owner &lt;i&gt;c1&lt;/i&gt; &amp; another"));
-    let short = summary(&reading(), &DataSheets::default(), None);
+    let short = summary(&loaded(), None);
     assert!(!short.contains("<script") && !short.contains("| none|"), "{short}");
 }
 
@@ -189,7 +190,7 @@ fn the_same_run_gives_the_same_page() {
 
 /// The page needs no network and no script.
 #[test]
-fn the_page_stands_by_itself() {
+fn the_page_is_self_contained() {
     let page = whole_page();
     for outside in ["http://", "https://", "src=", "@import", "<link rel=\"stylesheet\""] {
         assert!(!page.contains(outside), "{outside}");
@@ -201,21 +202,8 @@ fn the_page_stands_by_itself() {
 #[test]
 fn every_section_is_there_and_every_link_leads_somewhere() {
     let page = whole_page();
-    for anchor in [
-        "unexpected",
-        "matrix",
-        "unclear",
-        "exercised",
-        "comparison",
-        "latency",
-        "deaths",
-        "overlaps",
-        "edge",
-        "breaks",
-        "against",
-        "repeat",
-        "glossary",
-    ] {
+    // The synthetic run has no data for these two sections.
+    for (anchor, _) in super::sections().filter(|(anchor, _)| !["patterns", "detection"].contains(anchor)) {
         assert!(page.contains(&format!("<div id=\"{anchor}\">")), "{anchor}");
     }
     let links = page.split("href=\"#").skip(1).filter_map(|rest| rest.split('"').next());
@@ -227,11 +215,10 @@ fn every_section_is_there_and_every_link_leads_somewhere() {
 /// Recommendations follow the measurements: fewest messages for efficiency, no damage for correctness.
 #[test]
 fn the_answer_is_computed() {
-    let reading = reading();
+    let loaded = loaded();
     let sheets = DataSheets::default();
-    let report = super::ReportContext::of(&reading, &sheets, None);
-    use super::recommendation::Requirement;
-    let names = |need| report.picks(need).iter().map(|record| record.name).collect::<Vec<_>>();
+    let report = super::ReportContext::of(&loaded, &sheets, None);
+    let names = |requirement| report.picks(requirement).iter().map(|record| record.name).collect::<Vec<_>>();
     assert_eq!(names(Requirement::Efficiency), [VARIANTS[0]], "the fewest messages");
     assert_eq!(names(Requirement::Correctness), [VARIANTS[1]], "no damage");
     let record = report.picks(Requirement::Correctness)[0];
@@ -244,13 +231,13 @@ fn the_answer_is_computed() {
 /// Locks whose costs differ by only 5 % are both recommended, as a tie.
 #[test]
 fn locks_that_cost_nearly_the_same_are_a_tie() {
-    let mut reading = reading();
+    let mut loaded = loaded();
     let calm =
-        reading.rows.iter().position(|row| row.head.scenario == "calm" && row.head.variant == VARIANTS[2]);
-    for run in &mut reading.measured[calm.expect("it is there")] {
-        run.rest.messages = 840;
+        loaded.rows.iter().position(|row| row.head.scenario == "calm" && row.head.variant == VARIANTS[2]);
+    for run in &mut loaded.measured[calm.expect("the variant has a fault-free row")] {
+        run.measures.messages = 840;
     }
-    let page = page(&reading, &DataSheets::default(), None);
+    let page = page(&loaded, None);
     assert!(page.contains("plain or none|`less`"), "the plain one sends 800");
     assert!(page.contains("They are a tie"));
 }
@@ -258,12 +245,12 @@ fn locks_that_cost_nearly_the_same_are_a_tie() {
 /// A recommendation names the libraries to install, not just the variant.
 #[test]
 fn a_recommendation_names_what_to_install() {
-    let (reading, sheets) = (reading(), DataSheets::default());
-    let mut report = super::ReportContext::of(&reading, &sheets, None);
+    let (loaded, sheets) = (loaded(), DataSheets::default());
+    let mut report = super::ReportContext::of(&loaded, &sheets, None);
     for record in &mut report.records {
         record.libraries = Some(&["`Lock` of redis-py", "redislock"]);
     }
-    let first = super::section::first(&report).into_string();
+    let first = super::section::header(&report).into_string();
     assert!(
         first.contains(
             "<code>Lock</code> of redis-py</p><p class=\"pick\"><span class=\"or\">or \
@@ -280,9 +267,7 @@ fn no_lock_is_recommended_for_what_leaves_the_system() {
     let page = whole_page();
     let first = page.split("<article class=\"card\">").nth(1).expect("there are cards");
     assert!(first.contains("No lock is enough") && first.contains("Idempotency-Key: "), "{first}");
-    for text in
-        [summary(&reading(), &DataSheets::default(), None), decision(&reading(), &DataSheets::default())]
-    {
+    for text in [summary(&loaded(), None), decision(&loaded(), &DataSheets::default())] {
         assert!(text.contains("no lock is enough") && text.contains("Idempotency-Key: "), "{text}");
     }
 }
@@ -291,26 +276,24 @@ fn no_lock_is_recommended_for_what_leaves_the_system() {
 #[test]
 fn the_question_is_answered() {
     let of = |places: &[usize], scenario: &str| {
-        let mut reading = reading();
+        let mut loaded = loaded();
         let is_kept = |row: &fencepost_explore::store::StoredRow| {
-            row.head.scenario == scenario && places.iter().any(|place| row.head.variant == VARIANTS[*place])
+            row.head.scenario == scenario && places.iter().any(|index| row.head.variant == VARIANTS[*index])
         };
-        let kept: Vec<bool> = reading.rows.iter().map(is_kept).collect();
-        let mut kept = kept.into_iter();
-        reading.rows.retain(|_| kept.next().unwrap_or_default());
-        reading.measured = vec![Vec::new(); reading.rows.len()];
-        reading.head.finished = Some(Finished {
+        loaded.rows.retain(is_kept);
+        loaded.measured = vec![Vec::new(); loaded.rows.len()];
+        loaded.head.finished = Some(Finished {
             runs: 8,
             repeated: 0,
             not_repeated: Vec::new(),
             stopped: false,
             exit: Exit::AsExpected,
         });
-        reading
+        loaded
     };
-    let answer = |reading: &LoadedRun| {
-        let page = page(reading, &DataSheets::default(), None);
-        let answer = page.split("Is it safe? ").nth(1).expect("it is asked");
+    let answer = |loaded: &LoadedRun| {
+        let page = page(loaded, None);
+        let answer = page.split("Is it safe? ").nth(1).expect("the page asks whether the lock is safe");
         answer.split("</p>").next().expect("there is an answer").replace('\u{202f}', " ")
     };
     let pauses = answer(&of(&[0, 1], "one-pause"));
@@ -329,26 +312,29 @@ fn the_question_is_answered() {
 /// A seed is compared only if its fault took effect for every lock.
 #[test]
 fn runs_are_paired() {
-    let mut reading = reading();
-    let row = reading.rows.iter().position(|row| row.head.scenario == "dies").expect("it is there");
-    reading.measured[row][3].fired = false;
-    let contest = super::Contest::of(&reading);
-    assert_eq!(contest.pairs("dies"), (7, 8));
+    let mut loaded = loaded();
+    let row = loaded.rows.iter().position(|row| row.head.scenario == "dies").expect("the scenario has rows");
+    loaded.measured[row][3].fired = false;
+    let contest = super::Contest::of(&loaded);
+    assert_eq!(contest.compared_seeds("dies"), (7, 8));
     let other = &contest.contestants[2];
-    assert!(contest.runs(other, "dies").all(|run| run.seed != 3), "nor for the others");
+    assert!(
+        contest.runs(other, "dies").all(|run| run.seed != 3),
+        "the seed is skipped for the other locks too"
+    );
 }
 
 #[test]
 fn a_run_that_was_cut_off_says_so() {
-    let mut reading = reading();
-    reading.torn = true;
-    let page = page(&reading, &DataSheets::default(), None);
+    let mut loaded = loaded();
+    loaded.torn = true;
+    let page = page(&loaded, None);
     assert!(page.contains("The last result is incomplete: ") && page.contains("The run has not finished."));
 }
 
 #[test]
 fn a_decision_record_names_what_it_rests_on() {
-    let text = decision(&reading(), &DataSheets::default());
+    let text = decision(&loaded(), &DataSheets::default());
     assert!(text.starts_with("# Which distributed lock"), "{text}");
     assert!(text.contains("the resource checks (gate `token`)"), "{text}");
 }
@@ -361,19 +347,19 @@ fn nothing_changed_against_itself() {
 /// The page and the summary describe changes since an earlier run in the same words as `run --against`.
 #[test]
 fn what_got_worse_is_told() {
-    let (now, mut baseline) = (reading(), reading());
+    let (now, mut baseline) = (loaded(), loaded());
     let breaks = |property: &&mut StoredProperty| property.broken > 0 && is_safety(&property.property);
     let mut properties = baseline.rows.iter_mut().flat_map(|row| &mut row.properties);
     let held = properties.find(breaks).expect("something breaks");
     (held.broken, held.first) = (0, None);
     held.standings.clear();
-    assert!(page(&now, &DataSheets::default(), Some(&baseline)).contains("worse: held before, broke now"));
-    let text = summary(&now, &DataSheets::default(), Some(&baseline));
+    assert!(page(&now, Some(&baseline)).contains("worse: held before, broke now"));
+    let text = summary(&now, Some(&baseline));
     assert!(text.contains("Against the baseline: 1 change, 1 for the worse."), "{text}");
     baseline.rows.iter_mut().for_each(|row| row.head.seeds = Seeds::first(1));
-    let text = summary(&now, &DataSheets::default(), Some(&baseline));
+    let text = summary(&now, Some(&baseline));
     assert!(text.contains("0 for the worse"), "the older run did not try the seed that breaks: {text}");
-    let better = page(&baseline, &DataSheets::default(), Some(&now));
+    let better = page(&baseline, Some(&now));
     assert!(better.contains("held now") && !better.contains("worse: "));
 }
 
@@ -385,8 +371,10 @@ fn detection_results_are_shown_even_from_files_with_the_old_names() {
     let text = r#"{"event":"teeth","version":"1","most-millis":60000,"most-runs":500,"twin-runs":20,"starts":3,"jobs":2}
 {"event":"tooth","lock":"<b>","defect":"a","place":"one/planted","caught":true,"strategies":[{"strategy":"random","starts":3,"caught":2,"property":"fair","median-runs":7,"median-millis":20,"most-runs":9,"failed":null,"false-alarms":[["twin","fair",4]]}]}
 {"event":"tooth","lock":"x","defect":"b","place":null,"caught":false,"strategies":[]}"#;
-    let detection = crate::detection::DetectionResults::read(text).expect("it is right");
-    let page = page(&reading(), &DataSheets::default().with_detection(detection), None);
+    let detection = crate::detection::DetectionResults::read(text).expect("the JSON Lines are valid");
+    let mut sheets = DataSheets::default();
+    sheets.detection = Some(detection);
+    let page = super::page(&loaded(), &sheets, None);
     for message in [
         "<strong>1 of 2 were found</strong>, with 1 false alarm",
         "&lt;b&gt;",

@@ -25,7 +25,7 @@ pub(crate) use fault_text::{described, what as fault_in_words};
 pub(crate) use figure::first_screen;
 pub use history_diagram::HistoryDiagram;
 pub use html::replay_html;
-pub use svg::{Picture, PictureOptions, PlacedText, messages, picture, svg};
+pub use svg::{Picture, PictureOptions, PlacedText, messages, picture};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReplayOptions {
@@ -39,30 +39,30 @@ pub struct ReplayOptions {
 
 impl Default for ReplayOptions {
     fn default() -> ReplayOptions {
-        ReplayOptions { width: crate::width::DEFAULT, messages: false, every_event: false }
+        ReplayOptions { width: TEXT, messages: false, every_event: false }
     }
 }
 
 /// The text of a replay, followed by commands to type next.
-pub fn replay_text(replayed: &Replayed, detail: &ReplayOptions) -> String {
-    replay_story(replayed, detail) + &next(replayed)
+pub fn replay_text(replayed: &Replayed, options: &ReplayOptions) -> String {
+    replay_story(replayed, options) + &next(replayed)
 }
 
 /// The text of a replay: basic facts, the diagram, an account in prose, and the verdicts.
-pub fn replay_story(replayed: &Replayed, detail: &ReplayOptions) -> String {
+pub fn replay_story(replayed: &Replayed, options: &ReplayOptions) -> String {
     let result = &replayed.result;
     let run = recorded_run::RecordedRun::of(replayed);
     let mut text = header(replayed);
-    text += &fault_text::drew(&replayed.plan, &result.fates, detail.messages);
-    text += &format!("\n{}\n", lanes::lanes(&run, detail));
-    for sentence in narrative::account(&run) {
-        text += &wrapped("", "  ", &sentence, detail.width.min(TEXT));
+    text += &fault_text::summary(&replayed.plan, &result.fates, options.messages);
+    text += &format!("\n{}\n", lanes::lanes(&run, options));
+    for sentence in narrative_of(replayed) {
+        text += &wrapped("", "  ", &sentence, options.width.min(TEXT));
     }
     text + &format!("\n{}", verdicts::verdicts(replayed))
 }
 
-pub(crate) fn story_of(replayed: &Replayed) -> Vec<String> {
-    narrative::account(&recorded_run::RecordedRun::of(replayed))
+pub(crate) fn narrative_of(replayed: &Replayed) -> Vec<String> {
+    narrative::sentences(&recorded_run::RecordedRun::of(replayed))
 }
 
 fn header(replayed: &Replayed) -> String {

@@ -2,17 +2,17 @@
 
 use super::new::schema_line;
 use super::{Outcome, index, outcome};
-use crate::args::{RuntimeArg, runtime};
-use crate::output::{Output, print_stderr};
+use crate::args::ExecutionArgs;
+use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, is_stdout, save, save_and_say};
-use crate::progress_line::ProgressLine;
+use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::text_source::text_source;
 use clap::{Args, ValueEnum};
 use fencepost_explore::advise::{
-    AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, PlaceSample, ToleranceMap,
-    advise as study, headroom_losses, sweep,
+    AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, ToleranceMap,
+    advise as compute_advice, headroom_losses, sweep,
 };
 use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, StopFlag, ViolationSignature, replay, shrink_found,
@@ -23,7 +23,6 @@ use fencepost_report::shrunk;
 use fencepost_scenario::{Advice, parse_advice};
 use std::fs::{self, File};
 use std::io::Read;
-use std::num::NonZero;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
@@ -55,12 +54,8 @@ pub(crate) struct AdviseArgs {
     /// Output format
     #[arg(long, value_enum, default_value_t)]
     pub format: AdviseFormat,
-    /// Number of threads [default: one per processor]
-    #[arg(short, long, value_name = "N")]
-    pub jobs: Option<NonZero<usize>>,
-    /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum)]
-    pub runtime: Option<RuntimeArg>,
+    #[command(flatten)]
+    pub execution: ExecutionArgs,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -76,91 +71,89 @@ pub(crate) enum AdviseFormat {
 
 pub(crate) fn advise(catalogue: &Catalogue, args: &AdviseArgs, supervision: &Supervision) -> Outcome {
     let watch = Stopwatch::start();
-    let exit = Asked::begin(catalogue, args, supervision)?.tell()?;
+    let exit = AdviseCommand::prepare(catalogue, args, supervision)?.run()?;
     let has_more = !args.verbose && args.format == AdviseFormat::Pretty;
     let more = if has_more { ". Add -v to see where the figures come from." } else { "" };
     print_stderr(&format!("{:.1} s{more}\n", watch.elapsed().as_secs_f64()));
     Ok(exit)
 }
 
-struct Asked<'a> {
+struct AdviseCommand<'a> {
     catalogue: &'a Catalogue,
     args: &'a AdviseArgs,
     advice: Advice,
     old: Option<Advice>,
-    how: AdviseOptions,
+    options: AdviseOptions,
     stop: StopFlag,
 }
 
-impl<'a> Asked<'a> {
+impl<'a> AdviseCommand<'a> {
     /// Reads all files before the first run, so that mistakes are reported at once.
-    fn begin(
+    fn prepare(
         catalogue: &'a Catalogue,
         args: &'a AdviseArgs,
         supervision: &Supervision,
-    ) -> Result<Asked<'a>, ReplayError> {
+    ) -> Result<AdviseCommand<'a>, ReplayError> {
         check_writable(&[args.html.as_deref()])?;
         let advice = read(catalogue, &args.file)?;
         let old = args.against.as_deref().map(|old| read(catalogue, old)).transpose()?;
-        let how =
-            AdviseOptions { runtime: runtime(args.runtime)?, jobs: args.jobs, places: PlaceSample::All };
-        Ok(Asked { catalogue, args, advice, old, how, stop: supervision.stop_on_ctrl_c() })
+        let options = args.execution.advise_options()?;
+        Ok(AdviseCommand { catalogue, args, advice, old, options, stop: supervision.stop_on_ctrl_c() })
     }
 
-    fn tell(&self) -> Result<Exit, ReplayError> {
-        let (advice, mut output) = (&self.advice, Output::stdout());
-        let live = ProgressLine::new();
-        let show = &mut |hazard| live.show(&format!("trying: {hazard}"));
-        let mut study = |advice| study(self.catalogue, advice, self.how, &self.stop, show);
-        let (advised, before) = (study(advice)?, self.old.as_ref().map(study).transpose()?);
-        live.end();
+    fn run(&self) -> Result<Exit, ReplayError> {
+        let advice = &self.advice;
+        let status_line = ProgressLine::new();
+        let show = &mut |hazard| status_line.show(&format!("trying: {hazard}"));
+        let mut compute = |advice| compute_advice(self.catalogue, advice, self.options, &self.stop, show);
+        let (advised, before) = (compute(advice)?, self.old.as_ref().map(compute).transpose()?);
+        status_line.end();
         let before = self.old.as_ref().zip(before.as_ref());
-        let found = headroom_losses(advice, &advised, before);
-        let is_asked = self.args.gate || before.is_some();
+        let shortfalls = headroom_losses(advice, &advised, before);
+        let is_checked = self.args.gate || before.is_some();
         let map = self.map(&advised)?;
-        let path = self.story(&advised)?;
-        let page = || self.page(&advised, path.as_deref(), map.as_ref(), is_asked.then_some(&found));
+        let path = self.save_failing_run(&advised)?;
+        let page =
+            || self.page(&advised, path.as_deref(), map.as_ref(), is_checked.then_some(&shortfalls[..]));
         if self.args.html.as_deref().is_some_and(is_stdout) {
-            output.print_data(&page()?);
-            return Ok(self.exit(&found));
+            print_data(&page()?);
+            return Ok(self.exit(&shortfalls));
         }
         let old = self.old.as_ref();
         match self.args.format {
-            AdviseFormat::Json => output.print_data(&format!("{}\n", report::value(advice, &advised))),
-            AdviseFormat::Markdown => {
-                output.print_data(&report::markdown((advice, &advised), before, &found))
-            }
+            AdviseFormat::Json => print_data(&format!("{}\n", report::to_json(advice, &advised))),
+            AdviseFormat::Markdown => print_data(&report::markdown((advice, &advised), before, &shortfalls)),
             AdviseFormat::Pretty | AdviseFormat::Github => {
-                output.print(&report::describe(advice, &advised));
+                print(&report::describe(advice, &advised));
                 if self.args.verbose {
-                    output.print(&report::derivation(&advised));
+                    print(&report::derivation(&advised));
                 }
                 if let Some(map) = &map {
-                    output.print(&format!("\n{}\n", report::map(map)));
+                    print(&format!("\n{}\n", report::map(map)));
                 }
-                if is_asked || !advice.floor.is_empty() {
-                    output.print(&report::verdict(advice, old, &found));
+                if is_checked || !advice.floor.is_empty() {
+                    print(&report::verdict(advice, old, &shortfalls));
                 }
                 if let Some(path) = &path {
-                    output.print(&format!("\nNext   fencepost replay {}\n", path.display()));
+                    print(&format!("\nNext   fencepost replay {}\n", path.display()));
                 }
             }
         }
         if self.args.format == AdviseFormat::Github {
             let file = outcome::file_in_repository(&advice.path);
-            output.print_data(&report::annotations(advice, old, &found, file.as_deref()));
-            outcome::summarise(&report::markdown((advice, &advised), before, &found));
+            print_data(&report::annotations(advice, old, &shortfalls, file.as_deref()));
+            outcome::append_to_job_summary(&report::markdown((advice, &advised), before, &shortfalls));
         }
         if let Some(html) = &self.args.html {
             save_and_say("Page   ", html, &page()?)?;
         }
-        Ok(self.exit(&found))
+        Ok(self.exit(&shortfalls))
     }
 
-    fn exit(&self, found: &[HeadroomLoss]) -> Exit {
+    fn exit(&self, shortfalls: &[HeadroomLoss]) -> Exit {
         if self.stop.is_raised() {
             Exit::Stopped
-        } else if self.args.gate && !found.is_empty() {
+        } else if self.args.gate && !shortfalls.is_empty() {
             Exit::Unexpected
         } else {
             Exit::AsExpected
@@ -181,17 +174,23 @@ impl<'a> Asked<'a> {
             None => advised.worst().filter(is_number).map_or(Hazard::Pause, |row| row.hazard),
         };
         let options: Vec<&str> = self.args.sweep.iter().map(|option| option.trim()).collect();
-        sweep(self.catalogue, &self.advice, (hazard, &options), self.how, &self.stop).map(Some)
+        sweep(self.catalogue, &self.advice, (hazard, &options), self.options, &self.stop).map(Some)
     }
 
     /// Writes the smallest run that shows the worst hazard to a file. `None` if no run shows one.
-    fn story(&self, advised: &AdviceResult) -> Result<Option<PathBuf>, ReplayError> {
+    fn save_failing_run(&self, advised: &AdviceResult) -> Result<Option<PathBuf>, ReplayError> {
         let Some(row) = advised.worst() else { return Ok(None) };
         let Some((property, failing_run)) = &row.failing_run else { return Ok(None) };
         let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.cast);
         let (catalogue, scenario) = (self.catalogue, &advised.scenario);
-        let smaller =
-            shrink_found(catalogue, scenario, &failing_run.plan, &signature, self.how.runtime, &self.stop)?;
+        let smaller = shrink_found(
+            catalogue,
+            scenario,
+            &failing_run.plan,
+            &signature,
+            self.options.runtime,
+            &self.stop,
+        )?;
         let folder = self.args.folder.join("advice");
         fs::create_dir_all(&folder).map_err(|error| {
             Refused::bad(
@@ -211,18 +210,14 @@ impl<'a> Asked<'a> {
         advised: &AdviceResult,
         story: Option<&Path>,
         map: Option<&ToleranceMap>,
-        undercuts: Option<&Vec<HeadroomLoss>>,
+        shortfalls: Option<&[HeadroomLoss]>,
     ) -> Result<String, ReplayError> {
         let called = story.map(|path| path.display().to_string());
-        let replay = |called| replay(self.catalogue, &index(self.catalogue)?, called, self.how.runtime);
+        let replay = |called| replay(self.catalogue, &index(self.catalogue)?, called, self.options.runtime);
         let run = called.as_deref().map(replay).transpose()?;
-        let beside = PageExtras {
-            story: run.as_ref().zip(called),
-            map,
-            undercuts: undercuts.map(Vec::as_slice),
-            command: format!("fencepost advise {}", self.args.file.display()),
-        };
-        Ok(report::page(&self.advice, advised, &beside))
+        let command = format!("fencepost advise {}", self.args.file.display());
+        let extras = PageExtras { story: run.as_ref().zip(called), map, shortfalls, command };
+        Ok(report::page(&self.advice, advised, &extras))
     }
 }
 

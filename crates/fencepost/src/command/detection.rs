@@ -2,7 +2,7 @@
 
 use super::{Outcome, index};
 use crate::args::{Common, Format};
-use crate::output::{Output, print_stderr};
+use crate::output::{print, print_data, print_stderr};
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::Args;
@@ -10,8 +10,7 @@ use fencepost_explore::detection::{
     AttemptLimits, DetectionMethod, DetectionResult, PlantedDefect, false_alarms, planted, search_for_defect,
 };
 use fencepost_explore::search::SearchTarget;
-use fencepost_explore::threads;
-use fencepost_explore::{Catalogue, Exit, ReplayError, StopFlag};
+use fencepost_explore::{Catalogue, Exit, ReplayError, StopFlag, threads};
 use fencepost_model::Span;
 use fencepost_report::detection::{DefectResult, DetectionHead, StrategyResult, summary};
 use fencepost_sim::Runtime;
@@ -48,11 +47,11 @@ pub(crate) struct DetectionArgs {
 /// Returns [`Exit::Unexpected`] if a defect is not found, or if a variant without it fails.
 pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
-    let (stop, mut output, watch) = (supervision.stop_on_ctrl_c(), Output::stdout(), Stopwatch::start());
+    let (stop, watch) = (supervision.stop_on_ctrl_c(), Stopwatch::start());
     let wanted = |name: &str, asked: &Option<String>| asked.as_deref().is_none_or(|asked| asked == name);
     let mut rows = Vec::new();
     if args.common.format == Format::Json {
-        output.print_data(&head(args).line());
+        print_data(&head(args).line());
     }
     for planted in planted(catalogue, &index)? {
         if stop.is_raised() || !wanted(planted.lock, &args.lock) || !wanted(planted.defect, &args.defect) {
@@ -60,13 +59,13 @@ pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision
         }
         let row = DefectTest { catalogue, args, planted: &planted, runtime, stop: &stop }.run()?;
         match args.common.format {
-            Format::Pretty => output.print(&row.describe()),
-            Format::Json => output.print_data(&row.line()),
+            Format::Pretty => print(&row.describe()),
+            Format::Json => print_data(&row.line()),
         }
         rows.push(row);
     }
     if args.common.format == Format::Pretty {
-        output.print(&summary(&rows));
+        print(&summary(&rows));
     }
     print_stderr(&format!("{:.1}s\n", watch.elapsed().as_secs_f64()));
     let alarms = rows.iter().any(|row| row.false_alarms() > 0);
@@ -102,9 +101,9 @@ impl DefectTest<'_> {
         let PlantedDefect { lock, defect, place } = self.planted;
         let mut strategies = Vec::new();
         if let Some((scenario, variant)) = place {
-            let field = SearchTarget::new(self.catalogue, scenario, variant, self.runtime)?;
-            for (way, _) in DetectionMethod::ALL {
-                strategies.push(self.column(&field, way)?);
+            let target = SearchTarget::new(self.catalogue, scenario, variant, self.runtime)?;
+            for (method, _) in DetectionMethod::ALL {
+                strategies.push(self.measure(&target, method)?);
             }
         }
         let place = place.as_ref().map(|(scenario, variant)| format!("{}/{variant}", scenario.id));
@@ -112,26 +111,32 @@ impl DefectTest<'_> {
         Ok(DefectResult { lock: lock.to_string(), defect: defect.to_string(), place, caught, strategies })
     }
 
-    fn column(&self, field: &SearchTarget<'_>, way: DetectionMethod) -> Result<StrategyResult, ReplayError> {
+    fn measure(
+        &self,
+        target: &SearchTarget<'_>,
+        method: DetectionMethod,
+    ) -> Result<StrategyResult, ReplayError> {
         let budget = AttemptLimits { runs: self.args.runs, jobs: self.args.jobs };
         let mut searches: Vec<(DetectionResult, Duration)> = Vec::new();
         for start in (0..self.args.starts).take_while(|_| !self.stop.is_raised()) {
-            let (watch, over) = (Stopwatch::start(), StopFlag::new());
-            let found =
-                search_for_defect(field, way, start, budget, &over, &mut |_| self.look(&watch, &over));
+            let (watch, time_up) = (Stopwatch::start(), StopFlag::new());
+            let found = search_for_defect(target, method, start, budget, &time_up, &mut |_| {
+                self.stop_if_due(&watch, &time_up)
+            });
             searches.push((found, watch.elapsed()));
         }
-        let (watch, over) = (Stopwatch::start(), StopFlag::new());
+        let (watch, time_up) = (Stopwatch::start(), StopFlag::new());
         let twins = AttemptLimits { runs: self.args.twin_runs, ..budget };
-        let on_progress = &mut |_: &_| self.look(&watch, &over);
-        let alarms = false_alarms(self.catalogue, self.planted, way, twins, self.runtime, &over, on_progress);
-        Ok(StrategyResult::of(way, &searches, alarms.map_err(ReplayError::Internal)?))
+        let on_progress = &mut |_: &_| self.stop_if_due(&watch, &time_up);
+        let alarms =
+            false_alarms(self.catalogue, self.planted, method, twins, self.runtime, &time_up, on_progress);
+        Ok(StrategyResult::of(method, &searches, alarms.map_err(ReplayError::Internal)?))
     }
 
     /// Ends a search when its time is up or the user stops the command.
-    fn look(&self, watch: &Stopwatch, over: &StopFlag) {
+    fn stop_if_due(&self, watch: &Stopwatch, time_up: &StopFlag) {
         if self.stop.is_raised() || watch.elapsed() >= Duration::from_nanos(self.args.budget.0) {
-            over.raise();
+            time_up.raise();
         }
     }
 }

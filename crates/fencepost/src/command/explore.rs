@@ -2,8 +2,8 @@
 
 use super::{Outcome, save_run, select};
 use crate::args::{Common, Format};
-use crate::output::{Output, print_stderr};
-use crate::progress_line::ProgressLine;
+use crate::output::{print, print_data, print_stderr};
+use crate::progress::ProgressLine;
 use crate::scheduler::PartitionArg;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
@@ -13,9 +13,8 @@ use fencepost_explore::search::{
     SearchProgress, SearchState, SearchTarget, StateError, Strategy, SystematicOptions, SystematicStrategy,
     search,
 };
-use fencepost_explore::shrink_found;
 use fencepost_explore::{
-    Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag, ViolationSignature,
+    Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag, ViolationSignature, shrink_found,
 };
 use fencepost_model::Span;
 use fencepost_report::{search as report, shrunk};
@@ -25,10 +24,8 @@ use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Default folder for violations and interrupted searches.
-const FOLDER: &str = ".fencepost";
 /// Interval at which the state of a search is saved.
-const WRITTEN: Duration = Duration::from_secs(2);
+const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Args)]
 pub(crate) struct ExploreArgs {
@@ -39,8 +36,8 @@ pub(crate) struct ExploreArgs {
     #[arg(long, value_name = "GLOB")]
     pub lock: Option<String>,
     /// Method of choosing plans
-    #[arg(long, value_enum, default_value_t = How::Random)]
-    pub strategy: How,
+    #[arg(long, value_enum, default_value_t = StrategyArg::Random)]
+    pub strategy: StrategyArg,
     /// Systematic: maximum number of faults in a plan
     #[arg(long, value_name = "N", default_value_t = 2)]
     pub deviations: usize,
@@ -86,14 +83,14 @@ pub(crate) struct ExploreArgs {
     #[arg(long, short, value_name = "N")]
     pub jobs: Option<NonZero<usize>>,
     /// Folder for violations and interrupted searches
-    #[arg(long, value_name = "FOLDER", default_value = FOLDER)]
+    #[arg(long, value_name = "FOLDER", default_value = ".fencepost")]
     pub folder: PathBuf,
     #[command(flatten)]
     pub common: Common,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum How {
+pub(crate) enum StrategyArg {
     /// Random plans, each with its own configuration
     Random,
     /// Every plan with a small number of faults
@@ -112,18 +109,18 @@ pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, supervision: &S
     let runtime = args.common.runtime()?;
     let request = RunRequest { what: args.what.clone(), lock: args.lock.clone(), scenario: None };
     let selection = select(catalogue, &request)?;
-    if args.strategy == How::Random && args.budget.is_none() && args.runs.is_none() && !args.first {
+    if args.strategy == StrategyArg::Random && args.budget.is_none() && args.runs.is_none() && !args.first {
         let help = "add `--for 1m`, `--runs 100000`, `--first` or `--strategy systematic`";
         return Err(Refused::bad("a random search has no end of its own", help).into());
     }
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
     let (stop, mut exit) = (supervision.stop_on_ctrl_c(), Exit::AsExpected);
-    let mut output = Output::stdout();
     for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
-        let field = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
-        let goes_on = supervision.is_again() || !args.anew;
-        let hunt = VariantSearch { catalogue, args, partition, goes_on, field: &field, runtime, stop: &stop };
-        exit = exit.worst(hunt.explore(&mut output)?);
+        let target = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
+        let resumes = supervision.is_restart() || !args.anew;
+        let search =
+            VariantSearch { catalogue, args, partition, resumes, target: &target, runtime, stop: &stop };
+        exit = exit.worst(search.explore()?);
     }
     Ok(if stop.is_raised() { exit.worst(Exit::Stopped) } else { exit })
 }
@@ -134,22 +131,22 @@ struct VariantSearch<'a> {
     /// This machine's share of the search, from `--partition`; `None` for the whole search.
     partition: Option<Partition>,
     /// Whether to continue a search that was interrupted, or begun by an earlier process.
-    goes_on: bool,
-    field: &'a SearchTarget<'a>,
+    resumes: bool,
+    target: &'a SearchTarget<'a>,
     runtime: Runtime,
     stop: &'a StopFlag,
 }
 
 impl VariantSearch<'_> {
-    fn explore(&self, output: &mut Output) -> Result<Exit, ReplayError> {
+    fn explore(&self) -> Result<Exit, ReplayError> {
         let watch = Stopwatch::start();
         let strategy = self.strategy()?;
         let pretty = self.args.common.format == Format::Pretty;
         if pretty {
-            output.print(&report::begun(self.field, &*strategy));
+            print(&report::start_text(self.target, &*strategy));
         }
         let state = self.state_file(&*strategy);
-        let mut progress = self.go_on(&state, &*strategy)?;
+        let mut progress = self.resume(&state, &*strategy)?;
         let (end, seconds) = self.search(&*strategy, &mut progress, &state, &watch);
         match end {
             SearchEnd::Stopped | SearchEnd::RunsSpent => self.write(&state, &*strategy, &progress)?,
@@ -157,24 +154,24 @@ impl VariantSearch<'_> {
             SearchEnd::Exhausted | SearchEnd::Broken => drop(fs::remove_file(&state)),
         }
         if pretty {
-            output.print(&report::ended(self.field, &*strategy, end, &progress));
+            print(&report::end_text(self.target, &*strategy, end, &progress));
         } else {
-            let value = report::value(self.field, &*strategy, end, &progress);
-            output.print_data(&format!("{value}\n"));
+            let value = report::to_json(self.target, &*strategy, end, &progress);
+            print_data(&format!("{value}\n"));
         }
         print_stderr(&format!("{seconds}\n"));
         let findings = &progress.findings;
-        let gravest = findings.most_severe(self.field);
+        let most_severe = findings.most_severe(self.target);
         for found in findings.breaks.iter() {
-            let is_shown =
-                self.args.shrink_all || gravest.is_some_and(|gravest| std::ptr::eq(gravest, found));
+            let is_shown = self.args.shrink_all
+                || most_severe.is_some_and(|most_severe| std::ptr::eq(most_severe, found));
             if is_shown && !self.args.no_shrink {
-                self.shrink(found, output, pretty);
+                self.shrink(found, pretty);
             }
         }
         Ok(if findings.crashes > 0 {
             Exit::Internal
-        } else if findings.unexpected(self.field).next().is_some() {
+        } else if findings.unexpected(self.target).next().is_some() {
             Exit::Unexpected
         } else if findings.unclear.is_some() {
             Exit::Unclear
@@ -183,34 +180,34 @@ impl VariantSearch<'_> {
         })
     }
 
-    fn strategy(&self) -> Result<Box<dyn Strategy>, ReplayError> {
-        let whole = self.whole_strategy()?;
-        Ok(match self.partition {
-            Some(partition) => Box::new(PartialStrategy { whole, partition }),
-            None => whole,
-        })
-    }
-
     /// The partition's label for file names, so that several parts can write to one folder.
     fn part_name(&self) -> String {
         self.partition.map_or(String::new(), |it| format!(".part-{}-of-{}", it.part, it.of))
     }
 
-    fn whole_strategy(&self) -> Result<Box<dyn Strategy>, ReplayError> {
-        if self.args.strategy == How::Random {
-            return Ok(Box::new(RandomStrategy { from: self.args.from, as_written: self.args.as_written }));
-        }
-        let options = SystematicOptions {
-            deviations: self.args.deviations,
-            reach: match self.args.points {
-                Points::All => PlaceScope::All,
-                Points::Clients => PlaceScope::Clients,
-            },
-            kinds: self.args.kinds.iter().map(|word| deviation(word)).collect::<Result<_, _>>()?,
-            seed: self.args.from,
-            merge: !self.args.no_merge,
+    fn strategy(&self) -> Result<Box<dyn Strategy>, ReplayError> {
+        let whole: Box<dyn Strategy> = match self.args.strategy {
+            StrategyArg::Random => {
+                Box::new(RandomStrategy { from: self.args.from, as_written: self.args.as_written })
+            }
+            StrategyArg::Systematic => {
+                let options = SystematicOptions {
+                    deviations: self.args.deviations,
+                    reach: match self.args.points {
+                        Points::All => PlaceScope::All,
+                        Points::Clients => PlaceScope::Clients,
+                    },
+                    kinds: self.args.kinds.iter().map(|word| deviation(word)).collect::<Result<_, _>>()?,
+                    seed: self.args.from,
+                    merge: !self.args.no_merge,
+                };
+                Box::new(SystematicStrategy::new(self.target, options).map_err(ReplayError::Internal)?)
+            }
         };
-        Ok(Box::new(SystematicStrategy::new(self.field, options).map_err(ReplayError::Internal)?))
+        Ok(match self.partition {
+            Some(partition) => Box::new(PartialStrategy { whole, partition }),
+            None => whole,
+        })
     }
 
     /// Runs the search within its time limit. Returns how it ended, and a description of its speed.
@@ -222,31 +219,31 @@ impl VariantSearch<'_> {
         watch: &Stopwatch,
     ) -> (SearchEnd, String) {
         let is_unexpected: fn(&SearchTarget<'_>, &FoundViolation) -> bool =
-            |field, found| found.is_unexpected(field);
+            |target, found| found.is_unexpected(target);
         let until = self.args.first.then_some(is_unexpected);
-        let is_endless = self.args.strategy == How::Random && self.args.runs.is_none();
+        let is_endless = self.args.strategy == StrategyArg::Random && self.args.runs.is_none();
         let budget = self.args.budget.or(is_endless.then_some(Span::from_secs(60)));
         let options = SearchOptions { jobs: self.args.jobs, runs: self.args.runs, until };
-        let (over, before) = (StopFlag::new(), progress.findings.runs);
-        let (mut written, mut first_break, live) = (Duration::ZERO, None, ProgressLine::new());
-        let end = search(self.field, strategy, options, progress, &over, &mut |progress| {
+        let (search_stop, before) = (StopFlag::new(), progress.findings.runs);
+        let (mut written, mut first_break, status_line) = (Duration::ZERO, None, ProgressLine::new());
+        let end = search(self.target, strategy, options, progress, &search_stop, &mut |progress| {
             let spent = watch.elapsed();
             let is_late = budget.is_some_and(|budget| spent >= Duration::from_nanos(budget.0));
             if self.stop.is_raised() || is_late {
-                over.raise();
+                search_stop.raise();
             }
             if first_break.is_none() && !progress.findings.breaks.is_empty() {
                 first_break = Some(spent);
             }
             let runs = progress.findings.runs - before;
-            live.show(&report::progress_line(progress, watch.per_second(runs)));
-            if spent >= written + WRITTEN {
+            status_line.show(&report::progress_line(progress, watch.per_second(runs)));
+            if spent >= written + CHECKPOINT_INTERVAL {
                 written = spent;
                 // Ignore errors when saving a checkpoint; the final save reports them.
-                let _ = SearchState::of(self.field, strategy, progress).write(state);
+                let _ = SearchState::of(self.target, strategy, progress).write(state);
             }
         });
-        live.end();
+        status_line.end();
         let (spent, runs) = (watch.elapsed(), progress.findings.runs - before);
         let mut seconds = format!("{:.2}s, {} runs per second", spent.as_secs_f64(), watch.per_second(runs));
         if let Some(first) = first_break {
@@ -256,20 +253,20 @@ impl VariantSearch<'_> {
     }
 
     fn state_file(&self, strategy: &dyn Strategy) -> PathBuf {
-        let (scenario, variant) = (&self.field.scenario.id, &self.field.variant.name);
+        let (scenario, variant) = (&self.target.scenario.id, &self.target.variant.name);
         let name = format!("{scenario}.{variant}.{}{}.json", strategy.word(), self.part_name());
         self.args.folder.join("explore").join(name)
     }
 
-    fn go_on(&self, state: &Path, strategy: &dyn Strategy) -> Result<SearchProgress, Refused> {
-        if !self.goes_on {
+    fn resume(&self, state: &Path, strategy: &dyn Strategy) -> Result<SearchProgress, Refused> {
+        if !self.resumes {
             // Delete the saved state, so that a later command does not resume from it.
             let _ = fs::remove_file(state);
             return Ok(SearchProgress::default());
         }
         let path = state.display();
         let help = "add `--anew` to start over";
-        match SearchState::read(state, self.field, strategy) {
+        match SearchState::read(state, self.target, strategy) {
             Ok(None) => Ok(SearchProgress::default()),
             Ok(Some(progress)) => {
                 print_stderr(&format!("continuing after {} runs, from `{path}`\n", progress.findings.runs));
@@ -285,18 +282,18 @@ impl VariantSearch<'_> {
     }
 
     fn write(&self, path: &Path, strategy: &dyn Strategy, progress: &SearchProgress) -> Result<(), Refused> {
-        SearchState::of(self.field, strategy, progress)
+        SearchState::of(self.target, strategy, progress)
             .write(path)
             .map_err(|error| Refused::unwritable(path, error, "name another folder with `--folder`"))
     }
 
     /// Shrinks a violation and writes it to a file.
-    fn shrink(&self, found: &FoundViolation, output: &mut Output, pretty: bool) {
+    fn shrink(&self, found: &FoundViolation, pretty: bool) {
         let watch = Stopwatch::start();
         let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
-        let scenario = self.field.scenario;
+        let scenario = self.target.scenario;
         let folder = self.args.folder.join("found");
-        let (variant, part) = (&self.field.variant.name, self.part_name());
+        let (variant, part) = (&self.target.variant.name, self.part_name());
         let name = format!("{}-{variant}-{}-run-{}{part}", scenario.id, found.property, found.run);
         let smaller =
             shrink_found(self.catalogue, scenario, &found.plan, &signature, self.runtime, self.stop).ok();
@@ -305,13 +302,12 @@ impl VariantSearch<'_> {
         }
         let path = save_run(&folder, &name, smaller.as_ref().map(shrunk::scenario_file), &found.plan);
         if let Some(path) = path.filter(|_| pretty) {
-            output.print(&format!("  Next  fencepost replay {}\n", path.display()));
+            print(&format!("  Next  fencepost replay {}\n", path.display()));
         }
     }
 }
 
 fn deviation(word: &str) -> Result<Deviation, Refused> {
-    let known = Deviation::ALL.iter().find(|(_, name, ..)| *name == word);
-    let names = Deviation::ALL.iter().map(|(_, name, ..)| *name);
-    Ok(known.ok_or_else(|| Refused::not_among(["kind of fault", "kinds"], word, names))?.0)
+    let names = Deviation::ALL.iter().map(|(_, name, _)| *name);
+    Deviation::of(word).ok_or_else(|| Refused::not_among(["kind of fault", "kinds"], word, names))
 }

@@ -27,7 +27,7 @@ pub(crate) mod try_program;
 mod worker;
 
 use crate::args::Command;
-use crate::output::{Output, colours_on_stderr, print_stderr};
+use crate::output::{colours_on_stderr, print, print_data, print_stderr};
 use crate::supervisor::Supervision;
 use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Selection,
@@ -42,8 +42,8 @@ pub(crate) type Outcome = Result<Exit, ReplayError>;
 
 /// Runs a command in this process.
 pub(crate) fn execute(catalogue: &Catalogue, command: &Command, supervision: &Supervision) -> Outcome {
-    let print = |text: String| {
-        Output::stdout().print(&text);
+    let show = |print: fn(&str), text: String| {
+        print(&text);
         Exit::AsExpected
     };
     Ok(match command {
@@ -59,15 +59,15 @@ pub(crate) fn execute(catalogue: &Catalogue, command: &Command, supervision: &Su
         Command::Replay(args) => replay::replay(catalogue, args, supervision)?,
         Command::Shrink(args) => shrink::shrink(catalogue, args, supervision)?,
         Command::Check(args) => check::check(args)?,
-        Command::List(args) => print(list::list(catalogue, args)?),
-        Command::Explain(args) => print(explain::explain(catalogue, args)?),
-        Command::New(args) => print(new::new(catalogue, args)?),
+        Command::List(args) => show(print, list::list(catalogue, args)?),
+        Command::Explain(args) => show(print, explain::explain(catalogue, args)?),
+        Command::New(args) => show(print, new::new(catalogue, args)?),
         Command::Merge(args) => merge::merge(args)?,
         Command::Report(args) => report::report(catalogue, args).map(|()| Exit::AsExpected)?,
-        Command::Prune(args) => print(prune::prune(args)?),
-        Command::Schema(args) => schema::schema(catalogue, args),
-        Command::Completions(args) => completions::completions(args),
-        Command::Man(args) => print(man::man(args)?),
+        Command::Prune(args) => show(print, prune::prune(args)?),
+        Command::Schema(args) => show(print_data, schema::schema(catalogue, args)),
+        Command::Completions(args) => show(print_data, completions::script(args.shell)),
+        Command::Man(args) => show(print, man::man(args)?),
         Command::Survey(args) => survey::survey(args, supervision)?,
         Command::Worker(args) => worker::worker(args),
     })
@@ -91,7 +91,7 @@ pub(crate) fn report_error(error: &ReplayError) -> Exit {
 }
 
 /// Prints a note if a scenario file replaces a different built-in scenario with the same id.
-fn tell_what_is_hidden(index: &ScenarioIndex, scenario: &Scenario) {
+fn note_overridden_scenario(index: &ScenarioIndex, scenario: &Scenario) {
     if index.hides_built_in(&scenario.path) {
         let Scenario { id, path, .. } = scenario;
         print_stderr(&format!("note: `{path}` replaces the built-in scenario `{id}`\n"));
@@ -107,15 +107,16 @@ pub(crate) fn index(catalogue: &Catalogue) -> Result<ScenarioIndex, Refused> {
 fn select(catalogue: &Catalogue, request: &RunRequest) -> Result<Selection, Refused> {
     let index = index(catalogue)?;
     let selection = Selection::resolve(catalogue, &index, request)?;
-    selection.scenarios.iter().for_each(|chosen| tell_what_is_hidden(&index, &chosen.scenario));
+    selection.scenarios.iter().for_each(|chosen| note_overridden_scenario(&index, &chosen.scenario));
     Ok(selection)
 }
 
-/// Writes a failing run as a `scenario`, or as a JSON plan if no scenario file can express it. An error only prints
-/// a note, and gives `None`.
+/// Writes a failing run as a scenario file, or as a JSON plan if `scenario` is `None`. Returns the path, or
+/// prints a note and returns `None` if writing fails.
 fn save_run(folder: &Path, name: &str, scenario: Option<String>, plan: &Plan) -> Option<PathBuf> {
     let path = folder.join(format!("{name}.{}", if scenario.is_some() { "toml" } else { "json" }));
-    let text = scenario.unwrap_or_else(|| serde_json::to_string_pretty(plan).expect("a plan is data"));
+    let text = scenario
+        .unwrap_or_else(|| serde_json::to_string_pretty(plan).expect("a plan can be written as JSON"));
     let written = fs::create_dir_all(folder).and_then(|()| fs::write(&path, text));
     let note = |error| print_stderr(&format!("note: `{}` cannot be written: {error}\n", path.display()));
     written.map_err(note).ok().map(|()| path)

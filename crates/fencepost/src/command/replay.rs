@@ -1,19 +1,16 @@
 //! `fencepost replay`: runs one case again and shows what happened.
 
-use super::{Outcome, index, tell_what_is_hidden};
+use super::{Outcome, index, note_overridden_scenario};
 use crate::args::{Export, Format, ReplayArgs};
-use crate::output::{Output, print_stderr};
+use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save};
-use crate::supervisor::Supervision;
-use fencepost_check::Rules;
-use fencepost_check::export;
+use crate::supervisor::{Supervision, fatal_plan};
+use fencepost_check::{Rules, export};
 use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, Replayed, plan_of, replay as replay_case, stored_digest,
 };
-use fencepost_model::{Finding, property_name};
-use fencepost_report::{
-    PictureOptions, ReplayOptions, json, messages, replay_html, replay_text, sentence, svg, width,
-};
+use fencepost_model::Finding;
+use fencepost_report::{PictureOptions, ReplayOptions, json, messages, picture, replay_html, replay_text};
 use fencepost_sim::Runtime;
 use std::path::Path;
 use std::sync::Arc;
@@ -24,16 +21,10 @@ pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, supervision: &Sup
 }
 
 /// Reports that the replayed run hung or crashed its process. There are no events to show.
-pub(crate) fn lost(args: &ReplayArgs, finding: &Finding) -> Exit {
-    let property = property_name::WELL_BEHAVED;
-    let text = format!(
-        "UNEXPECTED {}: {property} ({})\n  the lock's code {}\n",
-        args.case,
-        property_name::plain_description(property),
-        sentence::finding(finding)
-    );
+pub(crate) fn report_fatal_run(args: &ReplayArgs, finding: &Finding) -> Exit {
+    let text = fatal_plan::describe(&args.case, "", finding);
     match args.common.format {
-        Format::Pretty if drawings(args) == [None; 3] => Output::stdout().print(&text),
+        Format::Pretty if picture_paths(args) == [None; 3] => print(&text),
         _ => print_stderr(&text),
     }
     Exit::Unexpected
@@ -43,25 +34,20 @@ fn show_plan(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayErr
     let (plan, _) = plan_of(catalogue, &index(catalogue)?, &args.case)?;
     let text =
         serde_json::to_string_pretty(&plan).map_err(|error| ReplayError::Internal(error.to_string()))?;
-    Output::stdout().print_data(&format!("{text}\n"));
+    print_data(&format!("{text}\n"));
     Ok(Exit::AsExpected)
 }
 
 fn show_run(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayError> {
     let runtime = args.common.runtime()?;
-    check_writable(&drawings(args))?;
+    check_writable(&picture_paths(args))?;
     let replayed = replay_here(catalogue, args, runtime)?;
-    let columns = std::env::var("COLUMNS").ok();
-    let detail = ReplayOptions {
-        width: width::of_columns(columns.as_deref()),
-        messages: args.verbose,
-        every_event: args.all,
-    };
+    let options = ReplayOptions { width: terminal_width(), messages: args.verbose, every_event: args.all };
     match (args.export, args.common.format) {
-        _ if drawings(args) != [None; 3] => draw(args, &replayed)?,
-        (Some(export), _) => Output::stdout().print_data(&exported(catalogue, &replayed, export)),
-        (None, Format::Pretty) => Output::stdout().print(&replay_text(&replayed, &detail)),
-        (None, Format::Json) => Output::stdout().print_data(&json::replay(&replayed)),
+        _ if picture_paths(args) != [None; 3] => draw(args, &replayed)?,
+        (Some(export), _) => print_data(&exported(catalogue, &replayed, export)),
+        (None, Format::Pretty) => print(&replay_text(&replayed, &options)),
+        (None, Format::Json) => print_data(&json::replay(&replayed)),
     }
     Ok(replayed.exit())
 }
@@ -79,7 +65,7 @@ fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Re
             ));
         }
         Some(_) => {}
-        None => replayed.scenario.iter().for_each(|scenario| tell_what_is_hidden(&index, scenario)),
+        None => replayed.scenario.iter().for_each(|scenario| note_overridden_scenario(&index, scenario)),
     }
     Ok(replayed)
 }
@@ -87,7 +73,7 @@ fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Re
 /// Converts the run to a history for other tools.
 fn exported(catalogue: &Catalogue, replayed: &Replayed, export: Export) -> String {
     let lock = &replayed.plan.variant.lock;
-    let system = catalogue.system(lock).expect("its lock has just been run");
+    let system = catalogue.system(lock).expect("the replayed lock is in the catalogue");
     let rules = Arc::new(Rules::of(&system.descriptor(), &replayed.plan));
     let downgrades = replayed.plan.workload.use_case() == Some(fencepost_model::UseCase::Downgrade);
     if rules.features.permits.is_some() || downgrades {
@@ -101,21 +87,20 @@ fn exported(catalogue: &Catalogue, replayed: &Replayed, export: Export) -> Strin
 }
 
 /// The output files of `--svg`, `--messages` and `--html`.
-fn drawings(args: &ReplayArgs) -> [Option<&Path>; 3] {
+fn picture_paths(args: &ReplayArgs) -> [Option<&Path>; 3] {
     [&args.svg, &args.messages, &args.html].map(Option::as_deref)
 }
 
 fn draw(args: &ReplayArgs, replayed: &Replayed) -> Result<(), Refused> {
-    let detail = PictureOptions { every_event: args.all, ..PictureOptions::default() };
+    let options = PictureOptions { every_event: args.all, ..PictureOptions::default() };
+    let lanes = || picture(replayed, &options).svg;
     let renderers: [&dyn Fn() -> String; 3] =
-        [&|| svg(replayed, &detail), &|| messages(replayed, &detail).svg, &|| {
-            replay_html(replayed, args.all)
-        }];
-    for (path, render) in drawings(args).into_iter().zip(renderers) {
+        [&lanes, &|| messages(replayed, &options).svg, &|| replay_html(replayed, args.all)];
+    for (path, render) in picture_paths(args).into_iter().zip(renderers) {
         let Some(path) = path else { continue };
         save(path, &render())?;
         if !is_stdout(path) {
-            Output::stdout().print(&format!("Wrote  {}\n", path.display()));
+            print(&format!("Wrote  {}\n", path.display()));
         }
     }
     Ok(())
@@ -125,7 +110,7 @@ fn draw(args: &ReplayArgs, replayed: &Replayed) -> Result<(), Refused> {
 mod tests {
     use super::*;
     use fencepost_explore::{RunRequest, ScenarioIndex, Selection};
-    use fencepost_report::{Picture, picture};
+    use fencepost_report::Picture;
 
     /// Returns the first replay with a violation among a few seeds.
     fn first_violation(catalogue: &Catalogue, index: &ScenarioIndex, variant: &str) -> Option<Replayed> {
@@ -154,8 +139,8 @@ mod tests {
         for (scenario, variant) in selection.variants() {
             let variant = format!("{}/{}", scenario.id, variant.name);
             let Some(replayed) = first_violation(&catalogue, &index, &variant) else { continue };
-            let detail = PictureOptions::default();
-            for picture in [picture(&replayed, &detail), messages(&replayed, &detail)] {
+            let options = PictureOptions::default();
+            for picture in [picture(&replayed, &options), messages(&replayed, &options)] {
                 assert_eq!(overlaps(&picture), [], "{}", replayed.plan.case);
                 let right = picture.labels.iter().map(|label| label.right).max();
                 assert!(right <= Some(picture.width), "{}: a text leaves the picture", replayed.plan.case);

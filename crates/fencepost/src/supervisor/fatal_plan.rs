@@ -9,13 +9,15 @@ use std::{fs, io};
 
 const FOUND: &str = ".fencepost/found";
 
+/// Says that a run hung or crashed the process. `cause` is inserted before the sentence about the lock.
+pub(crate) fn describe(case: &str, cause: &str, finding: &Finding) -> String {
+    let (property, what) = (property_name::WELL_BEHAVED, sentence::finding(finding));
+    let plain = property_name::plain_description(property);
+    format!("UNEXPECTED {case}: {property} ({plain})\n  {cause}the lock's code {what}\n")
+}
+
 pub(super) fn report(plan: &Plan, finding: &Finding) {
-    let (property, case) = (property_name::WELL_BEHAVED, &plan.case);
-    print_stderr(&format!(
-        "UNEXPECTED {case}: {property} ({})\n  with the faults of its plan, the lock's code {}\n",
-        property_name::plain_description(property),
-        sentence::finding(finding)
-    ));
+    print_stderr(&describe(&plan.case.to_string(), "with the faults of its plan, ", finding));
     match store(plan) {
         Ok(path) => print_stderr(&format!("  Next  fencepost replay {}\n", path.display())),
         Err(error) => print_stderr(&format!("note: its plan cannot be written under `{FOUND}`: {error}\n")),
@@ -29,7 +31,7 @@ fn store(plan: &Plan) -> io::Result<PathBuf> {
     let name = |n: usize| format!("{}-{}-lost-{n}.json", plan.case.scenario, plan.case.variant);
     let mut paths = (1..).map(|n| Path::new(FOUND).join(name(n)));
     let is_free = |path: &PathBuf| fs::read_to_string(path).map_or(true, |there| there == text);
-    let path = paths.find(is_free).expect("there is always a further number");
+    let path = paths.find(is_free).expect("the range of numbers is endless");
     fs::write(&path, text)?;
     Ok(path)
 }

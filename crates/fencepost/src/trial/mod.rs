@@ -59,7 +59,6 @@ pub struct TrialResult {
     pub example: Option<Replayed>,
     scenario: Scenario,
     table: SweepReport,
-    line: String,
 }
 
 impl Trial {
@@ -154,8 +153,8 @@ impl Trial {
     #[track_caller]
     pub fn assert_expected(self) {
         match self.run() {
-            Ok(tried) if tried.is_as_expected() => {}
-            Ok(tried) => panic!("{}", tried.message()),
+            Ok(result) if result.is_as_expected() => {}
+            Ok(result) => panic!("{}", result.message()),
             Err(refused) => panic!("{}", refused.to_string().trim_end()),
         }
     }
@@ -169,30 +168,29 @@ impl Trial {
         };
         let scenario = self.scenario(catalogue)?;
         let name = &self.external.name;
-        let selection = Selection::of(scenario.clone(), name).expect("the guest was let in");
+        let selection =
+            Selection::of(scenario.clone(), name).expect("the lock was added to the scenario as a variant");
         let runtime = Runtime::best();
         let options = SweepOptions { seeds: self.seeds, jobs: self.jobs, runtime, ..SweepOptions::default() };
         if self.seeds.is_some_and(|seeds| seeds.count() == 0) {
             return Err(Refused::bad("no seed is tried", "say which: `.seeds(0..500)`"));
         }
-        let (mut rows, mut table, mut line) = (Vec::new(), SweepReport::new(Verbosity::Quiet), String::new());
-        let summary = sweep(catalogue, &selection, options, &StopFlag::new(), &mut |event| match event {
-            RunEvent::Row(row) => {
+        let (mut rows, mut table) = (Vec::new(), SweepReport::new(Verbosity::Quiet));
+        let summary = sweep(catalogue, &selection, options, &StopFlag::new(), &mut |event| {
+            if let RunEvent::Row(row) = event {
                 rows.push((**row).clone());
-                line = table.handle_event(event);
             }
-            RunEvent::Finished(_) => {}
-            _ => drop(table.handle_event(event)),
+            table.handle_event(event);
         });
-        let row = rows.pop().expect("one variant is one row");
-        let example = first_of(&row).map(|seed| {
+        let row = rows.pop().expect("the selected variant has a result");
+        let example = first_surprising_seed(&row).map(|seed| {
             let called = format!("{}/{name}@{seed}", scenario.id);
             let plan = scenario.plan(name, seed);
             replay_plan(catalogue, &called, plan, Some(scenario.clone()), runtime)
         });
         // Ignore a failed replay: internal errors are already counted in the sweep's results.
         let example = example.and_then(Result::ok);
-        Ok(TrialResult { row, summary, example, scenario, table, line })
+        Ok(TrialResult { row, summary, example, scenario, table })
     }
 
     /// Returns the scenario with the lock added.
@@ -204,19 +202,16 @@ impl Trial {
         let (clients, owners) = scenario.clients_and_owners();
         let wanted = (self.clients.unwrap_or(clients), self.owners.unwrap_or(owners));
         scenario.with_clients(wanted.0, wanted.1).ok_or_else(|| {
-            Refused::bad(
-                format!(
-                    "`{}` has {clients} clients of {owners} owners, and faults may name any of them",
-                    self.what
-                ),
-                "ask for at least as many",
-            )
+            let what = &self.what;
+            let message =
+                format!("`{what}` has {clients} clients of {owners} owners, and faults may name any of them");
+            Refused::bad(message, "ask for at least as many")
         })
     }
 }
 
 /// The first seed that shows something unexpected, or else something unclear.
-fn first_of(row: &Row) -> Option<u64> {
+fn first_surprising_seed(row: &Row) -> Option<u64> {
     let unexpected = row.properties().filter(|(_, opinion)| {
         matches!(opinion, Opinion::Broke | Opinion::BrokeInsideClaims | Opinion::CheckerPanicked)
     });

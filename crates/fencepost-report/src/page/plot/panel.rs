@@ -1,7 +1,8 @@
 //! A small plot with curves, confidence intervals and the times of faults. Pages show several side by side.
 
 use super::axis::PlotAxis;
-use super::theme::{Area, Drawn, GRID, INK, SERIES, SHADE, render};
+use super::theme::{DrawResult, GRID, PlotArea, SERIES, SHADE, TEXT_COLOUR, render};
+use fencepost_explore::Interval;
 use plotters::coord::ranged1d::Ranged;
 use plotters::prelude::{ChartBuilder, Circle, DashedLineSeries, LineSeries, PathElement, Rectangle};
 use plotters::style::{Color, IntoFont, ShapeStyle};
@@ -16,16 +17,8 @@ pub struct Curve {
     /// Whether each point is drawn as a dot.
     pub has_dots: bool,
     pub points: Vec<(f64, f64)>,
-    /// Confidence intervals of the points.
-    pub whiskers: Vec<Whisker>,
-}
-
-/// A vertical line that shows the interval around a point.
-#[derive(Clone, Copy, Debug)]
-pub struct Whisker {
-    pub at: f64,
-    pub low: f64,
-    pub high: f64,
+    /// Confidence intervals, each with its horizontal position.
+    pub whiskers: Vec<(f64, Interval)>,
 }
 
 #[derive(Clone, Debug)]
@@ -51,14 +44,14 @@ impl Panel {
         render(SIZE, &self.name, |root| self.draw_on(root))
     }
 
-    fn draw_on(&self, root: &Area<'_>) -> Drawn {
+    fn draw_on(&self, root: &PlotArea<'_>) -> DrawResult {
         let mut chart = ChartBuilder::on(root)
             .margin_top(8)
             .margin_right(18)
             .x_label_area_size(38)
             .y_label_area_size(46)
             .build_cartesian_2d(self.x.clone(), self.y.clone())?;
-        let text = || ("sans-serif", 13).into_font().color(&INK);
+        let text = || ("sans-serif", 13).into_font().color(&TEXT_COLOUR);
         chart
             .configure_mesh()
             .light_line_style(GRID.mix(0.0))
@@ -78,10 +71,9 @@ impl Panel {
         for curve in &self.curves {
             let style = SERIES[curve.series % SERIES.len()].stroke_width(2);
             let thin = ShapeStyle { stroke_width: 1, ..style };
-            let whiskers = curve.whiskers.iter();
-            chart.draw_series(
-                whiskers.map(|one| PathElement::new(vec![(one.at, one.low), (one.at, one.high)], thin)),
-            )?;
+            let whisker =
+                |(at, range): &(f64, Interval)| PathElement::new([(*at, range.low), (*at, range.high)], thin);
+            chart.draw_series(curve.whiskers.iter().map(whisker))?;
             let points = curve.points.iter().copied();
             if curve.is_dashed {
                 chart.draw_series(DashedLineSeries::new(points.clone(), 5, 4, style))?;
@@ -107,7 +99,7 @@ mod tests {
             is_dashed: false,
             has_dots: true,
             points: vec![(1e3, 0.2), (1e5, 0.9)],
-            whiskers: vec![Whisker { at: 1e3, low: 0.1, high: 0.3 }],
+            whiskers: vec![(1e3, Interval { low: 0.1, high: 0.3 })],
         };
         Panel {
             name: "how <long> it took".to_owned(),

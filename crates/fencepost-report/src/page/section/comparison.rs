@@ -1,7 +1,7 @@
 //! Report section: the costs of each lock without faults.
 
 use crate::page::ReportContext;
-use crate::page::figure::{headings, rounded, thousands, time};
+use crate::page::format::{headings, rounded, thousands, time};
 use crate::page::plot::bar;
 use crate::page::recommendation::LockResults;
 use maud::{Markup, PreEscaped, html};
@@ -13,7 +13,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         });
     }
     let calm = report.contest.calm?;
-    let names: Vec<&str> = report.contest.kinds().map(|one| one.name).collect();
+    let names: Vec<&str> = report.contest.configurations().map(|one| one.name).collect();
     let records: Vec<&LockResults<'_>> =
         report.records.iter().filter(|one| names.contains(&one.name) && one.cost.is_some()).collect();
     let most = |of: fn(&LockResults<'_>) -> f64| records.iter().map(|one| of(one)).fold(0.0, f64::max);
@@ -21,9 +21,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let syncs = most(|one| one.cost.map_or(0.0, |cost| cost.syncs));
     Some(html! {
         p {
-            "Measured in the scenario " code { (calm) } ". The messages include four between the client and the "
-            "data that the "
-            "lock protects. The wait includes the time in which other clients hold the lock."
+            "Measured in the scenario " code { (calm) } ". The messages include four between the client and the data "
+            "that the lock protects. The wait includes the time in which other clients hold the lock."
         }
         div.scroll { table {
             thead { tr {

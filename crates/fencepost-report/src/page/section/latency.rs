@@ -14,12 +14,12 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     }
     Some(html! {
         p {
-            "The share of clients that got the lock within a time. The time includes waiting for other clients that \
-             hold it. "
-            "Solid lines: without faults. Dashed lines: during a fault. Clients that never got the lock are left out."
+            "The share of clients that got the lock within a time. The time includes waiting for other clients that "
+            "hold it. Solid lines: without faults. Dashed lines: during a fault. Clients that never got the lock are "
+            "left out."
         }
-        div.panels { @for (lock, members) in contest.families() { (curves(contest, lock, &members)) } }
-        (crowds(contest))
+        div.panels { @for (lock, members) in contest.by_lock() { (curves(contest, lock, &members)) } }
+        (contention_scenarios(contest))
     })
 }
 
@@ -28,7 +28,7 @@ fn curves(contest: &Contest<'_>, lock: &str, members: &[&Contestant<'_>]) -> Mar
     let mut curves = Vec::new();
     for (series, one) in members.iter().enumerate() {
         let calm = contest.runs(one, calm).flat_map(|run| &run.waits).map(|wait| wait.took_us).collect();
-        let waits = contest.stressed(one).flat_map(|run| &run.waits).filter(|wait| wait.under_fault);
+        let waits = contest.runs_with_faults(one).flat_map(|run| &run.waits).filter(|wait| wait.under_fault);
         let stressed = waits.map(|wait| wait.took_us).collect();
         for (is_dashed, took) in [(false, calm), (true, stressed)] {
             curves.push(Curve { series, is_dashed, points: cumulative(took), ..Curve::default() });
@@ -59,8 +59,8 @@ fn cumulative(mut took: Vec<u32>) -> Vec<(f64, f64)> {
     took.sort_unstable();
     let Some(first) = took.first().copied() else { return Vec::new() };
     let at = |step: usize| {
-        let place = (took.len() * step).div_ceil(200).clamp(1, took.len()) - 1;
-        (f64::from(took[place]), step as f64 / 200.0)
+        let index = (took.len() * step).div_ceil(200).clamp(1, took.len()) - 1;
+        (f64::from(took[index]), step as f64 / 200.0)
     };
     let mut points = vec![(f64::from(first), 0.0)];
     points.extend((1..=200).map(at));
@@ -69,28 +69,21 @@ fn cumulative(mut took: Vec<u32>) -> Vec<(f64, f64)> {
 }
 
 /// Plots waiting time and throughput against the number of contenders.
-fn crowds(contest: &Contest<'_>) -> Markup {
-    let scenarios: Vec<&str> = contest.crowds().collect();
+fn contention_scenarios(contest: &Contest<'_>) -> Markup {
+    let scenarios: Vec<&str> = contest.contention_scenarios().collect();
     if scenarios.len() < 2 {
         return html! {};
     }
-    let panels = |axis: &PlotAxis, about: &str, of: Height| -> Vec<Markup> {
-        let families = contest.families();
-        let drawn = families
-            .iter()
-            .map(|(lock, members)| crowd(contest, &scenarios, lock, members, (axis, about, of)));
-        drawn.collect()
-    };
-    let rates = [1.0, 10.0, 100.0, 1_000.0].map(|at| (at, format!("{at:.0}/s"))).to_vec();
+    let (wait, rates) = (PlotAxis::times(500.0, 2e7), PlotAxis::log(1.0, 1_000.0, |at| format!("{at}/s")));
     html! {
         h3 { "With many clients" }
         p {
             "The median wait, without faults. A curve ends where fewer than half of the clients got the lock in the \
              run."
         }
-        div.panels { @for panel in panels(&PlotAxis::times(500.0, 2e7), "median wait", median) { (panel) } }
+        (crowd_panels(contest, &scenarios, &wait, "median wait", median))
         p { "How often the lock was granted per second to all clients together:" }
-        div.panels { @for panel in panels(&PlotAxis::log(1.0, 1_000.0, rates), "grants per second", rate) { (panel) } }
+        (crowd_panels(contest, &scenarios, &rates, "grants per second", rate))
         (served(contest, &scenarios))
     }
 }
@@ -110,50 +103,49 @@ fn median(runs: &[&RunMeasurements]) -> Option<f64> {
 /// Grants per second of simulated time.
 fn rate(runs: &[&RunMeasurements]) -> Option<f64> {
     let grants: usize = runs.iter().map(|run| run.waits.len()).sum();
-    let micros: u64 = runs.iter().map(|run| run.rest.until_us).sum();
+    let micros: u64 = runs.iter().map(|run| run.measures.until_us).sum();
     (grants > 0 && micros > 0).then(|| grants as f64 * 1e6 / micros as f64)
 }
 
-fn crowd(
+/// Draws a panel for each lock, with `height` plotted against the number of clients.
+fn crowd_panels(
     contest: &Contest<'_>,
     scenarios: &[&str],
-    lock: &str,
-    members: &[&Contestant<'_>],
-    (y, about, of): (&PlotAxis, &str, Height),
+    y: &PlotAxis,
+    about: &str,
+    height: Height,
 ) -> Markup {
-    let mut curves = Vec::new();
-    for (series, one) in members.iter().enumerate() {
-        let mut points: Vec<(f64, f64)> = Vec::new();
-        for scenario in scenarios {
+    let curve = |(series, one): (usize, &&Contestant<'_>)| {
+        let point = |scenario: &&str| {
             let runs: Vec<&RunMeasurements> = contest.runs(one, scenario).collect();
-            let Some(owners) = runs.first().map(|run| run.rest.owners) else { continue };
-            points.extend(of(&runs).map(|height| (f64::from(owners), height)));
-        }
+            Some((f64::from(runs.first()?.measures.owners), height(&runs)?))
+        };
+        let mut points: Vec<(f64, f64)> = scenarios.iter().filter_map(point).collect();
         points.sort_by(|left, right| left.0.total_cmp(&right.0));
-        curves.push(Curve { series, has_dots: true, points, ..Curve::default() });
-    }
-    let marks = [1.0, 10.0, 100.0, 1_000.0, 10_000.0];
-    let name = format!("{lock}: {about} against the number of clients");
-    let x = PlotAxis::log(0.8, 14_000.0, marks.map(|at| (at, format!("{at:.0}"))).to_vec());
-    figure(lock, members, &Panel::new(name, x, "clients", y.clone(), curves))
+        Curve { series, has_dots: true, points, ..Curve::default() }
+    };
+    let panel = |lock: &str, members: &[&Contestant<'_>]| {
+        let name = format!("{lock}: {about} against the number of clients");
+        let x = PlotAxis::log(0.8, 14_000.0, |at| at.to_string());
+        let curves = members.iter().enumerate().map(curve).collect();
+        figure(lock, members, &Panel::new(name, x, "clients", y.clone(), curves))
+    };
+    html! { div.panels { @for (lock, members) in contest.by_lock() { (panel(lock, &members)) } } }
 }
 
 /// Shows throughput and the share of owners that ever got the lock, for each number of contenders.
 fn served(contest: &Contest<'_>, scenarios: &[&str]) -> Markup {
-    let mut columns: Vec<(u32, &str)> = scenarios
-        .iter()
-        .filter_map(|scenario| {
-            let mut runs = contest.kinds().flat_map(|one| contest.runs(one, scenario));
-            runs.next().map(|run| (run.rest.owners, *scenario))
-        })
-        .collect();
+    let owners = |scenario| {
+        Some(contest.configurations().flat_map(|one| contest.runs(one, scenario)).next()?.measures.owners)
+    };
+    let mut columns: Vec<(u32, &str)> = scenarios.iter().filter_map(|id| Some((owners(id)?, *id))).collect();
     columns.sort_unstable();
     html! {
         details {
             summary { "Grants per second, and the share of clients that ever got the lock" }
             div.scroll { table.grid {
                 thead { tr { th scope="col" { "lock" } @for (owners, _) in &columns { th scope="col" { (owners) } } } }
-                tbody { @for one in contest.kinds() { tr {
+                tbody { @for one in contest.configurations() { tr {
                     th scope="row" { (one.name) }
                     @for (_, scenario) in &columns { td { (throughput(contest, one, scenario)) } }
                 } } }
@@ -166,7 +158,7 @@ fn throughput(contest: &Contest<'_>, one: &Contestant<'_>, scenario: &str) -> St
     let (mut grants, mut micros, mut served, mut owners) = (0, 0, 0, 0);
     for run in contest.runs(one, scenario) {
         grants += run.waits.len() as u64;
-        micros += run.rest.until_us;
+        micros += run.measures.until_us;
         served += run.by_owner.iter().filter(|grants| **grants > 0).count() as u64;
         owners += run.by_owner.len() as u64;
     }
@@ -174,7 +166,7 @@ fn throughput(contest: &Contest<'_>, one: &Contestant<'_>, scenario: &str) -> St
         0 => "–".to_owned(),
         _ => {
             let rate = grants as f64 * 1e6 / micros as f64;
-            format!("{rate:.0}/s, {}", crate::page::figure::share(served, owners))
+            format!("{rate:.0}/s, {}", crate::page::format::share(served, owners))
         }
     }
 }

@@ -1,12 +1,12 @@
 //! Report section: how often each property broke, by scenario and lock.
 
-use crate::formatting::{distinct, short};
+use crate::formatting::{distinct, short_name};
 use crate::page::ReportContext;
-use crate::page::figure::{counted, list, thousands};
+use crate::page::format::{counted, list, thousands};
 use crate::page::recommendation::LockResults;
 use fencepost_explore::Opinion;
 use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow};
-use fencepost_model::property_name;
+use fencepost_model::{Assumption, property_name};
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
@@ -20,11 +20,10 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         }
         @if !report.contest.is_empty() { (causes(&report.records)) }
         p.note {
-            "For each scenario, the number of runs in which a property was violated. A dot means never; a dash, \
-             that the lock "
-            "has no such feature. " strong.bad { "Unexpected violations have an exclamation mark." }
+            "For each scenario, the number of runs in which a property was violated. A dot means never; a dash, that "
+            "the lock has no such feature. " strong.bad { "Unexpected violations have an exclamation mark." }
         }
-        @for scenario in &report.reading.head.scenarios { (of_scenario(report, scenario)) }
+        @for scenario in &report.loaded.head.scenarios { (scenario_table(report, scenario)) }
     })
 }
 
@@ -40,24 +39,20 @@ fn causes(records: &[LockResults<'_>]) -> Markup {
 }
 
 fn damaged_by(record: &LockResults<'_>) -> String {
-    let words: Vec<&str> = record
-        .damaged_by
-        .iter()
-        .map(|assumption| assumption.map_or("nothing is claimed", |one| one.name_and_meaning().0))
-        .collect();
-    list(&words)
+    let name =
+        |cause: &Option<Assumption>| cause.map_or("nothing is claimed", |one| one.name_and_meaning().0);
+    list(record.damaged_by.iter().map(name))
 }
 
-fn of_scenario(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
-    let rows: Vec<&StoredRow> =
-        report.reading.rows.iter().filter(|row| row.head.scenario == scenario.id).collect();
+fn scenario_table(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
+    let rows: Vec<&StoredRow> = report.loaded.rows_of(&scenario.id).collect();
     let always = [
         property_name::EXCLUSIVE_GRANT,
         property_name::EXCLUSIVE_BELIEF,
         property_name::EXCLUSIVE_EFFECT,
         property_name::NO_LOST_UPDATE,
     ];
-    let notable = rows.iter().flat_map(|row| &row.properties).filter(|one| is_worth_telling(one));
+    let notable = rows.iter().flat_map(|row| &row.properties).filter(|one| is_notable(one));
     let notable: Vec<&str> = notable.map(|one| one.property.as_str()).collect();
     let all = rows.iter().flat_map(|row| &row.properties).map(|one| one.property.as_str());
     let shown = distinct(always.into_iter().chain(all.filter(|name| notable.contains(name))));
@@ -73,12 +68,12 @@ fn of_scenario(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
             div.scroll { table.grid {
                 thead { tr {
                     th scope="col" { "lock" }
-                    @for property in &shown { th scope="col" title=(property_name::plain_description(property)) { (short(property)) } }
+                    @for property in &shown { th scope="col" title=(property_name::plain_description(property)) { (short_name(property)) } }
                 } }
                 tbody { @for row in &rows { tr id={ (scenario.id) "." (row.head.variant) } {
                     th scope="row" { (row.head.variant) }
                     @for property in &shown {
-                        (of_property(row.properties.iter().find(|one| one.property == *property)))
+                        (property_cell(row.properties.iter().find(|one| one.property == *property)))
                     }
                 } } }
             } }
@@ -86,20 +81,18 @@ fn of_scenario(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
     }
 }
 
-fn is_worth_telling(property: &StoredProperty) -> bool {
+fn is_notable(property: &StoredProperty) -> bool {
     !matches!(property.opinion, Opinion::Held | Opinion::NotOffered)
 }
 
-fn of_property(property: Option<&StoredProperty>) -> Markup {
+fn property_cell(property: Option<&StoredProperty>) -> Markup {
     let Some(property) = property else { return html! { td.held { "" } } };
     let count = thousands(property.broken);
     match property.opinion {
         Opinion::Held => html! { td.held { "·" } },
         Opinion::NotOffered => html! { td.held { "–" } },
         Opinion::Expected => html! { td { (count) } },
-        Opinion::Planted => {
-            html! { td title="This variant has a bug on purpose" { (count) } }
-        }
+        Opinion::Planted => html! { td title="This variant has a bug on purpose" { (count) } },
         Opinion::Unclear => html! { td.open { "unclear" } },
         Opinion::Deferred => html! { td.open { "not yet" } },
         Opinion::NeverBroke => html! { td.bad { "not violated" } },

@@ -1,14 +1,15 @@
 //! Report section: results that are neither a pass nor a failure.
 
+use crate::formatting::distinct;
 use crate::page::ReportContext;
-use crate::page::figure::list;
+use crate::page::format::list;
 use fencepost_explore::store::StoredRow;
 use fencepost_explore::{Opinion, SightOpinion};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let rows = &report.reading.rows;
+    let rows = &report.loaded.rows;
     let unclear: Vec<Markup> = rows.iter().flat_map(unclear_of).collect();
     let lacking = lacking(rows);
     let faults = faults_not_offered(rows);
@@ -19,7 +20,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             p { "Some locks lack a feature, such as tokens. That counts neither as a success nor as a failure." }
             ul {
                 @for (property, names) in &lacking {
-                    li { code { (property) } ": no such feature in " (list(names)) }
+                    li { code { (property) } ": no such feature in " (list(distinct(names))) }
                 }
                 @for ((scenario, word), names) in &faults {
                     li { code { (word) } " in " (scenario) ": has no target in " (list(names)) }
@@ -47,12 +48,12 @@ fn unclear_of(row: &StoredRow) -> Vec<Markup> {
         });
     }
     for (sight, opinion) in &row.sights {
-        let said = match opinion {
+        let text = match opinion {
             SightOpinion::NeverSeen => "no run had the event",
             SightOpinion::Deferred => "no run has had this event yet:",
             SightOpinion::Seen | SightOpinion::NotOffered => continue,
         };
-        lines.push(html! { strong { (name) } ": " (said) " " code { (sight) } });
+        lines.push(html! { strong { (name) } ": " (text) " " code { (sight) } });
     }
     lines
 }
@@ -62,23 +63,18 @@ fn lacking(rows: &[StoredRow]) -> BTreeMap<&str, Vec<&str>> {
     let mut lacking: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for row in rows {
         for property in row.properties.iter().filter(|one| one.opinion == Opinion::NotOffered) {
-            let names = lacking.entry(&property.property).or_default();
-            if !names.contains(&row.head.variant.as_str()) {
-                names.push(&row.head.variant);
-            }
+            lacking.entry(&property.property).or_default().push(&row.head.variant);
         }
     }
     lacking
 }
 
-type Aimless<'a> = BTreeMap<(&'a str, &'a str), Vec<&'a str>>;
-
-fn faults_not_offered(rows: &[StoredRow]) -> Aimless<'_> {
-    let mut aimless: Aimless<'_> = BTreeMap::new();
+fn faults_not_offered(rows: &[StoredRow]) -> BTreeMap<(&str, &str), Vec<&str>> {
+    let mut variants: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
     for row in rows {
         for fault in row.faults.iter().filter(|fault| fault.not_offered > 0) {
-            aimless.entry((&row.head.scenario, &fault.word)).or_default().push(&row.head.variant);
+            variants.entry((&row.head.scenario, &fault.word)).or_default().push(&row.head.variant);
         }
     }
-    aimless
+    variants
 }

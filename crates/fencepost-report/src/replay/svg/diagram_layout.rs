@@ -1,16 +1,17 @@
 //! The data and layout that all parts of a picture are drawn from.
 
 use super::clock::{LocalClock, clocks};
-use super::columns::{ColumnLayout, Needs, widest};
+use super::columns::{ColumnContents, ColumnLayout, widest};
 use super::intervals::Intervals;
 use super::row::{Row, rows};
-use super::scale::Scale;
+use super::scale::{Placed, Scale};
+use super::svg_writer::TextStyle;
 use super::violation_marks;
-use super::{HEAD, PictureForm, PictureOptions};
+use super::{PictureForm, PictureOptions};
 use crate::replay::focus::Focus;
-use crate::replay::mark::{LONG_FLIGHT, Lane};
+use crate::replay::mark::Lane;
 use crate::replay::recorded_run::{RecordedRun, service_name};
-use fencepost_model::{EventKind, Instant, OwnerId, ResourceEvent, Span};
+use fencepost_model::{Instant, Span};
 
 /// The maximum number of owner lanes: on a wide screen, and on a phone.
 const OWNERS: (usize, usize) = (8, 3);
@@ -21,48 +22,36 @@ pub(super) struct DiagramLayout<'a> {
     pub rows: Vec<Row>,
     /// The number of rows that were left out at the end.
     pub more: usize,
-    pub held: Intervals,
+    pub intervals: Intervals,
     pub clocks: Vec<LocalClock>,
     /// The largest error among the clocks whose readings the diagram does not show.
     pub other_clocks: Option<Span>,
-    pub flights: Vec<SlowOperation>,
-    pub sheet: ColumnLayout,
+    pub columns: ColumnLayout,
     pub scale: Scale,
-}
-
-/// An operation that was delayed on its way to the resource.
-pub(super) struct SlowOperation {
-    pub owner: OwnerId,
-    /// The diagram row at which the operation was sent; `None` if its owner has no lane.
-    pub from: Option<usize>,
-    /// The diagram row at which the operation reaches the resource.
-    pub to: usize,
-    pub sent: Instant,
 }
 
 impl<'a> DiagramLayout<'a> {
     /// Computes the layout of a run.
-    pub fn new(run: RecordedRun<'a>, detail: &PictureOptions) -> DiagramLayout<'a> {
-        let is_narrow = detail.form == PictureForm::Phone;
+    pub fn new(run: RecordedRun<'a>, options: &PictureOptions) -> DiagramLayout<'a> {
+        let is_narrow = options.form == PictureForm::Phone;
         let focus = Focus::of(&run, if is_narrow { OWNERS.1 } else { OWNERS.0 });
-        let (mut rows, more) = rows(&run, &focus, detail);
+        let (mut rows, more) = rows(&run, &focus, options);
         if is_narrow {
             rows.iter_mut().for_each(|row| row.name_owner(run.cast, &focus.owners));
         }
-        let held = Intervals::of(&run, &focus, detail.every_event);
+        let intervals = Intervals::of(&run, &focus, options.every_event);
         let before: Vec<(usize, Instant)> = rows.iter().map(|row| (before(&run, row), row.at)).collect();
         let (clocks, other_clocks) = clocks(&run, &focus, &before);
-        let flights = flights(&run, &rows);
         let of = |wanted: fn(Lane) -> bool| {
             widest(rows.iter().filter(|row| wanted(row.lane)).map(|row| row.text.as_str()))
         };
         let answers = widest(rows.iter().filter_map(|row| row.answer.as_deref()));
         let resource = of(|lane| lane == Lane::Resource).min(150);
-        let needs = Needs {
+        let contents = ColumnContents {
             clocks: clocks.len() as i64,
-            promises: held.columns.max(1),
+            promises: intervals.columns.max(1),
             owners: focus.owners.len(),
-            flights: flights.len().min(3) as i64,
+            flights: rows.iter().filter_map(|row| row.delayed_operation(&run)).count().min(3) as i64,
             texts: (
                 of(|lane| lane == Lane::Service),
                 of(|lane| matches!(lane, Lane::Owner(_))),
@@ -70,25 +59,31 @@ impl<'a> DiagramLayout<'a> {
             ),
             has_flags: rows.iter().any(|row| !row.flags.is_empty()),
         };
-        let sheet = if is_narrow {
-            let owners = focus.owners.iter().map(|owner| HEAD.width(run.cast.owner(*owner)));
-            let heads = (HEAD.width(&service_name(run.cast)), owners.max().unwrap_or(0));
-            ColumnLayout::narrow(needs.promises, needs.owners, heads)
+        let columns = if is_narrow {
+            let owners = focus.owners.iter().map(|owner| TextStyle::HEADING.width(run.cast.owner(*owner)));
+            let heads = (TextStyle::HEADING.width(&service_name(run.cast)), owners.max().unwrap_or(0));
+            ColumnLayout::narrow(contents.promises, contents.owners, heads)
         } else {
-            ColumnLayout::new(needs)
+            ColumnLayout::new(contents)
         };
-        let space = (detail.form.top(), detail.form.longest_gap());
-        let scale = Scale::new(&rows, &sheet, space, |row| violation_marks::lines(&run, row).len());
-        DiagramLayout { run, focus, rows, more, held, clocks, other_clocks, flights, sheet, scale }
+        let space = (options.form.top(), options.form.longest_gap());
+        let scale = Scale::new(&rows, &columns, space, |row| violation_marks::lines(&run, row).len());
+        DiagramLayout { run, focus, rows, more, intervals, clocks, other_clocks, columns, scale }
     }
 
+    /// Each row with its position and its wrapped texts.
+    pub fn placed_rows(&self) -> impl Iterator<Item = (&Row, &Placed)> {
+        self.rows.iter().zip(&self.scale.placed)
+    }
+
+    /// The vertical position of the event with this index in the history.
     pub fn event(&self, index: usize) -> i64 {
         self.scale.event(index, self.run.history[index].at)
     }
 
     /// The top and bottom of an interval between two events. Without an end, it extends to the bottom of the
     /// diagram.
-    pub fn reach(&self, from: usize, until: Option<usize>) -> (i64, i64) {
+    pub fn vertical_extent(&self, from: usize, until: Option<usize>) -> (i64, i64) {
         (self.event(from), until.map_or(self.scale.bottom, |until| self.event(until)))
     }
 
@@ -106,19 +101,4 @@ fn before(run: &RecordedRun<'_>, row: &Row) -> usize {
         Some(index) => index + 1,
         None => run.history.partition_point(|event| event.at <= row.at),
     }
-}
-
-fn flights(run: &RecordedRun<'_>, rows: &[Row]) -> Vec<SlowOperation> {
-    let flight = |(to, row): (usize, &Row)| {
-        let event = &run.history[row.event?];
-        let EventKind::Resource(ResourceEvent::Decided { tag, tenure, sent, .. }) = &event.kind else {
-            return None;
-        };
-        (event.at.since(*sent) > LONG_FLIGHT).then_some(())?;
-        let number = format!("#{}", tenure.0);
-        let leaves = |row: &Row| row.departs && row.at == *sent && row.text.ends_with(&number);
-        let from = rows.iter().position(leaves);
-        Some(SlowOperation { owner: tag.owner, from, to, sent: *sent })
-    };
-    rows.iter().enumerate().filter_map(flight).collect()
 }

@@ -1,5 +1,6 @@
 //! Collects the intervals to draw: grants, beliefs and outages.
 
+use super::svg_writer::Hatching;
 use crate::replay::fault_text;
 use crate::replay::focus::Focus;
 use crate::replay::mark::Lane;
@@ -8,7 +9,7 @@ use fencepost_check::{BeliefPeriod, PromisePeriod};
 use fencepost_model::{EndReason, EventKind, MachineId, ProcessId, ShownAs, Target, TenureId, WorldEvent};
 
 /// Whether the server lost the lock's data while the lease was still valid.
-pub(super) fn is_owed(promise: &PromisePeriod) -> bool {
+pub(super) fn is_lost_early(promise: &PromisePeriod) -> bool {
     let Some((gone, reason)) = promise.gone else { return false };
     let lost = matches!(
         reason,
@@ -22,30 +23,6 @@ pub(super) fn is_owed(promise: &PromisePeriod) -> bool {
     promise.ended.map_or(lost, |ended| ended > gone)
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum DisruptionKind {
-    Paused,
-    Suspended,
-    Down,
-    /// A fault affects network links or a disk.
-    Cut,
-}
-
-impl DisruptionKind {
-    pub const ALL: [(DisruptionKind, &'static str, &'static str); 4] = [
-        (DisruptionKind::Paused, "pause", "paused"),
-        (DisruptionKind::Suspended, "suspend", "suspended"),
-        (DisruptionKind::Down, "down", "dead or without power"),
-        (DisruptionKind::Cut, "cut", "links or disk disturbed"),
-    ];
-
-    /// The name of this outage's hatching pattern, and its text in the legend.
-    pub fn words(self) -> (&'static str, &'static str) {
-        let known = DisruptionKind::ALL.iter().find(|(kind, ..)| *kind == self);
-        known.map_or(("pause", ""), |(_, pattern, word)| (*pattern, *word))
-    }
-}
-
 /// The key that matches the end of an outage to its start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Cause {
@@ -54,9 +31,9 @@ enum Cause {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Disruption {
+pub(super) struct Outage {
     pub lane: Lane,
-    pub kind: DisruptionKind,
+    pub kind: Hatching,
     cause: Cause,
     pub from: usize,
     pub until: Option<usize>,
@@ -70,35 +47,34 @@ pub(super) struct Intervals {
     pub promises: Vec<(i64, PromisePeriod)>,
     /// Each belief with the lane of its owner.
     pub beliefs: Vec<(usize, BeliefPeriod)>,
-    pub stops: Vec<Disruption>,
+    pub outages: Vec<Outage>,
     /// The largest number of simultaneous grants.
     pub columns: i64,
 }
 
 impl Intervals {
     pub fn of(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Intervals {
-        let mut held = Intervals::default();
+        let mut intervals = Intervals::default();
         for (index, event) in run.history.iter().enumerate() {
             if let EventKind::World(world) = &event.kind {
-                held.world(index, world, run, focus);
+                intervals.world(index, world, run, focus);
             }
         }
         let is_drawn = |tenure: &TenureId| every_event || focus.tenures.contains(tenure);
-        held.place_promises(focus.timeline.promises.iter().filter(|promise| is_drawn(&promise.tenure)));
+        intervals.place_promises(focus.timeline.promises.iter().filter(|promise| is_drawn(&promise.tenure)));
         let beliefs = focus.timeline.beliefs.iter().filter(|belief| is_drawn(&belief.tenure));
-        held.beliefs = beliefs.filter_map(|it| Some((focus.position(it.owner)?, it.clone()))).collect();
-        held.one_stop_each(run);
-        held
+        intervals.beliefs = beliefs.filter_map(|it| Some((focus.position(it.owner)?, it.clone()))).collect();
+        intervals.remove_covered_pauses(run);
+        intervals
     }
 
     /// Removes pauses of processes that are suspended together with their machine.
-    fn one_stop_each(&mut self, run: &RecordedRun<'_>) {
-        let at = |stop: &Disruption| run.history[stop.from].at;
-        let wider: Vec<(Lane, DisruptionKind, _)> =
-            self.stops.iter().map(|s| (s.lane, s.kind, at(s))).collect();
-        self.stops.retain(|stop| {
-            let is_covered = wider.contains(&(stop.lane, DisruptionKind::Suspended, at(stop)));
-            !(stop.kind == DisruptionKind::Paused && is_covered)
+    fn remove_covered_pauses(&mut self, run: &RecordedRun<'_>) {
+        let at = |outage: &Outage| run.history[outage.from].at;
+        let wider: Vec<(Lane, Hatching, _)> = self.outages.iter().map(|s| (s.lane, s.kind, at(s))).collect();
+        self.outages.retain(|outage| {
+            let is_covered = wider.contains(&(outage.lane, Hatching::SUSPENDED, at(outage)));
+            !(outage.kind == Hatching::PAUSED && is_covered)
         });
     }
 
@@ -106,7 +82,7 @@ impl Intervals {
     fn place_promises<'a>(&mut self, promises: impl Iterator<Item = &'a PromisePeriod>) {
         let mut free_from: Vec<usize> = Vec::new();
         for promise in promises {
-            let end = if is_owed(promise) { promise.ended } else { promise.gone.map(|(gone, _)| gone) };
+            let end = if is_lost_early(promise) { promise.ended } else { promise.gone.map(|(gone, _)| gone) };
             let column = free_from.iter().position(|from| *from < promise.from).unwrap_or(free_from.len());
             free_from.resize(free_from.len().max(column + 1), 0);
             free_from[column] = end.unwrap_or(usize::MAX);
@@ -121,43 +97,41 @@ impl Intervals {
             for lane in focus.lanes_of(process, run.cast) {
                 let (cause, what) =
                     (Cause::Process(process), format!("{} {state}", run.cast.process(process)));
-                self.stops.push(Disruption { lane, kind, cause, from: index, until: None, what });
+                self.outages.push(Outage { lane, kind, cause, from: index, until: None, what });
             }
         };
         let on = |machine: &MachineId| run.process_on(*machine);
         match event {
-            WorldEvent::Paused { process } => begin(Some(*process), DisruptionKind::Paused, "is paused"),
-            WorldEvent::Suspended { machine } => {
-                begin(on(machine), DisruptionKind::Suspended, "is suspended")
-            }
-            WorldEvent::Killed { process } => begin(Some(*process), DisruptionKind::Down, "is dead"),
-            WorldEvent::PowerLost { machine } => begin(on(machine), DisruptionKind::Down, "has no power"),
+            WorldEvent::Paused { process } => begin(Some(*process), Hatching::PAUSED, "is paused"),
+            WorldEvent::Suspended { machine } => begin(on(machine), Hatching::SUSPENDED, "is suspended"),
+            WorldEvent::Killed { process } => begin(Some(*process), Hatching::DOWN, "is dead"),
+            WorldEvent::PowerLost { machine } => begin(on(machine), Hatching::DOWN, "has no power"),
             WorldEvent::Resumed { process } => {
-                self.end(index, &[DisruptionKind::Paused], Cause::Process(*process));
+                self.end(index, &[Hatching::PAUSED], Cause::Process(*process));
             }
             WorldEvent::Woken { machine } => on(machine)
                 .into_iter()
-                .for_each(|process| self.end(index, &[DisruptionKind::Suspended], Cause::Process(process))),
+                .for_each(|process| self.end(index, &[Hatching::SUSPENDED], Cause::Process(process))),
             WorldEvent::Started { process, .. } => {
-                let all = [DisruptionKind::Down, DisruptionKind::Paused, DisruptionKind::Suspended];
+                let all = [Hatching::DOWN, Hatching::PAUSED, Hatching::SUSPENDED];
                 self.end(index, &all, Cause::Process(*process));
             }
             WorldEvent::Fired { fault, target, .. } => self.cut(index, fault.index(), target, run, focus),
             WorldEvent::Healed { fault } => {
-                self.end(index, &[DisruptionKind::Cut], Cause::Fault(fault.index()));
+                self.end(index, &[Hatching::CUT], Cause::Fault(fault.index()));
             }
             WorldEvent::CalmTail => {
-                let cut = self.stops.iter_mut();
-                let cut = cut.filter(|stop| stop.kind == DisruptionKind::Cut && stop.until.is_none());
-                cut.for_each(|stop| stop.until = Some(index));
+                let cut = self.outages.iter_mut();
+                let cut = cut.filter(|outage| outage.kind == Hatching::CUT && outage.until.is_none());
+                cut.for_each(|outage| outage.until = Some(index));
             }
             _ => {}
         }
     }
 
-    fn end(&mut self, index: usize, kinds: &[DisruptionKind], cause: Cause) {
-        let open = self.stops.iter_mut().filter(|stop| stop.until.is_none() && stop.cause == cause);
-        open.filter(|stop| kinds.contains(&stop.kind)).for_each(|stop| stop.until = Some(index));
+    fn end(&mut self, index: usize, kinds: &[Hatching], cause: Cause) {
+        let open = self.outages.iter_mut().filter(|outage| outage.until.is_none() && outage.cause == cause);
+        open.filter(|outage| kinds.contains(&outage.kind)).for_each(|outage| outage.until = Some(index));
     }
 
     /// Adds a fault on links or a disk to the lanes at both ends.
@@ -168,18 +142,10 @@ impl Intervals {
             return;
         }
         let other = fault.peer().map(Target::word);
-        let named = |name: &str| run.cast.processes.iter().position(|process| &*process.name == name);
-        for end in [Some(target), other].into_iter().flatten().filter_map(named) {
-            for lane in focus.lanes_of(ProcessId(end as u32), run.cast) {
-                let what = fault_text::what(fault);
-                self.stops.push(Disruption {
-                    lane,
-                    kind: DisruptionKind::Cut,
-                    cause,
-                    from: index,
-                    until: None,
-                    what,
-                });
+        for end in [Some(target), other].into_iter().flatten().filter_map(|name| run.process_named(name)) {
+            for lane in focus.lanes_of(end, run.cast) {
+                let (kind, what) = (Hatching::CUT, fault_text::what(fault));
+                self.outages.push(Outage { lane, kind, cause, from: index, until: None, what });
             }
         }
     }

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 /// Minimum distance between two rows in pixels.
 const ROW: i64 = 17;
 /// Height of the mark where time was cut out.
-pub(super) const TEAR: i64 = 20;
+pub(super) const GAP_HEIGHT: i64 = 20;
 
 pub(super) struct Placed {
     at: Instant,
@@ -22,7 +22,7 @@ pub(super) struct Placed {
 }
 
 /// An idle period that was cut out of the time axis.
-pub(super) struct Tear {
+pub(super) struct TimeGap {
     /// Vertical middle of the mark.
     pub y: i64,
     pub lasted: Span,
@@ -33,57 +33,57 @@ pub(super) struct Tear {
 /// Vertical positions of rows, events and times.
 pub(super) struct Scale {
     pub placed: Vec<Placed>,
-    pub tears: Vec<Tear>,
+    pub time_gaps: Vec<TimeGap>,
     pub top: i64,
     pub bottom: i64,
     by_event: BTreeMap<usize, usize>,
 }
 
-/// The lowest occupied position in each lane.
-struct Floors {
-    lanes: BTreeMap<usize, i64>,
-    flags: i64,
-}
-
 impl Scale {
-    /// Places rows below `top`. `most` is the maximum extra distance for the time between two rows;
-    /// longer periods are cut out.
+    /// Places rows below `top`. The time between two rows adds at most `max_gap` pixels; longer periods are cut
+    /// out.
     pub fn new(
         rows: &[Row],
-        sheet: &ColumnLayout,
-        (top, most): (i64, i64),
+        columns: &ColumnLayout,
+        (top, max_gap): (i64, i64),
         flag_lines: impl Fn(&Row) -> usize,
     ) -> Scale {
-        let unit = unit(rows, most);
-        let lanes = sheet.lanes();
-        let mut floors = Floors { lanes: (0..lanes.len()).map(|lane| (lane, top)).collect(), flags: top };
+        let unit = unit(rows, max_gap);
+        let lanes = columns.lanes();
+        // For each lane, the vertical position where its last text ends. One extra entry is for the violations.
+        let mut floors = vec![top; lanes.len() + 1];
+        let lowest = |floors: &[i64]| floors.iter().copied().max().unwrap_or(top);
         let by_event = rows.iter().enumerate().filter_map(|(index, row)| Some((row.event?, index))).collect();
-        let mut scale = Scale { placed: Vec::new(), tears: Vec::new(), top, bottom: top, by_event };
+        let mut scale = Scale { placed: Vec::new(), time_gaps: Vec::new(), top, bottom: top, by_event };
         let mut y = top;
         for (index, row) in rows.iter().enumerate() {
             let passed = if index == 0 { Span::ZERO } else { row.at.since(rows[index - 1].at) };
             let room = i64::try_from(passed.as_nanos() / unit).unwrap_or(i64::MAX);
-            if room > most || row.left_out > 0 {
-                let lowest = floors.lowest().max(y + 10);
-                scale.tears.push(Tear { y: lowest + TEAR / 2, lasted: passed, rows: row.left_out });
-                y = lowest + TEAR + 10;
+            if room > max_gap || row.left_out > 0 {
+                let lowest = lowest(&floors).max(y + 10);
+                scale.time_gaps.push(TimeGap {
+                    y: lowest + GAP_HEIGHT / 2,
+                    lasted: passed,
+                    rows: row.left_out,
+                });
+                y = lowest + GAP_HEIGHT + 10;
             } else {
                 y += ROW + room;
             }
-            let lines = fitted(sheet, row.lane, &row.text);
-            let answer = row.answer.as_deref().map(|answer| fitted(sheet, Lane::Resource, answer));
+            let lines = fitted(columns, row.lane, &row.text);
+            let answer = row.answer.as_deref().map(|answer| fitted(columns, Lane::Resource, answer));
             let answer = answer.unwrap_or_default();
-            if sheet.is_narrow {
-                y = y.max(floors.lowest() + 9);
+            if columns.is_narrow {
+                y = y.max(lowest(&floors) + 9);
                 let high = lines.len() + flag_lines(row);
-                floors.lanes.insert(0, y - 8 + LINE * high as i64);
+                floors[0] = y - 8 + LINE * high as i64;
                 scale.placed.push(Placed { at: row.at, y, lines, answer });
                 continue;
             }
-            y = y.max(floors.above(&touched(row, &lanes)) + 9);
+            y = touched(row, &lanes).iter().map(|lane| floors[*lane] + 9).fold(y, i64::max);
             if !row.flags.is_empty() {
-                y = y.max(floors.flags + 9);
-                floors.flags = y - 8 + LINE * flag_lines(row) as i64;
+                y = y.max(floors[lanes.len()] + 9);
+                floors[lanes.len()] = y - 8 + LINE * flag_lines(row) as i64;
             }
             for lane in touched(row, &lanes) {
                 let high = match lanes[lane] {
@@ -91,11 +91,11 @@ impl Scale {
                     Lane::Resource => answer.len(),
                     _ => 0,
                 };
-                floors.lanes.insert(lane, y - 8 + LINE * high as i64);
+                floors[lane] = y - 8 + LINE * high as i64;
             }
             scale.placed.push(Placed { at: row.at, y, lines, answer });
         }
-        scale.bottom = floors.lowest().max(y + 8) + 10;
+        scale.bottom = lowest(&floors).max(y + 8) + 10;
         scale
     }
 
@@ -133,16 +133,6 @@ pub(super) fn interpolate<T>(
     }
 }
 
-impl Floors {
-    fn lowest(&self) -> i64 {
-        self.lanes.values().copied().max().unwrap_or(0).max(self.flags)
-    }
-
-    fn above(&self, touched: &[usize]) -> i64 {
-        touched.iter().filter_map(|lane| self.lanes.get(lane)).copied().max().unwrap_or(0)
-    }
-}
-
 /// The lanes that a row writes to or that its arrow crosses, as indexes.
 fn touched(row: &Row, lanes: &[Lane]) -> Vec<usize> {
     match (row.lane, &row.answer) {
@@ -155,14 +145,14 @@ fn touched(row: &Row, lanes: &[Lane]) -> Vec<usize> {
 
 /// Chooses the scale in nanoseconds per pixel, as 1, 2 or 5 times a power of ten. It is the finest scale that
 /// cuts out few periods and adds little height.
-fn unit(rows: &[Row], most: i64) -> u64 {
+fn unit(rows: &[Row], max_gap: i64) -> u64 {
     let gaps: Vec<u64> = rows.windows(2).map(|pair| pair[1].at.since(pair[0].at).as_nanos()).collect();
-    let most = most as u64;
-    let room = ROW as u64 * rows.len() as u64 * most / 40;
-    let tears = (rows.len() / 10).max(2);
+    let max_gap = max_gap as u64;
+    let room = ROW as u64 * rows.len() as u64 * max_gap / 40;
+    let time_gaps = (rows.len() / 10).max(2);
     let fits = |unit: &u64| {
-        let needed: u64 = gaps.iter().map(|gap| (gap / unit).min(most)).sum();
-        needed <= room && gaps.iter().filter(|gap| **gap / unit > most).count() <= tears
+        let needed: u64 = gaps.iter().map(|gap| (gap / unit).min(max_gap)).sum();
+        needed <= room && gaps.iter().filter(|gap| **gap / unit > max_gap).count() <= time_gaps
     };
     let units = (3..18).flat_map(|zeros| [1, 2, 5].map(|digit| digit * 10_u64.pow(zeros)));
     units.into_iter().find(fits).unwrap_or(u64::MAX)

@@ -7,7 +7,7 @@ mod junit;
 mod story;
 mod text;
 
-use crate::output::{Output, print_stderr};
+use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save_and_say};
 use crate::text_source::text_source;
 use clap::{Args, ValueEnum};
@@ -15,7 +15,6 @@ use fencepost_explore::{Exit, Refused};
 use fencepost_history::read::{Format, ReadError, Reader, Skipped};
 use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, Report, judge_all};
 use fencepost_model::Span;
-use fencepost_report::width;
 use std::fs::File;
 use std::io::{BufRead, Read, stdin};
 use std::path::PathBuf;
@@ -67,25 +66,19 @@ struct Checked {
     keys: NameTable,
     skipped: Skipped,
     report: Report,
-    /// Whether the whole history was searched, because a single pass could not decide.
-    searched: bool,
 }
 
 pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
     check_writable(&[args.svg.as_deref()])?;
     let checked = judge(args)?;
     if args.svg.as_deref().is_some_and(is_stdout) {
-        Output::stdout().print_data(&diagram::svg(&checked).unwrap_or_default());
+        print_data(&diagram::svg(&checked).unwrap_or_default());
         return Ok(checked.exit());
     }
-    let mut output = Output::stdout();
     match args.format {
-        CheckFormat::Pretty => {
-            let width = width::of_columns(std::env::var("COLUMNS").ok().as_deref());
-            output.print(&text::text(&checked, width));
-        }
-        CheckFormat::Json => output.print_data(&json::line(&checked)),
-        CheckFormat::Junit => output.print_data(&junit::document(&checked)),
+        CheckFormat::Pretty => print(&text::text(&checked, terminal_width())),
+        CheckFormat::Json => print_data(&json::line(&checked)),
+        CheckFormat::Junit => print_data(&junit::document(&checked)),
     }
     if let Some(path) = &args.svg {
         match diagram::svg(&checked) {
@@ -97,23 +90,22 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
 }
 
 fn judge(args: &CheckArgs) -> Result<Checked, Refused> {
-    let checked = examine(args, source(&args.file)?, false)?;
+    let checked = read_and_judge(args, source(&args.file)?, false)?;
     if !checked.report.needs_search() || args.file == "-" {
         return Ok(checked);
     }
-    examine(args, source(&args.file)?, true)
+    read_and_judge(args, source(&args.file)?, true)
 }
 
 /// Reads and judges the history in one pass. With `search`, it also searches for a valid order of operations,
 /// which keeps the whole history in memory.
-fn examine(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Checked, Refused> {
+fn read_and_judge(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Checked, Refused> {
     let unreadable = |refusal: ReadError| refused(&args.file, &refusal);
     let mut reader = Reader::open(source, None).map_err(unreadable)?;
-    let guess = match args.model {
-        Some(_) => None,
-        None => Some(reader.guess_model().map_err(unreadable)?.ok_or_else(|| which_lock(&args.file))?),
+    let model = match args.model {
+        Some(model) => model,
+        None => reader.guess_model().map_err(unreadable)?.ok_or_else(|| unknown_model(&args.file))?,
     };
-    let model = args.model.or(guess).unwrap_or(Model::Fenced);
     let rules = HistoryRules {
         lease: args.lease.unwrap_or(LeaseTerm::Unknown),
         clock_error: args.clock_error,
@@ -127,12 +119,11 @@ fn examine(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Check
         file: args.file.clone(),
         format: reader.format(),
         rules,
-        guessed: guess.is_some(),
+        guessed: args.model.is_none(),
         owners: reader.owners().clone(),
         keys: reader.keys().clone(),
         skipped: reader.skipped(),
         report,
-        searched: search,
     })
 }
 
@@ -148,11 +139,16 @@ fn source(file: &str) -> Result<Box<dyn BufRead>, Refused> {
 }
 
 fn refused(file: &str, refusal: &ReadError) -> Refused {
-    let file = if file == "-" { "standard input" } else { file };
+    let file = display_name(file);
     Refused::bad(format!("{file}:{}: {}", refusal.line, refusal.message), refusal.help.clone())
 }
 
-fn which_lock(file: &str) -> Refused {
+/// The name of the input in messages.
+fn display_name(file: &str) -> &str {
+    if file == "-" { "standard input" } else { file }
+}
+
+fn unknown_model(file: &str) -> Refused {
     Refused::bad(
         format!("`{file}` does not say which kind of lock it is about"),
         "add --model with mutex (anybody may release it), owned-mutex, fenced, reentrant, reentrant-fenced, \
@@ -212,7 +208,7 @@ mod tests {
     }
 
     fn checked(text: &str, args: &CheckArgs) -> Result<Checked, Refused> {
-        examine(args, text.as_bytes(), false)
+        read_and_judge(args, text.as_bytes(), false)
     }
 
     #[test]
@@ -273,7 +269,7 @@ Next  fencepost explain exclusive-grant
     }
 
     #[test]
-    fn programs_and_build_servers_are_told_the_same() {
+    fn json_and_junit_report_the_same_violation() {
         let checked = checked(DOUBLE, &args(None)).unwrap();
         let json: serde_json::Value = serde_json::from_str(&json::line(&checked)).unwrap();
         assert_eq!(json["properties"][0]["verdict"], "broken");

@@ -1,10 +1,10 @@
 //! The layout of a page of `fencepost explain`.
 
-use fencepost_report::width::{TEXT, wrapped};
+use fencepost_report::width::{TEXT, two_columns, wrapped};
 
 /// Categories of terms, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Family {
+pub(super) enum Category {
     Concept,
     Report,
     Property,
@@ -12,7 +12,7 @@ pub(super) enum Family {
     Fault,
     Gate,
     Commit,
-    Sight,
+    RunEvent,
     Trigger,
     Point,
     Message,
@@ -28,40 +28,40 @@ pub(super) enum Family {
     Scenario,
 }
 
-impl Family {
+impl Category {
     /// Every category of terms, with its singular and plural name.
-    pub const ALL: &[(Family, &str, &str)] = &[
-        (Family::Concept, "term", "Terms"),
-        (Family::Report, "term in reports", "Terms in reports"),
-        (Family::Property, "property", "Properties"),
-        (Family::Assumption, "assumption", "Assumptions"),
-        (Family::Fault, "fault", "Faults"),
-        (Family::Gate, "gate", "Gates"),
-        (Family::Commit, "time of a commit", "Commits"),
-        (Family::Sight, "event of a run", "Events of a run"),
-        (Family::Trigger, "trigger of a fault", "Triggers"),
-        (Family::Point, "decision point", "Decision points"),
-        (Family::Message, "kind of message", "Messages"),
-        (Family::Target, "target", "Targets"),
-        (Family::Lock, "lock", "Locks"),
-        (Family::Preset, "preset", "Presets"),
-        (Family::Workload, "workload", "Workloads"),
-        (Family::Setting, "setting", "Settings"),
-        (Family::Value, "value", "Values"),
-        (Family::Defect, "defect", "Defects"),
-        (Family::Key, "key", "Keys in files"),
-        (Family::Exit, "exit code", "Exit codes"),
-        (Family::Scenario, "scenario", "Scenarios"),
+    pub const ALL: &[(Category, &str, &str)] = &[
+        (Category::Concept, "term", "Terms"),
+        (Category::Report, "term in reports", "Terms in reports"),
+        (Category::Property, "property", "Properties"),
+        (Category::Assumption, "assumption", "Assumptions"),
+        (Category::Fault, "fault", "Faults"),
+        (Category::Gate, "gate", "Gates"),
+        (Category::Commit, "time of a commit", "Commits"),
+        (Category::RunEvent, "event of a run", "Events of a run"),
+        (Category::Trigger, "trigger of a fault", "Triggers"),
+        (Category::Point, "decision point", "Decision points"),
+        (Category::Message, "kind of message", "Messages"),
+        (Category::Target, "target", "Targets"),
+        (Category::Lock, "lock", "Locks"),
+        (Category::Preset, "preset", "Presets"),
+        (Category::Workload, "workload", "Workloads"),
+        (Category::Setting, "setting", "Settings"),
+        (Category::Value, "value", "Values"),
+        (Category::Defect, "defect", "Defects"),
+        (Category::Key, "key", "Keys in files"),
+        (Category::Exit, "exit code", "Exit codes"),
+        (Category::Scenario, "scenario", "Scenarios"),
     ];
 
     /// Looks up a category by its singular name.
-    pub fn named(name: &str) -> Family {
-        let known = Family::ALL.iter().find(|(_, one, _)| *one == name);
-        known.unwrap_or_else(|| panic!("no family of terms is called `{name}`")).0
+    pub fn named(name: &str) -> Category {
+        let known = Category::ALL.iter().find(|(_, one, _)| *one == name);
+        known.unwrap_or_else(|| panic!("no category of terms is called `{name}`")).0
     }
 
-    fn one(self) -> &'static str {
-        Family::ALL.iter().find(|(family, ..)| *family == self).map_or("word", |(_, one, _)| one)
+    fn singular(self) -> &'static str {
+        Category::ALL.iter().find(|(category, ..)| *category == self).map_or("word", |(_, one, _)| one)
     }
 }
 
@@ -69,24 +69,18 @@ impl Family {
 #[derive(Debug)]
 pub(super) struct Page {
     pub name: String,
-    pub family: Family,
+    pub category: Category,
     paragraphs: Vec<String>,
     rows: Vec<(String, String)>,
     /// Further rows, in groups with a heading.
-    sections: Vec<(&'static str, Vec<(String, String)>)>,
+    sections: Vec<(&'static str, Vec<(&'static str, String)>)>,
     code: &'static [&'static str],
 }
 
 impl Page {
-    pub fn new(name: impl Into<String>, family: Family, meaning: impl Into<String>) -> Page {
-        Page {
-            name: name.into(),
-            family,
-            paragraphs: vec![sentence(meaning.into())],
-            rows: Vec::new(),
-            sections: Vec::new(),
-            code: &[],
-        }
+    pub fn new(name: impl Into<String>, category: Category, meaning: impl Into<String>) -> Page {
+        let paragraphs = vec![sentence(meaning.into())];
+        Page { name: name.into(), category, paragraphs, rows: Vec::new(), sections: Vec::new(), code: &[] }
     }
 
     /// Adds a paragraph, unless it is empty.
@@ -111,13 +105,12 @@ impl Page {
 
     /// Adds a group of rows with a heading, below all other rows. Empty groups are left out.
     #[must_use]
-    pub fn section<L: Into<String>>(
+    pub fn section(
         mut self,
         heading: &'static str,
-        rows: impl IntoIterator<Item = (L, String)>,
+        rows: impl IntoIterator<Item = (&'static str, String)>,
     ) -> Page {
-        let rows: Vec<(String, String)> =
-            rows.into_iter().map(|(label, value)| (label.into(), value)).collect();
+        let rows = Vec::from_iter(rows);
         if !rows.is_empty() {
             self.sections.push((heading, rows));
         }
@@ -131,16 +124,16 @@ impl Page {
     }
 
     pub fn render(&self) -> String {
-        let mut text = format!("{} ({})\n", self.name, self.family.one());
+        let mut text = format!("{} ({})\n", self.name, self.category.singular());
         for paragraph in &self.paragraphs {
             text += &format!("\n{}", wrapped("  ", "  ", paragraph, TEXT));
         }
         if !self.rows.is_empty() {
             text.push('\n');
         }
-        text += &table("  ", &self.rows);
+        text += &two_columns("  ", &self.rows);
         for (heading, rows) in &self.sections {
-            text += &format!("\n  {heading}\n{}", table("    ", rows));
+            text += &format!("\n  {heading}\n{}", two_columns("    ", rows));
         }
         if !self.code.is_empty() {
             text.push('\n');
@@ -151,15 +144,6 @@ impl Page {
         }
         text
     }
-}
-
-/// Formats rows in two columns.
-fn table(indent: &str, rows: &[(String, String)]) -> String {
-    let label = rows.iter().map(|(label, _)| label.chars().count()).max().unwrap_or(0) + 2;
-    let rest = " ".repeat(indent.len() + label);
-    let line =
-        |(name, value): &(String, String)| wrapped(&format!("{indent}{name:<label$}"), &rest, value, TEXT);
-    rows.iter().map(line).collect()
 }
 
 /// Turns a fragment into a sentence, with a capital letter and a full stop.
@@ -176,7 +160,8 @@ mod tests {
 
     #[test]
     fn a_page_reads_from_meaning_to_facts() {
-        let page = Page::new("pause", Family::Fault, "the process does not run").row("example", "pause = {}");
+        let page =
+            Page::new("pause", Category::Fault, "the process does not run").row("example", "pause = {}");
         assert_eq!(page.render(), "pause (fault)\n\n  The process does not run.\n\n  example  pause = {}\n");
     }
 }

@@ -1,9 +1,8 @@
 //! `fencepost new lock NAME`: creates a project with a lock, its tests, and a command line that
 //! includes it.
 
-use super::{bad, unwritable, write};
+use super::{check_free, unwritable, write};
 use fencepost_explore::{Catalogue, Refused};
-use std::ffi::OsStr;
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
@@ -30,17 +29,14 @@ pub(super) fn new(
 ) -> Result<String, Refused> {
     check_name(catalogue, name)?;
     let folder = out.map_or(PathBuf::from(name), Path::to_owned);
-    if folder.exists() {
-        let error = std::io::Error::from(std::io::ErrorKind::AlreadyExists);
-        return Err(unwritable(&folder, &error));
-    }
+    check_free(&folder)?;
     let checkout = match checkout {
         Some(named) if is_checkout(named) => Some(named.to_owned()),
         Some(named) => {
             let message = format!("`{}` is no checkout of fencepost", named.display());
-            return Err(bad(message, "name the folder that has `crates/fencepost` in it"));
+            return Err(Refused::bad(message, "name the folder that has `crates/fencepost` in it"));
         }
-        None => checkout_around(),
+        None => enclosing_checkout(),
     };
     fs::create_dir_all(&folder).map_err(|error| unwritable(&folder, &error))?;
     let source = source(&folder, checkout.as_deref());
@@ -72,13 +68,13 @@ fn check_name(catalogue: &Catalogue, name: &str) -> Result<(), Refused> {
     if !is_name || !name.starts_with(|letter: char| letter.is_ascii_lowercase()) {
         let help =
             "names have 1 to 32 small letters, digits and `-`, begin with a letter and do not end in `-`";
-        return Err(bad(format!("{name:?} is no name for a lock of yours"), help));
+        return Err(Refused::bad(format!("{name:?} is no name for a lock of yours"), help));
     }
     let is_taken = catalogue.system(name).is_some() || catalogue.presets().iter().any(|it| it.name == name);
     if is_taken || is_taken_by_rust(name) || name.starts_with("fencepost") {
         let whose =
             if is_taken { "a lock or preset that ships has it" } else { "Rust, or fencepost, has it" };
-        return Err(bad(format!("`{name}` is taken: {whose}"), "take another name, such as `mine`"));
+        return Err(Refused::bad(format!("`{name}` is taken: {whose}"), "take another name, such as `mine`"));
     }
     Ok(())
 }
@@ -103,7 +99,7 @@ fn source(folder: &Path, checkout: Option<&Path>) -> String {
     let there = checkout.and_then(|checkout| fs::canonicalize(checkout.join(CRATE)).ok());
     match here.zip(there) {
         Some((here, there)) => {
-            let path = from_to(&here, &there).to_string_lossy().replace('\\', "/");
+            let path = relative_path(&here, &there).to_string_lossy().replace('\\', "/");
             format!("path = {path:?}")
         }
         None => format!("version = {:?}", env!("CARGO_PKG_VERSION")),
@@ -118,7 +114,7 @@ pub(super) fn is_checkout(folder: &Path) -> bool {
 }
 
 /// Finds a fencepost checkout that contains the current package, the current folder or this executable.
-fn checkout_around() -> Option<PathBuf> {
+fn enclosing_checkout() -> Option<PathBuf> {
     let by_cargo = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let starts = [by_cargo, std::env::current_dir().ok(), std::env::current_exe().ok()];
     let mut folders = starts.iter().flatten().flat_map(|start| start.ancestors());
@@ -126,7 +122,7 @@ fn checkout_around() -> Option<PathBuf> {
 }
 
 /// The relative path from one absolute folder to another.
-fn from_to(here: &Path, there: &Path) -> PathBuf {
+fn relative_path(here: &Path, there: &Path) -> PathBuf {
     let (mut from, mut to) = (here.components().peekable(), there.components().peekable());
     while from.peek().is_some() && from.peek() == to.peek() {
         from.next();
@@ -134,7 +130,7 @@ fn from_to(here: &Path, there: &Path) -> PathBuf {
     }
     let up = from.map(|_| Component::ParentDir.as_os_str());
     let way: PathBuf = up.chain(to.map(Component::as_os_str)).collect();
-    if way.as_os_str().is_empty() { PathBuf::from(OsStr::new(".")) } else { way }
+    if way.as_os_str().is_empty() { PathBuf::from(".") } else { way }
 }
 
 #[cfg(test)]
@@ -173,8 +169,8 @@ mod tests {
     }
 
     #[test]
-    fn the_way_goes_up_and_down() {
-        let way = |here, there| from_to(Path::new(here), Path::new(there));
+    fn relative_paths_go_up_and_down() {
+        let way = |here, there| relative_path(Path::new(here), Path::new(there));
         assert_eq!(way("/a/b/mine", "/a/fencepost/crates"), Path::new("../../fencepost/crates"));
         assert_eq!(way("/a", "/a/b"), Path::new("b"));
         assert_eq!(way("/a", "/a"), Path::new("."));
@@ -191,17 +187,17 @@ mod tests {
 
     #[test]
     fn a_project_is_written_once_and_never_over_something() {
-        let place = std::env::temp_dir().join(format!("fencepost-project-{}", std::process::id()));
+        let folder = tempfile::tempdir().unwrap();
+        let place = folder.path().join("mine");
         let catalogue = crate::catalogue();
         let text = new(&catalogue, "mine", Some(&place), None).expect("a new folder");
         assert!(text.contains("-- compare"), "{text}");
         for (path, _) in FILES {
             assert!(place.join(path).is_file(), "{path}");
         }
-        let refused = new(&catalogue, "mine", Some(&place), None).expect_err("it is there already");
+        let refused = new(&catalogue, "mine", Some(&place), None).expect_err("the folder exists");
         assert!(refused.to_string().contains("nothing is overwritten"), "{refused}");
         let nowhere = new(&catalogue, "mine", Some(&place.join("x")), Some(&place)).expect_err("no checkout");
         assert!(nowhere.to_string().contains("is no checkout of fencepost"), "{nowhere}");
-        fs::remove_dir_all(&place).expect("it was made here");
     }
 }

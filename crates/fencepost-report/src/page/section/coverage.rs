@@ -2,18 +2,18 @@
 
 use crate::formatting::roughly;
 use crate::page::ReportContext;
-use crate::page::figure::{headings, list, thousands};
+use crate::page::format::{headings, list, thousands};
 use fencepost_explore::store::StoredRow;
 use fencepost_model::Span;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let time: u64 = report.reading.rows.iter().map(|row| row.virtual_time.as_nanos()).sum();
-    let messages: u64 = report.reading.rows.iter().map(|row| row.messages).sum();
+    let time: u64 = report.loaded.rows.iter().map(|row| row.virtual_time.as_nanos()).sum();
+    let messages: u64 = report.loaded.rows.iter().map(|row| row.messages).sum();
     Some(html! {
         p {
-            (thousands(report.reading.runs())) " runs, " (roughly(Span(time))) " of simulated time, " (thousands(messages))
+            (thousands(report.loaded.runs())) " runs, " (roughly(Span(time))) " of simulated time, " (thousands(messages))
             " messages. A run proves nothing about a fault that did not happen in it, so here is what did."
         }
         div.scroll { table.stack {
@@ -22,15 +22,15 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
                 th.words scope="col" { "events, with the number of runs" }
                 @if !report.contest.is_empty() { th scope="col" { "runs compared" } }
             } }
-            tbody { @for scenario in &report.reading.head.scenarios {
-                @let rows = report.reading.rows.iter().filter(|row| row.head.scenario == scenario.id).collect::<Vec<_>>();
+            tbody { @for scenario in &report.loaded.head.scenarios {
+                @let rows = report.loaded.rows_of(&scenario.id).collect::<Vec<_>>();
                 tr {
                     th scope="row" { (scenario.id) }
                     td data-label="runs" { (thousands(rows.iter().map(|row| row.runs).sum())) }
                     td.words data-label="faults" { (fired(&rows)) }
                     td.words data-label="events" { (seen(&rows)) }
                     @if !report.contest.is_empty() {
-                        @let (paired, all) = report.contest.pairs(&scenario.id);
+                        @let (paired, all) = report.contest.compared_seeds(&scenario.id);
                         td data-label="runs compared" { (paired) " of " (all) }
                     }
                 }
@@ -38,9 +38,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         } }
         @if !report.contest.is_empty() {
             p.note {
-                "With the same seed, every lock meets the same clients and the same faults at the same times. Costs \
-                 and waiting "
-                "times are compared only over seeds with which the faults hit every lock."
+                "With the same seed, every lock meets the same clients and the same faults at the same times. Costs "
+                "and waiting times are compared only over seeds with which the faults hit every lock."
             }
         }
     })
@@ -53,14 +52,11 @@ fn fired(rows: &[&StoredRow]) -> String {
         *fired += fault.fired;
         *waited += fault.not_fired;
     }
-    let words: Vec<String> = counted
-        .iter()
-        .map(|(word, (fired, waited))| match waited {
-            0 => format!("{word} {}", thousands(*fired)),
-            _ => format!("{word} {} ({} were never reached)", thousands(*fired), thousands(*waited)),
-        })
-        .collect();
-    if words.is_empty() { "none".to_owned() } else { list(&words) }
+    let words = counted.iter().map(|(word, (fired, waited))| match waited {
+        0 => format!("{word} {}", thousands(*fired)),
+        _ => format!("{word} {} ({} were never reached)", thousands(*fired), thousands(*waited)),
+    });
+    if counted.is_empty() { "none".to_owned() } else { list(words) }
 }
 
 fn seen(rows: &[&StoredRow]) -> String {
@@ -70,7 +66,5 @@ fn seen(rows: &[&StoredRow]) -> String {
             *counted.entry(word).or_default() += runs;
         }
     }
-    let words: Vec<String> =
-        counted.iter().map(|(word, runs)| format!("{word} {}", thousands(*runs))).collect();
-    list(&words)
+    list(counted.iter().map(|(word, runs)| format!("{word} {}", thousands(*runs))))
 }
