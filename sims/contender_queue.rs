@@ -2,7 +2,7 @@
 
 use crate::stores::log::FirstReports;
 use crate::stores::{ReportedRow, granted, locks_of, removed};
-use fencepost_model::{Cast, LockId, Mode, NodeId, OpTag, RowChange, StoreEvent, StoreValue, Token};
+use fencepost_model::{LockId, Mode, NodeId, OpTag, Roster, RowChange, StoreEvent, StoreValue, Token};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
@@ -46,15 +46,15 @@ struct Contender {
 }
 
 impl ContenderQueue {
-    pub fn new(cast: &Cast, admission: Admission) -> ContenderQueue {
-        let watched = locks_of(cast).map(|(lock, name)| TrackedLock {
+    pub fn new(roster: &Roster, admission: Admission) -> ContenderQueue {
+        let watched = locks_of(roster).map(|(lock, name)| TrackedLock {
             lock,
             prefix: prefix_of(name),
             keys: Vec::new(),
             holders: 0,
             admission,
         });
-        ContenderQueue { locks: watched.collect(), reports: FirstReports::new(cast) }
+        ContenderQueue { locks: watched.collect(), reports: FirstReports::new(roster) }
     }
 }
 

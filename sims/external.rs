@@ -4,7 +4,7 @@ use crate::SystemParts;
 use crate::redis::{Keys, RedisSettings};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Cast, Descriptor, Plan, SettingSpec};
+use fencepost_model::{Descriptor, Plan, Roster, SettingSpec};
 use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
 use std::rc::Rc;
 
@@ -21,7 +21,7 @@ const BASIC: [&str; 9] = [
     "eviction",
 ];
 
-type KeyProjection = fn(&Plan, &Cast, Keys) -> Box<dyn Projection>;
+type KeyProjection = fn(&Plan, &Roster, Keys) -> Box<dyn Projection>;
 
 /// A user's own lock on the servers of a built-in lock.
 pub struct ExternalSystem {
@@ -119,10 +119,10 @@ impl SimSystem for ExternalSystem {
         self.shipped.properties()
     }
 
-    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
+    fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {
         match self.key_projection {
-            Some(of_keys) => of_keys(plan, cast, self.keys),
-            None => self.shipped.projection(plan, cast),
+            Some(of_keys) => of_keys(plan, roster, self.keys),
+            None => self.shipped.projection(plan, roster),
         }
     }
 }

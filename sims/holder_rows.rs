@@ -2,7 +2,9 @@
 
 use crate::stores::log::FirstReports;
 use crate::stores::{ReportedRow, granted, removed};
-use fencepost_model::{Cast, EndReason, LockId, Mode, OpTag, RowChange, Span, StoreEvent, StoreValue, Token};
+use fencepost_model::{
+    EndReason, LockId, Mode, OpTag, Roster, RowChange, Span, StoreEvent, StoreValue, Token,
+};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
@@ -30,14 +32,14 @@ pub(crate) struct HolderRows {
 }
 
 impl HolderRows {
-    pub fn on_one_server(cast: &Cast, observed_lease: Option<Span>) -> HolderRows {
-        let locks = cast.locks.iter().map(|lock| lock.name.clone()).collect();
+    pub fn on_one_server(roster: &Roster, observed_lease: Option<Span>) -> HolderRows {
+        let locks = roster.locks.iter().map(|lock| lock.name.clone()).collect();
         HolderRows { locks, holders: Vec::new(), reports: None, observed_lease }
     }
 
-    pub fn on_a_log(cast: &Cast, observed_lease: Span) -> HolderRows {
-        let reports = Some(FirstReports::new(cast));
-        HolderRows { reports, ..HolderRows::on_one_server(cast, Some(observed_lease)) }
+    pub fn on_a_log(roster: &Roster, observed_lease: Span) -> HolderRows {
+        let reports = Some(FirstReports::new(roster));
+        HolderRows { reports, ..HolderRows::on_one_server(roster, Some(observed_lease)) }
     }
 
     fn changed(&mut self, row: &ReportedRow<'_>, lock: LockId, changes: &mut Vec<TenureChange>) {

@@ -4,7 +4,7 @@ use crate::contender_queue::{Admission, ContenderQueue};
 use crate::stores::log::properties;
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Cast, Descriptor, Plan};
+use fencepost_model::{Descriptor, Plan, Roster};
 use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ pub struct SystemParts {
     pub descriptor: Descriptor,
     pub server: fn(&Plan, usize) -> Box<dyn Server>,
     pub lock: fn(ClientContext) -> Rc<dyn AnyLock>,
-    pub projection: fn(&Plan, &Cast) -> Box<dyn Projection>,
+    pub projection: fn(&Plan, &Roster) -> Box<dyn Projection>,
     pub properties: fn() -> Vec<Box<dyn Property>>,
     pub is_self_contained: bool,
 }
@@ -30,7 +30,8 @@ impl SystemParts {
         server: fn(&Plan, usize) -> Box<dyn Server>,
         lock: fn(ClientContext) -> Rc<dyn AnyLock>,
     ) -> SystemParts {
-        let projection = |_: &Plan, cast: &Cast| Box::new(ContenderQueue::new(cast, Admission::First)) as _;
+        let projection =
+            |_: &Plan, roster: &Roster| Box::new(ContenderQueue::new(roster, Admission::First)) as _;
         SystemParts {
             descriptor,
             server,
@@ -59,8 +60,8 @@ impl SimSystem for SystemParts {
         (self.properties)()
     }
 
-    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        (self.projection)(plan, cast)
+    fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {
+        (self.projection)(plan, roster)
     }
 
     fn is_self_contained(&self) -> bool {

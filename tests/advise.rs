@@ -367,7 +367,7 @@ fn the_worst_hazard_shrinks_to_one_fault() {
     let worst = advised.result.worst().expect("4s of work and a pause of 4.1s outlast the lease of 8s");
     assert_eq!(worst.hazard, Hazard::Pause);
     let (property, failing_run) = worst.failing_run.as_ref().expect("a failing run was found");
-    let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.cast);
+    let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.roster);
     let shrunk = shrink_found(
         &CATALOGUE,
         &advised.result.scenario,

@@ -27,7 +27,7 @@ fn latencies(result: &RunResult) -> BTreeMap<MessageName, Span> {
     }
     let mut latencies = BTreeMap::new();
     for (tag, sends) in sends {
-        let owner = result.cast.owner(tag.owner);
+        let owner = result.roster.owner(tag.owner);
         for (n, (sent, at)) in sends.into_iter().enumerate() {
             latencies.insert((owner.to_owned(), tag.incarnation, tag.op, n), at.since(sent));
         }
@@ -129,8 +129,8 @@ fn work_times(result: &RunResult) -> BTreeMap<(String, u32), Span> {
             EventKind::Resource(ResourceEvent::Decided {
                 tag, access: Access::Write { .. }, sent, ..
             }) => {
-                let read = answered[&result.cast.process_of(tag.owner)];
-                holds.insert((result.cast.owner(tag.owner).to_owned(), tag.op), sent.since(read));
+                let read = answered[&result.roster.process_of(tag.owner)];
+                holds.insert((result.roster.owner(tag.owner).to_owned(), tag.op), sent.since(read));
             }
             _ => {}
         }

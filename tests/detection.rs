@@ -266,7 +266,7 @@ fn misbehaving_code_is_a_finding_with_a_name() {
         let run = run_beside_correct_client(how);
         assert_eq!(run.findings(), [(Some("c1.1".to_owned()), finding.clone())], "{how:?}");
         let (owner, judged) = run.misbehaviour().unwrap_or_else(|| panic!("{how:?} was not judged"));
-        assert_eq!(owner.map(|owner| run.result.cast.owner(owner)), Some("c1.1"), "{how:?}");
+        assert_eq!(owner.map(|owner| run.result.roster.owner(owner)), Some("c1.1"), "{how:?}");
         assert_eq!(judged, finding, "{how:?}");
         assert_eq!(run.violations(property_name::WELL_BEHAVED)[0].standing, Standing::Inside, "{how:?}");
         assert_run_goes_on(&run, how);

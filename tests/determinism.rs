@@ -60,7 +60,7 @@ fn recording() -> RunOptions {
 
 /// The whole result of a run as text, so that two runs can be compared byte by byte.
 fn as_text(result: &RunResult) -> String {
-    let json = serde_json::to_string(&(&result.history, &result.judgement, &result.fates)).unwrap();
+    let json = serde_json::to_string(&(&result.history, &result.judgement, &result.fault_outcomes)).unwrap();
     format!("{:016x} {} {} {json}", result.digest, result.steps, result.events)
 }
 
@@ -87,7 +87,7 @@ fn a_seed_gives_the_same_run_after_another_one() {
             let (plan, result) = runner.run(seed, options).expect("the run completes");
             assert_eq!(*plan, scenario.plan(variant, seed));
             let alone = run_plan_with(&plan, options);
-            assert_eq!((as_text(&result), result.cast), (as_text(&alone), alone.cast), "{}", plan.case);
+            assert_eq!((as_text(&result), result.roster), (as_text(&alone), alone.roster), "{}", plan.case);
         }
     }
 }
@@ -112,7 +112,7 @@ fn recording_judging_and_measuring_do_not_change_a_run() {
         let unwatched = run_plan_with(&plan, RunOptions { judge: false, ..RunOptions::default() });
         assert_eq!([judged.digest, measured.digest, unwatched.digest], [recorded.digest; 3], "{}", plan.case);
         assert_eq!([&judged.judgement, &measured.judgement], [&recorded.judgement; 2], "{}", plan.case);
-        assert_eq!(recorded.fates, unwatched.fates, "{}", plan.case);
+        assert_eq!(recorded.fault_outcomes, unwatched.fault_outcomes, "{}", plan.case);
         assert_eq!((recorded.steps, recorded.events), (unwatched.steps, unwatched.events), "{}", plan.case);
         assert!(judged.history.is_empty());
     }

@@ -54,7 +54,7 @@ fn a_run_is_judged_the_same_when_it_is_read_from_a_file() {
             continue;
         }
         for export in [export::edn, export::lines] {
-            let report = judge_history(&export(&result.cast, &rules, &result.history));
+            let report = judge_history(&export(&result.roster, &rules, &result.history));
             for property in COMPARED_PROPERTIES {
                 let (run, file) = (result.judgement.of(property), report.of(property));
                 let Some(is_same) = agree(run.expect("every property is judged"), file) else { continue };

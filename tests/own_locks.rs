@@ -7,7 +7,7 @@ use fencepost::model::Descriptor;
 use fencepost::redis::{self, Keys, RedisLock, RedisSettings};
 use fencepost::sim::{NoProjection, SimEnv, SimSystem};
 use fencepost::stores::kv::SimKeyValue;
-use fencepost::{Opinion, Trial, compare, scenario};
+use fencepost::{PropertyResult, Trial, compare, scenario};
 use fencepost_catalogue::EnabledDefects;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -69,7 +69,7 @@ fn unrecognised_grants_violate_truthful() {
     for result in unseen {
         let truthful = result.row.properties().find(|(property, _)| property.property == "truthful");
         let (tally, opinion) = truthful.expect("`truthful` is judged");
-        assert_eq!((tally.broken, opinion), (30, Opinion::BrokeInsideClaims), "{}", result.message());
+        assert_eq!((tally.broken, opinion), (30, PropertyResult::BrokeInsideClaims), "{}", result.message());
     }
 }
 
@@ -84,7 +84,7 @@ fn a_data_sheet_can_be_replaced() {
     assert_eq!(modest.descriptor().defects.len(), 0, "a user's lock inherits no planted defects");
     let result = scenario("pause-past-lease").variant("mine", modest).seeds(0..10).run().unwrap();
     assert!(result.message().contains("this lock does not promise to prevent that"), "{}", result.message());
-    assert!(result.row.properties().all(|(_, opinion)| opinion != Opinion::BrokeInsideClaims));
+    assert!(result.row.properties().all(|(_, opinion)| opinion != PropertyResult::BrokeInsideClaims));
 }
 
 /// A bug that breaks many scenarios is reported once, with its cause and a command to reproduce it.

@@ -31,7 +31,7 @@ fn as_many_owners_hold_a_lock_as_it_allows() {
         );
         let scenario = parse_scenario("t", &text);
         let run = record_plan(&scenario.plan(lock, 0));
-        assert_eq!(fencepost_check::Timeline::of(&run.cast, &run.history).most_holders, allowed, "{lock}");
+        assert_eq!(fencepost_check::Timeline::of(&run.roster, &run.history).most_holders, allowed, "{lock}");
     }
 }
 
@@ -54,7 +54,7 @@ fn a_run_and_an_advice_use_the_words_of_the_workload() {
     let scenario = shipped("queue-message-twice");
     let run = run_plan(&scenario.plan("unprotected", 0));
     let violation = &run.judgement.of(property).expect("the property is judged").violations()[0];
-    let text = sentence::violation(property, violation, &run.cast);
+    let text = sentence::violation(property, violation, &run.roster);
     assert!(text.starts_with("a message was processed twice: "), "{text}");
 
     let answer = Advised::ordinary("lock = 'redis'\nsettings.ttl = '2s'\nworkload = 'flash-sale'").headline();

@@ -102,18 +102,18 @@ fn with_a_unique_key_no_lock_is_needed() {
     let mut tried = remedies_for("lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
     for row in tried.remedies.rows.iter().filter(|row| row.gate == Gate::OncePerKey) {
         let broken = row.cells.iter().flat_map(|cell| &cell.broken);
-        let mut broken = broken.chain(row.bad_days.iter().flat_map(|days| &days.broken));
+        let mut broken = broken.chain(row.stress_runs.iter().flat_map(|days| &days.broken));
         assert!(broken.all(|property| *property != NO_LOST_UPDATE));
     }
     let none = tried.row(|change| *change == RemedyChange::NoLock(Gate::OncePerKey));
-    let days = none.bad_days.as_ref().expect("a remedy without a lock is tested under random faults");
+    let days = none.stress_runs.as_ref().expect("a remedy without a lock is tested under random faults");
     assert_eq!(days.plans, 200);
     assert!(days.broken.contains(EXCLUSIVE_BELIEF), "owners should overlap:  {:?}", days.broken);
     assert!(none.costs[1].in_vain > 0, "without a lock some work is wasted");
     assert_eq!(tried.row(is_unchanged).costs[1].in_vain, 0, "with a lock no work is wasted");
     assert!(tried.text.contains("You do not need this lock"));
     for row in &mut tried.remedies.rows {
-        if let Some(days) = &mut row.bad_days {
+        if let Some(days) = &mut row.stress_runs {
             days.broken.insert(NO_LOST_UPDATE);
         }
     }
@@ -124,8 +124,9 @@ fn with_a_unique_key_no_lock_is_needed() {
 #[test]
 fn random_faults_lose_updates_without_a_lock() {
     let tried = remedies_for("lock = \"none\"");
-    let days =
-        |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).bad_days.clone().expect("there is no lock").broken;
+    let days = |is: &dyn Fn(&RemedyChange) -> bool| {
+        tried.row(is).stress_runs.clone().expect("there is no lock").broken
+    };
     assert!(days(&is_unchanged).contains(NO_LOST_UPDATE));
     for gate in [Gate::OncePerKey, Gate::IfVersion] {
         assert!(!days(&is_gate(gate)).contains(NO_LOST_UPDATE));

@@ -4,7 +4,7 @@ use crate::support::{CATALOGUE, INDEX, parse_scenario, shipped};
 use fencepost::margin::{Axis, ClaimedTolerance, MarginOptions, ThresholdPattern, margin, rates};
 use fencepost::necessary::{Necessity, matrix, necessary};
 use fencepost::search::{
-    Deviation, FoundViolation, Named, NamedPlaces, PlaceScope, RandomStrategy, SearchEnd, SearchOptions,
+    Deviation, FoundViolation, NamedPlace, NamedPlaces, PlaceScope, RandomStrategy, SearchEnd, SearchOptions,
     SearchProgress, SearchState, SearchTarget, Strategy, SystematicOptions, SystematicStrategy, search,
 };
 use fencepost::{StandingKind, StopFlag, ViolationSignature, shrink_found};
@@ -111,7 +111,7 @@ fn a_branch_is_the_run_of_its_plan() {
         let (topology, mut buffers) = (target.topology(&trunk), RunBuffers::default());
         let places = target.places_on(&topology, &mut buffers, &trunk, FaultPlaceListing::Listed);
         let places = places.expect("the run completes");
-        let branch = |(index, place): (usize, &Named<'_>)| {
+        let branch = |(index, place): (usize, &NamedPlace<'_>)| {
             let who = Target::Named(place.process.to_owned());
             let what = match index % 3 {
                 0 => Fault::Pause { who, hold: Span::from_millis(300) },
@@ -186,7 +186,7 @@ fn a_random_search_breaks_every_lock_with_few_faults() {
         let (end, progress) = run(&target, &RandomStrategy::default(), options);
         assert_eq!(end, SearchEnd::Broken, "{}", variant.name);
         let found = progress.findings.most_severe(&target).expect("a violation was found");
-        let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
+        let signature = ViolationSignature::of(found.property, &found.violation, &found.roster);
         let shrunk =
             shrink_found(&CATALOGUE, &cold, &found.plan, &signature, Runtime::best(), &StopFlag::new());
         let Ok(shrunk) = shrunk else { panic!("{} cannot be shrunk", variant.name) };
@@ -204,7 +204,7 @@ fn a_margin_agrees_with_its_claim() {
         MarginOptions { to: 40_000, steps: 4, resolution: 500, ..MarginOptions::of(Axis::DriftPpm, &target) };
     let (properties, stop) = ([property_name::EXCLUSIVE_BELIEF], StopFlag::new());
     let measured = margin(&target, Axis::DriftPpm, &properties, &options, &stop, &mut |_| {}).unwrap();
-    let edge = &measured.edges[0];
+    let edge = &measured.thresholds[0];
     let (ThresholdPattern::Below { safe, breaks }, ClaimedTolerance::UpTo(limit)) =
         (&edge.shape, edge.formula)
     else {
@@ -224,7 +224,7 @@ fn an_untested_fault_is_not_reported_as_safe() {
     let (properties, stop) = ([property_name::EXCLUSIVE_GRANT], StopFlag::new());
     let measured =
         margin(&calm_target, Axis::ReplicationLag, &properties, &options, &stop, &mut |_| {}).unwrap();
-    assert_eq!((measured.edges[0].shape.clone(), measured.runs), (ThresholdPattern::Untried, 0));
+    assert_eq!((measured.thresholds[0].shape.clone(), measured.runs), (ThresholdPattern::Untried, 0));
 
     // The search must start at a lease longer than the safety margin. Otherwise owners would retry forever.
     assert!(MarginOptions::of(Axis::Ttl, &calm_target).from > 50_000_000);
@@ -281,7 +281,7 @@ fn a_killed_client_causes_no_more_events() {
             let what = Fault::Kill { who: Target::Named("c1".to_owned()), restart_after: None };
             plan.faults = vec![PlannedFault { name: "1".to_owned(), place: Placement::AtPoint(point), what }];
             let run = target.run(&Arc::new(plan), true).expect("the run completes");
-            let is_c1 = |process| run.cast.process(process) == "c1";
+            let is_c1 = |process| run.roster.process(process) == "c1";
             let is_death = |kind: &EventKind| match kind {
                 EventKind::World(WorldEvent::Killed { process }) => is_c1(*process),
                 _ => false,
@@ -298,7 +298,7 @@ fn a_killed_client_causes_no_more_events() {
                     | ClientEvent::BeliefStarted { tag, .. },
                 ) = event
                 {
-                    assert!(!is_c1(run.cast.process_of(tag.owner)), "{kind:?} {nth}: {event:?}");
+                    assert!(!is_c1(run.roster.process_of(tag.owner)), "{kind:?} {nth}: {event:?}");
                 }
             }
         }

@@ -3,13 +3,13 @@
 
 use fencepost::lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lock, Released, Reply};
 use fencepost::model::{
-    Cast, EndReason, LockId, Mode, OpTag, Plan, Refusal, RowChange, Slot, Span, StoreEvent, StoreValue,
+    EndReason, LockId, Mode, OpTag, Plan, Refusal, Roster, RowChange, Slot, Span, StoreEvent, StoreValue,
 };
 use fencepost::redis::{self, RedisSettings};
 use fencepost::sim::{Projection, SimEnv, SimSystem, TenureChange, WallClocks};
 use fencepost::stores::Purpose;
 use fencepost::stores::kv::{Answer, Command, KeyValue, SimKeyValue};
-use fencepost::{Opinion, scenario};
+use fencepost::{PropertyResult, scenario};
 use std::sync::Arc;
 
 /// Takes the lock if it is free or has expired. Returns the new expiry in milliseconds.
@@ -103,14 +103,14 @@ impl<const KNOWS_TIME: bool> Projection for Expiry<KNOWS_TIME> {
     }
 }
 
-fn grants_twice(projection: fn(&Plan, &Cast) -> Box<dyn Projection>) -> bool {
+fn grants_twice(projection: fn(&Plan, &Roster) -> Box<dyn Projection>) -> bool {
     let system = redis::system(|env, redis, settings| ServerTimeLock { env, redis, settings });
     let trial =
         scenario("pause-past-lease").variant("mine", system.with_projection(projection)).like("plain");
     let result = trial.seeds(0..10).run().unwrap();
     let mut properties = result.row.properties();
     let (tally, opinion) = properties.find(|(tally, _)| tally.property == "exclusive-grant").expect("judged");
-    assert_eq!(tally.broken > 0, opinion == Opinion::BrokeInsideClaims, "{}", result.message());
+    assert_eq!(tally.broken > 0, opinion == PropertyResult::BrokeInsideClaims, "{}", result.message());
     tally.broken > 0
 }
 

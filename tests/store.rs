@@ -2,7 +2,7 @@
 
 use crate::support::{BINARY, CATALOGUE, CommandOutput, INDEX, TempProject, command_in, sleep_millis};
 use fencepost::report::StoredTextRenderer;
-use fencepost::store::{Asked, Head, MeasurementScope, Store, StoredRow, StoredSweep, pruning};
+use fencepost::store::{Head, MeasurementScope, Store, StoredRequest, StoredRow, StoredSweep, pruning};
 use fencepost::{RunEvent, RunRequest, Seeds, Selection, StopFlag, SweepOptions, sweep_and_store};
 use std::collections::BTreeSet;
 use std::fs;
@@ -24,7 +24,7 @@ fn begin(
 ) -> (Selection, Store) {
     let request = RunRequest::of(what);
     let selection = Selection::resolve(&CATALOGUE, &INDEX, &request).unwrap();
-    let asked = Asked::of(&request, options.seeds);
+    let asked = StoredRequest::of(&request, options.seeds);
     let head = Head::of(&CATALOGUE, &selection, asked, options.partition, options.runtime, started);
     let store = Store::create(dir, head, writer, MeasurementScope::All, Box::new(StoredTextRenderer));
     (selection, store.unwrap())

@@ -30,7 +30,7 @@ pub fn shipped() -> SystemParts {
             let CoordinatorSettings { renew, loss_notice, .. } = lock.settings;
             renewed(ErasedLock::boxed(lock), client.env, renew, loss_notice, None)
         },
-        projection: |_, cast| Box::new(HolderRows::on_one_server(cast, None)),
+        projection: |_, roster| Box::new(HolderRows::on_one_server(roster, None)),
         properties: Vec::new,
         is_self_contained: true,
     }

@@ -27,8 +27,8 @@ pub fn shipped() -> SystemParts {
         descriptor: DESCRIPTOR,
         server: |_, _| Box::new(ItemServer::default()),
         lock: |client| ErasedLock::boxed(DynamoDbLock::new(&client)),
-        projection: |plan, cast| {
-            Box::new(HolderRows::on_one_server(cast, Some(DynamoDbSettings::of_plan(plan).ttl)))
+        projection: |plan, roster| {
+            Box::new(HolderRows::on_one_server(roster, Some(DynamoDbSettings::of_plan(plan).ttl)))
         },
         properties: Vec::new,
         is_self_contained: true,

@@ -34,10 +34,10 @@ pub(crate) fn system() -> SystemParts {
             settings.campaign = true;
             ErasedLock::boxed(EtcdLock { has_readers: true, ..EtcdLock::new(client.env, members, settings) })
         },
-        projection: |_, cast| {
+        projection: |_, roster| {
             let mode =
                 |key: &str| (if key.contains("/read/") { Mode::Shared } else { Mode::Exclusive }, false);
-            Box::new(ContenderQueue::new(cast, Admission::ReadWrite(mode)))
+            Box::new(ContenderQueue::new(roster, Admission::ReadWrite(mode)))
         },
         ..super::shipped()
     }

@@ -30,7 +30,7 @@ pub fn shipped() -> SystemParts {
             let settings = FileSettings::of_plan(&client.plan);
             ErasedLock::boxed(FileLock { env: client.env, server: client.servers[0], settings })
         },
-        projection: |_, cast| Box::new(HolderRows::on_one_server(cast, None)),
+        projection: |_, roster| Box::new(HolderRows::on_one_server(roster, None)),
         properties: Vec::new,
         is_self_contained: true,
     }

@@ -30,8 +30,8 @@ pub fn shipped() -> SystemParts {
             LogServer::boxed(log, plan, index, LeaseObjects::default())
         },
         lock: |client| connect(client, KubernetesSettings::of_plan, KubernetesLock::new),
-        projection: |plan, cast| {
-            Box::new(HolderRows::on_a_log(cast, KubernetesSettings::of_plan(plan).renew_deadline))
+        projection: |plan, roster| {
+            Box::new(HolderRows::on_a_log(roster, KubernetesSettings::of_plan(plan).renew_deadline))
         },
         properties: properties::all,
         is_self_contained: false,

@@ -33,7 +33,7 @@ pub fn shipped() -> SystemParts {
             let nodes = client.servers.iter().map(node).collect();
             ErasedLock::boxed(NaiveLock::new(client.env, nodes, settings))
         },
-        projection: |_, cast| Box::new(NaiveProjection::new(cast)),
+        projection: |_, roster| Box::new(NaiveProjection::new(roster)),
         properties: Vec::new,
         is_self_contained: true,
     }

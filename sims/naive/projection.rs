@@ -1,7 +1,7 @@
 //! Derives tenures from the client names that the nodes store.
 
 use crate::stores::{ReportedRow, gone, granted, locks_of, removed};
-use fencepost_model::{Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, StoreEvent, StoreValue};
+use fencepost_model::{EndReason, LockId, Mode, NodeId, OpTag, Roster, RowChange, StoreEvent, StoreValue};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -38,8 +38,8 @@ struct StoredName {
 }
 
 impl NaiveProjection {
-    pub fn new(cast: &Cast) -> NaiveProjection {
-        let watched = locks_of(cast).map(|(lock, name)| TrackedLock {
+    pub fn new(roster: &Roster) -> NaiveProjection {
+        let watched = locks_of(roster).map(|(lock, name)| TrackedLock {
             lock,
             key: name.clone(),
             present: Vec::new(),

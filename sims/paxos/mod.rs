@@ -47,7 +47,7 @@ pub fn shipped() -> SystemParts {
         descriptor: DESCRIPTOR,
         server,
         lock: |client| lock(client, PaxosLock::new),
-        projection: |plan, cast| Box::new(PaxosProjection::new(cast, &PaxosSettings::of_plan(plan))),
+        projection: |plan, roster| Box::new(PaxosProjection::new(roster, &PaxosSettings::of_plan(plan))),
         properties: Vec::new,
         is_self_contained: true,
     }

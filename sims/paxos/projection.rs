@@ -3,7 +3,7 @@
 use super::PaxosSettings;
 use crate::stores::{ReportedRow, gone, granted, locks_of};
 use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Span, StoreEvent, StoreValue,
+    EndReason, LockId, Mode, NodeId, OpTag, Roster, RowChange, Span, StoreEvent, StoreValue,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
@@ -57,8 +57,8 @@ struct KnownContent {
 }
 
 impl PaxosProjection {
-    pub fn new(cast: &Cast, settings: &PaxosSettings) -> PaxosProjection {
-        let watched = locks_of(cast).map(|(lock, name)| TrackedLock {
+    pub fn new(roster: &Roster, settings: &PaxosSettings) -> PaxosProjection {
+        let watched = locks_of(roster).map(|(lock, name)| TrackedLock {
             lock,
             key: name.clone(),
             number_key: format!("version:{name}"),
@@ -230,8 +230,8 @@ mod tests {
     impl Nodes {
         fn new() -> Nodes {
             let settings = PaxosSettings::of(&Settings::default());
-            let cast = Cast { locks: vec![LockEntry { name: "orders".into() }], ..Cast::default() };
-            Nodes(PaxosProjection::new(&cast, &settings))
+            let roster = Roster { locks: vec![LockEntry { name: "orders".into() }], ..Roster::default() };
+            Nodes(PaxosProjection::new(&roster, &settings))
         }
 
         fn tell(&mut self, node: u32, by: u32, number: i64, change: RowChange) -> Vec<String> {

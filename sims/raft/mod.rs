@@ -43,7 +43,7 @@ pub fn system<L: Lock>(
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> SystemParts {
     SystemParts {
-        projection: |_, cast| Box::new(RaftProjection::new(cast)),
+        projection: |_, roster| Box::new(RaftProjection::new(roster)),
         ..SystemParts::on_a_log(DESCRIPTOR, server, |client| lock(client, RaftLock::new))
     }
 }

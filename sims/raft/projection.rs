@@ -3,7 +3,7 @@
 use super::table::{place_row, token_row};
 use crate::stores::log::FirstReports;
 use crate::stores::{ReportedRow, granted, locks_of, removed};
-use fencepost_model::{Cast, EndReason, LockId, Mode, OpTag, RowChange, StoreEvent, StoreValue, Token};
+use fencepost_model::{EndReason, LockId, Mode, OpTag, Roster, RowChange, StoreEvent, StoreValue, Token};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
@@ -24,8 +24,8 @@ struct TrackedLock {
 }
 
 impl RaftProjection {
-    pub fn new(cast: &Cast) -> RaftProjection {
-        let watched = locks_of(cast).map(|(lock, name)| TrackedLock {
+    pub fn new(roster: &Roster) -> RaftProjection {
+        let watched = locks_of(roster).map(|(lock, name)| TrackedLock {
             lock,
             row: name.clone(),
             token_row: token_row(name),
@@ -33,7 +33,7 @@ impl RaftProjection {
             token: None,
             present: Vec::new(),
         });
-        RaftProjection { locks: watched.collect(), reports: FirstReports::new(cast) }
+        RaftProjection { locks: watched.collect(), reports: FirstReports::new(roster) }
     }
 }
 

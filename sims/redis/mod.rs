@@ -29,7 +29,7 @@ use crate::ExternalSystem;
 use crate::stores::kv::{KvServer, SimKeyValue};
 use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
-use fencepost_model::{Cast, Plan};
+use fencepost_model::{Plan, Roster};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv};
 use std::rc::Rc;
 
@@ -55,7 +55,7 @@ pub fn shipped() -> SystemParts {
         descriptor: DESCRIPTOR,
         server,
         lock: |client| lock(client, RedisLock::new),
-        projection: |plan, cast| projection(plan, cast, Keys::SHIPPED),
+        projection: |plan, roster| projection(plan, roster, Keys::SHIPPED),
         properties: Vec::new,
         is_self_contained: true,
     }
@@ -75,8 +75,8 @@ fn lock<L: Lock>(
     ErasedLock::boxed(make(client.env, store, settings))
 }
 
-fn projection(plan: &Plan, cast: &Cast, keys: Keys) -> Box<dyn Projection> {
+fn projection(plan: &Plan, roster: &Roster, keys: Keys) -> Box<dyn Projection> {
     let settings = RedisSettings::of_plan(plan);
     let agreed = settings.key_ttl().filter(|_| settings.has(RedisDefect::WallClockExpiry));
-    Box::new(RedisProjection::with_agreed_lease(cast, keys, agreed))
+    Box::new(RedisProjection::with_agreed_lease(roster, keys, agreed))
 }

@@ -3,7 +3,7 @@
 use super::Keys;
 use crate::stores::{granted, removed};
 use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Span, StoreEvent, StoreValue, Token,
+    EndReason, LockId, Mode, NodeId, OpTag, Roster, RowChange, Span, StoreEvent, StoreValue, Token,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
@@ -40,14 +40,14 @@ struct TrackedLock {
 
 impl RedisProjection {
     /// Creates the projection of locks that give the store an expiry for their keys.
-    pub fn of_keys(cast: &Cast, keys: Keys) -> RedisProjection {
-        RedisProjection::with_agreed_lease(cast, keys, None)
+    pub fn of_keys(roster: &Roster, keys: Keys) -> RedisProjection {
+        RedisProjection::with_agreed_lease(roster, keys, None)
     }
 
     /// Creates the projection for locks whose clients enforce the expiry themselves. `agreed` is the lease
     /// duration for keys without a TTL.
-    pub fn with_agreed_lease(cast: &Cast, keys: Keys, agreed: Option<Span>) -> RedisProjection {
-        let watched = cast.locks.iter().enumerate().map(|(index, lock)| TrackedLock {
+    pub fn with_agreed_lease(roster: &Roster, keys: Keys, agreed: Option<Span>) -> RedisProjection {
+        let watched = roster.locks.iter().enumerate().map(|(index, lock)| TrackedLock {
             lock: LockId(index as u16),
             key: (keys.lock)(&lock.name).into(),
             counter: keys.counter_of(&lock.name),

@@ -16,7 +16,7 @@ use crate::stores::kv::KvServer;
 use crate::stores::kv::failover::{FailoverManager, Sentinel, SimFailoverKeyValue};
 use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
-use fencepost_model::{Cast, Plan, ProcessId};
+use fencepost_model::{Plan, ProcessId, Roster};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv};
 pub(crate) use projection::FailoverProjection;
 use std::rc::Rc;
@@ -44,7 +44,7 @@ pub fn shipped() -> SystemParts {
         descriptor: DESCRIPTOR,
         server,
         lock: |client| lock(client, RedisLock::new),
-        projection: |plan, cast| projection(plan, cast, Keys::SHIPPED),
+        projection: |plan, roster| projection(plan, roster, Keys::SHIPPED),
         properties: Vec::new,
         is_self_contained: true,
     }
@@ -78,8 +78,8 @@ fn lock<L: Lock>(
     ErasedLock::boxed(make(client.env, store, settings.redis))
 }
 
-fn projection(plan: &Plan, cast: &Cast, keys: Keys) -> Box<dyn Projection> {
-    Box::new(FailoverProjection::new(plan).watching(cast, keys))
+fn projection(plan: &Plan, roster: &Roster, keys: Keys) -> Box<dyn Projection> {
+    Box::new(FailoverProjection::new(plan).watching(roster, keys))
 }
 
 /// Creates a client's connection to whichever server is the primary.

@@ -9,7 +9,7 @@ use super::{FailoverSettings, processes_of};
 use crate::redis::Keys;
 use crate::stores::{gone, granted, locks_of, removed};
 use fencepost_model::{
-    Cast, EndReason, Instant, LockId, Mode, NodeId, OpTag, Plan, RowChange, Span, StoreEvent, StoreValue,
+    EndReason, Instant, LockId, Mode, NodeId, OpTag, Plan, Roster, RowChange, Span, StoreEvent, StoreValue,
     Token,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
@@ -97,8 +97,8 @@ impl FailoverProjection {
     }
 
     /// Watches the key of each mutex.
-    pub fn watching(mut self, cast: &Cast, keys: Keys) -> FailoverProjection {
-        for (lock, name) in locks_of(cast) {
+    pub fn watching(mut self, roster: &Roster, keys: Keys) -> FailoverProjection {
+        for (lock, name) in locks_of(roster) {
             self.watch(lock, Mode::Exclusive, (keys.lock)(name).into(), keys.counter_of(name));
         }
         self

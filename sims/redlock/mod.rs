@@ -22,7 +22,7 @@ use crate::redis::Keys;
 use crate::stores::kv::{Eviction, KvServer, SimKeyValue};
 use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
-use fencepost_model::{Cast, Plan};
+use fencepost_model::{Plan, Roster};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv};
 use projection::RedlockProjection;
 use std::rc::Rc;
@@ -47,7 +47,7 @@ pub fn shipped() -> SystemParts {
         descriptor: DESCRIPTOR,
         server,
         lock: |client| lock(client, RedlockLock::new),
-        projection: |plan, cast| projection(plan, cast, Keys::SHIPPED),
+        projection: |plan, roster| projection(plan, roster, Keys::SHIPPED),
         properties: Vec::new,
         is_self_contained: true,
     }
@@ -73,6 +73,6 @@ fn lock<L: Lock>(
     renewed(lock, client.env, every, loss_notice, retries)
 }
 
-fn projection(_plan: &Plan, cast: &Cast, keys: Keys) -> Box<dyn Projection> {
-    Box::new(RedlockProjection::new(cast, keys))
+fn projection(_plan: &Plan, roster: &Roster, keys: Keys) -> Box<dyn Projection> {
+    Box::new(RedlockProjection::new(roster, keys))
 }

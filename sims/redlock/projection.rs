@@ -1,7 +1,7 @@
 //! Derives tenures from what happened to the keys of each node.
 
 use crate::redis::{Keys, RedisProjection};
-use fencepost_model::{Cast, NodeId, OpTag, ProcessId, ProcessRole, StoreEvent};
+use fencepost_model::{NodeId, OpTag, ProcessId, ProcessRole, Roster, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 
 /// Treats each node's key as that node's grant, and keys with the same value as one tenure. Each attempt has
@@ -11,11 +11,11 @@ pub(super) struct RedlockProjection {
 }
 
 impl RedlockProjection {
-    pub fn new(cast: &Cast, keys: Keys) -> RedlockProjection {
-        let processes = (0..).map(ProcessId).zip(&cast.processes);
+    pub fn new(roster: &Roster, keys: Keys) -> RedlockProjection {
+        let processes = (0..).map(ProcessId).zip(&roster.processes);
         let servers = processes.filter(|(_, process)| process.role == ProcessRole::Server);
         RedlockProjection {
-            nodes: servers.map(|(node, _)| (node, RedisProjection::of_keys(cast, keys))).collect(),
+            nodes: servers.map(|(node, _)| (node, RedisProjection::of_keys(roster, keys))).collect(),
         }
     }
 }

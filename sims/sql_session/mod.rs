@@ -38,7 +38,7 @@ fn system(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) ->
         descriptor,
         server: |plan, index| SqlServer::boxed(Setup::of(&plan.variant.settings).server, plan, index),
         lock,
-        projection: |_, cast| Box::new(SessionProjection::new(cast)),
+        projection: |_, roster| Box::new(SessionProjection::new(roster)),
         properties: Vec::new,
         is_self_contained: true,
     }

@@ -2,7 +2,7 @@
 
 use crate::holder_rows::mode_of_row;
 use crate::stores::{granted, removed};
-use fencepost_model::{Cast, LockEntry, LockId, NodeId, OpTag, RowChange, StoreEvent};
+use fencepost_model::{LockEntry, LockId, NodeId, OpTag, Roster, RowChange, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
 
@@ -14,8 +14,8 @@ pub(crate) struct SessionProjection {
 }
 
 impl SessionProjection {
-    pub fn new(cast: &Cast) -> SessionProjection {
-        SessionProjection { locks: cast.locks.clone(), holds: Vec::new() }
+    pub fn new(roster: &Roster) -> SessionProjection {
+        SessionProjection { locks: roster.locks.clone(), holds: Vec::new() }
     }
 }
 

@@ -28,7 +28,7 @@ fn system(descriptor: Descriptor) -> SystemParts {
             let rows = commands::LockRows::new(SqlDriver::new(client), setup);
             ErasedLock::boxed(lock::TableLock(Rc::new(rows)))
         },
-        projection: |plan, cast| Box::new(projection::TableProjection::new(cast, Setup::of_plan(plan))),
+        projection: |plan, roster| Box::new(projection::TableProjection::new(roster, Setup::of_plan(plan))),
         properties: Vec::new,
         is_self_contained: true,
     }

@@ -4,7 +4,7 @@ use super::settings::{ExpiryClock, Setup};
 use crate::stores::sql::VERSION_SUFFIX;
 use crate::stores::{granted, locks_of, removed};
 use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, ProcessId, RowChange, Span, StoreEvent, StoreValue, Token,
+    EndReason, LockId, Mode, NodeId, OpTag, ProcessId, Roster, RowChange, Span, StoreEvent, StoreValue, Token,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::sync::Arc;
@@ -47,18 +47,18 @@ struct TrackedLock {
 type Promised<'a> = dyn Fn(Write) -> Option<Span> + 'a;
 
 impl TableProjection {
-    pub fn new(cast: &Cast, setup: Setup) -> TableProjection {
-        let locks = locks_of(cast).map(|(lock, name)| TrackedLock {
+    pub fn new(roster: &Roster, setup: Setup) -> TableProjection {
+        let locks = locks_of(roster).map(|(lock, name)| TrackedLock {
             lock,
             name: name.clone(),
             held: [None; 2],
             granted: Vec::new(),
             inherited: None,
         });
-        let standby = cast.processes.iter().position(|process| &*process.name == "standby");
+        let standby = roster.processes.iter().position(|process| &*process.name == "standby");
         TableProjection {
             setup,
-            processes: cast.owners.iter().map(|owner| owner.process).collect(),
+            processes: roster.owners.iter().map(|owner| owner.process).collect(),
             standby: standby.map(|index| ProcessId(index as u32)),
             is_promoted: false,
             token: None,

@@ -1,7 +1,7 @@
 //! Helpers for the changes to keys that servers report, and the changes to tenures that projections derive.
 
 use fencepost_model::{
-    Cast, EndReason, LockId, Mode, NodeId, OpTag, RowChange, Slot, Span, StoreEvent, StoreValue, Token,
+    EndReason, LockId, Mode, NodeId, OpTag, Roster, RowChange, Slot, Span, StoreEvent, StoreValue, Token,
 };
 use fencepost_sim::TenureChange;
 use std::sync::Arc;
@@ -34,8 +34,8 @@ pub(crate) fn written(value: StoreValue, existed: bool) -> RowChange {
 }
 
 /// The id and the name of each lock in a run.
-pub(crate) fn locks_of(cast: &Cast) -> impl Iterator<Item = (LockId, &Arc<str>)> {
-    (0..).map(LockId).zip(cast.locks.iter().map(|lock| &lock.name))
+pub(crate) fn locks_of(roster: &Roster) -> impl Iterator<Item = (LockId, &Arc<str>)> {
+    (0..).map(LockId).zip(roster.locks.iter().map(|lock| &lock.name))
 }
 
 pub(crate) fn granted(

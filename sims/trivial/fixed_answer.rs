@@ -33,7 +33,7 @@ pub(super) fn always() -> SystemParts {
         descriptor: DESCRIPTOR,
         server: |_, _| Box::new(FixedAnswerServer { grants: true, ..Default::default() }),
         lock: |client| ErasedLock::boxed(FixedAnswerLock { env: client.env, server: client.servers[0] }),
-        projection: |_, cast| Box::new(SessionProjection::new(cast)),
+        projection: |_, roster| Box::new(SessionProjection::new(roster)),
         properties: Vec::new,
         is_self_contained: false,
     }

@@ -4,7 +4,7 @@
 use fencepost::lock::{
     AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lease, Lock, Released,
 };
-use fencepost::model::{Cast, Descriptor, Plan, Span};
+use fencepost::model::{Descriptor, Plan, Roster, Span};
 use fencepost::sim::{ClientContext, NoProjection, Projection, Server, SimEnv, SimSystem};
 use fencepost_catalogue::EnabledDefects;
 use fencepost_catalogue::redis::{self, RedisLock, RedisSettings};
@@ -42,7 +42,7 @@ impl SimSystem for Planted {
         ErasedLock::boxed(PlantedLock { planted: *self, env: client.env })
     }
 
-    fn projection(&self, _plan: &Plan, _cast: &Cast) -> Box<dyn Projection> {
+    fn projection(&self, _plan: &Plan, _roster: &Roster) -> Box<dyn Projection> {
         Box::new(NoProjection)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::script::line_of;
 use fencepost_model::{
-    Cast, ClientEvent, Event, EventKind, Evidence, FaultId, Finding, Instant, OpTag, Outcome, OwnerId,
+    ClientEvent, Event, EventKind, Evidence, FaultId, Finding, Instant, OpTag, Outcome, OwnerId, Roster,
     RowChange, StoreEvent, TenureEvent, TraceEvent, Verdict, Violation, WorldEvent, property_name,
 };
 use fencepost_sim::{FaultOutcome, RunResult};
@@ -15,7 +15,7 @@ pub struct Run {
 
 impl Run {
     pub fn new(result: RunResult, logged: &[String]) -> Run {
-        let line = |event: &Event| Some((event.at, describe(event, &result.cast, logged)?));
+        let line = |event: &Event| Some((event.at, describe(event, &result.roster, logged)?));
         let lines = result.history.iter().filter_map(line).collect();
         Run { result, lines }
     }
@@ -83,7 +83,7 @@ impl Run {
     pub fn findings(&self) -> Vec<(Option<String>, Finding)> {
         let finding = |event: &Event| match &event.kind {
             EventKind::Client(ClientEvent::Misbehaved { owner, finding }) => {
-                Some((owner.map(|owner| self.result.cast.owner(owner).to_owned()), finding.clone()))
+                Some((owner.map(|owner| self.result.roster.owner(owner).to_owned()), finding.clone()))
             }
             _ => None,
         };
@@ -100,7 +100,7 @@ impl Run {
 
     /// The time at which a fault first fired; `None` if it did not.
     pub fn fired_at(&self, fault: usize) -> Option<Instant> {
-        match &self.result.fates[fault] {
+        match &self.result.fault_outcomes[fault] {
             FaultOutcome::Fired { at, .. } => Some(*at),
             FaultOutcome::NotFired | FaultOutcome::NotOffered => None,
         }
@@ -128,10 +128,10 @@ impl Drop for Run {
 }
 
 /// Formats an event as a line of text; `None` if it is not shown.
-fn describe(event: &Event, cast: &Cast, logged: &[String]) -> Option<String> {
-    let owner_of = |tag: &OpTag| cast.owner(tag.owner);
+fn describe(event: &Event, roster: &Roster, logged: &[String]) -> Option<String> {
+    let owner_of = |tag: &OpTag| roster.owner(tag.owner);
     Some(match &event.kind {
-        EventKind::Client(event) => return describe_client(event, cast, logged),
+        EventKind::Client(event) => return describe_client(event, roster, logged),
         EventKind::Store(StoreEvent::Row { node, key, change, primary, .. }) => {
             let change = match change {
                 RowChange::Attempted => key.to_string(),
@@ -139,10 +139,10 @@ fn describe(event: &Event, cast: &Cast, logged: &[String]) -> Option<String> {
                 RowChange::Changed { .. } => format!("{key} changed"),
                 RowChange::Removed { reason } => format!("{key} removed: {reason:?}"),
             };
-            if *primary { change } else { format!("{} copies {change}", cast.process(*node)) }
+            if *primary { change } else { format!("{} copies {change}", roster.process(*node)) }
         }
-        EventKind::Store(StoreEvent::Promoted { node }) => format!("{} is promoted", cast.process(*node)),
-        EventKind::Store(StoreEvent::Demoted { node }) => format!("{} is demoted", cast.process(*node)),
+        EventKind::Store(StoreEvent::Promoted { node }) => format!("{} is promoted", roster.process(*node)),
+        EventKind::Store(StoreEvent::Demoted { node }) => format!("{} is demoted", roster.process(*node)),
         EventKind::Tenure(event) => match event {
             TenureEvent::Granted { tenure, tag, .. } => {
                 format!("grant {} to {}", tenure.0, owner_of(tag))
@@ -153,16 +153,16 @@ fn describe(event: &Event, cast: &Cast, logged: &[String]) -> Option<String> {
             TenureEvent::Waits { tag, .. } => format!("{} waits", owner_of(tag)),
             TenureEvent::WaitsNoMore { tag, .. } => format!("{} waits no more", owner_of(tag)),
         },
-        EventKind::World(event) => describe_world(event, cast)?,
+        EventKind::World(event) => describe_world(event, roster)?,
         _ => return None,
     })
 }
 
-fn describe_client(event: &ClientEvent, cast: &Cast, logged: &[String]) -> Option<String> {
+fn describe_client(event: &ClientEvent, roster: &Roster, logged: &[String]) -> Option<String> {
     Some(match event {
         ClientEvent::HeldBack { tag } => logged[line_of(tag)?].clone(),
         ClientEvent::Invoked { tag, call, .. } => {
-            format!("{} calls {}", cast.owner(tag.owner), format!("{call:?}").to_lowercase())
+            format!("{} calls {}", roster.owner(tag.owner), format!("{call:?}").to_lowercase())
         }
         ClientEvent::Returned { tag, call, outcome, .. } => {
             let outcome = match outcome {
@@ -171,10 +171,10 @@ fn describe_client(event: &ClientEvent, cast: &Cast, logged: &[String]) -> Optio
                 Outcome::Counted { holds } => format!("taken {holds} times"),
                 other => format!("{other:?}"),
             };
-            format!("{} {}: {outcome}", cast.owner(tag.owner), format!("{call:?}").to_lowercase())
+            format!("{} {}: {outcome}", roster.owner(tag.owner), format!("{call:?}").to_lowercase())
         }
         ClientEvent::BeliefStarted { tenure, tag, .. } => {
-            format!("belief {} of {}", tenure.0, cast.owner(tag.owner))
+            format!("belief {} of {}", tenure.0, roster.owner(tag.owner))
         }
         ClientEvent::BeliefEnded { tenure, why } => format!("belief {} ended: {why:?}", tenure.0),
         ClientEvent::DeadlineReached { tenure } => format!("deadline of {}", tenure.0),
@@ -183,19 +183,19 @@ fn describe_client(event: &ClientEvent, cast: &Cast, logged: &[String]) -> Optio
     })
 }
 
-fn describe_world(event: &WorldEvent, cast: &Cast) -> Option<String> {
+fn describe_world(event: &WorldEvent, roster: &Roster) -> Option<String> {
     let fault_of = |fault: &FaultId| format!("fault {}", fault.0 + 1);
     Some(match event {
         WorldEvent::Fired { fault, target, .. } => format!("{} at {target}", fault_of(fault)),
         WorldEvent::Healed { fault } => format!("{} over", fault_of(fault)),
-        WorldEvent::Paused { process } => format!("{} stops", cast.process(*process)),
-        WorldEvent::Resumed { process } => format!("{} goes on", cast.process(*process)),
-        WorldEvent::Killed { process } => format!("{} dies", cast.process(*process)),
+        WorldEvent::Paused { process } => format!("{} stops", roster.process(*process)),
+        WorldEvent::Resumed { process } => format!("{} goes on", roster.process(*process)),
+        WorldEvent::Killed { process } => format!("{} dies", roster.process(*process)),
         WorldEvent::Started { process, incarnation } => {
-            format!("{} starts, life {incarnation}", cast.process(*process))
+            format!("{} starts, life {incarnation}", roster.process(*process))
         }
-        WorldEvent::Suspended { machine } => format!("{} sleeps", cast.machine(*machine)),
-        WorldEvent::Woken { machine } => format!("{} wakes", cast.machine(*machine)),
+        WorldEvent::Suspended { machine } => format!("{} sleeps", roster.machine(*machine)),
+        WorldEvent::Woken { machine } => format!("{} wakes", roster.machine(*machine)),
         WorldEvent::CalmTail => "calm tail".to_owned(),
         _ => return None,
     })

@@ -7,7 +7,7 @@ use super::pair::PairedServer;
 use super::script::machine_of;
 use fencepost_catalogue::trivial;
 use fencepost_lock::{AnyLock, ErasedLock};
-use fencepost_model::{Cast, Descriptor, MachineSpec, Plan};
+use fencepost_model::{Descriptor, MachineSpec, Plan, Roster};
 use fencepost_sim::{ClientContext, NoProjection, Projection, Server, SimSystem};
 use std::rc::Rc;
 
@@ -56,7 +56,7 @@ impl SimSystem for TestSystem {
         trivial::none().lock(client)
     }
 
-    fn projection(&self, _plan: &Plan, _cast: &Cast) -> Box<dyn Projection> {
+    fn projection(&self, _plan: &Plan, _roster: &Roster) -> Box<dyn Projection> {
         Box::new(NoProjection)
     }
 }

@@ -89,7 +89,7 @@ fn a_fault_fires_at_the_same_point_of_every_tenure() {
                 match &event.kind {
                     EventKind::World(WorldEvent::Paused { .. }) => stops = Some(sent.len()),
                     EventKind::Trace(TraceEvent::Sent { source, label, .. })
-                        if run.result.cast.process(*source) == "c1" && *label != "open" =>
+                        if run.result.roster.process(*source) == "c1" && *label != "open" =>
                     {
                         sent.push(*label);
                     }
@@ -107,7 +107,11 @@ fn a_fault_waits_for_the_occurrence_that_it_names() {
     let run = one_holder("5s").fault(&harmless_fault("on = { event = 'acquired', nth = 2 }")).run();
     assert_eq!(run.fired_at(0), Some(run.times_of("c1: has it")[1]));
     let run = one_holder("5s").fault(&harmless_fault("on = { event = 'acquired', nth = 9 }")).run();
-    assert_eq!(run.result.fates, [FaultOutcome::NotFired], "the lock is acquired fewer than nine times");
+    assert_eq!(
+        run.result.fault_outcomes,
+        [FaultOutcome::NotFired],
+        "the lock is acquired fewer than nine times"
+    );
 }
 
 /// Two clients that hold the lock one after the other, each for longer than its lease.
@@ -134,7 +138,7 @@ fn a_trigger_can_name_an_owner() {
 fn a_fault_at_the_holder_waits_for_one() {
     let run = two_holders().fault("at = '1s 800ms'\npause = { who = 'holder', hold = '10ms' }").run();
     let granted = run.time_of("c2.1 acquire: granted");
-    assert_eq!(run.result.fates, [FaultOutcome::Fired { at: granted, target: "c2".into() }]);
+    assert_eq!(run.result.fault_outcomes, [FaultOutcome::Fired { at: granted, target: "c2".into() }]);
 }
 
 #[test]
@@ -158,14 +162,14 @@ fn the_newest_holder_is_the_holder() {
 #[test]
 fn a_fault_without_a_target_does_not_fire() {
     let run = ScriptedRun::with_echo().fault("at = '1s'\npause = { who = 'holder', hold = '1s' }").run();
-    assert_eq!(run.result.fates, [FaultOutcome::NotFired]);
+    assert_eq!(run.result.fault_outcomes, [FaultOutcome::NotFired]);
 }
 
 #[test]
 fn no_fault_fires_in_the_calm_tail() {
     for place in ["at = '10s'", "on = { event = 'released', nth = 2, after = '8s' }"] {
         let run = one_holder("5s").set("length = '10s'").fault(&harmless_fault(place)).run();
-        assert_eq!(run.result.fates, [FaultOutcome::NotFired], "{place}");
+        assert_eq!(run.result.fault_outcomes, [FaultOutcome::NotFired], "{place}");
     }
     let run = one_holder("5s").set("length = '10s'").fault(&harmless_fault("at = '9s 999ms'")).run();
     assert_eq!(run.fired_at(0), Some(Instant(9_999_000_000)));
@@ -207,7 +211,7 @@ fn a_fault_at_a_missing_role_is_not_offered() {
     };
     for what in ["kill = { who = 'store' }", "partition = { who = 'c1', from = 'store', hold = '1s' }"] {
         let run = ScriptedRun::with_echo().run_plan(&plan_of(&format!("at = '1s'\n{what}")));
-        assert_eq!(run.result.fates, [FaultOutcome::NotOffered], "{what}");
+        assert_eq!(run.result.fault_outcomes, [FaultOutcome::NotOffered], "{what}");
     }
 }
 
@@ -217,8 +221,8 @@ fn fault_outcomes_match_the_history_in_every_shipped_scenario() {
     let mut fired = 0;
     for plan in quick_plans(3) {
         let result = record_plan(&plan);
-        assert_eq!(result.fates.len(), plan.faults.len(), "{}", plan.case);
-        for (index, outcome) in result.fates.iter().enumerate() {
+        assert_eq!(result.fault_outcomes.len(), plan.faults.len(), "{}", plan.case);
+        for (index, outcome) in result.fault_outcomes.iter().enumerate() {
             let in_history = result.history.iter().find_map(|event| match &event.kind {
                 EventKind::World(WorldEvent::Fired { fault, target, .. }) if fault.index() == index => {
                     Some(FaultOutcome::Fired { at: event.at, target: target.clone() })

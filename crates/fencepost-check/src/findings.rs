@@ -125,13 +125,13 @@ impl Findings {
 mod tests {
     use super::*;
     use crate::Rules;
-    use fencepost_model::{Cast, Claim, Finding, property_name::WELL_BEHAVED};
+    use fencepost_model::{Claim, Finding, Roster, property_name::WELL_BEHAVED};
 
     /// A violation that is the lock's fault is still reported after eight excused ones have filled the list.
     #[test]
     fn a_violation_inside_the_claims_is_never_crowded_out() {
         let claims = vec![Claim { property: WELL_BEHAVED, alternatives: vec![vec![]] }];
-        let state = LockState::new(Cast::default().into(), Rules { claims, ..Rules::default() }.into());
+        let state = LockState::new(Roster::default().into(), Rules { claims, ..Rules::default() }.into());
         let evidence = || Evidence::Misbehaviour { owner: None, finding: Finding::Spun };
         let excused = |broken: u32| {
             let standing = Standing::Outside(Vec::new());

@@ -12,10 +12,10 @@ pub use judged::JudgedHistory;
 
 use crate::{Judge, Properties, Rules};
 use fencepost_model::{
-    Access, Assumption, BeliefEnd, Bound, Cast, Claim, ClientEvent, EndOfRun, EndReason, Event, EventKind,
-    Finding, Instant, LockEntry, LockId, MachineId, Mode, Mono, NodeId, OpTag, OwnerId, ProcessId,
-    ProcessRole, Quantity, ResourceEvent, RowChange, Slot, Span, StoreEvent, StoreValue, TenureEvent,
-    TenureId, Token, WorldEvent,
+    Access, Assumption, BeliefEnd, Bound, Claim, ClientEvent, EndOfRun, EndReason, Event, EventKind, Finding,
+    Instant, LockEntry, LockId, MachineId, Mode, Mono, NodeId, OpTag, OwnerId, ProcessId, ProcessRole,
+    Quantity, ResourceEvent, Roster, RowChange, Slot, Span, StoreEvent, StoreValue, TenureEvent, TenureId,
+    Token, WorldEvent,
 };
 
 const NAMES: [&str; 7] = ["a", "b", "c", "n1", "n2", "n3", "resource"];
@@ -23,7 +23,7 @@ const NAMES: [&str; 7] = ["a", "b", "c", "n1", "n2", "n3", "resource"];
 /// Builds a history. A time, lock, mode or other setting applies to all events added after it.
 #[derive(Clone)]
 pub struct HistoryBuilder {
-    cast: Cast,
+    roster: Roster,
     rules: Rules,
     now: Instant,
     events: Vec<Event>,
@@ -45,9 +45,9 @@ impl HistoryBuilder {
             name if name.starts_with('n') => ProcessRole::Server,
             _ => ProcessRole::Client,
         };
-        let cast = Cast::of_processes(&NAMES.map(|name| (name, role(name))), &["lock"]);
+        let roster = Roster::of_processes(&NAMES.map(|name| (name, role(name))), &["lock"]);
         HistoryBuilder {
-            cast,
+            roster,
             rules: Rules::default(),
             now: Instant::START,
             events: Vec::new(),
@@ -64,14 +64,14 @@ impl HistoryBuilder {
     /// Like `new`, but for a lock that has no servers.
     pub fn without_servers() -> HistoryBuilder {
         let mut history = HistoryBuilder::new();
-        for process in &mut history.cast.processes {
+        for process in &mut history.roster.processes {
             process.role = ProcessRole::Client;
         }
         history
     }
 
     pub fn timeline(self) -> crate::Timeline {
-        crate::Timeline::of(&self.cast, &self.events)
+        crate::Timeline::of(&self.roster, &self.events)
     }
 
     pub fn rules(mut self, change: impl FnOnce(&mut Rules)) -> HistoryBuilder {
@@ -93,7 +93,7 @@ impl HistoryBuilder {
     }
 
     pub fn use_case(mut self, use_case: fencepost_model::UseCase) -> HistoryBuilder {
-        self.cast.use_case = Some(use_case);
+        self.roster.use_case = Some(use_case);
         self
     }
 
@@ -104,8 +104,8 @@ impl HistoryBuilder {
 
     pub fn lock(mut self, lock: u16) -> HistoryBuilder {
         self.lock = LockId(lock);
-        while self.cast.locks.len() <= self.lock.index() {
-            self.cast.locks.push(LockEntry { name: "another lock".into() });
+        while self.roster.locks.len() <= self.lock.index() {
+            self.roster.locks.push(LockEntry { name: "another lock".into() });
         }
         self
     }
@@ -352,13 +352,13 @@ impl HistoryBuilder {
     }
 
     pub fn measured(self) -> crate::measure::Measures {
-        let mut judge = Judge::with(self.cast.into(), self.rules, Vec::new()).with_measures();
+        let mut judge = Judge::with(self.roster.into(), self.rules, Vec::new()).with_measures();
         self.events.iter().for_each(|event| judge.observe(event));
         judge.finish_measured(EndOfRun::Complete, self.now).1.expect("measurements were requested")
     }
 
     pub fn judged_by(self, how: EndOfRun, properties: impl Into<Properties>) -> JudgedHistory {
-        let mut judge = Judge::with(self.cast.into(), self.rules, properties);
+        let mut judge = Judge::with(self.roster.into(), self.rules, properties);
         self.events.iter().for_each(|event| judge.observe(event));
         JudgedHistory { judgement: judge.finish(how, self.now), tenures: self.tenures }
     }

@@ -5,7 +5,7 @@ use crate::property::{EventSource, Properties, RunEnd};
 use crate::sometimes::MetConditions;
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{
-    Cast, EndOfRun, Event, EventKind, Instant, Judgement, StoreEvent, UnclearReason, Verdict,
+    EndOfRun, Event, EventKind, Instant, Judgement, Roster, StoreEvent, UnclearReason, Verdict,
 };
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -26,34 +26,38 @@ pub struct Judge {
 
 impl Judge {
     /// Creates a judge with all built-in properties.
-    pub fn new(cast: Arc<Cast>, rules: impl Into<Arc<Rules>>) -> Judge {
-        Judge::with(cast, rules, Properties::built_in_and(Vec::new()))
+    pub fn new(roster: Arc<Roster>, rules: impl Into<Arc<Rules>>) -> Judge {
+        Judge::with(roster, rules, Properties::built_in_and(Vec::new()))
     }
 
     /// Creates a judge with these properties and no others. Panics if there are more than 64.
-    pub fn with(cast: Arc<Cast>, rules: impl Into<Arc<Rules>>, properties: impl Into<Properties>) -> Judge {
-        Judge::start(cast, rules.into(), properties.into())
+    pub fn with(
+        roster: Arc<Roster>,
+        rules: impl Into<Arc<Rules>>,
+        properties: impl Into<Properties>,
+    ) -> Judge {
+        Judge::start(roster, rules.into(), properties.into())
     }
 
-    fn start(cast: Arc<Cast>, rules: Arc<Rules>, mut properties: Properties) -> Judge {
+    fn start(roster: Arc<Roster>, rules: Arc<Rules>, mut properties: Properties) -> Judge {
         let (mut findings, mut active, mut needs_store_events) = (Findings::new(), 0, false);
         properties.for_each(
             #[inline(always)]
             |index, property| {
                 assert!(index < 64, "at most 64 properties can be judged");
-                let is_offered = property.offered(&rules, &cast);
+                let is_offered = property.offered(&rules, &roster);
                 findings.register(property.name(), is_offered);
                 active |= u64::from(is_offered) << index;
-                needs_store_events |= is_offered && property.subscribes_to(EventSource::Store, &cast);
+                needs_store_events |= is_offered && property.subscribes_to(EventSource::Store, &roster);
             },
         );
-        let (state, seen) = (LockState::new(cast, rules), MetConditions::default());
+        let (state, seen) = (LockState::new(roster, rules), MetConditions::default());
         Judge { state, properties, active, needs_store_events, findings, seen, meter: None }
     }
 
     /// Makes the judge also collect measurements, such as how long acquires take.
     pub fn with_measures(mut self) -> Judge {
-        self.meter = Some(Box::new(Meter::new(self.state.cast())));
+        self.meter = Some(Box::new(Meter::new(self.state.roster())));
         self.needs_store_events = true;
         self
     }
@@ -121,7 +125,7 @@ impl Judge {
         properties.for_each(
             #[inline(always)]
             |index, property| {
-                if property.subscribes_to(source, state.cast()) && selected >> index & 1 == 1 {
+                if property.subscribes_to(source, state.roster()) && selected >> index & 1 == 1 {
                     findings.current = index;
                     property.observe(event, state, findings);
                 }

@@ -1,6 +1,6 @@
 //! Judges a run by its events, as they occur.
 //!
-//! A [`Judge`] is given the [`Cast`](fencepost_model::Cast) of a run and the [`Rules`] of the
+//! A [`Judge`] is given the [`Roster`](fencepost_model::Roster) of a run and the [`Rules`] of the
 //! system under test. It takes in every event once, updates the state of locks, owners and
 //! machines, and passes both to each [`Property`]. At the end it returns a
 //! [`Judgement`](fencepost_model::Judgement): one verdict for each property, and the `sometimes`
@@ -8,10 +8,10 @@
 //!
 //! ```
 //! use fencepost_check::{Judge, Rules};
-//! use fencepost_model::{Cast, EndOfRun, Instant, Verdict, property_name};
+//! use fencepost_model::{Roster, EndOfRun, Instant, Verdict, property_name};
 //! use std::sync::Arc;
 //!
-//! let judge = Judge::new(Arc::new(Cast::default()), Rules::default());
+//! let judge = Judge::new(Arc::new(Roster::default()), Rules::default());
 //! let judgement = judge.finish(EndOfRun::Complete, Instant::START);
 //! assert_eq!(judgement.of(property_name::EXCLUSIVE_GRANT), Some(&Verdict::Holds));
 //! ```

@@ -3,7 +3,7 @@
 //! Only [`RunEvent::Progress`] depends on the number of threads.
 
 use crate::expectation::PropertyExpectation;
-use crate::{Exit, Opinion, Partition, PropertyTally, RowStatus, RunCounts, Seeds, SightOpinion};
+use crate::{ConditionResult, Exit, Partition, PropertyResult, PropertyTally, RowStatus, RunCounts, Seeds};
 use fencepost_model::{CaseId, Span};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
@@ -74,9 +74,9 @@ pub struct Row {
     /// The worst status among the properties and `sometimes` conditions of this variant.
     pub status: RowStatus,
     /// How each property compares with its expectation, in the order of `tally.properties`.
-    pub opinions: Vec<Opinion>,
+    pub opinions: Vec<PropertyResult>,
     /// Whether each of the scenario's `sometimes` conditions occurred, in file order.
-    pub sights: Vec<(String, SightOpinion)>,
+    pub sights: Vec<(String, ConditionResult)>,
     pub tally: RunCounts,
 }
 
@@ -125,12 +125,12 @@ impl Row {
         let opinion = |property: &PropertyTally| {
             let may = expect.may_violate(&variant.name, property.property);
             let must = expect.must_violate(&variant.name, property.property);
-            Opinion::of(
+            PropertyResult::of(
                 property.counts(tally.runs),
                 PropertyExpectation { may, must, planted: variant.is_planted(), complete },
             )
         };
-        let opinions: Vec<Opinion> = tally.properties.iter().map(opinion).collect();
+        let opinions: Vec<PropertyResult> = tally.properties.iter().map(opinion).collect();
         let sights: Vec<_> =
             expect.sometimes.iter().map(|it| (it.clone(), tally.sight(it, complete))).collect();
         let parts = opinions.iter().map(|it| it.status()).chain(sights.iter().map(|(_, it)| it.status()));
@@ -153,7 +153,7 @@ impl Row {
         }
     }
 
-    pub fn properties(&self) -> impl Iterator<Item = (&PropertyTally, Opinion)> {
+    pub fn properties(&self) -> impl Iterator<Item = (&PropertyTally, PropertyResult)> {
         self.tally.properties.iter().zip(self.opinions.iter().copied())
     }
 

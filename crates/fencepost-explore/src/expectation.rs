@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 /// The result for one property of one variant, over all runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Opinion {
+pub enum PropertyResult {
     #[default]
     Held,
     /// The lock lacks the feature that the property is about, such as tokens. This never counts as a pass.
@@ -38,14 +38,19 @@ pub enum Opinion {
     NeverBroke,
 }
 
-impl Opinion {
+impl PropertyResult {
     pub const fn status(self) -> RowStatus {
         match self {
-            Opinion::Held | Opinion::NotOffered | Opinion::Expected | Opinion::Planted => RowStatus::Ok,
-            Opinion::Deferred => RowStatus::Deferred,
-            Opinion::Unclear => RowStatus::Unclear,
-            Opinion::CheckerPanicked => RowStatus::Crashed,
-            Opinion::Broke | Opinion::BrokeInsideClaims | Opinion::NeverBroke => RowStatus::Unexpected,
+            PropertyResult::Held
+            | PropertyResult::NotOffered
+            | PropertyResult::Expected
+            | PropertyResult::Planted => RowStatus::Ok,
+            PropertyResult::Deferred => RowStatus::Deferred,
+            PropertyResult::Unclear => RowStatus::Unclear,
+            PropertyResult::CheckerPanicked => RowStatus::Crashed,
+            PropertyResult::Broke | PropertyResult::BrokeInsideClaims | PropertyResult::NeverBroke => {
+                RowStatus::Unexpected
+            }
         }
     }
 }
@@ -53,7 +58,7 @@ impl Opinion {
 /// The result for one of a scenario's `sometimes` conditions, over all runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum SightOpinion {
+pub enum ConditionResult {
     Seen,
     /// The `sometimes` condition requires a fault to fire whose target this lock does not have.
     NotOffered,
@@ -62,12 +67,12 @@ pub enum SightOpinion {
     NeverSeen,
 }
 
-impl SightOpinion {
+impl ConditionResult {
     pub const fn status(self) -> RowStatus {
         match self {
-            SightOpinion::Seen | SightOpinion::NotOffered => RowStatus::Ok,
-            SightOpinion::Deferred => RowStatus::Deferred,
-            SightOpinion::NeverSeen => RowStatus::Unclear,
+            ConditionResult::Seen | ConditionResult::NotOffered => RowStatus::Ok,
+            ConditionResult::Deferred => RowStatus::Deferred,
+            ConditionResult::NeverSeen => RowStatus::Unclear,
         }
     }
 }
@@ -127,40 +132,40 @@ pub(crate) struct PropertyExpectation {
     pub complete: bool,
 }
 
-impl Opinion {
-    pub(crate) fn of(counts: VerdictCounts, wanted: PropertyExpectation) -> Opinion {
+impl PropertyResult {
+    pub(crate) fn of(counts: VerdictCounts, wanted: PropertyExpectation) -> PropertyResult {
         if counts.panicked {
-            return Opinion::CheckerPanicked;
+            return PropertyResult::CheckerPanicked;
         }
         if counts.inside && !wanted.planted {
-            return Opinion::BrokeInsideClaims;
+            return PropertyResult::BrokeInsideClaims;
         }
         if counts.broken > 0 && !wanted.may {
-            return Opinion::Broke;
+            return PropertyResult::Broke;
         }
         if counts.unclear > 0 {
-            return Opinion::Unclear;
+            return PropertyResult::Unclear;
         }
         match counts.broken {
-            0 if counts.runs > 0 && counts.not_offered == counts.runs => Opinion::NotOffered,
-            0 if !wanted.must => Opinion::Held,
-            0 if wanted.complete => Opinion::NeverBroke,
-            0 => Opinion::Deferred,
-            _ if wanted.planted => Opinion::Planted,
-            _ => Opinion::Expected,
+            0 if counts.runs > 0 && counts.not_offered == counts.runs => PropertyResult::NotOffered,
+            0 if !wanted.must => PropertyResult::Held,
+            0 if wanted.complete => PropertyResult::NeverBroke,
+            0 => PropertyResult::Deferred,
+            _ if wanted.planted => PropertyResult::Planted,
+            _ => PropertyResult::Expected,
         }
     }
 }
 
-impl SightOpinion {
+impl ConditionResult {
     /// Judges a condition that the scenario expects in at least one run. `lacking` means that it names a
     /// fault that does not apply to the lock; `complete` means that all declared seeds were run.
-    pub(crate) const fn of(seen: bool, lacking: bool, complete: bool) -> SightOpinion {
+    pub(crate) const fn of(seen: bool, lacking: bool, complete: bool) -> ConditionResult {
         match (seen, lacking, complete) {
-            (true, ..) => SightOpinion::Seen,
-            (_, true, _) => SightOpinion::NotOffered,
-            (.., true) => SightOpinion::NeverSeen,
-            _ => SightOpinion::Deferred,
+            (true, ..) => ConditionResult::Seen,
+            (_, true, _) => ConditionResult::NotOffered,
+            (.., true) => ConditionResult::NeverSeen,
+            _ => ConditionResult::Deferred,
         }
     }
 }
@@ -176,10 +181,10 @@ impl PropertyTally {
 impl RunCounts {
     /// Judges the condition `word`, which the scenario expects in at least one run. `complete` means that all
     /// declared seeds were run.
-    pub(crate) fn sight(&self, word: &str, complete: bool) -> SightOpinion {
+    pub(crate) fn sight(&self, word: &str, complete: bool) -> ConditionResult {
         let kind = word.strip_prefix("fired:").unwrap_or_default();
         let lacking = self.faults.iter().any(|it| it.word == kind && it.not_offered > 0 && it.not_fired == 0);
-        SightOpinion::of(self.seen(word) > 0, lacking, complete)
+        ConditionResult::of(self.seen(word) > 0, lacking, complete)
     }
 }
 
@@ -187,7 +192,9 @@ impl RunCounts {
 mod tests {
     use super::*;
     use crate::{FaultTally, StandingTally, ViolationExample};
-    use fencepost_model::{Assumption, Cast, Evidence, Finding, Instant, Standing, UnclearReason, Violation};
+    use fencepost_model::{
+        Assumption, Evidence, Finding, Instant, Roster, Standing, UnclearReason, Violation,
+    };
     use std::sync::Arc;
 
     const PROPERTY: &str = "exclusive-belief";
@@ -199,8 +206,8 @@ mod tests {
     fn broken(kinds: &[StandingKind]) -> PropertyTally {
         let evidence = Evidence::Misbehaviour { owner: None, finding: Finding::Spun };
         let violation = Violation { at: Instant(1), event: 1, evidence, standing: Standing::NotClaimed };
-        let cast = Arc::new(Cast::default());
-        let example = ViolationExample::new(3, violation, cast);
+        let roster = Arc::new(Roster::default());
+        let example = ViolationExample::new(3, violation, roster);
         let standing =
             |kind: &StandingKind| StandingTally { standing: kind.clone(), runs: 1, example: example.clone() };
         PropertyTally { broken: 1, first: Some(3), standings: kinds.iter().map(standing).collect(), ..held() }
@@ -214,23 +221,23 @@ mod tests {
         broken(&[StandingKind::Inside, StandingKind::Outside(vec![Assumption::BoundedPause])])
     }
 
-    fn opinion(listed_under: &str, tally: &PropertyTally, planted: bool, complete: bool) -> Opinion {
+    fn opinion(listed_under: &str, tally: &PropertyTally, planted: bool, complete: bool) -> PropertyResult {
         let wanted = PropertyExpectation {
             may: listed_under != "always",
             must: listed_under == "broken",
             planted,
             complete,
         };
-        Opinion::of(tally.counts(10), wanted)
+        PropertyResult::of(tally.counts(10), wanted)
     }
 
     #[test]
     fn a_break_is_as_expected_only_where_the_file_says_so() {
-        assert_eq!(opinion("always", &held(), false, true), Opinion::Held);
-        assert_eq!(opinion("always", &outside(), false, true), Opinion::Broke);
-        assert_eq!(opinion("broken", &outside(), false, true), Opinion::Expected);
-        assert_eq!(opinion("may-break", &outside(), false, true), Opinion::Expected);
-        assert_eq!(opinion("may-break", &held(), false, true), Opinion::Held);
+        assert_eq!(opinion("always", &held(), false, true), PropertyResult::Held);
+        assert_eq!(opinion("always", &outside(), false, true), PropertyResult::Broke);
+        assert_eq!(opinion("broken", &outside(), false, true), PropertyResult::Expected);
+        assert_eq!(opinion("may-break", &outside(), false, true), PropertyResult::Expected);
+        assert_eq!(opinion("may-break", &held(), false, true), PropertyResult::Held);
     }
 
     #[test]
@@ -238,41 +245,41 @@ mod tests {
         for listed_under in ["always", "broken", "may-break"] {
             assert_eq!(
                 opinion(listed_under, &inside_too(), false, true),
-                Opinion::BrokeInsideClaims,
+                PropertyResult::BrokeInsideClaims,
                 "{listed_under}"
             );
             assert_eq!(
                 opinion(listed_under, &inside_too(), false, false),
-                Opinion::BrokeInsideClaims,
+                PropertyResult::BrokeInsideClaims,
                 "{listed_under}"
             );
         }
-        assert_eq!(opinion("broken", &inside_too(), true, true), Opinion::Planted);
+        assert_eq!(opinion("broken", &inside_too(), true, true), PropertyResult::Planted);
         assert_eq!(
             opinion("always", &inside_too(), true, true),
-            Opinion::Broke,
+            PropertyResult::Broke,
             "a defect is no excuse by itself"
         );
     }
 
     #[test]
     fn a_break_that_never_came_is_unexpected_over_all_seeds_and_deferred_over_fewer() {
-        assert_eq!(opinion("broken", &held(), false, true), Opinion::NeverBroke);
-        assert_eq!(opinion("broken", &held(), false, false), Opinion::Deferred);
-        assert_eq!(Opinion::NeverBroke.status().exit(), Exit::Unexpected);
-        assert_eq!(Opinion::Deferred.status().exit(), Exit::AsExpected);
+        assert_eq!(opinion("broken", &held(), false, true), PropertyResult::NeverBroke);
+        assert_eq!(opinion("broken", &held(), false, false), PropertyResult::Deferred);
+        assert_eq!(PropertyResult::NeverBroke.status().exit(), Exit::Unexpected);
+        assert_eq!(PropertyResult::Deferred.status().exit(), Exit::AsExpected);
     }
 
     #[test]
     fn unclear_and_not_offered_are_not_reported_as_held() {
         let unclear =
             PropertyTally { unclear: 1, first_unclear: Some((2, UnclearReason::NobodyAsked)), ..held() };
-        assert_eq!(opinion("always", &unclear, false, true), Opinion::Unclear);
-        assert_eq!(Opinion::Unclear.status().exit(), Exit::Unclear);
+        assert_eq!(opinion("always", &unclear, false, true), PropertyResult::Unclear);
+        assert_eq!(PropertyResult::Unclear.status().exit(), Exit::Unclear);
         let unclear = PropertyTally { unclear: 1, ..outside() };
-        assert_eq!(opinion("always", &unclear, false, true), Opinion::Broke, "the worse result wins");
+        assert_eq!(opinion("always", &unclear, false, true), PropertyResult::Broke, "the worse result wins");
         let lacking = PropertyTally { not_offered: 10, ..held() };
-        assert_eq!(opinion("always", &lacking, false, true), Opinion::NotOffered);
+        assert_eq!(opinion("always", &lacking, false, true), PropertyResult::NotOffered);
     }
 
     #[test]
@@ -281,23 +288,23 @@ mod tests {
         for listed_under in ["always", "broken"] {
             assert_eq!(
                 opinion(listed_under, &panicked, false, true),
-                Opinion::CheckerPanicked,
+                PropertyResult::CheckerPanicked,
                 "{listed_under}"
             );
         }
-        assert_eq!(Opinion::CheckerPanicked.status().exit(), Exit::Internal);
+        assert_eq!(PropertyResult::CheckerPanicked.status().exit(), Exit::Internal);
     }
 
     #[test]
     fn a_sometimes_condition_is_seen_never_seen_deferred_or_not_offered() {
         let mut tally = RunCounts { seen: vec![("contention".to_owned(), 1)], ..RunCounts::default() };
-        assert_eq!(tally.sight("contention", true), SightOpinion::Seen);
-        assert_eq!(tally.sight("hand-over", true), SightOpinion::NeverSeen);
-        assert_eq!(tally.sight("hand-over", false), SightOpinion::Deferred);
-        assert_eq!(SightOpinion::NeverSeen.status().exit(), Exit::Unclear);
+        assert_eq!(tally.sight("contention", true), ConditionResult::Seen);
+        assert_eq!(tally.sight("hand-over", true), ConditionResult::NeverSeen);
+        assert_eq!(tally.sight("hand-over", false), ConditionResult::Deferred);
+        assert_eq!(ConditionResult::NeverSeen.status().exit(), Exit::Unclear);
         tally.faults.push(FaultTally { word: "kill", fired: 0, not_fired: 0, not_offered: 5 });
-        assert_eq!(tally.sight("fired:kill", true), SightOpinion::NotOffered);
-        assert_eq!(tally.sight("fired:pause", true), SightOpinion::NeverSeen);
+        assert_eq!(tally.sight("fired:kill", true), ConditionResult::NotOffered);
+        assert_eq!(tally.sight("fired:pause", true), ConditionResult::NeverSeen);
     }
 
     #[test]

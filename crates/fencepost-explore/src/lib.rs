@@ -45,7 +45,7 @@ pub use catalogue::{COMPARISON, Catalogue, EmbeddedScenario};
 pub use crowds::{CROWDS, measure_crowd};
 pub use event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summary};
 pub use exit::Exit;
-pub use expectation::{Opinion, RowStatus, SightOpinion};
+pub use expectation::{ConditionResult, PropertyResult, RowStatus};
 pub use guarded_run::SeedRunner;
 pub use interval::{Interval, exact_interval};
 pub use lock_comparison::{ComparedLocks, DifferentRow, LockComparison, LockDifference};

@@ -3,9 +3,9 @@
 
 use crate::necessary::{FaultNeed, necessary};
 use crate::{
-    Catalogue, Crash, Exit, NotRepeated, Opinion, Refused, Row, RunEvent, ScenarioIndex, SelectedScenario,
-    Selection, StandingKind, StopFlag, Summary, SweepOptions, ViolationExample, exact_interval,
-    external_locks, selection, sweep,
+    Catalogue, Crash, Exit, NotRepeated, PropertyResult, Refused, Row, RunEvent, ScenarioIndex,
+    SelectedScenario, Selection, StandingKind, StopFlag, Summary, SweepOptions, ViolationExample,
+    exact_interval, external_locks, selection, sweep,
 };
 use fencepost_model::{Descriptor, SettingValue, Settings, property_name as name};
 use fencepost_scenario::{Scenario, Variant};
@@ -288,7 +288,8 @@ fn difference(reference: &Row, own: &Row) -> Option<(&'static str, DifferentRow)
     let mut worse = Vec::new();
     for (tally, opinion) in own.properties() {
         let in_reference = reference.properties().find(|(other, _)| other.property == tally.property);
-        let is_unexpected = |opinion| matches!(opinion, Opinion::Broke | Opinion::BrokeInsideClaims);
+        let is_unexpected =
+            |opinion| matches!(opinion, PropertyResult::Broke | PropertyResult::BrokeInsideClaims);
         let broken_there = in_reference.map_or(0, |(other, _)| other.broken);
         let is_worse = match in_reference {
             Some((_, there)) if is_unexpected(there) => false,

@@ -4,7 +4,7 @@
 
 use crate::run_monitor::fatal_violation;
 use fencepost_model::{EndOfRun, Finding, Instant, Judgement, Plan, PropertyReport, Verdict, property_name};
-use fencepost_sim::{Branch, FaultOutcome, Heartbeat, RunResult, cast_of};
+use fencepost_sim::{Branch, FaultOutcome, Heartbeat, RunResult, roster_of};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 type Announce = dyn Fn(Option<&Plan>) + Send;
@@ -151,11 +151,11 @@ fn fatal_result(plan: &Plan, finding: &Finding) -> RunResult {
     let verdict = Verdict::Violated(vec![fatal_violation(finding)]);
     let report = PropertyReport { property: property_name::WELL_BEHAVED, verdict };
     RunResult {
-        cast: Arc::new(cast_of(plan)),
+        roster: Arc::new(roster_of(plan)),
         digest: 0,
         judgement: Judgement { properties: vec![report], seen: Vec::new() },
         measures: None,
-        fates: vec![FaultOutcome::NotFired; plan.faults.len()],
+        fault_outcomes: vec![FaultOutcome::NotFired; plan.faults.len()],
         end: EndOfRun::Complete,
         ended_at: Instant::START,
         messages: 0,

@@ -5,7 +5,7 @@ use crate::FatalRun;
 use crate::run_monitor::fatal_violation;
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_model::{
-    Assumption, Cast, Instant, Plan, PropertyReport, Span, Standing, UnclearReason, Verdict, Violation,
+    Assumption, Instant, Plan, PropertyReport, Roster, Span, Standing, UnclearReason, Verdict, Violation,
     property_name,
 };
 use fencepost_sim::{FaultOutcome, RunResult};
@@ -96,7 +96,7 @@ pub struct ViolationExample {
     pub violation: Violation,
     /// The names for the numeric ids in the violation.
     #[serde(skip)]
-    pub cast: Arc<Cast>,
+    pub roster: Arc<Roster>,
     #[serde(skip)]
     pub(crate) sample: Sample,
 }
@@ -129,8 +129,8 @@ pub(crate) struct Sample {
 }
 
 impl ViolationExample {
-    pub fn new(seed: u64, violation: Violation, cast: Arc<Cast>) -> ViolationExample {
-        ViolationExample { seed, violation, cast, sample: Sample::default() }
+    pub fn new(seed: u64, violation: Violation, roster: Arc<Roster>) -> ViolationExample {
+        ViolationExample { seed, violation, roster, sample: Sample::default() }
     }
 }
 
@@ -169,7 +169,7 @@ impl RunCounts {
             if index == self.properties.len() {
                 self.properties.push(PropertyTally { property: report.property, ..PropertyTally::default() });
             }
-            self.properties[index].add(report, sample, &result.cast);
+            self.properties[index].add(report, sample, &result.roster);
         }
         for word in &result.judgement.seen {
             match self.seen.iter_mut().find(|(known, _)| known == word) {
@@ -177,7 +177,7 @@ impl RunCounts {
                 None => self.seen.push((word.clone(), 1)),
             }
         }
-        for (fault, outcome) in plan.faults.iter().zip(&result.fates) {
+        for (fault, outcome) in plan.faults.iter().zip(&result.fault_outcomes) {
             let tally = self.fault(fault.what.word());
             match outcome {
                 FaultOutcome::Fired { .. } => tally.fired += 1,
@@ -207,7 +207,7 @@ impl RunCounts {
         property.broken += 1;
         keep_smallest_seed(&mut property.first, Some(lost.seed), |seed| *seed);
         let sample = Sample { seed: lost.seed, ..Sample::default() };
-        property.add_violation(&StandingKind::Inside, &violation, sample, &Arc::new(Cast::default()));
+        property.add_violation(&StandingKind::Inside, &violation, sample, &Arc::new(Roster::default()));
     }
 
     pub(crate) fn merge(&mut self, other: RunCounts) {
@@ -266,7 +266,7 @@ impl RunCounts {
 }
 
 impl PropertyTally {
-    fn add(&mut self, report: &PropertyReport, sample: Sample, cast: &Arc<Cast>) {
+    fn add(&mut self, report: &PropertyReport, sample: Sample, roster: &Arc<Roster>) {
         assert_eq!(self.property, report.property, "every run of a variant is judged by the same properties");
         match &report.verdict {
             Verdict::Holds => {}
@@ -289,7 +289,7 @@ impl PropertyTally {
                 let kinds: Vec<_> = violations.iter().map(|one| StandingKind::of(&one.standing)).collect();
                 for (index, (violation, kind)) in violations.iter().zip(&kinds).enumerate() {
                     if !kinds[..index].contains(kind) {
-                        self.add_violation(kind, violation, sample, cast);
+                        self.add_violation(kind, violation, sample, roster);
                     }
                 }
             }
@@ -301,12 +301,12 @@ impl PropertyTally {
         kind: &StandingKind,
         violation: &Violation,
         sample: Sample,
-        cast: &Arc<Cast>,
+        roster: &Arc<Roster>,
     ) {
         let example = || ViolationExample {
             seed: sample.seed,
             violation: violation.clone(),
-            cast: cast.clone(),
+            roster: roster.clone(),
             sample,
         };
         match self.standings.iter_mut().find(|known| known.standing == *kind) {

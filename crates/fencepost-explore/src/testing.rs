@@ -3,7 +3,7 @@
 use crate::advise::{Agreement, HazardResult, Headroom, MeasuredTolerance};
 use crate::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection};
 use fencepost_lock::{AnyLock, LocalBoxFuture, Owner, Workload};
-use fencepost_model::{Cast, Descriptor, Hazard, Plan, WorkloadSpec};
+use fencepost_model::{Descriptor, Hazard, Plan, Roster, WorkloadSpec};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv, SimSystem};
 use std::rc::Rc;
 
@@ -23,7 +23,7 @@ impl SimSystem for Stub {
         panic!("a stub has no lock")
     }
 
-    fn projection(&self, _plan: &Plan, _cast: &Cast) -> Box<dyn Projection> {
+    fn projection(&self, _plan: &Plan, _roster: &Roster) -> Box<dyn Projection> {
         panic!("a stub has no projection")
     }
 }

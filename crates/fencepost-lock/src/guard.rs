@@ -130,18 +130,21 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         self.sequence.get()
     }
 
-    async fn at_resource(&self, act: ResourceOperation) -> Result<ResourceReply, LockLost> {
+    async fn at_resource(&self, operation: ResourceOperation) -> Result<ResourceReply, LockLost> {
         self.check_still_held()?;
         match &self.transaction {
-            Some(transaction) => transaction.operate(act).await,
-            None => self.operate_outside_transaction(act).await,
+            Some(transaction) => transaction.operate(operation).await,
+            None => self.operate_outside_transaction(operation).await,
         }
     }
 
     /// Sends an operation that takes effect immediately, even if the guard has a transaction.
-    async fn operate_outside_transaction(&self, act: ResourceOperation) -> Result<ResourceReply, LockLost> {
+    async fn operate_outside_transaction(
+        &self,
+        operation: ResourceOperation,
+    ) -> Result<ResourceReply, LockLost> {
         let (lock, token, sequence) = (self.lock, self.token, self.next_sequence());
-        let request = ResourceRequest { lock, act, token, sequence, transaction: None };
+        let request = ResourceRequest { lock, operation, token, sequence, transaction: None };
         let env = &self.owner.env;
         let deadline = env.mono() + self.owner.plan.resource_timeout;
         let tag = env.tag_operation(self.owner.id, self.tag.attempt);

@@ -86,17 +86,17 @@ impl<E: ObservedEnv> Transaction<E> {
 
     /// Sends an operation within the transaction. An unknown outcome closes the connection, which ends the
     /// transaction.
-    pub(crate) async fn operate(&self, act: ResourceOperation) -> Result<ResourceReply, LockLost> {
+    pub(crate) async fn operate(&self, operation: ResourceOperation) -> Result<ResourceReply, LockLost> {
         if self.state.get() == State::Over {
             return Err(LockLost::Unknown);
         }
-        self.state.set(if matches!(act, ResourceOperation::Read | ResourceOperation::Write { .. }) {
+        self.state.set(if matches!(operation, ResourceOperation::Read | ResourceOperation::Write { .. }) {
             State::Open
         } else {
             State::Over
         });
         let (lock, token, sequence) = (self.lock, self.token.get(), self.next_sequence());
-        let request = ResourceRequest { lock, act, token, sequence, transaction: Some(self.id) };
+        let request = ResourceRequest { lock, operation, token, sequence, transaction: Some(self.id) };
         let deadline = self.env.mono() + self.timeout;
         let tag = self.env.tag_operation(self.owner, self.tag.attempt);
         let asked = self.env.resource(Some(&self.session), request, deadline);

@@ -125,15 +125,11 @@ impl Assumption {
                 | Assumption::WorkWithinLease
         )
     }
-
-    pub const fn name_and_meaning(self) -> (&'static str, &'static str) {
-        (self.word(), self.meaning())
-    }
 }
 
 impl fmt::Display for Assumption {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.name_and_meaning().0)
+        f.write_str(self.word())
     }
 }
 

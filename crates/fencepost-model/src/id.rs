@@ -1,4 +1,4 @@
-//! Numeric ids for the parts of a run. The run's [`Cast`](crate::Cast) maps them to names.
+//! Numeric ids for the parts of a run. The run's [`Roster`](crate::Roster) maps them to names.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;

@@ -23,7 +23,6 @@
 #[macro_use]
 mod named;
 mod access;
-mod cast;
 mod claim;
 mod commit;
 mod descriptor;
@@ -40,6 +39,7 @@ mod mode;
 mod plan;
 mod preset;
 pub mod property_name;
+mod roster;
 mod service_level;
 mod setting;
 mod site;
@@ -49,7 +49,6 @@ mod verdict;
 mod workload_claims;
 
 pub use access::Access;
-pub use cast::{Cast, LockEntry, MachineEntry, OwnerEntry, ProcessEntry, ProcessRole};
 pub use claim::{Alternative, Assumption, Bound, Claim, Exceeded, Quantity, Standing};
 pub use commit::Commit;
 pub use descriptor::{
@@ -77,11 +76,12 @@ pub use plan::{
     WorkloadPlan,
 };
 pub use preset::{MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, VERSION};
+pub use roster::{LockEntry, MachineEntry, OwnerEntry, ProcessEntry, ProcessRole, Roster};
 pub use service_level::{AfterOutage, ServiceLevel};
 pub use setting::{SettingKind, SettingSpec, SettingValue, Settings};
 pub use site::Site;
 pub use time::{Instant, Mono, Span, Wall};
-pub use use_case::{LossWords, UseCase};
+pub use use_case::{DamageWording, UseCase};
 pub use verdict::{
     EndOfRun, Evidence, Judgement, LeaseFlaw, PropertyReport, UnclearReason, Verdict, Violation,
 };

@@ -37,7 +37,7 @@ named! {
 
 /// A domain-specific description of a violation, such as "the same item was sold twice".
 #[derive(Clone, Copy, Debug)]
-pub struct LossWords {
+pub struct DamageWording {
     /// At most 14 characters, for a column of a table.
     pub short: &'static str,
     /// A sentence in the past tense, without a capital letter and a full stop.
@@ -46,7 +46,7 @@ pub struct LossWords {
 
 impl UseCase {
     /// The domain-specific description of a violation of `property`; `None` if the generic one fits.
-    pub fn loss(self, property: &str) -> Option<LossWords> {
+    pub fn loss(self, property: &str) -> Option<DamageWording> {
         let (short, sentence) = match (self, property) {
             (UseCase::Queue, NO_LOST_UPDATE) => ("duplicates", "a message was processed twice"),
             (UseCase::FlashSale, NO_LOST_UPDATE) => ("oversold", "the same item was sold twice"),
@@ -65,7 +65,7 @@ impl UseCase {
             (UseCase::Leader, PROGRESS) => ("no leader", "there was no leader"),
             _ => return None,
         };
-        Some(LossWords { short, sentence })
+        Some(DamageWording { short, sentence })
     }
 
     /// Describes a violation in the words of the use case, if there is one, or else in general words.

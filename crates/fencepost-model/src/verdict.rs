@@ -143,7 +143,8 @@ pub enum Evidence {
         since: Instant,
     },
     /// Owners waited for each other in a cycle.
-    Circle {
+    #[serde(rename = "circle")]
+    Cycle {
         /// The deadlocked owners. Each waits for the next, and the last for the first.
         owners: Vec<OwnerId>,
         /// When the cycle was closed.

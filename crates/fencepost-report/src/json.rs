@@ -21,7 +21,7 @@ fn with_descriptions(row: &Row, mut value: Value) -> Value {
         for (number, standing) in property.standings.iter().enumerate() {
             let example = &mut value["tally"]["properties"][index]["standings"][number]["example"];
             let sentence =
-                sentence::violation(property.property, &standing.example.violation, &standing.example.cast);
+                sentence::violation(property.property, &standing.example.violation, &standing.example.roster);
             example["case"] = json!(row.case(standing.example.seed).to_string());
             example["sentence"] = json!(sentence);
         }
@@ -42,12 +42,12 @@ pub fn replay(replayed: &Replayed) -> String {
         "repeated": replayed.repeated(),
         "status": replayed.status,
         "plan": replayed.plan,
-        "cast": *result.cast,
+        "cast": *result.roster,
     });
     let mut text = format!("{head}\n");
     for event in &result.history {
         text += &format!("{}\n", json!(event));
     }
-    let end = json!({ "verdicts": result.judgement, "fates": result.fates, "end": result.end });
+    let end = json!({ "verdicts": result.judgement, "fates": result.fault_outcomes, "end": result.end });
     text + &format!("{end}\n")
 }

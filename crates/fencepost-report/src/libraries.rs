@@ -6,7 +6,7 @@ mod library;
 pub use index::index_page;
 pub use library::library_page;
 
-use crate::program::Moment;
+use crate::program::StoryStep;
 use fencepost_model::Span;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -98,7 +98,7 @@ pub struct SurveyRun {
     pub summary: String,
     pub command: String,
     /// The steps of the run. Empty if only the summary is shown.
-    pub story: Vec<Moment>,
+    pub story: Vec<StoryStep>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

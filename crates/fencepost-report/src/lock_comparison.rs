@@ -60,7 +60,7 @@ fn describe(locks: &ComparedLocks, difference: &LockDifference, is_verbose: bool
     let mut line = |label: &str, content: &str| {
         text += &format!("  {label:<LABEL_WIDTH$}{}\n", hanging(content, LABEL_WIDTH + 2));
     };
-    line("example", &sentence::violation(property, &first.example.violation, &first.example.cast));
+    line("example", &sentence::violation(property, &first.example.violation, &first.example.roster));
     line("how often", &how_often(locks, first));
     if let Some(needed) = &difference.needed {
         let faults: Vec<String> = needed.iter().map(|need| fault_in_words(&need.fault.what)).collect();

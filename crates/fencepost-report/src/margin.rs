@@ -27,11 +27,11 @@ pub fn to_text(name: &str, margin: &Margin) -> String {
     if let Some((against, size)) = options.against {
         let _ = writeln!(text, "  against {against} of {}", against.format_value(size));
     }
-    for threshold in &margin.edges {
+    for threshold in &margin.thresholds {
         let _ = writeln!(text, "  {:<17} {}", threshold.property, pattern_text(axis, &threshold.shape));
         let _ = writeln!(text, "  {:<17} claims: {}", "", claim_text(axis, threshold, options.resolution));
         if let Some(failing_run) = &threshold.failing_run {
-            let phrase = sentence::violation(threshold.property, &failing_run.violation, &failing_run.cast);
+            let phrase = sentence::violation(threshold.property, &failing_run.violation, &failing_run.roster);
             let (at, blank) = (failing_run.violation.at.in_seconds(), " ".repeat(20));
             text += &wrapped(&blank, &blank, &format!("{at} {phrase}"), TEXT);
         }
@@ -166,6 +166,6 @@ pub fn to_json(name: &str, margin: &Margin) -> Value {
         "runs": margin.runs,
         "stopped": margin.stopped,
         "grid": margin.grid,
-        "edges": margin.edges.iter().map(threshold).collect::<Vec<_>>(),
+        "edges": margin.thresholds.iter().map(threshold).collect::<Vec<_>>(),
     })
 }

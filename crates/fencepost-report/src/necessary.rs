@@ -58,7 +58,7 @@ pub fn matrix(name: &str, matrix: &Matrix) -> String {
             text,
             "  {:<17} {:<38} {:>6} {:>12}",
             cell.property,
-            cell.assumption.name_and_meaning().0,
+            cell.assumption.word(),
             thousands(cell.alone),
             thousands(cell.together)
         );

@@ -14,14 +14,14 @@ use serde::{Deserialize, Serialize};
 
 /// The results of `fencepost try`, as text. They do not depend on how long the search took.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Program {
+pub struct TryReport {
     pub command: String,
     /// Says how many copies of the program ran, and against which store.
     pub setting: String,
     /// Describes the fault-free run: which locks the program took, and whether anything went wrong.
     pub calm: String,
     /// Everything that went wrong, most severe first.
-    pub findings: Vec<Found>,
+    pub findings: Vec<TryFinding>,
     /// A sentence with the longest pause that did no harm and the shortest that did.
     pub tolerance: Option<String>,
     /// A sentence with the tolerance that `fencepost advise` computes for the same lock.
@@ -38,7 +38,7 @@ pub struct Program {
 
 /// One kind of failure that `fencepost try` found, with a run that shows it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Found {
+pub struct TryFinding {
     /// Whether data was damaged. Other findings are informational.
     pub is_harm: bool,
     /// Whether the finding suggests a bug in the lock, and is therefore shown even if there is also damage.
@@ -49,7 +49,7 @@ pub struct Found {
     pub after: Vec<String>,
     /// The command that reproduces this finding.
     pub repeat: String,
-    pub story: Vec<Moment>,
+    pub story: Vec<StoryStep>,
     /// Diagrams of a run that shows this finding, for the HTML page.
     #[serde(skip)]
     pub picture: String,
@@ -59,7 +59,7 @@ pub struct Found {
 
 /// One step in the timeline of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Moment {
+pub struct StoryStep {
     /// Seconds of virtual time.
     pub at: String,
     /// The process that acts, such as `w1` or `redis`.
@@ -70,7 +70,7 @@ pub struct Moment {
     pub wrong: Option<String>,
 }
 
-impl Program {
+impl TryReport {
     /// Whether any finding damaged data.
     pub fn is_harmed(&self) -> bool {
         self.findings.iter().any(|found| found.is_harm)

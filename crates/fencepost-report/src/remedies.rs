@@ -237,7 +237,7 @@ fn no_lock(tried: &[RemedyResult]) -> Option<String> {
     let enough = |row: &&RemedyResult| matches!(row.change, RemedyChange::NoLock(_)) && row.harm().is_empty();
     let rows: Vec<&RemedyResult> = tried.iter().filter(enough).collect();
     let first = rows.first()?;
-    let days = first.bad_days.as_ref()?;
+    let days = first.stress_runs.as_ref()?;
     let checks: Vec<&str> = rows.iter().map(|row| gate_description(row.gate)).collect();
     let outside = first.provider.map_or("", |_| ", and the provider takes a key for each job");
     let in_vain = first.costs[1].in_vain * 100 / first.costs[1].pieces.max(1);
@@ -275,7 +275,7 @@ pub fn to_json(advice: &Advice, remedies: &Remedies) -> Value {
             "alone": cost(&row.costs[0]),
             "crowd": cost(&row.costs[1]),
             "free-after": row.free_after,
-            "bad-days": row.bad_days.as_ref().map(|days| json!({ "plans": days.plans, "broken": days.broken })),
+            "bad-days": row.stress_runs.as_ref().map(|days| json!({ "plans": days.plans, "broken": days.broken })),
         })
     });
     json!({

@@ -24,7 +24,7 @@ pub fn start_text(target: &SearchTarget<'_>, strategy: &dyn Strategy) -> String 
 /// The progress in one line, without a line break.
 pub fn progress_line(progress: &SearchProgress, runs_per_second: u64) -> String {
     let findings = &progress.findings;
-    let (new, of) = progress.lately;
+    let (new, of) = progress.recent;
     let mut text = format!(
         "{} · {} per second · {} kinds of run, {new} new in the last {}",
         counted(findings.runs, "run"),
@@ -97,7 +97,7 @@ fn violation_text(target: &SearchTarget<'_>, found: &FoundViolation) -> String {
     let head =
         format!("{property} ({plain}) broke in {runs}, first in run {} · {expected}", thousands(found.run));
     let mut text = wrapped("  ", "    ", &head, TEXT);
-    let what = sentence::violation(property, &found.violation, &found.cast);
+    let what = sentence::violation(property, &found.violation, &found.roster);
     text += &wrapped("    ", "    ", &format!("{} {what}", found.violation.at.in_seconds()), TEXT);
     let why = sentence::standing(&found.violation.standing);
     text + &wrapped("    ", "    ", &format!("Why: {why}"), TEXT)
@@ -110,8 +110,7 @@ pub(crate) fn claim_status(standing: &StandingKind) -> String {
         StandingKind::Inside => "although the lock promises to prevent it".to_owned(),
         StandingKind::NotClaimed => "which the lock does not promise to prevent".to_owned(),
         StandingKind::Outside(assumptions) => {
-            let words: Vec<&str> =
-                assumptions.iter().map(|assumption| assumption.name_and_meaning().0).collect();
+            let words: Vec<&str> = assumptions.iter().map(|assumption| assumption.word()).collect();
             let noun = if words.len() == 1 { "this assumption" } else { "these assumptions" };
             format!("after {noun} of the lock failed: {}", words.join(", "))
         }

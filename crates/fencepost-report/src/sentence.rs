@@ -4,27 +4,27 @@ mod use_cases;
 
 use crate::assumption_text;
 use fencepost_model::{
-    Call, Cast, Evidence, Finding, Instant, LeaseFlaw, LockId, OpTag, Outcome, OwnerId, Refusal, Site, Span,
-    Standing, TenureId, UnclearReason, Violation, property_name,
+    Call, Evidence, Finding, Instant, LeaseFlaw, LockId, OpTag, Outcome, OwnerId, Refusal, Roster, Site,
+    Span, Standing, TenureId, UnclearReason, Violation, property_name,
 };
 
 /// Describes a violation in a sentence without a full stop: who did what, when and for how long.
-pub fn violation(property: &str, violation: &Violation, cast: &Cast) -> String {
-    let facts = facts(property, violation, cast);
-    match cast.use_case.and_then(|use_case| use_case.loss(property)) {
+pub fn violation(property: &str, violation: &Violation, roster: &Roster) -> String {
+    let facts = facts(property, violation, roster);
+    match roster.use_case.and_then(|use_case| use_case.loss(property)) {
         Some(loss) => format!("{}: {facts}", loss.sentence),
         None => facts,
     }
 }
 
-fn facts(property: &str, violation: &Violation, cast: &Cast) -> String {
-    if let Some(sentence) = use_cases::sentence(property, &violation.evidence, cast) {
+fn facts(property: &str, violation: &Violation, roster: &Roster) -> String {
+    if let Some(sentence) = use_cases::sentence(property, &violation.evidence, roster) {
         return sentence;
     }
     match &violation.evidence {
-        overlap @ Evidence::Overlap { .. } => overlap_sentence(property, overlap, cast),
+        overlap @ Evidence::Overlap { .. } => overlap_sentence(property, overlap, roster),
         Evidence::Inversion { site, lock, late, older, early, newer, early_at } => {
-            let (lock, late, early) = (cast.lock(*lock), who(late, cast), who(early, cast));
+            let (lock, late, early) = (roster.lock(*lock), who(late, roster), who(early, roster));
             let after = violation.at.since(*early_at).in_seconds();
             let (older, newer) = (older.0, newer.0);
             let since = format!("{after} after {early} (tenure #{newer}), a newer holder of `{lock}`,");
@@ -37,9 +37,9 @@ fn facts(property: &str, violation: &Violation, cast: &Cast) -> String {
                 }
             }
         }
-        token @ Evidence::Token { .. } => token_sentence(token, cast),
+        token @ Evidence::Token { .. } => token_sentence(token, roster),
         Evidence::LostUpdate { site, lock, parent, first, first_tenure, second, second_tenure } => {
-            let (lock, first, second) = (cast.lock(*lock), who(first, cast), who(second, cast));
+            let (lock, first, second) = (roster.lock(*lock), who(first, roster), who(second, roster));
             let (one, other) = (first_tenure.0, second_tenure.0);
             if *site == Site::Provider {
                 return format!(
@@ -53,44 +53,44 @@ fn facts(property: &str, violation: &Violation, cast: &Cast) -> String {
             )
         }
         Evidence::Foreign { lock, tenure, owner, by, ended } => {
-            let (lock, owner, by) = (cast.lock(*lock), cast.owner(*owner), who(by, cast));
+            let (lock, owner, by) = (roster.lock(*lock), roster.owner(*owner), who(by, roster));
             let touched = if *ended { "ended" } else { "extended" };
             format!("{by} {touched} tenure #{} of `{lock}`, which belonged to {owner}", tenure.0)
         }
         Evidence::FalseReply { lock, tag, call, outcome, since } => {
-            let (lock, whose, since) = (cast.lock(*lock), who(tag, cast), since.in_seconds());
+            let (lock, whose, since) = (roster.lock(*lock), who(tag, roster), since.in_seconds());
             let (call, (reply, truth)) = (call_name(*call), false_reply(outcome));
             format!("{whose}'s {call} of `{lock}` (started at {since}) {reply}, but {truth}")
         }
         Evidence::Misbehaviour { owner, finding: found } => match owner {
-            Some(owner) => format!("the lock's code {}, called by {}", finding(found), cast.owner(*owner)),
+            Some(owner) => format!("the lock's code {}, called by {}", finding(found), roster.owner(*owner)),
             None => format!("the lock's code {}", finding(found)),
         },
         Evidence::Overtaken { lock, tenure, owner, overtaken } => format!(
             "{} got `{}` (tenure #{}), although {} had waited longer",
-            cast.owner(*owner),
-            cast.lock(*lock),
+            roster.owner(*owner),
+            roster.lock(*lock),
             tenure.0,
-            cast.owner(overtaken.owner)
+            roster.owner(overtaken.owner)
         ),
         Evidence::Unbalanced { tenure, owner, holds: 0 } => format!(
             "{} released tenure #{} as often as it had acquired it, and still holds it",
-            cast.owner(*owner),
+            roster.owner(*owner),
             tenure.0
         ),
         Evidence::Unbalanced { tenure, owner, holds } => format!(
             "{} had acquired tenure #{} {holds} times, but the service counted another number",
-            cast.owner(*owner),
+            roster.owner(*owner),
             tenure.0
         ),
         Evidence::Lease { lock, tenure, owner, flaw, since } => {
-            let held = format!("`{}` (tenure #{})", cast.lock(*lock), tenure.0);
-            flawed_lease(*flaw, cast.owner(*owner), &held, violation.at.since(*since))
+            let held = format!("`{}` (tenure #{})", roster.lock(*lock), tenure.0);
+            flawed_lease(*flaw, roster.owner(*owner), &held, violation.at.since(*since))
         }
         Evidence::Disagreement { first, second, how, at } => {
-            format!("{} and {} {how} {at}", cast.process(*first), cast.process(*second))
+            format!("{} and {} {how} {at}", roster.process(*first), roster.process(*second))
         }
-        stuck => no_progress(stuck, cast),
+        stuck => no_progress(stuck, roster),
     }
 }
 
@@ -107,11 +107,11 @@ fn flawed_lease(flaw: LeaseFlaw, owner: &str, lock: &str, after: Span) -> String
 }
 
 /// Describes two owners that were granted the lock, or thought they held it, at the same time.
-fn overlap_sentence(property: &str, evidence: &Evidence, cast: &Cast) -> String {
+fn overlap_sentence(property: &str, evidence: &Evidence, roster: &Roster) -> String {
     let Evidence::Overlap { lock, first_owner, second_owner, from, until, .. } = evidence else {
         return String::new();
     };
-    let (lock, first, second) = (cast.lock(*lock), cast.owner(*first_owner), cast.owner(*second_owner));
+    let (lock, first, second) = (roster.lock(*lock), roster.owner(*first_owner), roster.owner(*second_owner));
     let began = from.in_seconds();
     let time = match until {
         Some(until) => format!("for {} ({began} to {})", until.since(*from).in_seconds(), until.in_seconds()),
@@ -124,11 +124,11 @@ fn overlap_sentence(property: &str, evidence: &Evidence, cast: &Cast) -> String 
     }
 }
 
-fn token_sentence(evidence: &Evidence, cast: &Cast) -> String {
+fn token_sentence(evidence: &Evidence, roster: &Roster) -> String {
     let Evidence::Token { lock, tenure, owner, token, before, before_token } = evidence else {
         return String::new();
     };
-    let (owner, lock, number) = (cast.owner(*owner), cast.lock(*lock), tenure.0);
+    let (owner, lock, number) = (roster.owner(*owner), roster.lock(*lock), tenure.0);
     if tenure == before {
         return format!(
             "{owner} got two tokens, {before_token} and {token}, for tenure #{number} of `{lock}`"
@@ -142,7 +142,7 @@ fn token_sentence(evidence: &Evidence, cast: &Cast) -> String {
 }
 
 /// Describes a lock that was not handed over, not freed, or deadlocked.
-fn no_progress(evidence: &Evidence, cast: &Cast) -> String {
+fn no_progress(evidence: &Evidence, roster: &Roster) -> String {
     let time = |since: &Instant, bound: &Span| {
         format!("for more than {}, from {} on", bound.in_seconds(), since.in_seconds())
     };
@@ -150,33 +150,33 @@ fn no_progress(evidence: &Evidence, cast: &Cast) -> String {
         Evidence::NoHandOver { lock, since, bound } => {
             format!(
                 "`{}` was free, but nobody who asked for it got it {}",
-                cast.lock(*lock),
+                roster.lock(*lock),
                 time(since, bound)
             )
         }
         Evidence::Blocked { lock, kept_for, since, bound } => {
-            let kept = kept_for.map(|owner| format!("; the service kept it for {}", cast.owner(owner)));
-            let (lock, time, kept) = (cast.lock(*lock), time(since, bound), kept.unwrap_or_default());
+            let kept = kept_for.map(|owner| format!("; the service kept it for {}", roster.owner(owner)));
+            let (lock, time, kept) = (roster.lock(*lock), time(since, bound), kept.unwrap_or_default());
             format!("nobody used `{lock}` and everything worked, but nobody got it {time}{kept}")
         }
         Evidence::DeadHolder { lock, tenure, owner, since, bound } => {
-            format!("{}, which was dead, {}", kept(*lock, *tenure, *owner, cast), time(since, bound))
+            format!("{}, which was dead, {}", kept(*lock, *tenure, *owner, roster), time(since, bound))
         }
         Evidence::Orphan { lock, tenure, owner, since, bound } => {
-            format!("{}, which did not use it, {}", kept(*lock, *tenure, *owner, cast), time(since, bound))
+            format!("{}, which did not use it, {}", kept(*lock, *tenure, *owner, roster), time(since, bound))
         }
-        Evidence::Circle { owners, since, bound } if owners.len() == 1 => {
-            format!("{} waited for a lock that it held itself {}", names(owners, cast), time(since, bound))
+        Evidence::Cycle { owners, since, bound } if owners.len() == 1 => {
+            format!("{} waited for a lock that it held itself {}", names(owners, roster), time(since, bound))
         }
-        Evidence::Circle { owners, since, bound } => {
-            format!("{} waited for each other {}", names(owners, cast), time(since, bound))
+        Evidence::Cycle { owners, since, bound } => {
+            format!("{} waited for each other {}", names(owners, roster), time(since, bound))
         }
         _ => String::new(),
     }
 }
 
-fn kept(lock: LockId, tenure: TenureId, owner: OwnerId, cast: &Cast) -> String {
-    format!("the service kept `{}` for {} (tenure #{})", cast.lock(lock), cast.owner(owner), tenure.0)
+fn kept(lock: LockId, tenure: TenureId, owner: OwnerId, roster: &Roster) -> String {
+    format!("the service kept `{}` for {} (tenure #{})", roster.lock(lock), roster.owner(owner), tenure.0)
 }
 
 /// Returns two phrases for a false reply: what the owner was told, and what was actually true.
@@ -211,12 +211,12 @@ fn call_name(call: Call) -> &'static str {
 }
 
 /// Joins the names of owners: `c1.1, c2.1 and c3.1`.
-fn names(owners: &[OwnerId], cast: &Cast) -> String {
-    crate::formatting::list(owners.iter().map(|owner| cast.owner(*owner)))
+fn names(owners: &[OwnerId], roster: &Roster) -> String {
+    crate::formatting::list(owners.iter().map(|owner| roster.owner(*owner)))
 }
 
-fn who<'a>(tag: &OpTag, cast: &'a Cast) -> &'a str {
-    cast.owner(tag.owner)
+fn who<'a>(tag: &OpTag, roster: &'a Roster) -> &'a str {
+    roster.owner(tag.owner)
 }
 
 /// Describes a misbehaviour such as a panic or a hang, to complete the sentence "the lock's code …".
@@ -276,7 +276,7 @@ pub(crate) fn owners(evidence: &Evidence) -> Vec<OwnerId> {
         | Evidence::Unbalanced { owner, .. } => vec![*owner],
         Evidence::Foreign { owner, by, .. } => vec![*owner, by.owner],
         Evidence::FalseReply { tag, .. } => vec![tag.owner],
-        Evidence::Circle { owners, .. } | Evidence::OverCapacity { owners, .. } => owners.clone(),
+        Evidence::Cycle { owners, .. } | Evidence::OverCapacity { owners, .. } => owners.clone(),
         Evidence::ChangedRead { reader, writer, .. } => vec![*reader, *writer],
         Evidence::LostUpdate { first, second, .. } => vec![first.owner, second.owner],
         Evidence::Misbehaviour { owner, .. } => owner.iter().copied().collect(),
@@ -301,22 +301,22 @@ mod tests {
 
     #[test]
     fn the_same_overlap_is_told_by_its_property() {
-        let (cast, overlap) = (testing::cast(), &first_violation(property_name::EXCLUSIVE_BELIEF));
+        let (roster, overlap) = (testing::roster(), &first_violation(property_name::EXCLUSIVE_BELIEF));
         assert_eq!(
-            violation(property_name::EXCLUSIVE_BELIEF, overlap, &cast),
+            violation(property_name::EXCLUSIVE_BELIEF, overlap, &roster),
             "c1.1 and c2.1 both thought that they held `orders` for 0.469s (9.431s to 9.900s)"
         );
         assert_eq!(
-            violation(property_name::EXCLUSIVE_GRANT, overlap, &cast),
+            violation(property_name::EXCLUSIVE_GRANT, overlap, &roster),
             "`orders` was granted to c1.1 and to c2.1 at the same time for 0.469s (9.431s to 9.900s)"
         );
     }
 
     #[test]
     fn a_late_write_is_told_with_how_late_it_was() {
-        let (cast, inversion) = (testing::cast(), &first_violation(property_name::EXCLUSIVE_EFFECT));
+        let (roster, inversion) = (testing::roster(), &first_violation(property_name::EXCLUSIVE_EFFECT));
         assert_eq!(
-            violation(property_name::EXCLUSIVE_EFFECT, inversion, &cast),
+            violation(property_name::EXCLUSIVE_EFFECT, inversion, &roster),
             "a write of c1.1 (tenure #1) was accepted 0.975s after c2.1 (tenure #2), a newer holder of `orders`, had \
              read or written"
         );
@@ -324,7 +324,7 @@ mod tests {
 
     #[test]
     fn a_second_token_of_one_tenure_reads_differently_from_an_older_token() {
-        let (cast, some) = (testing::cast(), first_violation(property_name::EXCLUSIVE_BELIEF));
+        let (roster, some) = (testing::roster(), first_violation(property_name::EXCLUSIVE_BELIEF));
         let text_of = |before: u32| {
             let evidence = Evidence::Token {
                 lock: LockId(0),
@@ -334,7 +334,7 @@ mod tests {
                 before: TenureId(before),
                 before_token: Token(4),
             };
-            violation(property_name::FENCING, &Violation { evidence, ..some.clone() }, &cast)
+            violation(property_name::FENCING, &Violation { evidence, ..some.clone() }, &roster)
         };
         assert_eq!(
             text_of(3),

@@ -45,7 +45,7 @@ pub fn to_text(shrunk: &Shrunk) -> String {
 pub fn scenario_file(shrunk: &Shrunk) -> String {
     let signature = &shrunk.signature;
     let plain = property_name::plain_description(signature.property);
-    let violation = sentence::violation(signature.property, &shrunk.violation, &shrunk.cast);
+    let violation = sentence::violation(signature.property, &shrunk.violation, &shrunk.roster);
     let at = shrunk.violation.at.in_seconds();
     let lead = format!("Shrunk from {}. It breaks {} ({plain}),", shrunk.case, signature.property);
     let lead = format!("{lead} {}.", claim_status(&signature.standing));

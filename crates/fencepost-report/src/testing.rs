@@ -2,9 +2,9 @@
 
 use crate::replay::recorded_run::RecordedRun;
 use fencepost_model::{
-    Access, BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Evidence, Instant, Judgement, LockId,
-    Mode, OpTag, OwnerId, ProcessId, ProcessRole, PropertyReport, ResourceEvent, Site, Slot, Span, Standing,
-    TenureEvent, TenureId, Token, Verdict, Violation, WorldEvent, property_name,
+    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Evidence, Instant, Judgement, LockId, Mode,
+    OpTag, OwnerId, ProcessId, ProcessRole, PropertyReport, ResourceEvent, Roster, Site, Slot, Span,
+    Standing, TenureEvent, TenureId, Token, Verdict, Violation, WorldEvent, property_name,
 };
 
 const STORE: ProcessId = ProcessId(0);
@@ -14,32 +14,32 @@ const LOCK: LockId = LockId(0);
 
 /// A hand-written run that owns its participants, verdicts and events, so that tests can change them.
 pub(crate) struct TestRun {
-    pub cast: Cast,
+    pub roster: Roster,
     pub judgement: Judgement,
     pub history: Vec<Event>,
 }
 
 impl Default for TestRun {
     fn default() -> TestRun {
-        TestRun { cast: cast(), judgement: judgement(), history: history() }
+        TestRun { roster: roster(), judgement: judgement(), history: history() }
     }
 }
 
 impl TestRun {
     pub fn recorded(&self) -> RecordedRun<'_> {
-        let TestRun { cast, judgement, history } = self;
-        RecordedRun { faults: &[], cast, judgement, history, imported: None }
+        let TestRun { roster, judgement, history } = self;
+        RecordedRun { faults: &[], roster, judgement, history, imported: None }
     }
 }
 
 /// One server, the resource, and three clients, of which the third does nothing.
-pub(crate) fn cast() -> Cast {
+pub(crate) fn roster() -> Roster {
     use ProcessRole::{Client, Resource, Server};
     let processes =
         [("store", Server), ("c1", Client), ("c2", Client), ("c3", Client), ("resource", Resource)];
-    let mut cast = Cast::of_processes(&processes, &["orders"]);
-    cast.owners.iter_mut().for_each(|owner| owner.name = format!("{}.1", owner.name).into());
-    cast
+    let mut roster = Roster::of_processes(&processes, &["orders"]);
+    roster.owners.iter_mut().for_each(|owner| owner.name = format!("{}.1", owner.name).into());
+    roster
 }
 
 pub(crate) fn ms(millis: u64) -> Instant {

@@ -3,14 +3,14 @@
 use crate::{PictureOptions, picture, sentence};
 use fencepost_explore::Replayed;
 use fencepost_explore::store::TextRenderer;
-use fencepost_model::{Cast, Standing, UnclearReason, Violation};
+use fencepost_model::{Roster, Standing, UnclearReason, Violation};
 
 /// Writes the sentences and draws the diagrams for the store of runs.
 pub struct StoredTextRenderer;
 
 impl TextRenderer for StoredTextRenderer {
-    fn violation(&self, property: &str, violation: &Violation, cast: &Cast) -> String {
-        sentence::violation(property, violation, cast)
+    fn violation(&self, property: &str, violation: &Violation, roster: &Roster) -> String {
+        sentence::violation(property, violation, roster)
     }
 
     fn standing(&self, standing: &Standing) -> String {

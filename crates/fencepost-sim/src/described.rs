@@ -4,7 +4,7 @@
 use crate::{ClientContext, Projection, Server, SimSystem};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Cast, Descriptor, Plan};
+use fencepost_model::{Descriptor, Plan, Roster};
 use std::rc::Rc;
 
 /// The result of [`SimSystem::with_descriptor`].
@@ -16,7 +16,7 @@ pub struct WithDescriptor<S> {
 /// The result of [`SimSystem::with_projection`].
 pub struct WithProjection<S> {
     pub(crate) system: S,
-    pub(crate) make: fn(&Plan, &Cast) -> Box<dyn Projection>,
+    pub(crate) make: fn(&Plan, &Roster) -> Box<dyn Projection>,
 }
 
 impl<S: SimSystem> SimSystem for WithDescriptor<S> {
@@ -36,8 +36,8 @@ impl<S: SimSystem> SimSystem for WithDescriptor<S> {
         self.system.properties()
     }
 
-    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        self.system.projection(plan, cast)
+    fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {
+        self.system.projection(plan, roster)
     }
 }
 
@@ -58,7 +58,7 @@ impl<S: SimSystem> SimSystem for WithProjection<S> {
         self.system.properties()
     }
 
-    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection> {
-        (self.make)(plan, cast)
+    fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {
+        (self.make)(plan, roster)
     }
 }

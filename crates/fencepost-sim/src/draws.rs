@@ -2,7 +2,7 @@
 //! their names, not by their positions in the plan. So adding or removing a client does not change
 //! the draws of the others.
 
-use fencepost_model::{Cast, Cause, Digest, DrawKey, DrawPurpose, OpTag, Origin, OwnerId, Plan, ProcessId};
+use fencepost_model::{Cause, Digest, DrawKey, DrawPurpose, OpTag, Origin, OwnerId, Plan, ProcessId, Roster};
 use std::hash::Hasher;
 use std::sync::Arc;
 
@@ -48,10 +48,10 @@ pub(crate) struct Origins {
 }
 
 impl Origins {
-    pub fn of(cast: &Cast) -> Origins {
+    pub fn of(roster: &Roster) -> Origins {
         Origins {
-            owners: cast.owners.iter().map(|owner| number_of(&owner.name)).collect(),
-            processes: cast.processes.iter().map(|process| number_of(&process.name)).collect(),
+            owners: roster.owners.iter().map(|owner| number_of(&owner.name)).collect(),
+            processes: roster.processes.iter().map(|process| number_of(&process.name)).collect(),
         }
     }
 

@@ -49,4 +49,4 @@ pub use run::{PROBE, RESOURCE, RunOptions, RunResult, run, run_on};
 pub use runtime::Runtime;
 pub use server::{DeathCause, Pid, Server, ServerContext, StartKind};
 pub use system::{ClientContext, NoProjection, Projection, SimSystem, TenureChange, WallClocks};
-pub use topology::{Topology, cast_of};
+pub use topology::{Topology, roster_of};

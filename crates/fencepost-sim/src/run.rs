@@ -14,7 +14,7 @@ use fencepost_check::measure::Measures;
 use fencepost_check::{Judge, Properties, Rules};
 use fencepost_lock::{Owner, Workload, probe};
 use fencepost_model::{
-    Cast, EndOfRun, Event, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry, ProcessId, ProcessRole,
+    EndOfRun, Event, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry, ProcessId, ProcessRole, Roster,
     Site, Span,
 };
 use std::cell::RefCell;
@@ -65,7 +65,7 @@ impl Default for RunOptions {
 
 #[derive(Clone, Debug)]
 pub struct RunResult {
-    pub cast: Arc<Cast>,
+    pub roster: Arc<Roster>,
     /// A digest of everything that happened in the run.
     pub digest: u64,
     /// The verdict for each property; empty if the run was not judged.
@@ -73,7 +73,7 @@ pub struct RunResult {
     /// Latencies, fairness and other figures; `None` unless [`RunOptions::measure`] is set.
     pub measures: Option<Measures>,
     /// The outcome of each fault, in the order of the plan.
-    pub fates: Vec<FaultOutcome>,
+    pub fault_outcomes: Vec<FaultOutcome>,
     pub end: EndOfRun,
     pub ended_at: Instant,
     /// Delivered messages.
@@ -187,7 +187,7 @@ impl RunInputs<'_> {
 
     /// The system's servers.
     pub fn servers(&self) -> Rc<[ProcessId]> {
-        ids_of(&self.topology.cast, ProcessRole::Server).collect()
+        ids_of(&self.topology.roster, ProcessRole::Server).collect()
     }
 
     /// Creates the world as it is before the first step.
@@ -200,12 +200,12 @@ impl RunInputs<'_> {
     ) -> World<'a> {
         let RunInputs { topology, plan, system, .. } = *self;
         let (buffers, tasks) = buffers.take();
-        let projection = system.projection(plan, &topology.cast);
+        let projection = system.projection(plan, &topology.roster);
         let state =
             RefCell::new(WorldState::new(buffers, plan, topology, self.event_log(options), projection));
         let shared = Rc::new(Shared { state, spawned: RefCell::default() });
         schedule_beginning(&mut shared.state.borrow_mut(), topology);
-        let servers = servers_of(plan, &topology.cast, system);
+        let servers = servers_of(plan, &topology.roster, system);
 
         let mut world = World::new(shared, servers, tasks, start_client, clock);
         world.has_early_tail = options.early_tail;
@@ -213,14 +213,14 @@ impl RunInputs<'_> {
     }
 
     fn event_log(&self, options: RunOptions) -> EventLog {
-        let (cast, rules) = (self.topology.cast.clone(), self.topology.rules.clone());
+        let (roster, rules) = (self.topology.roster.clone(), self.topology.rules.clone());
         let judge = (options.judge || options.measure).then(|| {
             let properties = if options.judge {
                 Properties::built_in_and(self.system.properties())
             } else {
                 Vec::new().into()
             };
-            let judge = Judge::with(cast, rules, properties);
+            let judge = Judge::with(roster, rules, properties);
             Box::new(if options.measure { judge.with_measures() } else { judge })
         });
         EventLog::new(judge, options.record).comparing(options.compare).listing(options.places)
@@ -231,7 +231,7 @@ impl RunInputs<'_> {
         let RunInputs { topology, plan, system, workload } = *self;
         let context = ClientContext { env: env.clone(), plan: plan.clone(), servers: servers.clone() };
         let lock = system.lock(context);
-        let owners = topology.cast.owners.iter().enumerate();
+        let owners = topology.roster.owners.iter().enumerate();
         let of_process = owners.filter(|(_, owner)| owner.process == env.process);
         for (position, (index, _)) in of_process.enumerate() {
             let id = OwnerId(index as u32);
@@ -264,11 +264,11 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
     let measures =
         measures.map(|measures| Measures { messages: before_tail.0, syncs: before_tail.1, ..measures });
     RunResult {
-        cast: state.cast.clone(),
+        roster: state.roster.clone(),
         digest,
         judgement,
         measures,
-        fates: state.faults.take_outcomes(),
+        fault_outcomes: state.faults.take_outcomes(),
         end,
         ended_at: state.now,
         messages,
@@ -282,12 +282,12 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
     }
 }
 
-fn ids_of(cast: &Cast, role: ProcessRole) -> impl Iterator<Item = ProcessId> + '_ {
+fn ids_of(roster: &Roster, role: ProcessRole) -> impl Iterator<Item = ProcessId> + '_ {
     let of_role = move |(_, process): &(usize, &ProcessEntry)| process.role == role;
-    cast.processes.iter().enumerate().filter(of_role).map(|(index, _)| ProcessId(index as u32))
+    roster.processes.iter().enumerate().filter(of_role).map(|(index, _)| ProcessId(index as u32))
 }
 
-fn servers_of(plan: &Plan, cast: &Cast, system: &dyn SimSystem) -> Vec<Option<Box<dyn Server>>> {
+fn servers_of(plan: &Plan, roster: &Roster, system: &dyn SimSystem) -> Vec<Option<Box<dyn Server>>> {
     let mut next_server = 0;
     let server = |process: &ProcessEntry| -> Option<Box<dyn Server>> {
         match process.role {
@@ -305,5 +305,5 @@ fn servers_of(plan: &Plan, cast: &Cast, system: &dyn SimSystem) -> Vec<Option<Bo
             ProcessRole::Client | ProcessRole::Probe => None,
         }
     };
-    cast.processes.iter().map(server).collect()
+    roster.processes.iter().map(server).collect()
 }

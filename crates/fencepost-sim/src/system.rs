@@ -5,8 +5,8 @@ use crate::{Server, SimEnv, WithDescriptor, WithProjection};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
-    Cast, Descriptor, EndReason, LockId, Mode, NodeId, OpTag, Plan, ProcessId, Slot, Span, StoreEvent, Token,
-    Wall,
+    Descriptor, EndReason, LockId, Mode, NodeId, OpTag, Plan, ProcessId, Roster, Slot, Span, StoreEvent,
+    Token, Wall,
 };
 use std::rc::Rc;
 use std::sync::Arc;
@@ -28,7 +28,7 @@ pub trait SimSystem: Send + Sync {
     }
 
     /// Creates the component that interprets the servers' data changes as grants, extensions and releases.
-    fn projection(&self, plan: &Plan, cast: &Cast) -> Box<dyn Projection>;
+    fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection>;
 
     /// Whether the lock and its servers keep no state in statics or thread-locals, directly or through
     /// libraries, and read no clock or random generator of `std`. Their runs need no madsim, and a search
@@ -49,7 +49,7 @@ pub trait SimSystem: Send + Sync {
 
     /// Returns the same system with a different mapping from store events to grants, for a lock with its own
     /// data layout.
-    fn with_projection(self, make: fn(&Plan, &Cast) -> Box<dyn Projection>) -> WithProjection<Self>
+    fn with_projection(self, make: fn(&Plan, &Roster) -> Box<dyn Projection>) -> WithProjection<Self>
     where
         Self: Sized,
     {

@@ -6,8 +6,8 @@ use crate::machine::machine_of;
 use crate::run::{PROBE, RESOURCE};
 use fencepost_check::Rules;
 use fencepost_model::{
-    Cast, Fault, LockEntry, MachineEntry, MachineId, OwnerEntry, Plan, ProcessEntry, ProcessId, ProcessRole,
-    Target, WorkloadPlan,
+    Fault, LockEntry, MachineEntry, MachineId, OwnerEntry, Plan, ProcessEntry, ProcessId, ProcessRole,
+    Roster, Target, WorkloadPlan,
 };
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use std::sync::Arc;
 #[derive(Clone)]
 pub struct Topology {
     pub(crate) rules: Arc<Rules>,
-    pub(crate) cast: Arc<Cast>,
+    pub(crate) roster: Arc<Roster>,
     pub(crate) origins: Arc<Origins>,
     pub(crate) workload: Arc<WorkloadPlan>,
     /// Lock names, indexed by [`LockId`](fencepost_model::LockId).
@@ -26,13 +26,13 @@ impl Topology {
     /// Builds the topology of a plan. The rules are passed in, so that plans with different topologies can
     /// share them.
     pub fn of(rules: Arc<Rules>, plan: &Plan) -> Topology {
-        let cast = cast_of(plan);
+        let roster = roster_of(plan);
         Topology {
             rules,
-            origins: Arc::new(Origins::of(&cast)),
+            origins: Arc::new(Origins::of(&roster)),
             workload: Arc::new(plan.workload.clone()),
-            names: cast.locks.iter().map(|lock| lock.name.clone()).collect(),
-            cast: Arc::new(cast),
+            names: roster.locks.iter().map(|lock| lock.name.clone()).collect(),
+            roster: Arc::new(roster),
         }
     }
 
@@ -47,17 +47,17 @@ impl Topology {
         if *self.workload != plan.workload || !kinds.eq(self.rules.fault_names.iter().copied()) {
             return None;
         }
-        let cast = Arc::make_mut(&mut self.cast);
-        for (entry, machine) in cast.machines.iter_mut().zip(&plan.machines) {
+        let roster = Arc::make_mut(&mut self.roster);
+        for (entry, machine) in roster.machines.iter_mut().zip(&plan.machines) {
             (entry.ppm, entry.wall_offset) = (machine.ppm, machine.wall_offset);
         }
-        skew_clocks(cast, plan);
+        skew_clocks(roster, plan);
         Some(self)
     }
 
     /// Whether `plan` has the same machines, owners, locks and initial clocks.
     pub fn fits(&self, plan: &Plan) -> bool {
-        *self.cast == cast_of(plan) && *self.workload == plan.workload
+        *self.roster == roster_of(plan) && *self.workload == plan.workload
     }
 }
 
@@ -70,11 +70,11 @@ fn skews(plan: &Plan) -> impl Iterator<Item = (&str, i64)> {
 }
 
 /// The participants of a plan: a process on each machine, the owners, and a probe for each lock.
-pub fn cast_of(plan: &Plan) -> Cast {
+pub fn roster_of(plan: &Plan) -> Roster {
     // Reserve room for one extra machine, which probes the locks at the end of the run.
     let machines = plan.machines.len() + 1;
     let owners = plan.clients.iter().map(|client| client.owners.len()).sum::<usize>();
-    let mut cast = Cast {
+    let mut roster = Roster {
         machines: Vec::with_capacity(machines),
         processes: Vec::with_capacity(machines),
         owners: Vec::with_capacity(owners + plan.workload.locks.len()),
@@ -87,44 +87,44 @@ pub fn cast_of(plan: &Plan) -> Cast {
             RESOURCE => ProcessRole::Resource,
             _ => ProcessRole::Server,
         };
-        add_process(&mut cast, &machine.name, role, machine.ppm, machine.wall_offset);
+        add_process(&mut roster, &machine.name, role, machine.ppm, machine.wall_offset);
     }
     for client in &plan.clients {
-        let process = find_process(&cast, &client.name);
+        let process = find_process(&roster, &client.name);
         let process = process.unwrap_or_else(|| panic!("client `{}` has no machine", client.name));
         for owner in &client.owners {
-            cast.owners.push(OwnerEntry { name: Arc::from(owner.as_str()), process });
+            roster.owners.push(OwnerEntry { name: Arc::from(owner.as_str()), process });
         }
     }
-    skew_clocks(&mut cast, plan);
-    let probe = add_process(&mut cast, PROBE, ProcessRole::Probe, 0, 0);
+    skew_clocks(&mut roster, plan);
+    let probe = add_process(&mut roster, PROBE, ProcessRole::Probe, 0, 0);
     for lock in &plan.workload.locks {
-        cast.owners.push(OwnerEntry { name: Arc::from(format!("{PROBE}.{lock}")), process: probe });
-        cast.locks.push(LockEntry { name: Arc::from(lock.as_str()) });
+        roster.owners.push(OwnerEntry { name: Arc::from(format!("{PROBE}.{lock}")), process: probe });
+        roster.locks.push(LockEntry { name: Arc::from(lock.as_str()) });
     }
-    cast
+    roster
 }
 
 /// Adds the `skew` faults to the initial offsets of the wall clocks.
-fn skew_clocks(cast: &mut Cast, plan: &Plan) {
+fn skew_clocks(roster: &mut Roster, plan: &Plan) {
     for (name, by) in skews(plan) {
-        if let Some(process) = find_process(cast, name) {
-            let entry = &mut cast.machines[machine_of(process).index()];
+        if let Some(process) = find_process(roster, name) {
+            let entry = &mut roster.machines[machine_of(process).index()];
             entry.wall_offset = entry.wall_offset.saturating_add(by);
         }
     }
 }
 
 /// Finds the process with this name, or else the process in which the owner with this name runs.
-pub(crate) fn find_process(cast: &Cast, name: &str) -> Option<ProcessId> {
-    let index = cast.processes.iter().position(|process| *process.name == *name);
-    let of_owner = || cast.owners.iter().find(|owner| *owner.name == *name).map(|owner| owner.process);
+pub(crate) fn find_process(roster: &Roster, name: &str) -> Option<ProcessId> {
+    let index = roster.processes.iter().position(|process| *process.name == *name);
+    let of_owner = || roster.owners.iter().find(|owner| *owner.name == *name).map(|owner| owner.process);
     index.map(|index| ProcessId(index as u32)).or_else(of_owner)
 }
 
-fn add_process(cast: &mut Cast, name: &str, role: ProcessRole, ppm: i32, wall_offset: i64) -> ProcessId {
-    let (machine, name) = (MachineId(cast.machines.len() as u32), Arc::<str>::from(name));
-    cast.machines.push(MachineEntry { name: name.clone(), ppm, wall_offset });
-    cast.processes.push(ProcessEntry { name, machine, role });
+fn add_process(roster: &mut Roster, name: &str, role: ProcessRole, ppm: i32, wall_offset: i64) -> ProcessId {
+    let (machine, name) = (MachineId(roster.machines.len() as u32), Arc::<str>::from(name));
+    roster.machines.push(MachineEntry { name: name.clone(), ppm, wall_offset });
+    roster.processes.push(ProcessEntry { name, machine, role });
     ProcessId(machine.0)
 }

@@ -55,7 +55,7 @@ pub fn monitored(
 
 /// Computes the wait times, hold times and other contention metrics of one run.
 pub fn measure(outcome: &RunOutcome, history: &History, locks: &Locks) -> ContentionMetrics {
-    let judge = Judge::with(history.cast.clone(), Rules::default(), Vec::new()).with_measures();
+    let judge = Judge::with(history.roster.clone(), Rules::default(), Vec::new()).with_measures();
     let mut tracker = AcquireTracker { judge, open: BTreeMap::new(), started: BTreeSet::new(), count: 0 };
     let (words, mut events) = (commands(&outcome.log), history.events.iter().peekable());
     for entry in &outcome.log {

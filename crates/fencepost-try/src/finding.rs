@@ -131,7 +131,7 @@ const MAX_HARMLESS_WAIT: Span = Span::from_secs(2);
 /// itself.
 pub fn judge(outcome: &RunOutcome, locks: &Locks, baseline: Option<&RunOutcome>) -> JudgedRun {
     let history = History::of(&outcome.log, locks, outcome.copies);
-    let mut judge = Judge::new(history.cast.clone(), Rules::default());
+    let mut judge = Judge::new(history.roster.clone(), Rules::default());
     history.events.iter().for_each(|event| judge.observe(event));
     let judgement = judge.finish(EndOfRun::Complete, outcome.ended_at);
     let mut findings = Vec::new();

@@ -9,13 +9,13 @@ mod effects;
 
 use crate::fault::InjectedFault;
 use crate::locks::{Locks, is_changed};
-use crate::log::{CommandId, LogEntry, LoggedKeyChange, Observation, StoreKey};
+use crate::log::{CommandIndex, LogEntry, LoggedKeyChange, Observation, StoreKey};
 use crate::output_lines::LineMeaning;
 use crate::story::copy_name;
 use fencepost_check::Timeline;
 use fencepost_model::{
-    BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Instant, LockId, MachineId, Mode, OpTag,
-    OwnerId, ProcessId, ProcessRole, Slot, TenureEvent, TenureId, WorldEvent,
+    BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, LockId, MachineId, Mode, OpTag, OwnerId,
+    ProcessId, ProcessRole, Roster, Slot, TenureEvent, TenureId, WorldEvent,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,11 +25,11 @@ const STORE: ProcessId = ProcessId(0);
 #[derive(Clone, Debug, Default)]
 pub struct History {
     /// The store, the program copies and their locks.
-    pub cast: Arc<Cast>,
+    pub roster: Arc<Roster>,
     pub events: Vec<Event>,
     pub timeline: Timeline,
     /// The commands that used a lock's key and came from that lock's most recent holder, each with the key.
-    pub by_holder: BTreeSet<(CommandId, StoreKey)>,
+    pub by_holder: BTreeSet<(CommandIndex, StoreKey)>,
     /// Writes to Redis keys other than locks, keyed by event number.
     pub writes: BTreeMap<u64, ObservedWrite>,
     /// SQL statements that changed rows, keyed by event number.
@@ -51,7 +51,7 @@ struct Tenure {
     copy: usize,
     lock: LockId,
     /// The command that acquired the lock.
-    acquired_by: CommandId,
+    acquired_by: CommandIndex,
     expires: Option<Instant>,
     is_promised: bool,
     /// Whether the program copy has seen that it got the lock, and has not given it back.
@@ -82,7 +82,7 @@ struct Converter<'a> {
     locks: &'a Locks,
     tenures: Vec<Tenure>,
     data: BTreeMap<StoreKey, DataKey>,
-    sent: BTreeMap<CommandId, SentCommand>,
+    sent: BTreeMap<CommandIndex, SentCommand>,
     history: History,
     ended: BTreeSet<usize>,
 }
@@ -101,17 +101,17 @@ impl History {
             converter.end_expired_grants(entry.at);
             converter.convert(entry);
         }
-        let cast = Arc::new(cast(locks, copies));
-        History { timeline: Timeline::of(&cast, &converter.history.events), cast, ..converter.history }
+        let roster = Arc::new(roster(locks, copies));
+        History { timeline: Timeline::of(&roster, &converter.history.events), roster, ..converter.history }
     }
 }
 
-fn cast(locks: &Locks, copies: usize) -> Cast {
+fn roster(locks: &Locks, copies: usize) -> Roster {
     let (store, copies) = (locks.store.name().to_lowercase(), Vec::from_iter((0..copies).map(copy_name)));
     let mut processes = vec![(store.as_str(), ProcessRole::Server)];
     processes.extend(copies.iter().map(|name| (name.as_str(), ProcessRole::Client)));
     let keys: Vec<String> = locks.leases.keys().map(StoreKey::text).collect();
-    Cast::of_processes(&processes, &Vec::from_iter(keys.iter().map(String::as_str)))
+    Roster::of_processes(&processes, &Vec::from_iter(keys.iter().map(String::as_str)))
 }
 
 fn process_of(copy: usize) -> ProcessId {
@@ -123,8 +123,8 @@ impl Converter<'_> {
         self.history.events.push(Event { n: self.history.events.len() as u64, at, kind });
     }
 
-    fn tag(copy: usize, attempt: CommandId, command: CommandId) -> OpTag {
-        let number = |command: CommandId| command as u32 + 1;
+    fn tag(copy: usize, attempt: CommandIndex, command: CommandIndex) -> OpTag {
+        let number = |command: CommandIndex| command as u32 + 1;
         OpTag { owner: OwnerId(copy as u32), incarnation: 0, attempt: number(attempt), op: number(command) }
     }
 
@@ -237,7 +237,7 @@ impl Converter<'_> {
     fn lock_key_used(
         &mut self,
         copy: usize,
-        command: CommandId,
+        command: CommandIndex,
         lock: LockId,
         change: &LoggedKeyChange,
         at: Instant,
@@ -277,7 +277,7 @@ impl Converter<'_> {
     fn grant(
         &mut self,
         copy: usize,
-        command: CommandId,
+        command: CommandIndex,
         lock: LockId,
         expires: Option<Instant>,
         at: Instant,
@@ -307,7 +307,7 @@ impl Converter<'_> {
 
     /// Handles a reply reaching a program. If the command acquired a lock, the program now holds it. It also
     /// starts believing so, unless the user's `--inside` pattern marks that moment.
-    fn reply_received(&mut self, copy: usize, command: CommandId, at: Instant) {
+    fn reply_received(&mut self, copy: usize, command: CommandIndex, at: Instant) {
         for tenure in self.tenures.iter_mut().filter(|tenure| tenure.acquired_by == command) {
             (tenure.is_held, tenure.held_from) = (true, at);
         }

@@ -128,7 +128,7 @@ pub(crate) fn output_pipe() -> io::Result<(File, OwnedFd)> {
 
 /// Behaviour of a program that fencepost could not control, and that may make the result misleading.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Trouble {
+pub enum UncontrolledAction {
     /// The program uses a system call that cannot be run in virtual time.
     Call(&'static str),
     /// The program tried to connect to a server that is not part of the run, and was refused.
@@ -238,5 +238,5 @@ pub trait Host {
     /// Moves the program's wall clock by this many nanoseconds; back if negative.
     fn step_clock(&mut self, program: ProgramId, nanos: i64);
 
-    fn troubles(&self, program: ProgramId) -> Vec<Trouble>;
+    fn troubles(&self, program: ProgramId) -> Vec<UncontrolledAction>;
 }

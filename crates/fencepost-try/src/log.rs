@@ -12,7 +12,7 @@ pub struct LogEntry {
 }
 
 /// The position of a command among all commands of the run, from 0.
-pub type CommandId = usize;
+pub type CommandIndex = usize;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Observation {
@@ -22,14 +22,14 @@ pub enum Observation {
         place: u64,
         /// The index of the server; `None` for the user's own database.
         server: Option<usize>,
-        command: CommandId,
+        command: CommandIndex,
         words: Vec<Vec<u8>>,
     },
     /// The store executed a command.
     Executed {
         /// The program copy that sent the command.
         copy: usize,
-        command: CommandId,
+        command: CommandIndex,
         server: usize,
         /// The keys that the command names, with their values before and after it.
         keys: Vec<LoggedKeyChange>,
@@ -42,7 +42,7 @@ pub enum Observation {
     /// A database executed a request of a program.
     Queried {
         copy: usize,
-        command: CommandId,
+        command: CommandIndex,
         /// The statements, separated by semicolons.
         statement: String,
         changed: u64,
@@ -53,7 +53,7 @@ pub enum Observation {
         /// The number of the injection point at which the program receives the answer.
         place: u64,
         /// The command that was answered; `None` for a message that the store sent by itself.
-        command: Option<CommandId>,
+        command: Option<CommandIndex>,
         reply: Vec<u8>,
     },
     Printed {
@@ -86,7 +86,7 @@ pub enum Observation {
 pub enum NextAction {
     Send(Vec<Vec<u8>>),
     /// Receive the reply to this command, or an unsolicited message if `None`.
-    Receive(Option<CommandId>),
+    Receive(Option<CommandIndex>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

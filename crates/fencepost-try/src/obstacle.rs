@@ -1,7 +1,7 @@
 //! Explains why a program cannot be tested, or why a result is unclear, and what to do about it.
 
 use crate::frame;
-use crate::host::{ProgramExit, Trouble};
+use crate::host::{ProgramExit, UncontrolledAction};
 use crate::log::Observation;
 use crate::output_lines::{LineMeaning, LinePatterns, is_message};
 use crate::run::{RunOutcome, StopReason};
@@ -30,12 +30,12 @@ const USUAL_PORTS: [(u16, &str, &str); 6] = [
 ];
 
 /// Describes something that could not be controlled, and what to do about it.
-pub fn describe_trouble(who: &str, trouble: &Trouble) -> String {
+pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
     match trouble {
-        Trouble::Call(call) => {
+        UncontrolledAction::Call(call) => {
             format!("{who} uses `{call}`, whose time cannot be controlled; try `--real-time`")
         }
-        Trouble::Refused(address) => {
+        UncontrolledAction::Refused(address) => {
             let usual = USUAL_PORTS.into_iter().find(|(port, ..)| *port == address.port());
             let (port, server, option) = usual.unwrap_or((address.port(), "Redis", "redis"));
             format!(
@@ -43,20 +43,20 @@ pub fn describe_trouble(who: &str, trouble: &Trouble) -> String {
                  its {server}, type `--{option} {port}`"
             )
         }
-        Trouble::UnixSocket(path) => format!(
+        UncontrolledAction::UnixSocket(path) => format!(
             "{who} wanted to connect to the Unix socket {path}, and was refused; let it use TCP for the test"
         ),
-        Trouble::UnknownProcess(process) => format!(
+        UncontrolledAction::UnknownProcess(process) => format!(
             "{process} is none of the copies and connected to their port, where it was refused; if it works for a copy, let \
              the copy start it, or else stop it for the test"
         ),
-        Trouble::UnknownCommand(command) => format!(
+        UncontrolledAction::UnknownCommand(command) => format!(
             "{who} sent `{command}`, which the model of Redis does not know; install `redis-server` and try again"
         ),
-        Trouble::Tls => {
+        UncontrolledAction::Tls => {
             format!("{who} speaks TLS to Redis; switch it off for the test (`redis://`, not `rediss://`)")
         }
-        Trouble::LostOutput => format!(
+        UncontrolledAction::LostOutput => format!(
             "{who} printed so much that lines were lost, so `--inside` and `--effect` may have missed some; let it print less"
         ),
     }
@@ -81,7 +81,8 @@ pub fn obstacle(baseline: &FaultFreeRun, program: &str) -> Option<Obstacle> {
 fn why_no_lock(outcome: &RunOutcome, program: &str, setup: &Setup) -> Option<Obstacle> {
     let (_, port) = setup.servers[0];
     let obstacle = |message: String, help: &str| Some((message, help.to_owned()));
-    if let Some((copy, _)) = outcome.troubles.iter().find(|(_, trouble)| *trouble == Trouble::Tls) {
+    if let Some((copy, _)) = outcome.troubles.iter().find(|(_, trouble)| *trouble == UncontrolledAction::Tls)
+    {
         let help = "switch TLS off for the test: connect to `redis://`, not `rediss://`";
         return obstacle(format!("{} speaks TLS to Redis", copy_name(*copy)), help);
     }

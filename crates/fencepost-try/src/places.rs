@@ -2,7 +2,7 @@
 
 use crate::fault::{FaultMoment, InjectedFault, PlacedFault};
 use crate::locks::Locks;
-use crate::log::{CommandId, LogEntry, Observation};
+use crate::log::{CommandIndex, LogEntry, Observation};
 use crate::output_lines::LineMeaning;
 use crate::store::{ServerKind, keys_of};
 use fencepost_model::{Instant, Span};
@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct CandidatePlace {
     pub place: FaultMoment,
     /// The command that is about to be sent if `is_send` is set, or else whose reply is about to arrive.
-    pub command: CommandId,
+    pub command: CommandIndex,
     pub is_send: bool,
     pub role: CommandRole,
     pub at: Instant,
@@ -105,7 +105,7 @@ pub fn long_pause(locks: &Locks) -> Span {
         }
 }
 
-type Roles = BTreeMap<CommandId, CommandRole>;
+type Roles = BTreeMap<CommandIndex, CommandRole>;
 
 /// Classifies the commands of a run.
 fn roles(log: &[LogEntry], locks: &Locks) -> Roles {
@@ -153,7 +153,7 @@ fn roles(log: &[LogEntry], locks: &Locks) -> Roles {
 /// Classifies commands by printed lines: the last request to the lock's server before the critical section is
 /// the acquire.
 fn add_roles_by_lines(roles: &mut Roles, log: &[LogEntry], locks: &Locks) {
-    let mut asked = BTreeMap::<usize, Vec<(Instant, CommandId)>>::new();
+    let mut asked = BTreeMap::<usize, Vec<(Instant, CommandIndex)>>::new();
     for entry in log {
         if let Observation::Sent { copy, command, server: Some(server), .. } = entry.what
             && locks.servers.contains(&server)
@@ -172,7 +172,7 @@ fn add_roles_by_lines(roles: &mut Roles, log: &[LogEntry], locks: &Locks) {
 }
 
 /// The commands that programs sent between printing their `--inside` line and their `--outside` line.
-fn sent_inside(log: &[LogEntry]) -> BTreeSet<CommandId> {
+fn sent_inside(log: &[LogEntry]) -> BTreeSet<CommandIndex> {
     let (mut inside, mut sent) = (BTreeSet::new(), BTreeSet::new());
     for entry in log {
         inside.extend(entry.entering_copy());

@@ -6,7 +6,7 @@ use crate::host::{
     Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramExit, ProgramId, Socket, StartedProgram, Traffic,
     short_sleep,
 };
-use crate::log::CommandId;
+use crate::log::CommandIndex;
 use crate::protocol::SqlSession;
 use crate::store::{RedisSession, ServerKind, StoreLink, read_available};
 use fencepost_model::{Instant, Span};
@@ -59,7 +59,7 @@ pub struct ProgramConnection {
     pub redis: RedisSession,
     pub sql: SqlSession,
     /// Commands without an answer, the oldest first.
-    pub unanswered: VecDeque<CommandId>,
+    pub unanswered: VecDeque<CommandIndex>,
     /// The time of the next retransmission, if data was lost.
     retransmit_at: Instant,
     sent: Vec<u8>,
@@ -163,7 +163,7 @@ impl ProgramConnection {
 
     /// Splits data from the server into replies, each with the command that it answers. That is `None`
     /// for a message that the server sends by itself.
-    pub fn match_replies(&mut self, kind: ServerKind, bytes: &[u8]) -> Vec<(Option<CommandId>, Vec<u8>)> {
+    pub fn match_replies(&mut self, kind: ServerKind, bytes: &[u8]) -> Vec<(Option<CommandIndex>, Vec<u8>)> {
         if kind != ServerKind::Redis {
             return vec![(std::mem::take(&mut self.unanswered).pop_back(), Vec::new())];
         }

@@ -14,7 +14,7 @@ use crate::story::{copy_name, story, time};
 use crate::tolerance::{FaultTolerance, HarmfulFault};
 use fencepost_model::{Span, UseCase};
 use fencepost_report::HistoryDiagram;
-use fencepost_report::program::{Found, Program};
+use fencepost_report::program::{TryFinding, TryReport};
 use std::collections::{BTreeMap, BTreeSet};
 use wording::{describe, describe_for, faults_by_kind, flags, kind_noun, timed_fault};
 
@@ -98,7 +98,7 @@ impl<'a> Results<'a> {
     }
 
     /// Adds a run. Returns its most severe finding if that means damage and is new.
-    pub fn add(&mut self, attempt: FaultRun) -> Option<Found> {
+    pub fn add(&mut self, attempt: FaultRun) -> Option<TryFinding> {
         match attempt.faults[..] {
             [] => {}
             [planned] => {
@@ -126,13 +126,16 @@ impl<'a> Results<'a> {
     }
 
     /// Builds the report entry for a run in which nothing went wrong.
-    pub fn to_report(&self, attempt: &FaultRun) -> Found {
+    pub fn to_report(&self, attempt: &FaultRun) -> TryFinding {
         let what = "nothing went wrong in this run".to_owned();
-        Found { what, ..self.found(&ProgramFinding::Overlap, attempt, std::slice::from_ref(&attempt.faults)) }
+        TryFinding {
+            what,
+            ..self.found(&ProgramFinding::Overlap, attempt, std::slice::from_ref(&attempt.faults))
+        }
     }
 
     /// The damage that the programs do without any fault; `None` if they do none.
-    fn without_any_fault(&self) -> Option<Found> {
+    fn without_any_fault(&self) -> Option<TryFinding> {
         let finding = self.baseline.judged.findings.first().filter(|finding| finding.is_harm())?;
         Some(self.found(finding, &self.baseline.clone().into(), &[Vec::new()]))
     }
@@ -141,8 +144,8 @@ impl<'a> Results<'a> {
         self.found.values().any(|(run, _)| run.judged.is_harmed())
     }
 
-    pub fn program(&self, tolerance: Option<FaultTolerance>, is_complete: bool) -> Program {
-        let mut findings: Vec<(&ProgramFinding, Found)> = Vec::new();
+    pub fn program(&self, tolerance: Option<FaultTolerance>, is_complete: bool) -> TryReport {
+        let mut findings: Vec<(&ProgramFinding, TryFinding)> = Vec::new();
         for (what, (attempt, faults)) in &self.found {
             let finding = attempt.judged.findings.iter().find(|finding| describe(finding) == *what);
             findings.extend(finding.map(|finding| (finding, self.found(finding, attempt, faults))));
@@ -165,7 +168,7 @@ impl<'a> Results<'a> {
             format!("Safe up to {safe} {place}; broken from {harmful} on.")
         });
         let without_fault = self.without_any_fault();
-        Program {
+        TryReport {
             command: self.command.clone(),
             setting: self.setting(),
             calm: self.without_faults(),
@@ -242,9 +245,9 @@ impl<'a> Results<'a> {
     }
 
     /// Describes a finding of a run. `faults` are all faults that led to it, this run's first.
-    fn found(&self, finding: &ProgramFinding, run: &FaultRun, faults: &[Vec<PlacedFault>]) -> Found {
+    fn found(&self, finding: &ProgramFinding, run: &FaultRun, faults: &[Vec<PlacedFault>]) -> TryFinding {
         let (FaultRun { outcome, judged, .. }, fault) = (run, flags(&faults[0]));
-        Found {
+        TryFinding {
             is_harm: finding.is_harm(),
             is_notable: matches!(finding, ProgramFinding::Blocked(_) | ProgramFinding::RemovedForeignLock),
             what: describe_for(self.use_case, finding),
@@ -310,7 +313,7 @@ fn picture(judged: &JudgedRun) -> String {
     let diagram = HistoryDiagram {
         title: "Who had the lock, and who thought so",
         subtitle: "",
-        cast: &history.cast,
+        roster: &history.roster,
         judgement: &judged.judgement,
         history: &history.events,
         positions: &[],

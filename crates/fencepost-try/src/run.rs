@@ -8,8 +8,8 @@ mod injection;
 mod network;
 
 use crate::fault::PlacedFault;
-use crate::host::{Host, ProgramCommand, ProgramExit, Trouble, Woken};
-use crate::log::{CommandId, LogEntry, LoggedValue, NextAction, Observation, StoreKey};
+use crate::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction, Woken};
+use crate::log::{CommandIndex, LogEntry, LoggedValue, NextAction, Observation, StoreKey};
 use crate::output_lines::LineMeaning;
 use crate::program_copy::{CopyConnection, MAX_OUTPUT_BYTES, ProgramConnection, ProgramCopy};
 use crate::setup::Setup;
@@ -48,7 +48,7 @@ pub struct RunOutcome {
     pub data: BTreeMap<StoreKey, LoggedValue>,
     /// Program behaviour that fencepost could not control, such as TLS, each with the index of the program
     /// instance.
-    pub troubles: Vec<(usize, Trouble)>,
+    pub troubles: Vec<(usize, UncontrolledAction)>,
     /// The last line that the user's check printed, if it failed; otherwise `None`.
     pub failed_check: Option<String>,
     /// The most connections that one copy of the program has opened.
@@ -58,7 +58,7 @@ pub struct RunOutcome {
 enum Message {
     Request {
         via: CopyConnection,
-        command: CommandId,
+        command: CommandIndex,
         bytes: Vec<u8>,
     },
     Hangup {
@@ -320,21 +320,21 @@ impl Run<'_> {
         }
     }
 
-    fn troubles(&self) -> Vec<(usize, Trouble)> {
+    fn troubles(&self) -> Vec<(usize, UncontrolledAction)> {
         let mut troubles = Vec::new();
         for (index, copy) in self.copies.iter().enumerate() {
             let is_encrypted = copy.connections.iter().any(ProgramConnection::is_encrypted);
-            troubles.extend(is_encrypted.then_some((index, Trouble::Tls)));
+            troubles.extend(is_encrypted.then_some((index, UncontrolledAction::Tls)));
             let is_truncated =
                 copy.output.is_truncated && (self.setup.lines.has_effect() || self.setup.lines.has_inside());
-            troubles.extend(is_truncated.then_some((index, Trouble::LostOutput)));
+            troubles.extend(is_truncated.then_some((index, UncontrolledAction::LostOutput)));
             troubles.extend(self.host.troubles(copy.program).into_iter().map(|trouble| (index, trouble)));
         }
         let missing = self
             .servers
             .iter()
             .flat_map(|server| server.process.missing_features())
-            .map(Trouble::UnknownCommand);
+            .map(UncontrolledAction::UnknownCommand);
         troubles.extend(missing.map(|trouble| (0, trouble)));
         troubles
     }

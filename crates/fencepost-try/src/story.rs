@@ -4,16 +4,16 @@ use crate::fault::InjectedFault;
 use crate::finding::{JudgedRun, ProgramFinding, violations};
 use crate::host::ProgramExit;
 use crate::locks::{Locks, commands, round_lease};
-use crate::log::{CommandId, LoggedKeyChange, NextAction, Observation, StoreKey};
+use crate::log::{CommandIndex, LoggedKeyChange, NextAction, Observation, StoreKey};
 use crate::output_lines::{LineMeaning, is_message};
 use crate::run::RunOutcome;
 use crate::store::ServerKind;
 use fencepost_model::{Evidence, Instant, Span, property_name};
-use fencepost_report::program::Moment;
+use fencepost_report::program::StoryStep;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Describes the events of a run that matter.
-pub fn story(outcome: &RunOutcome, locks: &Locks, judged: &JudgedRun) -> Vec<Moment> {
+pub fn story(outcome: &RunOutcome, locks: &Locks, judged: &JudgedRun) -> Vec<StoryStep> {
     let mut story = Story {
         locks,
         words: commands(&outcome.log),
@@ -35,8 +35,8 @@ pub fn story(outcome: &RunOutcome, locks: &Locks, judged: &JudgedRun) -> Vec<Mom
 
 struct Story<'a> {
     locks: &'a Locks,
-    words: BTreeMap<CommandId, &'a [Vec<u8>]>,
-    harmful: BTreeSet<CommandId>,
+    words: BTreeMap<CommandIndex, &'a [Vec<u8>]>,
+    harmful: BTreeSet<CommandIndex>,
     data: BTreeSet<&'a StoreKey>,
     late: BTreeSet<(Instant, &'a String)>,
     /// The names of the jobs that the programs have reported as done so far.
@@ -44,9 +44,9 @@ struct Story<'a> {
     /// For each program instance, the printed line that best explains its failure, unless the story already
     /// shows it.
     last_printed: BTreeMap<usize, &'a String>,
-    by_holder: &'a BTreeSet<(CommandId, StoreKey)>,
+    by_holder: &'a BTreeSet<(CommandIndex, StoreKey)>,
     now: Instant,
-    lines: Vec<Moment>,
+    lines: Vec<StoryStep>,
 }
 
 impl<'a> Story<'a> {
@@ -54,7 +54,7 @@ impl<'a> Story<'a> {
     fn add_line(&mut self, who: String, text: String, wrong: Option<&'static str>) {
         self.lines.pop_if(|last| last.who == who && last.text == text && last.wrong.is_none());
         let at = self.now.in_seconds().trim_end_matches('s').to_owned();
-        self.lines.push(Moment { at, who, text, wrong: wrong.map(str::to_owned) });
+        self.lines.push(StoryStep { at, who, text, wrong: wrong.map(str::to_owned) });
     }
 
     fn observe(&mut self, what: &'a Observation) {
@@ -124,7 +124,7 @@ impl<'a> Story<'a> {
         self.add_line(copy_name(copy), format!("prints: {}", shorten(line, 120)), wrong);
     }
 
-    fn lock_key_used(&mut self, copy: usize, command: CommandId, change: &LoggedKeyChange) {
+    fn lock_key_used(&mut self, copy: usize, command: CommandIndex, change: &LoggedKeyChange) {
         let (key, is_holder) = (change.key.text(), self.by_holder.contains(&(command, change.key.clone())));
         match &change.after {
             _ if !change.is_written => {}
@@ -171,7 +171,7 @@ pub fn copy_name(copy: usize) -> String {
 }
 
 /// The commands that overwrote another program copy's update.
-fn overwriting_commands(judged: &JudgedRun) -> BTreeSet<CommandId> {
+fn overwriting_commands(judged: &JudgedRun) -> BTreeSet<CommandIndex> {
     if !judged.findings.iter().any(|finding| matches!(finding, ProgramFinding::LostUpdate { .. })) {
         return BTreeSet::new();
     }
@@ -232,7 +232,7 @@ fn describe_clock_step(by: i64) -> String {
 }
 
 fn describe_moment(
-    words: &BTreeMap<CommandId, &[Vec<u8>]>,
+    words: &BTreeMap<CommandIndex, &[Vec<u8>]>,
     who: &str,
     copy: &str,
     next_action: &NextAction,

@@ -74,9 +74,9 @@ pub use fencepost_catalogue::{
 };
 pub use fencepost_explore::store;
 pub use fencepost_explore::{
-    Catalogue, ComparedLocks, Exit, LockComparison, LockDifference, Opinion, Refused, ReplayError, Replayed,
-    Row, RunEvent, RunRequest, ScenarioIndex, Seeds, Selection, Shrunk, StandingKind, StopFlag, Summary,
-    SweepOptions, ViolationSignature, replay, shrink, shrink_found, sweep, sweep_and_store,
+    Catalogue, ComparedLocks, Exit, LockComparison, LockDifference, PropertyResult, Refused, ReplayError,
+    Replayed, Row, RunEvent, RunRequest, ScenarioIndex, Seeds, Selection, Shrunk, StandingKind, StopFlag,
+    Summary, SweepOptions, ViolationSignature, replay, shrink, shrink_found, sweep, sweep_and_store,
 };
 pub use fencepost_explore::{advise, detection, exact_interval, margin, necessary, remedies, search};
 pub use {

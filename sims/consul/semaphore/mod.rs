@@ -34,7 +34,7 @@ pub(crate) fn system() -> SystemParts {
     SystemParts {
         descriptor,
         lock: lock::Semaphore::boxed,
-        projection: |_, cast| Box::new(projection::ListedSessions::new(cast)),
+        projection: |_, roster| Box::new(projection::ListedSessions::new(roster)),
         ..super::shipped()
     }
 }

@@ -4,7 +4,7 @@
 use super::HOLDERS;
 use crate::stores::log::FirstReports;
 use crate::stores::{gone, granted, removed};
-use fencepost_model::{Cast, EndReason, LockEntry, LockId, Mode, OpTag, RowChange, StoreEvent};
+use fencepost_model::{EndReason, LockEntry, LockId, Mode, OpTag, Roster, RowChange, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 
 pub(super) struct ListedSessions {
@@ -15,8 +15,12 @@ pub(super) struct ListedSessions {
 }
 
 impl ListedSessions {
-    pub fn new(cast: &Cast) -> ListedSessions {
-        ListedSessions { locks: cast.locks.clone(), reports: FirstReports::new(cast), contenders: Vec::new() }
+    pub fn new(roster: &Roster) -> ListedSessions {
+        ListedSessions {
+            locks: roster.locks.clone(),
+            reports: FirstReports::new(roster),
+            contenders: Vec::new(),
+        }
     }
 
     fn follow(&mut self, event: &StoreEvent, changes: &mut Vec<TenureChange>) -> Option<()> {

@@ -124,9 +124,9 @@ fn recipe(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) ->
             Box::new(KvServer::new(settings.persistence, settings.eviction))
         },
         lock,
-        projection: |plan, cast| {
+        projection: |plan, roster| {
             let replicated = has_replicas(&plan.variant.settings).then(|| FailoverProjection::new(plan));
-            Box::new(projection::HolderKeys::new(cast, replicated))
+            Box::new(projection::HolderKeys::new(roster, replicated))
         },
         properties: Vec::new,
         is_self_contained: false,

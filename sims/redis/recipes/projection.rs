@@ -3,7 +3,7 @@
 use super::lock::{PERMIT, READ, WAITS};
 use crate::redis_failover::FailoverProjection;
 use crate::stores::{granted, removed};
-use fencepost_model::{Cast, LockEntry, LockId, Mode, OpTag, RowChange, StoreEvent};
+use fencepost_model::{LockEntry, LockId, Mode, OpTag, Roster, RowChange, StoreEvent};
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,8 +18,8 @@ pub(super) struct HolderKeys {
 }
 
 impl HolderKeys {
-    pub fn new(cast: &Cast, replicated: Option<FailoverProjection>) -> HolderKeys {
-        HolderKeys { locks: cast.locks.clone(), creators: BTreeMap::new(), replicated }
+    pub fn new(roster: &Roster, replicated: Option<FailoverProjection>) -> HolderKeys {
+        HolderKeys { locks: roster.locks.clone(), creators: BTreeMap::new(), replicated }
     }
 
     fn change(&mut self, event: &StoreEvent) -> Option<TenureChange> {

@@ -47,8 +47,8 @@ impl Consensus {
 
     /// Calls the Raft node, and then restores the deterministic election time-out, which the call may have
     /// randomised.
-    fn with_node<T>(&mut self, act: impl FnOnce(&mut RawNode<LogStorage>) -> T) -> T {
-        let result = act(&mut self.node);
+    fn with_node<T>(&mut self, operation: impl FnOnce(&mut RawNode<LogStorage>) -> T) -> T {
+        let result = operation(&mut self.node);
         self.set_election_timeout();
         result
     }

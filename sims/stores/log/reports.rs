@@ -5,7 +5,7 @@
 //! checked.
 
 use crate::stores::ReportedRow;
-use fencepost_model::{Cast, LogChange, StoreEvent};
+use fencepost_model::{LogChange, Roster, StoreEvent};
 use std::collections::BTreeSet;
 
 /// Filters store events, keeping only the changes from the first member that applies each log entry.
@@ -19,11 +19,11 @@ pub(crate) struct FirstReports {
 }
 
 impl FirstReports {
-    pub fn new(cast: &Cast) -> FirstReports {
+    pub fn new(roster: &Roster) -> FirstReports {
         FirstReports {
             entries: Vec::new(),
             others: BTreeSet::new(),
-            first: vec![false; cast.processes.len()],
+            first: vec![false; roster.processes.len()],
         }
     }
 
@@ -59,7 +59,7 @@ mod tests {
     /// If members apply different entries at the same index, each entry is reported exactly once.
     #[test]
     fn an_entry_counts_once_though_another_one_came_between() {
-        let mut reports = FirstReports::new(&Cast::default());
+        let mut reports = FirstReports::new(&Roster::default());
         let [a, b] = [7, 8];
         let counted =
             [(3, a), (3, b), (3, a), (3, b), (4, a)].map(|(index, digest)| reports.is_first(index, digest));

@@ -42,8 +42,8 @@ pub(crate) fn semaphore() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        projection: |plan, cast| {
-            Box::new(ContenderQueue::new(cast, Admission::Permits(permits(&plan.variant.settings))))
+        projection: |plan, roster| {
+            Box::new(ContenderQueue::new(roster, Admission::Permits(permits(&plan.variant.settings))))
         },
         ..SystemParts::on_a_log(descriptor, server, |client| {
             SharedLock::boxed(Some(permits(&client.plan.variant.settings)), client)
@@ -64,8 +64,8 @@ pub(crate) fn read_write() -> SystemParts {
         ..DESCRIPTOR
     };
     SystemParts {
-        projection: |_, cast| {
-            Box::new(ContenderQueue::new(cast, Admission::ReadWrite(node_name::mode_and_downgrade)))
+        projection: |_, roster| {
+            Box::new(ContenderQueue::new(roster, Admission::ReadWrite(node_name::mode_and_downgrade)))
         },
         ..SystemParts::on_a_log(descriptor, server, |client| SharedLock::boxed(None, client))
     }

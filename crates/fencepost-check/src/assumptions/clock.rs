@@ -54,7 +54,7 @@ fn largest_wall_difference(scope: &Scope<'_>, first: MachineId, second: MachineI
 /// Measures how far apart the clients' wall clocks were, and blames the machine with the largest error.
 pub(super) fn spread_of_clients(scope: &Scope<'_>) -> Measure {
     let (mut least, mut most, mut worst) = (i64::MAX, i64::MIN, (0, ExcessCause::Nobody));
-    for process in &scope.state.cast().processes {
+    for process in &scope.state.roster().processes {
         let is_client = matches!(process.role, ProcessRole::Client | ProcessRole::Probe);
         let Some(clocks) = scope.state.machine(process.machine).filter(|_| is_client) else { continue };
         let changes = clocks.steps(scope.from, scope.to).chain(clocks.rate_changes(scope.from, scope.to));

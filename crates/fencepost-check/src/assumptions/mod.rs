@@ -280,23 +280,23 @@ fn exceeds(measured: Quantity, limit: Quantity) -> bool {
 
 impl ExcessCause {
     fn name(self, state: &LockState) -> String {
-        let cast = state.cast();
+        let roster = state.roster();
         let resource = || {
-            let entry = cast.processes.iter().find(|entry| entry.role == ProcessRole::Resource);
+            let entry = roster.processes.iter().find(|entry| entry.role == ProcessRole::Resource);
             entry.map_or("the resource", |entry| &entry.name)
         };
         match self {
             ExcessCause::Nobody => "nobody".to_owned(),
             ExcessCause::Resource => resource().to_owned(),
-            ExcessCause::Owner(owner) => cast.owner(owner).to_owned(),
-            ExcessCause::Process(process) => cast.process(process).to_owned(),
-            ExcessCause::Machine(machine) => cast.machine(machine).to_owned(),
+            ExcessCause::Owner(owner) => roster.owner(owner).to_owned(),
+            ExcessCause::Process(process) => roster.process(process).to_owned(),
+            ExcessCause::Machine(machine) => roster.machine(machine).to_owned(),
             ExcessCause::Machines(first, second) => {
-                format!("{} and {}", cast.machine(first), cast.machine(second))
+                format!("{} and {}", roster.machine(first), roster.machine(second))
             }
             ExcessCause::Message(owner, node) => {
-                let target = node.map_or_else(resource, |node| cast.process(node));
-                format!("{} to {target}", cast.owner(owner))
+                let target = node.map_or_else(resource, |node| roster.process(node));
+                format!("{} to {target}", roster.owner(owner))
             }
         }
     }

@@ -1,10 +1,10 @@
 //! Writes a history as Jepsen stores it.
 
 use super::{ACQUIRE, CallNames, GRANTED, Line, LineContent, name};
-use fencepost_model::Cast;
+use fencepost_model::Roster;
 use std::collections::BTreeMap;
 
-pub(super) fn write(cast: &Cast, lines: &[Line]) -> String {
+pub(super) fn write(roster: &Roster, lines: &[Line]) -> String {
     let (mut text, mut processes, mut numbers) = (String::new(), BTreeMap::new(), 0_u64..);
     for (index, line) in lines.iter().enumerate() {
         let mut of_owner = |kind, call: CallNames| {
@@ -26,7 +26,7 @@ pub(super) fn write(cast: &Cast, lines: &[Line]) -> String {
         if matches!(line.what, LineContent::Unknown(_)) {
             processes.remove(&line.who);
         }
-        let (time, value) = (line.at.0, value(cast, line));
+        let (time, value) = (line.at.0, value(roster, line));
         text += &format!(
             "{{:index {index}, :time {time}, :process {process}, :type :{kind}, :f :{call}, :value {value}}}\n"
         );
@@ -34,16 +34,16 @@ pub(super) fn write(cast: &Cast, lines: &[Line]) -> String {
     text
 }
 
-fn value(cast: &Cast, line: &Line) -> String {
-    let mut value = format!("{{:client {:?}", name(cast, line.who));
+fn value(roster: &Roster, line: &Line) -> String {
+    let mut value = format!("{{:client {:?}", name(roster, line.who));
     let fence = line.token.map(|token| format!(", :fence {token}"));
     let tenure = line.tenure.map(|tenure| format!(", :tenure {tenure}"));
     let mode = (line.shared && line.what == GRANTED).then(|| ", :mode :shared".to_owned());
     let refused = line.is_refused.then(|| ", :accepted false".to_owned());
     value.extend([fence, tenure, mode, refused].into_iter().flatten());
     value.push('}');
-    match cast.locks.len() {
+    match roster.locks.len() {
         0 | 1 => value,
-        _ => format!("[{:?} {value}]", cast.lock(line.lock)),
+        _ => format!("[{:?} {value}]", roster.lock(line.lock)),
     }
 }

@@ -1,17 +1,17 @@
 //! Writes a history in our own JSON Lines.
 
 use super::{ACQUIRE, GRANTED, Line, LineContent, name};
-use fencepost_model::Cast;
+use fencepost_model::Roster;
 use serde_json::json;
 
 /// The header declares a single clock, because the simulator records all events in their true order.
 const HEADER: &str = r#"{"history": "fencepost", "version": 1, "clocks": "one"}"#;
 
-pub(super) fn write(cast: &Cast, lines: &[Line]) -> String {
-    format!("{HEADER}\n") + &String::from_iter(lines.iter().map(|line| record(cast, line)))
+pub(super) fn write(roster: &Roster, lines: &[Line]) -> String {
+    format!("{HEADER}\n") + &String::from_iter(lines.iter().map(|line| record(roster, line)))
 }
 
-fn record(cast: &Cast, line: &Line) -> String {
+fn record(roster: &Roster, line: &Line) -> String {
     let op = match line.what {
         LineContent::Asks(call) => call.begun,
         LineContent::Done(call) => call.done,
@@ -19,8 +19,8 @@ fn record(cast: &Cast, line: &Line) -> String {
         LineContent::Unknown(_) => "unknown",
         LineContent::Observed(_, name) => name,
     };
-    let who = name(cast, line.who);
-    let (who, lock) = (json!(who), json!(cast.lock(line.lock)));
+    let who = name(roster, line.who);
+    let (who, lock) = (json!(who), json!(roster.lock(line.lock)));
     let mut text = format!("{{\"t\": {}, \"who\": {who}, \"lock\": {lock}, \"op\": \"{op}\"", line.at.0);
     let token = line.token.map(|token| format!(", \"token\": {token}"));
     let tenure = line.tenure.map(|tenure| format!(", \"tenure\": {tenure}"));

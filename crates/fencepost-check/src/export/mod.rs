@@ -16,20 +16,20 @@ mod lines;
 use crate::state::Boundary;
 use crate::{LockState, Rules};
 use fencepost_model::{
-    Access, BeliefEnd, Call, Cast, ClientEvent, EndReason, Event, EventKind, Instant, LockId, Mode, OpTag,
-    Outcome, OwnerId, ResourceEvent, TenureEvent, TenureId,
+    Access, BeliefEnd, Call, ClientEvent, EndReason, Event, EventKind, Instant, LockId, Mode, OpTag, Outcome,
+    OwnerId, ResourceEvent, Roster, TenureEvent, TenureId,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Writes the events of a run as Jepsen's EDN, with one map in each line.
-pub fn edn(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> String {
-    edn::write(cast, &lines_of(cast, rules, events))
+pub fn edn(roster: &Arc<Roster>, rules: &Arc<Rules>, events: &[Event]) -> String {
+    edn::write(roster, &lines_of(roster, rules, events))
 }
 
 /// Writes the events of a run as our own JSON Lines.
-pub fn lines(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> String {
-    lines::write(cast, &lines_of(cast, rules, events))
+pub fn lines(roster: &Arc<Roster>, rules: &Arc<Rules>, events: &[Event]) -> String {
+    lines::write(roster, &lines_of(roster, rules, events))
 }
 
 type OwnerIncarnation = (OwnerId, u16);
@@ -75,10 +75,10 @@ fn who(tag: OpTag) -> OwnerIncarnation {
     (tag.owner, tag.incarnation)
 }
 
-fn lines_of(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> Vec<Line> {
+fn lines_of(roster: &Arc<Roster>, rules: &Arc<Rules>, events: &[Event]) -> Vec<Line> {
     let mut lines = Vec::new();
-    let known = TenureFacts::of(cast, rules, events);
-    let mut state = LockState::new(cast.clone(), rules.clone());
+    let known = TenureFacts::of(roster, rules, events);
+    let mut state = LockState::new(roster.clone(), rules.clone());
     let mut open: BTreeMap<OwnerIncarnation, (OpTag, CallNames, LockId)> = BTreeMap::new();
     for event in events {
         state.take(event);
@@ -156,8 +156,8 @@ struct TenureFacts {
 }
 
 impl TenureFacts {
-    fn of(cast: &Arc<Cast>, rules: &Arc<Rules>, events: &[Event]) -> TenureFacts {
-        let mut state = LockState::new(cast.clone(), rules.clone());
+    fn of(roster: &Arc<Roster>, rules: &Arc<Rules>, events: &[Event]) -> TenureFacts {
+        let mut state = LockState::new(roster.clone(), rules.clone());
         let (mut of, mut tokens, mut issued_tokens) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
         let mut never_received = BTreeSet::new();
         for event in events {
@@ -229,7 +229,7 @@ impl TenureFacts {
 }
 
 /// The name of an owner. After its first restart, `c1.1` is called `c1.1~2`.
-fn name(cast: &Cast, (owner, restarts): OwnerIncarnation) -> String {
+fn name(roster: &Roster, (owner, restarts): OwnerIncarnation) -> String {
     let again = if restarts > 0 { format!("~{}", restarts + 1) } else { String::new() };
-    format!("{}{again}", cast.owner(owner))
+    format!("{}{again}", roster.owner(owner))
 }

@@ -45,7 +45,7 @@ pub struct GrantTaken {
     /// When the owner got the reply.
     pub at_us: u64,
     pub took_us: u64,
-    /// The owner's index in `Cast::owners`.
+    /// The owner's index in `Roster::owners`.
     pub owner: u32,
     /// Whether a fault was in force at any time during the call.
     pub under_fault: bool,
@@ -57,7 +57,7 @@ pub struct GrantTaken {
 pub struct Recovery {
     pub at_us: u64,
     pub death: Death,
-    pub of: Bereft,
+    pub of: Victim,
     /// The time from the crash until an affected lock was next acquired; `None` if measuring stopped first.
     pub took_us: Option<u64>,
 }
@@ -75,7 +75,7 @@ pub enum Death {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Bereft {
+pub enum Victim {
     /// A client with an owner that thought it held the lock.
     Holder,
     Server,

@@ -9,8 +9,8 @@ use super::{GrantTaken, Measures};
 use crate::LockState;
 use crate::property::ExclusiveEffect;
 use fencepost_model::{
-    Call, Cast, ClientEvent, Event, EventKind, Instant, LockId, OpTag, Outcome, ProcessRole, Refusal,
-    ResourceEvent,
+    Call, ClientEvent, Event, EventKind, Instant, LockId, OpTag, Outcome, ProcessRole, Refusal,
+    ResourceEvent, Roster,
 };
 
 #[derive(Debug)]
@@ -30,14 +30,14 @@ pub struct Meter {
 }
 
 impl Meter {
-    pub fn new(cast: &Cast) -> Meter {
-        let locks = cast.locks.len();
-        let probes = |process: &usize| matches!(cast.processes.get(*process), Some(it) if it.role == ProcessRole::Probe);
-        let owners = cast.owners.iter().filter(|owner| !probes(&owner.process.index())).count();
+    pub fn new(roster: &Roster) -> Meter {
+        let locks = roster.locks.len();
+        let probes = |process: &usize| matches!(roster.processes.get(*process), Some(it) if it.role == ProcessRole::Probe);
+        let owners = roster.owners.iter().filter(|owner| !probes(&owner.process.index())).count();
         Meter {
             measures: Measures { owners: owners as u32, ..Measures::default() },
             released: vec![None; locks],
-            repeating_since: vec![None; cast.owners.len()],
+            repeating_since: vec![None; roster.owners.len()],
             durations: StateDurations::new(locks),
             grants: Overlaps::new(locks),
             beliefs: Overlaps::new(locks),

@@ -19,5 +19,5 @@ mod windows;
 pub use contention::ContentionMetrics;
 pub use fairness::fairness_ppm;
 pub use histogram::Histogram;
-pub use measures::{Bereft, Death, GrantTaken, Measures, Recovery, TimeShares, Window};
+pub use measures::{Death, GrantTaken, Measures, Recovery, TimeShares, Victim, Window};
 pub(crate) use meter::Meter;

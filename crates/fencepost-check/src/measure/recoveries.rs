@@ -1,6 +1,6 @@
 //! Measures the time from a crash until somebody has the lock again.
 
-use super::{Bereft, Death, Recovery};
+use super::{Death, Recovery, Victim};
 use crate::LockState;
 use fencepost_model::{
     Event, EventKind, Instant, LockId, MachineId, OwnerId, ProcessId, ProcessRole, TenureId, WorldEvent,
@@ -40,13 +40,13 @@ impl RecoveryTracker {
     }
 
     fn died(&mut self, process: ProcessId, at: Instant, state: &LockState) {
-        let Some(entry) = state.cast().processes.get(process.index()) else { return };
+        let Some(entry) = state.roster().processes.get(process.index()) else { return };
         let lost_power = self.lost_power.take() == Some(entry.machine);
         let (of, locks) = match entry.role {
-            ProcessRole::Server => (Bereft::Server, None),
+            ProcessRole::Server => (Victim::Server, None),
             ProcessRole::Client => match locks_held_by(process, state) {
                 locks if locks.is_empty() => return,
-                locks => (Bereft::Holder, Some(locks)),
+                locks => (Victim::Holder, Some(locks)),
             },
             ProcessRole::Resource | ProcessRole::Probe => return,
         };

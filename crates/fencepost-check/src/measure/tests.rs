@@ -1,6 +1,6 @@
 //! Tests the measures of hand-written histories.
 
-use super::{Bereft, Death, GrantTaken, Measures, TimeShares};
+use super::{Death, GrantTaken, Measures, TimeShares, Victim};
 use crate::history_builder::HistoryBuilder;
 use fencepost_model::{BeliefEnd, Call, EndReason, FaultId, MachineId, Outcome, Refusal, WorldEvent};
 
@@ -77,7 +77,7 @@ fn recovery_from_a_dead_holder_is_measured() {
     let history = history.at("8s").granted("b1").believes("b1").acquired("b1");
     let measured = history.at("9s").calm_tail().measured();
     let [recovery] = measured.recoveries[..] else { panic!("{measured:?}") };
-    assert_eq!((recovery.death, recovery.of), (Death::Kill, Bereft::Holder));
+    assert_eq!((recovery.death, recovery.of), (Death::Kill, Victim::Holder));
     assert_eq!((recovery.at_us, recovery.took_us), (3_000_000, Some(5_000_000)));
     let [window] = &measured.windows[..] else { panic!("{measured:?}") };
     assert_eq!((window.word.as_str(), window.target.as_str()), ("kill", "a"));
@@ -93,7 +93,7 @@ fn recovery_from_a_power_cut_lasts_until_the_next_grant() {
     let history = history.at("9s").started("n1", 1);
     let measured = |history: HistoryBuilder| history.at("12s").calm_tail().at("13s").granted("c2").measured();
     let never = measured(history.clone());
-    assert_eq!((never.recoveries[0].death, never.recoveries[0].of), (Death::PowerCut, Bereft::Server));
+    assert_eq!((never.recoveries[0].death, never.recoveries[0].of), (Death::PowerCut, Victim::Server));
     assert_eq!(never.recoveries[0].took_us, None, "a grant in the calm tail is not measured");
     assert_eq!((never.windows[0].from_us, never.windows[0].until_us), (6_000_000, 9_000_000));
     let again = measured(history.at("10s").granted("c1"));

@@ -105,9 +105,9 @@ impl FaultWindows {
 
 /// The process with this name, or the process of the owner with this name.
 fn process_named(name: &str, state: &LockState) -> Option<(ProcessId, ProcessRole)> {
-    let cast = state.cast();
-    let by_name = cast.processes.iter().position(|process| *process.name == *name);
-    let by_owner = || cast.owners.iter().find(|owner| *owner.name == *name).map(|owner| owner.process);
+    let roster = state.roster();
+    let by_name = roster.processes.iter().position(|process| *process.name == *name);
+    let by_owner = || roster.owners.iter().find(|owner| *owner.name == *name).map(|owner| owner.process);
     let id = by_name.map(|index| ProcessId(index as u32)).or_else(by_owner)?;
-    Some((id, cast.processes[id.index()].role))
+    Some((id, roster.processes[id.index()].role))
 }

@@ -8,7 +8,7 @@ use super::{EventSource, Property};
 use crate::state::ChangedLocks;
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{
-    Bounds, Cast, Event, EventKind, Evidence, Instant, LockId, OwnerId, Span, property_name,
+    Bounds, Event, EventKind, Evidence, Instant, LockId, OwnerId, Roster, Span, property_name,
 };
 
 /// Checks that clients do not wait too long for a lock that nobody holds.
@@ -40,11 +40,11 @@ impl Property for Available {
         property_name::AVAILABLE
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         rules.features.service_level.is_some() && rules.healthy_bounds().is_some()
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure | EventSource::World)
     }
 

@@ -4,7 +4,7 @@
 
 use super::{EventSource, Property, RunEnd};
 use crate::{Findings, LockState};
-use fencepost_model::{Cast, Event, Evidence, Instant, LeaseFlaw, TenureId, property_name};
+use fencepost_model::{Event, Evidence, Instant, LeaseFlaw, Roster, TenureId, property_name};
 
 /// Checks that a hung worker's lock is freed within the maximum hold time plus the time allowed for a dead
 /// holder.
@@ -25,7 +25,7 @@ impl Property for BoundedHold {
         self.applied
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Tenure | EventSource::World)
     }
 

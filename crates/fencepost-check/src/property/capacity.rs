@@ -5,7 +5,7 @@
 
 use super::{EventSource, ExclusiveBelief, Property};
 use crate::{Findings, LockState, Rules};
-use fencepost_model::{Cast, Event, property_name};
+use fencepost_model::{Event, Roster, property_name};
 
 /// Checks that no more owners think they hold a permit than the semaphore has permits.
 #[derive(Clone, Copy, Debug, Default)]
@@ -16,11 +16,11 @@ impl Property for Capacity {
         property_name::CAPACITY
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         rules.features.permits.is_some()
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Owner
     }
 

@@ -6,7 +6,7 @@
 use super::{EventSource, Property, RunEnd};
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{
-    Access, Call, Cast, ClientEvent, EndOfRun, Event, EventKind, Evidence, Instant, OpTag, ResourceEvent,
+    Access, Call, ClientEvent, EndOfRun, Event, EventKind, Evidence, Instant, OpTag, ResourceEvent, Roster,
     TenureId, UnclearReason, UseCase, property_name,
 };
 
@@ -35,16 +35,16 @@ impl Property for Complete {
         property_name::COMPLETE
     }
 
-    fn offered(&self, _: &Rules, cast: &Cast) -> bool {
-        matches!(cast.use_case, Some(UseCase::Transfer | UseCase::Scheduler))
+    fn offered(&self, _: &Rules, roster: &Roster) -> bool {
+        matches!(roster.use_case, Some(UseCase::Transfer | UseCase::Scheduler))
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Resource)
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, _: &mut Findings) {
-        if state.cast().use_case == Some(UseCase::Transfer) {
+        if state.roster().use_case == Some(UseCase::Transfer) {
             self.follow_transfers(event);
         } else {
             self.jobs.extend(event.accepted().and_then(|(.., access)| access.completed_from()));
@@ -65,7 +65,7 @@ impl Property for Complete {
                 None => findings.unclear(UnclearReason::TailCutShort),
             }
         }
-        if state.cast().use_case == Some(UseCase::Scheduler) {
+        if state.roster().use_case == Some(UseCase::Scheduler) {
             let period = state.rules().period.0;
             // Do not require the last scheduled job. On a slow clock it may only become due after owners have
             // stopped starting new work.

@@ -16,7 +16,7 @@ use super::{EventSource, Property, RunEnd};
 use crate::state::Boundary;
 use crate::{Findings, LockState};
 use fencepost_model::{
-    Call, Cast, ClientEvent, Event, EventKind, Evidence, Instant, LockId, OpTag, OwnerId, Span, TenureId,
+    Call, ClientEvent, Event, EventKind, Evidence, Instant, LockId, OpTag, OwnerId, Roster, Span, TenureId,
     UseCase, property_name,
 };
 
@@ -50,8 +50,8 @@ impl Property for DeadlockFree {
 
     /// With two or more locks, subscribes to all events, because any of them may be the first after a cycle's
     /// time limit.
-    fn subscribes_to(&self, _: EventSource, cast: &Cast) -> bool {
-        cast.locks.len() >= 2 || cast.use_case.is_some_and(UseCase::asks_again)
+    fn subscribes_to(&self, _: EventSource, roster: &Roster) -> bool {
+        roster.locks.len() >= 2 || roster.use_case.is_some_and(UseCase::asks_again)
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
@@ -174,7 +174,7 @@ impl WaitCycle {
         let owners = self.links.iter().map(|acquire| acquire.tag.owner).collect();
         let held = self.links.iter().flat_map(|acquire| state.granted(acquire.lock)).copied();
         let tenures: Vec<TenureId> = held.collect();
-        findings.violated(state, Evidence::Circle { owners, since: self.since, bound }, &tenures);
+        findings.violated(state, Evidence::Cycle { owners, since: self.since, bound }, &tenures);
     }
 }
 
@@ -204,7 +204,7 @@ mod tests {
 
     fn cycle(judged: &JudgedHistory) -> (Vec<u32>, u64) {
         match &judged.violation(DEADLOCK_FREE).evidence {
-            Evidence::Circle { owners, since, .. } => (owners.iter().map(|owner| owner.0).collect(), since.0),
+            Evidence::Cycle { owners, since, .. } => (owners.iter().map(|owner| owner.0).collect(), since.0),
             other => panic!("{other:?}"),
         }
     }

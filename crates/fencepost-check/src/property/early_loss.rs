@@ -5,7 +5,7 @@ use super::{EventSource, Property};
 use crate::state::Boundary;
 use crate::{Findings, LockState, Rules, Tenure};
 use fencepost_model::{
-    AfterOutage, BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Evidence, Instant, LeaseFlaw,
+    AfterOutage, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Evidence, Instant, LeaseFlaw, Roster,
     ServiceLevel, Span, TenureEvent, TenureId, property_name,
 };
 
@@ -27,11 +27,11 @@ impl Property for UsableLease {
         property_name::USABLE_LEASE
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         rules.features.service_level.is_some_and(|level| level.has_lease())
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Owner | EventSource::Tenure)
     }
 
@@ -64,7 +64,7 @@ impl Property for KeepsRenewing {
         property_name::KEEPS_RENEWING
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         let fits = |level: ServiceLevel| level.renewal.unwrap_or_default() + rules.call_time < level.lease;
         rules.features.service_level.filter(ServiceLevel::has_lease).is_some_and(fits)
     }
@@ -73,7 +73,7 @@ impl Property for KeepsRenewing {
         self.applied
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure)
     }
 

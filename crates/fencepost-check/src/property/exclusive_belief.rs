@@ -5,7 +5,7 @@
 
 use super::{EventSource, Property, overlap};
 use crate::{Findings, LockState, Rules};
-use fencepost_model::{Cast, Event, TenureId, property_name};
+use fencepost_model::{Event, Roster, TenureId, property_name};
 
 /// Checks that no two owners think at the same time that they hold a lock in conflicting modes.
 #[derive(Clone, Copy, Debug, Default)]
@@ -17,11 +17,11 @@ impl Property for ExclusiveBelief {
     }
 
     /// Does not apply to optimistic locks, or to semaphores, which the `capacity` property covers.
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         rules.features.permits.is_none() && !rules.features.optimistic
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Owner
     }
 

@@ -12,7 +12,7 @@
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules, Tenure};
 use fencepost_model::{
-    Access, Cast, Event, EventKind, Evidence, Instant, LockId, Mode, OpTag, ResourceEvent, Site, Slot,
+    Access, Event, EventKind, Evidence, Instant, LockId, Mode, OpTag, ResourceEvent, Roster, Site, Slot,
     TenureId, property_name,
 };
 
@@ -44,11 +44,11 @@ impl Property for ExclusiveEffect {
         property_name::EXCLUSIVE_EFFECT
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         !rules.features.optimistic
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Resource
     }
 

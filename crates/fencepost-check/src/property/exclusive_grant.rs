@@ -6,7 +6,7 @@
 
 use super::{EventSource, Property, overlap};
 use crate::{Findings, LockState, Rules};
-use fencepost_model::{Cast, Event, TenureId, property_name};
+use fencepost_model::{Event, Roster, TenureId, property_name};
 
 /// Checks that no two conflicting grants are valid at the same time.
 #[derive(Clone, Copy, Debug, Default)]
@@ -17,11 +17,11 @@ impl Property for ExclusiveGrant {
         property_name::EXCLUSIVE_GRANT
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         !rules.features.optimistic
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Tenure
     }
 

@@ -12,7 +12,7 @@
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{
-    Cast, Event, EventKind, Evidence, Instant, LockId, Mode, OpTag, TenureEvent, property_name,
+    Event, EventKind, Evidence, Instant, LockId, Mode, OpTag, Roster, TenureEvent, property_name,
 };
 
 /// Checks that no waiting owner is overtaken by one that came later.
@@ -27,11 +27,11 @@ impl Property for Fair {
         property_name::FAIR
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         rules.features.fair || rules.features.waiting_writers
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Tenure
     }
 

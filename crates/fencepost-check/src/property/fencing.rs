@@ -8,7 +8,7 @@
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules, Tenure};
 use fencepost_model::{
-    Cast, ClientEvent, EndReason, Event, EventKind, Evidence, LockId, Outcome, Slot, TenureEvent, TenureId,
+    ClientEvent, EndReason, Event, EventKind, Evidence, LockId, Outcome, Roster, Slot, TenureEvent, TenureId,
     Token, property_name,
 };
 
@@ -40,11 +40,11 @@ impl Property for Fencing {
         property_name::FENCING
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         rules.features.tokens
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure)
     }
 

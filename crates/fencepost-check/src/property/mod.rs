@@ -68,7 +68,7 @@ pub use truthful::Truthful;
 pub use well_behaved::WellBehaved;
 
 use crate::{Findings, LockState, Rules};
-use fencepost_model::{Cast, ClientEvent, EndOfRun, Event, EventKind, Instant};
+use fencepost_model::{ClientEvent, EndOfRun, Event, EventKind, Instant, Roster};
 
 /// A rule that no run may break.
 ///
@@ -78,7 +78,7 @@ use fencepost_model::{Cast, ClientEvent, EndOfRun, Event, EventKind, Instant};
 ///
 /// ```
 /// use fencepost_check::{Findings, Judge, LockState, Properties, Property, Rules};
-/// use fencepost_model::{Cast, EndOfRun, Event, Instant, Verdict};
+/// use fencepost_model::{Roster, EndOfRun, Event, Instant, Verdict};
 ///
 /// struct NothingHappens;
 ///
@@ -92,7 +92,7 @@ use fencepost_model::{Cast, ClientEvent, EndOfRun, Event, EventKind, Instant};
 /// }
 ///
 /// let properties = Properties::built_in_and(vec![Box::new(NothingHappens)]);
-/// let judge = Judge::with(Cast::default().into(), Rules::default(), properties);
+/// let judge = Judge::with(Roster::default().into(), Rules::default(), properties);
 /// let judgement = judge.finish(EndOfRun::Complete, Instant::START);
 /// assert_eq!(judgement.of("nothing-happens"), Some(&Verdict::Holds));
 /// ```
@@ -101,7 +101,7 @@ pub trait Property {
     fn name(&self) -> &'static str;
 
     /// Whether the property applies to this system. If not, its verdict is *not offered*.
-    fn offered(&self, _rules: &Rules, _cast: &Cast) -> bool {
+    fn offered(&self, _rules: &Rules, _roster: &Roster) -> bool {
         true
     }
 
@@ -112,7 +112,7 @@ pub trait Property {
     }
 
     /// Whether the property needs events of this source. Most events matter to few properties.
-    fn subscribes_to(&self, _source: EventSource, _cast: &Cast) -> bool {
+    fn subscribes_to(&self, _source: EventSource, _roster: &Roster) -> bool {
         true
     }
 

@@ -9,7 +9,7 @@
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState};
-use fencepost_model::{Cast, Event, Evidence, LockId, OpTag, Site, TenureId, property_name};
+use fencepost_model::{Event, Evidence, LockId, OpTag, Roster, Site, TenureId, property_name};
 use std::collections::BTreeMap;
 
 /// Checks that no two accepted writes start from the same version.
@@ -30,7 +30,7 @@ impl Property for NoLostUpdate {
         property_name::NO_LOST_UPDATE
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Resource
     }
 

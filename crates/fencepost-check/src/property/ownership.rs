@@ -7,7 +7,7 @@
 use super::{EventSource, Property};
 use crate::{Findings, LockState};
 use fencepost_model::{
-    Cast, EndReason, Event, EventKind, Evidence, NodeId, TenureEvent, TenureId, property_name,
+    EndReason, Event, EventKind, Evidence, NodeId, Roster, TenureEvent, TenureId, property_name,
 };
 
 /// Checks that nobody releases or extends a lock that somebody else holds.
@@ -19,7 +19,7 @@ impl Property for Ownership {
         property_name::OWNERSHIP
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Tenure
     }
 

@@ -23,7 +23,7 @@ use super::{EventSource, Property, RunEnd};
 use crate::state::{Boundary, ChangedLocks};
 use crate::{Findings, LockState, Tenure};
 use fencepost_model::{
-    BeliefEnd, Cast, EndOfRun, Event, Evidence, Instant, LockId, TenureId, UnclearReason, property_name,
+    BeliefEnd, EndOfRun, Event, Evidence, Instant, LockId, Roster, TenureId, UnclearReason, property_name,
 };
 
 /// Checks that, once all faults are over, free locks are granted and abandoned locks are freed in time.
@@ -39,7 +39,7 @@ impl Property for Progress {
         property_name::PROGRESS
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure | EventSource::World)
     }
 

@@ -9,7 +9,7 @@ use super::{EventSource, Property};
 use crate::state::Boundary;
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{
-    Call, Cast, ClientEvent, EndReason, Event, EventKind, Evidence, OpTag, Outcome, TenureEvent, TenureId,
+    Call, ClientEvent, EndReason, Event, EventKind, Evidence, OpTag, Outcome, Roster, TenureEvent, TenureId,
     property_name,
 };
 use std::collections::BTreeMap;
@@ -34,11 +34,11 @@ impl Property for Reentrant {
         property_name::REENTRANT
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         rules.features.reentrant
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure)
     }
 

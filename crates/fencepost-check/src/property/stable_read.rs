@@ -2,7 +2,7 @@
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules};
-use fencepost_model::{Access, Cast, Event, Evidence, OwnerId, TenureId, property_name};
+use fencepost_model::{Access, Event, Evidence, OwnerId, Roster, TenureId, property_name};
 
 /// Checks that a reader sees the same version of the data for as long as it holds the lock.
 #[derive(Default)]
@@ -18,18 +18,18 @@ impl Property for StableRead {
         property_name::STABLE_READ
     }
 
-    fn offered(&self, rules: &Rules, _: &Cast) -> bool {
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
         rules.has_readers
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Resource
     }
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         let Some((tag, tenure, lock, access)) = event.accepted() else { return };
         self.seen.resize(self.seen.len().max(tenure.index() + 1), None);
-        self.writers.resize(state.cast().locks.len(), None);
+        self.writers.resize(state.roster().locks.len(), None);
         let before = self.seen[tenure.index()].take();
         match access {
             Access::Read { version } => {

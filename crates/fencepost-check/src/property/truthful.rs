@@ -22,8 +22,8 @@ use super::{EventSource, Property};
 use crate::state::{Boundary, Presence};
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{
-    Cast, ClientEvent, Event, EventKind, Evidence, Instant, LockId, OpTag, Outcome, OwnerId, ProcessRole,
-    Refusal, TenureId, property_name,
+    ClientEvent, Event, EventKind, Evidence, Instant, LockId, OpTag, Outcome, OwnerId, ProcessRole, Refusal,
+    Roster, TenureId, property_name,
 };
 
 /// Checks that every reply, such as "granted" or "held", was true at some instant during its call.
@@ -70,11 +70,11 @@ impl Property for Truthful {
     }
 
     /// Without a service, there is no state that a reply could be about.
-    fn offered(&self, _: &Rules, cast: &Cast) -> bool {
-        cast.processes.iter().any(|process| process.role == ProcessRole::Server)
+    fn offered(&self, _: &Rules, roster: &Roster) -> bool {
+        roster.processes.iter().any(|process| process.role == ProcessRole::Server)
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Call | EventSource::Tenure)
     }
 

@@ -2,7 +2,7 @@
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState};
-use fencepost_model::{Cast, ClientEvent, Event, EventKind, Evidence, property_name};
+use fencepost_model::{ClientEvent, Event, EventKind, Evidence, Roster, property_name};
 
 /// Turns each report of a panic, a busy loop or a hang in the lock's code into a violation.
 #[derive(Clone, Copy, Debug, Default)]
@@ -13,7 +13,7 @@ impl Property for WellBehaved {
         property_name::WELL_BEHAVED
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Owner
     }
 

@@ -1,6 +1,6 @@
 //! The periods of a run in which no fault is in force and all servers are up.
 
-use fencepost_model::{Cast, Instant, OwnerId, ProcessId, ProcessRole, Span, WorldEvent};
+use fencepost_model::{Instant, OwnerId, ProcessId, ProcessRole, Roster, Span, WorldEvent};
 
 #[derive(Debug, Default)]
 pub(crate) struct Health {
@@ -20,15 +20,17 @@ pub(crate) struct Health {
 }
 
 impl Health {
-    pub fn new(cast: &Cast) -> Health {
-        let drift = cast.machines.iter().map(|machine| machine.ppm.unsigned_abs()).max();
+    pub fn new(roster: &Roster) -> Health {
+        let drift = roster.machines.iter().map(|machine| machine.ppm.unsigned_abs()).max();
         Health { drift: drift.unwrap_or(0), ..Health::default() }
     }
 
-    pub fn take(&mut self, event: &WorldEvent, at: Instant, cast: &Cast) {
+    pub fn take(&mut self, event: &WorldEvent, at: Instant, roster: &Roster) {
         match *event {
             WorldEvent::Fired { lasts, .. } => self.disturb(at, lasts.0),
-            WorldEvent::Killed { process } if cast.processes[process.index()].role == ProcessRole::Server => {
+            WorldEvent::Killed { process }
+                if roster.processes[process.index()].role == ProcessRole::Server =>
+            {
                 self.disturb(at, Span::ZERO);
                 self.servers_down.push(process);
             }

@@ -18,7 +18,9 @@ pub use tenure::{Belief, Tenure};
 pub use timeline::{BeliefPeriod, PromisePeriod, TenurePeriod, Timeline};
 
 use crate::Rules;
-use fencepost_model::{Cast, Instant, LockId, MachineId, NodeId, OpTag, OwnerId, ProcessId, Span, TenureId};
+use fencepost_model::{
+    Instant, LockId, MachineId, NodeId, OpTag, OwnerId, ProcessId, Roster, Span, TenureId,
+};
 use health::Health;
 use lock::LockTenures;
 use machine::MachineClocks;
@@ -33,7 +35,7 @@ use std::sync::Arc;
 /// to do the same.
 #[derive(Debug)]
 pub struct LockState {
-    cast: Arc<Cast>,
+    roster: Arc<Roster>,
     rules: Arc<Rules>,
     now: Instant,
     event: u64,
@@ -89,27 +91,27 @@ pub(crate) enum ChangedLocks {
 }
 
 impl LockState {
-    pub(crate) fn new(cast: Arc<Cast>, rules: Arc<Rules>) -> LockState {
+    pub(crate) fn new(roster: Arc<Roster>, rules: Arc<Rules>) -> LockState {
         LockState {
             now: Instant::START,
             event: 0,
             changes: Changes::default(),
             tenures: Vec::new(),
             ranked: 0,
-            locks: vec![LockTenures::default(); cast.locks.len()],
-            owners: vec![OwnerAttempts::default(); cast.owners.len()],
-            processes: vec![ProcessState::default(); cast.processes.len()],
-            machines: cast.machines.iter().map(MachineClocks::of).collect(),
+            locks: vec![LockTenures::default(); roster.locks.len()],
+            owners: vec![OwnerAttempts::default(); roster.owners.len()],
+            processes: vec![ProcessState::default(); roster.processes.len()],
+            machines: roster.machines.iter().map(MachineClocks::of).collect(),
             tail: None,
-            health: Health::new(&cast),
+            health: Health::new(&roster),
             roles: NodeRoles::new(rules.quorum),
-            cast,
+            roster,
             rules,
         }
     }
 
-    pub fn cast(&self) -> &Cast {
-        &self.cast
+    pub fn roster(&self) -> &Roster {
+        &self.roster
     }
 
     pub fn rules(&self) -> &Rules {
@@ -261,11 +263,11 @@ impl LockState {
     }
 
     pub(crate) fn process_of(&self, owner: OwnerId) -> Option<ProcessId> {
-        self.cast.owners.get(owner.index()).map(|entry| entry.process)
+        self.roster.owners.get(owner.index()).map(|entry| entry.process)
     }
 
     pub(crate) fn machine_of(&self, process: ProcessId) -> Option<MachineId> {
-        self.cast.processes.get(process.index()).map(|entry| entry.machine)
+        self.roster.processes.get(process.index()).map(|entry| entry.machine)
     }
 
     pub(crate) fn process(&self, process: ProcessId) -> Option<&ProcessState> {

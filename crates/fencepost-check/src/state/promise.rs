@@ -36,7 +36,7 @@ impl NodeRoles {
 pub struct NodePromise<T = NodeIncidents> {
     pub node: NodeId,
     /// Whether this node's grant is still valid, even if the node has lost the data.
-    pub stands: bool,
+    pub is_valid: bool,
     /// Whether the node still stores the lock.
     pub kept: bool,
     /// Extra data: the checker counts incidents here, and the simulator keeps the lease's timer.
@@ -61,7 +61,7 @@ impl<T: Default> Promises<T> {
     }
 
     pub fn nodes_promising(&self) -> usize {
-        self.iter().filter(|promise| promise.stands).count()
+        self.iter().filter(|promise| promise.is_valid).count()
     }
 
     pub fn nodes_with_state(&self) -> usize {
@@ -71,7 +71,7 @@ impl<T: Default> Promises<T> {
     /// Starts or restarts a node's promise, and returns its details.
     pub fn granted(&mut self, node: NodeId) -> &mut T {
         let promise = self.of(node);
-        promise.stands = true;
+        promise.is_valid = true;
         promise.kept = true;
         &mut promise.details
     }
@@ -87,7 +87,7 @@ impl<T: Default> Promises<T> {
     /// Ends a node's promise because its lease is over. The node may still store the lock.
     pub fn ran_out(&mut self, node: NodeId) {
         if let Some(promise) = self.iter_mut().find(|promise| promise.node == node) {
-            promise.stands = false;
+            promise.is_valid = false;
         }
     }
 
@@ -97,7 +97,7 @@ impl<T: Default> Promises<T> {
         let everywhere = roles.is_one_enough && !roles.is_replaced(node);
         self.iter_mut().filter(|promise| everywhere || promise.node == node).for_each(|promise| {
             promise.kept = false;
-            promise.stands &= !rightful;
+            promise.is_valid &= !rightful;
         });
     }
 

@@ -3,7 +3,7 @@
 
 use super::{Boundary, LockState};
 use fencepost_model::{
-    BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Instant, LockId, NodeId, OpTag, OwnerId,
+    BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, LockId, NodeId, OpTag, OwnerId, Roster,
     TenureEvent, TenureId, Token,
 };
 use std::collections::BTreeMap;
@@ -71,8 +71,8 @@ impl BeliefPeriod {
 
 impl Timeline {
     /// Builds the timeline of a run. It does not depend on the lock's [`Rules`](crate::Rules).
-    pub fn of(cast: &Cast, events: &[Event]) -> Timeline {
-        let mut state = LockState::new(Arc::new(cast.clone()), Arc::default());
+    pub fn of(roster: &Roster, events: &[Event]) -> Timeline {
+        let mut state = LockState::new(Arc::new(roster.clone()), Arc::default());
         let mut timeline = Timeline::default();
         for (index, event) in events.iter().enumerate() {
             state.take(event);

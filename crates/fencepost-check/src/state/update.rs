@@ -170,7 +170,7 @@ impl LockState {
     #[inline(never)]
     fn take_world(&mut self, event: &WorldEvent) {
         let at = self.now;
-        self.health.take(event, at, &self.cast);
+        self.health.take(event, at, &self.roster);
         match *event {
             WorldEvent::Paused { process } => self.with_process(process, |it| it.stops.begin(at)),
             WorldEvent::Resumed { process } => self.with_process(process, |it| it.stops.end(at)),
@@ -209,7 +209,7 @@ impl LockState {
             | WorldEvent::Fired { .. }
             | WorldEvent::Healed { .. } => {}
             WorldEvent::PowerLost { machine } => {
-                let all = self.processes.iter_mut().zip(&self.cast.processes);
+                let all = self.processes.iter_mut().zip(&self.roster.processes);
                 all.filter(|(_, entry)| entry.machine == machine)
                     .for_each(|(it, _)| it.lost_power = Some(at));
             }
@@ -342,7 +342,7 @@ impl LockState {
 
     fn end_calls_of_process(&mut self, process: ProcessId) {
         for index in 0..self.owners.len() {
-            if self.cast.owners[index].process == process {
+            if self.roster.owners[index].process == process {
                 self.stop_asking(OwnerId(index as u32), None);
             }
         }

@@ -153,10 +153,10 @@ impl<'a> HazardSearch<'a> {
 /// The client that gets the lock first in a recorded run. Faults are injected at points that involve it.
 pub(super) fn first_holder(run: &RunResult) -> String {
     let first = run.history.iter().find_map(|event| match &event.kind {
-        EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => Some(run.cast.process_of(tag.owner)),
+        EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => Some(run.roster.process_of(tag.owner)),
         _ => None,
     });
-    first.map_or("c1", |process| run.cast.process(process)).to_owned()
+    first.map_or("c1", |process| run.roster.process(process)).to_owned()
 }
 
 fn first_of(mut broken: Broken, harm: &[&'static str]) -> Option<Harm> {

@@ -102,7 +102,7 @@ fn deaths(recorded: &RunResult, client: &str) -> Vec<Vec<PlannedFault>> {
 /// The first violation of a property in a run.
 pub(super) fn failing_run_of(run: &RunResult, plan: &Arc<Plan>, property: &str) -> Option<FailingRun> {
     let violation = run.judgement.of(property)?.violations().first()?.clone();
-    Some(FailingRun { plan: plan.clone(), violation, cast: run.cast.clone() })
+    Some(FailingRun { plan: plan.clone(), violation, roster: run.roster.clone() })
 }
 
 /// The time that other clients waited for a dead client's lock.
@@ -114,10 +114,10 @@ enum Waited {
 }
 
 fn waited(run: &RunResult, client: &str) -> Waited {
-    let of_client = |owner: OwnerId| run.cast.process(run.cast.process_of(owner)) == client;
-    let is_death = |event: &Event| matches!(event.kind, EventKind::World(WorldEvent::Killed { process }) if run.cast.process(process) == client);
+    let of_client = |owner: OwnerId| run.roster.process(run.roster.process_of(owner)) == client;
+    let is_death = |event: &Event| matches!(event.kind, EventKind::World(WorldEvent::Killed { process }) if run.roster.process(process) == client);
     let Some(death) = run.history.iter().position(is_death) else { return Waited::NotLeftBehind };
-    let beliefs = Timeline::of(&run.cast, &run.history).beliefs;
+    let beliefs = Timeline::of(&run.roster, &run.history).beliefs;
     let (before, after) = beliefs.split_at(beliefs.partition_point(|belief| belief.from < death));
     if before.is_empty() || !before.iter().all(|belief| of_client(belief.owner)) {
         return Waited::NotLeftBehind;

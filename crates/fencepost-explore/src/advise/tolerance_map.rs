@@ -14,7 +14,7 @@ const VALUES: usize = 7;
 pub struct ToleranceMap {
     pub hazard: Hazard,
     /// The user's amount of the hazard. The search tests every cell with it.
-    pub yours: Option<u64>,
+    pub user_amount: Option<u64>,
     /// The option that varies across the map's columns, and its values.
     pub across: (String, Vec<Span>),
     /// The option that varies down the map's rows, and its values; `None` for a map with a single row.
@@ -71,8 +71,8 @@ pub fn sweep(
         }
         cells.push(line);
     }
-    let yours = hazard::user_amount(hazard, &advice.environment, &advice.variant);
-    Ok(ToleranceMap { hazard, yours, across, down, cells })
+    let user_amount = hazard::user_amount(hazard, &advice.environment, &advice.variant);
+    Ok(ToleranceMap { hazard, user_amount, across, down, cells })
 }
 
 fn unknown(name: &str, time_options: &[TimeOption]) -> Refused {
@@ -113,10 +113,10 @@ fn with<'a>(advice: &Advice, changes: impl Iterator<Item = (&'a str, Span)>) -> 
 
 fn cell(study: &Study<'_>, hazard: Hazard) -> Result<ToleranceCell, String> {
     let limit = study.formula(hazard).map(|it| it.limit);
-    let Some(yours) = hazard::user_amount(hazard, &study.advice.environment, study.variant()) else {
+    let Some(user_amount) = hazard::user_amount(hazard, &study.advice.environment, study.variant()) else {
         return Ok(ToleranceCell::Tolerated { limit, holds: None });
     };
     // The amount is harmful if any kind of fault does harm; `min` works because `false` is less than `true`.
-    let holds = study.tolerates(hazard, yours)?.into_iter().flatten().min();
+    let holds = study.tolerates(hazard, user_amount)?.into_iter().flatten().min();
     Ok(ToleranceCell::Tolerated { limit, holds })
 }

@@ -207,7 +207,7 @@ pub(crate) fn server_machines(plan: &Plan) -> impl Iterator<Item = &str> {
 }
 
 fn server_processes(run: &RunResult) -> impl Iterator<Item = &str> {
-    let servers = run.cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
+    let servers = run.roster.processes.iter().filter(|process| process.role == ProcessRole::Server);
     servers.map(|process| &*process.name)
 }
 
@@ -281,7 +281,7 @@ fn down(who: &str, hold: u64, cuts_power: bool) -> Fault {
 
 /// The times just before each holder's deadline, where a pause does most harm, with the holder's process.
 fn before_deadlines(run: &RunResult) -> Vec<(Span, String)> {
-    let tenures = fencepost_check::Timeline::of(&run.cast, &run.history).tenures;
+    let tenures = fencepost_check::Timeline::of(&run.roster, &run.history).tenures;
     let deadlines = run.history.iter().filter_map(|event| match &event.kind {
         EventKind::Client(ClientEvent::DeadlineReached { tenure }) => Some((event.at, *tenure)),
         _ => None,
@@ -289,7 +289,7 @@ fn before_deadlines(run: &RunResult) -> Vec<(Span, String)> {
     let before = |at: Instant| Span(at.since(Instant::START).0.saturating_sub(1_000));
     deadlines
         .filter_map(|(at, tenure)| Some((before(at), tenures.get(&tenure)?.owner)))
-        .map(|(at, owner)| (at, run.cast.process(run.cast.process_of(owner)).to_owned()))
+        .map(|(at, owner)| (at, run.roster.process(run.roster.process_of(owner)).to_owned()))
         .collect()
 }
 

@@ -67,7 +67,7 @@ pub struct Margin {
     /// The values tried before bisecting, each with the properties that broke.
     pub grid: Vec<(u64, Vec<&'static str>)>,
     /// For each property, the values at which safe turns into broken.
-    pub edges: Vec<PropertyThreshold>,
+    pub thresholds: Vec<PropertyThreshold>,
     pub stopped: bool,
 }
 
@@ -112,7 +112,7 @@ pub fn margin(
     for value in &values {
         sampler.broken_at(*value)?;
     }
-    let edges =
+    let thresholds =
         properties.iter().map(|it| find_threshold(&mut sampler, &values, it)).collect::<Result<_, _>>()?;
     let of_grid = |value: &u64| {
         let broken = sampler.results.get(value).into_iter().flatten();
@@ -124,7 +124,7 @@ pub fn margin(
         placements: sampler.placements,
         runs: sampler.runs,
         grid: values.iter().map(of_grid).collect(),
-        edges,
+        thresholds,
         stopped: stop.is_raised(),
     })
 }
@@ -207,7 +207,7 @@ impl AxisSampler<'_> {
 pub(crate) fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunResult) -> Broken {
     let violated = run.judgement.properties.iter().filter_map(|report| {
         let violation = report.verdict.violations().first()?.clone();
-        Some((report.property, FailingRun { plan: plan.clone(), violation, cast: run.cast.clone() }))
+        Some((report.property, FailingRun { plan: plan.clone(), violation, roster: run.roster.clone() }))
     });
     violated.filter(|(property, _)| target.variant.offers(property)).collect()
 }

@@ -2,7 +2,7 @@
 
 use super::{AxisSampler, ClaimedTolerance};
 use crate::StopFlag;
-use fencepost_model::{Cast, Plan, Violation};
+use fencepost_model::{Plan, Roster, Violation};
 use std::sync::Arc;
 
 /// The values of a fault size or setting at which one property starts to break.
@@ -43,7 +43,7 @@ pub struct FailingRun {
     pub plan: Arc<Plan>,
     pub violation: Violation,
     /// The names for the numeric ids in the violation.
-    pub cast: Arc<Cast>,
+    pub roster: Arc<Roster>,
 }
 
 /// Finds the thresholds of a property, by bisecting wherever the verdict changes along the grid.

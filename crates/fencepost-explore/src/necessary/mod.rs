@@ -73,7 +73,7 @@ fn needed(
 ) -> Result<Necessary, String> {
     let mut trial = Trial { target, plan, signature: &signature, runs: 0 };
     let mut faults = Vec::new();
-    for (index, (fault, outcome)) in plan.faults.iter().zip(&recorded.fates).enumerate() {
+    for (index, (fault, outcome)) in plan.faults.iter().zip(&recorded.fault_outcomes).enumerate() {
         let need = match outcome {
             FaultOutcome::Fired { .. } => trial.need(index)?,
             FaultOutcome::NotFired | FaultOutcome::NotOffered => Necessity::Idle,

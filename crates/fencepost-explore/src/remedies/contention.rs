@@ -6,7 +6,7 @@ use crate::advise::{AdviseOptions, BaselineFigures, PlaceSample, lock};
 use crate::margin::broken_in;
 use crate::search::SearchTarget;
 use crate::{Catalogue, Refused, StopFlag};
-use fencepost_model::{Access, Cast, ClientEvent, EventKind, ProcessRole, ResourceEvent, Site, Span};
+use fencepost_model::{Access, ClientEvent, EventKind, ProcessRole, ResourceEvent, Roster, Site, Span};
 use fencepost_scenario::{Advice, Scenario, Variant, parse};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -41,7 +41,7 @@ pub struct WorkCost {
 
 /// The number of stress runs, each with many faults, and the properties that broke in any of them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct BadDays {
+pub struct StressRuns {
     pub plans: u64,
     pub broken: BTreeSet<&'static str>,
 }
@@ -83,7 +83,7 @@ impl<'a> Contention<'a> {
         let runs = if self.options.places == PlaceSample::All { COST_RUNS } else { 0 };
         for seed in 0..runs {
             let run = target.history(&Arc::new(target.fault_free_plan(seed)))?;
-            let begun = run.history.iter().filter(|event| begins(&event.kind, &run.cast)).count() as u64;
+            let begun = run.history.iter().filter(|event| begins(&event.kind, &run.roster)).count() as u64;
             let done = run.history.iter().filter(|event| is_done(&event.kind)).count() as u64;
             cost.pieces += begun;
             cost.messages += run.messages;
@@ -95,9 +95,9 @@ impl<'a> Contention<'a> {
 
     /// Runs the stress tests: clients are paused, and their messages to the resource are lost, duplicated and
     /// delayed.
-    pub fn bad_days(&self, stop: &StopFlag) -> Result<BadDays, String> {
+    pub fn stress_runs(&self, stop: &StopFlag) -> Result<StressRuns, String> {
         let target = self.target()?;
-        let mut found = BadDays { plans: 0, broken: BTreeSet::new() };
+        let mut found = StressRuns { plans: 0, broken: BTreeSet::new() };
         for seed in (0..STRESS_RUNS).take_while(|_| !stop.is_raised()) {
             let plan = Arc::new(target.plan(seed));
             let broken = broken_in(&target, &plan, &target.run(&plan, false)?).into_keys();
@@ -110,9 +110,9 @@ impl<'a> Contention<'a> {
 
 /// Whether this event is a client getting the lock and starting work. The final check that the lock is free
 /// does not count.
-fn begins(kind: &EventKind, cast: &Cast) -> bool {
+fn begins(kind: &EventKind, roster: &Roster) -> bool {
     let EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) = kind else { return false };
-    cast.processes[cast.process_of(tag.owner).index()].role == ProcessRole::Client
+    roster.processes[roster.process_of(tag.owner).index()].role == ProcessRole::Client
 }
 
 /// Whether the resource accepted a write that is visible at once, or a commit.

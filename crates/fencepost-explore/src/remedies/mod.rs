@@ -8,7 +8,7 @@ mod change;
 mod contention;
 
 pub use change::RemedyChange;
-pub use contention::{BadDays, CROWD, WorkCost};
+pub use contention::{CROWD, StressRuns, WorkCost};
 
 use crate::advise::{
     AdviceResult, AdviseOptions, HazardOutcome, HazardResult, Headroom, LongWork, MeasuredTolerance, Study,
@@ -57,17 +57,17 @@ pub struct RemedyResult {
     pub free_after: Option<Span>,
     /// The results of stress runs with many faults. Set only if the change removes the lock, so that the
     /// resource alone must prevent damage.
-    pub bad_days: Option<BadDays>,
+    pub stress_runs: Option<StressRuns>,
 }
 
 impl RemedyResult {
     /// The properties that still break and do harm in spite of the resource's check.
     pub fn harm(&self) -> Vec<&'static str> {
         let all = self.cells.iter().flat_map(|cell| &cell.broken);
-        let bad_days = self.bad_days.iter().flat_map(|days| &days.broken);
+        let stress_runs = self.stress_runs.iter().flat_map(|days| &days.broken);
         let without_fault = self.long_work.iter().flat_map(|work| &work.harm).map(|(property, _)| property);
         let mut left: Vec<&str> = all
-            .chain(bad_days)
+            .chain(stress_runs)
             .chain(without_fault)
             .copied()
             .filter(|property| self.is_harm(property))
@@ -196,7 +196,7 @@ impl RemedyTrial<'_> {
         let (alone, all) = (crowd(1)?, crowd(CROWD)?);
         let cost = |crowd: &Contention<'_>| crowd.cost().map_err(ReplayError::Internal);
         let has_lock = advice.variant.descriptor.name != NO_LOCK;
-        let bad_days = (!has_lock).then(|| all.bad_days(self.stop)).transpose();
+        let stress_runs = (!has_lock).then(|| all.stress_runs(self.stop)).transpose();
         Ok(RemedyResult {
             change,
             gate: advice.variant.gate,
@@ -205,7 +205,7 @@ impl RemedyTrial<'_> {
             cells,
             costs: [cost(&alone)?, cost(&all)?],
             free_after: killed.longest,
-            bad_days: bad_days.map_err(ReplayError::Internal)?,
+            stress_runs: stress_runs.map_err(ReplayError::Internal)?,
         })
     }
 }

@@ -3,7 +3,7 @@
 use super::SearchTarget;
 use crate::shrink::severity_rank;
 use crate::{Crash, StandingKind, ViolationSignature};
-use fencepost_model::{Cast, Instant, Plan, Span, Verdict, Violation};
+use fencepost_model::{Instant, Plan, Roster, Span, Verdict, Violation};
 use fencepost_sim::{BranchResult, RunResult};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -47,7 +47,7 @@ pub struct FoundViolation {
     /// The violation as it occurred in the first run that showed it.
     pub violation: Violation,
     /// The names for the numeric ids in the violation.
-    pub cast: Arc<Cast>,
+    pub roster: Arc<Roster>,
 }
 
 impl SearchFindings {
@@ -71,7 +71,7 @@ impl SearchFindings {
                 continue;
             }
             for violation in violations {
-                self.broke(report.property, violation, plan, &result.cast);
+                self.broke(report.property, violation, plan, &result.roster);
             }
         }
     }
@@ -89,7 +89,13 @@ impl SearchFindings {
         }
     }
 
-    fn broke(&mut self, property: &'static str, violation: &Violation, plan: &Arc<Plan>, cast: &Arc<Cast>) {
+    fn broke(
+        &mut self,
+        property: &'static str,
+        violation: &Violation,
+        plan: &Arc<Plan>,
+        roster: &Arc<Roster>,
+    ) {
         let standing = StandingKind::of(&violation.standing);
         match self.breaks.iter_mut().find(|known| known.property == property && known.standing == standing) {
             Some(known) => known.runs += 1,
@@ -100,7 +106,7 @@ impl SearchFindings {
                 run: self.runs,
                 plan: plan.clone(),
                 violation: violation.clone(),
-                cast: cast.clone(),
+                roster: roster.clone(),
             }),
         }
     }
@@ -142,7 +148,7 @@ impl SearchFindings {
     /// The violation to show first: unexpected before expected, then by severity.
     pub fn most_severe<'a>(&'a self, target: &SearchTarget<'_>) -> Option<&'a FoundViolation> {
         self.breaks.iter().min_by_key(|found| {
-            let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
+            let signature = ViolationSignature::of(found.property, &found.violation, &found.roster);
             (!found.is_unexpected(target), severity_rank(&signature), found.run)
         })
     }
@@ -189,7 +195,7 @@ mod tests {
             run: 3,
             plan: plan.clone(),
             violation: Violation { at: Instant(gap), event: 0, evidence, standing: Standing::Inside },
-            cast: Arc::default(),
+            roster: Arc::default(),
         };
         SearchFindings {
             runs: 10,

@@ -1,7 +1,7 @@
 //! The finite list of faults (deviations) that a search can inject at a point of a run.
 
 use super::SearchTarget;
-use super::named_places::Named;
+use super::named_places::NamedPlace;
 use fencepost_model::{
     Fault, FaultKind, PacketFault, Placement, PlannedFault, PointKind, ProcessRole, Span, Target,
 };
@@ -117,7 +117,7 @@ impl Menu {
     }
 
     /// Every fault that can be injected at this point, in a fixed order.
-    pub fn at(&self, place: &Named<'_>) -> Vec<(Deviation, PlannedFault)> {
+    pub fn at(&self, place: &NamedPlace<'_>) -> Vec<(Deviation, PlannedFault)> {
         let mut choices = Vec::new();
         match &place.place.what {
             FaultPlaceKind::Point { kind, .. } => self.at_point(place, *kind, &mut choices),
@@ -127,7 +127,12 @@ impl Menu {
         choices
     }
 
-    fn at_point(&self, place: &Named<'_>, kind: PointKind, choices: &mut Vec<(Deviation, PlannedFault)>) {
+    fn at_point(
+        &self,
+        place: &NamedPlace<'_>,
+        kind: PointKind,
+        choices: &mut Vec<(Deviation, PlannedFault)>,
+    ) {
         let who = || Target::Named(place.process.to_owned());
         let mut add = |deviation, what| {
             choices.push((deviation, PlannedFault { name: String::new(), place: place.placement(), what }));
@@ -173,7 +178,7 @@ impl Menu {
         }
     }
 
-    fn of_message(&self, place: &Named<'_>, choices: &mut Vec<(Deviation, PlannedFault)>) {
+    fn of_message(&self, place: &NamedPlace<'_>, choices: &mut Vec<(Deviation, PlannedFault)>) {
         let FaultPlaceKind::Sent { label, is_datagram, next_timer, .. } = place.place.what else { return };
         let mut add = |deviation, effect| {
             let (kind, client) = (label.to_owned(), place.client.map(str::to_owned));

@@ -17,7 +17,7 @@ mod target;
 
 pub use findings::{FoundViolation, SearchFindings};
 pub use menu::Deviation;
-pub use named_places::{Named, NamedPlaces};
+pub use named_places::{NamedPlace, NamedPlaces};
 pub use part::PartialStrategy;
 pub use random::RandomStrategy;
 pub(crate) use random::names_any_client;
@@ -65,7 +65,7 @@ pub struct SearchProgress {
     pub findings: SearchFindings,
     /// The number of previously unseen run fingerprints among the most recent runs, and the number of those
     /// runs (up to about a thousand).
-    pub lately: (u64, u64),
+    pub recent: (u64, u64),
 }
 
 /// Continues the search from `progress`, and reports to `on_progress` periodically. No run starts after
@@ -169,7 +169,7 @@ impl SearchProgress {
         let runs = findings.runs;
         let new = self.findings.merge(findings);
         self.unit += 1;
-        self.lately =
-            if self.lately.1 >= 1_000 { (new, runs) } else { (self.lately.0 + new, self.lately.1 + runs) };
+        self.recent =
+            if self.recent.1 >= 1_000 { (new, runs) } else { (self.recent.0 + new, self.recent.1 + runs) };
     }
 }

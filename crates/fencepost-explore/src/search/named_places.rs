@@ -1,8 +1,8 @@
 //! Gives names to the points and messages of a recorded run, so that a plan can inject faults there.
 
 use fencepost_model::{
-    Cast, Event, EventKind, Fault, Instant, LogChange, PacketFault, Placement, Point, PointKind, ProcessId,
-    ProcessRole, Span, StoreEvent,
+    Event, EventKind, Fault, Instant, LogChange, PacketFault, Placement, Point, PointKind, ProcessId,
+    ProcessRole, Roster, Span, StoreEvent,
 };
 use fencepost_scenario::MESSAGE_KINDS;
 use fencepost_sim::{FaultPlace, FaultPlaceKind, RunResult};
@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 const HEARTBEAT_KINDS: &[&str] = &["heartbeat", "heartbeat-reply", "ping", "pong", "hello"];
 
 /// A point at which a fault can be injected, with the names by which a plan refers to it.
-pub struct Named<'a> {
+pub struct NamedPlace<'a> {
     pub place: &'a FaultPlace,
     /// The process in which this injection point lies, or the sender if it is a message.
     pub process: &'a str,
@@ -37,7 +37,7 @@ pub struct Named<'a> {
     pub is_repeated: bool,
 }
 
-impl Named<'_> {
+impl NamedPlace<'_> {
     pub fn placement(&self) -> Placement {
         let FaultPlaceKind::Point { kind, message, .. } = &self.place.what else {
             return Placement::WithMessage;
@@ -52,8 +52,8 @@ fn is_known(message: &str) -> bool {
     MESSAGE_KINDS.contains(&message)
 }
 
-pub fn named<'a>(places: &'a [FaultPlace], cast: &'a Cast) -> Vec<Named<'a>> {
-    let mut namer = Namer { cast, points: BTreeMap::new(), messages: BTreeMap::new() };
+pub fn named<'a>(places: &'a [FaultPlace], roster: &'a Roster) -> Vec<NamedPlace<'a>> {
+    let mut namer = Namer { roster, points: BTreeMap::new(), messages: BTreeMap::new() };
     let deliveries = deliveries(places);
     let mut heartbeats = Heartbeats::of(places);
     let name = |place: &'a FaultPlace| {
@@ -82,7 +82,7 @@ fn deliveries(places: &[FaultPlace]) -> BTreeMap<ProcessId, Vec<Instant>> {
 
 /// Numbers the occurrences of each kind of injection point, so that a plan can refer to the nth one.
 struct Namer<'a> {
-    cast: &'a Cast,
+    roster: &'a Roster,
     points: BTreeMap<(PointKind, ProcessId, Option<&'a str>), Count>,
     messages: BTreeMap<(&'a str, Option<ProcessId>), Count>,
 }
@@ -108,10 +108,10 @@ impl Count {
 
 impl<'a> Namer<'a> {
     fn role(&self, process: ProcessId) -> ProcessRole {
-        self.cast.processes[process.index()].role
+        self.roster.processes[process.index()].role
     }
 
-    fn name(&mut self, place: &'a FaultPlace) -> Named<'a> {
+    fn name(&mut self, place: &'a FaultPlace) -> NamedPlace<'a> {
         match &place.what {
             FaultPlaceKind::Point { kind, process, owner, message } => {
                 let mut count =
@@ -119,8 +119,8 @@ impl<'a> Namer<'a> {
                 let of_all = count(None);
                 let known = message.as_deref().filter(|message| is_known(message));
                 let nth = known.map_or(of_all, |message| count(Some(message)));
-                let owner = owner.map(|owner| self.cast.owner(owner));
-                Named { is_first: of_all.all == 1, ..self.named(place, *process, owner, nth, None) }
+                let owner = owner.map(|owner| self.roster.owner(owner));
+                NamedPlace { is_first: of_all.all == 1, ..self.named(place, *process, owner, nth, None) }
             }
             FaultPlaceKind::Sent { label, source, target, .. } => {
                 let is_client = |process: &ProcessId| self.role(*process) == ProcessRole::Client;
@@ -143,14 +143,14 @@ impl<'a> Namer<'a> {
         owner: Option<&'a str>,
         nth: Count,
         client: Option<ProcessId>,
-    ) -> Named<'a> {
+    ) -> NamedPlace<'a> {
         let role = self.role(process);
-        Named {
+        NamedPlace {
             place,
-            process: self.cast.process(process),
+            process: self.roster.process(process),
             role,
             owner,
-            client: client.map(|client| self.cast.process(client)),
+            client: client.map(|client| self.roster.process(client)),
             nth: nth.all,
             passed: nth.passed,
             is_first: false,
@@ -204,17 +204,17 @@ impl<'a> Heartbeats<'a> {
 }
 
 /// All points of a recorded run at which a fault can be injected, in the order in which they occurred.
-pub struct NamedPlaces<'a>(Vec<Named<'a>>);
+pub struct NamedPlaces<'a>(Vec<NamedPlace<'a>>);
 
 impl<'a> NamedPlaces<'a> {
     pub fn of(run: &'a RunResult) -> NamedPlaces<'a> {
-        NamedPlaces(named(&run.places, &run.cast))
+        NamedPlaces(named(&run.places, &run.roster))
     }
 
     /// The injection points inside processes, such as clock reads and message deliveries, without repeated
     /// heartbeats.
-    pub fn points(&self) -> impl Iterator<Item = &Named<'a>> {
-        let is_point = |place: &&Named<'_>| matches!(place.place.what, FaultPlaceKind::Point { .. });
+    pub fn points(&self) -> impl Iterator<Item = &NamedPlace<'a>> {
+        let is_point = |place: &&NamedPlace<'_>| matches!(place.place.what, FaultPlaceKind::Point { .. });
         self.0.iter().filter(is_point).filter(|place| !place.is_repeated)
     }
 

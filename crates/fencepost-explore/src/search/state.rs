@@ -146,6 +146,6 @@ impl SearchState {
         }
         (findings.runs, findings.virtual_time) = (self.runs, self.virtual_time);
         (findings.crashes, findings.merged, findings.outside) = (self.crashes, self.merged, self.outside);
-        SearchProgress { unit: self.unit, findings, lately: (0, 0) }
+        SearchProgress { unit: self.unit, findings, recent: (0, 0) }
     }
 }

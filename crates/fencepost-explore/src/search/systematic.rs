@@ -246,7 +246,7 @@ impl Level {
         places: Range<usize>,
     ) -> Level {
         let mut level = Level { steps: Vec::new(), places: 0, states: Vec::new(), outside: 0 };
-        for (place, named) in named(&result.places, &result.cast).iter().enumerate() {
+        for (place, named) in named(&result.places, &result.roster).iter().enumerate() {
             level.states.push(named.place.state());
             let counts = options.reach == PlaceScope::All || named.is_client_visible;
             if !counts || named.is_repeated || !places.contains(&place) {

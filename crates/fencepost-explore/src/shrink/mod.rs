@@ -25,7 +25,7 @@ use crate::guarded_run::run_guarded;
 use crate::replay::case_of;
 use crate::{Catalogue, Refused, ReplayError, ScenarioIndex, StandingKind, StopFlag};
 use attempts::Attempts;
-use fencepost_model::{CaseId, Cast, Evidence, OwnerId, Plan, ProcessRole, Violation, property_name};
+use fencepost_model::{CaseId, Evidence, OwnerId, Plan, ProcessRole, Roster, Violation, property_name};
 use fencepost_scenario::Scenario;
 use fencepost_sim::{RunResult, Runtime};
 pub use scenario_draft::ScenarioDraft;
@@ -61,7 +61,7 @@ pub struct Shrunk {
     /// The violation in the smallest run.
     pub violation: Violation,
     /// The names for the numeric ids in the violation.
-    pub cast: Arc<Cast>,
+    pub roster: Arc<Roster>,
     /// The smallest run as the text of a scenario file, without a comment at the top.
     pub text: String,
     pub case: CaseId,
@@ -127,7 +127,7 @@ pub fn shrink_found(
 
         stopped: attempts.must_stop(),
         holds: attempts.preventing_changes(),
-        cast: smallest.cast.clone(),
+        roster: smallest.roster.clone(),
         violation,
         text: draft.text(&properties_of(&broken_in(&smallest))),
         case: plan.case.clone(),
@@ -182,7 +182,7 @@ fn broken_in(result: &RunResult) -> Vec<ViolationSignature> {
     let mut broken: Vec<ViolationSignature> = reports
         .flat_map(|report| {
             let standings = report.verdict.violations().iter();
-            standings.map(|violation| ViolationSignature::of(report.property, violation, &result.cast))
+            standings.map(|violation| ViolationSignature::of(report.property, violation, &result.roster))
         })
         .collect();
     broken.sort_by_key(|signature| (severity_rank(signature), signature.property, signature.needs_probe));
@@ -205,12 +205,12 @@ pub(crate) fn severity_rank(signature: &ViolationSignature) -> (bool, usize) {
 
 impl ViolationSignature {
     /// The features of a violation that a smaller run must share.
-    pub fn of(property: &'static str, violation: &Violation, cast: &Cast) -> ViolationSignature {
+    pub fn of(property: &'static str, violation: &Violation, roster: &Roster) -> ViolationSignature {
         let standing = StandingKind::of(&violation.standing);
         ViolationSignature {
             property,
             standing,
-            needs_probe: has_probe(violation, cast),
+            needs_probe: has_probe(violation, roster),
             symptom: symptom(&violation.evidence),
         }
     }
@@ -220,7 +220,7 @@ impl ViolationSignature {
         let violations = result.judgement.of(self.property)?.violations();
         violations
             .iter()
-            .find(|violation| ViolationSignature::of(self.property, violation, &result.cast) == *self)
+            .find(|violation| ViolationSignature::of(self.property, violation, &result.roster) == *self)
     }
 }
 
@@ -237,8 +237,9 @@ fn symptom(evidence: &Evidence) -> (Discriminant<Evidence>, u8) {
 
 /// Whether one of two overlapping tenures belongs to the probe, the client that requests every lock at the
 /// end of a run.
-fn has_probe(violation: &Violation, cast: &Cast) -> bool {
-    let is_probe = |owner: OwnerId| cast.processes[cast.process_of(owner).index()].role == ProcessRole::Probe;
+fn has_probe(violation: &Violation, roster: &Roster) -> bool {
+    let is_probe =
+        |owner: OwnerId| roster.processes[roster.process_of(owner).index()].role == ProcessRole::Probe;
     match violation.evidence {
         Evidence::Overlap { first_owner, second_owner, .. } => {
             is_probe(first_owner) || is_probe(second_owner)

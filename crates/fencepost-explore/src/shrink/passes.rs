@@ -34,7 +34,7 @@ const PASSES: &[Pass] = &[
 
 /// Observations from the last run of the current draft.
 struct LastRun<'a> {
-    fates: &'a [FaultOutcome],
+    fault_outcomes: &'a [FaultOutcome],
     /// The time of the violation.
     at: Span,
     plan: &'a Plan,
@@ -63,7 +63,8 @@ fn exhaust(pass: Pass, draft: &mut ScenarioDraft, run: &mut RunResult, attempts:
     while let Some(plan) = attempts.plan_of(draft) {
         let violation = attempts.signature().violation(run);
         let at = violation.map_or(draft.length, |found| found.at.since(Instant::START));
-        let mut candidates = pass(draft, &LastRun { fates: &run.fates, at, plan: &plan }).into_iter();
+        let mut candidates =
+            pass(draft, &LastRun { fault_outcomes: &run.fault_outcomes, at, plan: &plan }).into_iter();
         let Some(smaller) = candidates.find_map(|candidate| Some((attempts.attempt(&candidate)?, candidate)))
         else {
             return;
@@ -91,7 +92,7 @@ fn only_before(faults: &[PlannedFault], length: Span) -> Vec<PlannedFault> {
 /// Removes the faults that did not fire, or fired only after the violation.
 fn without_idle_faults(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let matters = |outcome: &FaultOutcome| matches!(outcome, FaultOutcome::Fired { at, .. } if at.since(Instant::START) <= last.at);
-    let kept = draft.faults.iter().zip(last.fates).filter(|(_, outcome)| matters(outcome));
+    let kept = draft.faults.iter().zip(last.fault_outcomes).filter(|(_, outcome)| matters(outcome));
     let faults: Vec<_> = kept.map(|(fault, _)| fault.clone()).collect();
     Vec::from_iter((faults.len() < draft.faults.len()).then(|| ScenarioDraft { faults, ..draft.clone() }))
 }
@@ -104,7 +105,7 @@ fn fewer_faults(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft
 /// Replaces a fault's target `holder` or `leader` with the name of the process that it hit in the last run.
 fn named_targets(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let mut named = Vec::new();
-    for (index, outcome) in last.fates.iter().enumerate() {
+    for (index, outcome) in last.fault_outcomes.iter().enumerate() {
         let FaultOutcome::Fired { target, .. } = outcome else { continue };
         let mut faults = draft.faults.clone();
         if let Some(FaultParameter::Who(who)) =

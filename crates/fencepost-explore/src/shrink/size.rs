@@ -22,20 +22,20 @@ pub struct RunSize {
 impl RunSize {
     /// The size of a run, which must have been recorded.
     pub(crate) fn of(plan: &Plan, result: &RunResult) -> RunSize {
-        let cast = &result.cast;
+        let roster = &result.roster;
         let is_probe =
-            |owner: usize| cast.processes[cast.owners[owner].process.index()].role == ProcessRole::Probe;
+            |owner: usize| roster.processes[roster.owners[owner].process.index()].role == ProcessRole::Probe;
         let is_acquire = |kind: &EventKind| {
             matches!(kind, EventKind::Client(ClientEvent::Invoked { tag, call: Call::Acquire, .. })
                 if !is_probe(tag.owner.index()))
         };
-        let servers = cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
+        let servers = roster.processes.iter().filter(|process| process.role == ProcessRole::Server);
         RunSize {
             clients: plan.clients.len(),
             servers: servers.count(),
             operations: result.history.iter().filter(|event| is_acquire(&event.kind)).count(),
             faults: result
-                .fates
+                .fault_outcomes
                 .iter()
                 .filter(|outcome| matches!(outcome, FaultOutcome::Fired { .. }))
                 .count(),

@@ -42,7 +42,7 @@ impl Store {
         let scenario = scenario.as_ref().expect("a sweep draws plans from scenarios");
         let mut shows = Vec::new();
         for report in &result.judgement.properties {
-            let stored = |one| StoredViolation::of(report.property, one, &result.cast, &*self.renderer);
+            let stored = |one| StoredViolation::of(report.property, one, &result.roster, &*self.renderer);
             shows.extend(report.verdict.violations().iter().map(stored));
         }
         let head = CaseHead {
@@ -57,7 +57,7 @@ impl Store {
         vec![
             (PLAN_FILE, json(plan)),
             (SCENARIO_FILE, scenario.text().as_bytes().to_vec()),
-            (HISTORY_FILE, export::lines(&result.cast, &rules, &result.history).into_bytes()),
+            (HISTORY_FILE, export::lines(&result.roster, &rules, &result.history).into_bytes()),
             (LANES_FILE, self.renderer.lanes(replayed).into_bytes()),
             (CASE_FILE, json(&head)),
         ]

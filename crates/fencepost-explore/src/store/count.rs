@@ -5,7 +5,7 @@ use super::files::{Finished, Head, RowHead, ScenarioHead, StoredFault, StoredRun
 use super::head::RowIndices;
 use crate::expectation::{PropertyExpectation, VerdictCounts};
 use crate::tally::keep_smallest_seed;
-use crate::{Crash, Opinion, RowStatus, SightOpinion, StandingKind, Summary};
+use crate::{ConditionResult, Crash, PropertyResult, RowStatus, StandingKind, Summary};
 use fencepost_model::Span;
 use fencepost_scenario::{ExpectationChange, NewExpectation};
 
@@ -18,7 +18,7 @@ pub struct StoredRow {
     /// The worst status among the properties and `sometimes` conditions of this variant.
     pub status: RowStatus,
     pub properties: Vec<StoredProperty>,
-    pub sights: Vec<(String, SightOpinion)>,
+    pub sights: Vec<(String, ConditionResult)>,
     pub seen: Vec<(String, u64)>,
     pub faults: Vec<StoredFault>,
     pub runs: u64,
@@ -39,7 +39,7 @@ pub struct StoredRow {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct StoredProperty {
     pub property: String,
-    pub opinion: Opinion,
+    pub opinion: PropertyResult,
     pub broken: u64,
     pub first: Option<u64>,
     /// The violations, grouped by which of the lock's assumptions were exceeded. Those that exceeded none
@@ -169,15 +169,17 @@ impl StoredRow {
         for property in &mut self.properties {
             let must = expect.broken.contains(&property.property);
             let may = must || expect.may_break.contains(&property.property);
-            property.opinion =
-                Opinion::of(property.counts(self.runs), PropertyExpectation { may, must, planted, complete });
+            property.opinion = PropertyResult::of(
+                property.counts(self.runs),
+                PropertyExpectation { may, must, planted, complete },
+            );
         }
         let seen = |word: &str| self.seen.iter().any(|(known, _)| known == word);
         let lacking = |word: &str| {
             let kind = word.strip_prefix("fired:").unwrap_or_default();
             self.faults.iter().any(|it| it.word == kind && it.not_offered > 0 && it.not_fired == 0)
         };
-        let sight = |word: &String| (word.clone(), SightOpinion::of(seen(word), lacking(word), complete));
+        let sight = |word: &String| (word.clone(), ConditionResult::of(seen(word), lacking(word), complete));
         self.sights = expect.sometimes.iter().map(sight).collect();
         let parts = self.properties.iter().map(|property| property.opinion.status());
         let parts = parts.chain(self.sights.iter().map(|(_, opinion)| opinion.status()));

@@ -34,7 +34,7 @@ pub struct Head {
     pub runtime: String,
     /// The start time as in RFC 3339. It is the only wall-clock time in the folder.
     pub started: String,
-    pub asked: Asked,
+    pub asked: StoredRequest,
     /// The part of a split sweep that this folder holds; `None` if it holds the whole sweep.
     pub partition: Option<Partition>,
     pub scenarios: Vec<ScenarioHead>,
@@ -46,7 +46,7 @@ pub struct Head {
 /// The user's request: a [`RunRequest`] with its seeds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct Asked {
+pub struct StoredRequest {
     pub what: Vec<String>,
     pub lock: Option<String>,
     pub scenario: Option<String>,
@@ -234,10 +234,10 @@ pub fn case_folder(scenario: &str, variant: &str, seed: u64) -> String {
     format!("{scenario}.{variant}.{seed}")
 }
 
-impl Asked {
-    pub fn of(request: &RunRequest, seeds: Option<Seeds>) -> Asked {
+impl StoredRequest {
+    pub fn of(request: &RunRequest, seeds: Option<Seeds>) -> StoredRequest {
         let RunRequest { what, lock, scenario } = request.clone();
-        Asked { what, lock, scenario, seeds }
+        StoredRequest { what, lock, scenario, seeds }
     }
 
     /// The command that repeats the request. The caller may add further arguments to it.
@@ -317,7 +317,7 @@ mod tests {
 
     #[test]
     fn a_request_is_quoted_for_the_shell() {
-        let asked = Asked {
+        let asked = StoredRequest {
             what: vec!["zoo/*".to_owned(), "smoke".to_owned()],
             lock: Some("it's".to_owned()),
             scenario: None,

@@ -3,7 +3,7 @@
 use super::count::{StoredExample, StoredProperty, StoredRow, StoredStanding};
 use super::files::{Head, StoredFault, StoredViolation};
 use super::text_renderer::TextRenderer;
-use crate::{Opinion, PropertyTally, Row, ViolationExample};
+use crate::{PropertyResult, PropertyTally, Row, ViolationExample};
 
 impl StoredRow {
     /// Converts a variant's in-memory results to the form they would have if read back from disk. Panics if
@@ -47,10 +47,10 @@ impl StoredRow {
     }
 }
 
-fn property(tally: &PropertyTally, opinion: Opinion, renderer: &dyn TextRenderer) -> StoredProperty {
+fn property(tally: &PropertyTally, opinion: PropertyResult, renderer: &dyn TextRenderer) -> StoredProperty {
     let standings = tally.standings.iter().map(|one| {
-        let ViolationExample { seed, violation, cast, .. } = &one.example;
-        let violation = StoredViolation::of(tally.property, violation, cast, renderer);
+        let ViolationExample { seed, violation, roster, .. } = &one.example;
+        let violation = StoredViolation::of(tally.property, violation, roster, renderer);
         let example = StoredExample { seed: *seed, violation };
         StoredStanding { standing: one.standing.clone(), runs: one.runs, example }
     });

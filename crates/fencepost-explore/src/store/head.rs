@@ -1,6 +1,6 @@
 //! Creates the header of a stored sweep (`run.json`), which says what will be run.
 
-use super::files::{Asked, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect};
+use super::files::{Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredRequest};
 use crate::event::planted_defects;
 use crate::{Catalogue, Partition, Seeds, SelectedScenario, Selection};
 use fencepost_model::UseCase;
@@ -17,7 +17,7 @@ impl Head {
     pub fn of(
         catalogue: &Catalogue,
         selection: &Selection,
-        asked: Asked,
+        asked: StoredRequest,
         partition: Option<Partition>,
         runtime: Runtime,
         started: &str,

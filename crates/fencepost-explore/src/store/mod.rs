@@ -23,7 +23,7 @@ pub use compare::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety}
 pub use count::{MissingRuns, RowCounter, StoredExample, StoredProperty, StoredRow, StoredStanding};
 pub(crate) use files::hex;
 pub use files::{
-    Asked, CaseHead, Finished, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault,
+    CaseHead, Finished, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault, StoredRequest,
     StoredRun, StoredUnclear, StoredViolation, quoted,
 };
 pub use folder::{LATEST, REPORTS, ReportFolder, find, folder_name, list_stored_runs, point_latest};

@@ -5,7 +5,7 @@ use super::text_renderer::TextRenderer;
 use crate::FatalRun;
 use crate::run_monitor::fatal_violation;
 use fencepost_model::{
-    CaseId, Cast, Evidence, Instant, Plan, PropertyReport, Span, UnclearReason, Verdict, Violation,
+    CaseId, Evidence, Instant, Plan, PropertyReport, Roster, Span, UnclearReason, Verdict, Violation,
     property_name,
 };
 use fencepost_sim::{FaultOutcome, RunResult};
@@ -20,12 +20,12 @@ impl StoredRun {
             events: result.events,
             syncs: result.syncs,
             seen: result.judgement.seen.clone(),
-            faults: faults(plan, &result.fates),
+            faults: faults(plan, &result.fault_outcomes),
             measures: result.measures.clone(),
             ..StoredRun::named(&plan.case)
         };
         for report in &result.judgement.properties {
-            run.add_verdict(report, &result.cast, renderer);
+            run.add_verdict(report, &result.roster, renderer);
         }
         run
     }
@@ -38,7 +38,8 @@ impl StoredRun {
     /// Converts a run that hangs or ends the process. Nothing else is known about it.
     pub(crate) fn fatal(case: &CaseId, lost: &FatalRun, renderer: &dyn TextRenderer) -> StoredRun {
         let violation = fatal_violation(&lost.finding);
-        let stored = StoredViolation::of(property_name::WELL_BEHAVED, &violation, &Cast::default(), renderer);
+        let stored =
+            StoredViolation::of(property_name::WELL_BEHAVED, &violation, &Roster::default(), renderer);
 
         StoredRun { broken: vec![stored], lost: Some(lost.finding.clone()), ..StoredRun::named(case) }
     }
@@ -48,7 +49,7 @@ impl StoredRun {
         StoredRun { scenario, variant, seed, ..StoredRun::default() }
     }
 
-    fn add_verdict(&mut self, report: &PropertyReport, cast: &Cast, renderer: &dyn TextRenderer) {
+    fn add_verdict(&mut self, report: &PropertyReport, roster: &Roster, renderer: &dyn TextRenderer) {
         let property = report.property;
         match &report.verdict {
             Verdict::Holds => {}
@@ -59,7 +60,7 @@ impl StoredRun {
                 panicked: matches!(why, UnclearReason::CheckerPanicked(_)),
             }),
             Verdict::Violated(violations) => {
-                let stored = |violation| StoredViolation::of(property, violation, cast, renderer);
+                let stored = |violation| StoredViolation::of(property, violation, roster, renderer);
                 self.broken.extend(violations.iter().map(stored));
             }
         }
@@ -77,7 +78,7 @@ impl StoredViolation {
     pub(crate) fn of(
         property: &str,
         violation: &Violation,
-        cast: &Cast,
+        roster: &Roster,
         renderer: &dyn TextRenderer,
     ) -> StoredViolation {
         StoredViolation {
@@ -86,7 +87,7 @@ impl StoredViolation {
             at: violation.at,
             event: violation.event,
             lasted: lasted(&violation.evidence),
-            sentence: renderer.violation(property, violation, cast),
+            sentence: renderer.violation(property, violation, roster),
             excuse: renderer.standing(&violation.standing),
         }
     }
@@ -99,9 +100,9 @@ fn lasted(evidence: &Evidence) -> Option<Span> {
     }
 }
 
-fn faults(plan: &Plan, fates: &[FaultOutcome]) -> Vec<StoredFault> {
+fn faults(plan: &Plan, fault_outcomes: &[FaultOutcome]) -> Vec<StoredFault> {
     let mut faults: Vec<StoredFault> = Vec::new();
-    for (fault, outcome) in plan.faults.iter().zip(fates) {
+    for (fault, outcome) in plan.faults.iter().zip(fault_outcomes) {
         let word = fault.what.word();
         let index = faults.iter().position(|known| known.word == word).unwrap_or_else(|| {
             faults.push(StoredFault { word: word.to_owned(), ..StoredFault::default() });

@@ -2,12 +2,12 @@
 //! code. `fencepost-report` implements it.
 
 use crate::Replayed;
-use fencepost_model::{Cast, Standing, UnclearReason, Violation};
+use fencepost_model::{Roster, Standing, UnclearReason, Violation};
 
 /// Turns evidence into text.
 pub trait TextRenderer: Send + Sync {
     /// Says in a sentence how a run violated the property.
-    fn violation(&self, property: &str, violation: &Violation, cast: &Cast) -> String;
+    fn violation(&self, property: &str, violation: &Violation, roster: &Roster) -> String;
 
     /// Says in a sentence whether a violation is inside the claims.
     fn standing(&self, standing: &Standing) -> String;

@@ -1,6 +1,6 @@
 //! Deliberate flaws in the checkers, which test whether the differential tests find them.
 //!
-//! Each checker has a type parameter that selects its flaw. Only [`Sound`], which has none, is used
+//! Each checker has a type parameter that selects its flaw. Only [`NoFlaw`], which has none, is used
 //! outside of tests. This is known at compile time and costs nothing.
 
 /// Selects the flaw of a checker.
@@ -14,9 +14,9 @@ pub trait FlawChoice {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Sound;
+pub struct NoFlaw;
 
-impl FlawChoice for Sound {
+impl FlawChoice for NoFlaw {
     const FLAW: Option<Flaw> = None;
 }
 

@@ -35,7 +35,7 @@ use crate::{
 use belief::Beliefs;
 use calls::Calls;
 use fencepost_model::property_name;
-use flaw::{Flaw, FlawChoice, Sound};
+use flaw::{Flaw, FlawChoice, NoFlaw};
 use resource::Resource;
 use semaphore::Semaphore;
 use service::ServiceGrants;
@@ -48,7 +48,7 @@ use tokens::Tokens;
 const LINEARIZABLE: &str = "linearizable";
 
 /// Judges a history, event by event. The type parameter is for tests only: see [`flaw`].
-pub struct HistoryJudge<F: FlawChoice = Sound> {
+pub struct HistoryJudge<F: FlawChoice = NoFlaw> {
     rules: HistoryRules,
     keys: BTreeMap<ObjectId, LockJudge<F>>,
     report: Report,
@@ -73,8 +73,8 @@ enum Algorithm<F> {
     Set(SetFull),
 }
 
-impl HistoryJudge<Sound> {
-    pub fn new(rules: HistoryRules) -> HistoryJudge<Sound> {
+impl HistoryJudge<NoFlaw> {
+    pub fn new(rules: HistoryRules) -> HistoryJudge<NoFlaw> {
         HistoryJudge::flawed(rules)
     }
 }

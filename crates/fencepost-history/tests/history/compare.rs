@@ -2,7 +2,7 @@
 
 use super::generate::{Family, View, history};
 use super::{belief_oracle, effect_oracle, oracle, set_oracle};
-use fencepost_history::judge::flaw::{FlawChoice, Sound};
+use fencepost_history::judge::flaw::{FlawChoice, NoFlaw};
 use fencepost_history::{HistoryEvent, HistoryJudge, HistoryVerdict, LeaseTerm};
 
 /// Whether the checker accepts the history; `None` if its verdict is unclear.
@@ -51,7 +51,7 @@ pub fn compare(family: &Family, count: u64) -> VerdictCounts {
     for number in 0..count {
         let events = history(family, number);
         let (expected, verdict) =
-            (oracle_verdict(family, &events), checker_verdict::<Sound>(family, &events));
+            (oracle_verdict(family, &events), checker_verdict::<NoFlaw>(family, &events));
         tally.legal += u64::from(expected == Some(true));
         tally.unclear += u64::from(verdict.is_none());
         tally.needlessly_unclear += u64::from(verdict.is_none() && expected.is_some());

@@ -4,8 +4,8 @@ use super::readers::judged;
 use fencepost_check::export;
 use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Report};
 use fencepost_model::{
-    Call, Cast, ClientEvent, Event, EventKind, Instant, LockEntry, LockId, OpTag, Outcome, OwnerEntry,
-    OwnerId, ProcessId, Token,
+    Call, ClientEvent, Event, EventKind, Instant, LockEntry, LockId, OpTag, Outcome, OwnerEntry, OwnerId,
+    ProcessId, Roster, Token,
 };
 use std::sync::Arc;
 
@@ -17,10 +17,10 @@ fn written(calls: &[(u32, Call, Option<Outcome>)]) -> String {
 /// Like `written`, for owners that have been restarted this many times.
 fn written_after(restarts: u16, calls: &[(u32, Call, Option<Outcome>)]) -> String {
     let owner = |name: &str| OwnerEntry { name: name.into(), process: ProcessId(0) };
-    let cast = Cast {
+    let roster = Roster {
         owners: vec![owner("c1.1"), owner("c2.1")],
         locks: vec![LockEntry { name: "orders".into() }],
-        ..Cast::default()
+        ..Roster::default()
     };
     let mut events = Vec::new();
     let mut emit = |client| {
@@ -35,7 +35,7 @@ fn written_after(restarts: u16, calls: &[(u32, Call, Option<Outcome>)]) -> Strin
             emit(ClientEvent::Returned { tag, call, lock, outcome: *outcome });
         }
     }
-    export::edn(&Arc::new(cast), &Arc::new(fencepost_check::Rules::default()), &events)
+    export::edn(&Arc::new(roster), &Arc::new(fencepost_check::Rules::default()), &events)
 }
 
 fn strict(text: &str) -> Report {

@@ -93,7 +93,7 @@ impl ResourceOperation {
 pub struct ResourceRequest {
     /// The lock that protects the register to access.
     pub lock: LockId,
-    pub act: ResourceOperation,
+    pub operation: ResourceOperation,
     /// The fencing token of the tenure; `None` if the lock issues none.
     pub token: Option<Token>,
     /// The operation's number within the tenure, starting at 1.
@@ -175,7 +175,7 @@ impl Resource {
             return CheckResult::Done(ResourceResult { decided: None, reply: ResourceReply::AlreadyEnded });
         }
         let row = &mut self.rows[request.lock.index()];
-        match request.act {
+        match request.operation {
             ResourceOperation::Commit => CheckResult::Done(self.commit(request)),
             ResourceOperation::RollBack => CheckResult::Done(self.roll_back(request)),
             ResourceOperation::Read | ResourceOperation::Write { .. } | ResourceOperation::Charge { .. }

@@ -50,12 +50,12 @@ impl Register {
             Gate::None => None,
             Gate::OncePerKey => self.check_key(base, request),
             Gate::IfVersion => {
-                let is_outdated = request.act.parent().is_some_and(|parent| parent != self.version);
+                let is_outdated = request.operation.parent().is_some_and(|parent| parent != self.version);
                 is_outdated.then(|| self.refuse(request))
             }
             Gate::TokenStrict => {
                 let token = token_of(request);
-                request.act.parent()?;
+                request.operation.parent()?;
                 if self.highest_token.is_some_and(|highest| token <= highest) {
                     return Some(self.refuse(request));
                 }
@@ -71,7 +71,7 @@ impl Register {
     /// Returns the earlier reply if the request's idempotency key was used before. A write's key is the
     /// version that it is based on.
     fn check_key(&self, base: Option<&Register>, request: ResourceRequest) -> Option<ResourceResult> {
-        let key = request.act.parent()?;
+        let key = request.operation.parent()?;
         let version = *self.written.get(&key).or_else(|| base?.written.get(&key))?;
         Some(repeat(ResourceReply::Written { version }))
     }
@@ -81,7 +81,7 @@ impl Register {
         if self.highest_token.is_some_and(|highest| token < highest) {
             return Some(self.refuse(request));
         }
-        let counts = gate != Gate::TokenWritesOnly || request.act.parent().is_some();
+        let counts = gate != Gate::TokenWritesOnly || request.operation.parent().is_some();
         if counts && self.highest_token != Some(token) {
             self.highest_token = Some(token);
             self.last = None;
@@ -98,7 +98,7 @@ impl Register {
     }
 
     pub fn apply(&mut self, gate: Gate, request: ResourceRequest) -> ResourceResult {
-        let reply = match request.act.parent() {
+        let reply = match request.operation.parent() {
             None => ResourceReply::Read { version: self.version },
             Some(parent) => {
                 self.version += 1;
@@ -114,9 +114,11 @@ impl Register {
 
     fn access(&self, request: ResourceRequest) -> Access {
         let version = self.version;
-        match request.act.parent() {
+        match request.operation.parent() {
             None => Access::Read { version },
-            Some(job) if request.act.site() == Site::Provider => Access::Charge { job, number: version },
+            Some(job) if request.operation.site() == Site::Provider => {
+                Access::Charge { job, number: version }
+            }
             Some(parent) if request.transaction.is_none() => Access::Write { parent, version },
             Some(parent) => Access::Stage { parent, version },
         }

@@ -26,7 +26,7 @@ pub(super) struct Staged {
 
 /// Whether a request modifies the row. Even a read does if the resource records its fencing token.
 fn writes(gate: Gate, request: &ResourceRequest) -> bool {
-    request.act.parent().is_some() || gate.counts_reads()
+    request.operation.parent().is_some() || gate.counts_reads()
 }
 
 impl Row {
@@ -44,7 +44,7 @@ impl Row {
         if let Some(result) = self.committed.check(None, gate, request) {
             return CheckResult::Done(result);
         }
-        match gate == Gate::TokenTwoStep && request.act.parent().is_some() {
+        match gate == Gate::TokenTwoStep && request.operation.parent().is_some() {
             true => CheckResult::Deferred,
             false => CheckResult::Done(self.committed.apply(gate, request)),
         }
@@ -68,7 +68,7 @@ impl Row {
         }
         let result = register.apply(gate, request);
         if writes(gate, &request) {
-            let parent = parent.or(request.act.parent());
+            let parent = parent.or(request.operation.parent());
             self.staged = Some(Staged { transaction, register, parent });
         }
         result

@@ -10,8 +10,9 @@ use std::fmt::Write;
 pub fn map(map: &ToleranceMap) -> String {
     let hazard = map.hazard;
     let mut text = format!("{hazard}: what the lock tolerates by the formula");
-    if let Some(yours) = map.yours {
-        let _ = write!(text, "; ✗ where the search found harm at yours, {}", hazard_amount(hazard, yours));
+    if let Some(user_amount) = map.user_amount {
+        let _ =
+            write!(text, "; ✗ where the search found harm at yours, {}", hazard_amount(hazard, user_amount));
     }
     let (across, values) = &map.across;
     let label_width = map.down.as_ref().map_or(0, |(name, _)| name.chars().count().max(10));

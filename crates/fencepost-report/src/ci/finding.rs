@@ -2,7 +2,7 @@
 
 use crate::formatting::counted;
 use fencepost_explore::store::{StoredProperty, StoredRow};
-use fencepost_explore::{NotRepeated, Opinion, RowStatus, SightOpinion};
+use fencepost_explore::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 
 /// A result that is not as expected.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +48,7 @@ pub(super) fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFin
         all.push(finding(row, "run", RowStatus::Crashed, title, text, Some(one.case.seed)));
     }
     all.extend(row.properties.iter().filter_map(|property| of_property(row, property)));
-    let unseen = row.sights.iter().filter(|(_, opinion)| *opinion == SightOpinion::NeverSeen);
+    let unseen = row.sights.iter().filter(|(_, opinion)| *opinion == ConditionResult::NeverSeen);
     all.extend(unseen.map(|(sight, _)| {
         let text =
             format!("none of {} saw it, so what held may have held for want of it", counted(row.runs, "run"));
@@ -61,8 +61,8 @@ fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> 
     let name = property.property.as_str();
     let plain = row.head.describe(name);
     let (title, text, seed) = match property.opinion {
-        Opinion::Broke | Opinion::BrokeInsideClaims => {
-            let inside = property.opinion == Opinion::BrokeInsideClaims;
+        PropertyResult::Broke | PropertyResult::BrokeInsideClaims => {
+            let inside = property.opinion == PropertyResult::BrokeInsideClaims;
             let lead = if inside { "breaks inside the claims of the lock" } else { "breaks" };
             let worst = property.gravest()?;
             let violation = &worst.example.violation;
@@ -75,15 +75,15 @@ fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> 
             );
             (format!("{name} ({plain}) {lead}"), text, Some(worst.example.seed))
         }
-        Opinion::NeverBroke => {
+        PropertyResult::NeverBroke => {
             let text = format!("the scenario expects a break, and none came in {}", counted(row.runs, "run"));
             (format!("{name} ({plain}) never breaks"), text, None)
         }
-        Opinion::Unclear => {
+        PropertyResult::Unclear => {
             let (seed, why) = property.first_unclear.clone()?;
             (format!("{name} ({plain}) is unclear"), why, Some(seed))
         }
-        Opinion::CheckerPanicked => {
+        PropertyResult::CheckerPanicked => {
             let (seed, why) = property.first_panic.clone()?;
             (format!("the checker of {name} panicked, a mistake of fencepost itself"), why, Some(seed))
         }

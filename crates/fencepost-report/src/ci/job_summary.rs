@@ -3,7 +3,7 @@
 use super::finding::{CiFinding, findings};
 use crate::formatting::{counted, escape_markdown, roughly, short_name, thousands};
 use fencepost_explore::store::StoredRow;
-use fencepost_explore::{NotRepeated, Opinion, RowStatus, Summary};
+use fencepost_explore::{NotRepeated, PropertyResult, RowStatus, Summary};
 
 /// Limits on findings and table rows, because GitHub accepts only 1 MiB per step.
 const MAX_FINDINGS: usize = 30;
@@ -95,7 +95,7 @@ fn broken(row: &StoredRow) -> String {
     let broken = row.properties.iter().filter(|property| property.broken > 0);
     let text = broken.map(|property| {
         let mark = match property.opinion {
-            Opinion::Broke | Opinion::BrokeInsideClaims => "!",
+            PropertyResult::Broke | PropertyResult::BrokeInsideClaims => "!",
             _ => "",
         };
         format!("{} {}{mark}", short_name(&property.property), property.broken)

@@ -5,7 +5,7 @@
 use super::finding::{CiFinding, of_row};
 use crate::formatting::counted;
 use fencepost_explore::store::{StoredProperty, StoredRow};
-use fencepost_explore::{NotRepeated, Opinion, RowStatus, SightOpinion};
+use fencepost_explore::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 pub fn junit(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> String {
@@ -43,8 +43,8 @@ fn cases(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<TestCase> {
     for property in &row.properties {
         let status = match (finding(&property.property), property.opinion) {
             (Some(finding), _) => failed(finding),
-            (None, Opinion::NotOffered) => skipped("the lock does not offer what it is about"),
-            (None, Opinion::Deferred) => skipped("a break is expected, and other seeds decide"),
+            (None, PropertyResult::NotOffered) => skipped("the lock does not offer what it is about"),
+            (None, PropertyResult::Deferred) => skipped("a break is expected, and other seeds decide"),
             (None, _) if row.runs == 0 => skipped("not run"),
             _ => TestCaseStatus::success(),
         };
@@ -57,8 +57,8 @@ fn cases(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<TestCase> {
     for (sight, opinion) in &row.sights {
         let status = match (finding(sight), opinion) {
             (Some(finding), _) => failed(finding),
-            (None, SightOpinion::NotOffered) => skipped("the lock has nothing that this fault could hit"),
-            (None, SightOpinion::Deferred) => skipped("not seen yet, and other seeds decide"),
+            (None, ConditionResult::NotOffered) => skipped("the lock has nothing that this fault could hit"),
+            (None, ConditionResult::Deferred) => skipped("not seen yet, and other seeds decide"),
             _ => TestCaseStatus::success(),
         };
         cases.push(case(row, &format!("sometimes {sight}"), status));
@@ -94,7 +94,7 @@ fn skipped(why: &str) -> TestCaseStatus {
 
 /// Describes an expected violation, to be shown with the passed test.
 fn expected(row: &StoredRow, property: &StoredProperty) -> Option<String> {
-    if !matches!(property.opinion, Opinion::Expected | Opinion::Planted) {
+    if !matches!(property.opinion, PropertyResult::Expected | PropertyResult::Planted) {
         return None;
     }
     let worst = property.gravest()?;

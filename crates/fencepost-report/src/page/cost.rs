@@ -2,7 +2,7 @@
 
 use super::contest::{Contest, Contestant};
 use super::loaded_run::RunMeasurements;
-use fencepost_check::measure::{Bereft, Death, fairness_ppm};
+use fencepost_check::measure::{Death, Victim, fairness_ppm};
 
 /// The cost of a grant in the fault-free scenario.
 #[derive(Clone, Copy, Debug)]
@@ -64,7 +64,7 @@ fn is_death(word: &str) -> bool {
 impl RecoveryTimes {
     /// Collects recovery times from runs that have only crashes. Skips crashes shortly before the final
     /// fault-free period, because their recovery may have been cut off.
-    pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>, of: Bereft, deaths: &[Death]) -> Self {
+    pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>, of: Victim, deaths: &[Death]) -> Self {
         let mut recoveries = RecoveryTimes::default();
         let runs = contest
             .runs_with_faults(contestant)

@@ -68,8 +68,7 @@ pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
 
 fn assumption_sentence(requirement: Requirement, record: &LockResults<'_>) -> String {
     let index = usize::from(requirement != Requirement::Efficiency);
-    let assumptions =
-        record.assumptions[index].iter().flatten().map(|one| one.name_and_meaning().0.to_owned());
+    let assumptions = record.assumptions[index].iter().flatten().map(|one| one.word().to_owned());
     let gate = record.gate.filter(|_| requirement != Requirement::Efficiency);
     let gate = gate.map(|gate| format!("the resource checks (gate `{gate}`)"));
     let all: Vec<String> = gate.into_iter().chain(assumptions).collect();

@@ -14,7 +14,7 @@ use super::contest::{Contest, Contestant};
 use super::cost::{GrantCost, RecoveryTimes};
 use super::data_sheets::DataSheets;
 use crate::formatting::distinct;
-use fencepost_check::measure::{Bereft, Death};
+use fencepost_check::measure::{Death, Victim};
 use fencepost_explore::StandingKind;
 use fencepost_model::{Assumption, property_name};
 use std::collections::BTreeSet;
@@ -100,7 +100,7 @@ impl<'a> LockResults<'a> {
             cost: GrantCost::of(contest, one),
             libraries: sheet.map(|sheet| (sheet.libraries)(&one.head.settings)),
             machines: sheet.map(|sheet| (sheet.machines)(&one.head.settings).len()),
-            server: RecoveryTimes::of(contest, one, Bereft::Server, &[Death::Kill, Death::PowerCut]),
+            server: RecoveryTimes::of(contest, one, Victim::Server, &[Death::Kill, Death::PowerCut]),
             assumptions: [&[property_name::EXCLUSIVE_BELIEF][..], &DAMAGE]
                 .map(|properties| assumptions(contest, one, sheets, properties)),
             damaged_by: damaged_by(contest, one),

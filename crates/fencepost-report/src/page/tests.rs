@@ -3,10 +3,10 @@
 use super::loaded_run::RunMeasurements;
 use super::recommendation::Requirement;
 use super::{DataSheets, LoadedRun, decision};
-use fencepost_check::measure::{Bereft, Death, GrantTaken, Measures, Recovery, TimeShares, Window};
+use fencepost_check::measure::{Death, GrantTaken, Measures, Recovery, TimeShares, Victim, Window};
 use fencepost_explore::store::{
-    Asked, Finished, Head, RowCounter, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault,
-    StoredProperty, StoredRun, StoredViolation, is_safety,
+    Finished, Head, RowCounter, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault,
+    StoredProperty, StoredRequest, StoredRun, StoredViolation, is_safety,
 };
 use fencepost_explore::{Exit, Seeds};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT};
@@ -65,7 +65,7 @@ fn head() -> Head {
         version: "0.0.0".to_owned(),
         runtime: "bare".to_owned(),
         started: "2026-11-20T09:12:44Z".to_owned(),
-        asked: Asked { what: vec!["mine".to_owned()], ..Asked::default() },
+        asked: StoredRequest { what: vec!["mine".to_owned()], ..StoredRequest::default() },
         partition: None,
         scenarios: SCENARIOS.iter().map(scenario).collect(),
         rows: places.map(row).collect(),
@@ -113,7 +113,7 @@ fn run(scenario: &str, index: usize, seed: u64) -> StoredRun {
         until_us: 3_000_000 + 400_000 * seed,
     };
     let died =
-        Recovery { at_us: 2_000_000, death: Death::Kill, of: Bereft::Server, took_us: Some(900_000 / cost) };
+        Recovery { at_us: 2_000_000, death: Death::Kill, of: Victim::Server, took_us: Some(900_000 / cost) };
     let broken = if fault == Some("pause") && seed % 2 == 1 { broken_by_a_pause(index) } else { &[] };
     let fired = |word: &str| StoredFault { word: word.to_owned(), fired: 1, ..StoredFault::default() };
     let measures = Measures {

@@ -1,12 +1,12 @@
 //! Reports of `fencepost try` for continuous integration: JUnit and GitHub annotations.
 
-use super::{Found, Moment, Program};
+use super::{StoryStep, TryFinding, TryReport};
 use crate::ci::annotation_at;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 /// Returns one failed test case for each kind of damage, and one error for each obstacle to a clear
 /// verdict. Without either there is a single passed test.
-pub fn junit(program: &Program) -> String {
+pub fn junit(program: &TryReport) -> String {
     let mut suite = TestSuite::new(program.command.as_str());
     let mut add = |name: &str, status| {
         let mut case = TestCase::new(name, status);
@@ -33,7 +33,7 @@ pub fn junit(program: &Program) -> String {
 
 /// Returns one annotation for each kind of damage and each obstacle to a clear verdict. They point
 /// at the first line of `file`, if there is one.
-pub fn annotations(program: &Program, file: Option<&str>) -> String {
+pub fn annotations(program: &TryReport, file: Option<&str>) -> String {
     let harm = program.findings.iter().filter(|found| found.is_harm);
     let harm = harm.map(|found| annotation_at("error", file, 1, &found.what, &story(found)));
     let unclear =
@@ -41,11 +41,11 @@ pub fn annotations(program: &Program, file: Option<&str>) -> String {
     harm.chain(unclear).collect()
 }
 
-fn story(found: &Found) -> String {
+fn story(found: &TryFinding) -> String {
     format!("{}Repeat: {}", story_text(&found.story), found.repeat)
 }
 
-pub(crate) fn story_text(story: &[Moment]) -> String {
+pub(crate) fn story_text(story: &[StoryStep]) -> String {
     let mut text = String::new();
     for moment in story {
         let wrong = moment.wrong.as_ref().map(|wrong| format!(" <- {wrong}")).unwrap_or_default();
@@ -60,14 +60,15 @@ mod tests {
 
     #[test]
     fn damage_fails_and_what_is_unclear_is_an_error() {
-        let harm = Found { is_harm: true, what: "an update was lost".to_owned(), ..Found::default() };
-        let note = Found { what: "two believed".to_owned(), ..Found::default() };
-        let broken = Program { findings: vec![harm, note], ..Program::default() };
+        let harm =
+            TryFinding { is_harm: true, what: "an update was lost".to_owned(), ..TryFinding::default() };
+        let note = TryFinding { what: "two believed".to_owned(), ..TryFinding::default() };
+        let broken = TryReport { findings: vec![harm, note], ..TryReport::default() };
         assert!(junit(&broken).contains(r#"failures="1""#) && !junit(&broken).contains("two believed"));
         assert!(annotations(&broken, Some("try.toml")).starts_with("::error file=try.toml,line=1,"));
-        let unclear = Program { unclear: vec!["it speaks TLS".to_owned()], ..Program::default() };
+        let unclear = TryReport { unclear: vec!["it speaks TLS".to_owned()], ..TryReport::default() };
         assert!(junit(&unclear).contains(r#"errors="1""#));
-        let clean = junit(&Program::default());
+        let clean = junit(&TryReport::default());
         assert!(clean.contains("no fault does damage") && clean.contains(r#"failures="0""#), "{clean}");
     }
 }

@@ -1,11 +1,11 @@
 //! The report of `fencepost try` as a self-contained HTML page. The worst finding comes first, with
 //! its picture.
 
-use super::{Found, Moment, Program};
+use super::{StoryStep, TryFinding, TryReport};
 use crate::page::{document, format};
 use maud::{Markup, PreEscaped, html};
 
-pub fn page(program: &Program) -> String {
+pub fn page(program: &TryReport) -> String {
     let worst = program.findings.first().filter(|found| found.is_harm);
     let others = &program.findings[usize::from(worst.is_some())..];
     let body = html! {
@@ -26,7 +26,7 @@ pub fn page(program: &Program) -> String {
     document(&headline(program, worst), &body)
 }
 
-fn head(program: &Program, worst: Option<&Found>) -> Markup {
+fn head(program: &TryReport, worst: Option<&TryFinding>) -> Markup {
     html! {
         header {
             p.eyebrow { "fencepost try · " (program.command) }
@@ -43,7 +43,7 @@ fn head(program: &Program, worst: Option<&Found>) -> Markup {
     }
 }
 
-fn headline(program: &Program, worst: Option<&Found>) -> String {
+fn headline(program: &TryReport, worst: Option<&TryFinding>) -> String {
     match worst {
         Some(found) => found.what.clone(),
         None if !program.unclear.is_empty() => "Not known yet whether this program is safe".to_owned(),
@@ -51,7 +51,7 @@ fn headline(program: &Program, worst: Option<&Found>) -> String {
     }
 }
 
-pub(crate) fn story(story: &[Moment]) -> Markup {
+pub(crate) fn story(story: &[StoryStep]) -> Markup {
     html! {
         table.moments {
             @for moment in story {
@@ -68,7 +68,7 @@ pub(crate) fn story(story: &[Moment]) -> Markup {
     }
 }
 
-fn cure(found: &Found) -> Markup {
+fn cure(found: &TryFinding) -> Markup {
     html! {
         p {
             "A fencing token: the lock hands out a number with each grant, and the store refuses a write whose "
@@ -78,7 +78,7 @@ fn cure(found: &Found) -> Markup {
     }
 }
 
-fn other(found: &Found) -> Markup {
+fn other(found: &TryFinding) -> Markup {
     html! {
         details {
             summary {
@@ -92,7 +92,7 @@ fn other(found: &Found) -> Markup {
     }
 }
 
-fn tried(program: &Program) -> Markup {
+fn tried(program: &TryReport) -> Markup {
     html! {
         p { (format::sentence(&program.setting)) ". " (program.calm) }
         @if !program.tried.is_empty() { ul { @for tried in &program.tried { li { (tried) } } } }

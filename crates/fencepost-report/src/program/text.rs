@@ -1,6 +1,6 @@
 //! The report of `fencepost try` for the terminal. The first finding is printed at once.
 
-use super::{Found, Moment, Program};
+use super::{StoryStep, TryFinding, TryReport};
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, UNCLEAR, paint};
 use crate::width::{TEXT, hanging};
 
@@ -9,12 +9,12 @@ use crate::width::{TEXT, hanging};
 const LONGEST_STORY: usize = 24;
 
 /// Describes the program under test and its run without faults.
-pub fn setup_text(program: &Program) -> String {
+pub fn setup_text(program: &TryReport) -> String {
     let setting = hanging(&program.setting, 0);
     format!("{}\n{}\n", setting, hanging(&program.calm, 0))
 }
 
-pub fn finding_text(found: &Found) -> String {
+pub fn finding_text(found: &TryFinding) -> String {
     let mark = if found.is_harm { paint(BAD, "BROKEN") } else { paint(UNCLEAR, "note  ") };
     let mut text = format!("\n{mark}  {}\n\n", hanging(&found.what, 8));
     let who = found.story.iter().map(|moment| moment.who.len()).max().unwrap_or(0);
@@ -28,7 +28,7 @@ pub fn finding_text(found: &Found) -> String {
     text
 }
 
-fn line(moment: &Moment, who: usize) -> String {
+fn line(moment: &StoryStep, who: usize) -> String {
     let head = format!("{:>9}s  {:who$}  ", moment.at, moment.who);
     let wrong = moment.wrong.as_ref().map(|wrong| format!("   <- {wrong}")).unwrap_or_default();
     let text = hanging(&format!("{}{wrong}", moment.text), head.len());
@@ -38,7 +38,7 @@ fn line(moment: &Moment, who: usize) -> String {
 /// Summarises the search. `shown` is the finding that was already printed.
 ///
 /// If there is damage, harmless findings and the list of faults are only included if `is_verbose`.
-pub fn summary(program: &Program, shown: Option<&Found>, is_verbose: bool) -> String {
+pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool) -> String {
     let mut text = String::new();
     let has_all = is_verbose || !program.is_harmed();
     let figures: Vec<String> =
@@ -112,14 +112,14 @@ pub fn hint(text: &str, indent: usize) -> String {
 mod tests {
     use super::*;
 
-    fn broken() -> Found {
-        let moment = |at: &str, who: &str, text: &str, wrong| Moment {
+    fn broken() -> TryFinding {
+        let moment = |at: &str, who: &str, text: &str, wrong| StoryStep {
             at: at.to_owned(),
             who: who.to_owned(),
             text: text.to_owned(),
             wrong,
         };
-        Found {
+        TryFinding {
             is_harm: true,
             is_notable: false,
             what: "stock is 1 instead of 2: an update was lost".to_owned(),
@@ -143,7 +143,7 @@ mod tests {
     fn a_finding_is_told_once_and_fits_the_terminal() {
         let found_first = broken();
         let program =
-            Program { findings: vec![found_first.clone()], is_complete: true, ..Program::default() };
+            TryReport { findings: vec![found_first.clone()], is_complete: true, ..TryReport::default() };
         let text = finding_text(&found_first) + &summary(&program, Some(&found_first), false);
         let text = anstream::adapter::strip_str(&text).to_string();
         assert_eq!(text.matches("an update was lost").count(), 1, "{text}");
@@ -158,17 +158,20 @@ mod tests {
         assert_eq!(text, format!("it is a script; type\n{command}"));
         let text = hint(&format!("{} `fencepost new try` writes one", "word ".repeat(13)), 0);
         assert!(text.lines().any(|line| line.contains("`fencepost new try`")), "{text}");
-        let program =
-            Program { findings: vec![Found { repeat: command.clone(), ..broken() }], ..Program::default() };
+        let program = TryReport {
+            findings: vec![TryFinding { repeat: command.clone(), ..broken() }],
+            ..TryReport::default()
+        };
         assert!(summary(&program, None, false).contains(&format!("\n{}\n", paint(COMMAND, &command))));
     }
 
     #[test]
     fn a_clean_result_does_not_claim_safety() {
-        let text = summary(&Program { tried: vec!["1 pause".to_owned()], ..Program::default() }, None, false);
+        let text =
+            summary(&TryReport { tried: vec!["1 pause".to_owned()], ..TryReport::default() }, None, false);
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         assert!(text.contains("says nothing about faults that were not tried"), "{text}");
-        let unclear = Program { unclear: vec!["w1 speaks TLS".to_owned()], ..Program::default() };
+        let unclear = TryReport { unclear: vec!["w1 speaks TLS".to_owned()], ..TryReport::default() };
         assert!(!summary(&unclear, None, false).contains("None of these faults"));
     }
 }

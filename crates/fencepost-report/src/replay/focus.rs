@@ -7,7 +7,7 @@ use crate::formatting::distinct;
 use crate::sentence;
 use fencepost_check::{TenurePeriod, Timeline};
 use fencepost_model::{
-    BeliefEnd, Cast, Event, Evidence, Instant, OwnerId, ProcessId, ProcessRole, TenureId, Violation,
+    BeliefEnd, Event, Evidence, Instant, OwnerId, ProcessId, ProcessRole, Roster, TenureId, Violation,
 };
 use std::collections::BTreeMap;
 
@@ -31,7 +31,7 @@ pub(super) struct Focus {
 impl Focus {
     /// Selects what to show of a run, with lanes for at most `max_owners` owners.
     pub fn of(run: &RecordedRun<'_>, max_owners: usize) -> Focus {
-        let timeline = Timeline::of(run.cast, run.history);
+        let timeline = Timeline::of(run.roster, run.history);
         let periods = &timeline.tenures;
         let violations =
             run.judgement.properties.iter().filter_map(|report| report.verdict.violations().first());
@@ -81,22 +81,22 @@ impl Focus {
     }
 
     /// The lanes of a process. A client's process has one for each of its owners that are shown.
-    pub fn lanes_of(&self, process: ProcessId, cast: &Cast) -> Vec<Lane> {
-        match cast.processes[process.index()].role {
+    pub fn lanes_of(&self, process: ProcessId, roster: &Roster) -> Vec<Lane> {
+        match roster.processes[process.index()].role {
             ProcessRole::Server => vec![Lane::Service],
             ProcessRole::Resource => vec![Lane::Resource],
             ProcessRole::Client | ProcessRole::Probe => {
-                let theirs = self.owners.iter().filter(|owner| cast.process_of(**owner) == process);
+                let theirs = self.owners.iter().filter(|owner| roster.process_of(**owner) == process);
                 theirs.filter_map(|owner| self.lane(*owner)).collect()
             }
         }
     }
 
     /// The names of the owners that have no part in what is shown.
-    pub fn bystanders<'a>(&self, cast: &'a Cast) -> Vec<&'a str> {
-        let all = (0..cast.owners.len() as u32).map(OwnerId);
+    pub fn bystanders<'a>(&self, roster: &'a Roster) -> Vec<&'a str> {
+        let all = (0..roster.owners.len() as u32).map(OwnerId);
         let others = all.filter(|owner| !self.owners.contains(owner) && !self.left_out.contains(owner));
-        others.map(|owner| cast.owner(owner)).collect()
+        others.map(|owner| roster.owner(owner)).collect()
     }
 }
 
@@ -124,7 +124,7 @@ fn related_tenures(violation: &Violation, periods: &BTreeMap<TenureId, TenurePer
             [vec![*tenure], before(&|period| period.owner == by.owner, 1)].concat()
         }
         Evidence::FalseReply { tag, .. } => before(&|period| period.owner == tag.owner, 1),
-        Evidence::Circle { owners, .. } => before(&|period| owners.contains(&period.owner), owners.len()),
+        Evidence::Cycle { owners, .. } => before(&|period| owners.contains(&period.owner), owners.len()),
         Evidence::NoHandOver { lock, .. } | Evidence::Blocked { lock, .. } => {
             before(&|period| period.lock == *lock, 2)
         }

@@ -2,14 +2,14 @@
 
 use super::recorded_run::{ImportedTexts, RecordedRun};
 use super::{PictureOptions, ReplayOptions, figure, lanes, svg};
-use fencepost_model::{Cast, Event, Judgement};
+use fencepost_model::{Event, Judgement, Roster};
 
 /// A few events of an imported history, with the verdicts on them.
 #[derive(Clone, Copy, Debug)]
 pub struct HistoryDiagram<'a> {
     pub title: &'a str,
     pub subtitle: &'a str,
-    pub cast: &'a Cast,
+    pub roster: &'a Roster,
     /// The violations to mark.
     pub judgement: &'a Judgement,
     pub history: &'a [Event],
@@ -21,9 +21,9 @@ pub struct HistoryDiagram<'a> {
 
 impl HistoryDiagram<'_> {
     fn recorded(&self) -> RecordedRun<'_> {
-        let HistoryDiagram { cast, judgement, history, positions, captions, .. } = *self;
+        let HistoryDiagram { roster, judgement, history, positions, captions, .. } = *self;
         let imported = Some(ImportedTexts { positions, captions });
-        RecordedRun { faults: &[], cast, judgement, history, imported }
+        RecordedRun { faults: &[], roster, judgement, history, imported }
     }
 
     /// Draws the diagram as text. It may exceed `width` if there is no room for two owners.

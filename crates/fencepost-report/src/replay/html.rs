@@ -31,7 +31,7 @@ pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
             section #repeat { h2 { "Run it again" } pre { "fencepost replay " (replayed.called) } }
         }
     };
-    let headline = headline::headline(&replayed.result.judgement, replayed.result.cast.use_case);
+    let headline = headline::headline(&replayed.result.judgement, replayed.result.roster.use_case);
     document(&format!("{headline}: {}", replayed.plan.case), &body)
 }
 
@@ -41,9 +41,9 @@ fn head(replayed: &Replayed) -> Markup {
     html! {
         header {
             p.eyebrow { "fencepost replay · " (plan.case) " · lock " (plan.variant.lock) }
-            h1 { @if most_severe.is_some() { span.bad { "✗ " } } (headline::headline(&result.judgement, result.cast.use_case)) }
+            h1 { @if most_severe.is_some() { span.bad { "✗ " } } (headline::headline(&result.judgement, result.roster.use_case)) }
             @if let Some((property, violation)) = most_severe {
-                p.verdict { (format::capitalised(&sentence::violation(property, violation, &result.cast))) "." }
+                p.verdict { (format::capitalised(&sentence::violation(property, violation, &result.roster))) "." }
             }
             @if !replayed.repeated() {
                 p.verdict { strong.bad { "This run did not repeat: it depends on more than its plan." } }
@@ -81,7 +81,7 @@ fn verdicts(replayed: &Replayed) -> Markup {
 }
 
 fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Markup {
-    let text = sentence::violation(property, violation, &replayed.result.cast);
+    let text = sentence::violation(property, violation, &replayed.result.roster);
     html! {
         article.finding {
             h3 { strong.bad { "✗ " (property_name::plain_description(property)) } " " code { (property) } }
@@ -92,7 +92,7 @@ fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Marku
 }
 
 fn faults(replayed: &Replayed) -> Markup {
-    let (faults, outcomes) = (&replayed.plan.faults, &replayed.result.fates);
+    let (faults, outcomes) = (&replayed.plan.faults, &replayed.result.fault_outcomes);
     html! {
         @if faults.is_empty() { p { "None." } } @else {
             ul { @for (fault, outcome) in faults.iter().zip(outcomes) {

@@ -64,10 +64,10 @@ impl<'a> LaneStates<'a> {
     }
 
     fn step_world(&mut self, event: &WorldEvent) {
-        let cast = self.run.cast;
-        let of = |process: ProcessId| move |owner: OwnerId| cast.process_of(owner) == process;
+        let roster = self.run.roster;
+        let of = |process: ProcessId| move |owner: OwnerId| roster.process_of(owner) == process;
         let on =
-            |machine: MachineId| move |owner: OwnerId| cast.machine_of(cast.process_of(owner)) == machine;
+            |machine: MachineId| move |owner: OwnerId| roster.machine_of(roster.process_of(owner)) == machine;
         let stop = |state: &mut LaneState| state.stops += 1;
         let go_on = |state: &mut LaneState| state.stops = state.stops.saturating_sub(1);
         match event {

@@ -88,15 +88,19 @@ impl Marker<'_> {
 
     /// The lane of a process. A client's process uses the lane of its first owner that has one.
     fn lane_of(&self, process: ProcessId) -> Option<Lane> {
-        self.focus.lanes_of(process, self.run.cast).first().copied()
+        self.focus.lanes_of(process, self.run.roster).first().copied()
     }
 
     fn node(&self, node: ProcessId, text: String) -> String {
-        if self.run.has_several_servers() { format!("{}: {text}", self.run.cast.process(node)) } else { text }
+        if self.run.has_several_servers() {
+            format!("{}: {text}", self.run.roster.process(node))
+        } else {
+            text
+        }
     }
 
     fn tenure(&self, event: &TenureEvent) -> String {
-        let name = |tag: &OpTag| self.run.cast.owner(tag.owner);
+        let name = |tag: &OpTag| self.run.roster.owner(tag.owner);
         let (node, text) = match event {
             TenureEvent::Granted { tenure, node, tag, token, .. } => {
                 (node, format!("grants #{} to {}{}", tenure.0, name(tag), with_token(*token)))
@@ -141,7 +145,7 @@ impl Marker<'_> {
             ClientEvent::Misbehaved { owner: id, finding } => {
                 let text = format!("the lock's code {}", sentence::finding(finding));
                 let lane = id.and_then(|id| self.focus.lane(id)).map_or(Lane::Service, |_| Lane::Across);
-                let who = id.map(|id| format!("{}: ", self.run.cast.owner(id))).unwrap_or_default();
+                let who = id.map(|id| format!("{}: ", self.run.roster.owner(id))).unwrap_or_default();
                 Some(Mark::new(lane, who + &text))
             }
         }
@@ -195,7 +199,9 @@ impl Marker<'_> {
         let text = format!("{} #{}", access.word(), tenure.0);
         match self.focus.lane(tag.owner) {
             Some(lane) => Mark { lane, glyph: Some('├'), text, answer: Some(answer) },
-            None => Mark::new(Lane::Resource, format!("{} {text}: {answer}", self.run.cast.owner(tag.owner))),
+            None => {
+                Mark::new(Lane::Resource, format!("{} {text}: {answer}", self.run.roster.owner(tag.owner)))
+            }
         }
     }
 
@@ -251,7 +257,7 @@ impl Marker<'_> {
     /// Whether the process stops or wakes only because its machine is suspended or resumed, which is shown
     /// separately.
     fn is_machine_suspension(&self, index: usize, process: ProcessId) -> bool {
-        let machine = self.run.cast.machine_of(process);
+        let machine = self.run.roster.machine_of(process);
         self.run.coincides(index, WorldEvent::Suspended { machine })
             || self.run.coincides(index, WorldEvent::Woken { machine })
     }
@@ -263,7 +269,7 @@ impl Marker<'_> {
     }
 
     fn trace(&self, event: &TraceEvent) -> Option<Mark> {
-        let name = |process: &ProcessId| self.run.cast.process(*process);
+        let name = |process: &ProcessId| self.run.roster.process(*process);
         let is_client = |process: &ProcessId| matches!(self.lane_of(*process), Some(Lane::Owner(_)));
         // To save space, name the other end of a message only if it is a client. For servers and the
         // resource, the message's label is enough.

@@ -53,7 +53,7 @@ pub fn replay_story(replayed: &Replayed, options: &ReplayOptions) -> String {
     let result = &replayed.result;
     let run = recorded_run::RecordedRun::of(replayed);
     let mut text = header(replayed);
-    text += &fault_text::summary(&replayed.plan, &result.fates, options.messages);
+    text += &fault_text::summary(&replayed.plan, &result.fault_outcomes, options.messages);
     text += &format!("\n{}\n", lanes::lanes(&run, options));
     for sentence in narrative_of(replayed) {
         text += &wrapped("", "  ", &sentence, options.width.min(TEXT));

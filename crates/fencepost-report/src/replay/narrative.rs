@@ -68,7 +68,7 @@ impl Narrator<'_> {
             EventKind::Resource(decided) => self.resource(decided, event),
             EventKind::World(world) if in_window => self.world(world, index),
             EventKind::Store(StoreEvent::Promoted { node }) if in_window => Some((
-                self.run.cast.process(*node).to_owned(),
+                self.run.roster.process(*node).to_owned(),
                 format!("became primary at {}", event.at.in_seconds()),
             )),
             _ => None,
@@ -102,7 +102,7 @@ impl Narrator<'_> {
                     _ => format!("was {}", end_word(*reason)),
                 };
                 let server =
-                    self.run.has_several_servers().then(|| format!(" on {}", self.run.cast.process(*node)));
+                    self.run.has_several_servers().then(|| format!(" on {}", self.run.roster.process(*node)));
                 let at_node = server.unwrap_or_default();
                 Some((format!("Tenure #{}", tenure.0), format!("{what}{at_node} at {when}")))
             }
@@ -124,7 +124,7 @@ impl Narrator<'_> {
                 let granted = self.focus.timeline.tenures[tenure].first;
                 let late = (at.since(granted) > LONG_DELAY)
                     .then(|| format!(", granted at {}", granted.in_seconds()));
-                let (lock, late) = (self.run.cast.lock(*lock), late.unwrap_or_default());
+                let (lock, late) = (self.run.roster.lock(*lock), late.unwrap_or_default());
                 let token = with_token(*token);
                 let what = match mode {
                     Mode::Exclusive => "the lock",
@@ -179,7 +179,7 @@ impl Narrator<'_> {
 
     fn world(&self, event: &WorldEvent, index: usize) -> Option<Clause> {
         let when = self.run.history[index].at.in_seconds();
-        let machine_of = |process: &ProcessId| self.run.cast.machine_of(*process);
+        let machine_of = |process: &ProcessId| self.run.roster.machine_of(*process);
         match event {
             // Skip a pause caused by suspending the machine, because the suspension is described instead.
             WorldEvent::Paused { process }
@@ -219,13 +219,13 @@ impl Narrator<'_> {
     /// process.
     fn stop(&self, process: ProcessId, verb: &str, index: usize) -> Option<Clause> {
         let (who, from) = (self.shown(process)?, self.run.history[index].at);
-        let machine = self.run.cast.machine_of(process);
+        let machine = self.run.roster.machine_of(process);
         let ends = [WorldEvent::Resumed { process }, WorldEvent::Woken { machine }];
         let Some(end) = self.run.next_time_of(index, &ends) else {
             return Some((who, format!("{verb} at {} and never resumed", from.in_seconds())));
         };
         let theirs = |tenure: &TenureId| {
-            self.believer(*tenure, index).is_some_and(|it| self.run.cast.process_of(it) == process)
+            self.believer(*tenure, index).is_some_and(|it| self.run.roster.process_of(it) == process)
         };
         let during = self.run.history[index..].iter().take_while(|event| event.at <= end);
         let passed = during.filter_map(|event| match &event.kind {
@@ -247,15 +247,15 @@ impl Narrator<'_> {
     /// The name to show for a process: the server's name, or that of a described owner in it. `None` for
     /// other processes.
     fn shown(&self, process: ProcessId) -> Option<String> {
-        if self.run.cast.processes[process.index()].role == ProcessRole::Server {
-            return Some(self.run.cast.process(process).to_owned());
+        if self.run.roster.processes[process.index()].role == ProcessRole::Server {
+            return Some(self.run.roster.process(process).to_owned());
         }
-        let owner = self.focus.owners.iter().find(|owner| self.run.cast.process_of(**owner) == process)?;
+        let owner = self.focus.owners.iter().find(|owner| self.run.roster.process_of(**owner) == process)?;
         Some(self.owner(*owner))
     }
 
     fn owner(&self, owner: OwnerId) -> String {
-        self.run.cast.owner(owner).to_owned()
+        self.run.roster.owner(owner).to_owned()
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::formatting::short_name;
 use fencepost_explore::Replayed;
 use fencepost_model::{
-    Cast, Event, EventKind, Instant, Judgement, MachineId, PlannedFault, ProcessId, ProcessRole, Site,
+    Event, EventKind, Instant, Judgement, MachineId, PlannedFault, ProcessId, ProcessRole, Roster, Site,
     Verdict, Violation, WorldEvent,
 };
 use std::collections::BTreeMap;
@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy)]
 pub(crate) struct RecordedRun<'a> {
     pub faults: &'a [PlannedFault],
-    pub cast: &'a Cast,
+    pub roster: &'a Roster,
     pub judgement: &'a Judgement,
     pub history: &'a [Event],
     /// Extra texts for an imported history; `None` for a simulated run.
@@ -34,7 +34,7 @@ impl<'a> RecordedRun<'a> {
         let result = &replayed.result;
         RecordedRun {
             faults: &replayed.plan.faults,
-            cast: &result.cast,
+            roster: &result.roster,
             judgement: &result.judgement,
             history: &result.history,
             imported: None,
@@ -76,17 +76,17 @@ impl<'a> RecordedRun<'a> {
     }
 
     pub fn process_on(&self, machine: MachineId) -> Option<ProcessId> {
-        let on = self.cast.processes.iter().position(|process| process.machine == machine);
+        let on = self.roster.processes.iter().position(|process| process.machine == machine);
         on.map(|index| ProcessId(index as u32))
     }
 
     pub fn process_named(&self, name: &str) -> Option<ProcessId> {
-        let index = self.cast.processes.iter().position(|process| &*process.name == name)?;
+        let index = self.roster.processes.iter().position(|process| &*process.name == name)?;
         Some(ProcessId(index as u32))
     }
 
     pub fn has_several_servers(&self) -> bool {
-        self.cast.processes.iter().filter(|process| process.role == ProcessRole::Server).count() > 1
+        self.roster.processes.iter().filter(|process| process.role == ProcessRole::Server).count() > 1
     }
 
     /// The text for the time column of an event.
@@ -99,8 +99,8 @@ impl<'a> RecordedRun<'a> {
 }
 
 /// The heading of the servers' lane: the name of the server, or `service` if there are several.
-pub(crate) fn service_name(cast: &Cast) -> String {
-    let mut servers = cast.processes.iter().filter(|process| process.role == ProcessRole::Server);
+pub(crate) fn service_name(roster: &Roster) -> String {
+    let mut servers = roster.processes.iter().filter(|process| process.role == ProcessRole::Server);
     match (servers.next(), servers.next()) {
         (Some(only), None) => only.name.to_string(),
         _ => "service".to_owned(),
@@ -108,8 +108,8 @@ pub(crate) fn service_name(cast: &Cast) -> String {
 }
 
 /// The heading of the lane of the resource.
-pub(crate) fn resource_name(cast: &Cast) -> &'static str {
-    if cast.process_at(Site::Provider).is_some() { "resource, provider" } else { Site::Resource.name() }
+pub(crate) fn resource_name(roster: &Roster) -> &'static str {
+    if roster.process_at(Site::Provider).is_some() { "resource, provider" } else { Site::Resource.name() }
 }
 
 /// The short names of the violated properties, keyed by the number of the event that violates them.

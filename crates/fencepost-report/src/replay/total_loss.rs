@@ -23,7 +23,7 @@ pub(super) fn total_loss(run: &RecordedRun<'_>) -> Option<String> {
         let (times, distinct) = (jobs.len(), BTreeSet::from_iter(jobs).len());
         (times > distinct).then(|| format!("clients {verb} {} {times} times", counted(distinct as u64, noun)))
     };
-    let loss = match run.cast.use_case? {
+    let loss = match run.roster.use_case? {
         UseCase::FlashSale => missing("item")
             .map(|(all, lost)| format!("the shop sold {all}, {lost} more than it took from the stock")),
         UseCase::Transfer => money(run.history),

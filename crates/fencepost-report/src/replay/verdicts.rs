@@ -28,7 +28,7 @@ pub(super) fn verdicts(replayed: &Replayed) -> String {
 fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> String {
     let (mark, plain) =
         (paint(BAD, format!("✗ {}", violation.at.in_seconds())), property_name::plain_description(property));
-    let text = sentence::violation(property, violation, &replayed.result.cast);
+    let text = sentence::violation(property, violation, &replayed.result.roster);
     let why = format!("Why: {}", sentence::standing(&violation.standing));
     format!("{mark} {property} ({plain}), {}\n", expected(replayed, property, violation))
         + &wrapped("  ", "  ", &text, TEXT)

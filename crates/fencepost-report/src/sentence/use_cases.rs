@@ -1,28 +1,28 @@
 //! Describes violations in terms specific to semaphores, readers, and workloads such as payments.
 
 use super::{names, who};
-use fencepost_model::{Cast, Evidence, UseCase, property_name};
+use fencepost_model::{Evidence, Roster, UseCase, property_name};
 
 /// Describes a violation in the terms of its use case; `None` if the generic wording should be used.
-pub(super) fn sentence(property: &str, evidence: &Evidence, cast: &Cast) -> Option<String> {
+pub(super) fn sentence(property: &str, evidence: &Evidence, roster: &Roster) -> Option<String> {
     Some(match evidence {
         Evidence::LostUpdate { lock, parent, first, second, .. } => {
-            let deed = done_twice(cast.use_case?, cast.lock(*lock), *parent)?;
-            format!("{} and {} both {deed}", who(first, cast), who(second, cast))
+            let deed = done_twice(roster.use_case?, roster.lock(*lock), *parent)?;
+            format!("{} and {} both {deed}", who(first, roster), who(second, roster))
         }
         Evidence::OverCapacity { lock, permits, owners, .. } => {
             let had =
                 if property == property_name::CAPACITY { "thought that they held" } else { "were granted" };
-            let (owners, lock) = (names(owners, cast), cast.lock(*lock));
+            let (owners, lock) = (names(owners, roster), roster.lock(*lock));
             format!("{owners} {had} a permit of `{lock}` at the same time, but it has only {permits}")
         }
         Evidence::ChangedRead { lock, reader, writer, .. } => {
-            let (lock, reader, writer) = (cast.lock(*lock), cast.owner(*reader), cast.owner(*writer));
+            let (lock, reader, writer) = (roster.lock(*lock), roster.owner(*reader), roster.owner(*writer));
             format!("{writer} changed the data under `{lock}` between two reads of {reader}")
         }
         Evidence::HalfDone { owner, at, .. } => format!(
             "{} booked one side of a transfer at {}, and never the other",
-            cast.owner(*owner),
+            roster.owner(*owner),
             at.in_seconds()
         ),
         Evidence::MissedJob { job, due } => {

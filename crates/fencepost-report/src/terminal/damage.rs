@@ -68,7 +68,7 @@ pub(crate) fn rank(property: &str) -> Option<usize> {
 
 /// The kind of work, such as payments, in the runs that violated this property.
 pub(super) fn use_case(property: &PropertyTally) -> Option<UseCase> {
-    property.standings.first()?.example.cast.use_case
+    property.standings.first()?.example.roster.use_case
 }
 
 fn words(property: &PropertyTally) -> &str {

@@ -5,7 +5,7 @@ use crate::formatting::{counted, thousands};
 use crate::paint::{BAD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::{Opinion, Row, RowStatus, StandingTally};
+use fencepost_explore::{PropertyResult, Row, RowStatus, StandingTally};
 use fencepost_model::UseCase;
 
 /// At most this many explanations of violations are listed for one lock.
@@ -55,7 +55,7 @@ pub(super) fn details(row: &Row) -> String {
         if let Some(seed) = property.first.filter(|_| property.broken > 0) {
             let runs = counted(property.broken, "run");
             text += &format!("    {name} ({plain}) in {runs}, first in @{seed}\n");
-        } else if opinion == Opinion::Deferred {
+        } else if opinion == PropertyResult::Deferred {
             let declared = counted(row.declared, "run");
             text += &format!("    {name} did not break yet; the scenario has {declared}\n");
         }

@@ -5,7 +5,8 @@ use crate::formatting::{counted, roughly, thousands};
 use crate::paint::{BAD, HEAD, UNCLEAR, next_commands, paint};
 use anstyle::Style;
 use fencepost_explore::{
-    NotRepeated, Opinion, PropertyTally, Row, RowStatus, SightOpinion, StandingKind, StandingTally, Summary,
+    ConditionResult, NotRepeated, PropertyResult, PropertyTally, Row, RowStatus, StandingKind, StandingTally,
+    Summary,
 };
 use fencepost_model::property_name;
 
@@ -80,14 +81,17 @@ fn seed_to_replay(row: &Row) -> Option<u64> {
     let of = |wanted: RowStatus| {
         let matching = row.properties().filter(move |(_, opinion)| opinion.status() == wanted);
         matching.filter_map(|(property, opinion)| match opinion {
-            Opinion::CheckerPanicked => property.first_panic.as_ref().map(|(seed, _)| *seed),
-            Opinion::Unclear => property.first_unclear.as_ref().map(|(seed, _)| *seed),
-            Opinion::NeverBroke => Some(row.seeds.from),
+            PropertyResult::CheckerPanicked => property.first_panic.as_ref().map(|(seed, _)| *seed),
+            PropertyResult::Unclear => property.first_unclear.as_ref().map(|(seed, _)| *seed),
+            PropertyResult::NeverBroke => Some(row.seeds.from),
             _ => property.first,
         })
     };
-    let unseen =
-        row.sights.iter().any(|(_, opinion)| *opinion == SightOpinion::NeverSeen).then_some(row.seeds.from);
+    let unseen = row
+        .sights
+        .iter()
+        .any(|(_, opinion)| *opinion == ConditionResult::NeverSeen)
+        .then_some(row.seeds.from);
     let crash = row.tally.first_crash.as_ref().map(|crash| crash.seed);
     let crash = crash.or_else(|| of(RowStatus::Crashed).min());
     crash.or_else(|| of(RowStatus::Unexpected).min()).or_else(|| of(RowStatus::Unclear).min()).or(unseen)

@@ -1,6 +1,6 @@
 use super::{ScenarioTexts, overview, result};
 use crate::testing::plain;
-use fencepost_explore::{FaultTally, Opinion, PropertyTally, Row, RowStatus, RunCounts, Seeds};
+use fencepost_explore::{FaultTally, PropertyResult, PropertyTally, Row, RowStatus, RunCounts, Seeds};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, NO_LOST_UPDATE, PROGRESS};
 
 /// A result of 50 runs, in which each listed property broke the given number of times.
@@ -28,7 +28,7 @@ fn row(variant: &str, broken: &[(&'static str, u64)]) -> Row {
         here: 50,
         partition: None,
         status: RowStatus::Ok,
-        opinions: broken.iter().map(|_| Opinion::Expected).collect(),
+        opinions: broken.iter().map(|_| PropertyResult::Expected).collect(),
         sights: Vec::new(),
         tally,
     }

@@ -5,7 +5,7 @@ use crate::paint::{BAD, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::{
-    NotRepeated, Opinion, PropertyTally, Row, SightOpinion, StandingKind, StandingTally,
+    ConditionResult, NotRepeated, PropertyResult, PropertyTally, Row, StandingKind, StandingTally,
 };
 use fencepost_model::property_name;
 
@@ -31,7 +31,7 @@ fn of_row(row: &Row) -> String {
     for (property, opinion) in row.properties() {
         text += &of_property(row, property, opinion);
     }
-    let unseen = row.sights.iter().filter(|(_, opinion)| *opinion == SightOpinion::NeverSeen);
+    let unseen = row.sights.iter().filter(|(_, opinion)| *opinion == ConditionResult::NeverSeen);
     let unseen: Vec<&str> = unseen.map(|(sight, _)| sight.as_str()).collect();
     if !unseen.is_empty() {
         let (mark, words) = (paint(UNCLEAR, "UNCLEAR"), unseen.join(", "));
@@ -40,29 +40,29 @@ fn of_row(row: &Row) -> String {
     text
 }
 
-fn of_property(row: &Row, property: &PropertyTally, opinion: Opinion) -> String {
+fn of_property(row: &Row, property: &PropertyTally, opinion: PropertyResult) -> String {
     let (name, plain) = (property.property, property_name::plain_description(property.property));
     match opinion {
-        Opinion::Broke | Opinion::BrokeInsideClaims => {
+        PropertyResult::Broke | PropertyResult::BrokeInsideClaims => {
             let Some(worst) = worst(&property.standings) else { return String::new() };
             let (case, violation) = (row.case(worst.example.seed), &worst.example.violation);
-            let text = sentence::violation(name, violation, &worst.example.cast);
+            let text = sentence::violation(name, violation, &worst.example.roster);
             let mark = paint(BAD, "UNEXPECTED");
             format!("\n{mark} {case}: {name} ({plain})\n")
                 + &wrapped("  ", "  ", &text, TEXT)
                 + &wrapped("  ", "  ", &format!("Why: {}", sentence::standing(&violation.standing)), TEXT)
         }
-        Opinion::NeverBroke => {
+        PropertyResult::NeverBroke => {
             let (mark, runs) = (paint(BAD, "NEVER BROKE"), counted(row.tally.runs, "run"));
             format!("\n{mark} {}/{}: {name} ({plain})\n", row.scenario, row.variant)
                 + &format!("  The scenario expects this violation, but {runs} did not show it.\n")
         }
-        Opinion::CheckerPanicked => {
+        PropertyResult::CheckerPanicked => {
             let Some((seed, message)) = &property.first_panic else { return String::new() };
             let (mark, case) = (paint(BAD, "CRASHED"), row.case(*seed));
             format!("\n{mark} {case}: a bug in fencepost's check of {name}\n  {message}\n")
         }
-        Opinion::Unclear => {
+        PropertyResult::Unclear => {
             let Some((seed, why)) = &property.first_unclear else { return String::new() };
             let (mark, case) = (paint(UNCLEAR, "UNCLEAR"), row.case(*seed));
             format!("\n{mark} {case}: {name}\n  {}\n", sentence::why(why))

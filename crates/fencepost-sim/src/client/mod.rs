@@ -10,7 +10,7 @@ pub(crate) use env::{Shared, Spinning, Task};
 pub use env::{SimEnv, SimTask};
 
 use crate::exchange::{Exchange, Wait, WaitStatus};
-use fencepost_model::{Call, Cast, Instant, Mono, OpTag, OwnerId, ProcessId, TenureId};
+use fencepost_model::{Call, Instant, Mono, OpTag, OwnerId, ProcessId, Roster, TenureId};
 use std::any::Any;
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -57,9 +57,9 @@ pub(crate) struct Clients {
 }
 
 impl Clients {
-    pub fn begin(&mut self, cast: &Cast) {
+    pub fn begin(&mut self, roster: &Roster) {
         self.reset_calls();
-        self.owners.extend(cast.owners.iter().map(|entry| OwnerState {
+        self.owners.extend(roster.owners.iter().map(|entry| OwnerState {
             process: entry.process,
             incarnation: 0,
             next_op: 0,

@@ -181,8 +181,8 @@ impl ObservedEnv for SimEnv {
     ) -> impl Future<Output = Reply<ResourceReply>> {
         let env = self.clone();
         async move {
-            let server = env.with(|state| state.site(request.act.site()));
-            let label = label_of(request.act);
+            let server = env.with(|state| state.site(request.operation.site()));
+            let label = label_of(request.operation);
             if let Some(session) = session {
                 session.request(label, request, deadline).await
             } else if env.with(|state| state.plan.workload.datagrams) {
@@ -196,6 +196,6 @@ impl ObservedEnv for SimEnv {
 
 impl WorldState {
     fn site(&self, site: Site) -> ProcessId {
-        self.cast.process_at(site).unwrap_or_else(|| panic!("the run has no {}", site.name()))
+        self.roster.process_at(site).unwrap_or_else(|| panic!("the run has no {}", site.name()))
     }
 }

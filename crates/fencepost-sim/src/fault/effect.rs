@@ -197,18 +197,18 @@ impl WorldState {
     /// Cancels the target's pending acquire. If there is none, the fault waits for one.
     fn cancel(&mut self, fault: u32, what: &Fault, process: ProcessId) {
         let wanted = match what.target() {
-            Some(Target::Named(name)) if self.cast.process(process) != name => Some(name.clone()),
+            Some(Target::Named(name)) if self.roster.process(process) != name => Some(name.clone()),
             _ => None,
         };
         let open = self.clients.owners.iter().enumerate().position(|(index, owner)| {
             let is_wanted =
-                wanted.as_deref().is_none_or(|name| self.cast.owner(OwnerId(index as u32)) == name);
+                wanted.as_deref().is_none_or(|name| self.roster.owner(OwnerId(index as u32)) == name);
             let asks = matches!(owner.open_call, Some((_, Call::Acquire, _)));
             let is_probe = self.machines[owner.process].role == ProcessRole::Probe;
             owner.process == process && is_wanted && asks && !is_probe
         });
         let Some(index) = open else { return self.faults.awaiting_acquire.push(fault) };
-        self.fault_fired(fault, self.cast.owners[index].name.clone());
+        self.fault_fired(fault, self.roster.owners[index].name.clone());
         let owner = &mut self.clients.owners[index];
         owner.cancelled = owner.open_call.map(|(tag, ..)| tag.op);
         self.clients.ready.push_back(owner.task);

@@ -44,7 +44,7 @@ impl WorldState {
     /// Ends the hangs of a process that dies.
     pub fn end_hangs_in(&mut self, process: ProcessId) {
         while let Some(hang) =
-            self.faults.hangs.iter_mut().find(|it| self.cast.process_of(it.owner) == process)
+            self.faults.hangs.iter_mut().find(|it| self.roster.process_of(it.owner) == process)
         {
             hang.held_back.clear();
             let fault = hang.fault;

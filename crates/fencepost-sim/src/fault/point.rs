@@ -100,12 +100,12 @@ impl WorldState {
     pub(super) fn await_point(&mut self, fault: u32, point: &Point, passed: u32) {
         let named = |name: &str| NamedTarget {
             process: self
-                .cast
+                .roster
                 .processes
                 .iter()
                 .position(|it| *it.name == *name)
                 .map(|it| ProcessId(it as u32)),
-            owner: self.cast.owners.iter().position(|it| *it.name == *name).map(|it| OwnerId(it as u32)),
+            owner: self.roster.owners.iter().position(|it| *it.name == *name).map(|it| OwnerId(it as u32)),
         };
         let who = point.who.as_deref().map(named);
         let left = point.nth.max(1) - passed;

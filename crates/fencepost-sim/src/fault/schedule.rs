@@ -88,7 +88,7 @@ impl WorldState {
             (_, Fault::Skew { who, .. }) => {
                 // The skew is already part of the initial clock offsets, so no clock has to be set here.
                 if let Some(process) = self.resolve(who) {
-                    self.fault_fired(index, self.cast.processes[process.index()].name.clone());
+                    self.fault_fired(index, self.roster.processes[process.index()].name.clone());
                 }
             }
             (Placement::At(at), _) if *at < self.plan.length => {
@@ -101,7 +101,7 @@ impl WorldState {
     }
 
     fn process_named(&self, name: &str) -> ProcessId {
-        find_process(&self.cast, name).unwrap_or_else(|| {
+        find_process(&self.roster, name).unwrap_or_else(|| {
             panic!("case {}: the plan names `{name}`, which is no process or owner", self.plan.case)
         })
     }
@@ -122,7 +122,7 @@ impl WorldState {
         if self.in_tail {
             return;
         }
-        for (fault, after) in self.faults.count_event(event, &self.plan, &self.cast) {
+        for (fault, after) in self.faults.count_event(event, &self.plan, &self.roster) {
             if after == Span::ZERO && is_caused_by_owner(event.0) {
                 self.faults.due.push(fault);
             } else {
@@ -152,7 +152,7 @@ impl WorldState {
         }
         let chosen = self.faults.count_message((source, target), label);
         for (fault, _) in &chosen {
-            let (from, to) = (self.cast.process(source), self.cast.process(target));
+            let (from, to) = (self.roster.process(source), self.roster.process(target));
             self.fault_fired(*fault, format!("{label} from {from} to {to}").into());
         }
         chosen.last().map(|(_, effect)| *effect)
@@ -193,7 +193,7 @@ impl WorldState {
         if !self.can_begin(fault, what, process) {
             return;
         }
-        self.fault_fired(fault, self.cast.processes[process.index()].name.clone());
+        self.fault_fired(fault, self.roster.processes[process.index()].name.clone());
         self.faults.states[fault as usize].hit = Some(machine_of(process));
         if let Some(hold) = self.begin_effect(fault, what, process) {
             self.end_after(fault, hold);
@@ -228,8 +228,8 @@ impl WorldState {
             self.heal(fault as u32);
         }
         self.faults.stop_waiting();
-        for index in 0..self.cast.processes.len() {
-            if self.cast.processes[index].role == ProcessRole::Server {
+        for index in 0..self.roster.processes.len() {
+            if self.roster.processes[index].role == ProcessRole::Server {
                 self.restart(ProcessId(index as u32));
             }
         }

@@ -5,7 +5,7 @@ use crate::exchange::MessageCause;
 use crate::observer::{Tenures, Triggered};
 use crate::world::WorldState;
 use fencepost_model::{
-    Call, Cast, ClientEvent, EventKind, Outcome, Placement, Plan, ProcessId, ProcessRole, Span, StoreEvent,
+    Call, ClientEvent, EventKind, Outcome, Placement, Plan, ProcessId, ProcessRole, Roster, Span, StoreEvent,
     TenureEvent, TriggerEvent,
 };
 
@@ -50,13 +50,18 @@ impl Faults {
 
     /// Counts an event for the faults that wait for it. Returns those that it triggers, each with
     /// the time until it fires.
-    pub fn count_event(&mut self, (event, owner): Triggered, plan: &Plan, cast: &Cast) -> Vec<(u32, Span)> {
+    pub fn count_event(
+        &mut self,
+        (event, owner): Triggered,
+        plan: &Plan,
+        roster: &Roster,
+    ) -> Vec<(u32, Span)> {
         let mut due = Vec::new();
         self.triggered.retain_mut(|(fault, left)| {
             let Placement::On(trigger) = &plan.faults[*fault as usize].place else { return false };
             let is_match = trigger.owner.as_ref().is_none_or(|name| {
                 owner.is_some_and(|owner| {
-                    cast.owner(owner) == name || cast.process(cast.process_of(owner)) == name
+                    roster.owner(owner) == name || roster.process(roster.process_of(owner)) == name
                 })
             });
             if trigger.event == event && is_match {

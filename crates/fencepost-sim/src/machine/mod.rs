@@ -10,7 +10,7 @@ pub use disk::Disk;
 pub(crate) use process::{InstantCounter, Process};
 pub(crate) use timer::{TimerAction, TimerQueue};
 
-use fencepost_model::{Cast, Instant, MachineId, Mono, ProcessId};
+use fencepost_model::{Instant, MachineId, Mono, ProcessId, Roster};
 use std::ops::{Index, IndexMut};
 
 pub(crate) struct Machine {
@@ -51,8 +51,8 @@ pub(crate) const fn process_on(machine: MachineId) -> ProcessId {
 
 impl Machines {
     /// Creates the machines of a run, using the memory of an earlier one.
-    pub fn begin(&mut self, cast: &Cast) {
-        self.machines.extend(cast.machines.iter().enumerate().map(|(index, entry)| {
+    pub fn begin(&mut self, roster: &Roster) {
+        self.machines.extend(roster.machines.iter().enumerate().map(|(index, entry)| {
             // Each machine has a different uptime, so that a mix-up of two machines' clocks is
             // noticed.
             let uptime = (index as u64 + 1) * 3_600_000_000_000;
@@ -65,9 +65,9 @@ impl Machines {
                 lost_power: None,
             }
         }));
-        self.processes.truncate(cast.processes.len());
-        self.processes.reserve_exact(cast.processes.len() - self.processes.len());
-        for (index, entry) in cast.processes.iter().enumerate() {
+        self.processes.truncate(roster.processes.len());
+        self.processes.reserve_exact(roster.processes.len() - self.processes.len());
+        for (index, entry) in roster.processes.iter().enumerate() {
             debug_assert_eq!(entry.machine.index(), index, "each machine runs one process");
             match self.processes.get_mut(index) {
                 Some(process) => process.role = entry.role,

@@ -19,8 +19,8 @@ use crate::server::Requester;
 use crate::system::{Projection, TenureChange};
 use fencepost_check::Rules;
 use fencepost_model::{
-    BeliefEnd, Cast, ClientEvent, EndReason, Event, EventKind, Instant, LogChange, Mono, OwnerId, Plan,
-    ProcessId, Span, StoreEvent, TenureEvent, TenureId, TriggerEvent,
+    BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, LogChange, Mono, OwnerId, Plan, ProcessId,
+    Roster, Span, StoreEvent, TenureEvent, TenureId, TriggerEvent,
 };
 use std::collections::BTreeMap;
 use tenures::{ObserverTimer, Reading};
@@ -72,10 +72,10 @@ impl Observer {
         log: EventLog,
         projection: Box<dyn Projection>,
         rules: &Rules,
-        cast: &Cast,
+        roster: &Roster,
         plan: &Plan,
     ) -> Observer {
-        tenures.begin(cast.owners.len(), rules.quorum);
+        tenures.begin(roster.owners.len(), rules.quorum);
         Observer {
             log,
             tenures,

@@ -274,7 +274,7 @@ impl Tenures {
                 let until = promise
                     .details
                     .until
-                    .filter(|_| promise.stands && promise.details.generation == generation);
+                    .filter(|_| promise.is_valid && promise.details.generation == generation);
                 until.map(|until| (machine_of(node), Reading::Oscillator(until)))
             }
             ObserverTimer::Deadline { tenure, generation } => {
@@ -297,7 +297,7 @@ impl Tenures {
     /// The number of nodes on which the tenure's lease still has time left.
     pub fn running_leases(&self, tenure: TenureId) -> usize {
         let promises = self.tenures[tenure.index()].promises.iter();
-        promises.filter(|promise| promise.stands && promise.details.until.is_some()).count()
+        promises.filter(|promise| promise.is_valid && promise.details.until.is_some()).count()
     }
 
     /// Invalidates the timer for the owner's deadline.

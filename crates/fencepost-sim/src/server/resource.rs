@@ -12,8 +12,8 @@ use std::any::Any;
 use std::collections::BTreeMap;
 
 /// The names of an operation's request and of its answer.
-pub(crate) const fn label_of(act: ResourceOperation) -> MessageLabel {
-    match act {
+pub(crate) const fn label_of(operation: ResourceOperation) -> MessageLabel {
+    match operation {
         ResourceOperation::Read => MessageLabel { ask: "read", answer: "read-reply" },
         ResourceOperation::Write { .. } => MessageLabel { ask: "write", answer: "write-reply" },
         ResourceOperation::Commit => MessageLabel { ask: "commit", answer: "commit-reply" },

@@ -107,8 +107,8 @@ impl WorldState {
 
     /// Starts all processes except the probes, which only run at the end.
     pub fn start_all(&mut self) {
-        for index in 0..self.cast.processes.len() {
-            if self.cast.processes[index].role != ProcessRole::Probe {
+        for index in 0..self.roster.processes.len() {
+            if self.roster.processes[index].role != ProcessRole::Probe {
                 self.start(ProcessId(index as u32));
             }
         }
@@ -117,11 +117,12 @@ impl WorldState {
     /// Starts the probes, which check at the end of a run that each lock can still be acquired, and reports
     /// which locks they request.
     pub fn start_probes(&mut self) {
-        let cast = self.cast.clone();
-        for (index, _) in cast.processes.iter().enumerate().filter(|(_, it)| it.role == ProcessRole::Probe) {
+        let roster = self.roster.clone();
+        for (index, _) in roster.processes.iter().enumerate().filter(|(_, it)| it.role == ProcessRole::Probe)
+        {
             let process = ProcessId(index as u32);
             self.start(process);
-            let of_process = cast.owners.iter().enumerate().filter(|(_, owner)| owner.process == process);
+            let of_process = roster.owners.iter().enumerate().filter(|(_, owner)| owner.process == process);
             for (lock, (index, _)) in of_process.enumerate() {
                 let (owner, lock) = (OwnerId(index as u32), LockId(lock as u16));
                 self.emit(EventKind::World(WorldEvent::Probing { owner, lock }));

@@ -13,8 +13,8 @@ use crate::server::DeathCause;
 use crate::system::Projection;
 use crate::topology::Topology;
 use fencepost_model::{
-    BeliefEnd, Budget, Call, Cast, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono,
-    OpTag, Outcome, OwnerId, Plan, ProcessId, Slot, StoreEvent, TenureId, TraceEvent,
+    BeliefEnd, Budget, Call, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono,
+    OpTag, Outcome, OwnerId, Plan, ProcessId, Roster, Slot, StoreEvent, TenureId, TraceEvent,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -36,7 +36,7 @@ pub(crate) enum Notification {
 /// The state of a run.
 pub(crate) struct WorldState {
     pub plan: Arc<Plan>,
-    pub cast: Arc<Cast>,
+    pub roster: Arc<Roster>,
     pub now: Instant,
     pub queue: Queue,
     pub draws: Draws,
@@ -66,10 +66,10 @@ impl WorldState {
         projection: Box<dyn Projection>,
     ) -> WorldState {
         let WorldBuffers { queue, mut machines, mut clients, mut network, mut faults, tenures } = buffers;
-        let cast = &topology.cast;
-        machines.begin(cast);
-        clients.begin(cast);
-        network.begin(cast.processes.len());
+        let roster = &topology.roster;
+        machines.begin(roster);
+        clients.begin(roster);
+        network.begin(roster.processes.len());
         faults.begin(log.lists_places());
         WorldState {
             now: Instant::START,
@@ -79,7 +79,7 @@ impl WorldState {
             clients,
             network,
             faults,
-            observer: Observer::new(tenures, log, projection, &topology.rules, cast, plan),
+            observer: Observer::new(tenures, log, projection, &topology.rules, roster, plan),
             notifications: VecDeque::new(),
             budget: plan.budget,
             steps: 0,
@@ -87,7 +87,7 @@ impl WorldState {
             tail_began: Instant::START + plan.length,
             before_tail: None,
             plan: plan.clone(),
-            cast: cast.clone(),
+            roster: roster.clone(),
         }
     }
 

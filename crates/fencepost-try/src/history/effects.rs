@@ -1,7 +1,7 @@
 //! Converts reads, writes, statements and printed lines into events of the protected resource.
 
 use super::{Converter, DataKey, ObservedWrite};
-use crate::log::{CommandId, LoggedKeyChange};
+use crate::log::{CommandIndex, LoggedKeyChange};
 use fencepost_model::{Access, EventKind, Instant, ResourceEvent};
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ impl Converter<'_> {
 
     /// Records that a copy of the program changed rows of a database. It is unknown which version of the rows
     /// the copy had read. So the change can be too late, but it never counts as a lost update.
-    pub(super) fn rows_changed(&mut self, command: CommandId, statement: &str, at: Instant) {
+    pub(super) fn rows_changed(&mut self, command: CommandIndex, statement: &str, at: Instant) {
         let Some(held) = self.sent_under(command) else { return };
         // Ignore changes outside the critical section: if the lock is a table row, they may be its release.
         if self.locks.is_by_lines() && !self.tenures[held].is_believed {
@@ -36,7 +36,7 @@ impl Converter<'_> {
     pub(super) fn data_key_used(
         &mut self,
         copy: usize,
-        command: CommandId,
+        command: CommandIndex,
         change: &LoggedKeyChange,
         at: Instant,
     ) {
@@ -71,14 +71,14 @@ impl Converter<'_> {
     }
 
     /// The index of the tenure under which a command was sent.
-    fn sent_under(&self, command: CommandId) -> Option<usize> {
+    fn sent_under(&self, command: CommandIndex) -> Option<usize> {
         self.sent.get(&command)?.tenure
     }
 
     /// Emits the event that the protected resource accepted a read or write of the tenure with the index
     /// `held`.
     /// `command` is `None` if the access is known from a printed line.
-    fn accepted(&mut self, held: usize, command: Option<CommandId>, access: Access, at: Instant) {
+    fn accepted(&mut self, held: usize, command: Option<CommandIndex>, access: Access, at: Instant) {
         let held = &self.tenures[held];
         let decided = ResourceEvent::Decided {
             tag: Self::tag(held.copy, held.acquired_by, command.unwrap_or(held.acquired_by)),

@@ -4,7 +4,7 @@ mod mysql;
 pub(crate) mod postgres;
 
 use crate::frame;
-use crate::log::CommandId;
+use crate::log::CommandIndex;
 use crate::store::ServerKind;
 use std::collections::BTreeMap;
 
@@ -49,11 +49,11 @@ fn zookeeper_operation(request: &[u8]) -> Option<String> {
 pub struct SqlSession {
     /// The texts of prepared statements, by name.
     prepared: BTreeMap<String, String>,
-    running: Option<(CommandId, String)>,
+    running: Option<(CommandIndex, String)>,
 }
 
 impl SqlSession {
-    pub fn sent(&mut self, kind: ServerKind, command: CommandId, request: &[u8]) {
+    pub fn sent(&mut self, kind: ServerKind, command: CommandIndex, request: &[u8]) {
         let statement = match kind {
             ServerKind::Postgres => postgres::executed(request, &mut self.prepared).join("; "),
             ServerKind::Mysql => mysql::executed(request).unwrap_or_default(),
@@ -66,7 +66,7 @@ impl SqlSession {
 
     /// Matches a database reply to the pending statement. Returns its command id, its SQL and the number of
     /// changed rows, or `None` if the reply completes no statement.
-    pub fn answered(&mut self, kind: ServerKind, answer: &[u8]) -> Option<(CommandId, String, u64)> {
+    pub fn answered(&mut self, kind: ServerKind, answer: &[u8]) -> Option<(CommandIndex, String, u64)> {
         let (changed, is_over) = match kind {
             ServerKind::Mysql => (mysql::changed_rows(answer), true),
             _ => (postgres::changed_rows(answer), postgres::is_complete(answer)),

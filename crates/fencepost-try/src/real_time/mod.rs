@@ -9,7 +9,7 @@ mod store_port;
 
 use crate::host::{
     Host, IncomingConnection, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket, StartedProgram,
-    Traffic, Trouble, output_pipe, short_sleep, sleep,
+    Traffic, UncontrolledAction, output_pipe, short_sleep, sleep,
 };
 use crate::runtimes;
 use fencepost_explore::StopFlag;
@@ -64,7 +64,7 @@ struct Program {
     /// Whether the injection point for the program's pending commands has been counted. Prevents counting it
     /// again after they were held back.
     is_counted: bool,
-    troubles: Vec<Trouble>,
+    troubles: Vec<UncontrolledAction>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -139,7 +139,7 @@ impl RealTimeHost {
                 None => {
                     let who =
                         owners.first().map_or_else(|| "a process".to_owned(), |id| processes::name(*id));
-                    let trouble = Trouble::UnknownProcess(who);
+                    let trouble = UncontrolledAction::UnknownProcess(who);
                     if let Some(program) = self.programs.last_mut()
                         && !program.troubles.contains(&trouble)
                     {
@@ -345,7 +345,7 @@ impl Host for RealTimeHost {
     /// Does nothing: in real time all programs share the machine's clock, so no search plans this fault.
     fn step_clock(&mut self, _: ProgramId, _: i64) {}
 
-    fn troubles(&self, program: ProgramId) -> Vec<Trouble> {
+    fn troubles(&self, program: ProgramId) -> Vec<UncontrolledAction> {
         self.programs[program.0].troubles.clone()
     }
 }

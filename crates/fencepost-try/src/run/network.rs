@@ -2,7 +2,7 @@
 
 use super::{Message, Run, injection};
 use crate::database::{DatabaseRoute, DatabaseSession};
-use crate::log::{CommandId, LogEntry, Observation};
+use crate::log::{CommandIndex, LogEntry, Observation};
 use crate::program_copy::{CopyConnection, ProgramConnection};
 use crate::store::{Received, ServerKind, cluster_answer};
 use crate::{frame, protocol};
@@ -96,7 +96,7 @@ impl Run<'_> {
     pub(super) fn execute(
         &mut self,
         via: CopyConnection,
-        command: CommandId,
+        command: CommandIndex,
         bytes: &[u8],
     ) -> io::Result<()> {
         let CopyConnection { copy, index } = via;

@@ -11,7 +11,7 @@ use crate::search::{FaultFreeRun, FaultRun, FaultSearch};
 use crate::story::copy_name;
 use fencepost_model::{Instant, Span};
 use fencepost_report::libraries::{LibraryDefect, SurveyRun};
-use fencepost_report::program::{Found, Moment};
+use fencepost_report::program::{StoryStep, TryFinding};
 use std::io;
 use std::rc::Rc;
 
@@ -151,7 +151,7 @@ impl Experiment {
         self.prepared.search.attempt(&self.baseline, faults, self.job)
     }
 
-    fn to_report(&self, run: &FaultRun) -> Found {
+    fn to_report(&self, run: &FaultRun) -> TryFinding {
         let PreparedSearch { options, command, .. } = &self.prepared;
         Results::new(command.clone(), options.clone(), String::new(), &self.baseline).to_report(run)
     }
@@ -160,7 +160,7 @@ impl Experiment {
         if let Some((copy, trouble)) = run.outcome.troubles.first() {
             return Err(io::Error::other(describe_trouble(&copy_name(*copy), trouble)));
         }
-        let (consequence, Found { repeat, story, .. }) = (Consequence::of(&run), self.to_report(&run));
+        let (consequence, TryFinding { repeat, story, .. }) = (Consequence::of(&run), self.to_report(&run));
         // Blame the library for a hang only if its lock has a lease and no worker was killed. Without a
         // lease, any failed release blocks waiters; dead holders are surveyed separately.
         let should_recover = self.baseline.locks.longest_lease().is_some()
@@ -196,8 +196,9 @@ impl Trial {
             [] => self.experiment.prepared.search.baseline(self.experiment.job)?.into(),
             _ => self.experiment.attempt(&self.run.faults)?,
         };
-        let step =
-            |it: &Moment| (it.who.clone(), it.text.split(' ').take(2).collect::<String>(), it.wrong.clone());
+        let step = |it: &StoryStep| {
+            (it.who.clone(), it.text.split(' ').take(2).collect::<String>(), it.wrong.clone())
+        };
         Ok(self.experiment.to_report(&again).story.iter().map(step).eq(self.reported.story.iter().map(step)))
     }
 }

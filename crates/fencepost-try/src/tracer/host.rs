@@ -5,7 +5,7 @@ use super::thread::State;
 use super::{Tracer, sys, traffic};
 use crate::host::{
     Host, IncomingConnection, MAX_SHORT_SLEEPS, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket,
-    StartedProgram, Traffic, Trouble, Woken, short_sleep,
+    StartedProgram, Traffic, UncontrolledAction, Woken, short_sleep,
 };
 use fencepost_model::{Instant, Span};
 use nix::sys::signal::{Signal, kill};
@@ -170,7 +170,7 @@ impl Host for Tracer {
         self.programs[program.0].clocks.step(nanos);
     }
 
-    fn troubles(&self, program: ProgramId) -> Vec<Trouble> {
+    fn troubles(&self, program: ProgramId) -> Vec<UncontrolledAction> {
         self.programs[program.0].troubles.iter().cloned().collect()
     }
 }

@@ -25,7 +25,7 @@ mod timer;
 mod traffic;
 mod wait;
 
-use crate::host::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Trouble, Woken};
+use crate::host::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, UncontrolledAction, Woken};
 use fencepost_model::Instant;
 use libc::{pid_t, user_regs_struct};
 use nix::errno::Errno;
@@ -272,7 +272,7 @@ impl Tracer {
                 return self.timers.set(id, process, call, &self.programs[program].clocks, self.now);
             }
             libc::SYS_timer_settime => {
-                self.programs[program].troubles.insert(Trouble::Call("timer_settime"));
+                self.programs[program].troubles.insert(UncontrolledAction::Call("timer_settime"));
                 return Ok(None);
             }
             _ => return Ok(None),

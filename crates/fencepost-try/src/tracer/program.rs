@@ -2,7 +2,7 @@
 
 use super::clocks::Clocks;
 use super::descriptor::OpenFiles;
-use crate::host::{PlaceCounter, ProgramExit, Trouble};
+use crate::host::{PlaceCounter, ProgramExit, UncontrolledAction};
 use libc::pid_t;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::TcpListener;
@@ -25,7 +25,7 @@ pub(super) struct Program {
     /// Whether the tracer includes this program when it checks that all threads are blocked.
     pub is_watched: bool,
     pub has_run: bool,
-    pub troubles: BTreeSet<Trouble>,
+    pub troubles: BTreeSet<UncontrolledAction>,
     /// Sockets that are connected to fencepost, with the port that the program named.
     pub redirected: OpenFiles<u16>,
     /// Receive time-outs of sockets, in nanoseconds.

@@ -1,6 +1,6 @@
 //! Redirects the connections of a program to fencepost.
 
-use super::{Tracer, Trouble, memory, sys, thread::State};
+use super::{Tracer, UncontrolledAction, memory, sys, thread::State};
 use libc::{pid_t, user_regs_struct};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
@@ -32,7 +32,7 @@ impl Tracer {
         let Some(address) = parse(&bytes) else {
             let is_foreign = !program.listening.contains(&UNIX_SOCKET) && !is_datagram(process, socket);
             if let Some(path) = unix_server(&bytes).filter(|_| is_foreign) {
-                program.troubles.insert(Trouble::UnixSocket(path));
+                program.troubles.insert(UncontrolledAction::UnixSocket(path));
                 return refuse(id, call);
             }
             return sys::resume(id, 0).map(|()| true);
@@ -53,7 +53,7 @@ impl Tracer {
             return sys::resume(id, 0).map(|()| true);
         }
         if redirect.is_none() {
-            program.troubles.insert(Trouble::Refused(address));
+            program.troubles.insert(UncontrolledAction::Refused(address));
         }
         refuse(id, call)
     }

@@ -2,12 +2,12 @@
 //! never passes.
 
 use crate::{pause_search, shell};
-use fencepost_report::program::Program;
+use fencepost_report::program::TryReport;
 use fencepost_try::report::Results;
 
 /// Tests a shell script that runs `work` under a lock, pausing its first instance at each injection point.
 /// Like most libraries, the script fails if it has lost its lock.
-fn paused(lease: u32, work: &str) -> Program {
+fn paused(lease: u32, work: &str) -> TryReport {
     let search = pause_search(shell(&format!(
         r#"
 until [ "$(ask "SET lock $$ NX EX {lease}")" = "+OK" ]; do sleep $(({lease} / 4)); done
@@ -24,7 +24,7 @@ until [ "$(ask "SET lock $$ NX EX {lease}")" = "+OK" ]; do sleep $(({lease} / 4)
     results.program(None, true)
 }
 
-fn damage(program: &Program) -> Option<&str> {
+fn damage(program: &TryReport) -> Option<&str> {
     program.findings.first().filter(|found| found.is_harm).map(|found| found.what.as_str())
 }
 

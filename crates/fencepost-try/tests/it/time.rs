@@ -1,7 +1,7 @@
 //! Tests virtual time, as a program sees it.
 
 use crate::command;
-use fencepost_try::host::{Host, ProgramExit, StartedProgram, Trouble};
+use fencepost_try::host::{Host, ProgramExit, StartedProgram, UncontrolledAction};
 use fencepost_try::tracer::Tracer;
 use std::io::Read;
 
@@ -55,7 +55,7 @@ fn time_passes_for_a_program_that_waits_by_reading_the_clock() {
 #[test]
 fn a_timer_that_cannot_be_controlled_is_reported() {
     let (tracer, started, _) = run("timeout 1000 true");
-    assert_eq!(tracer.troubles(started.program), [Trouble::Call("timer_settime")]);
+    assert_eq!(tracer.troubles(started.program), [UncontrolledAction::Call("timer_settime")]);
     let (tracer, started, _) = run("true");
     assert_eq!(tracer.troubles(started.program), []);
 }

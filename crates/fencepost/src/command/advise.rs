@@ -181,7 +181,7 @@ impl<'a> AdviseCommand<'a> {
     fn save_failing_run(&self, advised: &AdviceResult) -> Result<Option<PathBuf>, ReplayError> {
         let Some(row) = advised.worst() else { return Ok(None) };
         let Some((property, failing_run)) = &row.failing_run else { return Ok(None) };
-        let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.cast);
+        let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.roster);
         let (catalogue, scenario) = (self.catalogue, &advised.scenario);
         let smaller = shrink_found(
             catalogue,

@@ -290,7 +290,7 @@ impl VariantSearch<'_> {
     /// Shrinks a violation and writes it to a file.
     fn shrink(&self, found: &FoundViolation, pretty: bool) {
         let watch = Stopwatch::start();
-        let signature = ViolationSignature::of(found.property, &found.violation, &found.cast);
+        let signature = ViolationSignature::of(found.property, &found.violation, &found.roster);
         let scenario = self.target.scenario;
         let folder = self.args.folder.join("found");
         let (variant, part) = (&self.target.variant.name, self.part_name());

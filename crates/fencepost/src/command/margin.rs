@@ -100,7 +100,7 @@ impl MarginCommand<'_> {
         } else {
             print(&report::to_text(&name, &measured));
             let written: Vec<PathBuf> =
-                measured.edges.iter().filter_map(|threshold| self.write(target, threshold)).collect();
+                measured.thresholds.iter().filter_map(|threshold| self.write(target, threshold)).collect();
             if let Some(path) = written.last() {
                 print(&format!("Next  fencepost replay {}\n", path.display()));
             }

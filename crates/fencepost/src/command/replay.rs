@@ -79,10 +79,10 @@ fn exported(catalogue: &Catalogue, replayed: &Replayed, export: Export) -> Strin
     if rules.features.permits.is_some() || downgrades {
         print_stderr("warning: histories show no permits or downgrades, so this one may be misjudged\n");
     }
-    let (cast, events) = (&replayed.result.cast, &replayed.result.history);
+    let (roster, events) = (&replayed.result.roster, &replayed.result.history);
     match export {
-        Export::Edn => export::edn(cast, &rules, events),
-        Export::Jsonl => export::lines(cast, &rules, events),
+        Export::Edn => export::edn(roster, &rules, events),
+        Export::Jsonl => export::lines(roster, &rules, events),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::TrialResult;
 use anstream::adapter::strip_str;
-use fencepost_explore::{Opinion, Row};
+use fencepost_explore::{PropertyResult, Row};
 use fencepost_report::{ReplayOptions, replay_story};
 
 /// Returns the message without colours, because the output of tests often goes to files.
@@ -45,7 +45,7 @@ fn next(result: &TrialResult) -> String {
 /// The properties whose violation was not expected. Violations inside the claims are left out,
 /// because nothing can excuse them.
 fn broken(row: &Row) -> Vec<&'static str> {
-    let those = row.properties().filter(|(_, opinion)| *opinion == Opinion::Broke);
+    let those = row.properties().filter(|(_, opinion)| *opinion == PropertyResult::Broke);
     those.map(|(property, _)| property.property).collect()
 }
 

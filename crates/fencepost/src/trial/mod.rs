@@ -6,8 +6,8 @@ mod message;
 pub use comparison::{ComparisonResult, ComparisonTrial, compare};
 
 use fencepost_explore::{
-    Catalogue, Opinion, Refused, Replayed, Row, RowStatus, RunEvent, Seeds, Selection, StopFlag, Summary,
-    SweepOptions, replay_plan, sweep,
+    Catalogue, PropertyResult, Refused, Replayed, Row, RowStatus, RunEvent, Seeds, Selection, StopFlag,
+    Summary, SweepOptions, replay_plan, sweep,
 };
 use fencepost_report::{SweepReport, Verbosity};
 use fencepost_scenario::{ExternalLock, Scenario};
@@ -213,11 +213,14 @@ impl Trial {
 /// The first seed that shows something unexpected, or else something unclear.
 fn first_surprising_seed(row: &Row) -> Option<u64> {
     let unexpected = row.properties().filter(|(_, opinion)| {
-        matches!(opinion, Opinion::Broke | Opinion::BrokeInsideClaims | Opinion::CheckerPanicked)
+        matches!(
+            opinion,
+            PropertyResult::Broke | PropertyResult::BrokeInsideClaims | PropertyResult::CheckerPanicked
+        )
     });
     let seeds = unexpected.filter_map(|(property, _)| property.first);
     seeds.min().or_else(|| {
-        let mut unclear = row.properties().filter(|(_, opinion)| *opinion == Opinion::Unclear);
+        let mut unclear = row.properties().filter(|(_, opinion)| *opinion == PropertyResult::Unclear);
         unclear.find_map(|(property, _)| property.first_unclear.as_ref().map(|(seed, _)| *seed))
     })
 }

@@ -3,7 +3,7 @@
 use super::ELECTION_SAFETY;
 use super::logs::change_of;
 use fencepost_check::{EventSource, Findings, LockState, Property};
-use fencepost_model::{Cast, Event, Evidence, LogChange, NodeId};
+use fencepost_model::{Event, Evidence, LogChange, NodeId, Roster};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
@@ -16,7 +16,7 @@ impl Property for ElectionSafety {
         ELECTION_SAFETY
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Store
     }
 

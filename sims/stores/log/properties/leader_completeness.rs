@@ -8,7 +8,7 @@
 use super::LEADER_COMPLETENESS;
 use super::logs::{Log, Logs, change_of};
 use fencepost_check::{EventSource, Findings, LockState, Property};
-use fencepost_model::{Cast, Event, Evidence, LogChange, NodeId};
+use fencepost_model::{Event, Evidence, LogChange, NodeId, Roster};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
@@ -33,7 +33,7 @@ impl Property for LeaderCompleteness {
         LEADER_COMPLETENESS
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Store
     }
 

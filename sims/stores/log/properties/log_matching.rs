@@ -3,7 +3,7 @@
 use super::LOG_MATCHING;
 use super::logs::{Logs, change_of};
 use fencepost_check::{EventSource, Findings, LockState, Property};
-use fencepost_model::{Cast, Event, Evidence, LogChange, NodeId};
+use fencepost_model::{Event, Evidence, LogChange, NodeId, Roster};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
@@ -18,7 +18,7 @@ impl Property for LogMatching {
         LOG_MATCHING
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Store
     }
 

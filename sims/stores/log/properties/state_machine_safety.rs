@@ -3,7 +3,7 @@
 use super::STATE_MACHINE_SAFETY;
 use super::logs::change_of;
 use fencepost_check::{EventSource, Findings, LockState, Property};
-use fencepost_model::{Cast, Event, Evidence, LogChange, NodeId};
+use fencepost_model::{Event, Evidence, LogChange, NodeId, Roster};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
@@ -17,7 +17,7 @@ impl Property for StateMachineSafety {
         STATE_MACHINE_SAFETY
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Cast) -> bool {
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         source == EventSource::Store
     }
 

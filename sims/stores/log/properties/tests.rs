@@ -3,12 +3,12 @@
 use super::{ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, NAMES, STATE_MACHINE_SAFETY, all};
 use fencepost_check::{Judge, Rules};
 use fencepost_model::{
-    Cast, EndOfRun, Event, EventKind, Instant, Judgement, LogChange, ProcessId, StoreEvent, Verdict,
+    EndOfRun, Event, EventKind, Instant, Judgement, LogChange, ProcessId, Roster, StoreEvent, Verdict,
 };
 
 /// Judges a run in which the members reported these changes of their logs, in order.
 fn judged(reported: &[(u32, LogChange)]) -> Judgement {
-    let mut judge = Judge::with(Cast::default().into(), Rules::default(), all());
+    let mut judge = Judge::with(Roster::default().into(), Rules::default(), all());
     for (n, (node, change)) in reported.iter().enumerate() {
         let event = StoreEvent::Log { node: ProcessId(*node), change: *change };
         judge.observe(&Event { n: n as u64, at: Instant(n as u64), kind: EventKind::Store(event) });

@@ -88,7 +88,7 @@ fn a_provider_does_a_job_once_only_by_its_key() {
     let done = |gate: Gate| {
         let mut provider = Resource::new(gate, 1);
         let mut charge = |token, job| {
-            let request = ResourceRequest { act: ResourceOperation::Charge { job }, ..read(token, 1) };
+            let request = ResourceRequest { operation: ResourceOperation::Charge { job }, ..read(token, 1) };
             execute(&mut provider, request).decided.filter(|decision| decision.accepted).map(|it| it.access)
         };
         [charge(1, 5), charge(2, 5), charge(2, 6), charge(1, 7)]

@@ -7,11 +7,11 @@ use super::*;
 
 fn read(token: u64, sequence: u32) -> ResourceRequest {
     let (lock, token) = (LockId(0), Some(Token(token)));
-    ResourceRequest { lock, act: ResourceOperation::Read, token, sequence, transaction: None }
+    ResourceRequest { lock, operation: ResourceOperation::Read, token, sequence, transaction: None }
 }
 
 fn write(token: u64, sequence: u32, parent: u64) -> ResourceRequest {
-    ResourceRequest { act: ResourceOperation::Write { parent }, ..read(token, sequence) }
+    ResourceRequest { operation: ResourceOperation::Write { parent }, ..read(token, sequence) }
 }
 
 /// Sends a request to the resource and returns the result. Panics if the request has to wait.

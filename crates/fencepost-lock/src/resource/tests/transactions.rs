@@ -13,16 +13,16 @@ impl Table {
     }
 
     /// Builds a request of the transaction with this number.
-    fn request(number: u64, sequence: u32, act: ResourceOperation) -> ResourceRequest {
-        ResourceRequest { act, transaction: Some(id(number)), ..read(number, sequence) }
+    fn request(number: u64, sequence: u32, operation: ResourceOperation) -> ResourceRequest {
+        ResourceRequest { operation, transaction: Some(id(number)), ..read(number, sequence) }
     }
 
-    fn ask(&mut self, number: u64, sequence: u32, act: ResourceOperation) -> CheckResult {
-        self.0.check(Table::request(number, sequence, act))
+    fn ask(&mut self, number: u64, sequence: u32, operation: ResourceOperation) -> CheckResult {
+        self.0.check(Table::request(number, sequence, operation))
     }
 
-    fn answer_to(&mut self, number: u64, sequence: u32, act: ResourceOperation) -> ResourceResult {
-        execute(&mut self.0, Table::request(number, sequence, act))
+    fn answer_to(&mut self, number: u64, sequence: u32, operation: ResourceOperation) -> ResourceResult {
+        execute(&mut self.0, Table::request(number, sequence, operation))
     }
 
     fn read(&mut self, number: u64) -> ResourceReply {
@@ -34,10 +34,10 @@ impl Table {
     }
 
     /// Sends a request, and panics unless it has to wait for the row.
-    fn waits(&mut self, number: u64, act: ResourceOperation) -> Ticket {
-        match self.ask(number, 2, act) {
+    fn waits(&mut self, number: u64, operation: ResourceOperation) -> Ticket {
+        match self.ask(number, 2, operation) {
             CheckResult::Waits(ticket) => ticket,
-            other => panic!("{act:?} of {number} does not wait: {other:?}"),
+            other => panic!("{operation:?} of {number} does not wait: {other:?}"),
         }
     }
 
@@ -200,8 +200,11 @@ fn a_transaction_that_is_over_stays_over() {
         let mut table = Table::new(Gate::None);
         table.write(1, 0);
         table.answer_to(1, 3, end);
-        for act in [ResourceOperation::Read, WRITE, Commit, RollBack] {
-            assert_eq!(table.answer_to(1, 4, act), ResourceResult { decided: None, reply: AlreadyEnded });
+        for operation in [ResourceOperation::Read, WRITE, Commit, RollBack] {
+            assert_eq!(
+                table.answer_to(1, 4, operation),
+                ResourceResult { decided: None, reply: AlreadyEnded }
+            );
         }
         assert_eq!(table.read(2), Read { version: u64::from(end == Commit) });
     }

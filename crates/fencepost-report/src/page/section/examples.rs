@@ -3,7 +3,7 @@
 use crate::page::ReportContext;
 use crate::page::format::{counted, list, sentence};
 use fencepost_explore::store::{StoredExample, StoredRow};
-use fencepost_explore::{Opinion, StandingKind};
+use fencepost_explore::{PropertyResult, StandingKind};
 use fencepost_model::{Assumption, property_name};
 use maud::{Markup, PreEscaped, html};
 use std::collections::BTreeMap;
@@ -64,8 +64,8 @@ fn scenario_list(group: &FailureGroup<'_>) -> String {
 }
 
 fn cause(assumptions: &[Assumption]) -> String {
-    let failed = |(name, meaning)| format!("{name} did not hold ({meaning})");
-    let words: Vec<String> = assumptions.iter().map(|one| failed(one.name_and_meaning())).collect();
+    let failed = |one: &Assumption| format!("{one} did not hold ({})", one.meaning());
+    let words: Vec<String> = assumptions.iter().map(failed).collect();
     if words.is_empty() { "no promise against it".to_owned() } else { list(&words) }
 }
 
@@ -73,7 +73,7 @@ fn groups<'a>(report: &ReportContext<'a>) -> FailureGroups<'a> {
     let mut groups: FailureGroups<'a> = BTreeMap::new();
     for row in &report.loaded.rows {
         for (index, property) in row.properties.iter().enumerate() {
-            if !matches!(property.opinion, Opinion::Expected | Opinion::Planted) {
+            if !matches!(property.opinion, PropertyResult::Expected | PropertyResult::Planted) {
                 continue;
             }
             for standing in &property.standings {

@@ -35,7 +35,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         h3 { "Properties" }
         dl.words { @for (name, plain) in known { dt { code { (name) } } dd { (plain) } } }
         h3 { "Assumptions" }
-        dl.words { @for assumption in mentioned_assumptions(report) { @let (name, meaning) = assumption.name_and_meaning(); dt { (name) } dd { (meaning) } } }
+        dl.words { @for assumption in mentioned_assumptions(report) { dt { (assumption.word()) } dd { (assumption.meaning()) } } }
         h3 #left-out { "What the models leave out" }
         p { "The servers are models of real ones. They leave out:" }
         dl.words { @for lock in locks { @if let Some(sheet) = report.sheets.lock(lock) {

@@ -4,7 +4,7 @@ use crate::formatting::{distinct, short_name};
 use crate::page::ReportContext;
 use crate::page::format::{counted, list, thousands};
 use crate::page::recommendation::LockResults;
-use fencepost_explore::Opinion;
+use fencepost_explore::PropertyResult;
 use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow};
 use fencepost_model::{Assumption, property_name};
 use maud::{Markup, html};
@@ -39,8 +39,7 @@ fn causes(records: &[LockResults<'_>]) -> Markup {
 }
 
 fn damaged_by(record: &LockResults<'_>) -> String {
-    let name =
-        |cause: &Option<Assumption>| cause.map_or("nothing is claimed", |one| one.name_and_meaning().0);
+    let name = |cause: &Option<Assumption>| cause.map_or("nothing is claimed", |one| one.word());
     list(record.damaged_by.iter().map(name))
 }
 
@@ -82,21 +81,21 @@ fn scenario_table(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup
 }
 
 fn is_notable(property: &StoredProperty) -> bool {
-    !matches!(property.opinion, Opinion::Held | Opinion::NotOffered)
+    !matches!(property.opinion, PropertyResult::Held | PropertyResult::NotOffered)
 }
 
 fn property_cell(property: Option<&StoredProperty>) -> Markup {
     let Some(property) = property else { return html! { td.held { "" } } };
     let count = thousands(property.broken);
     match property.opinion {
-        Opinion::Held => html! { td.held { "·" } },
-        Opinion::NotOffered => html! { td.held { "–" } },
-        Opinion::Expected => html! { td { (count) } },
-        Opinion::Planted => html! { td title="This variant has a bug on purpose" { (count) } },
-        Opinion::Unclear => html! { td.open { "unclear" } },
-        Opinion::Deferred => html! { td.open { "not yet" } },
-        Opinion::NeverBroke => html! { td.bad { "not violated" } },
-        Opinion::Broke | Opinion::BrokeInsideClaims => html! { td.bad { (count) "!" } },
-        Opinion::CheckerPanicked => html! { td.bad { "checker panicked" } },
+        PropertyResult::Held => html! { td.held { "·" } },
+        PropertyResult::NotOffered => html! { td.held { "–" } },
+        PropertyResult::Expected => html! { td { (count) } },
+        PropertyResult::Planted => html! { td title="This variant has a bug on purpose" { (count) } },
+        PropertyResult::Unclear => html! { td.open { "unclear" } },
+        PropertyResult::Deferred => html! { td.open { "not yet" } },
+        PropertyResult::NeverBroke => html! { td.bad { "not violated" } },
+        PropertyResult::Broke | PropertyResult::BrokeInsideClaims => html! { td.bad { (count) "!" } },
+        PropertyResult::CheckerPanicked => html! { td.bad { "checker panicked" } },
     }
 }

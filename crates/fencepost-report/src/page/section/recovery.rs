@@ -6,17 +6,17 @@ use crate::page::contest::{Contest, Contestant};
 use crate::page::cost::RecoveryTimes;
 use crate::page::format::{headings, share, thousands, time, time_cell};
 use crate::page::plot::{Curve, Panel, PlotAxis, bar, range};
-use fencepost_check::measure::{Bereft, Death, TimeShares};
+use fencepost_check::measure::{Death, TimeShares, Victim};
 use maud::{Markup, PreEscaped, html};
 
 /// The crashes that get a table: who is hit, how, the heading, and a note after it.
-const CRASH_KINDS: [(Bereft, Death, &str, &str); 5] = [
-    (Bereft::Holder, Death::Kill, "The holder's process is killed", "its connections close at once"),
-    (Bereft::Holder, Death::PowerCut, "The holder's machine loses power", "its connections stay open"),
-    (Bereft::Server, Death::Restart, "The server restarts", "and is back at once"),
-    (Bereft::Server, Death::Kill, "The server is killed", "the primary or leader, if there are several"),
+const CRASH_KINDS: [(Victim, Death, &str, &str); 5] = [
+    (Victim::Holder, Death::Kill, "The holder's process is killed", "its connections close at once"),
+    (Victim::Holder, Death::PowerCut, "The holder's machine loses power", "its connections stay open"),
+    (Victim::Server, Death::Restart, "The server restarts", "and is back at once"),
+    (Victim::Server, Death::Kill, "The server is killed", "the primary or leader, if there are several"),
     (
-        Bereft::Server,
+        Victim::Server,
         Death::PowerCut,
         "The server's machine loses power",
         "and data that is not yet on disk is lost",
@@ -44,7 +44,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 
 fn recoveries(
     contest: &Contest<'_>,
-    (of, death, title, about): (Bereft, Death, &str, &str),
+    (of, death, title, about): (Victim, Death, &str, &str),
 ) -> Option<Markup> {
     let rows: Vec<(&Contestant<'_>, RecoveryTimes)> = contest
         .configurations()
@@ -110,7 +110,7 @@ fn around_death(contest: &Contest<'_>, lock: &str, members: &[&Contestant<'_>]) 
             // Skip runs with several crashes, whose effects on the grants would overlap.
             let [window] = &run.measures.windows[..] else { continue };
             let [recovery] = &run.measures.recoveries[..] else { continue };
-            if recovery.of != Bereft::Server || run.measures.until_us < recovery.at_us + TO_MS as u64 * 1_000
+            if recovery.of != Victim::Server || run.measures.until_us < recovery.at_us + TO_MS as u64 * 1_000
             {
                 continue;
             }

@@ -4,7 +4,7 @@ use crate::formatting::distinct;
 use crate::page::ReportContext;
 use crate::page::format::list;
 use fencepost_explore::store::StoredRow;
-use fencepost_explore::{Opinion, SightOpinion};
+use fencepost_explore::{ConditionResult, PropertyResult};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
@@ -41,7 +41,7 @@ fn unclear_of(row: &StoredRow) -> Vec<Markup> {
             @if let Some((seed, why)) = why { ", the first with seed " (seed) ": " (why) }
         });
     }
-    for property in row.properties.iter().filter(|one| one.opinion == Opinion::Deferred) {
+    for property in row.properties.iter().filter(|one| one.opinion == PropertyResult::Deferred) {
         lines.push(html! {
             strong { (name) } ": " code { (property.property) } " is expected to be violated, but was not yet. More "
             "runs will tell."
@@ -49,9 +49,9 @@ fn unclear_of(row: &StoredRow) -> Vec<Markup> {
     }
     for (sight, opinion) in &row.sights {
         let text = match opinion {
-            SightOpinion::NeverSeen => "no run had the event",
-            SightOpinion::Deferred => "no run has had this event yet:",
-            SightOpinion::Seen | SightOpinion::NotOffered => continue,
+            ConditionResult::NeverSeen => "no run had the event",
+            ConditionResult::Deferred => "no run has had this event yet:",
+            ConditionResult::Seen | ConditionResult::NotOffered => continue,
         };
         lines.push(html! { strong { (name) } ": " (text) " " code { (sight) } });
     }
@@ -62,7 +62,7 @@ fn unclear_of(row: &StoredRow) -> Vec<Markup> {
 fn lacking(rows: &[StoredRow]) -> BTreeMap<&str, Vec<&str>> {
     let mut lacking: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for row in rows {
-        for property in row.properties.iter().filter(|one| one.opinion == Opinion::NotOffered) {
+        for property in row.properties.iter().filter(|one| one.opinion == PropertyResult::NotOffered) {
             lacking.entry(&property.property).or_default().push(&row.head.variant);
         }
     }

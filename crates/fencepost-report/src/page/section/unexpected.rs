@@ -3,7 +3,7 @@
 use crate::page::ReportContext;
 use crate::page::format::{counted, sentence};
 use fencepost_explore::store::{StoredProperty, StoredRow};
-use fencepost_explore::{Opinion, RowStatus};
+use fencepost_explore::{PropertyResult, RowStatus};
 use maud::{Markup, PreEscaped, html};
 
 /// At most this many results are shown expanded and with diagrams, to keep the page small.
@@ -59,12 +59,12 @@ fn explanation(row: &StoredRow, property: &StoredProperty) -> Markup {
     let (name, runs) = (&property.property, counted(row.runs, "run"));
     html! {
         @match property.opinion {
-            Opinion::NeverBroke => { "the scenario expects " code { (name) } " to be violated, but in " (runs) " it never was." },
-            Opinion::BrokeInsideClaims => {
+            PropertyResult::NeverBroke => { "the scenario expects " code { (name) } " to be violated, but in " (runs) " it never was." },
+            PropertyResult::BrokeInsideClaims => {
                 code { (name) } " was violated in " (property.broken) " of " (runs) ", at least once although "
                 "everything that the lock assumes was true."
             },
-            Opinion::CheckerPanicked => { "the checker of " code { (name) } " panicked. That is a bug in fencepost." },
+            PropertyResult::CheckerPanicked => { "the checker of " code { (name) } " panicked. That is a bug in fencepost." },
             _ => { code { (name) } " was violated in " (property.broken) " of " (runs) ", which the scenario does "
             "not expect." },
         }

@@ -29,9 +29,9 @@ const MAX_ROWS: usize = 80;
 pub(super) fn lanes(run: &RecordedRun<'_>, options: &ReplayOptions) -> String {
     let focus = Focus::of(run, LaneColumns::max_owners(options.width));
     let (rows, more) = rows(run, &focus, options);
-    let owners = focus.owners.iter().map(|owner| run.cast.owner(*owner).to_owned());
+    let owners = focus.owners.iter().map(|owner| run.roster.owner(*owner).to_owned());
     let names =
-        [service_name(run.cast)].into_iter().chain(owners).chain([resource_name(run.cast).to_owned()]);
+        [service_name(run.roster)].into_iter().chain(owners).chain([resource_name(run.roster).to_owned()]);
     let marks: Vec<Mark> = rows.iter().map(|row| row.mark.clone()).collect();
     let columns = LaneColumns::new(options.width, names.collect(), &marks);
     let mut text = format!("{}\n", paint(HEAD, columns.head()));
@@ -87,10 +87,11 @@ fn notes(run: &RecordedRun<'_>, focus: &Focus, drawn: usize, more: usize) -> Vec
         notes.push(format!("{} more: --all shows them", counted(more as u64, "row")));
     }
     if !focus.left_out.is_empty() {
-        let names = focus.left_out.iter().map(|owner| run.cast.owner(*owner)).collect::<Vec<_>>().join(", ");
+        let names =
+            focus.left_out.iter().map(|owner| run.roster.owner(*owner)).collect::<Vec<_>>().join(", ");
         notes.push(format!("also involved: {names} (for more columns, set `COLUMNS=120`)"));
     }
-    let others = focus.bystanders(run.cast);
+    let others = focus.bystanders(run.roster);
     if !others.is_empty() {
         notes.push(format!("not shown: {}", others.join(", ")));
     }

@@ -37,7 +37,7 @@ pub(super) fn bars(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
         ticks(svg, layout, layout.columns.promise(*column), &promise.extended, (promise.ended, 3, &title));
     }
     for (lane, belief) in &layout.intervals.beliefs {
-        let (number, owner) = (belief.tenure.0, layout.run.cast.owner(belief.owner));
+        let (number, owner) = (belief.tenure.0, layout.run.roster.owner(belief.owner));
         let title = format!("the deadline of #{number} passes on the clock of {owner}");
         ticks(svg, layout, layout.columns.owner(*lane), &belief.extended, (belief.deadline, 5, &title));
     }
@@ -45,9 +45,9 @@ pub(super) fn bars(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
 
 /// Draws a grant. The bar is hollow while the grant is still valid but the server has lost its data.
 fn grant_bar(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, promise: &PromisePeriod) {
-    let cast = layout.run.cast;
+    let roster = layout.run.roster;
     let (top, bottom) = layout.vertical_extent(promise.from, promise.gone.map(|(gone, _)| gone));
-    let (number, node, owner) = (promise.tenure.0, cast.process(promise.node), cast.owner(promise.owner));
+    let (number, node, owner) = (promise.tenure.0, roster.process(promise.node), roster.owner(promise.owner));
     let title = format!("{node} promises #{number} to {owner}{}", with_token(promise.token));
     let times = layout.times(promise.from, promise.gone.map(|(gone, _)| gone));
     if is_lost_early(promise) {
@@ -59,7 +59,7 @@ fn grant_bar(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, promise: &
 }
 
 fn belief_bar(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, belief: &BeliefPeriod) {
-    let (owner, until) = (layout.run.cast.owner(belief.owner), belief.until);
+    let (owner, until) = (layout.run.roster.owner(belief.owner), belief.until);
     let (top, bottom) = layout.vertical_extent(belief.from, until);
     let (number, times) = (belief.tenure.0, layout.times(belief.from, until));
     let title = format!("{owner} believes that it holds #{number}{}: {times}", with_token(belief.token));

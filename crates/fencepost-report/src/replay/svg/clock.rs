@@ -52,9 +52,9 @@ pub(super) fn clocks(
     rows: &[(usize, Instant)],
 ) -> (Vec<LocalClock>, Option<Span>) {
     let mut all: Vec<LocalClock> = Vec::new();
-    for (index, _) in run.cast.machines.iter().enumerate() {
+    for (index, _) in run.roster.machines.iter().enumerate() {
         let machine = MachineId(index as u32);
-        let lanes = run.process_on(machine).map_or(Vec::new(), |process| focus.lanes_of(process, run.cast));
+        let lanes = run.process_on(machine).map_or(Vec::new(), |process| focus.lanes_of(process, run.roster));
         if lanes.iter().any(|lane| *lane != Lane::Resource) {
             all.extend(read(run, machine, &lanes, rows));
         }
@@ -75,7 +75,7 @@ fn read(
     lanes: &[Lane],
     rows: &[(usize, Instant)],
 ) -> [LocalClock; 2] {
-    let entry = &run.cast.machines[machine.index()];
+    let entry = &run.roster.machines[machine.index()];
     let mut clock = MachineClock::new(0, entry.wall_offset, entry.ppm);
     let new =
         |name| LocalClock { machine, name, lanes: lanes.to_vec(), readings: Vec::new(), errors: Vec::new() };
@@ -93,7 +93,7 @@ fn read(
                 WorldEvent::Woken { machine: of } if *of == machine => clock.wake(event.at),
                 WorldEvent::PowerLost { machine: of } if *of == machine => has_power = false,
                 WorldEvent::Started { process, .. }
-                    if !has_power && run.cast.machine_of(*process) == machine =>
+                    if !has_power && run.roster.machine_of(*process) == machine =>
                 {
                     has_power = true;
                     clock.reboot(event.at);

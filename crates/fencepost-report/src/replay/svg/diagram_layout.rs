@@ -37,7 +37,7 @@ impl<'a> DiagramLayout<'a> {
         let focus = Focus::of(&run, if is_narrow { OWNERS.1 } else { OWNERS.0 });
         let (mut rows, more) = rows(&run, &focus, options);
         if is_narrow {
-            rows.iter_mut().for_each(|row| row.name_owner(run.cast, &focus.owners));
+            rows.iter_mut().for_each(|row| row.name_owner(run.roster, &focus.owners));
         }
         let intervals = Intervals::of(&run, &focus, options.every_event);
         let before: Vec<(usize, Instant)> = rows.iter().map(|row| (before(&run, row), row.at)).collect();
@@ -60,8 +60,8 @@ impl<'a> DiagramLayout<'a> {
             has_flags: rows.iter().any(|row| !row.flags.is_empty()),
         };
         let columns = if is_narrow {
-            let owners = focus.owners.iter().map(|owner| TextStyle::HEADING.width(run.cast.owner(*owner)));
-            let heads = (TextStyle::HEADING.width(&service_name(run.cast)), owners.max().unwrap_or(0));
+            let owners = focus.owners.iter().map(|owner| TextStyle::HEADING.width(run.roster.owner(*owner)));
+            let heads = (TextStyle::HEADING.width(&service_name(run.roster)), owners.max().unwrap_or(0));
             ColumnLayout::narrow(contents.promises, contents.owners, heads)
         } else {
             ColumnLayout::new(contents)

@@ -33,7 +33,7 @@ pub(super) fn footer(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) -> i64 {
             TextStyle::BAD_HEADING,
             &format!("✗ {} {property} ({plain})", violation.at.in_seconds()),
         );
-        let what = sentence::violation(property, violation, layout.run.cast);
+        let what = sentence::violation(property, violation, layout.run.roster);
         y = paragraph(svg, layout, y, TextStyle::PROSE, &what);
         y = paragraph(svg, layout, y, TextStyle::PROSE, &sentence::standing(&violation.standing)) + 8;
     }
@@ -144,7 +144,7 @@ fn meaning(access: &Access) -> (u8, &'static str) {
 
 /// Lists what the diagram leaves out, and explains its scale and clocks.
 fn notes(layout: &DiagramLayout<'_>) -> Vec<String> {
-    let (cast, focus) = (layout.run.cast, &layout.focus);
+    let (roster, focus) = (layout.run.roster, &layout.focus);
     let mut notes = Vec::new();
     if layout.rows.is_empty() {
         notes.push("nobody took the lock".to_owned());
@@ -166,10 +166,10 @@ fn notes(layout: &DiagramLayout<'_>) -> Vec<String> {
         });
     }
     if !focus.left_out.is_empty() {
-        let names: Vec<&str> = focus.left_out.iter().map(|owner| cast.owner(*owner)).collect();
+        let names: Vec<&str> = focus.left_out.iter().map(|owner| roster.owner(*owner)).collect();
         notes.push(format!("also involved, but not shown: {}", names.join(", ")));
     }
-    let others = focus.bystanders(cast);
+    let others = focus.bystanders(roster);
     match others.len() {
         0 => {}
         1..=12 => notes.push(format!("not shown: {}", others.join(", "))),

@@ -94,9 +94,9 @@ impl Intervals {
     fn world(&mut self, index: usize, event: &WorldEvent, run: &RecordedRun<'_>, focus: &Focus) {
         let mut begin = |process: Option<ProcessId>, kind, state: &str| {
             let Some(process) = process else { return };
-            for lane in focus.lanes_of(process, run.cast) {
+            for lane in focus.lanes_of(process, run.roster) {
                 let (cause, what) =
-                    (Cause::Process(process), format!("{} {state}", run.cast.process(process)));
+                    (Cause::Process(process), format!("{} {state}", run.roster.process(process)));
                 self.outages.push(Outage { lane, kind, cause, from: index, until: None, what });
             }
         };
@@ -143,7 +143,7 @@ impl Intervals {
         }
         let other = fault.peer().map(Target::word);
         for end in [Some(target), other].into_iter().flatten().filter_map(|name| run.process_named(name)) {
-            for lane in focus.lanes_of(end, run.cast) {
+            for lane in focus.lanes_of(end, run.roster) {
                 let (kind, what) = (Hatching::CUT, fault_text::what(fault));
                 self.outages.push(Outage { lane, kind, cause, from: index, until: None, what });
             }

@@ -181,7 +181,7 @@ fn heads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, form: PictureForm) {
     if !is_narrow {
         for (column, clock) in (1..).zip(&layout.clocks) {
             let x = layout.columns.clock(column);
-            head(x, Anchor::End, columns::CLOCK - 8, layout.run.cast.machine(clock.machine), clock.name);
+            head(x, Anchor::End, columns::CLOCK - 8, layout.run.roster.machine(clock.machine), clock.name);
         }
     }
     for lane in layout.columns.lanes() {
@@ -189,12 +189,12 @@ fn heads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, form: PictureForm) {
         // On a phone, start each heading at the lane's left edge rather than at its bar, to gain space.
         let place = |bar: i64| if is_narrow { left + 2 } else { bar };
         let (x, name, word) = match lane {
-            Lane::Service => (place(layout.columns.promise(0)), service_name(layout.run.cast), "grants"),
+            Lane::Service => (place(layout.columns.promise(0)), service_name(layout.run.roster), "grants"),
             Lane::Owner(index) => {
-                let name = layout.run.cast.owner(layout.focus.owners[index]).to_owned();
+                let name = layout.run.roster.owner(layout.focus.owners[index]).to_owned();
                 (place(layout.columns.owner(index)), name, "holds")
             }
-            Lane::Resource | Lane::Across => (left, resource_name(layout.run.cast).to_owned(), "accepts"),
+            Lane::Resource | Lane::Across => (left, resource_name(layout.run.roster).to_owned(), "accepts"),
         };
         head(x, Anchor::Start, right - x, &name, word);
     }

@@ -34,7 +34,7 @@ fn arrival(
 ) {
     let ResourceEvent::Decided { tag, tenure, access, token, accepted, sent, .. } = decided;
     let (x, y, is_wrong) = (layout.columns.resource, placed.y, !row.flags.is_empty());
-    let owner = layout.run.cast.owner(tag.owner);
+    let owner = layout.run.roster.owner(tag.owner);
     let token = with_token(*token);
     let what = match access {
         Access::Read { version } => format!("read of version {version}"),
@@ -114,7 +114,7 @@ fn delayed_arrow(
     let is_wrong = !row.flags.is_empty();
     let (x, end) = (layout.columns.flights + 6 + column.min(2) * FLIGHT, layout.columns.resource - 7);
     let lasted = row.at.since(operation.sent).in_seconds();
-    let title = format!("from {}: {lasted} under way", layout.run.cast.owner(operation.owner));
+    let title = format!("from {}: {lasted} under way", layout.run.roster.owner(operation.owner));
     let number = format!("#{}", operation.tenure.0);
     let is_departure = |row: &Row| row.departs && row.at == operation.sent && row.text.ends_with(&number);
     // There is no row for the departure if the owner has no lane.

@@ -6,7 +6,7 @@ use crate::replay::focus::Focus;
 use crate::replay::mark::{LONG_DELAY, Lane, Mark, Marker};
 use crate::replay::recorded_run::{RecordedRun, violations_by_event};
 use fencepost_model::{
-    Access, Cast, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, TenureEvent,
+    Access, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, Roster, TenureEvent,
     TenureId, Violation, WorldEvent,
 };
 
@@ -61,9 +61,9 @@ impl Row {
     }
 
     /// Prefixes the text with the owner's name, for layouts that show it outside the owner's lane.
-    pub fn name_owner(&mut self, cast: &Cast, owners: &[OwnerId]) {
+    pub fn name_owner(&mut self, roster: &Roster, owners: &[OwnerId]) {
         if let Lane::Owner(index) = self.lane {
-            self.text = format!("{} {}", cast.owner(owners[index]), self.text);
+            self.text = format!("{} {}", roster.owner(owners[index]), self.text);
         }
         // To save space, drop the resource's response unless it is a refusal.
         if self.answer.take().is_some_and(|answer| answer.ends_with("refused")) {
@@ -144,7 +144,7 @@ fn of_events(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Vec<Row
         if let Some(operation) = row.delayed_operation(run)
             && let Some(answer) = row.answer.take()
         {
-            row.text += &format!(" of {}: {answer}", run.cast.owner(operation.owner));
+            row.text += &format!(" of {}: {answer}", run.roster.owner(operation.owner));
             row.lane = Lane::Resource;
         }
         rows.push(row);
@@ -220,7 +220,7 @@ fn time_limit_text(violation: &Violation) -> String {
         Evidence::NoHandOver { bound, .. } | Evidence::Blocked { bound, .. } => {
             format!("still granted nobody after {}", bound.in_seconds())
         }
-        Evidence::Circle { bound, .. } => format!("still a circle after {}", bound.in_seconds()),
+        Evidence::Cycle { bound, .. } => format!("still a circle after {}", bound.in_seconds()),
         _ => "here".to_owned(),
     }
 }

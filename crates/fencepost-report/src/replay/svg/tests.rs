@@ -92,11 +92,11 @@ fn the_first_screen_has_the_pause_and_the_damage() {
 fn names_are_never_markup() {
     let evil = "<script>alert('&')</script>\"\u{0}\u{202e}";
     let mut run = TestRun::default();
-    let cast = &mut run.cast;
-    cast.owners.iter_mut().for_each(|owner| owner.name = Arc::from(evil));
-    cast.processes.iter_mut().for_each(|process| process.name = Arc::from(evil));
-    cast.machines.iter_mut().for_each(|machine| machine.name = Arc::from(evil));
-    cast.locks[0].name = Arc::from(evil);
+    let roster = &mut run.roster;
+    roster.owners.iter_mut().for_each(|owner| owner.name = Arc::from(evil));
+    roster.processes.iter_mut().for_each(|process| process.name = Arc::from(evil));
+    roster.machines.iter_mut().for_each(|machine| machine.name = Arc::from(evil));
+    roster.locks[0].name = Arc::from(evil);
     let picture = picture_of(&run, evil);
     let known = ["circle", "defs", "path", "pattern", "rect", "style", "svg", "text", "title"];
     let found = elements(&picture.svg);

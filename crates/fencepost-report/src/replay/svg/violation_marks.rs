@@ -62,7 +62,7 @@ fn bands(layout: &DiagramLayout<'_>) -> Vec<Band> {
         let begins = row.filter(|row| layout.rows[*row].at == from);
         let top = begins.map_or_else(|| layout.scale.at(from), |row| layout.scale.placed[row].y);
         let bottom = until.map_or(layout.scale.bottom, |until| layout.scale.at(until));
-        let tooltip = format!("{property}: {}", sentence::violation(property, violation, layout.run.cast));
+        let tooltip = format!("{property}: {}", sentence::violation(property, violation, layout.run.roster));
         Some(Band { top, bottom: bottom.max(top + 6), left, right, tooltip })
     };
     layout.run.violations().filter_map(band).collect()
@@ -76,7 +76,7 @@ pub(super) fn period(violation: &Violation) -> Option<(Instant, Option<Instant>)
         | Evidence::DeadHolder { since, .. }
         | Evidence::Blocked { since, .. }
         | Evidence::Orphan { since, .. }
-        | Evidence::Circle { since, .. } => Some((*since, Some(violation.at))),
+        | Evidence::Cycle { since, .. } => Some((*since, Some(violation.at))),
         _ => None,
     }
 }
@@ -92,7 +92,7 @@ fn horizontal_extent(
         Evidence::Overlap { first_owner, second_owner, .. } if property != property_name::EXCLUSIVE_GRANT => {
             vec![lane(*first_owner)?, lane(*second_owner)?]
         }
-        Evidence::Circle { owners, .. } => owners.iter().filter_map(|owner| lane(*owner)).collect(),
+        Evidence::Cycle { owners, .. } => owners.iter().filter_map(|owner| lane(*owner)).collect(),
         _ => return Some(layout.columns.lane(Lane::Service)),
     };
     let (first, last) = (owners.iter().min()?, owners.iter().max()?);

@@ -5,8 +5,8 @@ use fencepost_history::{
     Action, CitedEvent, CounterExample, HistoryOwnerId, HistoryVerdict, Phase, PropertyVerdict, ViolationKind,
 };
 use fencepost_model::{
-    Access, BeliefEnd, Cast, ClientEvent, Event, EventKind, Evidence, Instant, Judgement, LockId, Mode,
-    NodeId, OpTag, OwnerId, ProcessId, ProcessRole, PropertyReport, ResourceEvent, Site, Slot, Standing,
+    Access, BeliefEnd, ClientEvent, Event, EventKind, Evidence, Instant, Judgement, LockId, Mode, NodeId,
+    OpTag, OwnerId, ProcessId, ProcessRole, PropertyReport, ResourceEvent, Roster, Site, Slot, Standing,
     TenureEvent, TenureId, Token, Verdict, Violation,
 };
 use fencepost_report::HistoryDiagram;
@@ -17,7 +17,7 @@ const SERVICE: NodeId = ProcessId(0);
 
 /// A counter-example from a recorded history, converted to simulator events so that it can be drawn.
 struct ConvertedRun {
-    cast: Cast,
+    roster: Roster,
     judgement: Judgement,
     history: Vec<Event>,
     positions: Vec<String>,
@@ -25,8 +25,8 @@ struct ConvertedRun {
 
 impl ConvertedRun {
     fn diagram(&self) -> HistoryDiagram<'_> {
-        let ConvertedRun { cast, judgement, history, positions } = self;
-        HistoryDiagram { title: "", subtitle: "", cast, judgement, history, positions, captions: &[] }
+        let ConvertedRun { roster, judgement, history, positions } = self;
+        HistoryDiagram { title: "", subtitle: "", roster, judgement, history, positions, captions: &[] }
     }
 }
 
@@ -72,7 +72,7 @@ fn convert_example(checked: &Checked, row: &PropertyVerdict) -> Option<Converted
     let verdict = violations.map_or(Verdict::Holds, |violation| Verdict::Violated(vec![violation]));
     let properties = vec![PropertyReport { property: row.property, verdict }];
     let judgement = Judgement { properties, seen: Vec::new() };
-    Some(ConvertedRun { cast: cast(checked, example, &owners), judgement, history, positions })
+    Some(ConvertedRun { roster: roster(checked, example, &owners), judgement, history, positions })
 }
 
 /// The time since the first event. If the history has no times, events are one second apart.
@@ -186,12 +186,12 @@ fn violation(example: &CounterExample, tenures: &[TenureId], owners: &[HistoryOw
     Some(Violation { at, event: index as u64, evidence, standing: Standing::NotClaimed })
 }
 
-fn cast(checked: &Checked, example: &CounterExample, owners: &[HistoryOwnerId]) -> Cast {
+fn roster(checked: &Checked, example: &CounterExample, owners: &[HistoryOwnerId]) -> Roster {
     let clients = owners.iter().map(|who| (checked.owners.name(who.0), ProcessRole::Client));
     let has_provider = example.events.iter().any(|event| event.action == Action::Charge);
     let sites = [Site::Resource, Site::Provider].into_iter();
     let sites = sites.filter(|site| site.is_resource() || has_provider);
     let sites = sites.map(|site| (site.name(), ProcessRole::Resource));
     let all: Vec<_> = [("service", ProcessRole::Server)].into_iter().chain(clients).chain(sites).collect();
-    Cast::of_processes(&all, &[checked.keys.name(example.key.0)])
+    Roster::of_processes(&all, &[checked.keys.name(example.key.0)])
 }

@@ -6,7 +6,7 @@
 use crate::output::print_stderr;
 use crate::output_file::save;
 use fencepost_explore::store::{StoredProperty, StoredRow, is_safety};
-use fencepost_explore::{Catalogue, Opinion, Refused};
+use fencepost_explore::{Catalogue, PropertyResult, Refused};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept, parse};
 use std::path::Path;
 
@@ -46,14 +46,14 @@ fn changes(row: &StoredRow, weaker: bool) -> Vec<ExpectationChange> {
 fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<NewExpectation> {
     let (case, name) = (format!("{}/{}", row.of.called, row.head.variant), &property.property);
     match property.opinion {
-        Opinion::NeverBroke => Some(NewExpectation::Held),
-        Opinion::BrokeInsideClaims => {
+        PropertyResult::NeverBroke => Some(NewExpectation::Held),
+        PropertyResult::BrokeInsideClaims => {
             print_stderr(&format!(
                 "note: {case} breaks {name}, which its lock promises to prevent: this is never accepted\n"
             ));
             None
         }
-        Opinion::Broke if is_safety(name) && !weaker => {
+        PropertyResult::Broke if is_safety(name) && !weaker => {
             print_stderr(&format!(
                 "note: {case} breaks {name}: add `--accept-weaker` to accept violations of safety\n"
             ));
@@ -61,10 +61,10 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
         }
         // Allow the violation without requiring it, because it occurs only beyond the seeds that the scenario
         // runs by default.
-        Opinion::Broke if property.first.is_some_and(|seed| seed >= row.of.seeds) => {
+        PropertyResult::Broke if property.first.is_some_and(|seed| seed >= row.of.seeds) => {
             Some(NewExpectation::MayBreak)
         }
-        Opinion::Broke => Some(NewExpectation::Broken),
+        PropertyResult::Broke => Some(NewExpectation::Broken),
         _ => None,
     }
 }

@@ -13,7 +13,7 @@ use crate::output::{is_stdout_closed, print, print_data, print_stderr};
 use crate::progress::Progress;
 use crate::scheduler::PartitionArg;
 use crate::supervisor::Supervision;
-use fencepost_explore::store::{Asked, Head, Store, StoredRow};
+use fencepost_explore::store::{Head, Store, StoredRequest, StoredRow};
 use fencepost_explore::{
     Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, Selection, StopFlag, Summary, SweepOptions,
     find_fatal_run, sweep_and_store,
@@ -52,7 +52,7 @@ fn prepare(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> 
     options.watch = Some(supervision.watch(options.threads()));
     let github = args.format == Some(RunFormat::Github);
     let reports = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
-    let asked = Asked::of(&args.request(), seeds);
+    let asked = StoredRequest::of(&args.request(), seeds);
     let head = Head::of(catalogue, &selection, asked, partition, runtime, &supervision.began().at());
     args.monitoring.check()?;
     args.contention.iter().try_for_each(|path| contention::check(&selection, path))?;

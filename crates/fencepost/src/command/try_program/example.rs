@@ -3,7 +3,7 @@
 use super::TryCommand;
 use super::test_setup::TestSetup;
 use fencepost_explore::{Refused, StopFlag};
-use fencepost_report::program::{Program, margin_note};
+use fencepost_report::program::{TryReport, margin_note};
 use fencepost_try::search::FaultRun;
 use std::time::Duration;
 
@@ -46,7 +46,7 @@ pub(super) fn try_cure(command: &TryCommand<'_>) -> Result<Option<CureResult>, R
     Ok(Some(result).filter(|result| result.tried > 0))
 }
 
-pub(super) fn summary(program: &Program, cure: Option<CureResult>) -> String {
+pub(super) fn summary(program: &TryReport, cure: Option<CureResult>) -> String {
     let tolerance = program.tolerance.as_deref().unwrap_or_default();
     let why = format!("The lease ended during the pause, and w1 did not notice. {tolerance}");
     let token = "A fencing token: Redis refuses a write whose token is older than the newest one";

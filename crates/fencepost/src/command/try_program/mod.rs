@@ -18,7 +18,7 @@ use crate::supervisor::Supervision;
 use args::TryFormat;
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
-use fencepost_report::program::{self as report, Found, Program};
+use fencepost_report::program::{self as report, TryFinding, TryReport};
 use fencepost_try::contention;
 use fencepost_try::fault::PlacedFault;
 use fencepost_try::obstacle::obstacle;
@@ -56,7 +56,7 @@ struct TryCommand<'a> {
     watch: Stopwatch,
     line: ProgressLine,
     /// The first finding, which was printed in full while the search was still running.
-    shown: Option<Found>,
+    shown: Option<TryFinding>,
     /// Contention metrics summed over all runs with faults. Collected only on request.
     contention: ContentionMetrics,
 }
@@ -276,7 +276,7 @@ impl<'a> TryCommand<'a> {
     }
 
     /// Writes the requested files and returns the exit code.
-    fn write(&self, program: &Program) -> Result<Exit, Refused> {
+    fn write(&self, program: &TryReport) -> Result<Exit, Refused> {
         let args = &self.test.args;
         match args.format {
             TryFormat::Pretty => {}

@@ -32,7 +32,7 @@ impl Message {
 
 /// Returns the messages to draw in the order of sending, and the number of requests without effect.
 pub(super) fn flights(run: &RecordedRun<'_>, focus: &Focus) -> (Vec<Message>, usize) {
-    let clients: Vec<ProcessId> = focus.owners.iter().map(|owner| run.cast.process_of(*owner)).collect();
+    let clients: Vec<ProcessId> = focus.owners.iter().map(|owner| run.roster.process_of(*owner)).collect();
     let of_client = |it: &Message| clients.contains(&it.source) || clients.contains(&it.target);
     let mut all: Vec<Message> = Vec::new();
     for event in run.history.iter().filter(|event| event.at <= focus.window.1) {
@@ -42,7 +42,7 @@ pub(super) fn flights(run: &RecordedRun<'_>, focus: &Focus) -> (Vec<Message>, us
     }
     all.retain(|message| {
         let is_in = message.sent >= focus.window.0 || message.arrived.is_some_and(|at| at >= focus.window.0);
-        let server = |process: ProcessId| run.cast.processes[process.index()].role == ProcessRole::Server;
+        let server = |process: ProcessId| run.roster.processes[process.index()].role == ProcessRole::Server;
         let among_servers = server(message.source) && server(message.target);
         let late = message.arrived.is_some_and(|at| at.since(message.sent) > LONG_DELAY);
         is_in && (of_client(message) || among_servers && (late || message.held_up.is_some()))
@@ -108,7 +108,7 @@ fn has_effect(
     let mut during = run.history[first..].iter().take_while(|event| event.at <= to);
     during.any(|event| match &event.kind {
         EventKind::Tenure(TenureEvent::Granted { tenure, node, tag, .. }) => {
-            let to_this = *node == request.target && run.cast.process_of(tag.owner) == request.source;
+            let to_this = *node == request.target && run.roster.process_of(tag.owner) == request.source;
             to_this && focus.tenures.contains(tenure)
         }
         EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) => {

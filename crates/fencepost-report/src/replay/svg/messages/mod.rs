@@ -62,12 +62,13 @@ pub fn messages(replayed: &Replayed, options: &PictureOptions) -> Picture {
 
 /// Returns the processes that get a line: the shown clients, and everybody they talk to.
 fn columns(run: &RecordedRun<'_>, focus: &Focus, messages: &[Message]) -> Vec<ProcessId> {
-    let mut columns = distinct(focus.owners.iter().map(|owner| run.cast.process_of(*owner)));
+    let mut columns = distinct(focus.owners.iter().map(|owner| run.roster.process_of(*owner)));
     let takes_part = |process: ProcessId| {
         messages.iter().any(|message| message.source == process || message.target == process)
     };
     for role in [ProcessRole::Server, ProcessRole::Resource] {
-        let of_role = (0..run.cast.processes.len()).filter(|index| run.cast.processes[*index].role == role);
+        let of_role =
+            (0..run.roster.processes.len()).filter(|index| run.roster.processes[*index].role == role);
         columns.extend(of_role.map(|index| ProcessId(index as u32)).filter(|process| takes_part(*process)));
     }
     columns
@@ -177,9 +178,9 @@ impl Diagram<'_> {
         svg.text(MARGIN + TIMES - 14, TOP - 40, TextStyle::HEADING, Anchor::End, "time");
         for process in &self.columns {
             let x = self.x(*process).expect("every column has a position");
-            let name = clipped(TextStyle::HEADING, self.run.cast.process(*process), self.spacing - 14);
+            let name = clipped(TextStyle::HEADING, self.run.roster.process(*process), self.spacing - 14);
             svg.text(x - 6, TOP - 40, TextStyle::HEADING, Anchor::Start, &name);
-            let role = match self.run.cast.processes[process.index()].role {
+            let role = match self.run.roster.processes[process.index()].role {
                 ProcessRole::Server => "server",
                 ProcessRole::Resource => "what is protected",
                 ProcessRole::Client | ProcessRole::Probe => "client",
@@ -208,7 +209,7 @@ impl Diagram<'_> {
 }
 
 fn title(run: &RecordedRun<'_>, message: &Message) -> String {
-    let (source, target) = (run.cast.process(message.source), run.cast.process(message.target));
+    let (source, target) = (run.roster.process(message.source), run.roster.process(message.target));
     let arrived = message.arrived.map(|at| format!(", arrived {}", at.in_seconds()));
     let held_up = message.held_up.map(|by| format!(", held up: {by}")).unwrap_or_default();
     let (label, sent) = (message.label, message.sent.in_seconds());

@@ -50,11 +50,11 @@ fn words(run: &RecordedRun<'_>, focus: &Focus, kind: &EventKind) -> Option<(Proc
             Some((*node, format!("#{} {}", tenure.0, end_word(*reason))))
         }
         EventKind::Client(ClientEvent::BeliefStarted { tenure, tag, .. }) => {
-            Some((run.cast.process_of(tag.owner), format!("holds #{}", tenure.0)))
+            Some((run.roster.process_of(tag.owner), format!("holds #{}", tenure.0)))
         }
         EventKind::Client(ClientEvent::BeliefEnded { tenure, why }) => {
             let owner = focus.owner_of(*tenure)?;
-            Some((run.cast.process_of(owner), belief_end(*why).to_owned()))
+            Some((run.roster.process_of(owner), belief_end(*why).to_owned()))
         }
         EventKind::Resource(ResourceEvent::Decided { tenure, access, accepted, .. }) => {
             let answer = match access {
@@ -63,7 +63,7 @@ fn words(run: &RecordedRun<'_>, focus: &Focus, kind: &EventKind) -> Option<(Proc
                 _ => "refused",
             };
             let verb = access.word();
-            let resource = run.cast.process_at(access.site())?;
+            let resource = run.roster.process_at(access.site())?;
             Some((resource, format!("{verb} #{} {answer}", tenure.0)))
         }
         EventKind::World(WorldEvent::Paused { process }) => Some((*process, "is paused".to_owned())),
@@ -91,7 +91,7 @@ pub(super) fn bars(run: &RecordedRun<'_>, focus: &Focus) -> Vec<Bar> {
         }
         let belief = beliefs.iter().find(|belief| belief.from == index)?;
         let until = belief.until.map(|until| run.history[until].at);
-        Some(Bar { process: run.cast.process_of(belief.owner), from: event.at, until, is_belief: true })
+        Some(Bar { process: run.roster.process_of(belief.owner), from: event.at, until, is_belief: true })
     };
     run.history.iter().enumerate().filter_map(bar).collect()
 }

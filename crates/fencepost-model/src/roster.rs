@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 /// The machines, processes, owners and locks of a run. They are fixed before it begins.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Cast {
+pub struct Roster {
     /// Indexed by [`MachineId`].
     pub machines: Vec<MachineEntry>,
     /// Indexed by [`ProcessId`].
@@ -61,19 +61,19 @@ pub struct LockEntry {
     pub name: Arc<str>,
 }
 
-impl Cast {
-    /// A cast in which each process has its own machine with exact clocks, and each client is one owner.
-    pub fn of_processes(processes: &[(&str, ProcessRole)], locks: &[&str]) -> Cast {
+impl Roster {
+    /// A roster in which each process has its own machine with exact clocks, and each client is one owner.
+    pub fn of_processes(processes: &[(&str, ProcessRole)], locks: &[&str]) -> Roster {
         let locks = locks.iter().map(|&name| LockEntry { name: name.into() }).collect();
-        let mut cast = Cast { locks, ..Cast::default() };
+        let mut roster = Roster { locks, ..Roster::default() };
         for (index, &(name, role)) in (0..).zip(processes) {
-            cast.machines.push(MachineEntry { name: name.into(), ppm: 0, wall_offset: 0 });
-            cast.processes.push(ProcessEntry { name: name.into(), machine: MachineId(index), role });
+            roster.machines.push(MachineEntry { name: name.into(), ppm: 0, wall_offset: 0 });
+            roster.processes.push(ProcessEntry { name: name.into(), machine: MachineId(index), role });
             if role == ProcessRole::Client {
-                cast.owners.push(OwnerEntry { name: name.into(), process: ProcessId(index) });
+                roster.owners.push(OwnerEntry { name: name.into(), process: ProcessId(index) });
             }
         }
-        cast
+        roster
     }
 
     pub fn owner(&self, owner: OwnerId) -> &str {
