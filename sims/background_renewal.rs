@@ -62,8 +62,8 @@ pub(crate) async fn until_expired(env: &SimEnv, lease: &Lease) {
 }
 
 impl RenewedLock {
-    /// Renews the lease until a renewal and its retries fail past the lease's `end`. There is no expiry
-    /// timer, so the owner keeps working while a renewal waits for its answer.
+    /// Keeps renewing the lease, and gives up when a round of failed retries has run past the lease's `end`.
+    /// No timer signals the expiry, so the owner keeps working while a renewal waits for its answer.
     async fn renew_without_timer(
         self,
         proof: AnyProof,
@@ -76,8 +76,8 @@ impl RenewedLock {
             if self.env.mono() >= end {
                 break;
             }
-            // Add a final pause of 1 ms, so that this loop cannot spin if every attempt to renew fails
-            // immediately.
+            // Make one last attempt after the configured retry pauses, and wait 1 ms if it fails too. Without
+            // that wait, renewals that fail immediately could loop forever without time advancing.
             for pause in retries.pauses.iter().chain(&[Span::from_millis(1)]) {
                 if let Extended::Until(Some(deadline)) = self.lock.extend(proof.clone()).await {
                     end = deadline;

@@ -12,7 +12,8 @@ fn main() -> io::Result<()> {
         let entry = entry?;
         let name = entry.file_name().to_string_lossy().into_owned();
         if entry.path().is_dir() && !LEFT_OUT.contains(&name.as_str()) {
-            // `include_dir!` alone would not notice a new file.
+            // Rebuild when a scenario file is added to this suite, which `include_dir!` alone would not
+            // notice.
             println!("cargo::rerun-if-changed=../scenarios/{name}");
             suites.push(name);
         }

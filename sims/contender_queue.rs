@@ -23,12 +23,12 @@ struct TrackedLock {
     prefix: Arc<str>,
     /// The existing keys, in the order in which they were created.
     keys: Vec<Contender>,
-    /// The number of keys at the front that hold the lock.
+    /// The number of contenders that currently hold the lock. They are the first entries of `keys`.
     holders: usize,
     admission: Admission,
 }
 
-/// The rule for which keys hold the lock.
+/// Which contenders in the queue hold the lock: the first one, the first few, or a group of readers.
 #[derive(Clone, Copy)]
 pub(crate) enum Admission {
     First,
@@ -90,8 +90,8 @@ impl TrackedLock {
                     changes.push(TenureChange::Waits { node, created_by, lock });
                 }
             }
-            // The server is ending the holder's session too early. Record the time for which the lock was
-            // still promised.
+            // The server is about to end the holder's session before its lease is over. Record the lease time
+            // that remains, so that a new grant within that time counts as a double grant.
             (RowChange::Changed { lives: Some(left), .. }, _) => {
                 let Some(place) = self.place_of(row.key).filter(|place| *place < self.holders) else {
                     return;

@@ -42,7 +42,7 @@ pub(crate) const fn number(min: u64, max: u64) -> SettingKind {
 
 /// A type that a setting may have.
 pub(crate) trait SettingType {
-    /// The accepted values.
+    /// The values that a setting of this type accepts, unless its declaration narrows them.
     const KIND: SettingKind;
 
     /// Reads a validated setting. Panics if it has another type.
@@ -120,8 +120,9 @@ macro_rules! setting_name {
     }};
 }
 
-/// Declares the settings of a lock: see the [module](crate::declare). Without `with`, the lock has
-/// no defects. `adjust` names a function that corrects settings which contradict each other.
+/// Declares a lock's settings struct; the [module](crate::declare) shows the syntax. The optional `with`
+/// clause names the lock's enum of defects. The optional `adjust` clause names a function that resolves
+/// conflicting settings.
 macro_rules! settings {
     (@kind $type:ty) => { <$type as crate::declare::SettingType>::KIND };
     (@kind $type:ty, $kind:expr) => { $kind };
@@ -149,8 +150,8 @@ macro_rules! settings {
                 about: fencepost_model::comment!($($line)+),
             }),+];
 
-            /// Reads the settings of a variant. Missing ones have their defaults, because a user's
-            /// own lock may have fewer. Defects are off.
+            /// Reads a scenario variant's settings into this struct, with all defects off. Missing settings
+            /// get their defaults, because a user's own lock may declare only some of them.
             pub fn of(settings: &fencepost_model::Settings) -> $Settings {
                 let settings = &*settings.with_defaults_of($Settings::SPECS);
                 let read = $Settings {
@@ -277,7 +278,7 @@ mod tests {
     use fencepost_model::{SettingKind, SettingValue, Settings, Span};
 
     defects! {
-        /// Two bugs.
+        /// Dummy defects for testing the `defects!` macro.
         pub enum Bug {
             /// it forgets
             Forgets = "forgets",
@@ -288,7 +289,7 @@ mod tests {
     }
 
     words! {
-        /// A colour.
+        /// A dummy setting type for testing the `words!` macro.
         pub enum Colour {
             /// like grass
             Green = "green",
@@ -298,7 +299,7 @@ mod tests {
     }
 
     settings! {
-        /// Settings of each type.
+        /// Dummy settings of several types for testing the `settings!` macro.
         pub struct TestSettings with Bug {
             /// the shortest pause
             retry_min: Span = Span(7), super::TIMEOUT;

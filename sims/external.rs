@@ -101,7 +101,8 @@ fn has(specs: &[SettingSpec], name: &str) -> bool {
     specs.iter().any(|spec| spec.name == name)
 }
 
-/// A user's lock never counts as self-contained: it may keep state outside the run, or use Lua scripts.
+/// Keeps the default `false` for `is_self_contained`, because a user's lock may have state outside the
+/// simulation, such as statics or Lua scripts.
 impl SimSystem for ExternalSystem {
     fn descriptor(&self) -> Descriptor {
         self.descriptor

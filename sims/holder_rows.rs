@@ -58,8 +58,8 @@ impl HolderRows {
         if self.holders.iter().any(|(key, holder)| *holder == created_by && key == row.key) {
             return changes.push(TenureChange::Extended { node, created_by, promised });
         }
-        // End the previous holder's tenure. If clients time the lease themselves, report it as `Expired`, so
-        // that a premature takeover counts as a double grant.
+        // A new holder has overwritten the row, so end the previous holder's tenure. If clients time the
+        // lease themselves, use the reason `Expired`, so that a premature takeover counts as a double grant.
         self.end(row, self.observed_lease.map_or(EndReason::Overwritten, |_| EndReason::Expired), changes);
         self.holders.push((row.key.to_owned(), created_by));
         changes.push(granted(node, created_by, lock, mode_of_row(row.key), promised, token));

@@ -38,7 +38,7 @@ pub mod workloads;
 
 // Every module from here on is a folder of locks. `build.rs` adds them to the catalogue in this order.
 
-// Locks whose verdicts are known beforehand.
+// Trivial locks for tests, such as one that grants every request.
 pub mod trivial;
 
 // Locks on Redis.

@@ -8,7 +8,7 @@ use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Gate,
 /// A set of assumptions under which an owner stops working before somebody else gets the lock.
 pub(crate) struct StopsInTime {
     pub assumptions: Alternative,
-    /// Longest delay of a message that the owner sent before it stopped.
+    /// The longest network delay that is tolerated for a write that the owner sent just before it stopped.
     pub delay: Span,
 }
 
@@ -96,7 +96,8 @@ pub(crate) enum Tokens<'a> {
     Assuming(&'a Alternative),
 }
 
-/// Like [`owner_claims_with`], for a store that never loses data.
+/// Returns the claims about owners' beliefs and their operations at the resource, for a lock whose fencing
+/// tokens always increase. See [`owner_claims_with`].
 pub(crate) fn owner_claims(ways: &[StopsInTime], context: &ClaimContext<'_>) -> Vec<Claim> {
     owner_claims_with(Tokens::Always, ways, context)
 }

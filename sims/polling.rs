@@ -33,8 +33,8 @@ pub(crate) async fn repeat_attempts<T>(
     }
 }
 
-/// Starts a clean-up when dropped, unless [settled](UndoOnDrop::settled) was called. This covers unknown
-/// outcomes and cancelled calls.
+/// A guard that starts a clean-up when dropped, unless [settled](UndoOnDrop::settled) was called. It undoes
+/// an acquire that was cancelled or got no answer, and so may have taken the lock.
 pub(crate) struct UndoOnDrop(Option<Box<dyn FnOnce()>>);
 
 impl UndoOnDrop {

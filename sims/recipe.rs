@@ -17,8 +17,8 @@ pub(crate) fn permits(settings: &Settings) -> usize {
     SemaphoreSettings::of(settings).permits
 }
 
-/// The settings of a semaphore or read-write lock: `own`, plus those of the underlying mutex except
-/// `left_out`.
+/// Lists the settings of a semaphore or read-write lock: its `own` settings, then those of the underlying
+/// mutex that are not named in `left_out`.
 pub(crate) fn settings_with(
     own: &[SettingSpec],
     mutex: &Descriptor,

@@ -23,8 +23,8 @@ pub struct SystemParts {
 }
 
 impl SystemParts {
-    /// The parts of a lock on a replicated log, for which the properties of the log are checked too. By default,
-    /// its oldest contender counts as the holder.
+    /// Assembles a lock that runs on a replicated log. Its runs are also checked for Raft's safety
+    /// properties. The default projection treats the oldest contender as the holder.
     pub(crate) fn on_a_log(
         descriptor: Descriptor,
         server: fn(&Plan, usize) -> Box<dyn Server>,

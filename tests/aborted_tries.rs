@@ -40,7 +40,7 @@ fn an_aborted_try_leaves_nothing_behind() {
             sleep_millis(20);
         }
         aborted.wait().expect("the child process can be waited for");
-        // The kernel needs a moment to end the processes.
+        // Poll until no process of the aborted run is left, because the kernel needs a moment to end them.
         let is_clean = (0..200).any(|_| {
             sleep_millis(20);
             marked(&mark).is_empty()

@@ -37,7 +37,8 @@ fn a_lock_that_becomes_too_weak_fails_ci() {
     assert_eq!(old.losses(Some(&old)), []);
 }
 
-/// After an early stop the report lists the hazards as not tried and claims no headroom.
+/// If `advise` is interrupted before it tests anything, its report lists the hazards as "not tried" and calls
+/// no tolerance sufficient.
 #[test]
 fn a_stopped_search_reports_no_headroom() {
     let stop = StopFlag::new();
@@ -48,7 +49,8 @@ fn a_stopped_search_reports_no_headroom() {
     assert!(!text.contains("enough"), "{text}");
 }
 
-/// The search tests up to the tolerance that `[floor]` requires, even if it is far larger than the lease.
+/// `advise` tests faults as large as the minimum tolerance in the file's `[floor]` section, even if that is
+/// far longer than the lease.
 #[test]
 fn the_search_reaches_a_high_floor() {
     let file = "lock = 'redis'\nsettings.ttl = '2s'\nobeys-deadline = true\nfloor.unreachable = '60s'";

@@ -1,7 +1,8 @@
-//! Tests that `fencepost advise` gives the known answers, and that its formulas agree with its searches.
+//! Tests that `fencepost advise` gives the known answers, and that its computed tolerances match simulated
+//! ones.
 //!
-//! The handling of failed renewals was read in the source of each library and observed with real
-//! clients.
+//! The expected behaviour after a failed renewal comes from each library's source code and from runs of the
+//! real clients.
 
 use crate::support::CATALOGUE;
 use crate::support::advice::{Advised, ORDINARY};
@@ -10,7 +11,8 @@ use fencepost::{StopFlag, ViolationSignature, shrink_found};
 use fencepost_model::{Hazard, Site, ToleratedAmount, property_name};
 use fencepost_sim::Runtime;
 
-/// The report begins with yes, no or not known. The rest fits a terminal of 80 columns.
+/// The first line of the `advise` report answers "Yes", "No" or "Not known". All other lines fit in 80
+/// columns.
 #[test]
 fn the_answer_comes_first_and_the_rest_fits_80_columns() {
     let lock = "lock = { preset = 'redsync', WithExpiry = '30s', replicas = 0, persistence = 'aof-always' }";
@@ -42,8 +44,8 @@ fn a_restart_must_not_outlast_the_lease() {
     assert!(matches!(headroom("40s"), Headroom::Short(_)));
 }
 
-/// If the work takes longer than the lease, the report begins with that, because it does harm even without a
-/// fault.
+/// If the work takes longer than the lease, the `advise` report says so first, because that causes damage
+/// even without a fault.
 #[test]
 fn work_that_outlives_its_lease_comes_first() {
     for (lock, hold, remedy) in [
@@ -265,14 +267,15 @@ fn a_flawed_gate_gets_no_formula() {
 fn an_outage_delays_the_reply_to_an_acquire() {
     let advised = Advised::ordinary("lock = { preset = 'redis-py', timeout = '10s', version = '7' }");
     let safe = advised.safe_millis(Hazard::Unreachable);
-    // Retransmissions come after 3.0 s and 6.2 s, and one of them has to arrive within 5.88 s.
+    // The delayed acquire reply must arrive within 5.88 s. TCP retransmits it after 3.0 s and next after
+    // 6.2 s, so the outage must be shorter than 3 s.
     assert!((2_800..3_000).contains(&safe), "{safe} ms");
     let obedient = Advised::ordinary("lock = 'redis'\nsettings = { ttl = '10s' }\nobeys-deadline = true");
     assert!(matches!(obedient.row(Hazard::Unreachable).measured, MeasuredTolerance::Everything { .. }));
 }
 
-/// An owner with long work depends on renewals, so it tolerates an outage for as long as one of
-/// them, retries included, can still get through.
+/// If the work is longer than the lease, a store outage is tolerated only if a renewal or one of its retries
+/// still succeeds in time.
 #[test]
 fn formula_and_search_agree_for_work_that_outlives_its_lease() {
     for (lock, limit) in [

@@ -39,8 +39,8 @@ fn is_fine(row: &HazardResult) -> bool {
 fn contradictions(advised: &AdviceResult, remedies: &Remedies, is_sample: bool) -> Vec<String> {
     let mut wrong: Vec<String> = advised
         .disagreements()
-        // If only some injection points were tried, ignore formulas that look too pessimistic: the harmful
-        // points may have been skipped.
+        // If faults were injected at only a sample of the possible points, accept a computed tolerance below
+        // the simulated one. The sample may have skipped the harmful points.
         .filter(|row| !is_sample || row.agreement != Agreement::TooWeak)
         .map(|row| format!("{}: formula and search: {:?}, {:?}", row.hazard, row.formula, row.measured))
         .collect();
@@ -97,7 +97,8 @@ fn check_file(number: u64, advice: &Advice) -> Result<(), String> {
     let sample =
         env_number("ADVICE_PLACES").map(|nth| PlaceSample::Some { nth: nth as usize, from: number as usize });
     let text = generate_file(number);
-    // A sample may miss the harmful injection points, so confirm any disagreement with a full search.
+    // Injecting faults at only a sample of the possible points can miss the harmful ones. So if the sampled
+    // check fails, repeat it with all points.
     match sample.map(|sample| compare(&text, advice, sample)) {
         Some(Ok(())) => Ok(()),
         _ => compare(&text, advice, PlaceSample::All),
@@ -109,7 +110,8 @@ fn compare(text: &str, advice: &Advice, places: PlaceSample) -> Result<(), Strin
     let stop = StopFlag::new();
     let advised = advise(&CATALOGUE, advice, options, &stop, &mut |_| {})
         .map_err(|error| format!("{text}\n{error:?}"))?;
-    // Only the unchanged lock matters here, so stop before the first remedy is tried.
+    // This test needs only the result of `remedies` for the unchanged lock, so stop it before it tries a
+    // change.
     let mut stop_at_first_remedy = |change: &RemedyChange| {
         if *change != RemedyChange::AsItIs {
             stop.raise();

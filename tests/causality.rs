@@ -13,8 +13,8 @@ use std::collections::BTreeMap;
 /// operation.
 type MessageName = (String, u16, u32, usize);
 
-/// The latency of every message to a server that caused an event. A lost message would shift the positions of
-/// those after it.
+/// The latency of each message that caused an event at the store or the resource. Messages are identified by
+/// their position within an operation, so two runs are comparable only if neither loses a message.
 fn latencies(result: &RunResult) -> BTreeMap<MessageName, Span> {
     // For each operation: when each of its messages was sent, and when it arrived.
     let mut sends: BTreeMap<OpTag, BTreeMap<Instant, Instant>> = BTreeMap::new();
@@ -52,7 +52,8 @@ fn assert_same_draws(first: &RunResult, second: &RunResult, what: &str) {
     assert!(same > 100, "{what}: only {same} messages to compare");
 }
 
-/// No message is lost in these cases, so two runs can be compared message by message.
+/// The cases whose message latencies these tests compare. They lose no messages, so two runs can be matched
+/// message by message.
 const CASES: [&str; 4] = [
     "pause-past-lease/plain@0",
     "pause-past-lease/fenced@1",
@@ -185,8 +186,8 @@ async fn use_lock_repeatedly(me: ScriptedClient, lock: u16) {
     }
 }
 
-/// Two clients with a lock each, which share only the servers. Clients that are not listed do
-/// nothing.
+/// Builds a run in which two clients use different locks on the same servers. Only those named in `clients`
+/// are active.
 fn independent_clients(clients: &[&str]) -> ScriptedRun {
     let builder = ScriptedRun::with_redis("ttl = '2s', command-timeout = '100ms'")
         .clients(2)

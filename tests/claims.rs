@@ -9,8 +9,9 @@ use std::path::Path;
 
 const SEEDS: u64 = 60;
 
-/// Groups variants that are equivalent for this test. Numeric settings count only as on or off. `reserve` is
-/// ignored, because it only limits the size of the faults.
+/// A summary of a variant's settings. Variants with equal summaries count as the same for this test. Numeric
+/// settings are reduced to zero or non-zero. The setting `reserve` is left out, because it only limits the
+/// size of the faults.
 #[derive(Debug, PartialEq, Eq)]
 struct Configuration {
     lock: &'static str,
@@ -115,7 +116,8 @@ fn no_message_to_the_resource_does_harm_inside_a_claim() {
     assert!(harmed > 100, "only {harmed} violations");
 }
 
-/// In this run, a cancelled acquire has left a node in each of two sessions. Both have to be deleted.
+/// Regression test for a seed in which a cancelled ZooKeeper acquire leaves a znode in both an old and a new
+/// session. The client's clean-up must not stop at the old znode.
 #[test]
 fn a_node_of_an_old_session_does_not_hide_a_newer_one() {
     let storm = shipped("log-storm");

@@ -18,7 +18,8 @@ pub fn project_with(locks: &[&str]) -> TempProject {
     TempProject::with_planted_locks("planted.toml", &format!("{SCENARIO}locks = {locks:?}"))
 }
 
-/// The seed that is reported for this lock, and the description of what it did.
+/// Finds the `well-behaved` violation of `lock` in the command's output. Returns its seed and its
+/// description.
 fn finding<'a>(text: &'a str, lock: &str) -> (u64, &'a str) {
     let prefix = format!("UNEXPECTED planted/{lock}@");
     let mut lines =
@@ -74,7 +75,8 @@ fn the_table_is_the_same_on_any_number_of_threads() {
     assert_eq!(text_of("1"), text_of("3"));
 }
 
-/// A search saves the plan that crashed the process to a file, because no seed reproduces it.
+/// If lock code crashes the process, `fencepost explore` saves the plan to a file, because no seed reproduces
+/// a plan that it generated.
 #[test]
 fn a_search_names_the_plan_that_ends_the_process() {
     for lock in ["overflows", "exits"] {
@@ -105,7 +107,8 @@ fn margins_assumptions_and_shrinking_name_the_plan_that_ends_the_process() {
     }
 }
 
-/// Checks that the command finished and named a plan that reproduces the failure.
+/// Checks that the output reports the lock's failure with `sentence`, and suggests a `fencepost replay`
+/// command that reproduces it.
 fn assert_plan_named(project: &TempProject, lock: &str, sentence: &str, output: &CommandOutput) {
     output.expect(1, &[]);
     let message = &output.stderr;

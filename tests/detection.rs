@@ -26,8 +26,9 @@ const PAUSED: &[Assumption] = &[BoundedPause, OwnerObeysDeadline];
 /// The assumption that a failover to a lagging replica breaks.
 const FAILOVER: &[Assumption] = &[SynchronousReplication];
 
-/// For each variant: the violated properties, and the assumptions that may be blamed. The first assumption
-/// must be blamed at least once. An empty list means that the lock does not claim the property.
+/// The expected violations. Each row has a variant, the properties that it violates, and the exceeded
+/// assumptions that may explain this. The first assumption must be reported at least once. No assumptions
+/// means that the lock does not claim these properties.
 #[rustfmt::skip]
 const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("dead-holder/no-ttl", &[property_name::PROGRESS], &[]),
@@ -131,7 +132,8 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
 /// For each violated property: the blamed assumptions, each with its number of violations.
 type Found = BTreeMap<&'static str, BTreeMap<String, u32>>;
 
-/// The exceeded assumptions, or `inside the claims`. Empty if the lock does not claim the property.
+/// Describes what a violation is blamed on: the names of the exceeded assumptions, or `inside the claims`.
+/// Empty if the lock does not claim the property.
 fn blame(standing: &Standing) -> String {
     match standing {
         Standing::Inside => "inside the claims".to_owned(),
@@ -143,7 +145,8 @@ fn blame(standing: &Standing) -> String {
     }
 }
 
-/// Runs seeds of a variant until all expected violations have occurred, and returns all that did.
+/// Runs a variant with one seed after another until every expected violation has occurred, or the seed limit
+/// is reached. Returns all violations found.
 fn sweep(scenario: &Scenario, variant: &Variant) -> Found {
     let mut found = Found::new();
     let name = format!("{}/{}", scenario.id, variant.name);
@@ -188,8 +191,8 @@ fn shipped_scenarios_violate_exactly_what_they_expect() {
     }
 }
 
-/// The violations in the classic scenarios match `BLAMED` exactly. Variants with a planted defect are
-/// skipped.
+/// The classic scenarios violate exactly the properties listed in the table `BLAMED`, and each violation is
+/// blamed on the assumptions listed there. Variants with a planted defect are skipped.
 #[test]
 fn the_classics_blame_the_right_assumption() {
     let mut unseen: Vec<(&str, &str)> = Vec::new();
@@ -273,9 +276,9 @@ fn misbehaving_code_is_a_finding_with_a_name() {
     }
 }
 
-/// Checks that the healthy client works to the end and the lock can still be acquired. Only two other
-/// properties may fail: `truthful`, because no store sees these grants, and `progress`, if an acquire never
-/// returns.
+/// Checks that one client's misbehaving lock code does not stop the other client or block the lock. Besides
+/// `well-behaved`, only two properties fail: `truthful`, because the test lock grants without a store, and
+/// `progress`, if an acquire never returns.
 fn assert_run_goes_on(run: &Run, how: Misbehaviour) {
     let mut failing = vec![property_name::WELL_BEHAVED, property_name::TRUTHFUL];
     failing.extend((how == Misbehaviour::NeverReturns).then_some(property_name::PROGRESS));

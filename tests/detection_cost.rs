@@ -1,5 +1,5 @@
-//! Tests that searches find every planted defect in about as many runs as before. The number of
-//! runs is the same on every machine, unlike the time.
+//! Tests that finding each planted defect takes about as many runs as `detection_cost.txt` records. It counts
+//! runs rather than time, because that count is the same on every machine.
 
 use crate::support::{CATALOGUE, INDEX};
 use fencepost::StopFlag;
@@ -11,7 +11,8 @@ use std::fmt::Write;
 /// The recorded number of runs needed to find each defect. Each line has a lock, a defect, a strategy and
 /// that number.
 const RECORDED_RUNS: &str = include_str!("detection_cost.txt");
-/// The search strategies to check. The systematic one is too slow to run on every commit.
+/// The strategies with which this test looks for planted defects. Systematic search is left out, because it
+/// is too slow to run on every commit.
 const STRATEGIES: [DetectionMethod; 2] = [DetectionMethod::AsWritten, DetectionMethod::Random];
 /// The run limit for a defect that is not yet listed in `detection_cost.txt`.
 const DEFAULT_RUN_LIMIT: u64 = 2_000;

@@ -76,7 +76,8 @@ fn both_runtimes_give_the_same_run() {
     }
 }
 
-/// A sweep reuses the plan, the rules and the topology of the previous seed. Nothing of that seed may remain.
+/// A seed gives the same run in a sweep as on its own, although a sweep reuses data structures from the
+/// previous seed.
 #[test]
 fn a_seed_gives_the_same_run_after_another_one() {
     let (catalogue, options) = (fencepost::catalogue(), RunOptions::default());

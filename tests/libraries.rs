@@ -34,8 +34,8 @@ fn copy_of_results() -> tempfile::TempDir {
     folder
 }
 
-/// Up to two libraries per language still behave as the published survey says. Those that start quickly get
-/// more checks.
+/// Real lock libraries, up to two per language, still give the published results of `fencepost survey`.
+/// Libraries that start quickly are checked in more situations.
 #[test]
 fn libraries_behave_as_published() {
     for (project, id, questions) in [

@@ -27,8 +27,8 @@ impl Exported {
         line.rsplit(' ').next().and_then(|value| value.parse().ok()).expect("a number")
     }
 
-    /// Checks with `promtool` that the metrics parse, and that the `expected` alerts fire as all values rise
-    /// from zero.
+    /// Checks with `promtool` that the metrics parse. Then lets each metric rise from zero to its exported
+    /// value, and checks that exactly the `expected` alerts fire.
     fn assert_alerts(&self, expected: &[&str]) {
         let text = self.0.read("metrics");
         let timed =
@@ -84,7 +84,7 @@ fn a_real_program_is_measured() {
     assert_eq!((files.value("lock_wait_seconds_count"), files.value("lock_timeouts_total")), (2.0, 0.0));
     assert!((0.5..0.7).contains(&files.value("lock_wait_seconds_sum")));
     assert!((1.0..1.1).contains(&files.value("lock_hold_seconds_sum")));
-    // The lock counts as stuck when its only waiter is paused for longer than a lease.
+    // `LockStuck` fires too, because `fencepost try` pauses the only waiter for longer than a lease.
     files.assert_alerts(&["LockBlocked", "LockHeldTooLong", "LockLeaseRunningOut", "LockLost", "LockStuck"]);
 }
 

@@ -86,7 +86,8 @@ fn advice_depends_on_what_the_lock_is_for() {
     }
 }
 
-/// Three owners without a lock work once at the same time, so only the work of one of them is kept.
+/// `fencepost replay` totals a run's damage in the workload's terms, such as items oversold. Here three
+/// owners work at once without a lock, so the updates of two are lost.
 #[test]
 fn a_replay_adds_up_the_loss() {
     let project = TempProject::new();

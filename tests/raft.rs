@@ -79,7 +79,8 @@ fn a_dead_waiter_loses_its_place() {
     run.assert_all_hold();
 }
 
-/// The new leader grants the lock only when the old holder's lease must have ended.
+/// After the leader is partitioned away, the new leader grants the lock only once the old holder's lease must
+/// have ended.
 #[test]
 fn a_leader_without_a_majority_grants_nothing() {
     let run = with_raft("ttl = '2s'")
@@ -95,7 +96,7 @@ fn a_leader_without_a_majority_grants_nothing() {
     run.assert_all_hold();
 }
 
-/// Two busy clients, and a member that is down from 3 s to 7 s.
+/// Builds a run in which two clients take the lock in a loop, and one Raft member is down from 3 s to 7 s.
 fn with_member_down() -> ScriptedRun {
     with_raft("ttl = '2s', snapshot-every = 8")
         .clients(2)

@@ -33,8 +33,8 @@ fn an_acquire_that_timed_out_is_cleaned_up() {
     run.assert_all_hold();
 }
 
-/// A delayed acquire that arrives after its first clean-up is still removed, instead of blocking the lock for
-/// a whole lease.
+/// After an acquire times out, the client tries to delete its key. If the delayed acquire reaches Redis after
+/// that, a repeated deletion removes the key, so it does not block the lock for a whole lease.
 #[test]
 fn an_acquire_that_comes_after_its_clean_up_is_removed_too() {
     let run = one_acquire("ttl = '8s', command-timeout = '200ms'")
@@ -208,8 +208,8 @@ fn an_acquire_is_refused_after_its_time_limit() {
     assert!(refused <= Instant(2_110_000_000), "{refused:?}");
 }
 
-/// The late clean-up of a failed attempt does not delete the key of the next attempt, because each has its
-/// own value.
+/// A delayed deletion of a failed acquire's key does not remove the key of the next attempt, because each
+/// attempt writes a different value.
 #[test]
 fn the_clean_up_of_one_try_leaves_the_next_one_alone() {
     let mut retried = 0;
@@ -240,8 +240,9 @@ fn a_second_try_is_a_tenure_of_its_own() {
     assert!(retried > 0, "no seed caused a retry");
 }
 
-/// Builds a run in which a client sends its acquire at 2 ms and is paused from 2.5 ms until the lease has
-/// expired. For about half of the seeds, it then handles the reply before the time-out.
+/// Builds a run in which a client is paused just after sending its acquire, until the lease has expired. On
+/// resuming, it finds both the reply and its time-out pending. The reply comes first in about half of the
+/// seeds.
 fn retry_after_a_pause(seed: u64, fencing: bool) -> ScriptedRun {
     ScriptedRun::with_redis(&format!("ttl = '1s', command-timeout = '500ms', fencing = {fencing}"))
         .seed(seed)

@@ -117,8 +117,8 @@ fn an_unreplicated_key_is_lost_in_a_failover() {
             .run();
         assert!(run.first_time_of("c2: has it") < run.first_time_of("c1.1 calls release"));
         assert!(run.has_line("redis-1 is demoted"));
-        // The old primary's key is overwritten when it resynchronises, except with sentinels, which take so
-        // long that the key expires first.
+        // The old primary rejoins as a replica, and the new primary's data overwrites its key. With Sentinel,
+        // rejoining takes so long that the key expires first.
         assert!(settings == SENTINEL || run.has_line("redis-1 copies orders changed"));
         for property in [EXCLUSIVE_GRANT, EXCLUSIVE_BELIEF] {
             assert_eq!(broken_assumptions(&run, property), [Assumption::SynchronousReplication]);
@@ -175,8 +175,8 @@ fn a_wait_for_a_copy_costs_a_round_trip() {
     run.assert_all_hold();
 }
 
-/// A violation is blamed on failed renewals even if the holder still received late replies to earlier
-/// clean-ups.
+/// A violation is blamed on failed renewals even if the holder still got replies from Redis, as long as those
+/// only answered its deletions of keys from earlier failed acquires.
 #[test]
 fn late_replies_to_clean_ups_do_not_count_as_renewals() {
     let result = run_plan(&plan_of_case("failover-storm/managed-wait@2826"));

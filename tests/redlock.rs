@@ -27,8 +27,8 @@ fn votes(run: &Run) -> Vec<usize> {
     votes.into_values().collect()
 }
 
-/// An acquire succeeds with one node down. A killed node refuses immediately, while one without power costs a
-/// time-out.
+/// An acquire succeeds with one node down. A killed node refuses the connection at once, but a node without
+/// power makes the client wait for its time-out.
 #[test]
 fn a_majority_is_enough() {
     let dead = one_acquire("ttl = '8s'").fault("at = '0s'\nkill = { who = 'node-2' }").run();

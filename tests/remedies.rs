@@ -33,7 +33,7 @@ impl RemedyReport {
         row.unwrap_or_else(|| panic!("this remedy was not tried\n{}", self.text))
     }
 
-    /// The properties that still break under a hazard after a change.
+    /// The properties that `hazard` still violates after applying the remedy that the predicate `is` selects.
     fn broken(&self, hazard: Hazard, is: impl Fn(&RemedyChange) -> bool) -> Vec<&'static str> {
         let nth = self.remedies.hazards.iter().position(|(known, _)| *known == hazard);
         let cell = &self.row(is).cells[nth.unwrap_or_else(|| panic!("{hazard} was not tried"))];

@@ -1,4 +1,5 @@
-//! Tests that searches find planted defects, exhaust all plans for a correct lock, and are deterministic.
+//! Tests the searches for faults that break a lock. They must find planted defects, try all plans for a
+//! correct lock without a false alarm, and be deterministic.
 
 use crate::support::{CATALOGUE, INDEX, parse_scenario, shipped};
 use fencepost::margin::{Axis, ClaimedTolerance, MarginOptions, ThresholdPattern, margin, rates};
@@ -81,14 +82,15 @@ fn two_owners_inside_the_claims_are_exhausted() {
     }
 }
 
-/// A search that skips plans leading to an already visited state finds the same behaviours as one that runs
-/// them all.
+/// The systematic search may skip plans that lead to a state it has already visited. It still finds the same
+/// behaviours as when it runs every plan.
 #[test]
 fn merging_loses_no_behaviour() {
     let two_owners = shipped("two-owners");
     let target = target(&two_owners, "redis");
     let behaviours = |merge| {
-        // Include evictions: one that finds no key changes no state, which gives the search plans to skip.
+        // Include eviction faults, so that the search has duplicate states to skip: evicting a missing key
+        // changes nothing.
         let kinds = vec![Deviation::Kill, Deviation::Eviction];
         let options =
             SystematicOptions { kinds, reach: PlaceScope::All, merge, ..SystematicOptions::default() };
@@ -100,8 +102,8 @@ fn merging_loses_no_behaviour() {
     assert!(none == 0 && merged > 0 && less < runs, "{less} of {runs} runs, {merged} merged");
 }
 
-/// Plans with a common prefix run as branches of one run. Each branch gives the same result as its plan run
-/// alone, whatever faults earlier branches had.
+/// To save time, the systematic search runs plans with a common prefix as branches of one run. Each branch
+/// gives the same result as running its plan alone, whatever faults earlier branches had.
 #[test]
 fn a_branch_is_the_run_of_its_plan() {
     let two_owners = shipped("two-owners");
@@ -158,7 +160,8 @@ fn neither_threads_nor_a_stop_change_what_is_found() {
     assert_eq!(summary(&resumed), summary(&alone));
 }
 
-/// Otherwise a resumed search would report that every run held.
+/// The saved state of an interrupted fault search includes its unclear and crashed runs. Otherwise the
+/// resumed search would report that every run passed.
 #[test]
 fn a_resumed_search_remembers_unclear_runs_and_crashes() {
     let scenario = small_scenario("[budget]\nsteps = 20");
@@ -175,7 +178,8 @@ fn a_resumed_search_remembers_unclear_runs_and_crashes() {
     assert_eq!(after.findings.first_crash, before.findings.first_crash);
 }
 
-/// Given only the kinds of faults to try, the search quickly breaks every lock in the scenario.
+/// A random fault search breaks every lock in the scenario `cold-start` within 400 runs. Each failure shrinks
+/// to at most three faults and two clients.
 #[test]
 fn a_random_search_breaks_every_lock_with_few_faults() {
     let cold = shipped("cold-start");
@@ -214,8 +218,8 @@ fn a_margin_agrees_with_its_claim() {
     assert!(edge.failing_run.is_some());
 }
 
-/// Faults that cannot be tried must not be reported as safe, such as replication lag without
-/// replicas.
+/// `margin` reports a fault that it cannot inject as untried, not as safe. An example is replication lag for
+/// a lock without replicas.
 #[test]
 fn an_untested_fault_is_not_reported_as_safe() {
     let calm = shipped("margins");
@@ -226,7 +230,8 @@ fn an_untested_fault_is_not_reported_as_safe() {
         margin(&calm_target, Axis::ReplicationLag, &properties, &options, &stop, &mut |_| {}).unwrap();
     assert_eq!((measured.thresholds[0].shape.clone(), measured.runs), (ThresholdPattern::Untried, 0));
 
-    // The search must start at a lease longer than the safety margin. Otherwise owners would retry forever.
+    // When `margin` varies the lease, its shortest lease must exceed the lock's safety margin. Otherwise
+    // owners would retry their acquires forever.
     assert!(MarginOptions::of(Axis::Ttl, &calm_target).from > 50_000_000);
 
     let paused = shipped("pause-past-lease");
@@ -244,7 +249,8 @@ fn an_untested_fault_is_not_reported_as_safe() {
     assert_eq!(broken(1_000_000), 0, "pauses of a millisecond do not");
 }
 
-/// If any one of several pauses causes the violation, none is reported as necessary, and one as sufficient.
+/// If a run has several pauses and any one of them alone causes the violation, the analysis calls none of
+/// them necessary. It names one as sufficient.
 #[test]
 fn one_of_several_pauses_is_sufficient_but_not_necessary() {
     let case = "pause-past-lease/plain@0";

@@ -14,7 +14,8 @@ fn run_suite(project: &TempProject, more: &str) -> CommandOutput {
     project.run(&format!("run pause-past-lease trivial setnx-no-ttl --seeds 24 -q {more}"))
 }
 
-/// Creates a store for a sweep over these scenarios. `writer` identifies the process.
+/// Creates the on-disk store for the results of a sweep over the scenarios in `what`. `writer` identifies the
+/// process that writes them.
 fn begin(
     dir: &Path,
     what: &[&str],

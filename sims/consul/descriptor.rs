@@ -33,7 +33,8 @@ fn features(settings: &Settings) -> Features {
     Features {
         tokens: true,
         extend: true,
-        // The client reports a loss as soon as its query of the key fails.
+        // A holder may give up the lock during an outage: Consul's client reports the lock as lost as soon as
+        // it fails to read the key.
         service_level: Some(ServiceLevel { after_outage: AfterOutage::MayGiveUp, ..level }),
         status: true,
         loss_notice: settings.loss_notice,
@@ -47,9 +48,11 @@ fn bounds(settings: &ConsulSettings) -> Bounds {
     let failed_try = settings.command_timeout + settings.retry;
     let Bounds { hand_over, dead_holder, orphan } =
         progress_bounds(&settings.log(), settings.ttl, settings.members, failed_try);
-    // Worst case: a contender is refused just before the lock-delay ends, and then waits a full retry interval.
+    // Add Consul's lock-delay to the time limits for progress. At worst, a contender is refused just before
+    // the delay ends, and then waits a full retry interval.
     let delayed = settings.lock_delay + settings.lock_delay.millionths(10_000) + settings.delayed_retry;
-    // Add another TTL, because Consul expires a session only after twice its TTL.
+    // A dead holder's lock takes one more TTL to free up, because Consul expires sessions after twice their
+    // TTL.
     let dead_holder = dead_holder + settings.ttl + delayed;
     Bounds { hand_over: hand_over + delayed, dead_holder, orphan: orphan + delayed }
 }

@@ -1,4 +1,4 @@
-//! Acquire, extend, release and status of the lock.
+//! The client side of Consul's lock: acquiring, extending and releasing it, and querying its status.
 
 use super::monitor::{Monitor, send_node_heartbeats};
 use super::{ConsulDefect, ConsulSettings};

@@ -19,8 +19,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let mut tolerances =
         with_ttl(if settings.loss_notice { lifetime } else { settings.session_lifetime() }, renewed());
     for pause in tolerances.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::Pause) {
-        // Reduce the tolerated pause by one heartbeat interval: a heartbeat that times out during the pause
-        // is not retried until the next one is due.
+        // Subtract one heartbeat interval from the longest pause that the owner survives. A heartbeat that
+        // times out during the pause is not retried until the next one is due.
         if let ToleratedAmount::UpTo(Quantity::Span(limit)) = &mut pause.limit {
             *limit = limit.saturating_sub(settings.critical_interval());
             pause.arithmetic += &format!(" − {} for a skipped renewal", settings.critical_interval());

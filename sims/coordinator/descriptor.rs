@@ -37,7 +37,7 @@ fn features(settings: &Settings) -> Features {
 
 fn bounds(settings: &CoordinatorSettings) -> Bounds {
     let hand_over = (settings.poll().1 + settings.command_timeout).saturating_mul(2) + Span::from_secs(1);
-    // Allow for two leases, because a delayed extension may restart the lease.
+    // A dead holder may block the lock for two leases, because a delayed extension can restart its lease.
     let expiry = (settings.ttl + settings.ttl.millionths(10_000)).saturating_mul(2) + hand_over;
     Bounds { hand_over, dead_holder: expiry, orphan: expiry }
 }

@@ -32,7 +32,8 @@ impl CoordinatorLock {
         Swap { expected, value: Some(value), lives: Some(self.settings.ttl) }
     }
 
-    /// Creates the item, and returns its revision; `None` if it exists.
+    /// Tries to take the lock by creating its item on the coordinator. Returns the item's revision, or `None`
+    /// if the item already exists.
     async fn create(&self, key: &Arc<str>, value: u64) -> Reply<Option<u64>> {
         let mut expected = Expected::Absent;
         if self.settings.has(CoordinatorDefect::ReadThenWrite) {

@@ -27,7 +27,8 @@ settings! {
 }
 
 impl CoordinatorSettings {
-    /// Time from sending a write to the deadline of its lease.
+    /// How long the owner may rely on the lock after sending an acquire or extension: the lease minus the
+    /// drift allowance and the safety margin.
     pub fn validity(&self) -> Span {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance) + self.reserve)
     }

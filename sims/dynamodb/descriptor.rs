@@ -38,7 +38,8 @@ fn features(settings: &Settings) -> Features {
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = DynamoDbSettings::of(settings);
     let hand_over = (settings.poll().1 + settings.command_timeout).saturating_mul(2) + Span::from_secs(1);
-    // Allow for two takeover waits, because a delayed heartbeat may change the version and restart the wait.
+    // A contender may have to wait out a dead holder's lease twice: a delayed heartbeat can still change the
+    // item's version, which restarts the wait.
     let expiry = (settings.takeover_wait() + settings.ttl.millionths(10_000) + hand_over).saturating_mul(2);
     Some(Bounds { hand_over, dead_holder: expiry, orphan: expiry })
 }

@@ -23,7 +23,8 @@ pub(super) struct DynamoDbLock {
     items: Items,
     settings: DynamoDbSettings,
     checks_expiry: bool,
-    /// For each lock: the version that was seen last, and when it was first seen.
+    /// The latest record version that this client has read for each lock, and when it first read that
+    /// version. A contender may take over the lock once the version has stayed the same for a whole lease.
     observed: RefCell<BTreeMap<Arc<str>, (u64, Mono)>>,
 }
 
@@ -131,8 +132,8 @@ impl Lock for DynamoDbLock {
         match found {
             None => Status::Free,
             _ if found == before || found == own() => Status::Held { by_me: true },
-            // The holder is unknown, because one of our own heartbeats may have written the version that we
-            // read.
+            // We cannot tell who holds the lock: the unfamiliar version may come from one of our own
+            // heartbeats that ran during the read or went unanswered.
             _ if before != own() || proof.is_some_and(|proof| proof.item.is_in_doubt.get()) => {
                 Status::Unknown
             }

@@ -15,7 +15,7 @@ pub(super) struct LockItem {
     pub key: Arc<str>,
     pub validity: Span,
     pub version: Cell<u64>,
-    /// Whether a write without an answer may have changed the version.
+    /// Whether `version` may be out of date, because one of the holder's writes got no answer.
     pub is_in_doubt: Cell<bool>,
     pub is_busy: Cell<bool>,
     pub idle: Notify,
@@ -74,7 +74,8 @@ impl LockItem {
         }
     }
 
-    /// Sends heartbeats at a fixed rate until the lease has run out or is lost. The owner is not told.
+    /// Renews the lease every `period` until it expires or the lock is lost. Does not notify the owner of a
+    /// loss.
     pub async fn send_heartbeats(&self, period: Span, lease: &Lease) {
         let mut last = self.env.mono();
         loop {

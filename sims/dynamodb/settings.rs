@@ -27,18 +27,20 @@ settings! {
 }
 
 impl DynamoDbSettings {
-    /// Whether the program notices that its lease has expired. The library itself returns even a grant that
-    /// has expired on its way.
+    /// Whether the application checks for an expired lease. The DynamoDB library does not: its acquire
+    /// succeeds even if the lease ran out before the reply arrived.
     pub fn checks_expiry(&self, workload: &WorkloadPlan) -> bool {
         self.loss_notice || workload.obeys_deadline
     }
 
-    /// Time from sending a write to the deadline of its lease.
+    /// How long the owner may rely on the lock after sending an acquire or heartbeat: the lease minus the
+    /// drift allowance and the safety margin.
     pub fn validity(&self) -> Span {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance) + self.reserve)
     }
 
-    /// Time for which a contender has to see the same version, on a clock that may be fast.
+    /// How long the lock's record version must stay unchanged before a contender may take over: the lease,
+    /// plus an allowance for clock drift.
     pub fn takeover_wait(&self) -> Span {
         self.ttl + self.ttl.millionths(2 * self.drift_allowance)
     }

@@ -11,8 +11,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     claims.push(always(FAIR));
     claims.extend(owner_claims(&ways_to_stop_in_time(&settings), context));
     if settings.campaign && !settings.deadline {
-        // Drop the claims that `Campaign` breaks: it reports success, with a stale token, even if the session
-        // expired during the wait.
+        // Drop the claims that etcd's `Election.Campaign` breaks. It reports success, with a stale token,
+        // even if the session expired while it waited for the lock.
         let broken = [TRUTHFUL, FENCING, EXCLUSIVE_EFFECT];
         claims.retain(|claim| !broken.contains(&claim.property));
     }

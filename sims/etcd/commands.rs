@@ -1,4 +1,4 @@
-//! The transactions of the mutex, and the meaning of their answers.
+//! Builds the etcd transactions that the mutex sends, and interprets etcd's replies.
 
 use crate::session::{SessionId, SessionStore};
 use crate::stores::etcd::{
@@ -76,7 +76,7 @@ pub(super) fn delete_by_name(key: &Arc<str>) -> EtcdCommand {
     EtcdCommand::Transact(EtcdTransaction { when: KeyCondition::Always, then, otherwise: vec![] })
 }
 
-/// Whether [`delete`] deleted the key.
+/// Whether etcd's reply to a conditional [`delete`] says that the key was deleted.
 pub(super) fn was_deleted(answer: &EtcdAnswer) -> bool {
     matches!(answer, EtcdAnswer::Transacted { held: true, .. })
 }

@@ -11,8 +11,9 @@ use std::rc::Rc;
 
 /// Implements the defect `identity-per-session`.
 impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
-    /// Returns the session that all acquires of the process share. Its keys have the same name for all
-    /// of them, so the second owner finds "its own" key and thinks that it has the lock.
+    /// Returns one session for all owners in the process, which is a deliberate bug. The key's name depends
+    /// on the session, so a second owner mistakes the first owner's key for its own and thinks it has the
+    /// lock.
     pub(super) async fn shared_session(&self, ask: &AcquireRequest) -> Reply<Rc<EtcdSession<E, P>>> {
         let known = self.idle.borrow().last().filter(|session| !session.is_over()).cloned();
         if let Some(session) = known {
@@ -29,9 +30,9 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
 
 /// Implements the defect `unlock-by-name`.
 impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
-    /// Deletes the key whatever its create revision is. If there is no answer, the program goes on,
-    /// and repeats the deletion later. By then the session may have taken the lock again, with a key
-    /// of the same name.
+    /// A deliberately buggy release that deletes the key without checking its create revision. An unanswered
+    /// delete is retried in the background. By then the session may hold the lock again under the same key
+    /// name, and the retry deletes the new key.
     pub(super) async fn unlock_by_name(&self, proof: &EtcdProof<E, P>) -> Released {
         let (delete, timeout) = (commands::delete_by_name(&proof.key), self.settings.call_timeout);
         let reply = self.log.send(Purpose::Release, delete.clone(), self.env.mono() + timeout).await;

@@ -81,8 +81,8 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     }
 
     pub(super) fn return_to_pool(&self, session: &Rc<EtcdSession<E, P>>) {
-        // With the defect `identity-per-session`, the session may hold another owner's lock. It stays in the
-        // pool and must be kept alive.
+        // Stop the session's keep-alives and put it back in the pool. Skip this with the defect
+        // `identity-per-session`: the shared session never left the pool, and another owner may be using it.
         if !self.settings.has(EtcdDefect::IdentityPerSession) {
             session.stop_keep_alive();
             self.idle.borrow_mut().push(session.clone());
@@ -155,9 +155,9 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         matches!(found, Reply::Done(EtcdView::Found(Some(mine))) if mine.created == created)
     }
 
-    /// Renews the session after a grant, and returns whether it is still usable. The old deadline may be
-    /// wrong, because the monotonic clock stops while the machine sleeps. Just returns `true` if owners get
-    /// no deadline.
+    /// Renews the session right after a grant, and returns whether it is still alive. This gives the owner a
+    /// fresh deadline; the old one may be wrong, because the monotonic clock stops while the machine sleeps.
+    /// Returns `true` without renewing if the `deadline` setting is off.
     async fn is_renewed(&self, ask: &AcquireRequest, session: &EtcdSession<E, P>) -> bool {
         !self.settings.deadline
             || (matches!(session.renew(ask.wait_until).await, Extended::Until(_)) && !session.has_ended())

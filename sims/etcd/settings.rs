@@ -60,12 +60,13 @@ const KEEP_ALIVE_CHECK_INTERVAL: Span = Span::from_millis(500);
 const EXPIRY_CHECK_INTERVAL: Span = Span::from_secs(1);
 
 impl EtcdSettings {
-    /// Time from sending a renewal to the deadline.
+    /// How long the owner may rely on the lock after sending a keep-alive: the lease minus the drift
+    /// allowance and the safety margin.
     pub fn validity(&self) -> Span {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance)).saturating_sub(self.reserve)
     }
 
-    /// Time after which the next renewal is due.
+    /// The interval between keep-alives: a third of the lease, or the `renew` setting if that is shorter.
     pub fn renewal(&self) -> Span {
         Span(self.ttl.0 / 3).min(self.renew)
     }

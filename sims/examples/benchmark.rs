@@ -17,7 +17,7 @@ mod support;
 use support::{SIZES, contention::Contention, plans::Plans, run_baseline, tiny::Tiny};
 
 const TINY_RUNS: u64 = 2_000;
-/// The systematic search tries one in this many first faults.
+/// The `plans` benchmark injects pairs of faults, and samples one in this many choices of the first fault.
 const PLAN_SAMPLING: usize = 40;
 
 /// Callgrind counts only the instructions inside this function, which leaves out start-up and parsing.

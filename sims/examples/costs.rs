@@ -99,16 +99,16 @@ fn main() {
     }
 }
 
-/// The runs of one variant.
+/// The simulation results of one lock variant, and the real time that its runs took.
 struct VariantRuns {
     name: String,
-    /// The results of recorded runs.
+    /// The result of each run, with its events recorded.
     results: Vec<RunResult>,
-    /// The real time that the same runs took without recording.
+    /// The total real time of the runs, measured in a separate pass with event recording off.
     took: Duration,
 }
 
-/// Runs each variant of these locks.
+/// Runs the cost scenario with this many clients and this fault, for each variant that uses one of `locks`.
 fn run_variants(clients: u32, fault: &str, locks: &[&str]) -> Vec<VariantRuns> {
     let catalogue = catalogue();
     let text = SCENARIO.replace("CLIENTS", &clients.to_string()).replace("FAULT", fault);

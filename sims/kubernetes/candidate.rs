@@ -12,7 +12,7 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// A lease as it was last seen, and when this version was first seen.
+/// The latest version of the `Lease` object that this process has read, and when it first read that version.
 pub(super) type Observed = Cell<Option<(LeaseObject, Mono)>>;
 
 /// A contender in the leader election with its own random identity (`LeaderElector` in client-go).
@@ -113,7 +113,8 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
         true
     }
 
-    /// Renews the lease until that has failed for `renew-deadline`, and then tells the owner.
+    /// Keeps renewing the lease. If renewals fail for as long as `renew-deadline`, tells the owner that it
+    /// has lost the leadership.
     pub async fn keep_leading(&self, lease: Lease) {
         loop {
             self.env.sleep(self.settings.renew).await;

@@ -35,9 +35,11 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = KubernetesSettings::of(settings);
-    // Worst case: a split vote forces a second election, and both take the longest time-out.
+    // Allow for a slow leader election in etcd: a split vote forces a second round, and each round may take
+    // twice the election time-out.
     let election = ELECTION_TIMEOUT.saturating_mul(4);
-    // Worst case for noticing a change: a candidate just misses it, and its next request fails.
+    // The longest time until a candidate sees a change of the lease: its poll just misses the change, and its
+    // next request fails.
     let noticed = settings.poll().1.saturating_mul(3) + settings.command_timeout.saturating_mul(2) + election;
     // Other candidates take over only after they have seen the lease unchanged for its full duration.
     let expiry = noticed + settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1);

@@ -47,7 +47,8 @@ impl<E: Env, P: Members<LeaseObjects>> Lock for KubernetesLock<E, P> {
         let candidate = Rc::new(Candidate::new(self, ask.name));
         while !candidate.acquire_or_renew(Purpose::Acquire, ask.wait_until).await {
             if !pause_before_retry(&self.env, self.settings.poll(), ask.wait_until).await {
-                // An unanswered update may still take effect. Nobody renews that lease, so it expires.
+                // Give up without cleaning up. An unanswered update may still make this candidate the holder,
+                // but nobody renews that lease, so it expires.
                 return Acquired::Refused(Refusal::TimedOut);
             }
         }

@@ -34,7 +34,7 @@ settings! {
 }
 
 impl KubernetesSettings {
-    /// Whether the work ends when the renew deadline has passed.
+    /// Whether a leader stops working as soon as its renew deadline passes, without first trying to release.
     pub fn stops_at_once(&self) -> bool {
         self.loss_notice && !self.release_first
     }

@@ -23,9 +23,9 @@ pub(crate) struct LeaseTiming {
     pub renewals: Option<Renewals>,
     /// Whether a timer tells the owner when the lease runs out without a renewal.
     pub has_expiry_timer: bool,
-    /// Whether the owner is told of a loss at about the end of the lease, but not reliably before it.
+    /// Whether the owner learns of a lost lock only around the time its lease expires, which may be too late.
     pub is_told_late: bool,
-    /// Longest time from first sending an acquire to its grant. A later answer counts as a failure.
+    /// The time limit for an acquire, including its retries. A grant that arrives later counts as a failure.
     pub acquire_timeout: Span,
     /// Time-out of a single acquire request.
     pub request_timeout: Span,
@@ -110,24 +110,24 @@ impl LeaseTiming {
             (step.limit, step.arithmetic) =
                 (ToleratedAmount::Everything, "only monotonic clocks are used".to_owned());
         }
-        // A simulation may tolerate more server downtime than the formula: leases start over after a restart,
-        // so the holder may finish before a takeover.
+        // The formula for server downtime is only a lower bound. A restarted server starts all leases afresh,
+        // so the holder may finish before anyone takes over.
         all.push(Tolerance { uncounted: Span::LONGEST, ..self.downtime() });
         all
     }
 
-    /// The margin by which a simulation may find the lock more tolerant of this hazard than the worst-case
-    /// formula predicts.
+    /// How far the tolerance measured in a simulation may exceed the formula's result for this hazard. The
+    /// formula assumes the worst case.
     fn uncounted(&self, hazard: Hazard) -> Span {
         match hazard {
-            // An owner that is told of a loss at about the end of its lease may be told in time by chance.
-            // Then an outage of any length is harmless.
+            // The loss notice arrives around the end of the lease, so by luck it may stop the owner in time.
+            // In such a run, an outage of any length is harmless.
             Hazard::Unreachable if self.is_told_late => Span::LONGEST,
             // The formula assumes the longest pauses between retries, but the random ones may be shorter.
             Hazard::Unreachable => self.renewals.as_ref().map_or(Span::ZERO, |renewals| {
                 renewals.pauses.iter().fold(renewals.interval, |sum, pause| sum + *pause)
             }),
-            // A clock step on a single node cannot cost the holder its majority.
+            // With several nodes, a clock step on one of them leaves the holder with a majority.
             Hazard::ClockStep if !self.has_single_clock => Span::LONGEST,
             Hazard::Death => self.retry,
             _ => Span::ZERO,
@@ -138,7 +138,7 @@ impl LeaseTiming {
     /// stops at its deadline. Also returns the calculation as text for the report.
     fn longest_unrenewed(&self) -> (Span, String) {
         let round_trip = self.round_trip;
-        // Count the acquire's round trips, plus one for the owner's read and one for its write.
+        // The work needs the acquire's round trips, plus two to the protected resource: a read and a write.
         let trips = self.acquire_round_trips + 2;
         let work = self.longest_work();
         let hold = if self.hold < Span::LONGEST { self.hold.to_string() } else { "(not given)".to_owned() };
@@ -173,9 +173,9 @@ impl LeaseTiming {
         ttl.saturating_sub(self.longest_unrenewed().0 + Span::from_millis(1))
     }
 
-    /// The longest outage that may hold back the answer to an acquire. An owner without a deadline
-    /// starts its work when the answer arrives, so a late answer does harm. `None` if no answer can
-    /// come too late, or if the owner has a deadline.
+    /// The longest harmless outage during an acquire. The outage delays the reply while the lease is already
+    /// running, and an owner without a deadline starts its work however late the reply is. `None` if the
+    /// owner has a deadline, or if no reply can arrive too late.
     fn answer_delay_tolerance(&self, ttl: Span) -> Option<(Span, String)> {
         if self.validity.is_some() {
             return None;
@@ -226,8 +226,8 @@ impl LeaseTiming {
         Ok(renewals)
     }
 
-    /// The longest time for which the store may be unreachable: until the last useful renewal, or
-    /// until the answer to the acquire comes too late.
+    /// The longest harmless outage of the store. It must end early enough for a renewal to succeed, and must
+    /// not delay an acquire's reply so much that the lease expires during the work.
     fn unreachable(&self, ttl: Span) -> (ToleratedAmount, String) {
         let renewals = self.needed_renewals(ttl);
         let unrenewed = renewals.as_ref().ok().map(|renewals| self.last_renewal(renewals, ttl));
@@ -284,7 +284,8 @@ impl LeaseTiming {
             }
             Ok(renewals) => {
                 let window = self.renewal_window(renewals, ttl);
-                // A connection that loses data for good breaks, and a command on it fails at once.
+                // Model a lost reply as a broken connection, on which the command fails at once and can be
+                // retried.
                 let lost = renewals.tries(window, Outage::Broken).retries;
                 let every = rounded(renewals.interval);
                 let text = format!(
@@ -298,8 +299,8 @@ impl LeaseTiming {
     fn drift(&self, ttl: Span) -> (ToleratedAmount, String) {
         let (duration, parts) = self.longest_unrenewed();
         let slack = u128::from(ttl.saturating_sub(duration).0) * 1_000_000;
-        // The tolerated drift is the unused share of the lease, because a slow clock stretches every time
-        // that the owner measures.
+        // The tolerated clock drift is the fraction of the lease that the owner does not need, because a slow
+        // clock stretches all of the owner's intervals by that fraction.
         let ppm = (slack / u128::from(ttl.0.max(1))) as u64;
         (ToleratedAmount::UpTo(Quantity::Ppm(ppm)), format!("(ttl {ttl} − {parts}) / ttl"))
     }
@@ -332,7 +333,7 @@ impl LeaseTiming {
     }
 }
 
-/// Rounds down to whole milliseconds for display, except for shorter times.
+/// Rounds a duration down to whole milliseconds for display. Durations below 1 ms are left unchanged.
 fn rounded(span: Span) -> Span {
     if span >= Span::from_millis(1) { Span(span.0 / 1_000_000 * 1_000_000) } else { span }
 }

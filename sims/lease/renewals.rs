@@ -30,17 +30,17 @@ pub(crate) enum Outage {
     Broken,
 }
 
-/// The attempts that a client makes while the lease lasts.
+/// A summary of the renewal attempts that a client can make during an outage before its lease expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Attempts {
     /// Time of the last attempt, counted from the first attempt of the first failed renewal.
     pub last: Span,
-    /// Number of commands that are sent after the first one.
+    /// The number of renewal requests sent after the first failed one.
     pub retries: u64,
 }
 
 impl Renewals {
-    /// Renewals that are sent once. After a failure, the next one follows as planned.
+    /// A renewal schedule without retries: after a failure, the client waits for the next regular renewal.
     pub fn plain(interval: Span, request_timeout: Span, retransmit: Span) -> Renewals {
         let (failed, pauses) = (FailedRenewal::Next, Vec::new());
         Renewals { interval, failed, request_timeout, pauses, retries_refused: false, retransmit }
@@ -63,8 +63,8 @@ impl Renewals {
             FailedRenewal::Stop => 0,
             _ => (window.0 / cycle.0).saturating_sub(1),
         };
-        // Count the retries in the renewal cycles that the loop below skips. The very first request is not a
-        // retry.
+        // The loop below steps through only the last renewal cycles, so count the requests of the earlier
+        // cycles by multiplication. Subtract one, because the very first request is not a retry.
         let further = (whole * (self.pauses.len() as u64 + 1)).saturating_sub(1);
         let mut tries = Attempts { last: Span::ZERO, retries: further };
         let mut begins = cycle.saturating_mul(whole);
@@ -158,14 +158,14 @@ mod tests {
         renewals.tries(Span::from_secs(20), outage).last.0 / 1_000_000
     }
 
-    /// Redisson makes five attempts of 3 s with pauses of 1 s. The last one begins after 16 s, and its
-    /// connection retransmits 1.4 s later.
+    /// With Redisson's timing, a renewal makes five attempts, each with a 3 s time-out and 1 s apart. If
+    /// packets are dropped, the last attempt begins after 16 s, and TCP last retransmits it 1.4 s later.
     #[test]
     fn retries_and_their_retransmissions_count() {
         let next = renewals(FailedRenewal::Next, 3_000, &[1_000; 4]);
         assert_eq!(last(&next, Outage::Silent), 17_400);
-        // If connections are refused, all attempts have failed after 4 s, and the next renewal begins 10 s
-        // later.
+        // If connections are refused, the five attempts of a renewal fail within 4 s. The next renewal begins
+        // 10 s later, and makes its last attempt at 18 s.
         assert_eq!(last(&next, Outage::Refused), 18_000);
         assert_eq!(next.tries(Span::from_secs(20), Outage::Refused).retries, 9);
     }

@@ -19,8 +19,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     };
     let mut claims = vec![claim(EXCLUSIVE_GRANT, durable.clone()), always(OWNERSHIP), always(WELL_BEHAVED)];
     if settings.undo && !settings.fresh_name {
-        // With these settings, all attempts of an acquire write the same value, so one attempt's clean-up may
-        // delete the next one's keys. No further property can be claimed.
+        // Claim nothing more if `undo` is on and `fresh-name` is off. All attempts of an acquire then write
+        // the same value, so the clean-up of a failed attempt may delete the keys of the next one.
         return claims;
     }
     let way = StopsInTime { assumptions: durable.clone(), delay: context.workload.resource_timeout };

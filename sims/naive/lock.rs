@@ -60,8 +60,8 @@ impl<E: Env, P: KeyValue> NaiveLock<E, P> {
     }
 }
 
-/// The reason for a refusal after too few votes. It is never `Held`, because the votes of others do
-/// not prove that one of them has a majority.
+/// The refusal to report when an acquire got too few votes. It is never `Held`: nodes that voted for other
+/// clients do not prove that any one client has a majority.
 fn refusal_of(answers: &Answers) -> Refusal {
     if answers.are_all_refused() { Refusal::Unreachable } else { Refusal::NoMajority }
 }

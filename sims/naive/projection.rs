@@ -6,8 +6,8 @@ use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The number of past values of each lock's key to remember, with the acquires that wrote them. A restart may
-/// restore one from the log.
+/// How many past values of a lock's key to remember, each with the acquire that wrote it. A restarted node
+/// may restore an old value from its log, and the grant must be attributed to the original writer.
 const HISTORY_LIMIT: usize = 64;
 
 /// Treats a client name stored on a node as that node's grant to the acquire that wrote it, until the name is
@@ -21,8 +21,7 @@ struct TrackedLock {
     key: Arc<str>,
     present: Vec<StoredName>,
     creators: VecDeque<(StoreValue, OpTag)>,
-    /// The last group id that was assigned. Nodes that store the same value share an id, so that their votes
-    /// are counted together.
+    /// The counter for `StoredName::state`, an id that groups the nodes that vote for the same client.
     last_state: u64,
 }
 
@@ -75,8 +74,8 @@ impl TrackedLock {
                 if before.is_some_and(|before| before.value == value) {
                     return;
                 }
-                // If no command wrote the value, a restart restored it from the log. Look up its original
-                // writer.
+                // Find the acquire that wrote the key's value. If the event names none, the node restored the
+                // value from its log after a restart, so look up the original writer.
                 let Some(creator) = by.or_else(|| self.creator_of(value)) else { return };
                 self.present.retain(|at| at.node != node);
                 changes.extend(before.map(|before| gone(node, before.creator, EndReason::Overwritten)));

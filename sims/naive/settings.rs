@@ -46,7 +46,8 @@ settings! {
 impl NaiveSettings {
     fn consistent(self) -> NaiveSettings {
         NaiveSettings {
-            // Without `undo`, the next attempt must write the same value to reuse the votes already won.
+            // Without `undo`, a failed attempt's keys stay on the nodes. The next attempt must write the same
+            // value, so that those keys still count as its votes.
             fresh_name: self.undo && self.fresh_name,
             retry_max: self.retry_max.max(self.retry_min),
             ..self

@@ -15,7 +15,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         Durability::Always => vec![],
         Durability::None => vec![never(Assumption::DurableNodes)],
     };
-    // A contender's clock, not a node's, decides when a lease is over, so their rates must be close.
+    // Exclusive grants need bounded clock drift, because each contender decides by its own clock when the
+    // holder's lease is over.
     let granted_once = [durable.clone(), vec![drift_within(settings.drift_allowance)]].concat();
     let stops = vec![
         at_most(Assumption::BoundedPause, settings.reserve),

@@ -13,8 +13,8 @@ use std::sync::Arc;
 
 /// Implements the defect `adopts-nothing`.
 impl<E: Env, P: Registers> PaxosLock<E, P> {
-    /// Decides from an earlier read of the register, which may be stale, and ignores the values in the
-    /// prepare replies.
+    /// A deliberately buggy acquire. It decides that the lock is free from an earlier read, which may be
+    /// stale, and ignores the accepted values that the prepare phase returns.
     pub(super) async fn try_without_adopting(
         &self,
         proposals: &Rc<ProposalHistory>,

@@ -16,8 +16,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("node", "one of the servers")],
     machines: |settings| MachineSpec::numbered("node", "node", PaxosSettings::of(settings).nodes as u64),
     quorum: |settings| PaxosSettings::of(settings).majority(),
-    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a contender considers it
-    // expired earlier.
+    // `Expired` is deliberately not a valid way to end a grant. If a contender takes over before the promised
+    // time has passed, that must count as a double grant.
     rightful_ends: &[EndReason::Released, EndReason::ReleasedElsewhere],
     claims,
     bounds: |settings| Some(bounds(&PaxosSettings::of(settings))),
@@ -39,17 +39,19 @@ fn features(settings: &Settings) -> Features {
 }
 
 fn bounds(settings: &PaxosSettings) -> Bounds {
-    // The longest time for a read, and for each of the two phases of a proposal.
+    // One round of messages (a read, a prepare or an accept) takes at most the command time-out.
     let round = settings.command_timeout;
     let pause = settings.longest_pause(u32::MAX);
-    // Contenders may outbid each other a few times, until their random pauses differ enough.
+    // Allow time for several proposals: contenders may pre-empt each other with higher ballots until their
+    // random pauses separate them.
     let hand_over = pause.saturating_mul(4) + round.saturating_mul(6);
     let lease = settings.lease_expiry_wait();
     Bounds {
         hand_over,
-        // A contender waits out the lease on a slow clock, and then makes its proposal.
+        // To replace a dead holder, a contender waits out the lease, possibly on a slow clock, and then
+        // acquires.
         dead_holder: lease + lease.millionths(10_000) + Span::from_secs(1) + hand_over,
-        // Allows for a few retries of the release.
+        // Freeing a lock that its live owner no longer uses may take a few retries of the release.
         orphan: pause.saturating_mul(2) + round.saturating_mul(6),
     }
 }

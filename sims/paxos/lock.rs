@@ -63,7 +63,8 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         let promised = self.prepare(Purpose::Acquire, &proposals.key, |_| true).await?;
         let newest = promised.seen.version();
         if newest.content.is_some() && !proposals.is_mine(newest.content) {
-            // A majority now rejects older ballots, so it is safe to start timing this version's lease.
+            // Another client holds the lock. After our prepare, a majority rejects older ballots, so it is
+            // safe to start timing that client's lease.
             let now = self.env.mono();
             let verdict =
                 self.observed.borrow_mut().seen_on_majority(&proposals.key, newest, now, &self.settings);
@@ -149,14 +150,15 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         }
     }
 
-    /// Extends the lease by proposing another version with the same content.
+    /// Extends the lease by writing a new version of the register with the same holder. Contenders see the
+    /// new version and restart their wait.
     async fn renew(&self, proof: &PaxosProof) -> Result<Extended, Failure> {
         let key = &proof.proposals.key;
         let Promised { ballot, seen } = self.prepare(Purpose::Extend, key, |_| true).await?;
         let newest = seen.version();
         if newest.content != Some(proof.content) {
-            // The register no longer has our value, so the lock is lost. Write the newest version to a
-            // majority, so that our old one cannot reappear.
+            // The register no longer names us as the holder, so the lock is lost. Write its newest version to
+            // a majority, so that a later read cannot bring our old value back.
             self.propose(Purpose::Extend, key, ballot, newest, None).await?;
             return Ok(Extended::NotHeld);
         }
@@ -188,7 +190,8 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
             };
             failures = if failure == Failure::Outbid { failures + 1 } else { 0 };
             if let Err(refusal) = self.wait(&proposals, ask.wait_until, failures, failure).await {
-                // A proposal of ours may have been accepted, or may still arrive.
+                // If this acquire has sent a proposal, its outcome is unknown: the proposal may have been
+                // accepted, or may still arrive.
                 return if clean_up.is_some() { Acquired::Unknown } else { Acquired::Refused(refusal) };
             }
         }

@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// The number of recent versions to remember for each register.
 const HISTORY_LIMIT: usize = 8;
 
-/// The versions of other holders that a client has seen.
+/// The register versions that a contender has seen while others held the lock, used to time their leases.
 #[derive(Default)]
 pub(super) struct ObservedVersions {
     by_key: BTreeMap<Arc<str>, Vec<ObservedVersion>>,

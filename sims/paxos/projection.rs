@@ -12,8 +12,9 @@ use std::sync::Arc;
 /// The number of past values of a register to remember, with the acquires that wrote them.
 const HISTORY_LIMIT: usize = 256;
 
-/// Derives grants from accepted versions. A node that accepts a value from its original proposer grants a
-/// full lease on its own clock. A value that another client proposes again adds no lease time.
+/// Derives grants from the register values that Paxos nodes accept. A node grants a full lease, on its own
+/// clock, when it accepts a value from the client that first proposed it. If another client proposes the same
+/// value again, the lease is not extended.
 pub(super) struct PaxosProjection {
     locks: Vec<TrackedLock>,
 }
@@ -31,7 +32,8 @@ struct TrackedLock {
 struct NodeState {
     node: NodeId,
     number: u64,
-    /// Whether the node has reported a new version number, but not yet the version's content.
+    /// Whether the node's next value belongs to a new version. A node reports a version in two events: first
+    /// the number, then the value.
     is_new: bool,
     holds: Option<Held>,
 }
@@ -162,8 +164,8 @@ impl TrackedLock {
         self.known.iter().rev().find(|known| known.content == content).map(|known| known.creator)
     }
 
-    /// Whether a majority has accepted this version from its original proposer. Contenders time the lease
-    /// from then, so later votes do not extend it.
+    /// Whether a majority has accepted this version from the client that first proposed it. Contenders time
+    /// the lease from that moment, so a node that accepts the version later does not extend the lease.
     fn is_chosen(&self, number: u64, content: StoreValue) -> bool {
         self.known.iter().any(|known| known.content == content && known.chosen == Some(number))
     }
@@ -202,15 +204,17 @@ impl TrackedLock {
         theirs.for_each(|known| known.released_by = known.released_by.or(Some(number)));
     }
 
-    /// Returns the event that ends a node's grant, after the node replaced `held` with version `number`.
+    /// Returns the event that ends a node's grant, with the reason. The node has just replaced the holder's
+    /// version, `held`, with version `number`.
     fn replaced(&self, node: NodeId, held: Held, number: u64, by: Option<OpTag>) -> TenureChange {
         let known = self.known.iter().rev().find(|known| known.content == held.content);
         let reason = match known {
             _ if by == Some(held.creator) => EndReason::Released,
             Some(known) if known.chosen.is_none() => EndReason::NeverPromised,
             Some(known) if known.released_by.is_some_and(|by| by <= number) => EndReason::ReleasedElsewhere,
-            // Another client replaced the holder's version because it considered the lease over, so the grant
-            // ends as expired. If that client missed a renewal, it will not win a majority.
+            // Another client considered the lease over and replaced the holder's version, so this node's
+            // grant ends as expired. If the holder had in fact renewed the lease, that client will not win a
+            // majority.
             Some(known) if known.chosen < Some(number) || held.number < number => EndReason::Expired,
             Some(_) => EndReason::Overwritten,
             None => EndReason::NeverPromised,
@@ -247,8 +251,8 @@ mod tests {
             changes.iter().map(describe).collect()
         }
 
-        /// Simulates that `node` accepts version `number` with the value of owner `of`, proposed by owner
-        /// `by`. Returns the resulting tenure changes.
+        /// Makes `node` accept version `number`, which contains the value of owner `of` and is proposed by
+        /// owner `by`. Returns the resulting tenure changes.
         fn accepts(&mut self, node: u32, of: u64, number: i64, by: u32) -> Vec<String> {
             self.tell(node, by, number, RowChange::Changed { value: StoreValue::Opaque(of), lives: None })
         }

@@ -14,7 +14,8 @@ use std::sync::Arc;
 /// The register values that one acquire has proposed. Its extensions and its release share this history.
 pub(super) struct ProposalHistory {
     pub key: Arc<str>,
-    /// The proposed values. A new random one is used whenever another client has written in between.
+    /// The random values that this acquire has proposed. It draws a new one whenever the register's newest
+    /// value is not its own.
     contents: RefCell<Vec<StoreValue>>,
     /// The highest version number proposed so far.
     number: Cell<u64>,
@@ -30,15 +31,16 @@ impl ProposalHistory {
         content.is_some_and(|content| self.contents.borrow().contains(&content))
     }
 
-    /// Returns the version that follows `version`. An acquire never reuses a version number, because
-    /// contenders would mistake the new version for one whose lease has expired.
+    /// Returns a new version with `content`, numbered above `version` and all our earlier proposals. If a
+    /// number were reused, contenders would mistake the new version for an old one whose lease has expired.
     pub fn next_version(&self, version: Version, content: Option<StoreValue>) -> Version {
         self.number.set(version.number.max(self.number.get()) + 1);
         Version { number: self.number.get(), content }
     }
 }
 
-/// A ballot that a majority has promised to respect, and what these nodes have accepted.
+/// The result of Paxos' prepare phase: the ballot that a majority promised to respect, and the versions that
+/// those nodes had already accepted.
 pub(super) struct Promised {
     pub ballot: Ballot,
     pub seen: NodeReports,
@@ -85,8 +87,8 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         self.round(purpose, request, retries, |_| true).await.map(drop)
     }
 
-    /// Returns a guard that withdraws the proposals in the background until that succeeds. The higher ballot
-    /// makes nodes reject any of them that are still in flight.
+    /// Returns a guard that, when dropped, withdraws an acquire's proposals in the background, with retries.
+    /// The withdrawal uses a higher ballot, so nodes reject any proposal that is still in flight.
     pub(super) fn withdraw_on_drop(&self, proposals: &Rc<ProposalHistory>) -> UndoOnDrop {
         let (lock, proposals) = (self.clone(), proposals.clone());
         UndoOnDrop::spawning(&self.env, async move {
@@ -99,9 +101,9 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         })
     }
 
-    /// Withdraws an acquire's proposals by writing an empty version. If the newest version is another
-    /// client's, proposes that one again instead, so that no node keeps ours. Retries in the background until
-    /// each node has answered, unless the round fails.
+    /// Withdraws an acquire's proposals by writing an empty version. If the newest version belongs to another
+    /// client, rewrites that version instead, so that no node keeps ours. After a success, the write is
+    /// retried in the background on the nodes that have not answered.
     pub(super) async fn withdraw(&self, proposals: &ProposalHistory) -> Result<Released, Failure> {
         let agree = |seen: &NodeReports| seen.agreeing() >= self.settings.majority();
         let none_mine = |seen: &NodeReports| seen.count(|content| proposals.is_mine(content)) == 0;

@@ -11,7 +11,7 @@ use std::rc::Rc;
 /// The reason why a round, or an attempt to acquire the lock, has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Failure {
-    /// Somebody else's ballot was larger.
+    /// Nodes rejected the request, because another client has used a higher ballot.
     Outbid,
     /// Too few nodes answered.
     Silent,
@@ -47,7 +47,7 @@ impl NodeReports {
         highest.map_or(UNWRITTEN, |accepted| accepted.version)
     }
 
-    /// Number of nodes whose content meets the condition. An empty register has the content `None`.
+    /// Counts the nodes whose register value satisfies `matches`. An empty register is passed as `None`.
     pub fn count(&self, matches: impl Fn(Option<StoreValue>) -> bool) -> usize {
         let content = |answer: &Option<AcceptedVersion>| answer.and_then(|accepted| accepted.version.content);
         self.answers.iter().filter(|answer| matches(content(answer))).count()
@@ -102,8 +102,9 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         receiver
     }
 
-    /// Sends a request to every node. Waits for positive answers from a majority, and then until they are
-    /// `enough` or every node has answered or timed out. With `retries`, each node is asked until it answers.
+    /// Sends a request to every node, and collects replies until a majority has agreed and the predicate
+    /// `enough` holds, or until every node has answered or timed out. With `retries`, a silent node is asked
+    /// again until it answers.
     pub(super) async fn round(
         &self,
         purpose: Purpose,

@@ -4,7 +4,7 @@ use super::PaxosDefect;
 use crate::declare::{LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, number};
 use fencepost_model::Span;
 
-/// Number of times that the pause may double while proposals fail.
+/// The limit of the exponential back-off: the pause between failed proposals doubles at most this often.
 const DOUBLINGS: u32 = 3;
 
 words! {
@@ -66,7 +66,7 @@ impl PaxosSettings {
         self.ttl + self.ttl.millionths(2 * self.drift_allowance)
     }
 
-    /// The longest pause after this many failed proposals in a row.
+    /// The upper limit of the back-off before the next attempt, after `failures` failed proposals in a row.
     pub fn longest_pause(&self, failures: u32) -> Span {
         self.retry_max.saturating_mul(1 << failures.min(DOUBLINGS))
     }

@@ -20,18 +20,19 @@ pub(super) const PRESET: Preset = Preset {
         /// how long nobody gets the lock if its session ends without a release
         "LockDelay" = Span::from_secs(15), TIME => "lock-delay = LockDelay";
         BEHAVIOR;
-        /// of your deployment: whether the agent stops and is cut off together with your program, as on the
-        /// same machine. Otherwise, or with empty `NodeChecks`, only the `SessionTTL` ends a session
+        /// not an option of the library: whether the agent stops and is cut off together with your program,
+        /// as on the same machine. Otherwise, or with empty `NodeChecks`, only the `SessionTTL` ends a
+        /// session
         "agent-fails-too" = true, FLAG
             => "node-check = 6s, or else 6 × SessionTTL, so that it never comes first";
         /// how many errors in a row do not count as a loss of the lock
         "MonitorRetries" = 0, number(0, 1_000)
             => "monitor-retries = MonitorRetries; monitor-timeout = 30s, because an agent that is cut off \
                 answers so late";
-        /// the pause after such an error
+        /// pause before each of the `MonitorRetries`
         "MonitorRetryTime" = Span::from_secs(2), TIME => "monitor-retry-time = MonitorRetryTime";
-        /// of your program, and no option of the library: whether it stops its work when the channel closes
-        /// that `Lock` returns
+        /// not an option of the library: whether your program stops working when the channel returned by
+        /// `Lock` closes
         "watches-channel" = false, FLAG => "loss-notice";
         MEMBERS;
     },

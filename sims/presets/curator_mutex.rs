@@ -23,10 +23,9 @@ pub(super) const PRESET: Preset = Preset {
         "connectionTimeoutMs" = Span::from_secs(15), TIME => "call-timeout";
         STOPS_AT;
         MEMBERS;
-        /// of the servers, and no option of the library: the unit of their times, in milliseconds there
+        /// setting of the ZooKeeper servers: their basic unit of time, given in milliseconds there
         "tickTime" = Span::from_secs(2), TIME => "heartbeat = tickTime / 2";
-        /// of the servers, and no option of the library: after how many ticks a server notices that it is cut
-        /// off
+        /// setting of the ZooKeeper servers: number of ticks after which a server notices that it is cut off
         "syncLimit" = 5, number(1, 1000) => "election-timeout = syncLimit * tickTime";
     },
     older_defaults: &[],
@@ -59,7 +58,7 @@ pub(super) const LEADER_LATCH: Preset = Preset {
 };
 
 const STOPS_AT: PresetOption = option! {
-    /// of your program, and no option of the library: the state of the connection at which it stops its work
+    /// not an option of the library: the connection state at which your program stops working
     "stops-at" = "never", SettingKind::Word(&[
         ("never", "it has no `ConnectionStateListener`, or ignores it"),
         ("LOST", "it stops its work at the state LOST"),
@@ -106,7 +105,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         return Err(conflict("syncLimit", why, "lower it, or `tickTime`"));
     }
     let ttl = negotiated(options);
-    // The read time-out runs from the last reply, so subtract the time until the next ping is sent.
+    // The client's read time-out is two thirds of the session time-out, counted from the last reply. A ping
+    // is sent one ping interval after that reply, so only the remainder is left for its answer.
     let silent_for = Span(ttl.0 / 3 * 2).saturating_sub(crate::zookeeper::ping_interval(ttl));
     let settings = vec![
         ("ttl", ttl.into()),

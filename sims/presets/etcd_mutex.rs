@@ -21,7 +21,7 @@ pub(super) const PRESET: Preset = Preset {
         /// default, for never
         "DialKeepAliveTime" = Span::ZERO, TIME
             => "command-timeout = DialKeepAliveTime + DialKeepAliveTimeout; 0s: command-timeout = 1h";
-        /// how long it waits for the answer to this check before it connects to another server
+        /// how long the client waits for the answer to a keep-alive ping before it connects to another server
         /// (`clientv3.Config`)
         "DialKeepAliveTimeout" = Span::from_secs(20), TIME => "command-timeout, see DialKeepAliveTime";
         MEMBERS;

@@ -150,8 +150,8 @@ fn validity(options: &Settings) -> Span {
     duration.saturating_sub(duration.millionths(options.number("driftFactor"))).saturating_sub(PRECISION)
 }
 
-/// Warns about node-redlock's `using()`, which has no expiry timer and times the lease from the first
-/// attempt.
+/// Returns warnings about risky options for node-redlock's `using()`. That method has no timer for the end of
+/// the lease, and counts the lease from its first attempt to acquire.
 fn warnings(options: &Settings) -> Vec<String> {
     if !options.flag("using") {
         return Vec::new();

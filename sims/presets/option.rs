@@ -8,10 +8,10 @@ use fencepost_model::{
 /// Stands in for "no time-out": longer than any connection survives without a reply.
 pub(super) const NO_TIMEOUT: Span = Span::from_secs(3600);
 
-/// The values of an option that is a time. Zero stands for the library's `None`, or for "not set".
+/// The allowed range of a duration option. Zero stands for the library's `None`, or for "not set".
 pub(super) const TIME: SettingKind = SettingKind::Span { min: Span::ZERO, max: LONGEST_LEASE };
 pub(super) const FLAG: SettingKind = SettingKind::Flag;
-/// The values of a fraction of at most one half, in parts per million.
+/// The allowed range of an option that is a fraction, such as a drift factor: 0 to 0.5, in parts per million.
 pub(super) const FACTOR: SettingKind = SettingKind::Number { min: 0, max: 500_000 };
 
 /// Declares an option as `"name" = default, accepted values => "its effect on the lock's settings"`.
@@ -40,7 +40,7 @@ macro_rules! options {
     };
 }
 
-/// Limits a time to the values that locks accept for time-outs and pauses.
+/// Clamps a duration to the range that locks accept for time-outs and pauses: 1 ms to one hour.
 pub(super) fn as_timeout(span: Span) -> SettingValue {
     span.clamp(Span::from_millis(1), NO_TIMEOUT).into()
 }

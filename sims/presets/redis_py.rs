@@ -138,7 +138,8 @@ pub(super) const PAUSES_GROW: &str = "the client's pauses between retries are ra
 /// Maps the redis-py client's options to lock settings. Shared by all presets that use this client.
 pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
     let quarter = |span: Span| Span(span.0 / 4);
-    // The library doubles `base` even for the first pause.
+    // redis-py's back-off limit is already `2 × base` for the first retry. The model pauses for a quarter of
+    // the limit.
     let first = quarter(options.span("base").saturating_mul(2));
     let connects_again = matches!(options.word(VERSION), "8" | "7.2");
     let timeout = time_if_set(options, "socket_timeout").unwrap_or(NO_TIMEOUT);
@@ -154,7 +155,8 @@ pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
     ]
 }
 
-/// Warns about a lock without an expiry. `code` shows one with an expiry.
+/// Returns a warning if the expiry option `option` is not set, so that the lock never expires. `code` is the
+/// fix to suggest.
 pub(super) fn expiry_warning(options: &Settings, option: &str, code: &str) -> Vec<String> {
     let why = format!(
         "without `{option}` a dead holder keeps the lock for ever: write `{code}`, and choose a longer time than \
@@ -163,8 +165,8 @@ pub(super) fn expiry_warning(options: &Settings, option: &str, code: &str) -> Ve
     if time_if_set(options, option).is_none() { vec![why] } else { Vec::new() }
 }
 
-/// Settings of a lock without an expiry. Nobody deletes the key of an acquire that was not
-/// answered.
+/// The settings for a library lock that never expires. Clean-up is off too: the library does not delete the
+/// key after an unanswered acquire.
 pub(super) fn without_expiry() -> [(&'static str, SettingValue); 2] {
     [("expiry", false.into()), ("clean-up", false.into())]
 }

@@ -30,12 +30,12 @@ pub(super) const PRESET: Preset = Preset {
         "retryAttempts" = 4, number(0, 100) => "command-retries = retryAttempts, of extensions and releases";
         /// pause between retries; in the library a strategy, by default `EqualJitterDelay` from 1 s to 2 s
         "retryDelay" = Span::from_secs(1), TIME => "command-retry-interval = retryDelay";
-        /// the same in versions before 3.48, in milliseconds; `0s` for none
+        /// pause between retries in versions before 3.48, in milliseconds; `0s` for none
         "retryInterval" = Span::ZERO, TIME
             => "command-retry-interval = retryInterval, instead of `retryDelay`";
         /// whether an acquire or a renewal fails if no replica confirms it
         "checkLockSyncedSlaves" = true, FLAG => "wait = 1 where there are replicas; false: wait = 0";
-        /// how long it waits for the replicas, in milliseconds
+        /// how long an acquire or a renewal waits for the replicas, in milliseconds
         "slavesSyncTimeout" = Span::from_secs(1), TIME => "wait-timeout = slavesSyncTimeout";
         REPLICAS;
         PROMOTION;

@@ -26,7 +26,7 @@ pub enum RaftCommand {
         /// How much to decrease the hold count. Any number above the count releases the lock completely.
         holds: u32,
     },
-    /// End the lease of a tenure, unless it was extended since.
+    /// End a tenure whose lease has run out. It has no effect if the lease was extended in the meantime.
     Expire {
         tenure: CommandId,
         /// Index of the entry that granted the tenure or extended it last.
@@ -39,7 +39,7 @@ pub enum RaftCommand {
 /// The answer to a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RaftOutcome {
-    /// The tenure has the lock, under this fencing token: the index of the entry that granted it.
+    /// The lock was granted or extended. The fencing token is the index of the log entry that granted it.
     Granted { token: u64 },
     /// The tenure's new hold count.
     Holds(u32),

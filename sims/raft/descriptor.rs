@@ -20,8 +20,9 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "one of the servers"), ("leader", "the leader at the time of the fault")],
     machines: |settings| MachineSpec::numbered("raft", "store", RaftSettings::of(settings).members),
     quorum: |_| 1,
-    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if the leader expires it
-    // earlier. A lease counted in log entries has no end that the owner could foresee.
+    // Only a release may end a grant before its promised time. If the leader expires the lease early, the
+    // lock is still owed to its owner. That includes leases counted in log entries, whose end no owner can
+    // foresee.
     rightful_ends: &[EndReason::Released],
     claims,
     bounds,

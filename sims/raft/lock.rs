@@ -14,11 +14,11 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// The lock as a state machine on a replicated log.
+/// The client of a lock that is a state machine on a replicated log.
 ///
 /// Every operation is a log entry, so all members agree on who holds the lock and who is next. The owner
-/// times its lease from before it sent the command, and leaders only from the resulting entry. So the owner's
-/// deadline comes first.
+/// starts its lease timer before it sends the command; a leader starts its timer only at the resulting log
+/// entry. So the owner's deadline passes before the leader expires the lease.
 #[derive(Clone)]
 pub struct RaftLock<E, P> {
     pub(super) env: E,
@@ -62,8 +62,8 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         }
     }
 
-    /// Returns a guard that releases the lock or leaves its queue in the background. The release also cancels the
-    /// acquire, in case a delayed request arrives later.
+    /// Returns a guard that, when dropped, releases the lock or leaves its queue in the background. The
+    /// release also cancels the acquire command, in case that command is delayed and arrives later.
     fn release_on_drop(&self, name: &Arc<str>, tenure: &Rc<PendingCommand>) -> UndoOnDrop {
         let (RaftLock { env, log, settings }, tenure) = (self.clone(), tenure.clone());
         let release = RaftCommand::Release { lock: name.clone(), tenure: tenure.name(), holds: u32::MAX };
@@ -80,7 +80,8 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         })
     }
 
-    /// Completes an acquire whose command was sent at `sent_at`. Fails if the answer took as long as the lease.
+    /// Turns a successful reply into a grant, whose lease counts from `sent_at`, when the command was sent.
+    /// Fails if that lease is already over.
     fn granted(&self, proof: RaftProof, token: u64, sent_at: Mono, clean_up: UndoOnDrop) -> Attempt {
         let until = self.settings.deadline(sent_at);
         if until.is_some_and(|until| self.env.mono() >= until) {
@@ -122,8 +123,8 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         }
     }
 
-    /// Waits in the queue. The exact time of the grant is unknown, so this then extends the lease to get a
-    /// reliable deadline.
+    /// Waits in the lock's queue until the lock is granted. The client cannot know when the lease began, so
+    /// it then extends the lease to get a reliable deadline.
     async fn wait(&self, ask: &AcquireRequest, proof: RaftProof, clean_up: UndoOnDrop) -> Attempt {
         let (sent_at, token) = loop {
             let watch = TurnWatch { lock: ask.name.clone(), tenure: proof.tenure.name() };

@@ -19,7 +19,8 @@ struct TrackedLock {
     token_row: Arc<str>,
     place_row: Arc<str>,
     token: Option<Token>,
-    /// The existing tenures, oldest first. There is more than one only if members disagree.
+    /// The tenures that currently hold this lock, oldest first. There is more than one only if the servers
+    /// disagree about the holder.
     present: Vec<OpTag>,
 }
 

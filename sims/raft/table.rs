@@ -31,7 +31,7 @@ struct Lock {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Holder {
     tenure: CommandId,
-    /// Index of the entry that granted the lock.
+    /// The fencing token: the index of the log entry that granted the lock.
     token: u64,
     /// Index of the entry that granted the lock or extended it last.
     extended: u64,
@@ -96,7 +96,8 @@ impl LockTable {
     fn hand_over(&mut self, lock: &Arc<str>, entry: &mut AppliedEntry) {
         let Some(state) = self.locks.get_mut(lock) else { return };
         state.holder = None;
-        // With the defect `newcomer-barges`, the first waiter is only woken, and asks like everybody else.
+        // Hand the lock to the first waiter. The defect `newcomer-barges` leaves it free instead, so that a
+        // newcomer can take it before the waiter does.
         if !self.settings.has(RaftDefect::NewcomerBarges)
             && let Some(tenure) = state.queue.pop_front()
         {
@@ -187,7 +188,8 @@ impl LockTable {
         RaftOutcome::Released
     }
 
-    /// If leases are counted in log entries, ends those that are over at this entry.
+    /// Ends the leases that have run out as of this log entry. Does nothing unless lease lengths are measured
+    /// in log entries instead of time.
     fn expire_by_entries(&mut self, entry: &mut AppliedEntry) {
         let Some(entries) = self.settings.lease_entries() else { return };
         let is_over = |holder: &&Holder| holder.extended + entries <= entry.index;

@@ -18,12 +18,12 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     claims
 }
 
-/// The settings of a lock, and the assumptions about its store.
+/// The inputs for the claims of a Redis-style lock: its settings, and what it must assume about its store.
 pub(crate) struct StoreAssumptions {
     pub settings: RedisSettings,
     /// Assumptions under which the store forgets nothing.
     pub forgets_nothing: Alternative,
-    /// Assumptions under which a key does not expire early, in addition to the absence of wall-clock steps.
+    /// The assumptions that keep a key from expiring early. "No wall-clock step" is added separately.
     pub expires_on_time: Alternative,
 }
 
@@ -70,17 +70,17 @@ pub(crate) fn durable(settings: &RedisSettings) -> Alternative {
     }
 }
 
-/// Assumptions under which the lock of a dead holder becomes free. A key outlives its lease if the server's
-/// clock is set back or if a restart restores it from the log. So does a key that a delayed acquire sets
-/// after its clean-up has ended.
+/// The assumptions under which a dead holder's lock becomes free in time. They rule out three ways for a key
+/// to outlive its lease: the server's clock is set back, a restart restores the key from disk, or a delayed
+/// acquire sets the key after the client has stopped trying to delete it.
 fn progress_assumptions(settings: &RedisSettings) -> Alternative {
     let mut bounds = durable(settings);
     bounds.extend([never(Assumption::NoWallStep), at_most(Assumption::BoundedDelay, settings.ttl)]);
     bounds
 }
 
-/// The sets of assumptions under which an owner stops before its lease expires. Each comes with the longest
-/// safe delay for the owner's last message.
+/// Lists the alternative sets of assumptions under which an owner stops working before its lease expires.
+/// Each set comes with the longest delay that the owner's last message to the resource can safely have.
 fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
     if !settings.expiry {
         return vec![(vec![], settings.reserve)];
@@ -102,8 +102,8 @@ fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
             if settings.loss_notice && is_timed && !settings.deadline {
                 ways.push((stops(settings.reserve).to_vec(), settings.reserve));
             }
-            // Pauses and outages may use the lease that is left after one renewal interval and the slowest
-            // acquire, whose first request may already have started the lease.
+            // The tolerated pause or outage is the lease minus one renewal interval and the slowest acquire.
+            // The acquire counts in full, because its first request may already have started the lease.
             let rest = every + settings.command_timeout;
             let limit = settings.validity().saturating_sub(every + settings.longest_acquire());
             let mut way = stops(limit).to_vec();
@@ -114,8 +114,8 @@ fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
             ways.push((way, rest));
         }
         None if !settings.deadline => {
-            // Subtract the acquire's duration: the lease starts when the key is set, but the work only when
-            // the reply arrives.
+            // Without renewal or a deadline, the work must fit into the lease minus the slowest acquire. The
+            // lease starts when the key is set, but the work starts only when the reply arrives.
             let limit = settings.validity().saturating_sub(settings.longest_acquire());
             ways.push((vec![at_most(Assumption::WorkWithinLease, limit), rates], settings.reserve));
         }

@@ -13,8 +13,9 @@ impl Entry {
         if settings.has(RedisDefect::SetnxThenExpire) || settings.has(RedisDefect::WallClockExpiry) {
             lives = None;
         } else if settings.wait_by == WaitBy::Notice {
-            // A client that waits for release messages needs the holder's remaining TTL, which only the retry
-            // script returns. With a fresh value, that script acts like `SET NX`.
+            // A client that waits for release messages needs to know when the holder's key expires. Only the
+            // script for retries returns that TTL, so use it for the first try too; it then acts like
+            // `SET NX`.
             return self.acquire_retry(settings);
         }
         match self.counter(settings) {

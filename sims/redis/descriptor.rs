@@ -19,8 +19,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "the Redis process that keeps the key")],
     machines: |_| vec![MachineSpec { name: "redis".to_owned(), role: "store" }],
     quorum: |_| 1,
-    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a wrong wall clock makes
-    // Redis expire the key earlier.
+    // Only a release may end a grant before its promised time. If a wrong wall clock makes Redis expire the
+    // key early, the lock is still owed to its owner.
     rightful_ends: &[EndReason::Released],
     claims,
     bounds,
@@ -55,15 +55,17 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let poll = settings.retry_max.saturating_mul(2) + exchange.saturating_mul(2);
     settings.expiry.then(|| Bounds {
         hand_over: match settings.wait_by {
-            // Worst case: a poll just misses the release, and the next one succeeds.
+            // The slowest hand-over: a waiter polls just before the release, and gets the lock at its next
+            // poll.
             WaitBy::Polling => poll,
-            // If the message is lost, a waiter sleeps for the rest of the lease that it saw when it
-            // last asked.
+            // If the release message is lost, a waiter sleeps until the old holder's key would have expired,
+            // which takes up to a full lease.
             WaitBy::Notice => poll + settings.ttl + settings.ttl.millionths(10_000),
         },
-        // Allows for a slow server clock, Redis' expiry cycle, and messages still in flight.
+        // A dead holder's lock is free after `ttl`, plus margins for a slow server clock, Redis' expiry
+        // cycle, and messages still in flight.
         dead_holder: settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1) + exchange,
-        // Allows for one retry of the clean-up.
+        // The time to delete a key that its owner has abandoned, if the delete needs one retry.
         orphan: exchange.saturating_mul(2),
     })
 }

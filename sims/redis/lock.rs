@@ -26,7 +26,8 @@ pub struct RedisLock<E, P> {
     pub(super) env: E,
     pub(super) store: P,
     pub(super) settings: Rc<RedisSettings>,
-    /// Turns the commands of the mutex into those of a semaphore, a read-write lock or a defect.
+    /// A hook that rewrites each command before it is sent. Semaphores, read-write locks and some defects use
+    /// it to replace the mutex's commands.
     pub(super) rewrite: Option<Rc<dyn Fn(Command) -> Command>>,
 }
 
@@ -54,8 +55,8 @@ impl From<Refusal> for Denied {
 }
 
 impl Denied {
-    /// Returns the refusal to report, given that earlier attempts failed with `before`. After a time-out,
-    /// `Held` is not reported, because the existing key may be our own.
+    /// Returns the refusal to report for this attempt; `before` is that of the previous attempts. A time-out
+    /// takes precedence over `Held`, because the attempt that timed out may have set the key itself.
     pub fn after(self, before: Refusal) -> Refusal {
         match self.refusal {
             // The existing key may be left over from an earlier attempt of ours.
@@ -74,12 +75,12 @@ pub(super) struct TenureState {
     pub holds: Cell<u32>,
 }
 
-/// Deletes an entry in the background when dropped, unless the outcome of its command has become known.
-/// It only borrows, because most commands are answered and never need a [`CleanUp`].
+/// A guard for an acquire in flight. If dropped before the outcome is known, it deletes the lock's key in the
+/// background. It is cheaper than a [`CleanUp`], which it creates only in that rare case.
 struct Unsettled<'a, E: Env, P: KeyValue> {
     lock: &'a RedisLock<E, P>,
     entry: &'a Entry,
-    /// When the command that may set the entry was last sent.
+    /// When the acquire command was last sent. Until it is answered, it may still set the lock's key.
     sent_at: Mono,
 }
 

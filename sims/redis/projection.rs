@@ -22,19 +22,21 @@ struct TrackedLock {
     lock: LockId,
     key: Arc<str>,
     counter: Arc<str>,
-    /// Length of the lease that clients agree on among themselves, if they give the store no
-    /// expiry.
+    /// The lease length to assume for a key without a TTL. It applies to locks whose clients enforce the
+    /// expiry themselves.
     agreed: Option<Span>,
-    /// The last acquire that incremented the counter, and its token.
+    /// The last acquire that incremented the fencing token counter, and the token that it got.
     counted: Option<(OpTag, Token)>,
-    /// Tokens and the acquires that got them, newest last. A power cut may roll back the newest ones.
+    /// The fencing tokens issued so far, each with its acquire, newest last. They identify the tenures to end
+    /// if a power cut rolls the counter back.
     tokens: VecDeque<(OpTag, Token)>,
     /// Whether a restart lost unacknowledged increments of the token counter. Its next value shows which
     /// tokens were lost.
     counter_rolled_back: bool,
     /// The acquire that set the existing key, and the key's value; `None` if there is no key.
     present: Option<(OpTag, StoreValue)>,
-    /// Past values and the acquires that wrote them, newest last. A restart may restore one from the log.
+    /// Past values of the lock's key, each with the acquire that wrote it, newest last. They identify the
+    /// owner of a key that a restart restores from disk.
     creators: VecDeque<(StoreValue, OpTag)>,
 }
 
@@ -128,8 +130,8 @@ impl TrackedLock {
         }
     }
 
-    /// Ends the tenures of all tokens after `last_kept`, which a power cut lost before any client received
-    /// them. This also covers tenures whose key was already gone.
+    /// Ends every tenure whose fencing token is above `last_kept`, even if its key is already gone. A power
+    /// cut rolled these tokens back before any client received them, so they were never promised.
     fn revoke_tokens_after(&mut self, node: NodeId, last_kept: Token, changes: &mut Vec<TenureChange>) {
         while let Some((created_by, _)) = self.tokens.back().filter(|(_, token)| *token > last_kept).copied()
         {

@@ -8,7 +8,7 @@ use fencepost_model::{Mono, Span};
 
 /// The outcome of a command after all retries.
 pub(super) struct RetryOutcome {
-    /// The reply to the last try; `Refused` only if nothing could be sent.
+    /// The reply to the last try. It is `Refused` only if none of the tries could be sent.
     pub reply: Reply<Answer>,
     /// When the last try was sent.
     pub sent_at: Mono,
@@ -17,8 +17,9 @@ pub(super) struct RetryOutcome {
 }
 
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
-    /// Sends a command, and retries it up to `retries` times while it is unanswered. `command` is told
-    /// whether an earlier try may have been executed. `again` is called before each retry.
+    /// Sends a command, and retries it up to `retries` times while it is unanswered. The closure `command`
+    /// builds each try; its argument says whether an earlier try may have been executed. `again` is called
+    /// before each retry.
     ///
     /// Any try may reach the store late, so this is only safe for commands that contain the tenure's unique
     /// value.

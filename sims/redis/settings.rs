@@ -58,7 +58,7 @@ settings! {
         command_timeout: Span = Span::from_millis(500), TIMEOUT;
         /// number of retries of a command without an answer
         command_retries: u64 = 0, number(0, 100);
-        /// pause before such a retry
+        /// pause before a command without an answer is retried
         command_retry_interval: Span = Span::ZERO, PAUSE;
         /// pause before the first retry; it doubles each time, up to `command-retry-interval`; `0s` if all
         /// pauses are equal

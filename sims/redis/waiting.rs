@@ -20,7 +20,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         self.env.random_span(self.settings.retry_min, self.settings.retry_max)
     }
 
-    /// The time of the next attempt; `None` if the caller's time would be up by then.
+    /// Picks the time of the next attempt to acquire; `None` if it would be past the acquire's time-out.
     fn next_attempt(&self, ask: &AcquireRequest) -> Option<Mono> {
         Some(self.env.mono() + self.pause()).filter(|next| *next < ask.wait_until)
     }
@@ -35,10 +35,11 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 }
 
 impl<E: Env, P: PubSub> RedisLock<E, P> {
-    /// Tries until the lock is granted, the outcome is unknown, or the caller's time is up.
-    /// `detached` runs the attempts in a separate task, which a cancelled caller leaves behind.
+    /// Tries to acquire the lock until it is granted, the outcome is unknown, or the acquire times out. With
+    /// `detached`, the attempts run in a separate task, which keeps running if the caller is cancelled.
     pub(super) async fn take(&self, ask: AcquireRequest, detached: bool) -> Acquired<RedisProof<E>> {
-        // The rarer ways to wait are boxed, because this future is moved for every acquire.
+        // Box the futures of the two rare branches to keep this function's future small. It is moved on every
+        // acquire.
         if detached {
             return Box::pin(self.poll_detached(ask)).await;
         }

@@ -11,7 +11,7 @@ use std::rc::Rc;
 /// dropped.
 pub(super) struct Watchdog<E: Env> {
     task: E::Task,
-    /// Whether dropping this stops the task.
+    /// Whether dropping the watchdog cancels its renewal task. Only a planted defect turns this off.
     stops_on_drop: bool,
 }
 
@@ -93,8 +93,8 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
                         self.lease.renew(deadline);
                         break;
                     }
-                    // node-redlock treats "not held" like any other failure, and retries it as
-                    // often.
+                    // Imitate node-redlock, which retries even a renewal that was answered with "not held".
+                    // Report the loss only after the pauses that those retries would take.
                     Extended::NotHeld => {
                         let pauses = (1..=settings.command_retries).map(|retry| settings.pause_before(retry));
                         self.lock.env.sleep(pauses.fold(Span::ZERO, |sum, pause| sum + pause)).await;

@@ -28,8 +28,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     ],
     machines,
     quorum: |_| 1,
-    // `Expired` and `RolledBack` are omitted on purpose: a grant lasts for its promised time, even if its key
-    // expires early or is lost in a failover.
+    // Only a release may end a grant before its promised time. If the key expires early or is lost in a
+    // failover, the lock is still owed to its owner.
     rightful_ends: &[EndReason::Released],
     claims,
     // Progress has no time limit: how long clients are without a primary depends on which messages the

@@ -38,7 +38,7 @@ pub fn system<L: Lock>(
         .with_basic_settings()
 }
 
-/// The built-in lock.
+/// Returns what the simulator needs to run the built-in lock on a Redis with replicas.
 pub fn shipped() -> SystemParts {
     SystemParts {
         descriptor: DESCRIPTOR,

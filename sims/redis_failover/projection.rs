@@ -37,25 +37,27 @@ struct TrackedLock {
     counter: Arc<str>,
     /// The state of the lock's key on each server.
     keys: BTreeMap<NodeId, KeyState>,
-    /// For each server, the last acquire that incremented the counter, and its token.
+    /// For each server, the last acquire that incremented the fencing token counter, and the token that it
+    /// got.
     counted: BTreeMap<NodeId, (OpTag, Token)>,
     creators: VecDeque<Creator>,
     /// The current value of each server's counter.
     counters: BTreeMap<NodeId, Token>,
-    /// A grant by a replaced primary, which counts only once that server replies: the server, the request
-    /// that it must answer, and the grant.
+    /// A grant that a replaced primary has made but not yet confirmed to the client. It is reported only once
+    /// that server replies. The tuple is (server, request, grant).
     awaited: Option<(NodeId, Message, TenureChange)>,
     /// Whether a failover has brought back a key that the old primary no longer had. The promoted server's
     /// next event for that key is reported as a new grant.
     is_restored: bool,
-    /// The old primary, if its last lease extension was neither replicated nor acknowledged to the client.
+    /// The old primary, if a failover lost its last lease extension before the client was told of it. That
+    /// server's grant must then end as soon as the key is removed.
     shortened: Option<NodeId>,
 }
 
 /// Identifies a client's request by its operation and the time at which it was sent.
 type Message = (OpTag, Instant);
 
-/// The origin of a change to a key on a server that acts as the primary.
+/// The context of a change to a key: which primary (current or replaced) made it, and for which request.
 #[derive(Clone, Copy)]
 struct Write {
     node: NodeId,
@@ -65,7 +67,7 @@ struct Write {
     by: Option<Message>,
 }
 
-/// The key on one server.
+/// The state of a lock's key on one server.
 #[derive(Clone, Copy)]
 struct KeyState {
     value: StoreValue,
@@ -82,9 +84,9 @@ struct Creator {
     value: StoreValue,
     /// The acquire that created the tenure.
     attempt: OpTag,
-    /// The request that set the key, or its latest retry.
+    /// The acquire request that set the key, or its latest retry. The reply to it confirms the grant.
     message: Message,
-    /// Whether the server has answered the request that set the key.
+    /// Whether the server has confirmed the grant to the client, by answering its acquire.
     promised: bool,
     granted: TenureChange,
 }
@@ -160,7 +162,8 @@ impl TrackedLock {
         }
     }
 
-    /// Records a change that a replica copied. It only matters if the replica is promoted.
+    /// Records a key change that a replica received from its primary. It affects no tenure unless that
+    /// replica is promoted later.
     fn copied(&mut self, node: NodeId, change: RowChange) {
         match change {
             RowChange::Created { value, .. } | RowChange::Changed { value, .. } => {
@@ -191,8 +194,8 @@ impl TrackedLock {
         }
     }
 
-    /// Handles a command that changed nothing. If it is a retry of the acquire that set the key, its reply
-    /// also counts as the grant.
+    /// Handles a command that left the key unchanged. If it is a retry of the acquire that set the key, then
+    /// the reply to this retry is what confirms the grant to the client.
     fn retry_found_key(&mut self, node: NodeId, by: Option<Message>) {
         let (Some(message), Some(held)) = (by, self.keys.get(&node)) else { return };
         let attempt = message.0.of_attempt();
@@ -273,8 +276,8 @@ impl TrackedLock {
             !is_current && *server == node && operation.of_attempt() == created_by
         });
         if let Some(before) = self.shortened.take() {
-            // The failover lost an extension that was never confirmed to the client, and the key has now been
-            // removed. End the old primary's grant too.
+            // The key is gone, so end the old primary's grant now. That grant would last longer only because
+            // of an extension that the failover lost and that was never confirmed to the client.
             let promised = Some(Span::ZERO);
             changes.push(TenureChange::Extended { node: before, created_by, promised });
         }
@@ -303,7 +306,8 @@ impl TrackedLock {
         let (had, has) = (self.keys.get(&before).copied(), self.keys.get(&node).copied());
         self.is_restored = has.is_some();
         self.shortened = None;
-        // Tokens beyond the promoted server's counter will be issued again.
+        // The promoted server's token counter may lag, so it will issue some fencing tokens again. End the
+        // tenures that had those tokens as rolled back.
         let counted = self.counters.get(&node).copied().unwrap_or(Token(0));
         let beyond = |creator: &&Creator| creator.token().is_some_and(|token| token > counted);
         let forgotten = self.creators.iter().filter(beyond);

@@ -18,7 +18,7 @@ words! {
 }
 
 settings! {
-    /// The settings that the lock on one Redis does not have.
+    /// The settings for replication and failover, which this lock adds to those of the single-Redis lock.
     pub struct ReplicaSettings {
         /// number of replicas
         replicas: usize = 2, number(1, 2);
@@ -40,9 +40,9 @@ settings! {
         failover_timeout: Span = Span::from_secs(5), TIMEOUT;
         /// hosted: time without an answer after which the primary counts as dead
         detect: Span = Span::from_secs(1), TIMEOUT;
-        /// hosted: time from then until a replica is promoted
+        /// hosted: time from detecting the failure until a replica is promoted
         promote: Span = Span::from_secs(1), TIMEOUT;
-        /// hosted: time from then until clients reach the new primary
+        /// hosted: time from the promotion until clients reach the new primary
         redirect: Span = Span::from_millis(500), PAUSE;
     }
 }
@@ -78,7 +78,7 @@ impl ReplicaSettings {
         FailoverTimes { detect: self.detect, promote: self.promote, redirect: self.redirect }
     }
 
-    /// Replicas that have to confirm a grant or an extension; `None` if it does not wait for any.
+    /// The replica acknowledgements (`WAIT`) that an acquire or an extension needs; `None` if `wait` is 0.
     pub fn required_copies(&self) -> Option<RequiredCopies> {
         (self.wait > 0).then_some(RequiredCopies { replicas: self.wait, timeout: self.wait_timeout })
     }

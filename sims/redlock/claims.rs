@@ -10,7 +10,8 @@ use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext};
 /// Returns Redlock's claims. It issues no fencing tokens, so a gate that checks them does not help.
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = RedlockSettings::of(context.settings);
-    // Without a deadline, the owner may learn of a loss at any time after it.
+    // Claim that owners stop in time only if they have a deadline. Without one, an owner may learn
+    // arbitrarily late that it has lost the lock.
     let way = settings
         .has_deadline()
         .then(|| StopsInTime { assumptions: belief_assumptions(&settings), delay: settings.reserve });
@@ -18,8 +19,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     claims.extend(owner_claims_with(Tokens::None, way.as_slice(), context));
     claims.extend([
         always(OWNERSHIP),
-        // If the owner underestimates how long the acquire took, the first key may expire before the last node
-        // votes, and a reported grant is false.
+        // Truthful replies depend on the clocks. If the owner underestimates how long its acquire took, it
+        // may report a grant although the first node's key expired before the last node voted.
         claim(TRUTHFUL, clock_assumptions(&settings).to_vec()),
         always(WELL_BEHAVED),
         claim(PROGRESS, progress_assumptions(&settings)),
@@ -49,9 +50,9 @@ fn belief_assumptions(settings: &RedlockSettings) -> Alternative {
     [grant_assumptions(settings), stops.to_vec(), clock_assumptions(settings).to_vec()].concat()
 }
 
-/// Assumptions under which the lock of a dead holder becomes free. A key outlives its lease if the node's
-/// clock is set back or if a restart restores it from the log. So does a key that a delayed acquire sets
-/// after its clean-up has ended.
+/// The assumptions under which a dead holder's lock becomes free in time. They rule out three ways for a key
+/// to outlive its lease: the node's clock is set back, a restart restores the key from disk, or a delayed
+/// acquire sets the key after the client has stopped trying to delete it.
 fn progress_assumptions(settings: &RedlockSettings) -> Alternative {
     let mut bounds = match settings.persistence {
         NodePersistence::EverySecond => vec![never(Assumption::DurableNodes)],

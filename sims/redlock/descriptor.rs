@@ -16,8 +16,8 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("node", "one of the independent Redis processes that vote")],
     machines: |settings| MachineSpec::numbered("node", "node", RedlockSettings::of(settings).nodes),
     quorum: |settings| RedlockSettings::of(settings).quorum() as usize,
-    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a wrong wall clock makes
-    // a node expire the key earlier.
+    // Only a release may end a grant before its promised time. If a wrong wall clock makes a node expire the
+    // key early, the node's grant still counts.
     rightful_ends: &[EndReason::Released],
     claims,
     bounds,
@@ -51,10 +51,11 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     settings.has_random_retries().then(|| Bounds {
         hand_over: (settings.retry_max + asking).saturating_mul(TRIES)
             + settings.silence().unwrap_or_default(),
-        // Allows for a slow server clock, Redis' expiry cycle, and messages still in flight.
+        // A dead holder's lock is free after `ttl`, plus margins for a slow server clock, Redis' expiry
+        // cycle, and messages still in flight.
         dead_holder: settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1) + exchange,
-        // The longest that an abandoned key may stay: its clean-up fails just before the node comes back, and
-        // then waits for its next retry.
+        // The longest time until an abandoned key is deleted. In the worst case, one delete fails just before
+        // the node comes back, and the next follows after the longest back-off.
         orphan: settings.pace().slowest + exchange.saturating_mul(2),
     })
 }

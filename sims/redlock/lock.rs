@@ -44,8 +44,8 @@ enum NodeState {
     Unanswered(Mono),
 }
 
-/// The outcome of an acquire at one node. Dropping it deletes the key there, unless the clean-up was
-/// cancelled.
+/// One node's vote on an acquire, with a clean-up guard. Dropping it deletes the key on that node, unless the
+/// guard was cancelled.
 struct NodeOutcome<E: Env, P: KeyValue> {
     vote: Vote,
     sent_at: Mono,
@@ -64,8 +64,8 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         Vote::of(node.run(purpose, command, until).await)
     }
 
-    /// Returns a clean-up that deletes the entry on the node when dropped. `sent_at` is when the
-    /// command that may set the entry was sent.
+    /// Returns a guard that deletes our key on this node when dropped. `sent_at` is when the acquire was
+    /// sent; the guard keeps retrying for one lease from then, in case the acquire arrives late.
     fn clean_up(&self, node: &P, entry: &Entry, sent_at: Mono) -> CleanUp<E, P> {
         CleanUp::of(&self.env, node, entry.remove(), sent_at, self.settings.pace())
     }

@@ -98,8 +98,8 @@ impl RedlockSettings {
         self.nodes / 2 + 1
     }
 
-    /// Time from asking the first node to the deadline: `ttl` less the drift allowance and the
-    /// reserve. The time that the requests take is part of it, so it is not subtracted.
+    /// How long the owner may rely on the lock, counted from its first request to a node: `ttl` less the
+    /// drift allowance and the reserve. The time spent on collecting votes runs within this period.
     pub fn validity(&self) -> Span {
         let drift = if self.has(RedlockDefect::NoDriftMargin) { 0 } else { self.drift_allowance };
         self.ttl.saturating_sub(self.ttl.millionths(drift)).saturating_sub(self.reserve)

@@ -31,7 +31,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
             true => settings.longest_acquire().min(settings.validity()),
             false => Span::ZERO,
         },
-        // Model sequential requests to the nodes as retries without pauses.
+        // Asking the nodes one after the other takes as long as retrying without a pause, so reuse the
+        // formula for retries.
         retry_pauses: (1..settings.sequential_requests()).map(|_| Span::ZERO).collect(),
         has_single_clock: settings.nodes < 3,
         acquire_round_trips: settings.sequential_requests(),

@@ -9,7 +9,7 @@ use fencepost_lock::Reply;
 pub(super) enum Vote {
     /// The node did what it was asked.
     Yes,
-    /// The node did not do it: the key is missing or has another value.
+    /// The node rejected the command, because the lock's key is missing or has another value.
     No,
     /// The node did not answer, so the outcome is unknown.
     Silent,

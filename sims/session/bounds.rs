@@ -3,8 +3,8 @@
 use crate::stores::log::LogSettings;
 use fencepost_model::{Bounds, Span};
 
-/// The time limits for progress, if servers end a session or lease after `ttl`. Clients try `members` servers in
-/// turn, and a try that fails takes at most `failed_try`.
+/// Computes the time limits for the `progress` property. Servers end a session `ttl` after its last renewal.
+/// Clients try the `members` servers in turn, and each failed try takes at most `failed_try`.
 pub(crate) fn progress_bounds(log: &LogSettings, ttl: Span, members: u64, failed_try: Span) -> Bounds {
     // Worst case: a split vote forces a second election, and both take the longest time-out.
     let election = log.election_timeout.saturating_mul(4);
@@ -15,7 +15,8 @@ pub(crate) fn progress_bounds(log: &LogSettings, ttl: Span, members: u64, failed
         hand_over: election + found + second,
         // A new leader restarts the session's timer.
         dead_holder: election + ttl + ttl.millionths(10_000) + log.takeover_grace + second,
-        // Allows for one retry of the clean-up.
+        // The time to free a lock that its owner has abandoned: one election, and two searches for the leader
+        // in case the clean-up needs a retry.
         orphan: election + found.saturating_mul(2) + second,
     }
 }

@@ -86,8 +86,8 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.env.mono() >= self.valid_until()
     }
 
-    /// Whether the client considers the session lost because renewals have failed for too long. Always
-    /// `false` for a client that only watches for missing replies and never notifies its owners.
+    /// Whether the client considers the session lost because renewals have failed for too long. A client with
+    /// a `SilenceLimit` gives up only if it also tells its owners about a lost session.
     pub fn is_given_up(&self) -> bool {
         let acts_on_timeout = self.rules.silence.is_none() || self.rules.tells_loss;
         acts_on_timeout && self.env.mono() >= self.gives_up_at()
@@ -105,7 +105,8 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.stop_keep_alive();
     }
 
-    /// Starts sending keep-alives in the background. They are attributed to the caller's current operation.
+    /// Starts a background task that renews the session. Its events are tagged with the lock operation that
+    /// is running now.
     pub fn keep_alive(self: &Rc<Self>) {
         let session = self.clone();
         let task = self.env.spawn(async move { session.renew_until_over().await });

@@ -12,8 +12,8 @@ pub(crate) struct SessionRules {
     pub tells_loss: bool,
     /// Time after which the next renewal is due.
     pub renewal: Span,
-    /// The limits on the time since the server's last reply; `None` if the client instead times the session
-    /// from the last renewal that it sent.
+    /// How long the client tolerates getting no reply from the servers. `None` if it counts the session's
+    /// lifetime from when it sent the last successful renewal instead.
     pub silence: Option<SilenceLimit>,
     /// Time-out of one attempt to close a session.
     pub call_timeout: Span,
@@ -36,7 +36,7 @@ pub(crate) struct SilenceLimit {
 }
 
 impl SilenceLimit {
-    /// When the client's periodic check notices a renewal that is due at `due`.
+    /// Returns when a renewal that is due at `due` is actually sent: at the client's next periodic check.
     pub fn next_check(&self, due: Mono) -> Mono {
         next_tick_after(due, self.renewal_checks)
     }

@@ -106,8 +106,8 @@ impl SessionLock {
         matches!(found, Reply::Done(SqlAnswer::Row(_)))
     }
 
-    /// Changes the re-entrant hold count by `by`. Counting in the client is enough: re-entry never blocks,
-    /// and a lost reply ends the session.
+    /// Changes the re-entrant hold count by `by`, after a ping has shown that the session is alive. Only the
+    /// client keeps the count: re-entry never blocks, and a lost reply ends the session anyway.
     async fn count(&self, proof: &SessionProof, by: i32) -> ReentryResult {
         if !self.settings.uses_one_connection() {
             return ReentryResult::Unreachable;
@@ -145,8 +145,9 @@ impl SessionLock {
                 let due = confirmed + every;
                 driver.env.sleep_until(due).await;
                 confirmed = driver.env.mono();
-                // Measure the time-out from when the ping was due, so that a process pause cannot delay the
-                // loss notice. Without loss notices, never time out: that would only drop the lock.
+                // Count the ping's time-out from when it was due, so that a process pause cannot delay
+                // telling the owner of a loss. If the owner is never told, wait forever: a time-out would
+                // only close the connection and drop the lock.
                 let until = due + if settings.loss_notice { settings.command_timeout } else { Span::LONGEST };
                 if is_released.get()
                     || driver.run(&on, Purpose::Extend, Statement::Ping, Span::ZERO, until).await != DONE
@@ -189,8 +190,8 @@ impl Lock for SessionLock {
                 return Acquired::Granted(Grant::new(proof, lease, None));
             }
             drop(connection);
-            // Give up if time has run out, or if the connection holds other locks: after a deadlock, the
-            // owner must release those.
+            // Give up if the acquire's time-out is near. Also give up if the owner holds other locks on this
+            // connection: the attempt may have failed in a deadlock, and then the owner must release them.
             if held.is_some() || env.mono() + self.settings.reconnect_pause >= ask.wait_until {
                 return Acquired::Refused(Refusal::TimedOut);
             }
@@ -217,7 +218,8 @@ impl Lock for SessionLock {
         proof.is_released.set(true);
         let statement = match self.settings.scope {
             LockScope::Transaction => Statement::Commit,
-            // With this defect, simulate failed work one time in four: roll back without unlocking.
+            // The defect `mysql-lock-outlives-rollback`: in one release out of four, act as if the work had
+            // failed, and send `ROLLBACK` without unlocking.
             _ if self.settings.has(SqlSessionDefect::LockOutlivesRollback)
                 && self.driver.env.random().is_multiple_of(4) =>
             {

@@ -15,7 +15,7 @@ settings! {
         one_connection: bool = false;
         /// interval at which the holder sends `SELECT 1` on the lock's connection; `0s` for never
         renew: Option<Span> = None, PART_OF_LEASE;
-        /// whether the owner is told when that statement fails
+        /// whether the owner is told when the periodic `SELECT 1` on the lock's connection fails
         loss_notice: bool = true;
         /// time that a new holder waits before it works, so that the last one can notice a loss
         lock_delay: Span = Span::ZERO, PAUSE;

@@ -17,8 +17,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let stated = hazards.filter(|hazard| *hazard != Hazard::Death || !setup.shares_sessions());
     let tolerance = |hazard| {
         let (limit, arithmetic) = limit(&setup, inputs, hazard);
-        // Simulations may tolerate more than the formula, because short work can finish before the next
-        // client reconnects.
+        // A fault beyond the calculated limit may still be harmless, because short work can finish before the
+        // next client reconnects and takes the lock. `uncounted` is that extra margin.
         let uncounted = if hazard == Hazard::Pause { setup.client.lock_delay } else { Span::LONGEST };
         Tolerance { hazard, limit, arithmetic, uncounted }
     };

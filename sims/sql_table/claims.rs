@@ -11,8 +11,9 @@ use fencepost_model::{Assumption, Claim, ClaimContext, Span};
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let Setup { client, server, mut lease } = Setup::of(context.settings);
     if !lease.expiry {
-        // The lock never expires, so a write is safe if it arrives before its owner times out and releases
-        // the lock.
+        // A lock without an expiry is held until its release. So a write to the resource is safe if it
+        // arrives before the owner stops waiting for it and releases the lock. Use that time-out as the
+        // safety margin.
         lease.reserve = context.workload.resource_timeout;
     }
     let may_lag = server.replication == StandbyMode::Async;
@@ -35,8 +36,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let store = StoreAssumptions { settings: lease, forgets_nothing, expires_on_time };
     let mut claims = store.claims(context);
     if store.settings.expiry && !may_lag {
-        // Progress assumes delays of at most `ttl`. A later acquire could take the row after its clean-up has
-        // ended.
+        // Claim progress only if no message is delayed by more than `ttl`. An acquire that arrives even later
+        // could take the row after its client has stopped trying to free it.
         let mut bounds = vec![never(Assumption::NoWallStep), at_most(Assumption::BoundedDelay, client.ttl)];
         bounds.extend(&store.expires_on_time);
         claims.push(claim(PROGRESS, bounds));

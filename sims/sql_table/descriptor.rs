@@ -21,8 +21,8 @@ pub(super) const LEASE: Descriptor = Descriptor {
         "idle-timeout", "keepalive-idle", "keepalive-interval", "keepalive-count", "one-lock-per-session"
     ),
     defects: SqlTableDefect::SPECS,
-    // `Expired` is omitted on purpose: a grant lasts for its promised time, even if a wrong wall clock
-    // expires the row earlier.
+    // Only a release may end a grant before its promised time. If a wrong wall clock expires the row early,
+    // the lock is still owed to its owner.
     rightful_ends: &[EndReason::Released],
     claims,
     bounds,
@@ -71,7 +71,8 @@ fn service_level(settings: &Settings) -> ServiceLevel {
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let Setup { client, server, lease } = Setup::of(settings);
     let poll = (lease.retry_max + client.command_timeout).saturating_mul(4) + server.longest_failover();
-    // Add the polling time, because an expired row remains until a contender takes it over.
+    // The time until a dead holder's lock is free. It includes `poll`, because an expired row remains until a
+    // polling contender takes it over.
     let expired =
         client.ttl + client.ttl.millionths(10_000) + client.skew_allowance + poll + Span::from_secs(1);
     // A failover to a lagging standby may restore a released lock, which then has to expire.

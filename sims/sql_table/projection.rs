@@ -36,14 +36,15 @@ struct TrackedLock {
     name: Arc<str>,
     /// The current holder's last write on the original primary (index 0) and on the standby (index 1).
     held: [Option<Write>; 2],
-    /// All acquires that were granted the lock, in order, to find those that a failover loses. Empty if there
-    /// is no standby.
+    /// All acquires that were granted the lock, oldest first. After a failover, this shows which grants the
+    /// standby lacks. Empty if there is no standby.
     granted: Vec<OpTag>,
     /// The last write that the standby had when it took over.
     inherited: Option<Write>,
 }
 
-/// Returns how long a write to the lock's row still promises the lock; `None` if the lock has no expiry.
+/// A function that returns the lease time left for a write to the lock's row; `None` if the lock has no
+/// expiry.
 type Promised<'a> = dyn Fn(Write) -> Option<Span> + 'a;
 
 impl TableProjection {
@@ -128,7 +129,8 @@ impl TrackedLock {
             return changes.push(TenureChange::Extended { node, created_by: by, promised });
         }
         if let Some(created_by) = before {
-            // Report a takeover as `Expired`, so that a premature one counts as a double grant.
+            // If another owner overwrote the row, end the old tenure as `Expired`. If its lease was not over
+            // yet, the checker then reports that the lock was granted twice.
             let reason = if until.is_some() { EndReason::Expired } else { EndReason::Deleted };
             changes.push(removed(node, created_by, reason, Some(by)));
         }
@@ -156,8 +158,8 @@ impl TrackedLock {
                 promised: promised(held),
             });
         }
-        // Report the standby's row as a grant only if its tenure is current or new, not if it has already
-        // ended.
+        // Report the row on the promoted standby as a grant if it belongs to the current holder or to an
+        // acquire not seen before. Skip a row whose tenure has already ended.
         if own.is_some() || known == usize::MAX {
             self.held[1] = self.held[0];
             self.written(1, write, promised(write), changes);

@@ -54,8 +54,8 @@ fn allow_for_commits(tolerance: &mut Tolerance, syncs: Span, ttl: Span) {
     tolerance.uncounted += syncs.saturating_mul(2);
 }
 
-/// The tolerance of a server failure: the harmless replication lag if there is a standby, and otherwise the
-/// harmless downtime.
+/// What the lock tolerates when the database server fails. With a standby, the result is a replication lag;
+/// without one, it is a downtime.
 fn failover(mode: StandbyMode, downtime: Tolerance, pause: &Tolerance) -> Tolerance {
     let needs_renewals = downtime.limit != ToleratedAmount::Everything;
     let (limit, arithmetic) = match mode {

@@ -2,7 +2,7 @@
 
 use fencepost_sim::ServerContext;
 
-/// Appends the output of `write` with a length prefix.
+/// Appends one record to `log`: a four-byte length, followed by the bytes that `write` produces.
 pub(super) fn framed(log: &mut Vec<u8>, write: impl FnOnce(&mut Vec<u8>)) {
     let start = log.len();
     log.extend_from_slice(&[0; 4]);

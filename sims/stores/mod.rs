@@ -1,5 +1,5 @@
-//! Stores on which the locks are built. Each folder has a port, which is what locks are written
-//! against, and a simulated server that models a real one.
+//! The stores on which locks are built. Each folder has a client interface for locks to use, called its port,
+//! and a simulated server that models a real one.
 
 pub mod consul;
 pub mod etcd;

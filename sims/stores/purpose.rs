@@ -1,4 +1,4 @@
-//! The purpose of a request, which names its messages for scenario files.
+//! Labels each request with its purpose, such as `acquire`, so that faults in scenario files can select it.
 
 use fencepost_sim::MessageLabel;
 
@@ -10,7 +10,7 @@ pub enum Purpose {
     Release,
     Status,
     Subscribe,
-    /// Waits for a published message, which arrives as `listen-reply`.
+    /// A request that waits for a pub/sub message. Scenario files call the reply `listen-reply`.
     Listen,
 }
 

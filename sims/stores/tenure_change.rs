@@ -12,12 +12,13 @@ pub(crate) struct ReportedRow<'a> {
     pub node: NodeId,
     pub key: &'a str,
     pub change: RowChange,
-    /// The acquire whose tenure caused the change; `None` if a server made it by itself.
+    /// Identifies the tenure that made the change, by the tag of its acquire; `None` if the server made the
+    /// change itself.
     pub by: Option<OpTag>,
 }
 
 impl ReportedRow<'_> {
-    /// Returns `None` if the event is not about a key.
+    /// Extracts the change to a key from a store event; `None` for other kinds of events.
     pub fn of(event: &StoreEvent) -> Option<ReportedRow<'_>> {
         let StoreEvent::Row { node, key, change, tag, .. } = event else { return None };
         Some(ReportedRow { node: *node, key, change: *change, by: tag.as_ref().map(OpTag::of_attempt) })
@@ -49,7 +50,8 @@ pub(crate) fn granted(
     TenureChange::Granted { node, created_by, lock, slot: Slot(0), mode, promised, token }
 }
 
-/// The end of a grant. A deletion counts as a release only if it was made `by` the holder.
+/// Builds the change that ends a grant because its key was removed. A deletion counts as a release only if
+/// the tenure that created the key also deleted it.
 pub(crate) fn removed(node: NodeId, created_by: OpTag, reason: EndReason, by: Option<OpTag>) -> TenureChange {
     let reason = match reason {
         EndReason::Deleted if by == Some(created_by) => EndReason::Released,

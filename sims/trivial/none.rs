@@ -17,7 +17,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     ..Descriptor::EMPTY
 };
 
-/// The lock `none`.
+/// Builds the lock `none`, which has no server and lets every acquire succeed.
 pub fn none() -> SystemParts {
     SystemParts {
         descriptor: DESCRIPTOR,

@@ -1,5 +1,7 @@
-//! The workloads that model no particular application. If the plan says that owners obey their deadline, they
-//! check it before each operation. If there is a provider, it does the job before each write.
+//! Generic workloads that model no particular application.
+//!
+//! If the plan says that owners obey their deadline, they check it before each operation. If the plan has an
+//! external provider, such as a payment service, owners call it before each write.
 
 use super::common::{run_owner, update, work};
 use fencepost_lock::{Guard, LocalBoxFuture, LockLost, Owner, Workload};
@@ -13,7 +15,7 @@ pub struct BasicWorkload {
     owner: fn(Owner<SimEnv>) -> LocalBoxFuture<()>,
 }
 
-/// The first of these workloads is the default.
+/// The generic workloads that a scenario can choose. The first, `register`, is the default.
 pub const BASIC: [BasicWorkload; 3] = [
     BasicWorkload {
         name: "register",
@@ -55,8 +57,8 @@ async fn update_once(owner: &Owner<SimEnv>, guard: &mut Guard<'_, SimEnv>) -> Re
 
 const INCREMENTS: u32 = 3;
 
-/// Increments a counter, whose value is its version, several times. So a tenure can be lost between two of its
-/// updates. A gate that accepts one write for each token refuses all but the first.
+/// Increments a counter several times in one tenure, so the lock can be lost between two increments. The
+/// register's version serves as the counter. A gate that allows one write per token accepts only the first.
 async fn count_up(owner: &Owner<SimEnv>, guard: &mut Guard<'_, SimEnv>) -> Result<(), LockLost> {
     let share = Span(owner.draw_hold().0 / u64::from(INCREMENTS));
     for _ in 0..INCREMENTS {

@@ -60,9 +60,8 @@ pub(super) async fn give_all_back<E: ObservedEnv>(owner: &Owner<E>, mut held: Ve
     }
 }
 
-/// Ends the transaction of a tenure, if there is one, and releases the lock, in the order that the
-/// plan says. Unfinished work is rolled back. A lost tenure is released, too, because the store may
-/// still keep it.
+/// Releases the lock, and commits the tenure's transaction, if any, or rolls it back unless `done`. The plan
+/// decides which comes first. Even a lost lock is released, because the store may still have it.
 pub(super) async fn give_back<E: ObservedEnv>(owner: &Owner<E>, guard: Guard<'_, E>, done: bool) {
     let transaction = guard.transaction();
     if owner.plan().commit == Commit::AfterRelease {

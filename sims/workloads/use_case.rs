@@ -106,7 +106,8 @@ async fn do_work(
     }
 }
 
-/// Reads the data once, and then writes after each step of the work without reading it again.
+/// Edits the data in several steps under one lock: reads it once, and then writes a new version after each
+/// step.
 async fn edit(
     owner: &Owner<SimEnv>,
     guard: &mut Guard<'_, SimEnv>,

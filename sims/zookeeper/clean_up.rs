@@ -12,7 +12,7 @@ use std::sync::Arc;
 /// A znode that an abandoned acquire or a failed release may have left behind.
 pub(super) struct UnusedNode<E: Env, P: Members<Tree>> {
     pub client: Rc<Client<E, P>>,
-    /// The session that created the node, if it exists.
+    /// The session in which the client tried to create the znode.
     pub session: Rc<ZooKeeperSession<E, P>>,
     pub parent: Arc<str>,
     /// The random id in the znode's name, by which the client finds it.
@@ -24,7 +24,8 @@ impl<E: Env, P: Members<Tree>> UnusedNode<E, P> {
         UndoOnDrop::spawning(&self.client.env.clone(), self.delete())
     }
 
-    /// Deletes the node, or makes sure that it does not exist and never will.
+    /// Deletes the leftover znode, and retries until the server answers. Looking it up first also makes the
+    /// server reject a create request that is still in flight.
     async fn delete(self) {
         let (client, retry) = (&self.client, self.client.settings.retry);
         loop {
@@ -41,8 +42,8 @@ impl<E: Env, P: Members<Tree>> UnusedNode<E, P> {
                         return;
                     }
                 }
-                // The search found a znode with the same id from an earlier session. Search again later,
-                // because ours may be hidden behind it.
+                // This znode has our id but belongs to an earlier session. `Find` returns only one match, so
+                // our own znode may exist too. Look again after a pause.
                 Reply::Done(ZooKeeperAnswer::Found(Some(node))) if node.owner < self.session.id => {}
                 Reply::Done(_) => return,
                 _ => {}

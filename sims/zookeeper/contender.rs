@@ -22,7 +22,8 @@ pub(super) struct Contender<E: Env, P: Members<Tree>> {
     pub required_session: Option<u64>,
     /// Whether an earlier request may have created the node.
     may_exist: bool,
-    /// The session in which the node was last created, and the guard that deletes it.
+    /// The id of the session used for the last create request, and a guard that deletes the znode when it is
+    /// dropped.
     clean_up: Option<(u64, UndoOnDrop)>,
 }
 
@@ -56,8 +57,8 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
             if self.required_session.is_some_and(|id| id != session.id) {
                 break;
             }
-            // Wait no longer than the read time-out. The connection then counts as lost, and the session may
-            // have expired.
+            // Limit this attempt to Curator's read time-out. After that, the connection counts as lost and
+            // the session may have expired.
             let until = until.min(self.client.env.mono() + self.client.settings.read_timeout());
             let existing = match self.may_exist && !self.has(ZooKeeperDefect::DuplicateCreate) {
                 true => self.find(&session, until).await,
@@ -100,8 +101,8 @@ impl<E: Env, P: Members<Tree>> Contender<E, P> {
         let (parent, id) = (self.parent.clone(), self.id);
         let unused =
             UnusedNode { client: self.client.clone(), session: session.clone(), parent: parent.clone(), id };
-        // Cancel the earlier clean-up if it is for this session, because the new one covers its znode.
-        // Otherwise let it run.
+        // An earlier attempt may have left a guard that deletes its znode. Disarm it if it is for this
+        // session, because the new guard replaces it. Otherwise drop it, which starts the deletion.
         let earlier = self.clean_up.take().filter(|(id, _)| *id == session.id);
         earlier.into_iter().for_each(|(_, undo)| undo.settled());
         self.clean_up =

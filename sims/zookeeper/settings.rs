@@ -52,9 +52,9 @@ impl ZooKeeperSettings {
         Span(self.ttl.0 / 3 * 2)
     }
 
-    /// The longest time from the last ping that reached the leader until the program stops. A partitioned
-    /// follower and its leader may each keep answering for an election time-out. A slow reply and the read
-    /// time-out add to that.
+    /// The longest time that a holder keeps working after its last ping reached the leader. A partitioned
+    /// follower and its leader may each keep answering pings for an election time-out. One slow reply and the
+    /// client's read time-out add to that.
     pub fn longest_silence(&self) -> Span {
         self.election_timeout.saturating_mul(2) + self.command_timeout + self.read_timeout()
     }

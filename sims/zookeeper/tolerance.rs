@@ -10,7 +10,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = ZooKeeperSettings::of(inputs.context.settings);
     let mut tolerances =
         session_tolerances(&timing(&settings, inputs), settings.ttl, Span::ZERO, settings.heartbeat);
-    // A real server rounds the end of a session up to its next tick.
+    // Taking over from a dead holder can take one `tickTime` longer, because ZooKeeper rounds a session's
+    // expiry up to its next tick.
     delay_takeover(&mut tolerances, settings.heartbeat.saturating_mul(2), "the next tick");
     tolerances
 }

@@ -13,7 +13,8 @@ use std::hint::{black_box, spin_loop};
 use std::process::ExitCode;
 use std::rc::Rc;
 
-/// How one acquire in four misbehaves. The others are granted without asking any server.
+/// The bug planted in a test lock. It affects one acquire in four; the others succeed without contacting a
+/// server.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Planted {
     Nothing,

@@ -19,7 +19,8 @@ struct EtcdSequence {
     keys: [Arc<str>; 3],
     /// The two leases that this command sequence created last. They may have expired or been revoked.
     leases: Vec<LeaseId>,
-    /// Revisions at which this command sequence may have created its keys.
+    /// The revisions from which random commands pick when they compare a key's creation revision. They come
+    /// from this sequence's earlier transactions, plus one that no key has.
     revisions: Vec<Revision>,
     watch: Option<(KeyDeletion, StoreLink)>,
 }
@@ -187,8 +188,8 @@ impl Sequence for EtcdSequence {
     type Machine = EtcdKeyspace;
     const SERVER: ServerKind = ServerKind::Etcd;
     const LOCK: &str = "etcd";
-    /// The time between rounds of commands. It avoids the half second after each whole second, in which etcd
-    /// may not yet have expired a lease.
+    /// The time between rounds of commands. Leases last whole seconds, and etcd may take another half second
+    /// to expire one. This interval keeps all rounds out of that half second.
     const ROUND: Span = Span::from_millis(1_900);
 
     fn new(number: u64) -> EtcdSequence {

@@ -48,7 +48,8 @@ const STATE: &str = "MGET #key #count; HGETALL #holds; LRANGE #signal 0 -1; PEXP
 struct Pair {
     real: RealServer,
     model: RespServer,
-    /// The offset added to the model's wall clock, in nanoseconds.
+    /// The nanoseconds added to the model's wall clock, to align it with the real Redis or to skew it on
+    /// purpose.
     ahead: i64,
     clients: BTreeMap<(u64, u64), Client>,
     expected: BTreeMap<ClientId, Vec<u8>>,

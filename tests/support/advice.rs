@@ -33,7 +33,8 @@ pub struct Advised {
 }
 
 impl Advised {
-    /// Runs `advise` on this file, and checks that its formulas agree with its searches.
+    /// Runs `advise` on the advice file with this text, and checks that its computed tolerances match the
+    /// simulated ones.
     pub fn of(file: &str) -> Advised {
         let advised = Advised::with(file, THOROUGH, &StopFlag::new());
         assert_eq!(
@@ -77,7 +78,8 @@ impl Advised {
         report::advice::headline(&self.file, &self.result)
     }
 
-    /// The reasons for which `advise --gate` fails, with `old` as the file of `--against`.
+    /// The reasons why the CI check `advise --gate` would fail for this file. `old` is the baseline that
+    /// `--against` would name.
     pub fn losses(&self, old: Option<&Advised>) -> Vec<HeadroomLoss> {
         headroom_losses(&self.file, &self.result, old.map(|old| (&old.file, &old.result)))
     }

@@ -5,8 +5,8 @@ use std::fmt::Write;
 
 /// Deterministic choices for one generated advice file.
 struct Chooser {
-    /// The index of the file's combination of options, as a mixed-radix number. Each call of `in_turn`
-    /// consumes one digit.
+    /// Encodes this file's combination of options as one mixed-radix number. Each call of `in_turn` removes
+    /// one digit and uses it to choose an option.
     combination: usize,
     state: u64,
 }
@@ -26,8 +26,8 @@ impl Chooser {
         Chooser { combination: (file as usize * 1_039) % COMBINATIONS, state: file }
     }
 
-    /// Picks an index below `count`. Across all generated files, every combination of these picks occurs
-    /// equally often.
+    /// Chooses one of `count` alternatives for the next option. The choices are enumerated, not random, so
+    /// all combinations occur equally often across the generated files.
     fn in_turn(&mut self, count: usize) -> usize {
         let choice = self.combination % count;
         self.combination /= count;

@@ -12,7 +12,8 @@ pub enum Misbehaviour {
     Panics,
     /// Panics in a spawned task.
     PanicsInTask,
-    /// Reads the clock until it changes, which it never does.
+    /// Busy-waits for the clock to advance. This never ends, because simulated time stands still while code
+    /// runs.
     SpinsOnClock,
     /// Reads the clock like `SpinsOnClock`, with a value on its stack whose destructor calls the
     /// environment.

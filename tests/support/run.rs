@@ -45,7 +45,7 @@ impl Run {
         }
     }
 
-    /// The position of the only line with exactly this text.
+    /// The index of the line with exactly this text in the run's history. Panics unless there is exactly one.
     pub fn position_of(&self, text: &str) -> usize {
         self.time_of(text);
         self.lines.iter().position(|(_, line)| line == text).expect("`time_of` found the line")

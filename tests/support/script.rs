@@ -17,7 +17,8 @@ pub type Lines = Arc<Mutex<Vec<String>>>;
 const ASK: MessageLabel = MessageLabel { ask: "status", answer: "status-reply" };
 /// Every test system has its server on the first machine.
 const SERVER: ProcessId = ProcessId(0);
-/// The reserved operation number that marks an event as a line logged by a script.
+/// The reserved `attempt` number in an operation tag. It marks the event as a test script's log line, not a
+/// real operation.
 const LINE: u32 = u32::MAX;
 /// One hour in nanoseconds. The uptimes of consecutive simulated machines differ by this much.
 const HOUR: u64 = 3_600_000_000_000;
@@ -167,7 +168,7 @@ fn log(env: &SimEnv, lines: &Lines, name: &str, what: impl std::fmt::Display) {
     env.report_held_back(OpTag { attempt: LINE, op: line, ..OpTag::default() });
 }
 
-/// The index of the logged line that this tag refers to; `None` for a real operation.
+/// If this tag marks a log line of a test script, returns the line's index; `None` for a real operation.
 pub fn line_of(tag: &OpTag) -> Option<usize> {
     (tag.attempt == LINE).then_some(tag.op as usize)
 }

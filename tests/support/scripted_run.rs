@@ -144,7 +144,7 @@ impl ScriptedRun {
         self.run_plan(&plan)
     }
 
-    /// Runs another plan with the same scripts.
+    /// Runs the clients' scripts under `plan`, instead of the plan that this builder would generate.
     pub fn run_plan(self, plan: &Plan) -> Run {
         let lines = Lines::default();
         let workload = ScriptWorkload::new(plan, self.scripts, lines.clone());

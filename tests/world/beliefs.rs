@@ -132,8 +132,8 @@ fn a_grant_expires_by_the_hardware_clock_of_the_store() {
     let ran_out =
         |fault: &str| single_holder("ttl = '2s'", "9s").fault(fault).run().time_of("grant 0 ran out");
     assert_eq!(ran_out("at = '0s'\ndrift = { who = 'c1', ppm = '500000ppm' }"), Instant(2_003_000_000));
-    // On the store's fast clock, the grant expires at (3 ms × 1.001 + 2 s) / 1.001, rounded up to a
-    // nanosecond.
+    // The store's clock runs 0.1 % fast, and the 2 s lease starts at 3 ms. So it expires at 3 ms + 2 s /
+    // 1.001, rounded up to a nanosecond.
     assert_eq!(ran_out("at = '0s'\ndrift = { who = 'store', ppm = '1000ppm' }"), Instant(2_001_001_999));
     // With the store's clock at half speed, the remaining 1.003 s of the lease take twice as long.
     assert_eq!(ran_out("at = '1s'\ndrift = { who = 'store', ppm = '-500000ppm' }"), Instant(3_006_000_000));

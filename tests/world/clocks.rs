@@ -28,7 +28,8 @@ fn a_sleep_takes_local_time() {
     let run = ScriptedRun::with_echo()
         .fault("at = '0s'\ndrift = { who = 'c1', ppm = '+1000ppm' }")
         .client("c1", async |me| {
-            // Wait briefly first, because the drift at time 0 starts only after this code has run.
+            // Sleep briefly before the measured sleep, because a fault at time 0 takes effect only after the
+            // script has started.
             me.sleep("1001us").await;
             me.log("lies down");
             me.sleep("1s").await;
@@ -39,7 +40,7 @@ fn a_sleep_takes_local_time() {
     assert_eq!(wake_up_time(&run), Instant(1_000_000 + 999_000_999 + 1));
 }
 
-/// If the rate changes while a timer is pending, the rest of its time counts at the new rate.
+/// If a clock starts to drift while a timer is pending, the timer's remaining time passes at the new rate.
 #[test]
 fn a_change_of_rate_reschedules_a_pending_timer() {
     let fast = sleeper("2s").fault("at = '1s'\ndrift = { who = 'c1', ppm = '500000ppm' }").run();
@@ -56,8 +57,8 @@ fn a_drift_ends_after_its_duration() {
     assert!(run.has_line("c1: mono +2s"));
 }
 
-/// While two drifts overlap, the newer one applies. The clock advances 1 s, 1.5 s, 0.5 s and 1.5 s, or 4.5 s
-/// in four seconds.
+/// While two clock drifts overlap, the newer one applies, and the older one resumes afterwards. In four
+/// successive seconds, the clock here advances by 1 s, 1.5 s, 0.5 s and 1.5 s.
 #[test]
 fn a_drift_outlives_one_that_began_later() {
     let run = sleeper("4500ms")
@@ -67,8 +68,8 @@ fn a_drift_outlives_one_that_began_later() {
     assert_eq!(wake_up_time(&run), Instant(4_000_000_000));
 }
 
-/// When a drift ends, the newest remaining one applies, whatever their order in the file. The clock advances
-/// 1 s, 0.5 s, 1.5 s, 1.1 s and 1.5 s.
+/// When a clock drift ends, the most recently started remaining drift applies, whatever the order in the
+/// scenario file. In five successive seconds, the clock here advances by 1 s, 0.5 s, 1.5 s, 1.1 s and 1.5 s.
 #[test]
 fn after_a_drift_the_newest_other_one_counts() {
     let run = sleeper("5600ms")

@@ -71,7 +71,8 @@ fn killing_a_paused_server_refuses_waiting_clients() {
     assert_eq!(run.lines(&["c1:", "store: heard"]), ["201ms c1: hello refused"]);
 }
 
-/// One client that asks once to open a connection, and again at 99.5 ms.
+/// Builds a run whose client opens a connection with a first request, and sends a second at 99.5 ms.
+/// `patience` is the time-out of the second request.
 fn asks_at_99_5_ms(patience: &'static str) -> ScriptedRun {
     ScriptedRun::with_echo().client("c1", async move |me| {
         me.ask_and_log("one", "1s").await;
@@ -104,8 +105,9 @@ fn a_server_learns_which_connection_is_gone() {
     assert_eq!(lost, ["51ms store: lost keep short", "501ms store: lost keep long"]);
 }
 
-/// A partition delays only the messages on the links and in the directions that it cuts. `to` and `from` are
-/// relative to its target. A blocked message gets through 1400 ms after it was first sent.
+/// A partition delays only messages on the links and in the directions that it cuts. The directions `to` and
+/// `from` refer to the partitioned process. Here a blocked message arrives with its retransmission after
+/// 1400 ms.
 #[test]
 fn a_partition_delays_only_the_messages_that_it_blocks() {
     let request_blocked = ["1s 500ms 500us store: heard two", "1s 501ms 500us c1: answered two"];

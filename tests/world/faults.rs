@@ -70,8 +70,8 @@ fn a_fault_fires_at_the_instant_of_its_trigger() {
     assert_eq!(run.times_of("c1: has it")[0], run.time_of("c1 goes on"));
 }
 
-/// A triggered pause falls between the same two requests in every tenure, whether or not connections are
-/// already open.
+/// A pause that an event such as `acquired` triggers always falls between the same two requests of the
+/// client. This holds in the first tenure, which has to open connections, and in the second.
 #[test]
 fn a_fault_fires_at_the_same_point_of_every_tenure() {
     for (event, before, after) in [
@@ -238,8 +238,8 @@ fn fault_outcomes_match_the_history_in_every_shipped_scenario() {
     assert!(fired > 50, "only {fired} faults fired");
 }
 
-/// A fault triggered by one lease's expiry is recorded before a slightly later expiry, so events stay in time
-/// order.
+/// Two leases expire 1 ms apart, and the first expiry triggers a fault. The fault is recorded before the
+/// second expiry, so the history stays in time order.
 #[test]
 fn a_fault_triggered_by_an_expiry_precedes_the_next_expiry() {
     let hold = async |me: ScriptedClient, lock| {

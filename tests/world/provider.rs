@@ -9,7 +9,8 @@ fn with_provider(gate: Gate) -> ScriptedRun {
     ScriptedRun::with(trivial::none(), "").variant(&format!("provider = '{}'", gate.word()))
 }
 
-/// One client that reads, charges, writes and commits, and reports each result.
+/// Builds a run whose client reads the resource, charges the payment provider, writes and commits. It logs
+/// each result.
 fn one_client() -> ScriptedRun {
     with_provider(Gate::None).client("c1", async |me| {
         let guard = me.must_acquire().await;

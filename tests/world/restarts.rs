@@ -30,7 +30,7 @@ impl Drop for OnDrop {
     }
 }
 
-/// Sends `goodbye` to the server from a new task when the result is dropped.
+/// Returns a guard whose destructor spawns a task that sends `goodbye` to the server.
 fn goodbye_on_drop(me: &ScriptedClient) -> OnDrop {
     let (env, goodbye) = (me.env().clone(), me.ask("goodbye", "1s"));
     on_drop(move || {
@@ -145,8 +145,8 @@ fn messages_sent_before_a_kill_arrive() {
     assert_eq!(run.lines(&["c1:", "store:"]), ["3ms store: heard last", "3ms 500us store: lost c1"]);
 }
 
-/// Tasks that still wait at the end are dropped. Their destructors must not send messages or end
-/// beliefs.
+/// Tasks that are still pending when the run ends are dropped. Their destructors must not send messages or
+/// end an owner's belief.
 #[test]
 fn dropping_tasks_at_the_end_causes_no_events() {
     let run = ScriptedRun::with_echo()
@@ -294,7 +294,8 @@ fn a_cancelled_task_is_dropped_where_it_waits() {
             task.cancel();
             me.sleep("100ms").await;
             me.log("goes on");
-            // Cancelling again must not drop another task that has reused the slot.
+            // Cancelling the task a second time must do nothing, even if another task has reused its slot in
+            // the executor.
             task.cancel();
             me.ask_and_log("hello", "1s").await;
         })

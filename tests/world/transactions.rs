@@ -123,7 +123,8 @@ fn an_owner_past_its_deadline_commits_nothing() {
     assert!(held_back > 0 && committed > held_back, "{held_back} kept back, {committed} committed");
 }
 
-/// For each operation that `of` finds in an event, the acquire under which it ran.
+/// Extracts operation tags from the history with `of`, and maps each to the tag of the acquire that began its
+/// tenure.
 fn attempts_with(history: &[Event], of: impl Fn(&EventKind) -> Option<OpTag>) -> Vec<OpTag> {
     history.iter().filter_map(|event| of(&event.kind)).map(|tag| tag.of_attempt()).collect()
 }

@@ -10,16 +10,17 @@ use fencepost_model::{
 /// dropped beyond this limit.
 const MAX_VIOLATIONS: usize = 8;
 
-/// The findings of a run. Each is attributed to the property that is being called.
+/// Collects the violations that the property checkers report during a run. Each is attributed to the checker
+/// that is running at the time.
 ///
-/// Only a property's first violation is kept for each location and set of broken assumptions, so that excused
-/// violations cannot crowd out one that is the lock's fault.
+/// Only a property's first violation is kept for each site (resource or provider) and set of broken
+/// assumptions, so that excused violations cannot crowd out one that is the lock's fault.
 #[derive(Debug)]
 pub struct Findings {
     /// Each property's verdict so far. Violations are collected separately, and replace it at the end of the
     /// run.
     reports: Vec<PropertyReport>,
-    /// The index in `reports` of the property that is being called.
+    /// The index in `reports` of the property whose checker is running now.
     pub(crate) current: usize,
     violations: Vec<Entry>,
 }
@@ -50,8 +51,8 @@ impl Findings {
         self.reports.push(PropertyReport { property, verdict });
     }
 
-    /// Reports a violation at the last event of `state`. Only what happened to `tenures`, which are
-    /// those in the evidence, can excuse it.
+    /// Reports a violation at the last event of `state`. `tenures` lists the tenures involved; only faults
+    /// that affected them can excuse the violation.
     pub fn violated(&mut self, state: &LockState, evidence: Evidence, tenures: &[TenureId]) {
         if self.is_settled() {
             return;

@@ -254,7 +254,7 @@ impl HistoryBuilder {
         self.decided(tenure, Access::Write { parent, version: parent + 1 }, None, false)
     }
 
-    /// Adds a duplicate delivery of the last operation at the resource.
+    /// Makes the most recent operation reach the resource a second time, as if the network had duplicated it.
     pub fn duplicated(self) -> HistoryBuilder {
         let last = self.events.iter().rev().find(|event| matches!(event.kind, EventKind::Resource(_)));
         let kind = last.expect("the history has an operation at the resource").kind.clone();

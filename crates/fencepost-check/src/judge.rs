@@ -15,9 +15,10 @@ use std::sync::Arc;
 pub struct Judge {
     state: LockState,
     properties: Properties,
-    /// A bit for each property that is offered and has not panicked, by its index in `findings`.
+    /// A bit mask of the properties still being checked: those that apply to the lock and whose checker has
+    /// not panicked. Bit numbers are indices in `findings`.
     active: u64,
-    /// Whether the meter or any property needs the events of stores.
+    /// Whether the measurements or any property need the low-level events about changes in a server's data.
     needs_store_events: bool,
     findings: Findings,
     seen: MetConditions,
@@ -70,8 +71,8 @@ impl Judge {
     /// Processes the next event. Events must be passed in order.
     pub fn observe(&mut self, event: &Event) {
         match &event.kind {
-            // Take a fast path for the two store events that every request causes, unless a property needs
-            // them.
+            // Every request causes `Row` and `Answered` events. If nothing subscribes to them, only update
+            // the state and skip the property checkers.
             EventKind::Store(store @ (StoreEvent::Row { .. } | StoreEvent::Answered { .. }))
                 if !self.needs_store_events =>
             {
@@ -92,7 +93,8 @@ impl Judge {
 
     #[inline(never)]
     fn publish(&mut self, event: &Event) {
-        // Pass the source as a constant, so that the compiler removes the code for all other sources.
+        // Pass the event's `EventSource` as a constant, so that the compiler can specialise `publish_from`
+        // for each source.
         match EventSource::of(&event.kind) {
             Some(EventSource::Call) => self.publish_from(EventSource::Call, event),
             Some(EventSource::Owner) => self.publish_from(EventSource::Owner, event),
@@ -174,15 +176,16 @@ impl Judge {
         self.guarded(self.active, &finish);
     }
 
-    /// Calls the `selected` properties through `call`. One `catch_unwind` around all of them is much cheaper
-    /// than one for each.
+    /// Runs `call` on the properties in the bit mask `selected`, and catches a panic in any of their
+    /// checkers. One `catch_unwind` around all of them is much cheaper than one for each.
     fn guarded(&mut self, selected: u64, call: &dyn Fn(&mut Judge, u64)) {
         if let Err(panic) = catch_unwind(AssertUnwindSafe(|| call(self, selected))) {
             self.continue_after(panic, call);
         }
     }
 
-    /// Disables the property that panicked, and calls those after it. Passes on a panic of the judge itself.
+    /// Recovers from a panic in a property's checker: disables that property, and runs the remaining ones. A
+    /// panic outside the checkers is resumed.
     #[cold]
     fn continue_after(&mut self, panic: Box<dyn Any + Send>, call: &dyn Fn(&mut Judge, u64)) {
         let panicked = self.findings.current;

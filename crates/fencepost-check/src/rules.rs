@@ -1,4 +1,5 @@
-//! The rules that a run is judged by: the part of a descriptor and a plan that checkers need.
+//! What the checkers need to know about a run's lock and workload, such as the lock's claims, its quorum size
+//! and its time limits.
 
 use fencepost_model::{
     Alternative, Bounds, Claim, ClaimContext, Descriptor, EndReason, Features, Plan, ServiceLevel, Site,
@@ -16,7 +17,8 @@ pub struct Rules {
     pub quorum: usize,
     /// The lock's claims under these settings, for the resource and the provider together.
     pub claims: Vec<Claim>,
-    /// The claims for operations at each site. Empty if there is no provider.
+    /// The lock's claims, listed separately for the resource and for the external provider (such as a payment
+    /// service). Empty if there is no provider.
     pub site_claims: Vec<(Site, Claim)>,
     /// The bounds for progress that the lock promises; `None` if it promises none.
     pub bounds: Option<Bounds>,
@@ -32,15 +34,15 @@ pub struct Rules {
     pub has_readers: bool,
     /// The time between two jobs, if the workload is a scheduler.
     pub period: Span,
-    /// The kind of each fault in the plan, by its number, as scenario files name it.
+    /// The kind of each planned fault, such as `pause`, indexed by the fault's number.
     pub fault_names: Vec<&'static str>,
 }
 
 /// Extra time in the final fault-free period, so that a missed time limit is detected before the run ends.
 const TAIL_SLACK: Span = Span::from_secs(1);
 
-/// The number of sequential messages allowed for in one lock call: three round trips. Each may need a disk
-/// sync.
+/// The number of sequential messages that time limits allow for one lock call: three round trips. Each
+/// message may also need a disk sync.
 const MESSAGES_PER_CALL: u64 = 6;
 
 impl Rules {
@@ -65,8 +67,8 @@ impl Rules {
                 claims.push(Claim { property, alternatives: vec![vec![]] });
             }
         }
-        // Drop claims with an empty `alternatives` list. A lock uses these to opt out of a property that its
-        // service level would imply.
+        // Drop claims with an empty `alternatives` list. A lock declares such a claim to opt out of a
+        // property that its `ServiceLevel` would otherwise claim for it.
         claims.retain(|claim| !claim.alternatives.is_empty());
         let sites = [Site::Resource, Site::Provider].into_iter().filter(|_| plan.workload.provider.is_some());
         let of_site = |site| {
@@ -253,8 +255,8 @@ mod tests {
         assert!(rules(None).site_claims.is_empty());
     }
 
-    /// Claims that rely on bounded delay must also assume no duplicates, unless streams are used or the gate
-    /// rejects them. A duplicated write may arrive long after the release.
+    /// A duplicated write may arrive long after the release. So a claim that assumes bounded delay must also
+    /// assume no duplicates, unless the transport is a stream or the gate rejects duplicates.
     #[test]
     fn a_lease_does_not_prevent_a_duplicated_write() {
         let claims = |_: &ClaimContext<'_>| {

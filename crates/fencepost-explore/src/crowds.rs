@@ -12,7 +12,7 @@ use toml::Table;
 /// The numbers of competing clients at which contention is measured.
 pub const CROWDS: [u64; 9] = [1, 3, 10, 30, 100, 300, 1_000, 3_000, 10_000];
 
-/// Divided by the number of clients to give a run's simulated length, so that runs with few clients last
+/// A run lasts at least this long divided by its number of clients, so that runs with few clients last
 /// longer.
 const CLIENT_TIME: Span = Span::from_secs(300);
 

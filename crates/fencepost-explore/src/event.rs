@@ -24,7 +24,7 @@ pub enum RunEvent {
     },
     /// All runs of one scenario variant are done. These events arrive in the order of the selection.
     Row(Box<Row>),
-    /// A run gave a different digest when it was repeated.
+    /// The determinism check failed: a run gave a different digest (hash of its events) when it was repeated.
     NotRepeated(NotRepeated),
     Finished(Summary),
 }
@@ -45,7 +45,8 @@ pub struct Started {
     /// The part of a split sweep that this machine runs; `None` if the sweep is not split.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<Partition>,
-    /// Length of the longest scenario id and variant name, to align tables printed row by row.
+    /// The lengths of the longest scenario id and the longest variant name. They set the column widths of a
+    /// table that is printed before all rows are known.
     pub widths: (usize, usize),
 }
 
@@ -65,7 +66,7 @@ pub struct Row {
     pub seeds: Seeds,
     /// The number of seeds that the scenario declares.
     pub declared: u64,
-    /// The number of requested seeds that belong to this part of the sweep.
+    /// The number of requested seeds that this machine has to run, if the sweep is split between machines.
     #[serde(skip)]
     pub here: u64,
     /// The part of a split sweep that this machine ran; `None` if the sweep was not split.
@@ -80,13 +81,13 @@ pub struct Row {
     pub tally: RunCounts,
 }
 
-/// A run that gave a different digest when it was repeated.
+/// A non-deterministic run: repeating it gave a different digest (hash of its events).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotRepeated {
     pub case: CaseId,
     #[serde(with = "crate::store::hex")]
     pub first: u64,
-    /// Digest of the second run; `None` if fencepost itself panicked in it.
+    /// The hash of the repeated run's events; `None` if fencepost itself panicked in that run.
     #[serde(serialize_with = "hex_if_any", deserialize_with = "any_hex")]
     pub again: Option<u64>,
 }
@@ -104,14 +105,15 @@ pub struct Summary {
     /// The number of scenario variants in which fencepost itself panicked.
     pub crashed: u64,
     pub repeated: u64,
-    /// Repeated runs that gave a different digest.
+    /// The number of runs that failed the determinism check, because repeating them gave different events.
     pub not_repeated: u64,
     pub stopped: bool,
     pub exit: Exit,
 }
 
 impl Row {
-    /// Compares the counts of one variant with the scenario's expectations.
+    /// Builds the result row of one scenario variant, by comparing the verdicts of its runs with what the
+    /// scenario expects.
     pub(crate) fn judge(
         scenario: &Scenario,
         variant: &Variant,

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::process::ExitCode;
 
-/// The exit code of a command: [`Exit::ALL`] explains each.
+/// The exit code of a command. [`Exit::ALL`] lists the meaning of each code.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[repr(u8)]
 pub enum Exit {

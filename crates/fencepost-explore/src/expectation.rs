@@ -60,7 +60,8 @@ impl PropertyResult {
 #[serde(rename_all = "kebab-case")]
 pub enum ConditionResult {
     Seen,
-    /// The `sometimes` condition requires a fault to fire whose target this lock does not have.
+    /// The `sometimes` condition cannot occur with this lock: it names a fault whose target the lock does not
+    /// have.
     NotOffered,
     /// The `sometimes` condition has not occurred, but some of the scenario's seeds were not run.
     Deferred,

@@ -54,7 +54,7 @@ impl<'a> SeedRunner<'a> {
         SeedRunner { catalogue, plans, topology: None, buffers: RunBuffers::default() }
     }
 
-    /// Draws the plan of a seed and runs it. Fails with the panic message if fencepost itself panics.
+    /// Generates the plan for this seed and runs it. Fails with the panic message if fencepost itself panics.
     pub fn run(&mut self, seed: u64, options: RunOptions) -> Result<(Arc<Plan>, RunResult), String> {
         catch_panic(|| {
             let plan = self.plans.draw(seed).clone();

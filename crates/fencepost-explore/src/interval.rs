@@ -38,7 +38,8 @@ fn bisect(holds: impl Fn(f64) -> bool) -> f64 {
     (low + high) / 2.0
 }
 
-/// The probability of at most `hits` in `runs`. Terms are scaled by the largest, to avoid overflow.
+/// The binomial probability of at most `hits` successes in `runs` trials, each with probability `share`. The
+/// terms of the sum are divided by the largest term, to avoid overflow.
 fn at_most(hits: u64, runs: u64, share: f64) -> f64 {
     if share <= 0.0 || hits >= runs {
         return 1.0;
@@ -97,8 +98,8 @@ mod tests {
         assert_interval(10, 10, 0.7411, 1.0);
         assert_interval(0, 1000, 0.0, 0.002_991);
         for runs in [1, 10, 100, 3_000] {
-            // The expected upper limit: the rate at which this many runs would show at least one hit with a
-            // probability of 95 %.
+            // With no hits, the interval's upper limit has a closed form: the rate at which `runs` runs show
+            // at least one hit with a probability of 95 %.
             let limit = 1.0 - 0.05_f64.powf(1.0 / runs as f64);
             assert!((exact_interval(0, runs).high - limit).abs() < 1e-4, "{runs}");
         }

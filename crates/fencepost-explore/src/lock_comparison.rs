@@ -15,8 +15,8 @@ use std::collections::BTreeMap;
 /// The scenario folders to compare in. The others have no defect-free variants, or too many clients.
 const SUITES: [&str; 4] = ["smoke", "classics", "zoo", "claims"];
 
-/// Properties, with causes before their effects: a lock that a non-owner releases is then granted twice. A
-/// difference is reported under the first property that it affects.
+/// The properties, ordered so that causes come before their effects. For example, a release by a non-owner
+/// leads to a double grant. If several properties differ between two locks, the first is reported.
 const CAUSES_FIRST: &[&str] = &[
     name::WELL_BEHAVED,
     name::OWNERSHIP,
@@ -63,7 +63,8 @@ pub struct LockComparison {
     pub summary: Summary,
 }
 
-/// A property that the user's lock violates, and the reference lock never or much less often.
+/// A property that the user's lock violates, but the built-in reference lock violates never or much less
+/// often.
 pub struct LockDifference {
     pub property: &'static str,
     /// The scenario variants in which the user's lock did worse, those with the fewest kinds of faults first.
@@ -79,7 +80,8 @@ pub struct DifferentRow {
     /// The number of runs that violated the property: with the user's lock, and with the reference.
     pub broken: [u64; 2],
     pub runs: u64,
-    /// Other properties that the user's lock violates and the reference does not.
+    /// Further properties in which the user's lock did worse than the reference lock in this scenario
+    /// variant.
     pub also: Vec<&'static str>,
     /// The number of kinds of faults that occurred.
     faults: usize,
@@ -281,8 +283,8 @@ fn rank(property: &str) -> usize {
     CAUSES_FIRST.iter().position(|known| *known == property).unwrap_or(CAUSES_FIRST.len())
 }
 
-/// Compares the results of both locks in one scenario. Returns the first property that differs, with the
-/// evidence; `None` if the user's lock is no worse.
+/// Compares the user's lock with the reference lock in one scenario variant. Returns the first property in
+/// which the user's lock is worse, with an example run; `None` if there is none.
 fn difference(reference: &Row, own: &Row) -> Option<(&'static str, DifferentRow)> {
     let runs = own.tally.runs;
     let mut worse = Vec::new();

@@ -18,7 +18,8 @@ pub struct Partition {
 }
 
 impl Partition {
-    /// Whether this part contains the run. `row` is the digest of scenario and variant.
+    /// Whether this part of a split sweep must run this seed. `row` is a hash of the scenario and the
+    /// variant.
     pub(crate) fn takes(self, mut row: Digest, seed: u64) -> bool {
         row.write(b"partition");
         row.fold(seed);

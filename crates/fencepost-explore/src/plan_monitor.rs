@@ -1,6 +1,6 @@
-//! Lets a watchdog thread see which plans searches, margin measurements and shrinking are running, so that it
-//! can detect a hang. [`RunMonitor`](crate::RunMonitor) does the same for sweeps. These plans are edited and
-//! cannot be named by a seed, so the whole plan is published.
+//! Lets a watchdog thread detect hangs by showing it which plans are running during searches, margin
+//! measurements and shrinking. Those edit their plans, so a seed cannot identify a run, and the whole plan is
+//! published. [`RunMonitor`](crate::RunMonitor) does the same job for sweeps.
 
 use crate::run_monitor::fatal_violation;
 use fencepost_model::{EndOfRun, Finding, Instant, Judgement, Plan, PropertyReport, Verdict, property_name};
@@ -12,7 +12,7 @@ type Announce = dyn Fn(Option<&Plan>) + Send;
 /// The plans that all threads are running, and plans that must not be run again.
 #[derive(Default)]
 pub struct PlanMonitor {
-    /// Plans that hang or end the process, each with the misbehaviour of its code.
+    /// Plans that are known to hang or crash the process, each with what the code under test did wrong.
     fatal_plans: Vec<(Plan, Finding)>,
     announce: Option<Mutex<Box<Announce>>>,
     slots: Mutex<Slots>,
@@ -28,8 +28,8 @@ struct Slots {
 struct Slot {
     heartbeat: &'static Heartbeat,
     plan: Option<Arc<Plan>>,
-    /// If variations of `plan` with one extra fault each are being run: all of them, and the index of the
-    /// current one.
+    /// Set while variations of `plan` are running, each with one extra fault: the list of variations, and the
+    /// index of the current one.
     branches: Option<(Arc<Vec<Branch>>, usize)>,
 }
 
@@ -56,8 +56,8 @@ impl PlanMonitor {
         self
     }
 
-    /// The number of threads to use. It is 1 after a run has crashed the process, so that the restarted
-    /// process reaches the same plan first.
+    /// The number of threads to use: `wanted`, or 1 after a run has crashed the process. With a single
+    /// thread, the restarted process runs the plans in a repeatable order.
     pub(crate) fn threads(&self, wanted: usize) -> usize {
         if self.runs_one_at_a_time() { 1 } else { wanted }
     }
@@ -140,7 +140,8 @@ impl PlanMonitor {
 }
 
 impl ActivePlanCall {
-    /// Whether this is the same call as `earlier`, which has not returned since.
+    /// Whether this is the same call into the code under test as `earlier`. If so, it has been running ever
+    /// since.
     pub fn is(&self, earlier: &ActivePlanCall) -> bool {
         (self.slot, self.number) == (earlier.slot, earlier.number)
     }

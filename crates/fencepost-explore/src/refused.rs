@@ -17,7 +17,7 @@ pub enum Refused {
     Diagnostics(Vec<Diagnostics>),
     /// Globs and filters that match nothing.
     Nothing {
-        /// The user's request, as part of a sentence.
+        /// The globs and filters that the user gave, worded to fit into the error message.
         asked: String,
     },
 }

@@ -23,8 +23,9 @@ struct Task {
     is_first: bool,
 }
 
-/// Repeats some runs of a finished sweep. Returns their number, and those with a different digest in the
-/// order of rows and seeds. First violations are written to the store, if there is one.
+/// Checks determinism by repeating some runs of a finished sweep. Returns the number repeated, and the runs
+/// whose events differed, ordered by row and seed. The first run with each kind of violation is saved in
+/// `store`, if given.
 pub(crate) fn check_determinism(
     catalogue: &Catalogue,
     work: &SweepWork<'_>,

@@ -21,7 +21,8 @@ pub struct Replayed {
     pub scenario: Option<Scenario>,
     /// The result of the first run, with its history.
     pub result: RunResult,
-    /// Digest of the second run, on another thread; `None` if fencepost itself panicked in it.
+    /// The hash of the events of the second run, which checks determinism on another thread; `None` if
+    /// fencepost itself panicked in it.
     pub second: Option<u64>,
     /// How the run compares with the scenario's expectations. Without a scenario, every violation is
     /// unexpected.
@@ -29,7 +30,7 @@ pub struct Replayed {
 }
 
 impl Replayed {
-    /// Whether both runs gave the same digest.
+    /// Whether the case is deterministic: both runs gave the same digest (hash of their events).
     pub fn repeated(&self) -> bool {
         self.second == Some(self.result.digest)
     }

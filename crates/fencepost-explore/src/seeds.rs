@@ -42,7 +42,7 @@ impl Seeds {
         self.from <= seed && seed < self.to
     }
 
-    /// Whether the range includes all of the first `declared` seeds.
+    /// Whether the range includes every seed that a scenario declares, which is `0..declared`.
     pub const fn cover(self, declared: u64) -> bool {
         self.from == 0 && self.to >= declared
     }

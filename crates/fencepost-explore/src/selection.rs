@@ -56,7 +56,7 @@ impl SelectedScenario {
     }
 }
 
-/// A file with the variants that the user named; `None` for all variants.
+/// A scenario file that the user selected, and which of its variants to run (`None` for all).
 struct Pick {
     source: ScenarioSource,
     variants: Option<Vec<String>>,
@@ -181,7 +181,7 @@ fn on_disk(path: &Path) -> Result<Option<Vec<Pick>>, Refused> {
     Ok(Some(sources.into_iter().map(whole).collect()))
 }
 
-/// The scenarios of a folder, or the one with this id or path, from the index.
+/// Looks up `word` in the scenario index, as a folder, a scenario id or a file path. Returns all matches.
 fn named(index: &ScenarioIndex, word: &str) -> Vec<Pick> {
     let word = without_root(word);
     let inside = |folder: &str| {
@@ -233,9 +233,9 @@ fn check_unique_ids(picks: &[Pick]) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Parses every file, so that the errors in all of them are reported together.
+/// Parses all selected scenario files, and reports the errors in all of them together.
 ///
-/// `by_lock` means that the user chose locks by name, so external locks are included.
+/// `by_lock` means that the user filtered by lock name. Locks added by the user are then selected too.
 fn read_all(
     catalogue: &Catalogue,
     index: &ScenarioIndex,
@@ -261,7 +261,7 @@ fn read_all(
     if diagnostics.is_empty() { Ok(chosen) } else { Err(Refused::Diagnostics(diagnostics)) }
 }
 
-/// Parses one file and adds the catalogue's external locks as variants.
+/// Parses a scenario file, and adds variants for the locks that the user has added to the catalogue.
 pub(crate) fn read(
     catalogue: &Catalogue,
     source: &ScenarioSource,

@@ -31,7 +31,8 @@ pub struct SweepOptions {
     /// The number of threads; `None` for one per CPU.
     pub jobs: Option<NonZero<usize>>,
     pub runtime: Runtime,
-    /// Shows other threads which runs are in progress. Needs a slot for each thread.
+    /// Tracks which run each thread is executing, so that other threads can see it. Must have been created
+    /// with a slot for each thread of the sweep.
     pub watch: Option<&'static RunMonitor>,
     /// Whether to fill in [`RunCounts::contention`].
     pub measure: bool,
@@ -100,8 +101,8 @@ pub fn sweep_and_store(
     summary
 }
 
-/// Runs the suspect seeds one by one, and ignores their verdicts, to find the run that hangs or crashes the
-/// process. Each run is announced to `monitor` separately, as thread 0.
+/// Finds the run that hung or crashed the process, by rerunning the seeds in `suspects` one at a time. Each
+/// run is announced to `monitor` (as thread 0) before it starts. Verdicts are ignored.
 pub fn find_fatal_run(
     catalogue: &Catalogue,
     selection: &Selection,
@@ -122,8 +123,8 @@ pub fn find_fatal_run(
     }
 }
 
-/// Queues a line in the store for each run that is known to hang or end the process. It is written after the
-/// other runs of its variant.
+/// Adds a record to the stored results for each run that is known to hang or crash the process. The record
+/// follows the other runs of the same scenario variant.
 fn store_fatal_runs(work: &SweepWork<'_>, store: &Store) {
     for (index, row_work) in work.rows.iter().enumerate() {
         if let Some(fatal_run) = row_work.fatal_run {
@@ -228,7 +229,8 @@ impl Worker<'_> {
             counted.tally.merge(tally);
             counted.missing -= ended;
             if counted.missing == 0 {
-                // Sending fails only if the receiver panicked, and then that panic is reported.
+                // Ignore a failed send. It only fails if the receiving thread panicked, and that panic is
+                // reported anyway.
                 let _ = finished.send(row);
             }
             if self.stop.is_raised() {

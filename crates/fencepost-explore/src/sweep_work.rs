@@ -5,8 +5,8 @@ use crate::{FatalRun, Partition, Seeds, SelectedScenario, Selection};
 use fencepost_model::{CaseId, Digest};
 use fencepost_scenario::{Scenario, Variant};
 
-/// The number of runs in a chunk: small enough to spread a few hundred seeds over the threads, large enough
-/// that counts are rarely merged.
+/// The number of runs that a thread takes at a time. Small enough to spread a few hundred seeds over the
+/// threads, and large enough that threads rarely have to merge their counts.
 const RUNS_PER_CHUNK: u64 = 16;
 /// One run out of this many is repeated, to check that it gives the same digest.
 const REPEAT_ONE_IN: u64 = 100;
@@ -24,14 +24,16 @@ pub(crate) struct RowWork<'a> {
     pub fatal_run: Option<&'a FatalRun>,
     /// The part of a split sweep to run on this machine; `None` to run everything.
     pub partition: Option<Partition>,
-    /// Digest of scenario and variant. Together with the seed, it decides which runs are repeated.
+    /// A hash of the scenario and variant names. The hash and the seed determine whether a run is executed
+    /// twice, as a spot check for determinism.
     name: Digest,
 }
 
 /// All runs of a sweep, divided into numbered chunks of consecutive seeds.
 pub(crate) struct SweepWork<'a> {
     pub rows: Vec<RowWork<'a>>,
-    /// The number of the first chunk of each scenario variant, followed by the total number of chunks.
+    /// For each scenario variant, the number of its first chunk of seeds. An extra last entry holds the total
+    /// number of chunks.
     starts: Vec<u64>,
 }
 
@@ -65,7 +67,7 @@ impl<'a> SweepWork<'a> {
         self.rows.iter().map(RowWork::runs).sum()
     }
 
-    /// The number of the first chunk after those of the scenario variant with index `row`.
+    /// The chunk number at which the scenario variant with index `row` ends (exclusive).
     pub fn after(&self, row: usize) -> u64 {
         self.starts[row + 1]
     }

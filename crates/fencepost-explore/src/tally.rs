@@ -68,7 +68,8 @@ pub struct PropertyTally {
     pub not_offered: u64,
 }
 
-/// Violations of one property in which the same assumptions of the lock were exceeded, if any.
+/// A group of violations of one property that relate to the lock's claims in the same way: inside them, not
+/// claimed, or outside them with the same assumptions exceeded.
 #[derive(Clone, Debug, Serialize)]
 pub struct StandingTally {
     pub standing: StandingKind,
@@ -241,7 +242,7 @@ impl RunCounts {
         }
     }
 
-    /// Sorts everything whose order depends on the threads.
+    /// Sorts the lists in these counts, so that the output does not depend on thread scheduling.
     pub(crate) fn sort(&mut self) {
         self.seen.sort_unstable();
         self.faults.sort_unstable_by_key(|fault| fault.word);
@@ -284,8 +285,8 @@ impl PropertyTally {
             Verdict::Violated(violations) => {
                 self.broken += 1;
                 keep_smallest_seed(&mut self.first, Some(sample.seed), |seed| *seed);
-                // Count a run's violations once if they exceed the same assumptions, even by different
-                // amounts.
+                // If several violations in this run exceed the same assumptions, count only the first, even
+                // if they exceed them by different amounts.
                 let kinds: Vec<_> = violations.iter().map(|one| StandingKind::of(&one.standing)).collect();
                 for (index, (violation, kind)) in violations.iter().zip(&kinds).enumerate() {
                     if !kinds[..index].contains(kind) {

@@ -38,8 +38,8 @@ fn text(shape: Shape) -> String {
             .unwrap();
     };
     names.iter().for_each(|name| line(*name, "acquiring", None));
-    // Selects the calls that get an unknown outcome. The remainder (37) must be odd, because only odd call
-    // numbers are tested.
+    // Give an unknown outcome to calls at regular intervals. The offset 37 is arbitrary, but must be odd,
+    // because this closure only sees odd call numbers.
     let is_unknown = |made: usize| unknown > 0 && made % (200 / unknown) == 37 % (200 / unknown);
     while made < calls {
         let turn = (made / 2) % clients;

@@ -57,7 +57,7 @@ pub enum Atom {
     #[default]
     Nil,
     Int(i64),
-    /// Any other value, as the id of its interned text.
+    /// A value that is neither nil nor an integer, stored as the id of its interned text.
     Word(u32),
 }
 
@@ -75,8 +75,8 @@ pub enum CallValue {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HistoryEvent {
     pub stamp: Stamp,
-    /// When the completed call began. `None` for an invocation, and for a completion that was recorded
-    /// without one.
+    /// For an event that completes a call: when that call began. `None` if this event is the start of a call,
+    /// or if the start was not recorded.
     pub invoked: Option<Stamp>,
     /// The lock, register or set that the event is about.
     pub key: ObjectId,
@@ -109,7 +109,7 @@ impl Action {
         }
     }
 
-    /// Whether the service, the resource or the provider observed this.
+    /// Whether the action was logged by the lock service, the resource or the provider, instead of a client.
     pub const fn is_observation(self) -> bool {
         matches!(
             self,

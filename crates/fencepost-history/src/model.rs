@@ -11,7 +11,7 @@ pub enum Model {
     Mutex,
     /// A lock that only its owner may release.
     OwnedMutex,
-    /// An owned lock with increasing tokens.
+    /// A lock that only its owner may release, and that issues increasing fencing tokens.
     Fenced,
     /// A lock that its owner may acquire again, up to this depth.
     Reentrant(NonZero<u32>),
@@ -56,7 +56,7 @@ impl Model {
         }
     }
 
-    /// Whether two owners may not hold it at once, apart from a shared mode.
+    /// Whether the model is a mutual-exclusion lock. Read-write locks count; semaphores do not.
     pub const fn is_exclusive(self) -> bool {
         matches!(self, Model::Mutex) || self.has_tenures()
     }

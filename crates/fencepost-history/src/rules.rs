@@ -23,10 +23,10 @@ pub struct HistoryRules {
     /// Whether the event order is reliable enough to tell if two owners thought they held the lock at once.
     /// This needs a single recorder or a known clock error.
     pub order_shows_beliefs: bool,
-    /// Number of steps that a search may take before the verdict is *unclear*.
+    /// The step limit of the search for a linearization. If it is reached, the verdict is *unclear*.
     pub max_search_steps: u64,
-    /// Whether to keep the history, and search it if one pass cannot decide. Memory then grows with
-    /// the length of the history.
+    /// Whether to search for a linearization when the fast one-pass check cannot decide. This keeps the whole
+    /// history in memory.
     pub search: bool,
 }
 

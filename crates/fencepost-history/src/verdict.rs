@@ -17,9 +17,9 @@ pub enum HistoryVerdict {
 /// Whether a violation remains certain if clocks are not exact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Certainty {
-    /// It happened for every clock error within the stated bound.
+    /// The violation happened for every clock error within the stated bound.
     Certain,
-    /// It happened for some clock errors within the bound, and not for others.
+    /// The violation happened only for some clock errors within the stated bound.
     Possible,
 }
 
@@ -81,7 +81,7 @@ pub enum Uncertainty {
     /// history can decide.
     NeedsSearch(CounterExample),
     Budget {
-        /// The search's step limit.
+        /// The step limit at which the search for a linearization gave up.
         steps: u64,
     },
     /// The last read of the set saw none of its elements, so there was nothing to check.
@@ -132,7 +132,8 @@ impl CounterExample {
         CounterExample { key: event.key, story: ViolationKind::NotHeld, events }
     }
 
-    /// A violation, or an unclear verdict with the given reason if `is_in_doubt`.
+    /// Turns this counterexample into a "violated" verdict. If `is_in_doubt`, the verdict is "unclear"
+    /// instead, and `doubt` builds the reason.
     pub(super) fn verdict(self, is_in_doubt: bool, doubt: fn(Self) -> Uncertainty) -> HistoryVerdict {
         if is_in_doubt { HistoryVerdict::Unclear(doubt(self)) } else { HistoryVerdict::Violated(self) }
     }

@@ -34,8 +34,8 @@ impl Notify {
         wakers.into_iter().for_each(Waker::wake);
     }
 
-    /// Waits for the next call of [`Notify::notify_all`]. Calls count from now on, not from the
-    /// first poll.
+    /// Waits for the next [`Notify::notify_all`]. A notification is not missed even if it comes before the
+    /// returned future is first polled.
     pub fn notified(&self) -> impl Future<Output = ()> + 'static {
         let shared = self.shared.clone();
         let seen = shared.borrow().rounds;

@@ -22,7 +22,8 @@ pub trait Env: Clone + 'static {
     /// A random time from `least` to `most`, uniformly distributed; `least` if `most` is smaller.
     fn random_span(&self, least: Span, most: Span) -> Span {
         if most <= least {
-            // Use up a number anyway, so that later draws do not depend on the range.
+            // Consume a random number even though none is needed, so that later random numbers do not depend
+            // on this range.
             self.random();
             return least;
         }
@@ -55,8 +56,9 @@ pub trait ObservedEnv: Env {
     /// A connection opened with [`ObservedEnv::session`]. It closes when it is dropped.
     type Session: 'static;
 
-    /// Reports the start of a call, and returns its id for [`ObservedEnv::run_tagged`]. `attempt` is the
-    /// operation number of the acquire that got the lock; `None` if the call is not made under a lock.
+    /// Reports that an owner starts a call to the lock, and returns the call's tag for
+    /// [`ObservedEnv::run_tagged`]. If the owner holds the lock, `attempt` is the operation number of the
+    /// acquire that got it.
     fn begin(&self, owner: OwnerId, call: Call, lock: LockId, attempt: Option<u32>) -> OpTag;
 
     /// Returns the tag that identifies a new operation at the resource. `attempt` is the operation number of
@@ -98,15 +100,14 @@ pub trait ObservedEnv: Env {
     /// Reports that a guard was dropped without a release.
     fn report_abandoned(&self, tenure: TenureId);
 
-    /// Whether owners may take a lock again; `false` during the fault-free period at the end of a run.
+    /// Whether owners may start new acquires; `false` during the fault-free period at the end of a run.
     fn may_begin(&self) -> bool;
 
     /// Draws the duration of the owner's next hold or pause, as the plan specifies.
     fn draw(&self, owner: OwnerId, what: DrawnTime) -> Span;
 
-    /// Returns a connection to the resource for the exclusive use of one transaction, which ends
-    /// with it. The first request opens the connection. A request with an unknown outcome closes
-    /// it.
+    /// Returns a dedicated connection to the resource for one transaction. The first request opens the
+    /// connection. A request with an unknown outcome closes it, which ends the transaction.
     fn session(&self) -> Self::Session;
 
     /// Sends a request to the resource or the provider, over this session or over any connection.

@@ -30,7 +30,8 @@ pub struct Guard<'a, E: ObservedEnv> {
     lease: Lease,
     token: Option<Token>,
     sequence: Cell<u32>,
-    /// The transaction of everything that is done under the guard, if the plan asks for one.
+    /// The transaction that contains the operations under this guard; `None` if the plan uses no
+    /// transactions.
     transaction: Option<Rc<Transaction<E>>>,
     /// Whether `release` has not been called yet.
     open: bool,
@@ -109,8 +110,9 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         }
     }
 
-    /// Asks the external provider, such as a payment service, to do a job. `job` is the register version that
-    /// the owner read. A rollback cannot undo this. Does nothing if there is no provider.
+    /// Asks the external provider, such as a payment service, to do a job. The job is identified by `job`,
+    /// the version that the owner read from the resource. A rollback cannot undo it. Does nothing if there is
+    /// no provider.
     pub async fn charge(&self, job: u64) -> Result<(), LockLost> {
         if self.owner.plan.provider.is_none() {
             return Ok(());
@@ -183,8 +185,8 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         };
         env.end(tag, Call::Extend, self.lock, self.mode, outcome);
         match extended {
-            // The owner has already stopped relying on the lock at its deadline, so a late success counts as
-            // a loss.
+            // Treat an extension that succeeds after the deadline as a lost lock, because the owner has
+            // already stopped relying on the lock.
             Extended::Until(_) if too_late => {
                 self.lease.lose();
                 Err(LockLost::DeadlinePassed)
@@ -212,7 +214,8 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         Ok(())
     }
 
-    /// Asks for a lock while this one is held. It is the same lock if a writer downgrades, or a reader upgrades.
+    /// Acquires a second lock while this guard is held. To downgrade or upgrade a read-write lock, pass the
+    /// same lock with the other mode.
     pub async fn acquire_also(&self, lock: LockId, mode: Mode) -> Result<Guard<'a, E>, AcquireError> {
         self.owner.acquire_beside(lock, mode, Some(self.proof.clone())).await
     }
@@ -262,8 +265,8 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
             while self.owner.env.mono() + every < until {
                 self.wait_until(self.owner.env.mono() + every).await?;
                 match self.extend().await {
-                    // Stop renewing at the deadline, as leader election does. Otherwise a later "lock lost"
-                    // reply would stop an owner that is meant to work past its deadline.
+                    // The plan tells this owner to work past its deadline. Stop renewing once the deadline
+                    // has passed, as leader election does, or a "lock lost" reply would end the work.
                     Err(LockLost::Unknown) if !self.owner.plan.obeys_deadline && self.has_expired() => break,
                     Err(LockLost::Unknown) | Ok(()) => {}
                     Err(lost) => return Err(lost),

@@ -61,7 +61,7 @@ pub struct Grant<P> {
     pub lease: Lease,
     /// The fencing token; `None` if the lock issues none.
     pub token: Option<Token>,
-    /// The permit of a semaphore; 0 for all other locks.
+    /// Which of a semaphore's permits was granted; 0 for all other locks.
     pub slot: Slot,
 }
 
@@ -81,7 +81,8 @@ impl<P> Grant<P> {
 pub enum Acquired<P> {
     Granted(Grant<P>),
     Refused(Refusal),
-    /// The store may have granted the lock. The algorithm already takes care of undoing that.
+    /// It is unknown whether the store granted the lock. The lock's implementation must undo a possible grant
+    /// by itself.
     Unknown,
 }
 

@@ -21,7 +21,8 @@ pub struct Owner<E: ObservedEnv> {
 pub enum AcquireError {
     /// The lock was definitely not granted.
     Refused(Refusal),
-    /// The store may have granted the lock. The lock's own code undoes that.
+    /// It is unknown whether the store granted the lock. The caller need not clean up, because the lock's
+    /// implementation undoes a possible grant.
     Unknown,
 }
 
@@ -47,7 +48,7 @@ impl<E: ObservedEnv> Owner<E> {
         &self.plan
     }
 
-    /// Whether the owner may take a lock again; `false` during the fault-free period at the end of a run.
+    /// Whether the owner may start a new acquire; `false` during the fault-free period at the end of a run.
     pub fn may_begin(&self) -> bool {
         self.env.may_begin()
     }
@@ -74,7 +75,8 @@ impl<E: ObservedEnv> Owner<E> {
         self.acquire_beside(lock, mode, None)
     }
 
-    /// Like [`Owner::acquire`], for an owner that may already hold a lock, which `held` identifies.
+    /// Like [`Owner::acquire`], but for nested acquires and upgrades. `held` identifies the lock that the
+    /// owner already holds, if any.
     pub(crate) async fn acquire_beside(
         &self,
         lock: LockId,

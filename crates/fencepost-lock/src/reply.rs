@@ -21,7 +21,8 @@ impl<T> Reply<T> {
         }
     }
 
-    /// The result of a release. `was_held` tells from the answer whether the caller still had the lock.
+    /// Converts the store's reply to a release request into a `Released`. `was_held` inspects the reply, and
+    /// returns whether the caller still held the lock.
     pub fn released_if(self, was_held: impl FnOnce(T) -> bool) -> Released {
         match self.map(was_held) {
             Reply::Done(true) => Released::Released,

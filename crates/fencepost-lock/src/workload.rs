@@ -12,11 +12,12 @@ pub type LocalBoxFuture<T> = Pin<Box<dyn Future<Output = T>>>;
 pub trait Workload<E: ObservedEnv>: Send + Sync {
     fn spec(&self) -> WorkloadSpec;
 
-    /// Runs one owner until it has done what the plan says, or may not begin another tenure.
+    /// Runs one owner's part of the workload. Returns when the owner has done its planned work, or when the
+    /// run's final fault-free period forbids further acquires.
     fn owner(&self, owner: Owner<E>) -> LocalBoxFuture<()>;
 
-    /// Whether the workload uses nothing outside its run: no statics, thread-locals, C libraries, or clocks and
-    /// random generators of `std`. Such runs are faster, and a search can save and restore them.
+    /// Whether the workload uses nothing outside its run: no statics, thread-locals, C libraries, or clocks
+    /// and random generators of `std`. Such runs are faster, and a search can save and restore them.
     fn is_self_contained(&self) -> bool {
         false
     }

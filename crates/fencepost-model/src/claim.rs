@@ -39,17 +39,17 @@ named! {
         NoForcedRelease = "no forced release",
         /// a majority of the servers is up and connected
         MajorityAlive = "majority alive",
-        /// no message of the kind is lost or applied twice
+        /// no message is lost or applied twice
         NoLossOrDuplicate = "no loss or duplicate",
         /// the resource refuses old tokens
         ResourceChecksTokens = "resource checks tokens",
         /// nobody is granted the lock before the last update is visible
         OwnerCommitsBeforeRelease = "owner commits before it releases",
-        /// nobody finds a job undone that the provider has done
+        /// the owner records every job that the provider has done
         OwnerRecords = "owner records what was done outside",
         /// the holder's connection to the database stays open until it releases the lock
         SessionSurvives = "session survives",
-        /// the wall clocks of all clients agree, and nobody changes them by more than that
+        /// the wall clocks of all clients agree within a limit, and nobody changes them by more than that
         ClientClocksAgree = "clocks of clients agree",
     }
 }

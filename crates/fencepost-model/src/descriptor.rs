@@ -10,7 +10,7 @@ pub struct Descriptor {
     pub name: &'static str,
     /// A one-sentence description of the lock.
     pub about: &'static str,
-    /// Real behaviour that the models leave out, for reports.
+    /// A text for reports that says which behaviour of the real system is not simulated.
     pub not_modelled: &'static str,
     /// Real libraries and products that implement this lock with these settings. May be empty.
     pub libraries: fn(&Settings) -> &'static [&'static str],
@@ -95,7 +95,8 @@ pub struct Features {
     pub loss_notice: bool,
     /// Whether the lock has a shared mode besides the exclusive one.
     pub shared: bool,
-    /// Whether the store tracks waiting writers, so that writer starvation can be checked.
+    /// Whether the store of a read-write lock tracks waiting writers, so that writer starvation can be
+    /// checked.
     pub waiting_writers: bool,
     /// The number of permits if the lock is a semaphore; `None` for all other locks.
     pub permits: Option<usize>,

@@ -39,7 +39,7 @@ pub enum DrawPurpose {
     Torn = 13,
 }
 
-/// The owner's operation, the process or the part of the plan that a draw belongs to.
+/// Who a random value is drawn for: an owner's operation, a process, or a part of the plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Origin {
@@ -73,12 +73,12 @@ pub enum Origin {
 pub struct Cause {
     pub purpose: DrawPurpose,
     pub origin: Origin,
-    /// Distinguishes draws with the same purpose and origin.
+    /// A counter that tells apart several random draws with the same purpose and origin.
     pub n: u32,
 }
 
 impl Origin {
-    /// Encodes the origin as two words, which differ for different origins.
+    /// Packs the origin into two 64-bit words for hashing. Different origins never give the same pair.
     #[inline]
     const fn words(self) -> (u64, u64) {
         match self {

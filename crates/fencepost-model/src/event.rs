@@ -9,8 +9,8 @@ use crate::{
 use serde::Serialize;
 use std::sync::Arc;
 
-/// An event of a run. Among events at the same instant, those that only the observer sees, such as a lease
-/// expiring, come first.
+/// An event of a run. If several happen at the same instant, those that no simulated process can see, such as
+/// the end of a promised lease, come first.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Event {
     /// The position in the total order of events, from 0.
@@ -102,7 +102,7 @@ pub enum Refusal {
     Unreachable,
 }
 
-/// The result of a call, as the owner's code was told.
+/// The result that a call to the lock returned to the owner's code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "outcome")]
 #[repr(u8)]
@@ -199,7 +199,8 @@ pub enum ClientEvent {
     DeadlineReached {
         tenure: TenureId,
     },
-    /// The owner no longer thinks that it holds the lock. Such a belief never starts again.
+    /// The owner no longer thinks that it holds the lock. This is final: acquiring the lock again starts a
+    /// new belief.
     BeliefEnded {
         tenure: TenureId,
         why: BeliefEnd,
@@ -207,7 +208,7 @@ pub enum ClientEvent {
     /// The owner did not send an operation, because its deadline had passed or it knew that the
     /// lock was lost.
     HeldBack {
-        /// The acquire that had obtained the lock.
+        /// Identifies the acquire that got the lock under which the operation would have been sent.
         tag: OpTag,
     },
     Finished {
@@ -261,8 +262,8 @@ pub enum RowChange {
 pub enum EndReason {
     /// Released by the tenure's own holder, or undone by the acquire that created it.
     Released,
-    /// Deleted by a command. The store does not know whose command it was; the system's `Projection` works
-    /// that out.
+    /// Deleted by a command. The store cannot tell whether the holder or another owner sent it; the lock's
+    /// `Projection` works that out.
     Deleted,
     /// Removed by an operation of another tenure.
     RemovedByOther,
@@ -310,7 +311,8 @@ pub enum StoreEvent {
     Answered {
         node: NodeId,
         tag: OpTag,
-        /// When the answered message was sent. An operation may send several messages.
+        /// When the client sent the request that is being answered. This tells apart several requests of one
+        /// operation.
         sent: Instant,
     },
     NodeUp {
@@ -327,7 +329,7 @@ pub enum StoreEvent {
     Demoted {
         node: NodeId,
     },
-    /// The server's part of a replicated log changed.
+    /// A server's copy of a replicated log changed.
     Log {
         node: NodeId,
         #[serde(flatten)]
@@ -370,7 +372,8 @@ pub enum TenureEvent {
 }
 
 impl TenureEvent {
-    /// The tenure and the node whose promise has changed; `None` for a change in the queue of waiters.
+    /// The tenure whose grant this event changes, and the node that granted it. `None` if the event only
+    /// changes the queue of waiters.
     #[inline]
     pub const fn promise(&self) -> Option<(TenureId, NodeId)> {
         match *self {

@@ -13,19 +13,21 @@ pub enum Finding {
     Spun,
     /// The run exceeded its limit on simulation steps or bytes in flight. The text gives the amount.
     Flooded(String),
-    /// This call had still not returned at the end of the run, after all faults were over.
+    /// A call to the lock had still not returned at the end of the run, after all faults were over. Holds the
+    /// call's name, such as `acquire`.
     NeverReturned(String),
     /// A server of the lock's system panicked, with this message.
     ServerPanicked(String),
     /// The code blocked its thread for ten seconds of wall time, while virtual time stood still.
     /// Only an observer outside the run can detect this.
     Hung,
-    /// The code ended the process that ran it. Says how: a stack overflow, an abort or an exit.
+    /// The lock's code terminated the process that ran it. The text says how: a stack overflow, an abort or
+    /// an exit.
     EndedProcess(String),
 }
 
 impl Finding {
-    /// Whether the run ended without a result, so that nothing else is known about it.
+    /// Whether this misbehaviour aborts the run (a hang or a process exit), so that no other verdict exists.
     pub const fn ends_the_run(&self) -> bool {
         matches!(self, Finding::Hung | Finding::EndedProcess(_))
     }

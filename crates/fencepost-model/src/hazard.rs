@@ -40,17 +40,18 @@ impl fmt::Display for Hazard {
     }
 }
 
-/// The amount of a hazard that does no harm if nothing else goes wrong at the same time.
+/// How much of a hazard a lock tolerates if nothing else goes wrong, such as the longest safe pause.
 ///
-/// A tolerance is larger than the limit in the lock's claims, which must allow for several kinds of fault at
-/// once. It is computed from the settings, and a search by simulation should find the same number.
+/// It is computed from the lock's settings, and simulation should measure the same number. It is larger than
+/// the limit in the lock's claims, which must allow for several kinds of fault at once.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Tolerance {
     pub hazard: Hazard,
     pub limit: ToleratedAmount,
     /// The calculation with its numbers, such as `ttl 30s − renewal every 10s`.
     pub arithmetic: String,
-    /// An extra margin that may also be harmless, but that the formula does not rely on.
+    /// How much more the lock may tolerate in practice than its formula guarantees, for example because
+    /// waiters only poll at intervals.
     pub uncounted: Span,
 }
 
@@ -62,14 +63,14 @@ impl Tolerance {
     }
 }
 
-/// The tolerated amount of a hazard. For the death of a holder, this is how soon somebody else gets
-/// the lock.
+/// How much of a hazard a lock tolerates. For the hazard "a holder dies", it is instead the time until
+/// another owner gets the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ToleratedAmount {
-    /// Any amount may do harm.
+    /// Even the smallest amount of the hazard may do harm.
     Nothing,
     UpTo(Quantity),
-    /// No amount does harm.
+    /// The hazard is harmless, however large it is.
     Everything,
 }

@@ -37,18 +37,18 @@ impl fmt::Display for Token {
     }
 }
 
-/// Identifies the owner's operation that caused something. It travels with every message and
-/// spawned task of a client, but simulated code cannot read it. So the observer knows which
-/// operation changed a store, even if the protocol could not tell.
+/// Identifies one operation of an owner, such as an acquire. The tag travels with the client's messages and
+/// spawned tasks, but simulated code cannot read it. It tells the checker which operation changed a store,
+/// even if the protocol does not carry that information.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct OpTag {
     pub owner: OwnerId,
     /// Counts the restarts of the owner's process.
     pub incarnation: u16,
-    /// The `op` of the acquire that obtained the lock for this operation. For an acquire, this is its own
-    /// `op`.
+    /// The operation number (`op`) of the acquire that obtained the lock which this operation uses. An
+    /// acquire has its own number here.
     pub attempt: u32,
-    /// The operation's number within the incarnation, from 1.
+    /// The operation's sequence number. It starts again at 1 whenever the owner's process restarts.
     pub op: u32,
 }
 

@@ -19,19 +19,19 @@ pub enum LogChange {
         term: u64,
         digest: u64,
     },
-    /// A restarted member found a log on its disk. Its entries follow as `Appended`. Entries that
-    /// are not reported again are lost, and entries that had been overwritten may be back.
+    /// A member restarted and loaded its log from disk. An `Appended` event follows for each entry. Entries
+    /// without such an event are lost, and entries that had been overwritten may reappear.
     Found {
-        /// The index before the first entry; 0 if the log starts at its beginning.
+        /// The index just before the first entry of the log on disk; 0 if that log starts at index 1.
         index: u64,
-        /// The term of the entry at `index`.
+        /// The term of the entry just before the first one in the log on disk.
         term: u64,
     },
     /// A snapshot replaced the member's whole log.
     Installed {
         /// The last index that the snapshot covers.
         index: u64,
-        /// The term of the entry at `index`.
+        /// The term of the last entry that the snapshot covers.
         term: u64,
     },
     /// The member applied an entry that it knows to be committed.

@@ -56,14 +56,14 @@ impl Gate {
         matches!(self, Gate::Token | Gate::TokenSeq | Gate::TokenTwoStep)
     }
 
-    /// Whether a duplicate of an applied write is never applied again, whatever happened in
-    /// between.
+    /// Whether this gate always prevents a duplicated write from being applied twice, however late it
+    /// arrives.
     pub const fn refuses_copies(self) -> bool {
         matches!(self, Gate::TokenSeq | Gate::TokenStrict | Gate::OncePerKey | Gate::IfVersion)
     }
 
-    /// Whether an external provider can use this gate. `IfVersion` needs the versions that only the
-    /// resource knows.
+    /// Whether an external provider, such as a payment service, can make this check. It cannot compare data
+    /// versions (`IfVersion`), because only the resource knows them.
     pub const fn fits_provider(self) -> bool {
         !matches!(self, Gate::IfVersion)
     }

@@ -29,7 +29,7 @@ macro_rules! named {
         pub enum $Name { $($(#[doc = $line])+ $Variant,)+ }
 
         impl $Name {
-            /// Every variant with its name and its meaning, in the order of tables.
+            /// Every variant with its name and its meaning, in declaration order.
             pub const ALL: &'static [($Name, &'static str, &'static str)] =
                 &[$(($Name::$Variant, $word, $crate::comment!($($line)+)),)+];
 

@@ -32,7 +32,7 @@ pub struct Plan {
     /// The value of [`GENERATOR`](crate::GENERATOR) when the plan was made.
     pub generator: u32,
     pub case: CaseId,
-    /// The key of all random draws during the run.
+    /// The random seed from which all random values of the run are derived.
     pub key: DrawKey,
     pub variant: VariantPlan,
     /// Servers come first, then clients, the resource and the provider.
@@ -43,13 +43,13 @@ pub struct Plan {
     pub workload: WorkloadPlan,
     /// The faults to inject, in the order of the scenario file.
     pub faults: Vec<PlannedFault>,
-    /// The time for which owners start new work and faults may fire. A fault-free period, the calm tail,
-    /// follows.
+    /// The length of the run's main phase, in which owners start new work and faults may fire. A fault-free
+    /// period follows it.
     pub length: Span,
-    /// The time limit of `progress` for a lock that states none of its own.
+    /// The time limit for the `progress` property. Used only if the lock's data sheet states no limit.
     pub progress_bound: Span,
     pub budget: Budget,
-    /// Random values that are pinned instead of drawn, each with the draw that it replaces.
+    /// Fixed values that replace individual random draws. Each pair holds the id of a draw and its value.
     pub overrides: Vec<(Cause, u64)>,
 }
 
@@ -73,9 +73,9 @@ pub struct MachinePlan {
     pub name: String,
     /// The machine's role, such as `store`, `client` or `resource`.
     pub role: String,
-    /// The offset of its wall clock from true time, in nanoseconds.
+    /// The offset of the machine's wall clock from true time, in nanoseconds.
     pub wall_offset: i64,
-    /// The rate error of its oscillator in parts per million; positive if it runs fast.
+    /// The drift of the machine's clocks in parts per million; positive if they run fast.
     pub ppm: i32,
 }
 
@@ -147,7 +147,7 @@ pub struct WorkloadPlan {
     pub extend_every: Option<Span>,
 }
 
-/// The defaults of `[workload]` in scenario files. The name is left to the catalogue.
+/// The defaults of `[workload]` in scenario files. The workload's name is left empty.
 impl Default for WorkloadPlan {
     fn default() -> WorkloadPlan {
         let millis = Span::from_millis;

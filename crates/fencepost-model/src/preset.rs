@@ -10,8 +10,8 @@ pub struct Preset {
     pub name: &'static str,
     /// A one-sentence description.
     pub about: &'static str,
-    /// The version that the preset follows, and where its source code or documentation can be
-    /// found.
+    /// The library version that the preset is modelled on, and where to find its source code or
+    /// documentation.
     pub follows: &'static str,
     /// The options, spelled as in the library.
     pub options: &'static [PresetOption],
@@ -41,7 +41,7 @@ pub type MakeValue = fn() -> SettingValue;
 /// The defaults of one older version.
 #[derive(Clone, Copy, Debug)]
 pub struct OlderDefaults {
-    /// The version, as listed in the option [`VERSION`].
+    /// The library version that has these defaults, spelled as in the preset's [`VERSION`] option.
     pub version: &'static str,
     /// The options whose defaults differ.
     pub defaults: &'static [(&'static str, MakeValue)],
@@ -51,7 +51,7 @@ pub struct OlderDefaults {
 pub struct PresetOption {
     /// The option's name, values, default and meaning, as the library documents them.
     pub spec: SettingSpec,
-    /// The corresponding setting with its calculation, such as `renew = lockWatchdogTimeout / 3`.
+    /// How this library option maps to a setting of our lock, such as `renew = lockWatchdogTimeout / 3`.
     pub mapped_to: &'static str,
 }
 
@@ -60,7 +60,7 @@ pub struct PresetOption {
 pub struct MappedSettings {
     /// The lock's name in the catalogue.
     pub lock: &'static str,
-    /// Settings that differ from the lock's defaults or should not depend on them.
+    /// The lock settings that the preset sets explicitly. All others keep the lock's defaults.
     pub settings: Vec<(&'static str, SettingValue)>,
 }
 

@@ -45,15 +45,15 @@ pub const REENTRANT: &str = "reentrant";
 /// Violated if a waiter is overtaken, against the order that the lock promises.
 pub const FAIR: &str = "fair";
 
-/// Properties about single operations. They are judged separately at the resource and at the
-/// provider.
+/// The properties about the reads and writes that owners make under a lock. They are judged separately at the
+/// resource and at an external provider, such as a payment service.
 pub const OPERATION_PROPERTIES: &[&str] = &[EXCLUSIVE_EFFECT, NO_LOST_UPDATE];
 
 pub fn is_operation_property(property: &str) -> bool {
     OPERATION_PROPERTIES.contains(&property)
 }
 
-/// Every built-in property with a description in plain words, in the order of the tables.
+/// Every built-in property with a description in plain words, in the order in which reports list them.
 pub const PROPERTIES: &[(&str, &str)] = &[
     (EXCLUSIVE_GRANT, "granted twice"),
     (EXCLUSIVE_BELIEF, "two thought they had it"),

@@ -23,9 +23,9 @@ pub struct Roster {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MachineEntry {
     pub name: Arc<str>,
-    /// The initial rate error of its oscillator in parts per million; positive if it runs fast.
+    /// The initial drift of the machine's clocks in parts per million; positive if they run fast.
     pub ppm: i32,
-    /// The offset of its wall clock from true time when the run begins, in nanoseconds.
+    /// The offset of the machine's wall clock from true time when the run begins, in nanoseconds.
     pub wall_offset: i64,
 }
 

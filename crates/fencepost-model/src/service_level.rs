@@ -6,7 +6,7 @@ use crate::{Bounds, Span};
 /// `keeps-renewing` and `bounded-hold` are checked against it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ServiceLevel {
-    /// The time for which an owner can rely on the lock, from sending an acquire or a renewal.
+    /// How long an owner can rely on the lock, counted from when it sent the acquire or the renewal.
     pub lease: Span,
     /// The longest pause between two renewals in the background; `None` if there are none.
     pub renewal: Option<Span>,
@@ -17,8 +17,8 @@ pub struct ServiceLevel {
     pub after_outage: AfterOutage,
     /// Whether the client removes a lock entry left in the store by an acquire that got no reply.
     pub cleans_up: bool,
-    /// Time limits for granting and freeing the lock that apply only until a failover. Used if the lock has
-    /// no general limits.
+    /// Time limits for granting and freeing the lock that are valid only until the first failover. Used if
+    /// the lock states no limits that are always valid.
     pub bounds_before_failover: Option<Bounds>,
 }
 

@@ -15,7 +15,7 @@ pub enum SettingValue {
     Flag(bool),
     Number(u64),
     Span(Span),
-    /// One of the words that its [`SettingKind::Word`] lists.
+    /// One choice from a fixed list of words. The setting's [`SettingKind::Word`] holds that list.
     Word(String),
 }
 
@@ -71,7 +71,7 @@ impl Settings {
         Settings::from(defaults.collect::<BTreeMap<_, _>>())
     }
 
-    /// These settings, with the defaults of `specs` for those that are missing.
+    /// Returns these settings, with every missing one filled in from its default in `specs`.
     pub fn with_defaults_of(&self, specs: &[SettingSpec]) -> Cow<'_, Settings> {
         let is_missing = |spec: &&SettingSpec| self.get(spec.name).is_none();
         if !specs.iter().any(|spec| is_missing(&spec)) {
@@ -111,7 +111,7 @@ impl Settings {
         cached.downcast_ref().cloned().unwrap_or_else(|| read(self))
     }
 
-    /// Returns a flag. Panics if the descriptor has no flag of this name, which is a bug and not a
+    /// Returns a boolean setting. Panics if the lock declares no such setting, which is a bug and not a
     /// user's mistake.
     pub fn flag(&self, name: &str) -> bool {
         match self.get(name) {
@@ -120,7 +120,7 @@ impl Settings {
         }
     }
 
-    /// Returns a number. Panics if the descriptor has no number of this name.
+    /// Returns a numeric setting. Panics if it is missing or has another type.
     pub fn number(&self, name: &str) -> u64 {
         match self.get(name) {
             Some(SettingValue::Number(value)) => *value,
@@ -128,7 +128,7 @@ impl Settings {
         }
     }
 
-    /// Returns a length of time. Panics if the descriptor has no span of this name.
+    /// Returns a duration setting. Panics if it is missing or has another type.
     pub fn span(&self, name: &str) -> Span {
         match self.get(name) {
             Some(SettingValue::Span(value)) => *value,
@@ -141,7 +141,7 @@ impl Settings {
         Settings(Arc::new(SettingTable::clone(&self.0)))
     }
 
-    /// Returns a word. Panics if the descriptor has no word of this name.
+    /// Returns a setting that is one of a fixed list of words. Panics if it is missing or has another type.
     pub fn word(&self, name: &str) -> &str {
         match self.get(name) {
             Some(SettingValue::Word(value)) => value,

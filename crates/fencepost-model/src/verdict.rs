@@ -10,8 +10,8 @@ use serde::Serialize;
 #[serde(rename_all = "kebab-case")]
 pub enum Verdict {
     Holds,
-    /// The property was violated. Contains the first violation for each kind of [`Standing`] (whether the
-    /// lock is to blame), worst first.
+    /// The property was violated. Violations are grouped by whether the lock is to blame ([`Standing`]).
+    /// Holds the first violation of each group, worst group first.
     Violated(Vec<Violation>),
     /// The run shows neither that the property holds nor that it is violated.
     Unclear(UnclearReason),
@@ -41,13 +41,15 @@ pub struct Violation {
 }
 
 impl Violation {
-    /// Whether the run ended without a result, so that nothing else is known about it.
+    /// Whether the lock's code aborted the run (by a hang or a process exit), so that no other verdict
+    /// exists.
     pub const fn ends_the_run(&self) -> bool {
         matches!(&self.evidence, Evidence::Misbehaviour { finding, .. } if finding.ends_the_run())
     }
 }
 
-/// Evidence of a violation. Each variant belongs to one kind of violation.
+/// The facts that prove a violation, such as the owners and times involved. Reports build sentences from
+/// them.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "kind")]
 pub enum Evidence {
@@ -85,8 +87,8 @@ pub enum Evidence {
         tenure: TenureId,
         owner: OwnerId,
         token: Token,
-        /// The tenure with the largest earlier token. Equal to `tenure` if one tenure was given two different
-        /// tokens.
+        /// The earlier tenure whose token the new one failed to exceed. Equal to `tenure` if the violation is
+        /// that one tenure got two different tokens.
         before: TenureId,
         before_token: Token,
     },
@@ -139,7 +141,7 @@ pub enum Evidence {
         tag: OpTag,
         call: Call,
         outcome: Outcome,
-        /// When the call began. It returned at the time of the violation.
+        /// When the call that got the false reply began. It returned at the time of the violation.
         since: Instant,
     },
     /// Owners waited for each other in a cycle.
@@ -147,9 +149,9 @@ pub enum Evidence {
     Cycle {
         /// The deadlocked owners. Each waits for the next, and the last for the first.
         owners: Vec<OwnerId>,
-        /// When the cycle was closed.
+        /// When the deadlock began.
         since: Instant,
-        /// The longest time that the cycle may last.
+        /// How long a deadlock may last before it counts as a violation.
         bound: Span,
     },
     /// The lock stayed taken for too long after a live owner had given it up.
@@ -178,19 +180,19 @@ pub enum Evidence {
         /// The owner's own count of holds that it has not given back.
         holds: u32,
     },
-    /// Two servers contradict each other. The report reads "`first` and `second` `how` `at`".
+    /// Two servers contradict each other, for example by both leading in the same term.
     Disagreement {
         first: NodeId,
         second: NodeId,
         /// The middle of the sentence that reports the contradiction, such as "both lead in term".
         how: &'static str,
-        /// A term, or an index in a replicated log.
+        /// The term or log index that the two servers disagree about.
         at: u64,
     },
     /// A lock was free and asked for, but nobody was granted it.
     NoHandOver {
         lock: LockId,
-        /// When the lock was both free and asked for.
+        /// Since when the lock has been free while an owner was asking for it.
         since: Instant,
         /// The longest time that a grant may take.
         bound: Span,
@@ -210,7 +212,7 @@ pub enum Evidence {
         tenure: TenureId,
         owner: OwnerId,
         flaw: LeaseFlaw,
-        /// When the owner got the lease, or when it hung.
+        /// When the owner got the lease. If the lease outlived hung work, when that work stopped.
         since: Instant,
     },
     /// The lock stayed taken for too long after its holder had died.
@@ -240,7 +242,8 @@ pub enum LeaseFlaw {
 }
 
 impl Evidence {
-    /// Where the violation happened; the resource if it is not about a single operation.
+    /// Whether the violation happened at the resource or at the external provider. Violations that have no
+    /// such place count as at the resource.
     pub const fn site(&self) -> Site {
         match self {
             Evidence::Inversion { site, .. } | Evidence::LostUpdate { site, .. } => *site,
@@ -266,7 +269,7 @@ pub enum EndOfRun {
 /// The verdicts on a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Judgement {
-    /// Built-in properties come first, in the order of
+    /// The verdict on each property. Built-in properties come first, in the order of
     /// [`property_name::PROPERTIES`](crate::property_name::PROPERTIES).
     pub properties: Vec<PropertyReport>,
     /// The notable conditions that occurred, such as `contention` or `fired:pause`. Scenarios can require

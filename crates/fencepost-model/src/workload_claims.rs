@@ -8,8 +8,8 @@ use crate::{
 };
 
 impl Descriptor {
-    /// The lock's claims for the protected resource and the external provider together. A claim about
-    /// operations must hold at both, so it needs the assumptions of both.
+    /// The lock's claims for this workload. If owners also call an external provider, a claim about their
+    /// writes must hold both there and at the resource. It then needs the assumptions of both places.
     pub fn claims_for(&self, context: &ClaimContext<'_>) -> Vec<Claim> {
         let mut claims = self.claims_at(Site::Resource, context);
         if context.workload.provider.is_some() {
@@ -25,16 +25,18 @@ impl Descriptor {
         claims
     }
 
-    /// The lock's claims, with claims about operations limited to those at `site`.
+    /// The lock's claims at one site: the protected resource, or an external provider such as a payment
+    /// service.
     ///
-    /// If owners work in transactions, a lock only orders their updates if they commit before they
-    /// release. This assumption is not needed if the gate refuses the second update, or lets nobody
-    /// read before the first one is committed.
+    /// If owners work in transactions, a lock only orders their updates if they commit before they release.
+    /// This assumption is not needed if the gate refuses the second update, or lets nobody read before the
+    /// first one is committed.
     ///
-    /// A lock cannot stop an owner from repeating a job that the provider did for the previous owner, if that
-    /// job was never recorded. So owners are assumed to record their jobs, unless the provider uses
-    /// idempotency keys. Such keys also prevent stale jobs, as long as the resource loses no update. The key
-    /// is the version that the owner read, and a newer version exists only after that job is done.
+    /// If an owner has the provider do a job but never records it, the next owner repeats the job. No lock
+    /// prevents that. So owners are assumed to record their jobs, unless the provider uses idempotency keys.
+    ///
+    /// Idempotency keys also prevent jobs from outdated owners, as long as the resource loses no update. The
+    /// key is the data version that the owner read, and a newer version exists only after that job is done.
     pub fn claims_at(&self, site: Site, context: &ClaimContext<'_>) -> Vec<Claim> {
         match (site, context.workload.provider) {
             (Site::Resource, _) => self.claims_at_resource(context),
@@ -89,8 +91,8 @@ impl Descriptor {
         let mut claims = self.claims_behind_gate(&ClaimContext { gate, ..*context });
         claims.retain(|claim| property_name::is_operation_property(claim.property));
         if gate != Gate::OncePerKey {
-            // Also assume that owners record the provider's jobs. List this last, because any other broken
-            // assumption explains a violation better.
+            // Assume that owners record each job that the provider did; otherwise the next owner repeats it.
+            // List this assumption last, because any other broken one explains a violation better.
             let records = never(Assumption::OwnerRecords);
             alternatives_of(property_name::NO_LOST_UPDATE, &mut claims)
                 .for_each(|bounds| bounds.push(records));
@@ -121,8 +123,8 @@ impl Descriptor {
     pub fn tolerances_for(&self, context: &ToleranceContext<'_>) -> Vec<Tolerance> {
         let mut tolerances = (self.tolerances)(context);
         let ClaimContext { gate, workload, .. } = context.context;
-        // A tolerance of zero stays zero: rejecting stale writes does not help if nobody can get the lock any
-        // more.
+        // Select the tolerances that the resource's check (the gate) can change. A tolerance of zero is not
+        // among them: rejecting stale writes does not help if nobody can get the lock any more.
         let depends_on_gate = |tolerance: &Tolerance| match (tolerance.hazard, tolerance.limit) {
             (_, ToleratedAmount::Nothing) => false,
             // Treat a failover that loses no data like any other delay.
@@ -150,8 +152,8 @@ impl Descriptor {
         tolerances
     }
 
-    /// Whether the lock claims to keep the data safe without any timing assumptions. A resource that checks
-    /// idempotency keys or versions does not depend on the order in which writes arrive.
+    /// Whether the lock claims to keep the data safe without any timing assumptions. The order of writes
+    /// (`exclusive-effect`) is ignored if the resource checks idempotency keys or versions.
     fn is_safe_at_any_timing(&self, context: &ClaimContext<'_>) -> bool {
         let claims = self.claims_for(context);
         let assumes_timing =
@@ -185,8 +187,8 @@ const fn never(assumption: Assumption) -> Bound {
     Bound { assumption, limit: Quantity::Times(0) }
 }
 
-/// Merges two claims that must both hold, by pairing each set of assumptions in `one` with each set in
-/// `other`.
+/// Returns the alternative sets of assumptions under which two claims both hold. Each is the union of a set
+/// from `one` and a set from `other`.
 fn combine_alternatives(one: &[Alternative], other: &[Alternative]) -> Vec<Alternative> {
     let mut all: Vec<Alternative> = Vec::new();
     for first in one {

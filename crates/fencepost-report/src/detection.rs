@@ -19,13 +19,13 @@ pub struct DetectionResults {
 #[serde(rename_all = "kebab-case")]
 pub struct DetectionHead {
     pub version: String,
-    /// The time limit of one search, in milliseconds.
+    /// The time limit for one attempt to find a planted defect, in milliseconds.
     pub most_millis: u64,
-    /// The maximum number of runs in one search.
+    /// The maximum number of runs in one attempt to find a planted defect.
     pub most_runs: u64,
-    /// Runs of each variant without the defect, to look for false alarms.
+    /// The number of control runs with the planted defect switched off, which check for false alarms.
     pub twin_runs: u64,
-    /// The number of independent searches per strategy and defect.
+    /// How many independent attempts each search strategy gets to find each defect.
     pub starts: u64,
     pub jobs: u64,
 }
@@ -50,7 +50,7 @@ pub struct DefectResult {
 pub struct StrategyResult {
     pub strategy: String,
     pub starts: u64,
-    /// The number of searches that found the defect.
+    /// How many of the strategy's independent attempts found the defect.
     pub caught: u64,
     /// The property whose violation revealed the defect.
     pub property: Option<String>,
@@ -59,11 +59,12 @@ pub struct StrategyResult {
     pub median_runs: Option<u64>,
     /// The median time until the defect was found. `None` if fewer than half of the searches found it.
     pub median_millis: Option<u64>,
-    /// The largest number of runs in any one search.
+    /// The largest number of runs that any one attempt to find the defect used.
     pub most_runs: u64,
     /// The error message, if a search failed.
     pub failed: Option<String>,
-    /// Unexpected violations in variants without the defect, as variant, property and run.
+    /// Unexpected violations with the defect switched off. Each entry names the variant, the property and the
+    /// run.
     pub false_alarms: Vec<(String, String, u64)>,
 }
 
@@ -91,7 +92,7 @@ impl DetectionResults {
 }
 
 impl DetectionHead {
-    /// Formats the limits as one line of JSON, with a line break.
+    /// Formats this header, which holds the search limits, as one line of JSON with a line break.
     pub fn line(&self) -> String {
         line(&Line::Detection(self.clone()))
     }
@@ -126,7 +127,7 @@ fn line(line: &Line) -> String {
 }
 
 impl StrategyResult {
-    /// Summarises independent searches, each given with its duration.
+    /// Summarises one strategy's independent attempts to find a defect. Each attempt comes with its duration.
     pub fn of(
         method: DetectionMethod,
         searches: &[(DetectionResult, Duration)],
@@ -136,7 +137,7 @@ impl StrategyResult {
         let caught =
             searches.iter().filter_map(|(result, time)| Some((result.caught?.1, time.as_millis() as u64)));
         let (runs, millis): (Vec<u64>, Vec<u64>) = caught.unzip();
-        // Searches that missed the defect count as the slowest.
+        // For the median, attempts that missed the defect count as slower than all that found it.
         let median = |mut values: Vec<u64>| {
             values.sort_unstable();
             values.get(searches.len() / 2).copied()

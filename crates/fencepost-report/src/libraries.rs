@@ -26,8 +26,8 @@ pub struct LibraryWorker {
     /// The path of the source file, relative to its project folder.
     pub source: String,
     pub store: SurveyedStore,
-    /// The lease or session time-out; `None` if there is none, or if it can be observed from the key in
-    /// Redis.
+    /// The library's lease or session time-out. `None` if it has none, or if fencepost can read it from the
+    /// expiry of the Redis key.
     pub lease: Option<Span>,
     /// The command that runs the program with fencing tokens; `None` if the library has no tokens.
     pub fenced: Option<Vec<String>>,
@@ -88,7 +88,7 @@ pub struct SurveyAnswer {
     pub text: String,
     /// The runs that support the answer, worst first. Empty if the question does not apply.
     pub runs: Vec<SurveyRun>,
-    /// Whether the worst run had the same steps when it was repeated; `None` if it was not repeated.
+    /// Whether running the worst run a second time gave the same steps; `None` if that was not tried.
     pub repeats: Option<bool>,
 }
 
@@ -180,7 +180,7 @@ pub enum LibraryDefect {
 }
 
 impl LibraryDefect {
-    /// The observed behaviour, and the one that a user would expect.
+    /// Two sentences for a bug report on this defect: the observed behaviour and the expected behaviour.
     const fn observed_and_expected(self) -> (&'static str, &'static str) {
         match self {
             Self::ForeignRelease => (

@@ -9,7 +9,8 @@ use fencepost_explore::margin::{
 use serde_json::{Value, json};
 use std::fmt::Write;
 
-/// Describes the largest safe value and the smallest that breaks each property, and the claims.
+/// Formats the result of `fencepost margin`. For each property it shows the largest safe value, the smallest
+/// failing value, and the limit that the lock claims.
 pub fn to_text(name: &str, margin: &Margin) -> String {
     let (axis, options) = (margin.axis, &margin.options);
     let mut text = wrapped("", "  ", &format!("{name} · {axis}: {}", axis.meaning()), TEXT);

@@ -43,7 +43,8 @@ fn rounded(size: &str) -> String {
     size.parse().map_or_else(|_| size.to_owned(), in_words)
 }
 
-/// Counts for each assumption the runs that broke a property by exceeding it.
+/// Formats a table of the assumptions that a lock depends on. For each property and assumption, it counts the
+/// violating runs that exceeded this assumption, alone or together with others.
 pub fn matrix(name: &str, matrix: &Matrix) -> String {
     let runs = counted(matrix.findings.runs, "run");
     let mut text = format!("{name} · {runs}{}\n", if matrix.stopped { ", stopped early" } else { "" });

@@ -15,7 +15,8 @@ pub(crate) fn paint(style: Style, text: impl Display) -> String {
     format!("{style}{text}{style:#}")
 }
 
-/// Lists commands to type next, one below the other. `gap` separates them from the heading.
+/// Formats suggested commands, one per line, after the label "Next". `gap` is the number of spaces after the
+/// label.
 pub(crate) fn next_commands(gap: usize, commands: impl Iterator<Item = String>) -> String {
     let heads = [paint(HEAD, "Next")].into_iter().chain(std::iter::repeat("    ".to_owned()));
     heads

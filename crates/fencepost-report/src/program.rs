@@ -12,7 +12,7 @@ pub use text::{finding_text, hint, margin_note, setup_text, summary};
 
 use serde::{Deserialize, Serialize};
 
-/// The results of `fencepost try`, as text. They do not depend on how long the search took.
+/// The results of `fencepost try` as ready-made texts. None of them depends on how much real time it took.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct TryReport {
     pub command: String,
@@ -41,7 +41,8 @@ pub struct TryReport {
 pub struct TryFinding {
     /// Whether data was damaged. Other findings are informational.
     pub is_harm: bool,
-    /// Whether the finding suggests a bug in the lock, and is therefore shown even if there is also damage.
+    /// Whether the finding suggests a bug in the lock. Other harmless findings are hidden if data was
+    /// damaged, but such a finding is still shown.
     pub is_notable: bool,
     /// Describes the finding in a sentence without a full stop.
     pub what: String,

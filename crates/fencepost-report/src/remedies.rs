@@ -36,7 +36,8 @@ fn gate_description(gate: Gate) -> &'static str {
     }
 }
 
-/// Formats the answer, the conclusions and the table for the terminal.
+/// Formats the output of `fencepost remedies`: whether the lock is safe, the conclusions, and the table of
+/// changes that were tried.
 pub fn describe(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) -> String {
     if remedies.rows.is_empty() {
         return format!("{}\nStopped before anything was tried.\n", lock_description(advice));
@@ -68,7 +69,8 @@ pub fn describe(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) ->
     text
 }
 
-/// Returns the indexes of hazards that break a property, or that the lock is not known to tolerate.
+/// The indexes of the hazards that need a table column: those that break a property, or may do so, under at
+/// least one of the changes tried.
 fn columns(remedies: &Remedies) -> Vec<usize> {
     let is_clean = |cell: &HazardOutcome| cell.broken.is_empty() && cell.doubt.is_none();
     let breaks = |index: &usize| remedies.rows.iter().any(|row| !is_clean(&row.cells[*index]));
@@ -118,7 +120,7 @@ fn line(cells: &[String; COLUMNS.len()]) -> String {
     text
 }
 
-/// Lists the hazards that do harm in spite of the change, and those that may.
+/// Lists the hazards that still do harm after this remedy is applied. Uncertain ones get a question mark.
 fn harm(remedies: &Remedies, row: &RemedyResult) -> String {
     let cells = row.cells.iter().zip(&remedies.hazards);
     let harms = cells.filter_map(|(cell, (hazard, _))| {
@@ -202,7 +204,7 @@ fn sentences(remedies: &Remedies) -> Vec<String> {
     sentences
 }
 
-/// Lists the hazards that no change was tested against. Empty if there are none.
+/// Lists the hazards that were not simulated when the remedies were tried. Empty if all were.
 fn untried(remedies: &Remedies) -> String {
     let all = Hazard::ALL.iter().map(|(hazard, ..)| *hazard);
     let untried = all.filter(|hazard| remedies.hazards.iter().all(|(tried, _)| tried != hazard));
@@ -223,8 +225,8 @@ fn remaining_harm(remedies: &Remedies, row: &RemedyResult) -> String {
     format!("uncertain: {}", hazards.join(", "))
 }
 
-/// Names the checks at the resource that prevent all harm, so that the report can point to their
-/// explanations.
+/// The names of the gates (checks at the resource) that prevent all harm. The report suggests
+/// `fencepost explain` for them.
 fn checks_that_help(remedies: &Remedies) -> Vec<&'static str> {
     distinct(remedies.rows.iter().filter(|row| row.is_enough()).filter_map(|row| match row.change {
         RemedyChange::Gate(gate) | RemedyChange::NoLock(gate) => Some(gate.word()),

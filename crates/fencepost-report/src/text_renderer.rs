@@ -5,7 +5,7 @@ use fencepost_explore::Replayed;
 use fencepost_explore::store::TextRenderer;
 use fencepost_model::{Roster, Standing, UnclearReason, Violation};
 
-/// Writes the sentences and draws the diagrams for the store of runs.
+/// Renders the descriptions and diagrams of violations that are saved with a sweep's results.
 pub struct StoredTextRenderer;
 
 impl TextRenderer for StoredTextRenderer {

@@ -47,9 +47,8 @@ impl RedisDatabase {
         T::of(&entry.value).map(Some).ok_or(Failure::WRONG_TYPE)
     }
 
-    /// Changes the value of a key, which has to be of this type. A new key starts with an empty
-    /// value. The closure also returns whether it changed anything. A collection that is empty
-    /// afterwards is removed.
+    /// Applies `change` to a key's value, which must be of type `T`. A missing key starts with an empty
+    /// value. `change` returns a result and whether it modified the value. An emptied collection is removed.
     pub fn edit<T: ValueType, R>(
         &mut self,
         key: &[u8],
@@ -115,8 +114,7 @@ impl RedisDatabase {
         }
     }
 
-    /// Removes all keys. Tracking clients are not told of each key: they get one message for all of
-    /// them.
+    /// Removes all keys. Clients that use `CLIENT TRACKING` get one invalidation message, not one per key.
     pub fn clear(&mut self) {
         self.changed.extend(std::mem::take(&mut self.entries).into_keys());
         self.reported = self.changed.len();

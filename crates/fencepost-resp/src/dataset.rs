@@ -54,7 +54,7 @@ impl Dataset {
         self.tracking.stop(connection);
     }
 
-    /// Runs a command that does not need the connection. A blocking command does not wait.
+    /// Runs a command that needs no connection state. A blocking command returns at once instead of waiting.
     pub fn run(&mut self, caller: &mut Caller, command: &CommandSpec, arguments: &[Bytes]) -> CommandResult {
         let outcome = match command.run {
             Handler::Keys(run) => run(self.database(caller.database), arguments),

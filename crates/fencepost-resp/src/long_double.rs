@@ -24,7 +24,7 @@ pub fn sum(first: &[u8], second: &[u8]) -> Result<Bytes, Error> {
 }
 
 fn parse(text: &[u8]) -> Option<X87DoubleExtended> {
-    // Validate with the 64-bit parser, because the syntax is the same.
+    // Validate the text with the `f64` parser, because 80-bit floats have the same syntax.
     let short = super::number::parse_double(text)?;
     if short.is_infinite() {
         let infinity = X87DoubleExtended::INFINITY;
@@ -42,13 +42,14 @@ fn format(number: X87DoubleExtended) -> String {
     let (sign, exponent, mantissa) = (bits >> 79 & 1, (bits >> 64 & 0x7fff) as i32 - 16383 - 63, bits as u64);
     let sign = if sign == 1 && mantissa != 0 { "-" } else { "" };
     if exponent >= 0 {
-        // The number is an integer. At 2^127 and above, its last digits are inexact.
+        // A non-negative exponent means an integer. From 2^127 up, its last digits are printed inexactly.
         let whole = u128::from(mantissa).checked_shl(exponent as u32).filter(|_| exponent < 64);
         let rounded = || format!("{:.0}", mantissa as f64 * 2_f64.powi(exponent));
         return format!("{sign}{}", whole.map_or_else(rounded, |whole| whole.to_string()));
     }
     let shift = exponent.unsigned_abs();
-    // The mantissa has 64 bits and the scale 57, so nothing is lost before it is rounded, half to even.
+    // The 64-bit mantissa times the 57-bit scale fits in a `u128`, so the product is exact. It is then
+    // rounded half to even.
     let scaled = u128::from(mantissa) * SCALE;
     let (whole, rest) = match shift {
         1..=127 => (scaled >> shift, scaled & ((1 << shift) - 1)),

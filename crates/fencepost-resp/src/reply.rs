@@ -26,7 +26,7 @@ pub enum Protocol {
 /// One reply. Version 2 of the protocol has no maps, sets and doubles, and writes them as arrays and strings.
 #[derive(Clone, Debug, PartialEq)]
 pub enum RespReply {
-    /// `+OK`
+    /// A simple string, such as `+OK`.
     Status(Cow<'static, str>),
     Error(Failure),
     Integer(i64),
@@ -82,7 +82,7 @@ impl RespReply {
         RespReply::Array(strings.into_iter().map(RespReply::Bulk).collect())
     }
 
-    /// Pairs of an element and its value, or only the elements.
+    /// Builds a reply that lists elements, each paired with its value if `with_values` is set.
     pub fn elements(pairs: impl Iterator<Item = (RespReply, RespReply)>, with_values: bool) -> RespReply {
         match with_values {
             true => RespReply::Pairs(pairs.collect()),

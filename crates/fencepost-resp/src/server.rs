@@ -117,8 +117,8 @@ impl RespServer {
         self.sessions.get_mut(&connection).expect("the connection is open")
     }
 
-    /// Whether the client has a subscription in version 2 of the protocol. Then it may send only a
-    /// few commands.
+    /// Whether the client uses RESP2 and has a subscription. Such a client may send only a few commands, such
+    /// as `UNSUBSCRIBE` and `PING`.
     pub(super) fn is_limited_to_pubsub(&self, connection: ClientId) -> bool {
         let session = self.sessions.get(&connection);
         session.is_some_and(|session| session.caller.protocol == Protocol::Resp2)
@@ -400,7 +400,7 @@ impl RespServer {
         }
     }
 
-    /// Sends the published messages, and then a reply.
+    /// Sends the reply to a command, after any messages that the command has published to subscribers.
     pub(super) fn send(&mut self, connection: ClientId, reply: &RespReply) {
         for (receiver, message) in std::mem::take(&mut self.dataset.published) {
             self.write(receiver, &message);

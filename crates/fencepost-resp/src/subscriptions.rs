@@ -62,7 +62,7 @@ impl Subscriptions {
         of_topic.map(|((_, name), subscribers)| (name, subscribers.len()))
     }
 
-    /// The messages to the subscribers: first those of the channel, then those of matching
+    /// Builds one message per subscriber: first for the channel's own subscribers, then for those of matching
     /// patterns.
     pub fn publish(
         &self,

@@ -1,5 +1,5 @@
-//! Client-side caching: clients are told when keys change that they have read, or whose names begin
-//! with a certain prefix. Some locks wait for such messages.
+//! Client-side caching (`CLIENT TRACKING`). A client gets an invalidation message when a key changes that it
+//! has read, or that has a prefix it tracks. Some locks wait for these messages.
 
 use super::reply::Bytes;
 use super::server::ClientId;
@@ -63,7 +63,8 @@ impl Tracking {
         }
     }
 
-    /// Remembers that a client has read these keys, if its mode asks for that.
+    /// Records that a client has read these keys, if its tracking mode requires invalidation messages for
+    /// them.
     pub fn read<'k>(&mut self, connection: ClientId, keys: impl Iterator<Item = &'k Bytes>) {
         let Some(tracker) = self.trackers.get(&connection) else { return };
         let remembers = match tracker.mode {

@@ -52,7 +52,8 @@ impl BlockingCommand {
         Ok(BlockingCommand { timeout: timeout(seconds)?, ..self })
     }
 
-    /// Serves the command from the first of its keys that has something.
+    /// Tries the command on each of its keys in order, and returns the first reply; `None` if no key has
+    /// data.
     pub fn serve_first(&self, database: &mut RedisDatabase) -> Result<Option<RespReply>, Failure> {
         for key in &self.keys {
             if let Some(reply) = (self.serve)(database, key)? {

@@ -38,7 +38,7 @@ pub fn accept(text: &str, changes: &[ExpectationChange]) -> Result<String, TomlE
     Ok(document.to_string())
 }
 
-/// Removes a property from a variant's list, and the variant if nothing is left.
+/// Removes a property from a variant's list in `[expect]`. If the list becomes empty, removes it too.
 fn remove(document: &mut DocumentMut, key: &str, change: &ExpectationChange) {
     // `Item::get_mut` is not used here, because it creates missing entries.
     let expect = document.as_table_mut().get_mut("expect").and_then(Item::as_table_like_mut);

@@ -36,7 +36,8 @@ impl Clients {
         Clients { numbers, owners: owners as u32 }
     }
 
-    /// Adds clients with the lowest unused numbers until there are `count`, and sets the owners in each.
+    /// Adds clients with the lowest unused numbers until there are `count`. Sets the number of owners per
+    /// client.
     pub(crate) fn grow(&mut self, count: u32, owners: u32) {
         let unused = (1..).filter(|number| self.numbers.binary_search(number).is_err());
         let added: Vec<u32> = unused.take(count.saturating_sub(self.count()) as usize).collect();

@@ -32,8 +32,8 @@ pub(crate) struct Draft {
 pub(crate) struct FaultDraft {
     /// The 1-based position among the faults of the file.
     pub(crate) place: usize,
-    /// The name on which the fault's random draws depend. It does not contain the position, so that
-    /// removing one fault does not change the others.
+    /// The name that seeds the fault's random draws. It omits the fault's position in the file, so that
+    /// removing one fault does not change the values drawn for the others.
     pub(crate) identity: String,
     pub(crate) timing: Timing,
     pub(crate) what: FaultAction,

@@ -124,8 +124,8 @@ fn variant_plan(variant: &Variant) -> VariantPlan {
     }
 }
 
-/// The key of a random draw, made from the parts of its name, such as `["machine", "c1", "ppm"]`, and the
-/// number of the occurrence.
+/// Builds the key that identifies a random draw. `name` says what the value is for, such as
+/// `["machine", "c1", "ppm"]`, and `n` distinguishes repeated draws with the same name.
 pub(crate) fn cause(name: &[&str], n: u32) -> Cause {
     let mut digest = Digest::default();
     name.iter().for_each(|part| {

@@ -78,8 +78,8 @@ impl FaultDraws<'_> {
         }
     }
 
-    /// Resolves the target `server`: the leader, or else a server with the lock's first listed role, picked
-    /// by the random number `rank`.
+    /// Resolves the fault target `server` to the leader. If the lock has no leader, the random number `rank`
+    /// picks one of the servers with the first role in the lock's descriptor.
     fn server(&self, rank: u64) -> Target {
         let roles = self.variant.descriptor.roles;
         match roles.first() {

@@ -18,7 +18,8 @@ pub struct Expectations {
     pub may_break: BTreeMap<String, Vec<&'static str>>,
     /// Events that each variant must show at least once, such as `lease-expiry`, `fired:kill`.
     pub sometimes: Vec<String>,
-    /// The line of each entry, by variant (empty for the whole scenario) and by property or event.
+    /// The line number of each entry in `[expect]`. The key is the variant's name (empty if the entry applies
+    /// to all variants) and the name of the property or event.
     lines: BTreeMap<(String, String), usize>,
     /// The line of `[expect]`, or 1 if the file has none.
     line: usize,
@@ -66,8 +67,8 @@ pub(crate) fn expect(
     let line = words::line_at(&errors.text, section.span.start);
     let expect = Expectations { line, ..Expectations::default() };
     let mut reader = Reader { vocabulary, variants, kinds, within_claims, expect, errors };
-    // Every property must hold unless `broken` or `may-break` lists it. So the list `always` is only
-    // validated, and its line numbers are recorded.
+    // The list `always` does not affect verdicts, because every property must hold unless `broken` or
+    // `may-break` lists it. So only validate its entries and record their line numbers.
     for word in section.words("always", reader.errors).unwrap_or_default() {
         reader.property("", &word);
     }

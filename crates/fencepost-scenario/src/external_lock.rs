@@ -6,10 +6,10 @@ use crate::{Diagnostics, Scenario, Variant, Vocabulary, keys, toml_text, variant
 use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_model::{Gate, Settings};
 
-/// An external lock that is added to the variants of a file.
+/// A lock that the scenario file does not name, added to the scenario as an extra variant.
 ///
-/// Unspecified values come from the variant named in `like`, or else from what all defect-free variants
-/// share, such as the lease. Settings that the lock does not have are ignored.
+/// Unspecified settings, such as the lease, are copied from the variant named in `like`. Without `like`, they
+/// are copied if all defect-free variants agree on them. Settings that the lock does not have are ignored.
 #[derive(Clone, Debug, Default)]
 pub struct ExternalLock {
     /// The name of the new variant; the second part of its case ids.
@@ -177,7 +177,7 @@ fn merged(variant: &Variant, peers: &[&Variant], external: &ExternalLock) -> Set
     settings
 }
 
-/// Returns the value that all variants share, or the default if they differ.
+/// Returns the result of `of` if it is the same for all variants in `peers`, and the default otherwise.
 fn common_value<T: Default + PartialEq>(peers: &[&Variant], of: fn(&Variant) -> T) -> T {
     let mut all = peers.iter().map(|variant| of(variant));
     let first = all.next().unwrap_or_default();

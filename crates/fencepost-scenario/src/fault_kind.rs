@@ -55,7 +55,7 @@ struct Reader<'a, 'm> {
 }
 
 impl Reader<'_, '_> {
-    /// Fills in one parameter. Leaves it blank if its key is absent, or if an error was reported.
+    /// Reads one parameter of a fault from `key`. Leaves the parameter unset if the key is absent or invalid.
     fn read(
         &mut self,
         key: &str,

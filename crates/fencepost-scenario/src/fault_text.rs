@@ -55,7 +55,7 @@ fn what(what: &Fault) -> String {
     for (key, parameter) in what.clone().parameters_mut() {
         use FaultParameter as P;
         match parameter {
-            // Defaults are left out.
+            // Omit parameters that have their default value.
             P::OptionalTime(None)
             | P::Flag(false)
             | P::Direction(Direction::Both)
@@ -92,7 +92,7 @@ impl Inline {
         self.0.push(format!("{key} = {value}"));
     }
 
-    /// Adds a name or a word. These contain nothing that has to be escaped.
+    /// Adds `key = "value"`. The value is not escaped, because names and keywords never need it.
     fn text(&mut self, key: &str, value: &str) {
         self.raw(key, format_args!("\"{value}\""));
     }

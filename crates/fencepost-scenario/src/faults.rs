@@ -50,7 +50,7 @@ pub(crate) fn kinds(top: &Section<'_>) -> Vec<&'static str> {
 }
 
 /// Adds the maximum number of times that a fault can fire to the running total `planned`, and returns the
-/// sum. Reports the fault that takes it over the limit for one plan.
+/// sum. Reports an error for the first fault that takes the total above `MAX_FAULTS`.
 fn count_planned(
     planned: u64,
     draft: &FaultDraft,

@@ -93,8 +93,8 @@ impl Checker<'_, '_> {
         String::new()
     }
 
-    /// Reports that a value of the file is outside the lock's claims. The error points at the value with this
-    /// path of keys, or at `within = "claims"` if the file does not set it. `fixes` begins the help.
+    /// Reports that a value in the file is outside the lock's claims. The error points at the value under
+    /// `path`, or at `within = "claims"` if the file omits the value. `fixes` is the start of the help text.
     fn add(&mut self, path: &[&str], message: String, fixes: &str) {
         let value = self
             .top

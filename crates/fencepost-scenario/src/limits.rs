@@ -11,7 +11,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Limits {
     smallest: BTreeMap<Assumption, Quantity>,
-    /// The smallest safety margin that pauses and delays share; `None` if they share none.
+    /// The smallest limit that any claim sets on the sum of pauses and message delays; `None` if no claim
+    /// limits their sum.
     shared: Option<Span>,
 }
 
@@ -75,8 +76,8 @@ impl Limits {
     }
 }
 
-/// The safety margin that pauses and delays share in this set of assumptions. They share one if both have the
-/// same limit; their sum is then compared with it.
+/// The limit on the sum of pauses and message delays in this set of assumptions. Their sum is limited only if
+/// both have the same limit; otherwise this returns `None`.
 fn shared_margin(alternative: &Alternative) -> Option<Span> {
     let limit =
         |assumption| alternative.iter().find(|bound| bound.assumption == assumption).map(|bound| bound.limit);

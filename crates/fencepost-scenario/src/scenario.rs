@@ -106,8 +106,8 @@ impl Variant {
         self.features().tokens
     }
 
-    /// The workload that this variant runs: its own or else the file's, with its values for `commit` and
-    /// `provider`.
+    /// The variant's own workload, or else the file's. Either way, `commit` and `provider` come from the
+    /// variant.
     pub(crate) fn workload(&self, of_file: &WorkloadPlan) -> WorkloadPlan {
         let workload = self.own_workload.as_ref().unwrap_or(of_file);
         WorkloadPlan { commit: self.commit, provider: self.provider, ..workload.clone() }
@@ -123,8 +123,8 @@ impl Scenario {
         &self.text
     }
 
-    /// Changes the number of clients and of owners in each. Returns `None` if either
-    /// is smaller than in the file, because a fault may name the missing one.
+    /// Sets the number of clients and the number of owners per client. Returns `None` if either is smaller
+    /// than in the file, because a fault may target a client or owner that would be removed.
     pub fn with_clients(mut self, count: u32, owners: u32) -> Option<Scenario> {
         let (clients_here, owners_here) = self.clients_and_owners();
         self.draft.clients.grow(count, owners);

@@ -127,8 +127,8 @@ fn point_message(kind: Option<PointKind>, word: &Word<'_>, errors: &mut Diagnost
     Some(known)
 }
 
-/// Reads the process or owner that an `at-point` fault targets, and checks that this kind of point can occur
-/// there. Clients send, read clocks and wake; servers sync; all of them receive messages.
+/// Reads the process or owner that an `at-point` fault targets, and checks that the target can reach that
+/// kind of point. Only clients send, read clocks and wake up, and only servers sync; both receive messages.
 fn point_who(
     kind: Option<PointKind>,
     word: &Word<'_>,

@@ -13,7 +13,7 @@ const MAX_SYNTAX_ERRORS: usize = 5;
 pub(crate) struct FileKind {
     /// A noun with its article, such as `a scenario`.
     pub(crate) noun: &'static str,
-    /// The shortest way to write a valid file.
+    /// The help for an empty file: a hint on the least that a valid file must contain.
     pub(crate) begin: &'static str,
     /// The page that documents the format.
     pub(crate) page: &'static str,

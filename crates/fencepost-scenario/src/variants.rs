@@ -175,8 +175,8 @@ fn settings(variant: &mut Variant, section: &Section<'_>, errors: &mut Diagnosti
     }
 }
 
-/// Reads a variant's `gate`, `provider` and `commit`. `has_valid_settings` says whether its settings are
-/// valid.
+/// Reads a variant's keys `gate`, `provider` and `commit`. Gates are checked against the lock's settings only
+/// if `has_valid_settings` is set.
 fn gates_and_commit(
     variant: &mut Variant,
     section: &Section<'_>,

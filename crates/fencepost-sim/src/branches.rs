@@ -22,21 +22,21 @@ use std::mem::forget;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-/// After this many branches, stop branching if most of them violate a property. Such plans must be rerun
-/// separately anyway, so sharing a prefix saves no time.
+/// After this many plans, stop running them from a shared snapshot if most have violated a property. Such
+/// plans must be rerun from the start anyway, so the snapshot saves no time.
 const MIN_BRANCHES_TO_GIVE_UP: usize = 16;
 
 thread_local! {
-    /// An empty region that this thread has used before. A new one costs a page fault for each page.
+    /// An empty memory region that this thread keeps for reuse. A new one would cost a page fault per page.
     static IDLE: Cell<Option<Region>> = const { Cell::new(None) };
 }
 
 /// A variation of the base plan that adds one fault.
 #[derive(Clone, Debug)]
 pub struct Branch {
-    /// The step of the run in which the fault fires. See [`FaultPlace::step`](crate::FaultPlace::step).
+    /// The iteration of the simulator's main loop in which the fault fires, counted from 1.
     pub step: u64,
-    /// The number of injection points or messages before `step` that match the fault's trigger.
+    /// How often the injection point or message that the fault waits for has already occurred before `step`.
     pub passed: u32,
     pub fault: PlannedFault,
     /// Whether the result will be compared with a run of the same plan from its start.
@@ -55,7 +55,8 @@ impl Branch {
 /// The result of a branch, identical to that of running its plan from the start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BranchResult {
-    /// `None` unless the branch is cross-checked.
+    /// The digest of the run, for comparison with a run of the same plan from its start; `None` unless the
+    /// branch is cross-checked.
     pub digest: Option<u64>,
     pub ended_at: Instant,
     pub fingerprint: u64,
@@ -161,7 +162,8 @@ fn run_trunk(
                 if !Region::outside(|| begin(results.len())) {
                     return;
                 }
-                // SAFETY: as above; both are restored afterwards.
+                // SAFETY: the world and the plan are in the region, and nobody else refers to them. Both are
+                // restored afterwards.
                 let result =
                     unsafe { run_branch(&mut *black_box(world), &mut *black_box(plan), branch, has_begun) };
                 if region.has_escaped() {

@@ -1,5 +1,5 @@
-//! Buffers that successive runs on a thread reuse. A search makes hundreds of thousands of runs, each of
-//! which would otherwise allocate all of its tables again.
+//! Buffers that successive runs on a thread reuse. Searching for a failing plan takes hundreds of thousands
+//! of runs, each of which would otherwise allocate all of its tables again.
 
 use crate::client::Clients;
 use crate::fault::Faults;

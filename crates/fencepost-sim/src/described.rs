@@ -7,13 +7,14 @@ use fencepost_lock::AnyLock;
 use fencepost_model::{Descriptor, Plan, Roster};
 use std::rc::Rc;
 
-/// The result of [`SimSystem::with_descriptor`].
+/// A simulated system with a modified data sheet. [`SimSystem::with_descriptor`] returns it.
 pub struct WithDescriptor<S> {
     pub(crate) system: S,
     pub(crate) change: fn(Descriptor) -> Descriptor,
 }
 
-/// The result of [`SimSystem::with_projection`].
+/// A simulated system with its own way of deriving grants from store events. [`SimSystem::with_projection`]
+/// returns it.
 pub struct WithProjection<S> {
     pub(crate) system: S,
     pub(crate) make: fn(&Plan, &Roster) -> Box<dyn Projection>,

@@ -1,5 +1,5 @@
-//! Random draws, and what each of them belongs to. Owners and processes are identified by hashes of
-//! their names, not by their positions in the plan. So adding or removing a client does not change
+//! The random values of a run, each keyed by its purpose and by the owner or process that draws it. The key
+//! contains a hash of the name, not a position in the plan. So adding or removing a client does not change
 //! the draws of the others.
 
 use fencepost_model::{Cause, Digest, DrawKey, DrawPurpose, OpTag, Origin, OwnerId, Plan, ProcessId, Roster};
@@ -40,8 +40,8 @@ impl Draws {
     }
 }
 
-/// The hashes of the names of a run's owners and processes. Two names rarely have the same hash.
-/// That does no harm: some of their draws are then equal.
+/// The hashed names of a run's owners and processes, used as keys for random draws. A hash collision is
+/// harmless: the two names then share some random values.
 pub(crate) struct Origins {
     owners: Vec<u32>,
     processes: Vec<u32>,

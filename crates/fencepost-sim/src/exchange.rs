@@ -10,19 +10,20 @@ use std::fmt;
 use std::rc::Rc;
 use std::task::{Context, Waker};
 
-/// The names of a request and of its answer. Faults choose messages by these names.
+/// The names of a request and of its answer. Faults select their target messages by these names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MessageLabel {
-    /// For example `acquire`.
+    /// The name of the request, such as `acquire`.
     pub ask: &'static str,
-    /// For example `acquire-reply`.
+    /// The name of the answer, such as `acquire-reply`.
     pub answer: &'static str,
 }
 
-/// The operation that sent a message. The message's random latency and its effects are attributed to it.
+/// Identifies the operation that sent a message. The operation keys the message's random latency, and the
+/// message's effects are attributed to it.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct MessageCause {
-    /// `None` if the message was not sent by an owner's operation.
+    /// The owner's operation that sent the message; `None` if it was sent outside any operation.
     pub tag: Option<OpTag>,
     pub tenure: Option<TenureId>,
     /// The position of the message among those that the operation has sent, from 1.
@@ -34,7 +35,7 @@ pub(crate) struct Exchange {
     pub server: ProcessId,
     pub answer_label: &'static str,
     pub cause: MessageCause,
-    /// `None` if the request is sent as a datagram.
+    /// The connection that carries the request; `None` if it is sent as a datagram.
     pub connection: Option<ConnectionId>,
     /// When the request left the client's machine. A handshake may delay that.
     pub sent: Cell<Instant>,
@@ -42,7 +43,7 @@ pub(crate) struct Exchange {
     pub wait: Wait,
 }
 
-/// The destination of an answer. A server may keep it for as long as it likes.
+/// The handle with which a server answers a request. The server may store it and answer at any later time.
 #[derive(Clone)]
 pub struct ReplyTo(pub(crate) Rc<Exchange>);
 
@@ -52,7 +53,8 @@ impl ReplyTo {
         self.0.connection
     }
 
-    /// The name of the answer, by which scenario files choose it.
+    /// The name of the answer, such as `acquire-reply`. Faults in scenario files select messages by this
+    /// name.
     pub fn label(&self) -> &'static str {
         self.0.answer_label
     }
@@ -68,9 +70,9 @@ impl fmt::Debug for ReplyTo {
 #[derive(Default)]
 pub(crate) struct Wait {
     pub status: Cell<WaitStatus>,
-    /// The slot of the task to wake. Only valid if `is_direct` is set.
+    /// The index of the task to wake when the wait ends. Only valid if `is_direct` is set.
     task: Cell<u32>,
-    /// Whether the simulator's executor polled the future with its own waker.
+    /// Whether the future was polled with the simulator's own waker, so that its task can be woken by index.
     is_direct: Cell<bool>,
     /// The waker to call instead, if a combinator with its own waker polled the future.
     waker: Cell<Option<Box<Waker>>>,

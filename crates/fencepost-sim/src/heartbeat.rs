@@ -16,8 +16,8 @@ thread_local! {
 pub struct Heartbeat(AtomicU64);
 
 impl Heartbeat {
-    /// The number of the call into code under test that is running now; `None` if there is none. If
-    /// two readings are equal, the same call was running all the time in between.
+    /// An id for the current call into code under test; `None` if no such code is running. If two readings
+    /// return the same id, the call did not return in between.
     pub fn current_call(&self) -> Option<u64> {
         let beats = self.0.load(Ordering::Relaxed);
         (beats % 2 == 1).then_some(beats)

@@ -1,13 +1,12 @@
-//! An allocator for programs that make many runs. It does two things:
+//! An allocator for programs that simulate many runs. It has two features:
 //!
-//! - A run asks for many small blocks and returns them at once. As long as there are
-//!   [`SmallBlocks`], they are kept in lists, which is much faster than the system's allocator.
-//! - A run can go back to an earlier state. If all of its memory is in one [`Region`], a copy of the
-//!   region is a copy of the run, futures included. Pointers stay valid, because everything returns
-//!   to where it was.
+//! - Free lists. A run allocates many small, short-lived blocks. While a [`SmallBlocks`] guard exists,
+//!   freed blocks are cached for reuse, which is much faster than the system allocator.
+//! - Snapshots. If all memory of a run is in one [`Region`], a copy of the region saves the whole run,
+//!   futures included. Pointers stay valid, because the copy is restored to the same addresses.
 //!
-//! All other allocations go to the system allocator. Neither feature is available unless the program installs
-//! [`RunAllocator`].
+//! All other allocations go to the system allocator. Neither feature is available unless the program
+//! installs [`RunAllocator`].
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::cell::{Cell, UnsafeCell};
@@ -41,7 +40,7 @@ struct Pool {
     /// Where the unused part of the region begins and where it ends. Both are 0 outside a region.
     next: usize,
     end: usize,
-    /// Whether a block had to be allocated outside the region.
+    /// Whether an allocation did not fit into the region, so that the run can no longer be restored.
     has_escaped: bool,
 }
 
@@ -65,7 +64,7 @@ thread_local! {
     static USERS: Cell<u32> = const { Cell::new(0) };
 }
 
-/// Sets the active pool until it is dropped.
+/// A guard that switches this thread's allocations to another pool. Dropping it restores the previous pool.
 pub(crate) struct Activation(*mut Pool);
 
 impl Activation {
@@ -230,7 +229,7 @@ unsafe fn allocate_uncached(layout: Layout) -> *mut u8 {
     }
 }
 
-/// Frees a block that no list of small blocks accepts. It must have been allocated with this layout.
+/// Frees a block that cannot be cached in a small-block free list. It must have been allocated with `layout`.
 #[cold]
 #[inline(never)]
 unsafe fn free_uncached(block: *mut u8, layout: Layout) {
@@ -244,9 +243,9 @@ unsafe fn free_uncached(block: *mut u8, layout: Layout) {
     }
 }
 
-// SAFETY: a block is either in use or in one list. All blocks of a list have the same size and
-// alignment. Blocks in no list are the system's, with the layout that they were asked for with, or
-// with that of their class.
+// SAFETY: a block is either in use or in exactly one free list. All blocks in a list have the same size and
+// alignment. Blocks from the system allocator are returned to it with their original layout: that of their
+// size class if they have one, and the requested layout otherwise.
 unsafe impl GlobalAlloc for RunAllocator {
     // These methods must not be `#[inline]`: that would compile them into the binary crate, which is not optimised.
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
@@ -269,10 +268,11 @@ unsafe impl GlobalAlloc for RunAllocator {
 
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         if class_of(layout).is_none() && ACTIVE.get().is_null() {
-            // SAFETY: as the caller promises.
+            // SAFETY: the caller promises that the size is not zero.
             return unsafe { System.alloc_zeroed(layout) };
         }
-        // SAFETY: as the caller promises; the new block has this size.
+        // SAFETY: the caller promises that the size is not zero, and the new block holds `layout.size()`
+        // bytes.
         unsafe {
             let block = self.alloc(layout);
             if !block.is_null() {

@@ -38,8 +38,8 @@ pub struct RunOptions {
     pub judge: bool,
     /// Whether to take measurements. This changes neither the digest nor a verdict.
     pub measure: bool,
-    /// Whether to calculate [`RunResult::fingerprint`] and [`RunResult::smallest_gap`], which a search
-    /// needs. Only judged runs have them. This changes neither the digest nor a verdict.
+    /// Whether to calculate [`RunResult::fingerprint`] and [`RunResult::smallest_gap`], by which a search for
+    /// failures compares runs. Only judged runs have them. This changes neither the digest nor a verdict.
     pub compare: bool,
     /// Whether the final fault-free period begins as soon as all clients have finished. This skips time in
     /// which servers would only talk to each other.
@@ -123,8 +123,9 @@ pub fn run_on(
     debug_assert!(topology.fits(plan), "a run with the participants of another one");
     let inputs = RunInputs { topology, plan, system, workload };
     let on_runtime = |clock| run_at(&inputs, buffers, options, clock);
-    // Starting madsim is a large part of a short run, and self-contained code cannot tell whether it is there.
-    // Recorded runs start it anyway, so that a replay exposes code that is wrongly declared self-contained.
+    // Skip madsim for code that uses only the simulated environment, because starting it dominates a short
+    // run. Recorded runs start it anyway, so that a replay exposes code that is wrongly declared
+    // self-contained.
     let runtime = if inputs.is_self_contained() && !options.record { Runtime::Bare } else { options.runtime };
     let result = catch_unwind(AssertUnwindSafe(|| runtime.run(plan.key, on_runtime)));
     result.unwrap_or_else(|payload| {
@@ -159,7 +160,7 @@ fn run_at(
     }
     let tasks = world.close();
     let result = conclude(&mut shared.state.borrow_mut(), end);
-    // The memory cannot be reused if somebody still has a handle to the simulated world.
+    // Keep the buffers for the next run, unless some code still holds a handle to the simulated world.
     if let Ok(shared) = Rc::try_unwrap(shared) {
         buffers.put(shared.state.into_inner().into_buffers(), tasks);
     }

@@ -1,5 +1,5 @@
-//! The fixed part of a run: its participants with their names, and the rules. Plans that only
-//! differ in their faults share it, so a search creates it once.
+//! The fixed part of a run: its machines, processes, owners and locks, and the rules by which it is judged.
+//! Plans that differ only in their faults can share one topology.
 
 use crate::draws::Origins;
 use crate::machine::machine_of;
@@ -11,7 +11,8 @@ use fencepost_model::{
 };
 use std::sync::Arc;
 
-/// The participants, their names and the rules of a run. Clones share all data.
+/// The machines, processes, owners and locks of a run, and the rules by which it is judged. Clones share all
+/// data.
 #[derive(Clone)]
 pub struct Topology {
     pub(crate) rules: Arc<Rules>,
@@ -23,8 +24,8 @@ pub struct Topology {
 }
 
 impl Topology {
-    /// Builds the topology of a plan. The rules are passed in, so that plans with different topologies can
-    /// share them.
+    /// Builds the topology of a plan. The rules for judging the run are passed in, so that plans with
+    /// different topologies can share them.
     pub fn of(rules: Arc<Rules>, plan: &Plan) -> Topology {
         let roster = roster_of(plan);
         Topology {
@@ -40,8 +41,8 @@ impl Topology {
         &self.rules
     }
 
-    /// Adapts the topology to another seed of the same variant. `None` if that plan needs other rules, because
-    /// its workload or its kinds of faults differ.
+    /// Adapts the topology to the plan of another seed of the same variant. `None` if that plan has a
+    /// different workload or different kinds of faults, and so needs a new topology.
     pub fn for_other_seed(mut self, plan: &Plan) -> Option<Topology> {
         let kinds = plan.faults.iter().map(|fault| fault.what.word());
         if *self.workload != plan.workload || !kinds.eq(self.rules.fault_names.iter().copied()) {

@@ -21,8 +21,8 @@ use fencepost_model::{
 use fencepost_report::monitoring::MonitoredLock;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The minimum time that alert rules allow for passing the lock to a waiter. One run has too few hand-overs
-/// to justify a tighter limit.
+/// The lower bound on the time that generated alert rules allow for passing the lock to a waiter. A single
+/// run has too few hand-overs to justify a tighter limit.
 const HAND_OVER: Span = Span::from_secs(1);
 
 /// Returns the metrics to export, for the fault-free run `baseline` and for the runs with faults. Alert

@@ -28,14 +28,14 @@ pub enum ProgramFinding {
         /// The Redis key that was overwritten.
         key: String,
         value: Option<String>,
-        /// The value after a run without faults; `None` if it is the same or not comparable.
+        /// The key's final value in the fault-free run; `None` if the two runs cannot be compared.
         expected: Option<String>,
     },
     /// The data differ from those of a run without faults.
     WrongResult {
         key: String,
         value: Option<String>,
-        /// The value after a run without faults.
+        /// The key's final value in the fault-free run; `None` if the key does not exist there.
         expected: Option<String>,
     },
     /// A job was done several times, according to the lines that the program copies print.
@@ -101,8 +101,8 @@ impl JudgedRun {
         self.findings.iter().any(ProgramFinding::is_harm)
     }
 
-    /// When the first program copy's lease expired during its work, provided that nobody else took the lock
-    /// before it finished. Otherwise `None`.
+    /// Returns the time from which the first program copy kept working on an expired lease. `None` if its
+    /// lease did not expire during the work, or if another copy took the lock before the work was finished.
     pub fn unprotected_since(&self) -> Option<Instant> {
         let History { events, timeline, .. } = &self.history;
         let expired =

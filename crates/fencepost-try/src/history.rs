@@ -28,7 +28,7 @@ pub struct History {
     pub roster: Arc<Roster>,
     pub events: Vec<Event>,
     pub timeline: Timeline,
-    /// The commands that used a lock's key and came from that lock's most recent holder, each with the key.
+    /// The commands that a lock's most recent holder sent to that lock's key, each paired with the key.
     pub by_holder: BTreeSet<(CommandIndex, StoreKey)>,
     /// Writes to Redis keys other than locks, keyed by event number.
     pub writes: BTreeMap<u64, ObservedWrite>,
@@ -42,7 +42,8 @@ pub struct History {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ObservedWrite {
     pub key: StoreKey,
-    /// Whether the store may have checked the old value first.
+    /// Whether the write came from a script or a `WATCH` transaction, which may have checked the old value
+    /// first.
     pub is_checked: bool,
 }
 
@@ -270,7 +271,8 @@ impl Converter<'_> {
             let extended = TenureEvent::Extended { tenure: held.id, node, promised };
             return self.emit(at, EventKind::Tenure(extended));
         }
-        // If the key of a standing grant was lost or overwritten, the lock is now granted twice.
+        // Start a new grant. If the previous holder's key was lost or overwritten before its lease ended, the
+        // two grants overlap.
         self.grant(copy, command, lock, after.expires, at);
     }
 
@@ -305,8 +307,9 @@ impl Converter<'_> {
         self.tenures.iter().rposition(|tenure| tenure.copy == copy && tenure.is_held)
     }
 
-    /// Handles a reply reaching a program. If the command acquired a lock, the program now holds it. It also
-    /// starts believing so, unless the user's `--inside` pattern marks that moment.
+    /// Handles a reply reaching a program. If the command acquired a lock, the program now holds it. Its
+    /// belief starts here too, unless the user's `--inside` pattern names a printed line that marks the
+    /// start.
     fn reply_received(&mut self, copy: usize, command: CommandIndex, at: Instant) {
         for tenure in self.tenures.iter_mut().filter(|tenure| tenure.acquired_by == command) {
             (tenure.is_held, tenure.held_from) = (true, at);
@@ -322,7 +325,8 @@ impl Converter<'_> {
         if self.locks.is_by_lines() && self.held_by(copy).is_none_or(|held| !self.tenures[held].is_believed) {
             self.stop_believing(copy, at, BeliefEnd::Released);
             self.end_promise(LockId(0), at);
-            // No command belongs to this grant, so make up a unique command id.
+            // This grant is inferred from a printed line, not from a command, so make up a unique command id
+            // for it.
             let attempt = self.tenures.len();
             self.grant(copy, attempt, LockId(0), None, at);
             self.reply_received(copy, attempt, at);

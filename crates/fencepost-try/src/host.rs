@@ -223,7 +223,8 @@ pub trait Host {
     /// Whether a program's commands may be forwarded to the store. If not, ask again later.
     fn may_forward(&mut self, program: ProgramId, commands: &[Vec<u8>]) -> bool;
 
-    /// The port and the first bytes of what the program is about to send, if it is stopped before that.
+    /// If the program is stopped just before a send, returns the destination port and the message's first
+    /// bytes.
     fn held(&self, program: ProgramId) -> Option<(u16, &[u8])>;
 
     /// Stops all processes of the program until [`Host::release`].

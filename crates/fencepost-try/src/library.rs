@@ -8,8 +8,8 @@ pub struct LockLibrary {
     pub preset: &'static str,
     /// The option that sets the lease.
     pub lease: &'static str,
-    /// The option that renews the lock while the work lasts, empty if that is the default. `None` if the
-    /// library renews nothing by itself.
+    /// The library's option that turns on automatic lease renewal; empty if renewal is on by default. `None`
+    /// if the library never renews by itself.
     pub renewal: Option<&'static str>,
     script: &'static str,
 }

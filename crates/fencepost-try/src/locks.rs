@@ -75,9 +75,9 @@ impl Locks {
         locks
     }
 
-    /// Falls back to the program's `--inside` and `--outside` lines to tell who holds the lock. This applies
-    /// to
-    /// semaphores, and if no Redis key is a lock: the lock is then assumed to be in the first non-Redis server.
+    /// Falls back to the lines that match `--inside` and `--outside` to tell who holds the lock. This is done
+    /// for semaphores, and when no Redis key is a lock. The lock is assumed to be in the first non-Redis
+    /// server, if there is one.
     pub fn or_by_lines(mut self, log: &[LogEntry], setup: &Setup, lease: Option<Span>) -> Locks {
         let other = setup.servers.iter().position(|(kind, _)| *kind != ServerKind::Redis);
         let has_both_lines = self.has_inside_lines && setup.lines.has_outside();

@@ -92,7 +92,7 @@ pub enum NextAction {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoggedKeyChange {
     pub key: StoreKey,
-    /// `None` if the key did not exist.
+    /// The key's value before the command; `None` if the key did not exist.
     pub before: Option<LoggedValue>,
     pub after: Option<LoggedValue>,
     /// Whether the command wrote to the key, even if the value stayed the same.

@@ -12,7 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CandidatePlace {
     pub place: FaultMoment,
-    /// The command that is about to be sent if `is_send` is set, or else whose reply is about to arrive.
+    /// The command at this injection point. If `is_send` is set, it is about to be sent; otherwise its reply
+    /// is about to arrive.
     pub command: CommandIndex,
     pub is_send: bool,
     pub role: CommandRole,
@@ -26,7 +27,7 @@ pub struct CommandRole {
     pub writes_data: bool,
     pub reads_data: bool,
     pub takes_lock: bool,
-    /// Whether the command names the lock, or goes to the server of a lock that is not in Redis.
+    /// Whether the command names a lock's key. If the lock is not in Redis, any request to its server counts.
     pub concerns_lock: bool,
     /// Whether the command changes the lock. If the lock is not in Redis, any request to its server might.
     pub changes_lock: bool,
@@ -87,7 +88,7 @@ impl InjectedFault {
 /// Requests within this time count as a single attempt to acquire a lock.
 const ONE_ATTEMPT: Span = Span::from_millis(50);
 pub(crate) const OUTAGE: Span = Span::from_secs(3);
-/// The lease on which the length of an injected pause is based if no lock has a known lease.
+/// The lease to assume when choosing the length of a pause, if no lock's lease is known.
 const ASSUMED_LEASE: Span = Span::from_secs(30);
 /// The time by which an injected pause is longer than the longest lease.
 const PAUSE_MARGIN: Span = Span::from_secs(1);
@@ -97,9 +98,10 @@ pub fn long_pause(locks: &Locks) -> Span {
     let lease = locks.longest_lease().unwrap_or(ASSUMED_LEASE);
     PAUSE_MARGIN
         + match locks.store {
-            // A session may last twice its TTL, and the lock stays blocked for the default lock-delay.
+            // A Consul session may last twice its TTL, and its lock then stays blocked for the default
+            // lock-delay.
             ServerKind::Consul => lease.saturating_mul(2) + Span::from_secs(20),
-            // Sessions expire at the server's next tick.
+            // ZooKeeper expires a session only at the server's next tick, up to 2 s late.
             ServerKind::Zookeeper => lease + Span::from_secs(2),
             _ => lease,
         }
@@ -142,8 +144,8 @@ fn roles(log: &[LogEntry], locks: &Locks) -> Roles {
         add_roles_by_lines(&mut roles, log, locks);
     }
     if locks.permits.is_some() {
-        // Treat everything in a semaphore's critical section as a write, and nothing else: its own keys look
-        // like data, but faults matter most during the work.
+        // For a semaphore, count exactly the commands in the critical section as writes, because faults
+        // matter most there. Otherwise the semaphore's own keys would be mistaken for protected data.
         roles.values_mut().for_each(|role| role.writes_data = false);
         sent_inside(log).into_iter().for_each(|command| roles.entry(command).or_default().writes_data = true);
     }
@@ -231,7 +233,8 @@ pub fn plan(candidates: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -
             (InjectedFault::Cut, true),
             (InjectedFault::Kill, true),
             (InjectedFault::SlowWork(long), write),
-            // At a read the holder's work is still ahead, so a waiter has time to take the lost lock.
+            // Also restart the store just after a read: the holder still has its work to do, so a waiter has
+            // time to take the lost lock.
             (InjectedFault::Restart { keeps_data: false }, write || read),
             (InjectedFault::Restart { keeps_data: true }, write || read),
             (InjectedFault::Failover, candidate.is_send && candidate.role.takes_lock),
@@ -242,7 +245,8 @@ pub fn plan(candidates: &[CandidatePlace], locks: &Locks, kinds: &[FaultType]) -
             (InjectedFault::Refuse(OUTAGE), candidate.is_send || read),
             (InjectedFault::Silence(long), candidate.is_send || taken),
             (InjectedFault::SetStoreClock(step), taken && !is_first),
-            // Some locks let a waiter decide by its own clock that a lease has expired.
+            // Also step the clock of a waiter, because some locks let it decide by its own clock that a lease
+            // has expired.
             (InjectedFault::SetClock(step), taken || is_first),
             (InjectedFault::SetClock(-step), taken && !is_first),
         ];

@@ -21,7 +21,7 @@ use wording::{describe, describe_for, faults_by_kind, flags, kind_noun, timed_fa
 #[derive(Debug)]
 pub struct Results<'a> {
     pub command: String,
-    /// The options of `fencepost try` for the same setup, each followed by a space.
+    /// The command-line options that make `fencepost try` repeat this setup, each followed by a space.
     pub options: String,
     /// The store, such as `Redis 7.0.15`.
     pub store: String,
@@ -48,7 +48,7 @@ pub struct Results<'a> {
 /// The longest harmless fault, as `fencepost advise` computes it from the lock's settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AdvisedLimit {
-    /// `None` if no such fault does harm, however long it is.
+    /// The longest harmless duration of the fault; `None` if it is harmless however long it lasts.
     pub longest: Option<Span>,
     /// The settings, such as `redis-py with timeout = "30s"`.
     pub settings: String,
@@ -244,7 +244,8 @@ impl<'a> Results<'a> {
         format!("Without faults they took {leases}, {wrong}.{staggered}{stopped}")
     }
 
-    /// Describes a finding of a run. `faults` are all faults that led to it, this run's first.
+    /// Builds the report entry for a finding in `run`. `faults` lists every combination of faults that caused
+    /// the finding, starting with that of `run`.
     fn found(&self, finding: &ProgramFinding, run: &FaultRun, faults: &[Vec<PlacedFault>]) -> TryFinding {
         let (FaultRun { outcome, judged, .. }, fault) = (run, flags(&faults[0]));
         TryFinding {

@@ -66,7 +66,7 @@ enum Message {
     },
     Reply {
         via: CopyConnection,
-        /// `None` if the store has closed the connection.
+        /// The reply's data; `None` if the store has closed the connection instead.
         bytes: Option<Vec<u8>>,
         /// The injection point at which a fault delayed the reply, if any.
         delayed_at: Option<u64>,

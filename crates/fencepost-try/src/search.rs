@@ -49,7 +49,7 @@ pub struct FaultFreeRun {
 
 #[derive(Clone, Debug)]
 pub struct FaultRun {
-    /// The faults, in the order in which they come.
+    /// The faults planned for this run, in the order in which they occur.
     pub faults: Vec<PlacedFault>,
     pub outcome: RunOutcome,
     pub judged: JudgedRun,
@@ -143,8 +143,8 @@ impl FaultSearch {
     pub fn plan(&self, baseline: &FaultFreeRun) -> Vec<PlacedFault> {
         let mut plan = plan(&baseline.candidates, &baseline.locks, &self.kinds);
         if self.real_time {
-            // There is only time for a few faults. So the most promising fault of each kind comes
-            // first, then the second one of each kind, and so on.
+            // Real-time runs are slow, so only a few faults can be tried. Put the most promising fault of
+            // each kind first, then the second of each kind, and so on.
             let mut tried = BTreeMap::new();
             plan.sort_by_cached_key(|planned| {
                 let rank = tried.entry(planned.fault.kind()).or_insert(0);
@@ -155,7 +155,7 @@ impl FaultSearch {
         plan
     }
 
-    /// Pairs the faults of a run with a second fault at each later injection point of that run.
+    /// Plans follow-up runs to `first`. Each repeats its faults and adds one more at a later injection point.
     pub fn second_faults(&self, baseline: &FaultFreeRun, first: &FaultRun) -> Vec<Vec<PlacedFault>> {
         let mut candidates = candidate_places(&first.outcome.log, &baseline.locks);
         let injected_at = first.outcome.fault_at();
@@ -197,12 +197,13 @@ impl FaultSearch {
             Ok::<_, io::Error>(FaultRun { faults: faults.to_vec(), outcome, judged })
         };
         let first = attempt(&baseline.setup)?;
-        // If grants are not observable, assume that the lock may have been free since the fault, or since the
-        // end of an outage.
+        // A harmless run is repeated with a copy that starts just when the lock became free. If grants are
+        // not observable, assume that this was at the fault, or at the end of an outage.
         let outage =
             faults.iter().find(|it| it.fault.kind() == FaultType::Refuse).and_then(|it| it.fault.length());
         let reachable = first.outcome.fault_at().map(|at| at + outage.unwrap_or(Span::ZERO));
-        // Waiters sleep through the loss of a semaphore's data, so only a newcomer shows it.
+        // Copies that already wait for a semaphore do not notice when the store loses its data. Only a copy
+        // that starts after the loss reveals it, so find the time of the loss.
         let lost_at =
             baseline.locks.permits.and(first.outcome.first(|it| matches!(it, Observation::Vanished { .. })));
         let is_alone = baseline.locks.is_by_lines() && !has_held_lock(&first.outcome, &baseline.locks, 1);

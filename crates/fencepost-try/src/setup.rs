@@ -22,7 +22,8 @@ pub struct Setup {
     pub uses_model: bool,
     /// The replica of the first server; `None` if it has none.
     pub replication: Option<Replication>,
-    /// The indices of the servers that keep the lock. Faults of a single server affect the first.
+    /// The indices of the servers that store the lock. A fault that hits only one server hits the first of
+    /// these.
     pub lock_servers: Vec<usize>,
     /// The virtual time after which the programs are killed.
     pub limit: Span,
@@ -73,7 +74,7 @@ impl Setup {
 
     /// The index of the server on this port; `None` for the user's own database.
     pub(crate) fn server_at(&self, port: u16) -> Option<usize> {
-        // The ports of a replica and of a sentinel belong to the first server.
+        // An unlisted port is that of a replica or a sentinel, which count as part of the first server.
         let server = self.servers.iter().position(|(_, of)| *of == port).unwrap_or(0);
         self.database_at(port).is_none().then_some(server)
     }

@@ -12,7 +12,7 @@ use fencepost_model::{Evidence, Instant, Span, property_name};
 use fencepost_report::program::StoryStep;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Describes the events of a run that matter.
+/// Selects the important events of a run, such as grants, writes and faults, and describes each in a line.
 pub fn story(outcome: &RunOutcome, locks: &Locks, judged: &JudgedRun) -> Vec<StoryStep> {
     let mut story = Story {
         locks,
@@ -183,8 +183,8 @@ fn overwriting_commands(judged: &JudgedRun) -> BTreeSet<CommandIndex> {
     late.collect()
 }
 
-/// The output lines, with their times, in which a former lock holder reported finishing its work after a
-/// newer holder had.
+/// The printed lines, with their times, in which a program reported finished work too late: a newer holder of
+/// the lock had already done its own work.
 fn late_lines(judged: &JudgedRun) -> BTreeSet<(Instant, &String)> {
     let late = violations(&judged.judgement, property_name::EXCLUSIVE_EFFECT);
     let line =

@@ -16,7 +16,8 @@ pub struct FaultTolerance {
     pub harmful: Span,
     /// The injection point of the shortest harmful fault.
     pub place: FaultMoment,
-    /// Whether the duration `safe` was confirmed at every injection point where a longer fault did harm.
+    /// Whether a fault of the duration `safe` proved harmless at every injection point where a longer one did
+    /// harm.
     pub is_everywhere: bool,
 }
 
@@ -30,7 +31,8 @@ const OUTAGE_PRECISION: Span = Span::from_millis(100);
 pub struct HarmfulFault {
     planned: PlacedFault,
     length: Span,
-    /// The time from the fault until the next owner began to work, which is when harm usually begins.
+    /// An estimate of the shortest harmful duration: the time from the fault until the next owner began to
+    /// work.
     guess: Option<Span>,
 }
 
@@ -77,7 +79,7 @@ impl FaultSearch {
     }
 }
 
-/// Says whether a fault does harm; `None` ends the search.
+/// Runs the program with a fault, and returns whether it did harm. Returns `None` to stop the bisection.
 type Probe<'a> = dyn FnMut(PlacedFault) -> io::Result<Option<bool>> + 'a;
 
 /// Bisects the fault's duration at the most promising injection point. Repeats this at any other point where
@@ -113,8 +115,8 @@ fn bisect(
     let precision = if kind == FaultType::Pause { PRECISION } else { OUTAGE_PRECISION };
     // Round durations to milliseconds, so that the printed value reproduces the run.
     let rounded = |nanos: u64| Span::from_millis(Span(nanos).as_millis());
-    // Probe on both sides of the estimated threshold. It is too high if the next owner was slow to notice the
-    // free lock.
+    // Try durations just above and below the estimated tolerance, then one well below. The estimate is too
+    // high if the next owner was slow to notice the free lock.
     let neighbours = |guess: Span| {
         [
             guess.0 + precision.0 / 2,

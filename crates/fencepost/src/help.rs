@@ -1,10 +1,10 @@
-//! The help of the whole program, with everyday commands first.
+//! Builds the output of `fencepost --help`, which lists the most common commands first.
 
 use crate::args::Cli;
 use clap::{Command, CommandFactory};
 use fencepost_report::width::{TEXT, wrapped};
 
-/// The commands in groups. A test fails if one is missing.
+/// The headings in `fencepost --help`, each with its commands. A test checks that every command is listed.
 const GROUPS: &[(&str, &[&str])] = &[
     ("Start here", &["try", "run", "advise", "check"]),
     ("Understand a result", &["replay", "explain", "list", "remedies"]),

@@ -55,7 +55,7 @@ fn with_temporary(path: &Path, work: &dyn Fn(File, &Path) -> io::Result<()>) -> 
     let temporary = path.with_file_name(format!(".{}.{}.tmp", name.display(), std::process::id()));
     let file = File::create_new(&temporary).map_err(|error| Refused::unwritable(path, error, help))?;
     let result = work(file, &temporary);
-    // Ignore errors: `work` may have renamed the file.
+    // Ignore errors: the temporary file may already have been renamed to its final path.
     let _ = fs::remove_file(&temporary);
     let help = "check the free space on the disk, or name another file";
     result.map_err(|error| Refused::unwritable(path, error, help))

@@ -16,11 +16,11 @@ pub(crate) enum PartitionArg {
     Auto(Option<u64>),
 }
 
-/// The variables in which a scheduler numbers the processes of a job.
+/// The environment variables through which a job scheduler tells each parallel process its index.
 struct Scheduler {
     name: &'static str,
     index: &'static str,
-    /// The index of the first process.
+    /// The index that the scheduler gives to its first process: 0 or 1.
     first: u64,
     /// The variable with the total number of parts, if there is one.
     total: Option<&'static str>,
@@ -76,7 +76,8 @@ impl PartitionArg {
     }
 }
 
-/// The part that a scheduler assigns to this process, and a sentence that says why.
+/// Reads the job scheduler's environment variables to find which part of the work this process should run.
+/// Also returns an explanation for the user.
 fn assigned(
     of: Option<u64>,
     variable: &dyn Fn(&str) -> Option<String>,
@@ -125,7 +126,7 @@ impl Scheduler {
         };
         let counted = total.map(number).transpose()?;
         let at = match (variable(index), counted) {
-            // GitLab sets no index for a job that is not parallel.
+            // A job with a total of 1 may lack an index: GitLab sets none if the job is not parallel.
             (None, Some(1)) => *first,
             _ => number(index)?,
         };

@@ -16,7 +16,8 @@ pub(crate) const COMMAND: &str = "FENCEPOST_COMMAND";
 /// The program name as messages spell it, before it is rewritten.
 const NAME: &str = "fencepost";
 
-/// Rewrites commands such as `fencepost run classics` so that they can be pasted.
+/// Replaces `fencepost` in suggested commands with the way the user started it, such as
+/// `cargo run --release --`, so that the commands can be pasted into a shell.
 pub(crate) fn as_typed(text: &str) -> Cow<'_, str> {
     rewrite(text, program())
 }
@@ -72,7 +73,7 @@ fn cargo_run() -> Option<String> {
     })
 }
 
-/// The program as it was typed, quoted if a shell needs that.
+/// Returns the executable's name from the first command-line argument, quoted if it contains a space.
 fn typed_name(first: Option<&str>) -> String {
     match first {
         None | Some("") => NAME.to_owned(),

@@ -109,7 +109,7 @@ fn judge_memory(output: &str) -> TaskOutcome {
 struct InstructionCount {
     name: String,
     instructions: u64,
-    /// The number of messages, runs or plans.
+    /// The units of work that the benchmark completed: messages, runs or plans, depending on the benchmark.
     count: u64,
 }
 

@@ -14,7 +14,7 @@ const SEEDS: &str = "8";
 /// The saved output of `fencepost detection --format json`, which takes minutes to create.
 const DETECTION: &str = "reports/gallery/detection.jsonl";
 
-/// Runs the comparison and writes its page, its summary and its decision record.
+/// Runs the `comparison` suite, and writes its HTML report, summary and decision record to `reports/gallery`.
 pub fn run(root: &Path) -> io::Result<()> {
     let stored = target(root).join("gallery");
     if stored.exists() {

@@ -59,7 +59,8 @@ fn cargo(root: &Path, runtime: BuildRuntime, args: &[&str], tests: &mut TestResu
     }
 }
 
-/// The worst outcome. Steps that were skipped on request do not count as a failure.
+/// Returns the overall result of `cargo xtask test`: the worst outcome of any step. Steps that were skipped
+/// on request do not count as failures.
 fn verdict(rows: &[StepResult]) -> TaskOutcome {
     rows.iter().map(|row| row.outcome.clone()).max().unwrap_or_else(TaskOutcome::failed)
 }

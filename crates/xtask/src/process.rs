@@ -5,7 +5,7 @@ use std::io::{self, BufRead, BufReader, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 
-/// The runtime under the simulator, which compiler flags select.
+/// Whether the simulator is compiled with madsim, a deterministic async runtime. `RUSTFLAGS` selects this.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BuildRuntime {
     /// With madsim, the default of this repository.
@@ -39,7 +39,7 @@ pub fn cargo(root: &Path, runtime: BuildRuntime, args: &[&str]) -> Command {
     let rustdoc_flags = if args.starts_with(&["doc"]) { "-D warnings" } else { "" };
     command.env("RUSTDOCFLAGS", format!("{} {rustdoc_flags}", runtime.flags()).trim());
     if runtime == BuildRuntime::Bare {
-        // A separate folder, so that the two runtimes do not cause rebuilds of each other's crates.
+        // Use a separate target folder, so that builds with and without madsim do not invalidate each other.
         command.env("CARGO_TARGET_DIR", target(root).join("bare"));
     }
     if io::stdout().is_terminal() {

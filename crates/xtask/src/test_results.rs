@@ -8,7 +8,7 @@ pub struct TestResults {
     pub binaries: u32,
     pub passed: u32,
     pub failed: u32,
-    /// Tests that an attribute skips.
+    /// The number of tests that were skipped because of an `ignore` attribute.
     pub ignored: u32,
     /// The lines that name failed tests.
     pub failures: Vec<String>,
@@ -34,7 +34,8 @@ impl TestResults {
         self.failures.extend_from_slice(&other.failures);
     }
 
-    /// Returns the outcome of a step that ran these tests. `succeeded` is whether its command did.
+    /// Decides from the test counts whether a step passed. `succeeded` says whether cargo exited
+    /// successfully.
     pub fn judge(&self, succeeded: bool) -> TaskOutcome {
         if self.binaries == 0 {
             TaskOutcome::Failed("did not compile, or no test binary ran to its end".into())

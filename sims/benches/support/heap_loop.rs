@@ -19,7 +19,7 @@ const LEASE: u64 = 1_000 * MILLISECOND;
 const FLIGHT_MIN: u64 = MILLISECOND / 2;
 const FLIGHT_MAX: u64 = 2 * MILLISECOND;
 
-/// The result of a run.
+/// The counts and digest from one run of the baseline event loop.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct HeapLoopResult {
     /// Messages delivered, to the server or to a client.
@@ -63,7 +63,7 @@ pub fn run(clients: usize, virtual_nanos: u64, key: u64) -> HeapLoopResult {
 enum Request {
     /// `SET key owner NX PX ttl`.
     Set { key: u32, owner: u32, ttl: u64 },
-    /// Delete the key if this is its owner.
+    /// Deletes the key if its value is `owner`.
     Delete { key: u32, owner: u32 },
 }
 
@@ -184,8 +184,8 @@ impl World {
     }
 }
 
-/// An event in the queue. The order of (time, number) is reversed, because the standard heap pops
-/// its largest entry.
+/// A scheduled event. Entries compare in reverse order of time and sequence number, so that the standard
+/// max-heap pops the earliest one.
 #[derive(Clone, Copy)]
 struct Entry {
     at: u64,

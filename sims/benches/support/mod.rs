@@ -1,4 +1,4 @@
-//! The benchmarks, which criterion times and callgrind counts.
+//! The benchmark workloads, shared by criterion (for times) and callgrind (for instruction counts).
 
 pub mod contention;
 pub mod heap_loop;
@@ -12,8 +12,8 @@ use fencepost_scenario::Scenario;
 #[global_allocator]
 static ALLOCATOR: fencepost_sim::RunAllocator = fencepost_sim::RunAllocator;
 
-/// The number of clients and the seconds of virtual time in each benchmark of messages. Each is long enough
-/// to make the cost of starting a run negligible.
+/// The sizes of the message throughput benchmarks, as (clients, seconds of virtual time). Each run is long
+/// enough to make its start-up cost negligible.
 pub const SIZES: [(usize, u64); 3] = [(5, 20), (100, 4), (10_000, 1)];
 
 /// Runs the baseline, and returns the number of delivered messages.

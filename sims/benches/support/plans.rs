@@ -21,12 +21,13 @@ impl Plans {
         Plans { catalogue, scenario }
     }
 
-    /// Runs a sample of the two-fault plans: one in `every` first faults, combined with all second faults.
-    /// Returns the number of plans.
+    /// Runs a sample of the plans that inject two faults, and returns how many were run. The sample takes
+    /// every `every`-th choice of the first fault, and pairs it with all choices of the second.
     pub fn run(&self, every: usize) -> u64 {
         let target = SearchTarget::new(&self.catalogue, &self.scenario, "redis", Runtime::best())
             .expect("the scenario has this variant");
-        // Do not merge equivalent plans: that would first need a recorded run for every single fault.
+        // Turn off the skipping of equivalent plans. Detecting them would first need a recorded run for each
+        // single fault.
         let options = SystematicOptions { merge: false, ..SystematicOptions::default() };
         let search = SystematicStrategy::new(&target, options).expect("the run without faults completes");
         let (_, firsts) = search.size();

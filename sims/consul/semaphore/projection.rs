@@ -10,7 +10,8 @@ use fencepost_sim::{Projection, TenureChange, WallClocks};
 pub(super) struct ListedSessions {
     locks: Vec<LockEntry>,
     reports: FirstReports,
-    /// The sessions that have locked a contender key, each with the acquire that won it a permit, if any.
+    /// The live contenders for the semaphore: each session that has locked its own key, with the acquire call
+    /// that won it a permit, if any.
     contenders: Vec<(String, Option<OpTag>)>,
 }
 

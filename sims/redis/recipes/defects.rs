@@ -25,7 +25,7 @@ defects! {
 }
 
 impl RecipeDefect {
-    /// The defects of the semaphore, and those of the read-write lock.
+    /// All defects, split into two lists: the semaphore's, then the read-write lock's.
     pub const BY_RECIPE: (&[DefectSpec], &[DefectSpec]) =
         RecipeDefect::SPECS.split_at(RecipeDefect::ReaderTtlClobber as usize);
 }

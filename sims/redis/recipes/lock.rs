@@ -49,7 +49,8 @@ impl<P: PubSub> SharedLock<P> {
         ErasedLock::boxed(SharedLock { mutex, permits, settings })
     }
 
-    /// The key of a new acquire, and the condition for setting it.
+    /// Returns a unique key for this acquire, and the limit on conflicting keys (permits, readers or writers)
+    /// that the server checks before it sets the key.
     fn key_and_limit(&self, ask: &AcquireRequest) -> (Arc<str>, KeyLimit) {
         let (kind, rivals): (_, &[&str]) = match ask.mode {
             _ if self.permits.is_some() => (PERMIT, &[PERMIT]),

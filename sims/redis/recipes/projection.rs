@@ -13,7 +13,7 @@ pub(super) struct HolderKeys {
     /// The acquire that created each key. Entries outlive their keys, because a restart may restore a deleted
     /// key.
     creators: BTreeMap<Arc<str>, OpTag>,
-    /// Follows the keys through failovers; `None` if there are no replicas.
+    /// The projection that tracks the holders' keys across failovers; `None` if there are no replicas.
     replicated: Option<FailoverProjection>,
 }
 

@@ -25,7 +25,7 @@ pub struct ConsulKey {
     pub session: Option<ConsulSessionId>,
     /// How often the key was locked (`LockIndex`). Starts again when the key is deleted.
     pub lock_index: u64,
-    /// Number of the last change (`ModifyIndex`).
+    /// The log index of the last change to the key (`ModifyIndex`).
     pub modified: u64,
 }
 

@@ -182,7 +182,7 @@ impl StateMachine for ConsulState {
         };
         let delays = self.delays.iter().map(|((began, _), span)| (ConsulDeadline::Delay(*began), *span));
         let mut deadlines: Vec<_> = self.sessions.iter().flat_map(of_session).chain(delays).collect();
-        // The keys of one session share a timer.
+        // All keys of an ended session have the same lock-delay deadline, so keep only one copy of it.
         deadlines.dedup();
         deadlines
     }

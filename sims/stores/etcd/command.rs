@@ -26,9 +26,9 @@ pub enum EtcdCommand {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EtcdTransaction {
     pub when: KeyCondition,
-    /// Carried out if the condition holds.
+    /// The operations to run if the transaction's condition, `when`, is true.
     pub then: Vec<KeyOperation>,
-    /// Carried out if the condition does not hold.
+    /// The operations to run if the transaction's condition, `when`, is false.
     pub otherwise: Vec<KeyOperation>,
 }
 
@@ -36,7 +36,7 @@ pub struct EtcdTransaction {
 pub enum KeyCondition {
     /// The transaction has no condition.
     Always,
-    /// The key was created at this revision; 0 if it must not exist.
+    /// True if the key was created at revision `at`. With `at` = 0, true if the key does not exist.
     Created { key: Arc<str>, at: Revision },
 }
 
@@ -57,7 +57,7 @@ pub enum KeySelection {
     Key(Arc<str>),
     /// The key with this prefix that was created first.
     First { prefix: Arc<str> },
-    /// The key with this prefix that was created last before a revision.
+    /// Among the keys with this prefix that were created before `revision`, the newest.
     LastBefore { prefix: Arc<str>, revision: Revision },
 }
 
@@ -79,7 +79,7 @@ pub enum EtcdAnswer {
     /// The lease does not exist or has ended. Nothing was changed.
     NoLease,
     Transacted {
-        /// Whether the condition held.
+        /// Whether the transaction's condition was true (`succeeded` in etcd).
         held: bool,
         /// Revision after the transaction.
         revision: Revision,

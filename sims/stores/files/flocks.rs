@@ -35,7 +35,8 @@ impl Flock {
         holder_row(&self.key, self.mode, self.handle)
     }
 
-    /// Starts or restarts the lock's timers. On NFS, the client's first lease renewal is due after `silence`.
+    /// Starts or restarts the timers of a held `flock`. On NFS, this begins a new lease; `silence` is the
+    /// time until the client first renews it.
     pub fn start(&mut self, world: &mut ServerContext<'_>, rules: &FileSystemRules, silence: Span) {
         self.closes = None;
         if rules.mount == Mount::Nfs {

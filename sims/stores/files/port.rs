@@ -33,7 +33,7 @@ pub(crate) enum CallResult {
     Done,
     /// The system call returned an error, or `close` found no lock to release.
     Failed,
-    /// The process that created the file, and whether it did so through the caller's handle.
+    /// The result of reading a lock file: its creator's PID, and whether the caller's own handle created it.
     Creator { pid: Pid, is_caller: bool },
 }
 

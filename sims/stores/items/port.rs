@@ -6,7 +6,7 @@ use fencepost_model::{ProcessId, Span};
 use fencepost_sim::{ClientContext, SimEnv};
 use std::sync::Arc;
 
-/// The condition of a write.
+/// The state that an item must be in for a compare-and-swap to succeed.
 #[derive(Clone, Copy)]
 pub(crate) enum Expected {
     Anything,

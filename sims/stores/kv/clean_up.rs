@@ -1,14 +1,14 @@
-//! Removes what an unanswered command may have set, even after the call that sent it has ended.
+//! Deletes, in the background, a lock key that an unanswered or abandoned acquire may have left on a server.
 
 use super::{Command, KeyValue};
 use crate::stores::Purpose;
 use fencepost_lock::{Env, Reply};
 use fencepost_model::{Mono, Span};
 
-/// Removes a possibly orphaned value from a server in the background when dropped, unless
-/// [settled](CleanUp::settled) was called. This covers unknown outcomes and cancelled calls.
+/// A guard that deletes a lock's key in the background when dropped, unless [settled](CleanUp::settled) was
+/// called. It undoes an acquire that was cancelled or got no answer, and so may have set the key.
 pub struct CleanUp<E: Env, P: KeyValue> {
-    /// The removal that is still to be done; `None` if there is nothing to remove.
+    /// The background delete to start when this guard is dropped; `None` if the clean-up was cancelled.
     undo: Option<Undo<E, P>>,
 }
 
@@ -16,18 +16,18 @@ struct Undo<E, P> {
     env: E,
     server: P,
     removal: Command,
-    /// When the command that may set the value was last sent; `None` if it has been answered.
+    /// When the acquire to undo was last sent. `None` once it was answered, because it can then no longer
+    /// arrive after the delete.
     sent_at: Option<Mono>,
     pace: Pace,
 }
 
-/// The timing of a clean-up.
+/// The time-outs and retry intervals for deleting a key that an abandoned acquire may have set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pace {
-    /// Longest wait for the answer to a removal, and the time between the first two removals.
+    /// The time-out of one attempt to delete the key. It is also the first retry interval.
     pub timeout: Span,
-    /// Longest time between two removals. The time doubles after each removal until it reaches
-    /// this.
+    /// The upper limit of the retry interval, which doubles after each attempt to delete the key.
     pub slowest: Span,
     /// The TTL that the unanswered command requested. The clean-up keeps retrying for this long, in case that
     /// command arrives late.
@@ -41,15 +41,15 @@ impl<E: Env, P: KeyValue> CleanUp<E, P> {
         CleanUp { undo: Some(Undo { env, server, removal, sent_at: Some(sent_at), pace }) }
     }
 
-    /// Records that the command was answered. It has taken effect, so one answered removal is
-    /// enough.
+    /// Records that the acquire was answered. It can no longer arrive late, so the clean-up may stop after
+    /// the first delete that the server answers.
     pub fn answered(&mut self) {
         if let Some(undo) = &mut self.undo {
             undo.sent_at = None;
         }
     }
 
-    /// Cancels the clean-up, because the command had no effect and never will.
+    /// Cancels the clean-up. Call this if the acquire has not set the key and never will.
     pub fn forget(&mut self) {
         self.undo = None;
     }
@@ -70,8 +70,8 @@ impl<E: Env, P: KeyValue> Drop for CleanUp<E, P> {
 }
 
 impl<E: Env, P: KeyValue> Undo<E, P> {
-    /// Repeats the removal until the server has answered one and a whole lease has passed since the
-    /// command was sent. Until then, the command may still arrive after its own removal.
+    /// Deletes the key, and retries until the server answers. If the acquire was never answered, keeps
+    /// deleting until one lease after it was sent, because a delayed acquire could still set the key.
     async fn run(self) {
         let mut gap = self.pace.timeout;
         loop {

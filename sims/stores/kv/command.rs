@@ -98,7 +98,8 @@ pub struct KeyLimit {
     /// The key may be set only if fewer than `limit` existing keys have one of these prefixes.
     pub prefixes: Vec<String>,
     pub limit: usize,
-    /// A key whose existence bypasses the limit.
+    /// If this key exists, the limit is ignored. A writer passes its own key here to downgrade to a read
+    /// lock.
     pub pass: Option<Arc<str>>,
     /// A key that marks the caller as waiting, with its TTL. It is set if the limit refuses the caller, and
     /// deleted otherwise.
@@ -141,8 +142,8 @@ impl Command {
         Command::redis(&[&["EVAL", text, &count], keys, arguments].concat())
     }
 
-    /// The channel on which the command publishes that it deleted a key; `None` if `answer` says
-    /// that it did not.
+    /// The channel on which this command announces a lock's release. `None` if it has no channel, or if
+    /// `answer` shows that it did not delete the key.
     pub(super) fn published(&self, answer: &Answer) -> Option<&Arc<str>> {
         let Command::Eval(script) = self else { return None };
         match (script, answer) {

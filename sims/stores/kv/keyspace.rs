@@ -22,7 +22,8 @@ pub struct Keyspace {
     rows: Rows,
     /// Number of keys that have an expiry.
     expiring: usize,
-    /// The last key that the expiry cycle has looked at; `None` if it begins again with the first.
+    /// The last key that the scan for expired keys has visited; `None` if the next scan starts at the first
+    /// key.
     cursor: Option<Arc<str>>,
     /// The lower limit for counters, raised at a failover to keep fencing tokens increasing.
     counter_floor: i64,
@@ -47,8 +48,8 @@ impl KeyState {
         is_expired(self.expires_at, now)
     }
 
-    /// The event to report when a server loads or replicates this key at `now`. `changed` means that the key
-    /// already existed.
+    /// Builds the event that reports this key after a server has loaded it from disk or received it from its
+    /// primary. `changed` means that the server already had the key.
     pub(super) fn found(&self, now: i64, changed: bool) -> RowChange {
         let value = self.value;
         let lives = self.expires_at.map(|at| Span::from_millis(at.saturating_sub(now).max(0) as u64));
@@ -118,8 +119,8 @@ impl Keyspace {
                 None if self.has_room(room, now) => self.set(key, *value, *lives, now),
                 found => self.untouched(key, if found == Some(*value) { Answer::Ok } else { Answer::Nil }),
             },
-            // Both scripts only delete the key here. The server publishes the release message, because it
-            // knows the subscribers.
+            // Publishing is not done here: `DeleteIfEqualAndPublish` only deletes the key, and the server,
+            // which knows the subscribers, sends the release message.
             Script::DeleteIfEqual { key, value } | Script::DeleteIfEqualAndPublish { key, value, .. } => {
                 match self.get(key, now) {
                     Some(found) if found == *value => self.delete(key),
@@ -165,8 +166,8 @@ impl Keyspace {
         }
     }
 
-    /// Returns whether the limit allows another key. Sets the caller's waiting marker if it does not, and
-    /// deletes the marker if it does.
+    /// Whether the `KeyLimit` allows one more key. As a side effect, sets the key that marks the caller as
+    /// waiting if the answer is no, and deletes that key otherwise.
     fn has_room(&mut self, room: &KeyLimit, now: i64) -> bool {
         let mut keys = Vec::new();
         for prefix in &room.prefixes {
@@ -225,8 +226,8 @@ impl Keyspace {
         self.expiring > 0
     }
 
-    /// The earliest expiry, if there are only a few keys; `None` if there are many or none of them
-    /// expires.
+    /// The earliest time at which a key expires. `None` if no key expires, or if there are more than `SAMPLE`
+    /// keys to search.
     pub fn next_expiry(&self) -> Option<i64> {
         let few = self.rows.len() <= SAMPLE;
         self.rows.values().filter(|_| few).filter_map(|row| row.expires_at).min()
@@ -554,8 +555,8 @@ mod tests {
         let lost = RowChange::Removed { reason: EndReason::LostInRestart };
         assert_eq!(keys.take_changes().collect::<Vec<_>>(), [(key(), lost)]);
         assert!(keys.has_expiring_keys());
-        // Time goes on while the server is down, so it reports the remaining time to live when it
-        // starts.
+        // The TTL keeps running while the server is down, so a restored key is reported with only the time
+        // that is left.
         let (value, lives) = (StoreValue::Opaque(1), Some(Span::from_millis(40)));
         let row = keys.row("orders").expect("the deletion was not on the disk");
         assert_eq!(row.found(60, false), RowChange::Created { value, lives });

@@ -10,7 +10,7 @@ use sha1::{Digest, Sha1};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The interpreter and the loaded scripts. They are created by the first command that needs them,
+/// The server's interpreter for Redis commands and Lua, with its script cache. It is created on first use,
 /// and lost when the process dies, as in Redis.
 #[derive(Default)]
 pub(super) struct RedisCommands(Option<Box<SingleCommands>>);
@@ -50,8 +50,8 @@ impl Keyspace {
         self.rows().iter().map(|(key, row)| (key.as_bytes().to_vec(), entry(row))).collect()
     }
 
-    /// Copies the changed keys from `entries`. Counters come first, so that a fencing token is reported
-    /// before its grant.
+    /// Copies the keys that a Redis command changed from the interpreter's `entries` into this keyspace.
+    /// Counters are copied first, so that a fencing token is reported before its grant.
     fn take_over(&mut self, changed: &[Vec<u8>], mut entries: BTreeMap<Vec<u8>, DatabaseEntry>, now: i64) {
         let mut rows: Vec<(Arc<str>, Option<KeyState>)> = Vec::new();
         for key in changed {

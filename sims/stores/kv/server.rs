@@ -90,11 +90,12 @@ pub struct KvServer {
     /// Answers that are sent at the end of this turn of the event loop.
     pub(super) answers: Vec<(ReplyTo, Answer)>,
     records: Vec<u8>,
-    /// Keys that the current step has changed; empty between two steps.
+    /// A buffer for the keys that one command or expiry run has changed. It is emptied after each.
     changed: Vec<Arc<str>>,
     /// Keys with logged changes that have not been acknowledged to a client yet.
     unacknowledged: Vec<Arc<str>>,
-    /// Whether the event loop waits for a sync. Meanwhile, `inputs` are queued.
+    /// Whether the event loop is blocked on an `fsync`. Until it completes, new events are queued in
+    /// `inputs`.
     waits_for_sync: bool,
     inputs: VecDeque<Input>,
     log_length: usize,
@@ -331,7 +332,8 @@ impl KvServer {
 #[inline]
 fn reply(world: &mut ServerContext<'_>, to: &ReplyTo, answer: Answer) {
     let promises_nothing = matches!(answer, Answer::ReadOnly | Answer::TooFewCopies);
-    // Replies to releases and subscriptions must not count as evidence that a client's renewals get through.
+    // The checker takes a normal reply as a sign that the client's renewals get through. Replies to releases
+    // and subscriptions show no such thing, so they are sent as "without effect".
     let no_sign = [Purpose::Release, Purpose::Subscribe, Purpose::Listen];
     if promises_nothing || no_sign.iter().any(|purpose| to.label() == purpose.label().answer) {
         world.reply_without_effect(to, answer);
@@ -465,8 +467,8 @@ impl Server for KvServer {
             |key: &Arc<str>, row: &KeyState| memory.get(key).is_some_and(|it| it.value == row.value);
         for (key, row) in rows.iter().filter(|(key, row)| memory.get(*key) != Some(*row)) {
             let changed = same_value(key, row);
-            // Do not report the shorter expiry if an acknowledged extension was lost: the owner is still owed
-            // that time.
+            // Remember the recovered key, to report it after the restart. Skip it if the crash only lost an
+            // acknowledged extension: the owner is still owed that time, so its grant must not be shortened.
             if !changed || !is_promised(key) {
                 self.recovered.push((key.clone(), changed));
             }

@@ -73,7 +73,7 @@ impl Subscriptions {
         self.0.values().map(|subscriber| &*subscriber.channel)
     }
 
-    /// Delivers a message to one subscriber, by its place in [`Subscriptions::channels`].
+    /// Delivers a message to the subscriber at index `place` of [`Subscriptions::channels`].
     pub fn deliver(&mut self, place: usize) -> Option<(ReplyTo, Answer)> {
         self.0.values_mut().nth(place)?.deliver()
     }

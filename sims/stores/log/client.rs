@@ -79,8 +79,8 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         LogClient { env, members, timeout, pause, state, machine: PhantomData }
     }
 
-    /// Reserves a number for a new command, and opens the session if there is none. After `Refused`
-    /// or `Unknown` no number is reserved, and nothing has to be undone.
+    /// Reserves the sequence number for a new command, first opening a session if needed. If that fails
+    /// (`Refused` or `Unknown`), nothing was reserved and nothing has to be undone.
     pub async fn begin_command(&self, purpose: Purpose, until: Mono) -> Reply<PendingCommand> {
         let session = match self.state.session.get() {
             Some(session) => session,
@@ -121,7 +121,8 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
                 if self.state.session.get() == Some(name.session) {
                     self.state.session.set(None);
                 }
-                // An earlier try may have been applied before the session ended.
+                // The session has ended. If an earlier try reached a server, the command may have been
+                // applied before that, so its outcome is unknown.
                 if was_sent { Reply::Unknown } else { Reply::Done(CommandOutcome::NotApplied) }
             }
             Reply::Done(_) => Reply::Done(CommandOutcome::NotApplied),
@@ -141,7 +142,7 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         }
     }
 
-    /// Answers a query from the newest state.
+    /// Sends a read-only query, which is answered from the newest state of the state machine.
     pub async fn query(&self, purpose: Purpose, query: M::Query, until: Mono) -> Reply<M::View> {
         match self.ask(purpose, &LogRequest::Query(query), until).await {
             Reply::Done(LogAnswer::View(view)) => Reply::Done(view),

@@ -1,7 +1,8 @@
 //! Wraps a node of the `raft` crate, and makes its election time-outs deterministic.
 //!
-//! The `raft` crate randomises its election time-out at every reset, with a generator seeded by the kernel.
-//! This wrapper overwrites it after every such call, with a value computed from the run's seed and the term.
+//! The `raft` crate draws a new election time-out at every reset, from a generator that the kernel seeds. So
+//! after calling the node, this wrapper overwrites the time-out with a value computed from the run's seed and
+//! the term.
 
 use super::LogSettings;
 use super::storage::LogStorage;
@@ -36,7 +37,8 @@ impl Consensus {
         raft_node
     }
 
-    /// Sets the election time-out to a value between one and two times the setting.
+    /// Sets the election time-out to between one and two times the configured one. The value depends only on
+    /// the seed and the term.
     fn set_election_timeout(&mut self) {
         let mut digest = Digest::default();
         digest.fold(self.seed);
@@ -72,7 +74,8 @@ impl Consensus {
         Some((self.node.raft.raft_log.last_index(), self.node.raft.term))
     }
 
-    /// Proposes an entry that no client waits for. A member that is not the leader forwards it to the leader.
+    /// Proposes a log entry that no client waits for, such as a lease expiry. A follower forwards it to the
+    /// leader.
     pub fn propose_own(&mut self, data: Vec<u8>) {
         let _ = self.with_node(|node| node.propose(vec![], data));
     }
@@ -93,7 +96,7 @@ impl Consensus {
         self.with_node(|node| node.advance_append(ready))
     }
 
-    /// Reports that all committed entries so far were applied.
+    /// Tells the Raft node that the state machine has applied all entries committed so far.
     pub fn applied(&mut self) {
         self.with_node(|node| node.advance_apply());
     }
@@ -117,8 +120,8 @@ impl Consensus {
         self.node.raft.state == StateRole::Leader
     }
 
-    /// Whether this member leads and has applied an entry of its own term, so that it knows
-    /// everything that was ever committed.
+    /// Whether this member is the leader and may serve clients. It must first have applied an entry of its
+    /// own term, because only then does it know all committed entries.
     pub fn serves(&self) -> bool {
         self.leads() && self.node.raft.apply_to_current_term()
     }

@@ -10,7 +10,8 @@ use std::collections::BTreeMap;
 /// A leader's running timers, one for each deadline.
 pub(super) struct Deadlines<D> {
     running: BTreeMap<D, Running>,
-    /// The log index up to which timers have been started; `None` if this member has not started any yet.
+    /// The last applied log index when the timers were last updated from the state machine; `None` before the
+    /// first update.
     pub counted: Option<u64>,
 }
 
@@ -27,8 +28,8 @@ impl<D: Copy + Ord> Deadlines<D> {
         Deadlines { running: BTreeMap::new(), counted: None }
     }
 
-    /// Syncs the timers with the state machine's deadlines: starts new ones at `now`, and drops those not in
-    /// `wanted`.
+    /// Makes the timers match `wanted`, the state machine's current deadlines. Starts a timer at `now` for
+    /// each new deadline, and drops the timers of deadlines that are gone.
     pub fn sync_with(&mut self, wanted: Vec<(D, Span)>, now: Mono) {
         let mut before = std::mem::take(&mut self.running);
         let fresh = |lasts| Running { since: now, lasts, proposed: None };
@@ -38,7 +39,7 @@ impl<D: Copy + Ord> Deadlines<D> {
         self.running = running.collect();
     }
 
-    /// Starts a deadline again from `now`, because its client has shown that it is alive.
+    /// Restarts a deadline's timer at `now`, because its client has shown that it is alive.
     pub fn restart(&mut self, deadline: D, now: Mono) {
         if let Some(running) = self.running.get_mut(&deadline) {
             running.since = now;
@@ -62,8 +63,8 @@ impl<D: Copy + Ord> Deadlines<D> {
         (now < ends).then(|| ends.since(now))
     }
 
-    /// Returns the passed deadlines whose expiry should be proposed now. Each is returned again only after
-    /// `retry_after`.
+    /// Returns the deadlines that have passed, so that the leader can propose their expiry. A proposal may
+    /// get lost, so a deadline that still exists after `retry_after` is returned again.
     pub fn take_expired(&mut self, now: Mono, retry_after: Span) -> Vec<D> {
         let due = |running: &Running| {
             now >= running.since + running.lasts && running.proposed.is_none_or(|at| now >= at + retry_after)

@@ -22,7 +22,8 @@ pub(super) enum Renewal<D> {
 pub(super) struct FollowerState<Q> {
     /// The send time of the latest renewal that the leader confirmed; `None` if there is none.
     confirmed: Option<Mono>,
-    /// Renewal requests whose replies wait for the leader's next confirmation.
+    /// Clients' session renewals that this follower answers only once the leader confirms a renewal, because
+    /// it has no recent confirmation.
     waiting: Vec<(ReplyTo, Q)>,
 }
 

@@ -6,8 +6,8 @@ use crate::stores::log_file::drop_torn_tail;
 use fencepost_sim::ServerContext;
 use raft::eraftpb::{Entry, HardState};
 
-/// The name of a member's log file. It holds entries, votes and snapshots, so a power cut can never keep an
-/// entry but lose an earlier vote.
+/// The name of a member's log file. Entries, votes and snapshots share this one file, so that a power cut
+/// cannot keep an entry but lose an earlier vote.
 const FILE: &str = "raft.log";
 
 /// Reads the file, and removes a torn record from its end.
@@ -16,8 +16,11 @@ pub(super) fn open(world: &mut ServerContext<'_>) -> Recovered {
     record::load(world.disk().read(FILE))
 }
 
-/// Appends entries to the log file, followed by the term, vote and commit index. In the other order, a torn
-/// write could mark an entry as committed that was about to be replaced. The caller must sync.
+/// Appends `entries` to the log file, and then `state`: the term, vote and commit index. The caller must
+/// sync.
+///
+/// The order matters. If a torn write kept only the new commit index, old entries that were about to be
+/// replaced would count as committed.
 pub(super) fn write(world: &mut ServerContext<'_>, state: Option<&HardState>, entries: &[Entry]) {
     let mut bytes = Vec::new();
     entries.iter().for_each(|entry| record::append(&mut bytes, &Record::Entry(stored(entry))));
@@ -55,7 +58,7 @@ mod tests {
     use super::*;
     use raft::Storage;
 
-    /// A log of five entries, and a vote in a later term.
+    /// Builds a test log with five entries from term 2, and a vote cast in term 7.
     fn voted() -> LogStorage {
         let mut storage = LogStorage::recovered(vec![1, 2, 3], Recovered::default());
         let entry = |index| Entry { index, term: 2, data: vec![index as u8].into(), ..Entry::default() };

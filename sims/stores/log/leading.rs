@@ -40,7 +40,7 @@ pub(super) struct Clocks {
 /// wall clock was set or the machine slept.
 const MAX_CLOCK_DIFFERENCE: u64 = Span::from_millis(10).0;
 
-/// The promise of a majority to elect nobody else for a while.
+/// A leader lease: the period in which a majority has promised not to elect another leader.
 #[derive(Clone, Copy, Debug)]
 struct Lease {
     begun: Clocks,
@@ -48,9 +48,8 @@ struct Lease {
 }
 
 impl Lease {
-    /// Whether the lease is still valid. The monotonic clock stands still while the machine sleeps,
-    /// but time goes on for the other members. So the lease does not count if the wall clock has
-    /// moved by a different amount.
+    /// Whether the leader lease is still valid. It is void if the wall clock and the monotonic clock have
+    /// advanced by different amounts. The machine may then have slept, which stops only the monotonic clock.
     fn lasts(&self, now: Clocks) -> bool {
         let by_wall = now.wall.0 - self.begun.wall.0;
         let by_mono = now.mono.since(self.begun.mono).0 as i64;
@@ -82,8 +81,8 @@ impl<M: StateMachine> LeaderState<M> {
         self.proposals.insert(index, (term, from));
     }
 
-    /// Returns the client that waits for the entry at `index`, which has been applied. If another
-    /// leader's entry took the place of the client's own, tells the client so and returns `None`.
+    /// Removes and returns the client that waits for the entry just applied at `index`. If another leader has
+    /// overwritten that client's entry, replies `Deposed` and returns `None`.
     pub fn take_waiting_client(
         &mut self,
         world: &mut ServerContext<'_>,
@@ -127,13 +126,13 @@ impl<M: StateMachine> LeaderState<M> {
         self.confirmed.extend(reads.into_iter().map(|(from, query)| (index, from, query)));
     }
 
-    /// Whether the lease rules out that another member has been elected.
+    /// Whether this leader has a valid leader lease, so that no other member can have been elected.
     pub fn has_lease(&self, now: Clocks) -> bool {
         self.lease.is_some_and(|lease| lease.lasts(now))
     }
 
-    /// Answers the confirmed reads whose log index has been applied. A renewal that comes too late is
-    /// answered only after the expiry has been applied.
+    /// Answers each read for which leadership is confirmed and the log is applied far enough. If a read
+    /// renews a lease or session whose timer has run out, it waits until the expiry has been applied.
     pub fn answer_reads(&mut self, world: &mut ServerContext<'_>, machine: &M, applied: u64, now: Mono) {
         for (index, from, query) in std::mem::take(&mut self.confirmed) {
             let is_renewed = |deadlines: &mut Deadlines<M::Deadline>| {

@@ -20,8 +20,8 @@ pub struct AppliedEntry {
     pub index: u64,
     /// The command's id; `None` if a leader proposed it itself.
     pub name: Option<CommandId>,
-    /// If this command expires a session or lease before this member's own timer has run out: the time that
-    /// was left. It differs between members, so it must not affect the replicated state.
+    /// The time left on this member's own timer, if the command expires a session or lease too early;
+    /// otherwise `None`. It differs between members, so it must not affect the replicated state.
     pub too_early: Option<Span>,
     /// The changes to report as store events, each with the command that it is attributed to.
     pub(super) rows: Vec<(Option<CommandId>, Arc<str>, RowChange)>,
@@ -59,19 +59,19 @@ pub trait StateMachine: 'static {
     /// deadline. To restart the timer, return a different `Deadline` value.
     fn deadlines(&self) -> Vec<(Self::Deadline, Span)>;
 
-    /// The deadline that starts again when this query is answered, because it shows that the client
-    /// is alive.
+    /// The lease or session deadline that this query renews, if any. The leader restarts its timer when it
+    /// answers the query.
     fn renewed_by(&self, _query: &Self::Query) -> Option<Self::Deadline> {
         None
     }
 
-    /// The deadline to restart when this command reaches the leader, because it shows that the client is
-    /// alive.
+    /// The lease or session deadline that this command renews, if any. The leader restarts its timer when the
+    /// command arrives.
     fn renewed_by_command(&self, _command: &Self::Command) -> Option<Self::Deadline> {
         None
     }
 
-    /// Whether followers answer this query, which renews a deadline, before they hear from the leader.
+    /// Whether a follower may answer this renewal query itself, without waiting for the leader.
     fn is_answered_by_followers(&self, _query: &Self::Query) -> bool {
         false
     }
@@ -117,7 +117,8 @@ impl AppliedEntry {
     pub fn ended_with_session(&mut self, key: &Arc<str>, value: StoreValue, mut reason: EndReason) {
         if self.too_early.is_some() {
             self.row(key, RowChange::Changed { value, lives: self.too_early });
-            // Report a premature end as `Expired`, so that it does not count as a legitimate end of the grant.
+            // The session or lease was ended too early. Report that as `Expired`, so that the checkers treat
+            // the grant as valid for the remaining time.
             reason = EndReason::Expired;
         }
         self.row(key, RowChange::Removed { reason });

@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 /// A client's request to a member.
 #[derive(Clone, Debug)]
 pub enum LogRequest<C, Q, W> {
-    /// Append this to the log.
+    /// Asks the member to append a proposal to the log.
     Propose(Proposal<C>),
-    /// Answer from the newest state.
+    /// Asks the member to answer a query from the newest state, without writing to the log.
     Query(Q),
-    /// Answer when the watched event has happened.
+    /// Asks the member to reply once the watched event has happened.
     Watch(W),
 }
 
@@ -37,7 +37,8 @@ pub enum LogAnswer<A, V> {
         /// Index of the leader among the members; `None` if this member knows of no other leader.
         hint: Option<usize>,
     },
-    /// This member has lost the leadership. The command may have been applied, or may still be.
+    /// The member stopped being the leader while it handled the request. The client's command may have been
+    /// applied, or may be applied later.
     Deposed,
 }
 

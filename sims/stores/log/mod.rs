@@ -1,8 +1,8 @@
-//! A replicated log as in Raft, for any state machine.
+//! A log that is replicated with Raft, for any state machine.
 //!
-//! A system writes a state machine, and gets a [`LogServer`] for its members and a [`LogClient`]
-//! for its clients. The `raft` crate runs the protocol. The simulated world decides when it ticks,
-//! which messages arrive, and what a power cut leaves on its disk.
+//! A simulated store implements the state machine, and uses [`LogServer`] for its members and [`LogClient`]
+//! for its clients. The `raft` crate runs the protocol. The simulator decides when timers fire, which
+//! messages arrive, and what a power cut leaves on disk.
 
 mod apply;
 mod client;

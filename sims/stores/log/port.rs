@@ -29,7 +29,7 @@ pub(super) fn members_of(plan: &Plan) -> Vec<ProcessId> {
     theirs.map(|(index, _)| ProcessId(index as u32)).collect()
 }
 
-/// Builds a lock's code for one client process, with connections to all members.
+/// Creates the client side of a lock for one process, connected to all members of the replicated log.
 pub(crate) fn connect<S, L: Lock>(
     client: ClientContext,
     settings: fn(&Plan) -> S,

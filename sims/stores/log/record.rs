@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Record {
-    /// Sets term, vote and commit index.
+    /// Records the member's current Raft term, vote and commit index.
     State(StoredState),
     /// Adds an entry. Existing entries at or after its index are dropped.
     Entry(StoredEntry),
@@ -16,7 +16,7 @@ pub(super) enum Record {
     Start { index: u64, term: u64 },
 }
 
-/// Term and vote, which a member must never forget, and how far it knows the log to be committed.
+/// A member's persistent Raft state: its current term, its vote in that term, and its commit index.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct StoredState {
     pub term: u64,

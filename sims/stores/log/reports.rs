@@ -14,7 +14,8 @@ pub(crate) struct FirstReports {
     entries: Vec<Option<u64>>,
     /// Indexes and digests of entries that differ from the first one applied at their index.
     others: BTreeSet<(u64, u64)>,
-    /// For each server, whether it was the first to apply its current entry.
+    /// For each server, whether it was the first to apply the log entry that it applied most recently. Only
+    /// then are its changes to keys kept.
     first: Vec<bool>,
 }
 
@@ -38,8 +39,8 @@ impl FirstReports {
         }
     }
 
-    /// Records that an entry was carried out at this index. Returns `false` if the same entry was
-    /// carried out there before.
+    /// Records that a member has applied the entry with this digest at `index`. Returns `true` if no member
+    /// has done so before.
     fn is_first(&mut self, index: u64, digest: u64) -> bool {
         let place = index as usize;
         if self.entries.len() <= place {

@@ -47,7 +47,8 @@ pub struct LogServer<M: StateMachine> {
     pub(super) following: FollowerState<M::Query>,
     /// Index of the last entry that was applied.
     pub(super) applied: u64,
-    /// The last term in which this member reported its election.
+    /// The last term in which this member reported that it became leader. Prevents reporting one election
+    /// twice.
     elected: u64,
     /// For each member that was sent a snapshot: the ticks since then without an answer.
     snapshots_sent: BTreeMap<u64, usize>,
@@ -171,12 +172,13 @@ impl<M: StateMachine> LogServer<M> {
         world.reply(from, LogAnswerOf::<M>::NotLeader { hint });
     }
 
-    /// The leader; `None` if there is none or it is this member.
+    /// The process of the current Raft leader; `None` if the leader is unknown or is this member.
     pub(super) fn leader(&mut self) -> Option<ProcessId> {
         self.hint().map(|place| self.members[place])
     }
 
-    /// Index of the leader; `None` if there is none or it is this member.
+    /// The leader's index among the members, to redirect clients; `None` if the leader is unknown or is this
+    /// member.
     fn hint(&mut self) -> Option<usize> {
         let place = (self.raft_node().leader() as usize).checked_sub(1);
         place.filter(|place| *place != self.place)
@@ -241,7 +243,8 @@ impl<M: StateMachine> LogServer<M> {
         }
     }
 
-    /// Updates the timers from the state machine's deadlines, if new entries have been applied.
+    /// Makes the leader's expiry timers match the state machine's deadlines, if new entries have been
+    /// applied. A new leader adds `takeover_grace` to the deadlines that it inherits.
     fn update_timers(&mut self, now: Mono) {
         let deadlines = &mut self.leading.deadlines;
         match deadlines.counted.replace(self.applied) {
@@ -312,8 +315,8 @@ impl<M: StateMachine> LogServer<M> {
         }
     }
 
-    /// Reports the log that was found on the disk. All of it is reported again, because a power cut
-    /// may have brought back entries that had been replaced.
+    /// Reports the log recovered from disk to the checkers. Every entry is reported again, because a power
+    /// cut may have brought back entries that had been overwritten.
     fn report_log(&mut self, world: &mut ServerContext<'_>) {
         let (index, term) = self.raft_node().storage().start();
         world.report_log_change(LogChange::Found { index, term });
@@ -407,7 +410,8 @@ impl<M: StateMachine> Server for LogServer<M> {
         if let Some(ready) = self.writing.take() {
             self.written(world, ready);
         }
-        // Inputs that came meanwhile are handled together, and written with one sync.
+        // Handle all inputs that were queued during the disk sync as one batch, so that they share the next
+        // sync.
         for input in std::mem::take(&mut self.inputs) {
             self.handle(world, input);
         }

@@ -60,7 +60,8 @@ impl<A: Clone> Sessions<A> {
         }
     }
 
-    /// Decides whether the command of the entry at `index` is to be applied.
+    /// Decides whether to apply the command at log index `index`, or to skip it, for example as a duplicate.
+    /// Also drops the cached answers that its client has acknowledged.
     pub fn decide<C>(&mut self, index: u64, proposal: &Proposal<C>) -> CommandDecision<A> {
         let Proposal::Call { name, acked, cancels, .. } = proposal else { return CommandDecision::Apply };
         let Some(session) = self.open.get_mut(&name.session) else { return CommandDecision::NoSession };

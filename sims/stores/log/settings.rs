@@ -60,9 +60,8 @@ impl LogSettings {
         ((self.election_timeout.0 / self.tick().0) as usize).max(4)
     }
 
-    /// The length of a leader lease: the time for which a follower that has heard from its leader elects nobody
-    /// else, less the drift allowance. It is one tick shorter than the time-out, because the first tick may come
-    /// at once.
+    /// The length of a leader lease: the election time-out, minus one tick and the allowance for clock drift.
+    /// One tick is subtracted because a follower's first tick may come right after it hears from the leader.
     pub fn lease(&self) -> Span {
         let promised = self.tick().saturating_mul(self.election_ticks() as u64 - 1);
         promised.saturating_sub(promised.millionths(self.drift_allowance))

@@ -18,8 +18,8 @@ pub(super) struct LogStorage {
 impl LogStorage {
     /// Creates the log of a member from what was found on its disk.
     pub fn recovered(voters: Vec<u64>, found: Recovered) -> LogStorage {
-        // The commit index is not always synced, but everything that a snapshot covers is
-        // committed.
+        // The commit index on disk may be out of date. Raise it to at least the snapshot's index, because a
+        // snapshot contains only committed entries.
         let commit = found.state.commit.min(found.last()).max(found.snapshot.index);
         let state =
             HardState { term: found.state.term, vote: found.state.vote, commit, ..HardState::default() };

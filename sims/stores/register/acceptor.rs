@@ -20,7 +20,7 @@ impl RegisterState {
     }
 }
 
-/// Whether a node keeps its promises.
+/// Whether a node enforces the Paxos rule to reject writes with a smaller ballot than it has promised.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BallotCheck {
     /// The node accepts nothing under a smaller ballot than it has promised.
@@ -117,7 +117,7 @@ mod tests {
         assert_eq!(node.execute(&accept(1, 10)), (RegisterAnswer::Outbid(ballot(2)), None));
         assert_eq!(node.execute(&accept(2, 20)).0, RegisterAnswer::Accepted);
         assert_eq!(content(&node), Some(StoreValue::Opaque(20)));
-        // A larger ballot is accepted without a prepare.
+        // The node accepts a write whose ballot is larger than its promise, even without a prior `Prepare`.
         assert_eq!(node.execute(&accept(3, 30)).0, RegisterAnswer::Accepted);
         assert_eq!(node.execute(&prepare(2)).0, RegisterAnswer::Outbid(ballot(3)));
     }

@@ -1,7 +1,7 @@
-//! Registers with ballots, as an acceptor of Paxos keeps them, one for each key.
+//! A store in which each node is a Paxos acceptor, with one register for each key.
 //!
-//! Locks use a node through [`Registers`]. [`RegisterServer`] is the simulated server, and
-//! [`SimRegisters`] connects the port to it.
+//! Locks use a node through the trait [`Registers`]. [`RegisterServer`] is the simulated server, and
+//! [`SimRegisters`] implements the trait by sending requests to it.
 
 mod acceptor;
 mod log;

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum RegisterRequest {
-    /// Asks for the version that was accepted last. Promises nothing and writes nothing.
+    /// Asks for the register's last accepted version. Unlike `Prepare`, it does not change the node's state.
     Read { key: Arc<str> },
     /// Asks the node to accept nothing more under a smaller ballot. Returns the version that was
     /// accepted last, unless the node has promised a larger ballot.
@@ -34,7 +34,7 @@ pub enum RegisterAnswer {
     /// The version that was accepted last; `None` if there was none.
     State(Option<AcceptedVersion>),
     Accepted,
-    /// The node has promised this larger ballot.
+    /// The request was rejected, because the node has already promised this larger ballot.
     Outbid(Ballot),
 }
 

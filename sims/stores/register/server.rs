@@ -10,7 +10,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 const FILE: &str = "registers.log";
-/// The log is rewritten when it has doubled since the last time and is longer than this many bytes.
+/// The size in bytes above which the log file may be compacted. It must also have doubled since the last
+/// compaction.
 const REWRITE_MIN: usize = 4096;
 
 /// The data that a node syncs to its disk before it answers.
@@ -141,8 +142,8 @@ impl RegisterServer {
     }
 }
 
-/// Reports a newly accepted version: first its number, under a separate key, and then its value. Clearing an
-/// empty register is reported as `Attempted`.
+/// Reports a register's newly accepted version as two store events: its number under a separate key, and then
+/// its content. If the register was empty and stays empty, the second event is `Attempted`.
 fn report_accepted(
     world: &mut ServerContext<'_>,
     key: &Arc<str>,
@@ -173,8 +174,8 @@ impl Server for RegisterServer {
         world.report_up(boot == StartKind::Again && std::mem::take(&mut self.lost));
         self.acceptor = Acceptor::new(self.ballots);
         registers.iter().for_each(|(key, register)| self.acceptor.set(key, *register));
-        // Report versions that reached the disk but were not acknowledged before the crash. They are
-        // attributed to their original senders.
+        // Emit store events for the writes that reached the disk but were not acknowledged before the crash.
+        // Attribute each to the client that sent it.
         for done in std::mem::take(&mut self.batch) {
             world.on_behalf_of(&done.from);
             self.report(world, &done);

@@ -6,7 +6,7 @@ use fencepost_model::StoreValue;
 /// tie-breaker.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ballot {
-    /// Higher than every ballot number that the proposer has seen.
+    /// The ballot's round number. A proposer picks one that is higher than any it has seen.
     pub number: u64,
     /// A random number, drawn anew for each ballot.
     pub tie_breaker: u64,
@@ -15,7 +15,7 @@ pub struct Ballot {
 /// One version of a register's content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Version {
-    /// Larger than the number of the version that this one is based on.
+    /// The version number. A writer picks one that is larger than that of the version it read.
     pub number: u64,
     /// The content; `None` if the register is empty.
     pub content: Option<StoreValue>,

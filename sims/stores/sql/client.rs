@@ -1,4 +1,4 @@
-//! The driver in a client process: the port through which locks use the server.
+//! The simulated database driver, through which locks in a client process use the SQL server.
 
 use super::server::{Request, Response};
 use super::{SqlAnswer, SqlError, Statement};
@@ -35,7 +35,8 @@ pub(crate) struct SqlDriver {
     pub env: SimEnv,
     hosts: Rc<[ProcessId]>,
     host: Cell<usize>,
-    /// Whether the standby has answered as the primary. The old primary is not asked again.
+    /// Whether the client has seen the standby take over as primary. If so, it never tries the old primary
+    /// again.
     has_failed_over: Cell<bool>,
     idle: RefCell<Vec<Rc<SqlConnection>>>,
 }
@@ -57,13 +58,13 @@ impl SqlDriver {
         })
     }
 
-    /// Returns a connection to the pool. Its session keeps whatever it holds.
+    /// Returns a connection to the pool. Its database session keeps any locks that it holds.
     pub fn put_back(&self, connection: Rc<SqlConnection>) {
         self.idle.borrow_mut().push(connection);
     }
 
-    /// Runs a statement, which may wait for locks for `wait`. Without an answer by `until`, the connection
-    /// is closed.
+    /// Runs a statement on the connection `on`. The server lets it wait up to `wait` for a lock. If no reply
+    /// has arrived by `until`, the connection is closed.
     pub async fn run(
         &self,
         on: &SqlConnection,

@@ -19,7 +19,8 @@ pub type SqlSessionId = usize;
 /// The answer of a statement, or the lock that it has to wait for.
 pub(super) type Progress = Result<SqlAnswer, Lockable>;
 
-/// The settings that decide what statements do: see [`SqlSettings`](super::SqlSettings).
+/// The subset of [`SqlSettings`](super::SqlSettings) that the engine needs to execute statements, such as the
+/// dialect and the isolation level.
 #[derive(Clone, Copy, Debug)]
 pub struct SqlRules {
     pub dialect: Dialect,
@@ -42,7 +43,7 @@ pub enum SessionEffect {
 
 #[derive(Default)]
 pub(super) struct Transaction {
-    /// The time of `BEGIN`; `None` for a single statement.
+    /// When the client sent `BEGIN`; `None` for the implicit transaction of an autocommit statement.
     began: Option<Wall>,
     has_failed: bool,
     pub snapshot: Option<RowWrites>,
@@ -54,7 +55,8 @@ pub(super) struct Running {
     statement: Statement,
     /// The value of `now()`.
     pub now: Wall,
-    /// The row as the statement saw it when it began.
+    /// The version of the statement's target row that was visible when the statement began; `None` if there
+    /// was no such row.
     pub seen: Option<RowVersion>,
     pub waits_for: Option<Lockable>,
     times_out_at: Mono,
@@ -210,8 +212,8 @@ impl SqlEngine {
         Ok(SqlAnswer::Done)
     }
 
-    /// Releases one of the session's holds on the lock `of`, or on any lock if `None`. Returns whether it had
-    /// one.
+    /// Releases one acquisition of the lock `of` by this session, or of any of its locks in `scope` if `of`
+    /// is `None`. Returns `false` if there was nothing to release.
     fn unlock(&mut self, id: SqlSessionId, scope: LockScope, of: Option<&Lockable>, why: EndReason) -> bool {
         let Some(hold) = self.locks.release(id, scope, of) else { return false };
         if let Some(name) = hold.name {
@@ -237,9 +239,11 @@ impl SqlEngine {
         self.sessions[id].activity = Activity::Waiting(Box::new(running));
     }
 
-    /// Whether the holder of `wanted` waits for this session, directly or through others. MySQL keeps
-    /// named locks and row locks apart, and does not see a cycle that has both. PostgreSQL also
-    /// fails a session that is only queued ahead of a member of the cycle.
+    /// Whether waiting for `wanted` deadlocks this session: the holder waits for it, directly or through
+    /// others.
+    ///
+    /// MySQL checks named locks and row locks separately, so it misses a cycle that has both. PostgreSQL also
+    /// fails a session that is merely queued ahead of a member of the cycle.
     fn is_deadlocked(&self, id: SqlSessionId, wanted: &Lockable) -> bool {
         let is_seen = |lockable: &&Lockable| {
             self.rules.dialect == Dialect::Postgres || lockable.is_row() == wanted.is_row()
@@ -260,7 +264,7 @@ impl SqlEngine {
         false
     }
 
-    /// Ends a statement, and its transaction unless that stays open.
+    /// Completes a statement with this answer. If no explicit transaction is open, also commits its writes.
     fn finish(&mut self, id: SqlSessionId, mut answer: SqlAnswer) {
         let commits = !self.is_in_transaction(id) && !matches!(answer, SqlAnswer::Failed(_));
         if commits && !self.order.allows(id, SerialStep::Commit) {

@@ -84,7 +84,7 @@ impl LockTable {
         blockers
     }
 
-    /// The first of the [`blockers`](LockTable::blockers).
+    /// The first session that keeps `session` from taking the lock; `None` if it can take the lock now.
     pub fn blocker(&self, lockable: &Lockable, session: SqlSessionId) -> Option<SqlSessionId> {
         self.blockers(lockable, session).first().copied()
     }
@@ -133,7 +133,8 @@ impl LockTable {
         }
     }
 
-    /// Removes one of the session's holds with this scope, of the given lock or of any.
+    /// Removes and returns one acquisition that the session holds in `scope`. If `of` is given, only that
+    /// lock is considered.
     pub fn release(
         &mut self,
         session: SqlSessionId,

@@ -14,7 +14,7 @@ pub(super) const HEARTBEATS: u64 = 4;
 #[derive(Clone)]
 pub(super) struct LoggedCommit {
     pub writes: RowWrites,
-    /// The session at the server that made the commit.
+    /// The database session that committed the transaction.
     pub session: SqlSessionId,
     /// The client request that caused the commit. Used only to attribute store events.
     pub cause: ReplyTo,
@@ -22,7 +22,8 @@ pub(super) struct LoggedCommit {
 
 #[derive(Clone)]
 pub(super) enum LogMessage {
-    /// A log position, and the commits that start there. An empty list is a heartbeat.
+    /// Ships commits from the primary to the standby, with the log position of the first. An empty list
+    /// serves as a heartbeat.
     Commits(usize, Vec<LoggedCommit>),
     /// The standby has this many commits on its disk.
     Has(usize),
@@ -103,7 +104,8 @@ impl WriteAheadLog {
         self.send_to_peer(world);
     }
 
-    /// Returns the next commit that may become visible.
+    /// Takes the next commit that is durable but not yet visible to clients. With synchronous replication, a
+    /// commit is durable only once the standby has acknowledged it.
     pub fn next_durable(&mut self) -> Option<&LoggedCommit> {
         let durable = match (self.role, self.mode) {
             (Role::Replaced, _) => 0,

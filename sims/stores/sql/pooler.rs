@@ -16,7 +16,8 @@ struct Client {
 /// both free a client's locks when it disconnects.
 #[derive(Default)]
 pub(super) struct Pooler {
-    /// The clients, indexed by the id sent in their first reply; `None` once the connection is closed.
+    /// The connected clients, indexed by the number that `accept` gave them; `None` once a client has
+    /// disconnected.
     clients: Vec<Option<Client>>,
     /// Unassigned sessions. As in PgBouncer, the most recently used one is reused first.
     idle: Vec<SqlSessionId>,
@@ -33,8 +34,8 @@ impl Pooler {
         self.clients.iter().rposition(|client| client.as_ref().is_some_and(|it| it.connection == connection))
     }
 
-    /// Returns the session for a client's next statement; `None` if the client's original connection has
-    /// closed.
+    /// Returns the database session for a client's next statement, and assigns one if necessary. `None` if
+    /// the client was disconnected, or is not using the connection on which it was accepted.
     pub fn session(
         &mut self,
         number: usize,
@@ -55,7 +56,8 @@ impl Pooler {
         }
     }
 
-    /// Disconnects client `number` if it is still using the session that has ended.
+    /// Removes an ended database session from the pool. Also disconnects client `number` if it was still
+    /// using that session.
     pub fn session_ended(&mut self, session: SqlSessionId, number: usize) {
         self.idle.retain(|idle| *idle != session);
         self.clients[number].take_if(|client| client.session == Some(session));

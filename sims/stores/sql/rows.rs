@@ -14,8 +14,8 @@ const NOT_SERIALIZABLE: SqlAnswer = SqlAnswer::Failed(SqlError::Serialization);
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct RowVersion {
     row: SqlRow,
-    /// The sequence number of the write that inserted the row. `written` is that of the write that created
-    /// this version.
+    /// The sequence number of the write that first inserted the row. Unlike `written`, it stays the same when
+    /// the row is updated.
     inserted: u64,
     written: u64,
 }
@@ -78,7 +78,8 @@ impl SqlEngine {
         }
     }
 
-    /// Whether a write of this session would have to wait for several readers of the row.
+    /// Whether more than one other session holds a shared lock on the row, and so would block a write by this
+    /// session.
     pub fn has_several_readers(&self, id: SqlSessionId, key: &Arc<str>) -> bool {
         self.locks
             .blockers(&Lockable::row(key, Mode::Exclusive), id)
@@ -95,7 +96,8 @@ impl SqlEngine {
             .or_else(|| transaction.snapshot.as_ref().unwrap_or(&self.table).get(key))?
     }
 
-    /// Runs a statement, for the first time or after it has waited for the row.
+    /// Runs a statement on the row `key`, or resumes it after a lock wait. Returns its answer, or the row
+    /// lock that it must wait for.
     pub(super) fn run_on_row(
         &mut self,
         running: &Running,
@@ -104,7 +106,8 @@ impl SqlEngine {
     ) -> Progress {
         let id = running.session;
         let is_allowed = match statement {
-            // PostgreSQL stores a new row before it looks for a duplicate.
+            // For serializability, an `INSERT` counts as a write even if it fails: PostgreSQL stores the row
+            // before it checks for a duplicate key.
             RowStatement::Insert(_) => self.order.allows(id, SerialStep::Write),
             _ => running.waits_for.is_some() || self.order.allows(id, SerialStep::Read),
         };
@@ -118,7 +121,8 @@ impl SqlEngine {
         let lockable = Lockable::row(key, mode);
         let mut blocker = self.locks.blocker(&lockable, id);
         if self.rules.dialect == Dialect::Postgres {
-            // A new reader joins the readers of a row even if a writer waits.
+            // PostgreSQL grants a shared row lock unless the row is locked exclusively, even if a writer is
+            // waiting.
             blocker = blocker.filter(|_| mode != Mode::Shared || self.locks.has_exclusive_holder(&lockable));
             let is_written =
                 blocker.is_some_and(|it| self.sessions[it].transaction.writes.get(key).is_some());
@@ -130,8 +134,8 @@ impl SqlEngine {
             return Err(lockable);
         }
         let answer = self.change(running, key, statement, latest);
-        // Keep the row locked even if it fails the `WHERE` clause, unless InnoDB locked it without waiting
-        // under read committed.
+        // A row that does not match the `WHERE` clause stays locked too. The exception is read committed,
+        // where InnoDB unlocks it unless the statement had to wait for the lock.
         let keeps_lock = running.waits_for.is_some() || self.rules.isolation != Isolation::ReadCommitted;
         if answer != SqlAnswer::Nothing || latest.is_some() && keeps_lock {
             let is_explicit =

@@ -1,15 +1,19 @@
-//! PostgreSQL's level serializable: fails a transaction whose reads and writes may fit no serial order.
+//! PostgreSQL's serializable isolation level, which aborts transactions that may fit no serial order.
 //!
-//! A *pivot* has missed the write of a transaction that committed first, and has written something that a reader
-//! missed. Every anomaly has one (Ports and Grittner, "Serializable Snapshot Isolation in PostgreSQL", 2012).
-//! A small table is scanned without its index, so each read conflicts with each write, whatever the row.
+//! A transaction *misses* a concurrent write if it reads the data without seeing that write. A *pivot* has
+//! missed the write of a transaction that committed first, and another transaction has missed the pivot's
+//! write. Every anomaly has a pivot (Ports and Grittner, "Serializable Snapshot Isolation in PostgreSQL",
+//! 2012).
+//!
+//! PostgreSQL scans a small table without its index, so here every read conflicts with every write.
 
 use super::SqlSessionId;
 
 /// The placeholder time of an event that has not happened yet. It is later than every real time.
 const LATER: u64 = u64::MAX;
 
-/// A transaction that can still commit, or has done so. Its times are values of `SerialOrder::clock`.
+/// A serializable transaction that is open or has committed. Its timestamps come from the logical clock
+/// `SerialOrder::clock`.
 struct Member {
     session: SqlSessionId,
     began: u64,
@@ -18,11 +22,12 @@ struct Member {
     ended: u64,
     has_read: bool,
     has_written: bool,
-    /// The commit time of the earliest transaction whose write this one did not see when it read.
+    /// The earliest commit time among the concurrent transactions whose writes this transaction's reads did
+    /// not see; `LATER` if there is none.
     missed: u64,
 }
 
-/// A step of a transaction that can fail at this level.
+/// An operation at which a serializable transaction can fail with a serialization error.
 #[derive(Clone, Copy)]
 pub(super) enum SerialStep {
     Read,
@@ -102,8 +107,9 @@ impl SerialOrder {
         }
     }
 
-    /// The index of a transaction that must fail to prevent an anomaly. It is one that both missed a write
-    /// and had its own write missed or, if that one has committed, the reader that missed it.
+    /// The index of a transaction to abort to prevent a serialization anomaly, if any. The victim is the
+    /// pivot: a transaction that read without seeing a concurrent write, and whose own write another reader
+    /// did not see. If the pivot has already committed, that reader is the victim.
     fn victim(&self) -> Option<usize> {
         let members = || self.members.iter().enumerate();
         members().filter(|(_, pivot)| pivot.missed != LATER).find_map(|(place, pivot)| {

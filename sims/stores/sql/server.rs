@@ -9,7 +9,7 @@ use fencepost_sim::{ConnectionId, DeathCause, ReplyTo, Server, ServerContext, St
 use std::any::Any;
 use std::sync::Arc;
 
-/// The version of a row is reported under its key with this suffix, just before the row itself.
+/// The key suffix for a row's `version` column in store events. That event comes just before the row's own.
 pub(crate) const VERSION_SUFFIX: &str = ":version";
 
 /// The first timer id for clients' TCP keepalives. Lower ids are session timers.
@@ -39,7 +39,7 @@ struct LastRequest {
 /// A simulated SQL server, either the primary or its standby.
 ///
 /// In store events, a lock taken by a session appears as `Created`, and a committed row as `Changed`. The
-/// row's reported value is its `until` column, or an opaque value if it has no owner.
+/// event's value is the row's lease expiry (column `until`), or an opaque value if the row has no owner.
 pub(crate) struct SqlServer {
     settings: SqlSettings,
     engine: SqlEngine,

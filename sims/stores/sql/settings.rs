@@ -102,7 +102,7 @@ impl SqlSettings {
     }
 }
 
-/// The base descriptor of all SQL locks, which defines their servers.
+/// The part of the data sheet that all SQL locks share: the primary and standby servers and their machines.
 pub(crate) const SQL_DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "the database server that is the primary at first"), ("replica", "its standby")],
     machines,

@@ -26,7 +26,7 @@ pub struct NamedLock {
     pub key: u64,
     /// `Shared` for PostgreSQL's functions that end in `_shared`.
     pub mode: Mode,
-    /// The name that the key was made from. It only appears in events.
+    /// The lock's readable name, from which the numeric `key` was derived. Used only in store events.
     pub name: Arc<str>,
 }
 
@@ -45,7 +45,7 @@ words! {
 pub enum RowStatement {
     Select,
     SelectForUpdate,
-    /// `FOR SHARE`, or `LOCK IN SHARE MODE` in MariaDB.
+    /// Reads the row and takes a shared lock on it: `SELECT … FOR SHARE`, or `LOCK IN SHARE MODE` in MariaDB.
     SelectForShare,
     Insert(RowValues),
     Update(RowCondition, RowValues),
@@ -57,7 +57,7 @@ pub enum RowStatement {
 pub struct RowValues {
     pub owner: u64,
     pub until: SqlTime,
-    /// The amount that is added to the version.
+    /// The amount that the statement adds to the row's `version` column.
     pub increment: u64,
 }
 
@@ -66,10 +66,10 @@ impl RowValues {
     pub const EMPTY: RowValues = RowValues { owner: 0, until: SqlTime::At(Wall(0)), increment: 0 };
 }
 
-/// A time in a statement.
+/// A timestamp in an SQL statement, taken from either the client's clock or the server's.
 #[derive(Clone, Copy, Debug)]
 pub enum SqlTime {
-    /// A parameter that the client computed.
+    /// A fixed timestamp, which the client computed from its own clock.
     At(Wall),
     /// `now()` plus an interval.
     FromNow(Span),
@@ -79,9 +79,9 @@ pub enum SqlTime {
 #[derive(Clone, Copy, Debug)]
 pub enum RowCondition {
     Always,
-    /// `owner = ?`
+    /// Matches a row that has this owner: `owner = ?`.
     Owner(u64),
-    /// `until <= ?`
+    /// Matches a row whose lease has expired by this time: `until <= ?`.
     Expired(SqlTime),
 }
 

@@ -47,8 +47,8 @@ pub enum ZooKeeperCommand {
     Expire { session: ZooKeeperSessionId },
     /// Create an ephemeral sequential node with `id` in its name.
     Create { request: RequestId, parent: Arc<str>, id: u64 },
-    /// Find the child with `id` in its name, after all earlier requests of the session: `sync` and
-    /// `getChildren`.
+    /// Find the child node with `id` in its name. Like `sync` followed by `getChildren`, this sees the
+    /// effects of the session's earlier requests.
     Find { request: RequestId, parent: Arc<str>, id: u64 },
     /// Delete a node, whichever session has created it.
     Delete { request: RequestId, path: NodePath },

@@ -232,7 +232,7 @@ mod tests {
         NodePath { parent: "x".into(), sequence }
     }
 
-    /// A tree with the sessions 1 and 2, which have one node each, with the ids 7 and 8.
+    /// Builds a test tree in which session 1 owns a znode with id 7, and session 2 owns one with id 8.
     fn tree() -> Tree {
         let mut tree = Tree::default();
         for index in [1, 2] {

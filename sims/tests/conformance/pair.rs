@@ -122,7 +122,8 @@ impl RealAndModel {
         (numbers(&found), self.time())
     }
 
-    /// Reads the real server's output for each client: as many replies as the model sends.
+    /// Reads each client's replies from the real Redis. The model's output, `guess`, tells how many to wait
+    /// for.
     fn read_as_in(&mut self, guess: &ServerOutput) -> Vec<Vec<u8>> {
         let guess = self.by_client(guess);
         let clients = self.clients.iter_mut().zip(&guess);
@@ -146,7 +147,7 @@ impl RealAndModel {
         parts[0] * 1_000 + parts[1] / 1_000
     }
 
-    /// Asks the real server on a connection of its own.
+    /// Sends a command to the real Redis over a connection that no test client uses, and returns the reply.
     fn observe(&self, words: &[&str]) -> String {
         let mut observer = self.observer.borrow_mut();
         observer.send(&encode(words));

@@ -1,6 +1,6 @@
-//! Reads replies just far enough to compare them.
+//! A minimal parser for Redis replies (RESP), used to compare the model's output with the real server's.
 
-/// A reply: its first line, and what it contains.
+/// A parsed Redis reply: its header line, and its string content or nested replies.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Reply<'a> {
     line: &'a [u8],
@@ -8,7 +8,7 @@ struct Reply<'a> {
     items: Vec<Reply<'a>>,
 }
 
-/// Takes one reply from the front. Returns `None` if it is incomplete.
+/// Parses one Redis reply from the start of `bytes`, and advances past it. `None` if the reply is incomplete.
 fn take<'a>(bytes: &mut &'a [u8]) -> Option<Reply<'a>> {
     let end = bytes.windows(2).position(|pair| pair == b"\r\n")?;
     let line = &bytes[..end];

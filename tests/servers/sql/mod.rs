@@ -98,7 +98,8 @@ fn compare_on_one_server(
     assert!((numbers.end..numbers.end + 50).any(differs), "the model of the other product passes, too");
 }
 
-/// Sequences that always run, because they contain a race in PostgreSQL, which is rare.
+/// The numbers of two random statement sequences that are always tested, because they trigger a rare race in
+/// PostgreSQL.
 const RACES: [u64; 2] = [4891, 5924];
 
 /// Strings that must appear in the transcripts of both PostgreSQL and MariaDB, to show that the random

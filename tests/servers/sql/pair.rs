@@ -9,8 +9,8 @@ use fencepost_catalogue::stores::sql::{
 use fencepost_model::{Mono, Span, Wall};
 use fencepost_try::store::StoreLink;
 
-/// The time between two test steps. All time-outs are whole seconds, so those started in different steps
-/// never nearly coincide.
+/// The time between two test steps. All time-outs last whole seconds, so time-outs that start in different
+/// steps expire far enough apart to have a definite order.
 const STEP: Span = Span::from_millis(11);
 
 /// Why the comparison of a statement sequence ended early.
@@ -67,7 +67,8 @@ impl Pair<'_> {
         prepare(self.real, dialect, link, &text::reset(&self.rules));
         if self.twins.is_empty() {
             if (dialect, self.rules.isolation) == (Dialect::Postgres, Isolation::Serializable) {
-                // A scan notices conflicts page by page, so all rows have to be on one.
+                // Empty the table so that all rows fit on one page. PostgreSQL detects serialization
+                // conflicts page by page as it scans.
                 prepare(self.real, dialect, link, "TRUNCATE locks");
             }
             let micros =

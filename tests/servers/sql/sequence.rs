@@ -137,8 +137,8 @@ impl SqlSequence<'_> {
         self.pair.execute(session, Statement::Row(key, statement), wait)
     }
 
-    /// Returns a replacement to send with `NOWAIT` if the statement could trigger database behaviour that the
-    /// model leaves out, such as several waiters for one row.
+    /// Returns a harmless statement to send instead, with `NOWAIT`, if `statement` could trigger behaviour
+    /// that the model leaves out, such as several waiters for one row. `None` if it can be sent as it is.
     fn substitute(
         &self,
         session: SqlSessionId,

@@ -48,7 +48,8 @@ use fencepost_model::{
 };
 use std::collections::BTreeSet;
 
-/// The result of checking a violation against the claims, with ids in place of names.
+/// Whether a violation is inside the lock's claims, and if not, which assumptions were exceeded. Refers to
+/// owners and machines by id; `resolve` looks up their names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum AssumptionCheck {
     Inside,
@@ -73,7 +74,7 @@ enum ExcessCause {
     Process(ProcessId),
     Machine(MachineId),
     Machines(MachineId, MachineId),
-    /// An owner's message to a node; `None` means the resource.
+    /// A message that this owner sent to this server, or to the resource if the server is `None`.
     Message(OwnerId, Option<ProcessId>),
 }
 
@@ -93,7 +94,8 @@ struct Scope<'a> {
     to: Instant,
 }
 
-/// Checks a violation at the last event of `state` against what the lock claims at this site.
+/// Decides whether a violation at the last event of `state` is inside the lock's claims. `site` selects the
+/// claims for the resource or those for the external provider.
 pub(crate) fn check_claims(
     state: &LockState,
     property: &str,
@@ -158,7 +160,7 @@ impl<'a> Scope<'a> {
         Scope { state, tenures, from, to: state.now() }
     }
 
-    /// The nodes that granted any of the tenures.
+    /// The servers that granted any of the tenures involved in the violation.
     fn nodes(&self) -> BTreeSet<ProcessId> {
         let tenures = self.tenures.iter().filter_map(|id| self.state.tenure(*id));
         tenures.flat_map(|tenure| tenure.promises.iter().map(|promise| promise.node)).collect()
@@ -171,7 +173,8 @@ impl<'a> Scope<'a> {
                 0 | 1 => (bound.assumption, self.measure(bound.assumption)),
                 _ => self.largest_sum(&sharers),
             };
-            // A sum is reported only under the assumption that contributed most.
+            // Pauses, delays and suspensions may be summed against one limit. Blame only the assumption that
+            // contributed most to the sum.
             let is_excess = assumption == bound.assumption && exceeds(amount, limit);
             is_excess.then_some(ExceededAssumption { assumption, measured: amount, limit, by })
         })
@@ -257,7 +260,8 @@ fn reserve_measure(of: Assumption) -> TenureMeasure {
     known.map_or(owner::pause_past_deadline, |(_, measure)| *measure)
 }
 
-/// The assumptions in `alternative` that share a safety margin with `bound`, including its own.
+/// The assumptions in `alternative` whose measured times are summed against the limit of `bound`, including
+/// its own assumption. Empty unless `bound` limits pauses, delays or suspensions.
 fn sharers_of_reserve(bound: &Bound, alternative: &Alternative) -> Vec<Assumption> {
     let uses_reserve = |assumption| RESERVE_MEASURES.iter().any(|(on, _)| *on == assumption);
     if !uses_reserve(bound.assumption) {

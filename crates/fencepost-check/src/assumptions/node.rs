@@ -18,8 +18,8 @@ pub(super) fn restarts_with_loss(scope: &Scope<'_>) -> Measure {
     measure
 }
 
-/// Sums `of` over the nodes that granted each tenure. The last node with a non-zero count is reported as the
-/// cause.
+/// Counts incidents of one kind, such as evictions, on the servers that granted the tenures in a violation.
+/// `of` selects the kind. Within a tenure, the last server with an incident is blamed.
 pub(super) fn incidents(scope: &Scope<'_>, of: fn(&NodeIncidents) -> u32) -> Measure {
     scope.total(|scope, id| {
         let promises = &scope.state.tenure(id)?.promises;

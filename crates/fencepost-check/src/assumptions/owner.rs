@@ -18,14 +18,15 @@ pub(super) fn deadline_overruns(scope: &Scope<'_>, id: TenureId) -> Option<(u64,
     Some((u64::from(tenure.sent_late) + u64::from(outlived), ExcessCause::Owner(tenure.owner())))
 }
 
-/// Counts the commits sent after the release. The next owner may read before they are visible.
+/// Counts the commits that the owner sent after releasing the lock. The next owner may read the data before
+/// such a commit is visible.
 pub(super) fn committed_late(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
     let tenure = scope.state.tenure(id)?;
     Some((u64::from(tenure.committed_late), ExcessCause::Owner(tenure.owner())))
 }
 
-/// Counts 1 if the owner stopped holding the lock without recording a job that the provider did. A job done
-/// in the current event is ignored, because it could not have been recorded yet.
+/// Returns 1 if the owner stopped holding the lock without recording a job that the external provider did,
+/// such as a payment. A job done in the current event is ignored: there was no time to record it.
 pub(super) fn left_unrecorded(scope: &Scope<'_>, id: TenureId) -> Option<(u64, ExcessCause)> {
     let tenure = scope.state.tenure(id)?;
     let is_left = tenure.unrecorded_job.is_some_and(|event| event < scope.state.event());

@@ -32,7 +32,8 @@ fn assert_inside(judged: &JudgedHistory, property: &str) {
     assert_eq!(judged.standing(property), &Standing::Inside);
 }
 
-/// `a` is paused at 1.5 s, its deadline passes at 2 s, and `b` also gets the lock at `second`.
+/// A history in which `a` is paused at 1.5 s and misses its deadline at 2 s, and `b` also gets the lock at
+/// the time `second`. The lock claims to tolerate pauses up to `limit`.
 fn paused_believer(limit: &str, second: &str) -> HistoryBuilder {
     assuming(EXCLUSIVE_BELIEF, BoundedPause, time(limit))
         .at("1s")
@@ -46,7 +47,7 @@ fn paused_believer(limit: &str, second: &str) -> HistoryBuilder {
         .believes("b1")
 }
 
-/// Only the part of the pause after the deadline counts, up to the violation.
+/// A pause is measured from the owner's deadline to the violation. The part before the deadline is ignored.
 #[test]
 fn bounded_pause() {
     let judged = paused_believer("1s", "5s").judged();
@@ -228,7 +229,8 @@ fn time_suspended_before_the_answer_was_heard_counts() {
     assert_inside(&history("awake", "6s"), EXCLUSIVE_BELIEF);
 }
 
-/// The lease of a row runs from its statement, however long the commit takes.
+/// A database lease starts when the statement is sent, not when it commits. So a suspension of the owner's
+/// machine between the two can excuse a violation.
 #[test]
 fn time_suspended_during_a_slow_commit_counts() {
     let history = |sent: &str| {
@@ -245,7 +247,8 @@ fn time_suspended_during_a_slow_commit_counts() {
 fn renewals_get_through() {
     let history = |answered: &[&str]| {
         let claimed = assuming(EXCLUSIVE_BELIEF, RenewalsGetThrough, time("3s"));
-        // The long wait for the lock does not count as a missing renewal.
+        // `a` waits 20 s for the lock. That wait must not count as time in which renewals did not get
+        // through.
         let mut history = claimed.asks("a1").at("20s").believes("a1");
         for at in answered {
             history = history.at(at).answered("a1");
@@ -257,7 +260,7 @@ fn renewals_get_through() {
     assert_inside(&history(&["22s", "25s"]), EXCLUSIVE_BELIEF);
 }
 
-/// The work is measured until the owner releases the lock, even if the violation happens much later.
+/// The duration of the work ends when the owner releases the lock, even if the violation happens much later.
 #[test]
 fn work_within_the_lease() {
     let history = |released: &str| {
@@ -425,8 +428,8 @@ fn bounded_skew() {
     assert_inside(&history("n3"), EXCLUSIVE_GRANT);
 }
 
-/// Both clocks jump by 30 s, one second apart. The skew during that second is measured, whichever jumps
-/// first.
+/// The clocks of two servers jump by 30 s, one second apart. The skew during that second is measured,
+/// whichever clock jumps first.
 #[test]
 fn a_skew_that_is_over_counts_whichever_clock_was_first() {
     for [first, second] in [["n1", "n2"], ["n2", "n1"]] {

@@ -22,7 +22,8 @@ pub(super) fn write(roster: &Roster, lines: &[Line]) -> String {
             LineContent::Unknown(call) => of_owner("info", call),
             LineContent::Observed(by, name) => (format!(":{by}"), "info", name),
         };
-        // After an unknown outcome, the owner goes on under a new process number.
+        // Jepsen never reuses a process number after a call with an unknown outcome, so give the owner a new
+        // number for its next call.
         if matches!(line.what, LineContent::Unknown(_)) {
             processes.remove(&line.who);
         }

@@ -1,4 +1,4 @@
-//! Writes a history in our own JSON Lines.
+//! Writes a history in fencepost's own JSON Lines format.
 
 use super::{ACQUIRE, GRANTED, Line, LineContent, name};
 use fencepost_model::Roster;

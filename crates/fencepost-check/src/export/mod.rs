@@ -54,14 +54,16 @@ enum LineContent {
     Done(CallNames),
     Refused(CallNames),
     Unknown(CallNames),
-    /// An event other than a call. Holds the observer, such as `service`, and the name of the event.
+    /// An event that is not an owner's call, such as a grant. Holds who observed it, such as `service`, and
+    /// the event's name.
     Observed(&'static str, &'static str),
 }
 
 const GRANTED: LineContent = LineContent::Observed("service", "granted");
 const ENDED: LineContent = LineContent::Observed("service", "ended");
 
-/// The names of a call: in EDN, and in JSON Lines when it begins and when it succeeds.
+/// The names under which one kind of call is exported: `name` in EDN; `begun` and `done` in JSON Lines, for
+/// its start and its success.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct CallNames {
     name: &'static str,
@@ -180,7 +182,7 @@ impl TenureFacts {
                 _ => {}
             }
         }
-        // Leave out tokens that nobody received, because they may be issued again.
+        // Do not export tokens that no owner received, because the service may legitimately issue them again.
         issued_tokens.retain(|tenure, _| !never_received.contains(tenure));
         TenureFacts { state, of, tokens, issued_tokens }
     }

@@ -1,4 +1,4 @@
-//! The judgement of a hand-written history.
+//! The verdicts on a hand-written history, with helpers to assert on them in tests.
 
 use fencepost_model::{Judgement, Standing, TenureId, Verdict, Violation};
 

@@ -59,8 +59,8 @@ pub(super) struct ContentionMeter {
     ready: Option<Instant>,
     /// Whether renewals are counted from the store's events instead of the clients'.
     is_store_renewing: bool,
-    /// For each lock that is requested but not held: when the current wait began, and the earlier waiting
-    /// time since it was last held.
+    /// For each lock, the time for which clients have waited while nobody held it: the start of the current
+    /// wait, and the sum of earlier waits since the lock was last held.
     blocked: Vec<(Option<Instant>, u64)>,
 }
 
@@ -115,8 +115,8 @@ impl ContentionMeter {
                 Outcome::Refused { reason } if reason != Refusal::Unreachable => metrics.timeouts += 1,
                 _ => metrics.errors += 1,
             },
-            // Count renewals on the client side if the store does not report each exactly once, as with
-            // quorums and sessions.
+            // Count a renewal when the client learns of it. This is for quorum and session locks, whose
+            // stores do not report each renewal exactly once.
             ClientEvent::BeliefExtended { tenure, .. } if !self.is_store_renewing => {
                 self.renewed(tenure, now)
             }

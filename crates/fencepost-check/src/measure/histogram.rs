@@ -1,4 +1,4 @@
-//! A histogram with fixed buckets, so that those of many runs can be added.
+//! A histogram with fixed buckets, so that histograms from different runs can be merged.
 
 /// Counts whole numbers in buckets whose upper bounds are 0, 1, 2, 5, 10, 20, 50 and so on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -76,7 +76,7 @@ pub enum Death {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Victim {
-    /// A client with an owner that thought it held the lock.
+    /// The process that died was a client, and one of its owners thought it held the lock.
     Holder,
     Server,
 }
@@ -102,7 +102,7 @@ pub struct Window {
     pub fault: u32,
     /// The kind of fault, as scenario files name it.
     pub word: String,
-    /// The target of the fault, as the run resolved it.
+    /// The name of what the fault actually hit in this run, such as a process or a machine.
     pub target: String,
     pub from_us: u64,
     /// When the fault ended. Equal to `from_us` for an instantaneous fault.

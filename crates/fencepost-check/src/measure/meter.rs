@@ -16,7 +16,8 @@ use fencepost_model::{
 #[derive(Debug)]
 pub struct Meter {
     measures: Measures,
-    /// For each lock, when release was called while somebody was waiting.
+    /// For each lock, the start of the current hand-over: when the holder called release while another owner
+    /// was waiting.
     released: Vec<Option<Instant>>,
     /// For each owner that is retrying after an optimistic conflict: when its first attempt began.
     repeating_since: Vec<Option<Instant>>,
@@ -117,8 +118,8 @@ impl Meter {
         }
     }
 
-    /// Stops counting an optimistic attempt as a grant, because its write was refused. Its duration is added
-    /// to the waiting time of the retry.
+    /// Handles an optimistic lock's write conflict: the attempt counts as refused instead of granted, and its
+    /// duration is added to the waiting time of the retry.
     fn lost_conflict(&mut self, tag: OpTag, state: &LockState) {
         let is_current = state.attempt(tag).is_some_and(|attempt| attempt.release_called.is_none());
         let (grants, since) = (&mut self.measures.grants, &mut self.repeating_since[tag.owner.index()]);

@@ -13,7 +13,8 @@ use fencepost_model::{
 /// keeps the lock is included, because a waiting owner cannot tell the difference.
 #[derive(Debug, Default)]
 pub struct RecoveryTracker {
-    /// The machine that has just lost power. The death of its process is the next event.
+    /// The machine that has just lost power, so that the process death in the next event can be classified as
+    /// a power cut.
     lost_power: Option<MachineId>,
     open: Vec<PendingRecovery>,
     recoveries: Vec<Recovery>,
@@ -29,7 +30,8 @@ struct PendingRecovery {
 }
 
 impl RecoveryTracker {
-    /// Processes an event before it is applied to `state`, while a dying owner still counts as a holder.
+    /// Records crashes and restarts. Must be called before the event is applied to `state`, while a dying
+    /// owner still counts as a holder.
     pub fn before(&mut self, event: &Event, state: &LockState) {
         match event.kind {
             EventKind::World(WorldEvent::PowerLost { machine }) => self.lost_power = Some(machine),

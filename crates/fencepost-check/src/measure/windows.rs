@@ -43,8 +43,8 @@ impl FaultWindows {
             }
             _ => {}
         }
-        // Do not end a crash's fault period on a machine or fault event. The process's death is reported
-        // after the fault, so only a later event shows whether it left a lock behind.
+        // A client crash counts as an active fault until somebody has the lock again. Do not test that on
+        // `World` events: the process's death is reported after the fault, and may still be to come.
         let recovered =
             |it: &ActiveFault| matches!(it.ends, EndsWhen::Recovered(dead) if !recoveries.is_open(dead));
         if !matches!(event.kind, EventKind::World(_)) {

@@ -20,18 +20,17 @@ pub struct Available {
     is_over: bool,
 }
 
-/// A period in which clients want a lock that nobody holds. Its fields describe the state after the previous
-/// event.
+/// A period in which clients want a lock that nobody holds. The fields are as of the previous event.
 #[derive(Clone, Copy)]
 struct Wait {
     began: Instant,
     /// When the last fault ended. Only the waiting time after this counts.
     healthy_since: Instant,
-    /// When the last pending acquire ended; `None` while one is pending.
+    /// Since when no client has had an acquire pending for the lock; `None` while an acquire is pending.
     unasked_since: Option<Instant>,
     /// Whether the lock was blocked by a leftover entry that no client can remove, so that it has to expire.
     needs_expiry: bool,
-    /// The owner whose entry is still in the store; `None` if there is no entry.
+    /// The owner whose leftover entry in the store blocks the lock; `None` if there is no such entry.
     kept_for: Option<OwnerId>,
 }
 
@@ -94,8 +93,8 @@ impl Wait {
         Wait { began, healthy_since: began, unasked_since: None, needs_expiry: false, kept_for: None }
     }
 
-    /// Reports a violation if the wait has exceeded its limit. Returns `false` if it has, or if the clients
-    /// stopped asking.
+    /// Reports a violation if clients have waited too long for a lock that nobody holds. Returns whether to
+    /// keep tracking the wait: `false` after a violation, or once the clients have stopped asking.
     fn check(&self, lock: LockId, bounds: Bounds, state: &LockState, findings: &mut Findings) -> bool {
         if let Some(unasked) = self.unasked_since {
             // A short gap between a refused acquire and its retry does not end the wait.

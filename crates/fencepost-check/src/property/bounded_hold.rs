@@ -57,7 +57,8 @@ impl BoundedHold {
         for (owner, since) in &health.hung {
             let max_hold = rules.features.service_level.and_then(|level| level.max_hold).unwrap_or_default();
             let expiry = rules.healthy_bounds().unwrap_or(rules.bounds_in_force()).dead_holder;
-            // Faults do not restart `max-hold`, unless the holder's clock may have stood still.
+            // The `max-hold` limit counts from the start of the hang. If a clock jumped or a machine was
+            // suspended, it counts from the end of the last fault instead, if that is later.
             let from = if health.clock_changed.is_some() { health.since().max(*since) } else { *since };
             let due = health.since().max(from + max_hold) + expiry + health.clock_error(max_hold + expiry);
             let is_theirs = |id: &&TenureId| state.tenure(**id).is_some_and(|it| it.owner() == *owner);

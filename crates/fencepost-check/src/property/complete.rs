@@ -26,7 +26,7 @@ struct Transfer {
     updates: u64,
     /// The tenure and time of the transfer's latest update.
     last: Option<(TenureId, Instant)>,
-    /// The tenure of each of the transfer's writes that took place in a transaction.
+    /// One entry for each write that the transfer made inside a transaction: the tenure that made it.
     staged: Vec<TenureId>,
 }
 
@@ -67,8 +67,8 @@ impl Property for Complete {
         }
         if state.roster().use_case == Some(UseCase::Scheduler) {
             let period = state.rules().period.0;
-            // Do not require the last scheduled job. On a slow clock it may only become due after owners have
-            // stopped starting new work.
+            // Do not report the last scheduled job as missed. On a slow clock it may only become due after
+            // owners have stopped starting new work.
             let jobs = (state.calm_tail_start().unwrap_or(end.at).0 / period).saturating_sub(1);
             self.jobs.sort_unstable();
             if let Some(job) = (0..jobs).find(|job| self.jobs.binary_search(job).is_err()) {

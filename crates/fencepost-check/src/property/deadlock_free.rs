@@ -23,8 +23,8 @@ use fencepost_model::{
 /// Checks that no cycle in the wait-for graph outlasts the time limit.
 #[derive(Clone, Debug, Default)]
 pub struct DeadlockFree {
-    /// For each [`OwnerId`], its latest acquire, plus any earlier ones that were still pending when that one
-    /// began.
+    /// The acquires that may be waiting, indexed by [`OwnerId`]: each owner's latest acquire, and any earlier
+    /// ones that were still pending when it began.
     acquires: Vec<Vec<PendingAcquire>>,
     cycles: Vec<WaitCycle>,
 }
@@ -37,7 +37,8 @@ struct PendingAcquire {
 
 #[derive(Clone, Debug)]
 struct WaitCycle {
-    /// Each acquire waits for the owner of the next one, and the last for the owner of the first.
+    /// The acquires that form the cycle. Each waits for a lock held by the owner of the next, and the last
+    /// waits for the owner of the first.
     links: Vec<PendingAcquire>,
     since: Instant,
     reported: bool,
@@ -48,8 +49,8 @@ impl Property for DeadlockFree {
         property_name::DEADLOCK_FREE
     }
 
-    /// With two or more locks, subscribes to all events, because any of them may be the first after a cycle's
-    /// time limit.
+    /// Subscribes to all events if a deadlock is possible: there are several locks, or owners ask for a lock
+    /// that they hold. Any event may be the first to show that a deadlock has lasted too long.
     fn subscribes_to(&self, _: EventSource, roster: &Roster) -> bool {
         roster.locks.len() >= 2 || roster.use_case.is_some_and(UseCase::asks_again)
     }
@@ -146,8 +147,8 @@ impl PendingAcquire {
         state.attempt(self.tag).is_some_and(|attempt| attempt.open)
     }
 
-    /// The acquires of other owners that hold the lock which this acquire waits for. Empty once it has been
-    /// granted or has returned.
+    /// The holders that this acquire waits for, each identified by the acquire that got it the lock. Empty
+    /// once this acquire has been granted or has returned.
     fn holders(self, state: &LockState) -> impl Iterator<Item = OpTag> {
         let granted = if self.is_open(state) { state.granted(self.lock) } else { &[] };
         let tenures = || granted.iter().filter_map(|id| state.tenure(*id));

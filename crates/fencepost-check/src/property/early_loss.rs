@@ -101,8 +101,8 @@ impl Property for KeepsRenewing {
 fn background_renewal(event: &Event, state: &LockState) -> Option<Span> {
     let EventKind::Tenure(TenureEvent::Extended { tenure, node, .. }) = event.kind else { return None };
     let tenure = state.tenure(tenure).filter(|tenure| tenure.belief.is_open())?;
-    // A background renewal is attributed to the acquire that spawned its task. So is a delayed request of
-    // that acquire, which the two timing checks rule out.
+    // A background renewal carries the tag of the acquire that spawned its task. A delayed request of that
+    // acquire has the same tag, so `is_calm` and `is_later` rule it out by its timing.
     let is_by_task = state.operation_behind(node) == Some(tenure.attempt);
     let is_calm = state.health().since() <= state.attempt(tenure.attempt)?.invoked;
     let is_later = state.now().since(tenure.belief.since?) > state.rules().call_time;
@@ -114,7 +114,7 @@ struct Loss<'a> {
     id: TenureId,
     tenure: &'a Tenure,
     cause: LossCause,
-    /// When the owner was last given a lease.
+    /// When the owner was last told that its lease was granted or extended.
     notified: Instant,
     level: ServiceLevel,
 }
@@ -176,7 +176,7 @@ impl<'a> Loss<'a> {
         is_first.then_some(Loss { id, tenure, cause, notified: belief.extended.or(belief.since)?, level })
     }
 
-    /// The length of a lease on the fastest clock.
+    /// The shortest real time that a lease can last, given the clock drift in this run.
     fn shortest_lease(&self, state: &LockState) -> Span {
         self.level.lease.saturating_sub(state.health().clock_error(self.level.lease))
     }

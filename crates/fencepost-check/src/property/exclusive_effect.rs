@@ -60,7 +60,8 @@ impl Property for ExclusiveEffect {
 }
 
 impl ExclusiveEffect {
-    /// Returns the evidence and the two tenures if the event is a write that came too late.
+    /// Detects a stale write: one that was accepted after an operation of a newer tenure. If the event is
+    /// such a write, returns the evidence and both tenures.
     pub(crate) fn late_write(
         &mut self,
         event: &Event,

@@ -136,8 +136,8 @@ mod tests {
         assert_eq!(permits().granted("b1").judged().violations(EXCLUSIVE_GRANT).len(), 1);
     }
 
-    /// Extending a lock that is still stored after its lease renews the grant. This can happen if the store's
-    /// clock was set back.
+    /// A store may still have a lock after its lease has ended, for example if its clock was set back.
+    /// Extending that lock makes the grant valid again.
     #[test]
     fn an_extension_of_present_state_promises_again() {
         let history = || store().at("1s").granted("a1").at("5s").promise_ends("a1").at("6s").extended("a1");
@@ -217,8 +217,8 @@ mod tests {
             twin.granted_on("b1", "n2", None).granted_on("b1", "n3", None).judged().holds(EXCLUSIVE_GRANT);
         }
 
-        /// A node that misses a release but sees the version written after it also ends its grant. Otherwise
-        /// an owner that dies during a release would appear to keep the lock.
+        /// In a replicated register, a node may miss a release and only see the next owner's version. That
+        /// ends its grant too. Otherwise an owner that dies during a release would appear to keep the lock.
         #[test]
         fn a_version_written_after_the_release_ends_the_promise() {
             let three = || {

@@ -23,7 +23,7 @@ pub struct Fencing {
 struct HighWaterMark {
     newest_rank: u32,
     largest: RankedToken,
-    /// The previous largest token, in case it turns out that no owner received `largest`.
+    /// The second-largest token. It replaces `largest` if it turns out that no owner received that token.
     second: Option<RankedToken>,
 }
 
@@ -181,8 +181,8 @@ mod tests {
         assert_eq!((judged.name(before), before_token.0), ("a1", 7));
     }
 
-    /// With tokens 9, 4 and 6, both 4 and 6 are violations. An eviction excuses only token 4, so token 6 is
-    /// reported separately.
+    /// With tokens issued in the order 9, 4, 6, both 4 and 6 are violations, because each must exceed 9. An
+    /// eviction excuses only token 4, so token 6 is reported separately.
     #[test]
     fn a_token_must_exceed_all_before_not_only_the_last() {
         let history = with_tokens().claim(FENCING, &[&[(Assumption::NoEviction, Quantity::Times(0))]]);
@@ -232,7 +232,8 @@ mod tests {
         assert_eq!(counted.violations(FENCING).len(), 1);
     }
 
-    /// Token 2 may be reissued if the store lost it before sending it to any client. Token 1 still may not.
+    /// The store may issue a token again if it lost the grant before replying to the client. It may not
+    /// reissue an earlier token that a client did receive.
     #[test]
     fn a_token_that_nobody_received_may_be_reissued() {
         let next = |lost, token| {

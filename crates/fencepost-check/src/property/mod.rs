@@ -97,7 +97,7 @@ use fencepost_model::{ClientEvent, EndOfRun, Event, EventKind, Instant, Roster};
 /// assert_eq!(judgement.of("nothing-happens"), Some(&Verdict::Holds));
 /// ```
 pub trait Property {
-    /// The name in scenario files and reports.
+    /// The property's name in scenario files and reports, such as `exclusive-grant`.
     fn name(&self) -> &'static str;
 
     /// Whether the property applies to this system. If not, its verdict is *not offered*.
@@ -123,7 +123,7 @@ pub trait Property {
     fn finish(&mut self, _end: &RunEnd, _state: &LockState, _findings: &mut Findings) {}
 }
 
-/// The source of an event; see [`EventKind`].
+/// The part of the simulation that an event comes from. A property subscribes only to the sources it needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum EventSource {
     /// An owner's call of the lock begins or returns.
@@ -184,7 +184,8 @@ impl From<Vec<Box<dyn Property>>> for Properties {
 
 macro_rules! built_in {
     ($($field:ident: $property:ty,)*) => {
-        /// The built-in properties. They are fields, not boxes, so that calls to them can be inlined.
+        /// The checkers of the built-in properties. They are struct fields rather than trait objects, so that
+        /// calls to them can be inlined.
         #[derive(Default)]
         struct BuiltIn {
             $($field: $property,)*

@@ -54,8 +54,8 @@ impl Property for NoLostUpdate {
 }
 
 impl NoLostUpdate {
-    /// Returns the earlier write from the same version. If there is none, records this one.
-    /// Versions rise, so almost every write goes to the end of the sorted list.
+    /// Returns an earlier write that started from the same version as `write`, which means a lost update. If
+    /// there is none, records `write`. Versions rise, so it usually goes to the end of the sorted list.
     fn earlier_write(&mut self, place: (LockId, Site), write: Write) -> Option<Write> {
         let writes = self.writes.entry(place).or_default();
         if writes.last().is_none_or(|last| last.parent < write.parent) {

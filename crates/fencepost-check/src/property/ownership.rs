@@ -45,8 +45,8 @@ fn is_caused_by_client(reason: EndReason) -> bool {
     )
 }
 
-/// Reports a violation if another tenure's operation ended or extended this one. This goes by who sent the
-/// operation, not by the reason that the server gives.
+/// Reports a violation if tenure `id` was ended or extended by an operation of another tenure. Only the
+/// operation's sender matters, not the reason that the server gives.
 fn judge(id: TenureId, node: NodeId, ended: bool, state: &LockState, findings: &mut Findings) {
     let (Some(tenure), Some(by)) = (state.tenure(id), state.operation_behind(node)) else { return };
     if by.of_attempt() != tenure.attempt {

@@ -43,8 +43,8 @@ struct OpenCall {
     tag: OpTag,
     since: Instant,
     event: u64,
-    /// The caller's own tenure: the one that it held when it called or, for an acquire, the last one that the
-    /// call created.
+    /// The caller's own tenure. For an acquire, this is the last tenure that the call created; for other
+    /// calls, the tenure that the caller held at the start.
     own: Option<TenureId>,
 }
 
@@ -52,8 +52,8 @@ struct OpenCall {
 #[derive(Clone, Copy, Debug, Default)]
 struct RecentHolders {
     by_anybody: Presence,
-    /// The last two tenures that ended, from different acquires, newest first. So at least one of them is not
-    /// from the caller's own acquire.
+    /// The last two tenures that ended, newest first. They come from different acquires, so that a caller's
+    /// own tenures cannot hide the fact that somebody else held the lock.
     gone: [Option<EndedTenure>; 2],
 }
 
@@ -129,7 +129,8 @@ impl Truthful {
         }
     }
 
-    /// Records the tenure for the acquire that created it, if that call is still open.
+    /// Links a new tenure to the acquire call that created it, so that the call's reply can be checked
+    /// against it. Does nothing if the call has already returned.
     fn made_by_acquire(&mut self, id: TenureId, state: &LockState) {
         let Some(attempt) = state.tenure(id).map(|tenure| tenure.attempt) else { return };
         let acquire = self.calls_of(attempt.owner).iter_mut().find(|call| call.tag == attempt);
@@ -381,7 +382,8 @@ mod tests {
         assert_false(&replied(asks(a_lost_it()), BY_ME), BY_ME);
         replied(asks(a_lost_it().granted("b1")), BY_ANOTHER).holds(TRUTHFUL);
         assert_false(&replied(asks(a_lost_it().granted("b1")), Outcome::Free), Outcome::Free);
-        // The state changes during the call, so each of these answers is true.
+        // During the status call the lock is held by the caller, then free, then held by `b`. So all three
+        // replies are true.
         for outcome in [BY_ME, Outcome::Free, BY_ANOTHER] {
             let changing = asks(a_has_it()).gone("a1", EndReason::Evicted).at("5s").granted("b1");
             replied(changing, outcome).holds(TRUTHFUL);
@@ -433,8 +435,8 @@ mod tests {
         judged.holds(EXCLUSIVE_GRANT);
     }
 
-    /// "Held" is true because `a` had the lock during `b`'s call, even though `b` was then granted it and
-    /// lost it twice.
+    /// The reply "held by somebody else" to `b` is true if `a` had the lock during the call, even though `b`
+    /// itself was then granted the lock and lost it twice.
     #[test]
     fn the_callers_own_tenures_do_not_hide_an_earlier_holder() {
         let lost = |history: HistoryBuilder| history.granted("b1").gone("b1", EndReason::Evicted);

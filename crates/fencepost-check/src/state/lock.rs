@@ -28,8 +28,8 @@ impl LockTenures {
     }
 }
 
-/// Adds the tenure to the list if `on`, and removes it otherwise. The lists are short enough for a linear
-/// search.
+/// Adds the tenure to `list` if `on` is true, and removes it otherwise. A lock has few tenures at a time, so
+/// a linear search is fast enough.
 pub fn set(list: &mut Vec<TenureId>, tenure: TenureId, on: bool) {
     match (list.iter().position(|listed| *listed == tenure), on) {
         (None, true) => list.push(tenure),

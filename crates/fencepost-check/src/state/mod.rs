@@ -58,8 +58,8 @@ pub struct LockState {
 pub(crate) struct Changes {
     pub grant: Option<(TenureId, Boundary)>,
     pub belief: Option<(TenureId, Boundary)>,
-    /// A tenure that has just been stored on its first node or removed from its last, and when it was first
-    /// stored.
+    /// Set if the event stored a tenure on its first server, or removed it from its last. The `Instant` is
+    /// when the tenure was first stored.
     pub kept: Option<(TenureId, Boundary, Instant)>,
     /// A tenure that has just started or stopped being stored on a quorum of nodes.
     pub present: Option<(TenureId, Boundary)>,
@@ -212,14 +212,15 @@ impl LockState {
         self.attempt(tag)?.guards
     }
 
-    /// When the acquire that `tag` belongs to, or its release, last returned; `None` while either is pending.
-    /// Returns the start of the run if the acquire is no longer tracked.
+    /// Since when no acquire or release has been pending for the acquire attempt that `tag` belongs to;
+    /// `None` while one is pending. Returns the start of the run if the attempt is no longer tracked.
     pub(crate) fn idle_since(&self, tag: OpTag) -> Option<Instant> {
         self.attempt(tag).map_or(Some(Instant::START), AcquireAttempt::idle_since)
     }
 
-    /// Whether no client can be expected to remove this tenure. Its owner is dead or has not called
-    /// release, a server has forgotten the release, or the acquire arrived a whole lease late.
+    /// Whether the tenure has to expire, because no client can be expected to remove it. That is so if its
+    /// owner is dead or has not called release, a server lost power and may have forgotten the release, or
+    /// one of its messages was a whole lease late.
     pub(crate) fn is_left_to_expire(&self, tenure: &Tenure) -> bool {
         let Some(attempt) = self.attempt(tenure.attempt) else { return true };
         let restarted = |promise: &NodePromise| {

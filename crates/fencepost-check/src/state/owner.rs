@@ -30,14 +30,14 @@ pub struct AcquireAttempt {
     pub guards: Option<TenureId>,
     /// Whether the acquire was definitely refused.
     refused: bool,
-    /// The longest time from sending to processing of any of its messages.
+    /// The longest delay of any message of this acquire attempt, from sending to processing.
     pub longest_delay: Span,
     /// The node that processed the message with the longest delay; `None` for the resource.
     pub slowest_target: Option<ProcessId>,
-    /// When the latest request was sent that the store processed during the acquire; `None` if there was
-    /// none.
+    /// The send time of the latest request that the store processed while this acquire was pending; `None` if
+    /// it processed none.
     pub asked: Option<Instant>,
-    /// When the store last answered this attempt, or when it granted the lock.
+    /// The start of the store's current silence towards this owner: its last answer, or else the grant.
     pub heard: Instant,
     /// The longest time without an answer from the store since the owner got the lock.
     pub longest_silence: Span,
@@ -103,7 +103,7 @@ impl OwnerAttempts {
 }
 
 impl AcquireAttempt {
-    /// Whether the operation is this acquire, or runs under the lock that it obtained.
+    /// Whether the operation `tag` is this acquire, or was sent under the lock that this acquire obtained.
     fn is(&self, tag: OpTag) -> bool {
         self.tag.attempt == tag.attempt && self.tag.incarnation == tag.incarnation
     }
@@ -135,8 +135,8 @@ impl AcquireAttempt {
         self.heard = at;
     }
 
-    /// Starts measuring the time without an answer from the store. It counts from the grant, because the
-    /// reply may have been delayed.
+    /// Starts measuring how long the new holder goes without an answer from the store. The time counts from
+    /// the grant (`promised`), because the reply may have been delayed.
     pub fn believed(&mut self, promised: Instant) {
         self.longest_silence = Span::ZERO;
         self.heard = promised;

@@ -9,7 +9,8 @@
 
 use fencepost_model::{EndReason, NodeId};
 
-/// Decides whether a node's report concerns only its own promise, or those of all nodes.
+/// Tracks which server is the primary. This decides whether a lock that one server drops is gone from all
+/// servers, or only from that one.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct NodeRoles {
     /// Whether one node is enough for a grant. If so, all nodes share one logical copy of each lock.
@@ -39,7 +40,8 @@ pub struct NodePromise<T = NodeIncidents> {
     pub is_valid: bool,
     /// Whether the node still stores the lock.
     pub kept: bool,
-    /// Extra data: the checker counts incidents here, and the simulator keeps the lease's timer.
+    /// Extra data for each user of this type: the checker counts incidents such as evictions here, and the
+    /// simulator keeps the lease's timer.
     pub details: T,
 }
 
@@ -91,8 +93,9 @@ impl<T: Default> Promises<T> {
         }
     }
 
-    /// Records that a node no longer stores the lock, which ends its promise if `rightful`. The current
-    /// primary reports for all nodes. A deposed primary or a member of a quorum reports only for itself.
+    /// Records that a node no longer stores the lock. This ends its promise only if the reason was legitimate
+    /// (`rightful`), such as a release. If the node is the current primary, the change applies to all nodes;
+    /// for a deposed primary or a quorum member, only to that node.
     pub fn gone(&mut self, node: NodeId, rightful: bool, roles: NodeRoles) {
         let everywhere = roles.is_one_enough && !roles.is_replaced(node);
         self.iter_mut().filter(|promise| everywhere || promise.node == node).for_each(|promise| {

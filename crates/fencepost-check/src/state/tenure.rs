@@ -38,7 +38,8 @@ pub struct Tenure {
     pub(crate) unrecorded_job: Option<u64>,
     /// The number of the tenure's operations that reached the resource as duplicates.
     pub(crate) duplicates: u32,
-    /// The first 64 sequence numbers that reached the resource, as a bit mask.
+    /// A bit mask for detecting duplicates: bit n is set once the tenure's operation number n (below 64) has
+    /// reached the resource.
     decided: u64,
     last_decided: Option<u32>,
 }
@@ -55,7 +56,7 @@ pub struct Belief {
     pub has_deadline: bool,
     /// When the current deadline passed on the owner's own clock.
     pub deadline_passed_at: Option<Instant>,
-    /// The owner's longest pause past an earlier deadline, if the lease was later extended.
+    /// The owner's longest pause past any deadline that a lease extension has since replaced.
     pub(crate) stopped_before: Span,
 }
 

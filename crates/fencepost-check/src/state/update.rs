@@ -73,7 +73,7 @@ impl LockState {
     }
 
     /// Applies a store event that no property subscribes to. This is cheaper than `take`, because it does not
-    /// reset the record of what the event changed.
+    /// reset the `Changes` that properties read.
     #[inline]
     pub(crate) fn take_unobserved(&mut self, event: &Event, store: &StoreEvent) {
         (self.now, self.event) = (event.at, event.n);

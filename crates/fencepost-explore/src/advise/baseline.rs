@@ -110,7 +110,8 @@ impl BaselineFigures {
     }
 }
 
-/// The time for which a silent holder keeps others out: its lease, and the delay that some locks add to it.
+/// How long an unresponsive holder blocks other clients: the lease, plus the `lock-delay` setting if the lock
+/// has one.
 fn blocked_for(advice: &Advice) -> Option<Span> {
     let delay = span_of(&advice.variant, "lock-delay").unwrap_or_default();
     Some(lease_of(&advice.variant).unwrap_or_default() + delay).filter(|time| *time > Span::ZERO)

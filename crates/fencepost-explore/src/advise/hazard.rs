@@ -11,8 +11,8 @@ use fencepost_scenario::{Environment, Variant};
 pub(super) fn axes(hazard: Hazard, variant: &Variant) -> &'static [Axis] {
     match hazard {
         Hazard::Pause => &[Axis::PauseHold],
-        // If the store has replicas, only cut off the client. A server that refused connections would cause a
-        // failover, which is a different hazard.
+        // If the store has replicas, simulate an unreachable store only by cutting off the client. Servers
+        // that refused connections would cause a failover, which is a different hazard.
         Hazard::Unreachable if has_replicas(variant) => &[Axis::CutHold],
         Hazard::Unreachable => &[Axis::CutHold, Axis::RefusedHold],
         Hazard::Failover if has_replicas(variant) => &[Axis::ReplicationLag],
@@ -90,8 +90,8 @@ pub(super) fn amounts(axis: Axis, user_amount: u64) -> Vec<u64> {
     parts.iter().map(|part| user_amount / part).filter(|amount| *amount > 0).collect()
 }
 
-/// The largest fault size to try: twice the largest size in `known`. If `known` has none, or the lock states
-/// no tolerance formula (`is_stated`), it is at least twice the lease.
+/// The largest fault size to try: twice the largest size in `known`. A duration is at least twice the lease
+/// if no size is known, or if the lock has no tolerance formula (`is_stated` is false).
 pub(super) fn largest_amount(axis: Axis, known: &[Option<u64>], is_stated: bool, variant: &Variant) -> u64 {
     let lease = lease_of(variant).map_or(1_000_000_000, |ttl| ttl.0);
     let known = known.iter().flatten().copied().max().unwrap_or(0);

@@ -45,7 +45,8 @@ pub enum Headroom {
     NotTried,
     /// No amount that was tried does harm.
     Unlimited,
-    /// The lock's tolerance formula guarantees nothing, but this hazard alone did no harm in simulation.
+    /// Simulating this hazard by itself did no harm, but the lock's tolerance formula does not guarantee that
+    /// any amount is safe.
     NotPromised,
     /// The hazard could grow by this much without doing harm.
     Left(u64),
@@ -92,8 +93,8 @@ pub enum Agreement {
     NoFormula,
     /// Formula and search give the same tolerance, within the accuracy of the search.
     Agree,
-    /// The lock's formula says that no amount is safe, but the search found no harm. It injects one fault at
-    /// a time, and the harm needs two.
+    /// The lock's formula says that no amount is safe, but the search found no harm. The search injects one
+    /// fault at a time, and the harm needs two.
     NotShown,
     /// The search found harm where the formula promises none. This is a bug in fencepost.
     TooStrong,
@@ -171,8 +172,8 @@ fn death(limit: ToleratedAmount, measured: MeasuredTolerance, slack: u64) -> Agr
             limit if longest.saturating_add(slack) < limit => Agreement::TooWeak,
             _ => Agreement::Agree,
         },
-        // The formula predicts harm that the search did not show: it needs several clients racing to take
-        // over the lock.
+        // The lock's formula says that a holder's death does harm, but simulation showed none. The harm needs
+        // several clients racing to take over the lock.
         (ToleratedAmount::Nothing, _) => Agreement::NotShown,
         _ => Agreement::TooStrong,
     }

@@ -24,7 +24,7 @@ pub struct LongWork {
     /// Whether the work is still completed correctly. The resource accepts only the first result of each job,
     /// so duplicates merely waste effort.
     pub is_harmless: bool,
-    /// Changes of a single option that would help.
+    /// Suggested changes, each to a single option, that would make the lease last as long as the work.
     pub cures: Vec<SuggestedChange>,
 }
 
@@ -35,7 +35,7 @@ impl LongWork {
     }
 }
 
-/// A suggested lease is longer than the work by the work's duration divided by this number.
+/// Sets the safety margin of a suggested lease: with 4, the lease is a quarter longer than the work.
 const MARGIN_DIVISOR: u64 = 4;
 
 /// Checks whether the work outlives its lease. `None` if it does not.

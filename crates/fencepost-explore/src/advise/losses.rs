@@ -14,8 +14,8 @@ pub struct ExpectedLoss {
     pub beyond: Span,
     /// The frequency with which the hazard exceeds the tolerance.
     pub tail: HazardFrequency,
-    /// The share of the time in which a held lock is at risk, in parts per million. The estimate assumes that
-    /// the hazard is as likely then as at any other time.
+    /// The fraction of time in which the hazard can do harm because a lock is held, in parts per million. The
+    /// estimate assumes that the hazard is as likely then as at any other time.
     pub held: Option<u64>,
     /// Whether a lock is at risk only until its grant is replicated, rather than until it is released.
     pub unreplicated: bool,
@@ -31,7 +31,7 @@ pub enum HazardFrequency {
     NotSeen { over: Span },
     /// No amount beyond the tolerance was observed, but the length of the observation is unknown.
     NotSeenAnyTime,
-    /// At most this share of the samples exceeds the tolerance.
+    /// At most `ppm` parts per million of the user's `count` observations exceed the lock's tolerance.
     Share {
         ppm: u64,
         count: Option<u64>,
@@ -77,7 +77,8 @@ fn of_row(advice: &Advice, row: &HazardResult) -> Option<ExpectedLoss> {
         Hazard::Failover => HazardFrequency::Yearly(environment.failover.as_ref()?.per_year?),
         _ => return None,
     };
-    // A failover to a replica loses only unreplicated locks; every other hazard endangers all that are held.
+    // A failover to a replica loses only locks that are not replicated yet. Every other hazard puts a lock at
+    // risk for as long as it is held.
     let unreplicated = row.axis == Some(Axis::ReplicationLag);
     let held = environment.holds.as_ref().and_then(|holds| {
         let per_day = holds.per_day?;
@@ -126,8 +127,8 @@ fn yearly(tail: HazardFrequency, held: u64) -> Option<u64> {
         return None;
     }
     let times = |millionths: u128, over: Span| {
-        // Scale the events in `over` (in millionths) to a year, and multiply by the share of time that the
-        // lock is held.
+        // `millionths` is the number of harmful events during the period `over`, times a million. Scale it to
+        // a year, and multiply by the fraction of time that the lock is held.
         Some((millionths * YEAR / u128::from(over.0.max(1)) * u128::from(held) / MILLION / 1_000) as u64)
     };
     match tail {
@@ -173,7 +174,8 @@ mod tests {
         };
         let tail = tail(&sample, seconds(5));
         assert_eq!(tail, HazardFrequency::Share { ppm: 10_000, count: Some(1_000), over: Some(month) });
-        // 121.666 long pauses per year, and the lock is held half of the time.
+        // Ten harmful pauses in 30 days are 121.666 per year. The lock is held half of the time, which gives
+        // 60.833 losses.
         assert_eq!(yearly(tail, 500_000), Some(60_833));
         assert_eq!(yearly(HazardFrequency::Yearly(4), 500_000), Some(2_000));
         let unlimited = HazardFrequency::Share { ppm: 10_000, count: None, over: Some(month) };
@@ -185,7 +187,8 @@ mod tests {
     #[test]
     fn a_log_of_a_month_promises_no_more_than_three_a_month() {
         let month = Span(30 * DAY as u64);
-        // A lock that is always held suffers at most 3 losses in 30 days, or 36.5 per year.
+        // An event not seen in 30 days occurs at most 3 times in 30 days, with 95 % confidence. For a lock
+        // that is always held, that makes 36.5 losses per year.
         assert_eq!(yearly(HazardFrequency::NotSeen { over: month }, 1_000_000), Some(36_500));
         // If the lock is held a tenth of the time, losses drop to a tenth.
         assert_eq!(yearly(HazardFrequency::NotSeen { over: month }, 100_000), Some(3_650));

@@ -53,8 +53,8 @@ pub(crate) fn has_replicas(variant: &Variant) -> bool {
     (variant.descriptor.machines)(&variant.settings).iter().any(|machine| machine.role == "replica")
 }
 
-/// The figure that is still needed to judge this hazard, if any. `is_settled` means that the hold time cannot
-/// change the result.
+/// The figure that the user must add to the advice file before this hazard can be judged; `None` if nothing
+/// is missing. `is_settled` means that the hold time cannot change the result.
 pub(super) fn missing(
     advice: &Advice,
     calm: &BaselineFigures,

@@ -98,7 +98,7 @@ impl AdviceResult {
     pub fn worst(&self) -> Option<&HazardResult> {
         let need = |row: &&HazardResult| match row.headroom {
             Headroom::None => Some(0),
-            // The tolerated share of the user's amount, in millionths.
+            // Rank by tolerance divided by the user's amount of the hazard, in millionths. Smaller is worse.
             Headroom::Short(by) => Some(
                 1_000_000
                     - (u128::from(by) * 1_000_000 / u128::from(row.user_amount.unwrap_or(1).max(1))) as u64,
@@ -133,8 +133,8 @@ impl AdviceResult {
         for change in cures.chain(remedies) {
             let known = largest.iter_mut().find(|known| known.option == change.option);
             match known.map(|known| (&mut known.then, &change.then)) {
-                // Keep an earlier suggestion of zero: it means leaving the option out, such as a fixed lease,
-                // which helps more than any duration.
+                // Never replace a suggested duration of zero. Zero means "leave the option out", for example
+                // a fixed lease, which helps more than any longer duration.
                 Some((SettingValue::Span(Span::ZERO), _)) => {}
                 Some((SettingValue::Span(then), SettingValue::Span(more))) => *then = (*then).max(*more),
                 Some(_) => {}

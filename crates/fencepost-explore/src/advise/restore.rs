@@ -14,7 +14,8 @@ pub struct Remedy {
     pub change: SuggestedChange,
     /// The tolerance after the change, according to the lock's formula; `None` if it is unlimited.
     pub tolerance: Option<u64>,
-    /// Whether the search found no harm with the new value, up to the amount that is needed.
+    /// Whether simulation confirmed the change: with the new value, the hazard did no harm up to the required
+    /// tolerance.
     pub confirmed: bool,
 }
 

@@ -5,8 +5,8 @@
 pub enum PlaceSample {
     #[default]
     All,
-    /// Only every `nth` injection point, starting at index `from`. Tests use this to check thousands of
-    /// advice files, which together cover all points. The costs of remedies are then not measured.
+    /// Injects faults only at every `nth` point of the run, starting at index `from`, and skips measuring the
+    /// cost of remedies. Tests use this to check thousands of advice files, which together cover all points.
     Some { nth: usize, from: usize },
 }
 

@@ -96,7 +96,8 @@ impl<'a> HazardSearch<'a> {
         Ok(is_tried.then_some(true))
     }
 
-    /// All properties that break with one of these amounts.
+    /// Injects a fault of each of these sizes at every injection point, and returns all properties that
+    /// broke.
     pub fn broken(&mut self, amounts: &[u64]) -> Result<BTreeSet<&'static str>, String> {
         let mut all = BTreeSet::new();
         for amount in amounts {

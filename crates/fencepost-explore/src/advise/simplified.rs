@@ -12,8 +12,8 @@ const LONG_LEASE: Span = Span::from_secs(60);
 /// which makes millions in a run of days.
 pub(super) const LONGEST_REPLICATED: Span = Span::from_secs(3_600);
 
-/// Heartbeat and failover settings, each with a divisor. For a long lease, the setting is raised to lease /
-/// divisor.
+/// The heartbeat and failover timings that are slowed down to save messages if the lease is long. Each
+/// setting is raised to the lease divided by the number next to it.
 const HEARTBEATS: [(&str, u64); 5] =
     [("heartbeat", 400), ("election-timeout", 80), ("detect", 40), ("promote", 40), ("redirect", 80)];
 

@@ -29,8 +29,8 @@ pub(crate) struct Study<'a> {
     pub stop: &'a StopFlag,
     pub calm: BaselineFigures,
     pub scenario: Scenario,
-    /// The same run with a single member of the replicated log, if the lock has one. Unless members fail,
-    /// that makes no difference to clients, and it saves most of the messages.
+    /// The fault-free scenario with the lock's replicated log reduced to one server; `None` if it has no such
+    /// log. This saves most messages, and makes no difference to clients unless servers fail.
     alone: Option<Scenario>,
     /// Whether to judge failovers even if the advice file does not say how the store is deployed.
     pub is_deployed: bool,
@@ -171,8 +171,8 @@ impl<'a> Study<'a> {
             return Ok((row, 0));
         }
         let is_broken = long_work.is_some_and(LongWork::does_harm);
-        // A lock that has no formula for this hazard and tolerates no pause excludes nobody, so there is no
-        // wait to measure after its holder dies.
+        // Detect a lock that gives no mutual exclusion at all: it tolerates no pause, and has no tolerance
+        // formula for this hazard. With such a lock, there is no wait to measure after the holder dies.
         let excludes_nobody = || {
             limit.is_none()
                 && self.formula(Hazard::Pause).is_some_and(|it| it.limit == ToleratedAmount::Nothing)
@@ -226,8 +226,9 @@ impl<'a> Study<'a> {
                 (MeasuredTolerance::UpTo { breaks, .. }, Some(limit)) if breaks <= limit => {
                     search.tolerance(&amounts, resolution.min(breaks / 50).max(1), &harm)?
                 }
-                // No harm was found, although the lock's formula has a limit. Also try an outage of 1.5 times
-                // that limit: it may deliver a reply late, where a longer one just fails the request.
+                // The search found no harm, although the lock's formula predicts harm above `limit`. Also try
+                // a partition of 1.5 times `limit`: it may delay a reply, whereas a longer one just fails the
+                // request.
                 (MeasuredTolerance::Everything { .. }, Some(limit)) if *axis == Axis::CutHold => {
                     let beyond = limit.saturating_add(limit / 2);
                     match search.is_harmless(&[beyond], &harm)? {
@@ -247,8 +248,8 @@ impl<'a> Study<'a> {
         Ok((runs, is_partial))
     }
 
-    /// The amounts to try, in ascending order, and the resolution of the threshold. The amounts include those
-    /// in the advice file, and those on either side of the formula's limit.
+    /// Returns the fault sizes to try in ascending order, and the resolution at which bisection stops. The
+    /// sizes include those in the advice file, and one on each side of the lock's calculated tolerance.
     fn amounts(&self, row: &HazardResult, axis: Axis) -> (Vec<u64>, u64) {
         let limit = limit_of(row);
         let floor = self.advice.floor.iter().find(|floor| floor.hazard == row.hazard);
@@ -269,8 +270,8 @@ impl<'a> Study<'a> {
                 if is_non_monotonic(axis) {
                     all.extend([to / 128, limit / 2]);
                 } else {
-                    // Skip fault sizes below the calculated tolerance: if that size is harmless, so are
-                    // smaller ones.
+                    // Skip fault sizes below the calculated tolerance. For this kind of fault, if one size is
+                    // harmless, so are all smaller ones.
                     all.retain(|amount| *amount >= limit.min(to));
                 }
             }
@@ -306,9 +307,9 @@ impl<'a> Study<'a> {
         axes(hazard, self.variant()).iter().map(along).collect()
     }
 
-    /// Finds the properties that a hazard of up to `user_amount` violates. `harmful` is an amount that did
-    /// harm with other settings; it is tried too, because a larger one may do none. For the holder's death,
-    /// use [`Study::killed`].
+    /// Finds the properties that a hazard of size up to `user_amount` violates. `harmful` is a size that did
+    /// harm with other settings; it may be tried too, because a larger fault can miss what a smaller one
+    /// breaks. For the holder's death, use [`Study::killed`].
     pub fn outcome(
         &self,
         hazard: Hazard,
@@ -327,7 +328,8 @@ impl<'a> Study<'a> {
         for axis in axes(hazard, self.variant()) {
             let mut search = self.search(*axis)?;
             let mut amounts = amounts(*axis, user_amount);
-            // If the lock has no tolerance formula, also try the smaller fault size that did harm earlier.
+            // If the lock has no tolerance formula, also try the smaller fault size that did harm with other
+            // settings.
             amounts.extend(harmful.filter(|harmful| limit.is_none() && *harmful < user_amount));
             let broken = search.broken(&amounts)?;
             outcome.placements += search.placements;
@@ -374,8 +376,8 @@ impl<'a> Study<'a> {
         let (mut settings, mut added_delay) = (target.variant.settings.clone(), Span::ZERO);
         let longest_interval =
             lease_of(self.variant()).map_or(Span::ZERO, |lease| Span(lease.0 / POLLS_PER_LEASE));
-        // Slow down polling only if waiters must wait out the lease. A session-based lock may become free
-        // much sooner.
+        // To save messages, make waiting clients poll less often, but only if they must wait for the dead
+        // holder's lease to expire. A session-based lock may become free much sooner.
         let waits_for_lease = !(self.variant().descriptor.features)(&settings).keep_alive;
         if let Some(retry) =
             span_of(self.variant(), "retry-max").filter(|retry| waits_for_lease && *retry < longest_interval)
@@ -430,13 +432,14 @@ impl<'a> Study<'a> {
         };
         set("retry-min", SettingValue::Span(self.retry_interval()));
         set("retry-max", SettingValue::Span(self.retry_interval()));
-        // For faults that only do harm by outlasting the lease, let waiters use notifications, which need
-        // fewer messages than polling.
+        // These faults do harm only once the lease expires. So waiting clients can use notifications, which
+        // need fewer messages than polling.
         let needs_expiry =
             matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::RefusedHold | Axis::LossCount);
         set("wait-by", SettingValue::Word(if needs_expiry { "notify" } else { "poll" }.to_owned()));
         if axis == Axis::RefusedHold {
-            // Make the servers durable: this fault must only refuse connections, not lose data.
+            // Refused connections are simulated by restarting the servers. Make them sync to disk, so that
+            // they lose no data.
             set("persistence", "aof-always".into());
         }
         Ok(target.with_settings(settings))
@@ -453,8 +456,8 @@ impl<'a> Study<'a> {
                 let lease = span_of(self.variant(), "ttl").unwrap_or(Span::from_secs(10));
                 50 + (u128::from(time.0) * 1_000_000 / u128::from(lease.0.max(1))) as u64
             }
-            // Allow three extra lost messages: the formula assumes a time-out for each, but clients may
-            // notice a broken connection sooner.
+            // The measured tolerance may exceed the calculated one by three lost messages. The formula
+            // assumes a time-out for each loss, but clients may notice a broken connection sooner.
             Some(Axis::LossCount) => 3,
             _ => time.0,
         }

@@ -78,7 +78,7 @@ impl TakeOver {
         }
     }
 
-    /// Adds the results of later runs.
+    /// Combines two sets of results: keeps the longer wait, and the earlier failing run for each property.
     fn merge(mut self, later: TakeOver) -> TakeOver {
         self.placements += later.placements;
         self.longest = self.longest.zip(later.longest).map(|(one, other)| one.max(other));
@@ -90,8 +90,8 @@ impl TakeOver {
     }
 }
 
-/// One fault list for each of the client's injection points in a recorded run. Each kills the client there
-/// permanently.
+/// Plans the death of `client` at each of its injection points in a recorded run. Returns one fault list per
+/// point; the client never restarts.
 fn deaths(recorded: &RunResult, client: &str) -> Vec<Vec<PlannedFault>> {
     let places = NamedPlaces::of(recorded).involving(client).after_first_election(recorded);
     let own = places.points().filter(|place| place.role == ProcessRole::Client);

@@ -13,7 +13,8 @@ const VALUES: usize = 7;
 #[derive(Clone, Debug)]
 pub struct ToleranceMap {
     pub hazard: Hazard,
-    /// The user's amount of the hazard. The search tests every cell with it.
+    /// The size of the hazard that the user's advice file states. Every combination of option values is
+    /// simulated with it.
     pub user_amount: Option<u64>,
     /// The option that varies across the map's columns, and its values.
     pub across: (String, Vec<Span>),
@@ -30,7 +31,7 @@ pub enum ToleranceCell {
     /// The options can be combined. Holds the tolerance from the lock's formula, and whether simulation
     /// confirmed it for the user's amount.
     Tolerated {
-        /// `None` if there is no formula.
+        /// The tolerance according to the lock's formula; `None` if the lock has no formula for this hazard.
         limit: Option<ToleratedAmount>,
         /// Whether the user's amount did no harm in the search; `None` if it was not searched.
         holds: Option<bool>,
@@ -116,7 +117,8 @@ fn cell(study: &Study<'_>, hazard: Hazard) -> Result<ToleranceCell, String> {
     let Some(user_amount) = hazard::user_amount(hazard, &study.advice.environment, study.variant()) else {
         return Ok(ToleranceCell::Tolerated { limit, holds: None });
     };
-    // The amount is harmful if any kind of fault does harm; `min` works because `false` is less than `true`.
+    // A hazard may be simulated by several kinds of faults, and is tolerated only if all are harmless. `min`
+    // computes that, because `false` is less than `true`.
     let holds = study.tolerates(hazard, user_amount)?.into_iter().flatten().min();
     Ok(ToleranceCell::Tolerated { limit, holds })
 }

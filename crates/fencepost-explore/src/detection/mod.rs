@@ -43,7 +43,8 @@ pub struct AttemptLimits {
 /// The result of one search for a planted defect.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DetectionResult {
-    /// The property and the number of the run that revealed the defect; `None` if it was not found.
+    /// The property whose violation revealed the defect, and the number of that run; `None` if the defect was
+    /// not found.
     pub caught: Option<(&'static str, u64)>,
     pub runs: u64,
     /// The panic message, if fencepost itself panicked.
@@ -147,8 +148,8 @@ pub fn false_alarms(
         let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: None };
         let mut progress = SearchProgress::default();
         search(&target, &*strategy, options, &mut progress, stop, on_progress);
-        // Searches may inject more faults than the scenario specifies, and so exceed the claims. For them,
-        // only a violation inside the claims is a false alarm.
+        // Random and systematic searches may inject faults that the lock does not claim to tolerate. For
+        // these methods, only a violation inside the claims is a false alarm.
         let is_alarm = |found: &&FoundViolation| match method {
             DetectionMethod::AsWritten => found.is_unexpected(&target),
             DetectionMethod::Random | DetectionMethod::Systematic => found.standing == StandingKind::Inside,

@@ -9,34 +9,36 @@ use fencepost_sim::{FaultPlaceKind, RunResult};
 use std::fmt;
 
 fencepost_model::named! {
-    /// The quantity that is varied: see [`Axis::ALL`].
+    /// The fault size or lock setting that `fencepost margin` varies.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
     pub enum Axis {
-        /// how long a client stands still, at each place and before each deadline
+        /// how long a client is paused; tried at each of its steps and just before each deadline
         PauseHold = "pause.hold",
-        /// how long a client's machine sleeps, at the same places
+        /// how long a client's machine sleeps; tried at each client step and just before each deadline
         SuspendHold = "suspend.hold",
-        /// how long a client is cut off from every server of the lock, at the same places
+        /// how long a client is cut off from all lock servers; tried at each of its steps and just before
+        /// each deadline
         CutHold = "cut.hold",
-        /// how long all servers of the lock refuse connections, at the same places
+        /// how long all lock servers refuse connections; tried at each client step and just before each
+        /// deadline
         RefusedHold = "refused.hold",
-        /// how long a server is down: killed and without power, at each message that it or a client is
-        /// handed
+        /// how long a server is down after a kill or a power cut; tried whenever it or a client receives a
+        /// message
         DownHold = "down.hold",
-        /// by how much one message is late, each in its turn
+        /// how long one message is delayed; tried for each message in turn
         DelayBy = "delay.by",
-        /// by how much an oscillator is off: each machine, all clients, all servers
+        /// how fast or slow a clock runs; tried on each machine, on all clients and on all servers
         DriftPpm = "drift.ppm",
-        /// by how much a server's wall clock is set, ahead or back, at each message that it or a client is
-        /// handed
+        /// how far a server's wall clock jumps ahead or back; tried whenever it or a client receives a
+        /// message
         JumpBy = "jump.by",
-        /// how many messages of one kind are lost in a row, from each on
+        /// how many messages of one kind are lost in a row; tried starting from each message
         LossCount = "loss.count",
-        /// by how much replicas lag when the primary dies, at each message that anybody is handed
+        /// how far replicas lag when the primary dies; tried whenever any process receives a message
         ReplicationLag = "replication.lag",
-        /// the setting `ttl`, against one fault of a fixed size
+        /// the lease length (setting `ttl`); each value is tested with one fault of a fixed size
         Ttl = "ttl",
-        /// the setting `renew`, against one fault of a fixed size
+        /// the renewal interval (setting `renew`); each value is tested with one fault of a fixed size
         Renew = "renew",
     }
 }
@@ -231,8 +233,8 @@ fn cut_off(baseline: &Plan, place: &Placement, who: &str, hold: Span) -> Vec<Pla
     numbered(1, place, server_machines(baseline).map(cut))
 }
 
-/// Injection points for server faults, each with the server to hit: wherever that server or a client receives
-/// a message. A client's messages matter because they determine its next step.
+/// The points at which to inject a server fault, each with the server to hit: whenever that server or a
+/// client receives a message. Deliveries to clients matter because they trigger the client's next step.
 fn at_servers<'a>(
     places: &'a NamedPlaces<'a>,
     run: &'a RunResult,
@@ -247,8 +249,8 @@ fn at_servers<'a>(
     })
 }
 
-/// Injection points in clients, each with the client's name. Empty unless the clients' wall clocks decide
-/// when a lease ends.
+/// The points at which to make a client's clock jump, each with the client's name. Empty unless the clients'
+/// wall clocks decide when a lease ends.
 fn at_clients_with_clocks<'a>(
     places: &'a NamedPlaces<'a>,
     baseline: &Plan,

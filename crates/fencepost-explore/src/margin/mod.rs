@@ -30,7 +30,7 @@ use threshold::find_threshold;
 pub struct MarginOptions {
     pub from: u64,
     pub to: u64,
-    /// The number of steps between `from` and `to`.
+    /// The number of steps into which the range `from` to `to` is divided before bisection begins.
     pub steps: u64,
     /// Bisection stops once the safe and the failing value are this close.
     pub resolution: u64,
@@ -64,7 +64,8 @@ pub struct Margin {
     /// The number of points at which the fault was injected; the maximum over all values.
     pub placements: usize,
     pub runs: u64,
-    /// The values tried before bisecting, each with the properties that broke.
+    /// The fault sizes or setting values that were tried before bisection, each with the properties that
+    /// broke.
     pub grid: Vec<(u64, Vec<&'static str>)>,
     /// For each property, the values at which safe turns into broken.
     pub thresholds: Vec<PropertyThreshold>,
@@ -182,8 +183,8 @@ impl AxisSampler<'_> {
         let threads = self.target.threads(threads(None));
         let parts =
             in_parallel(&placements, threads, |part| try_all(&target, baseline, part, &[], self.stop))?;
-        // For each property, keep the first failing run in list order, whichever thread ran it. `collect`
-        // keeps the last value of a key.
+        // Keep each property's first failing run in the order of `placements`, whichever thread ran it.
+        // Iterate in reverse, because `collect` keeps the last value for a key.
         Ok(parts.into_iter().rev().flat_map(|part| part.broken).collect())
     }
 
@@ -212,7 +213,7 @@ pub(crate) fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunRe
     violated.filter(|(property, _)| target.variant.offers(property)).collect()
 }
 
-/// The number of runs made while faults were injected at one point after another, and the properties that
+/// The result of injecting a fault at one point after another: the number of runs, and the properties that
 /// broke.
 pub(crate) struct TriedPlacements {
     pub runs: usize,

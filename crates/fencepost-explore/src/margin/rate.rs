@@ -12,12 +12,13 @@ pub struct Rate {
     pub value: u64,
     /// The number of runs that contained the kind of fault being varied. Other runs are ignored.
     pub runs: u64,
-    /// Number of runs that broke each property, for those that broke.
+    /// For each property that broke, the number of runs in which it did.
     pub broken: BTreeMap<&'static str, u64>,
 }
 
-/// Runs this many seeds at each value, with all faults of the axis's kind at that size. Seeds
-/// without such a fault are left out. Fails if fencepost itself panics.
+/// Measures how often each property breaks at each of `values`, over `seeds` seeds. Every fault of the kind
+/// that `axis` varies is resized to the value, and seeds without such a fault are skipped. Fails if fencepost
+/// itself panics.
 pub fn rates(
     target: &SearchTarget<'_>,
     axis: Axis,

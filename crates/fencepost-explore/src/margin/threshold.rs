@@ -10,7 +10,7 @@ use std::sync::Arc;
 pub struct PropertyThreshold {
     pub property: &'static str,
     pub shape: ThresholdPattern,
-    /// The run that shows the violation closest to the safe values.
+    /// A run that violates the property, at the failing value that is closest to a safe one.
     pub failing_run: Option<FailingRun>,
     /// The tolerance that the claims state.
     pub formula: ClaimedTolerance,
@@ -42,7 +42,7 @@ pub enum ThresholdPattern {
 pub struct FailingRun {
     pub plan: Arc<Plan>,
     pub violation: Violation,
-    /// The names for the numeric ids in the violation.
+    /// Maps the numeric ids in `violation` to the names of owners, processes and locks.
     pub roster: Arc<Roster>,
 }
 

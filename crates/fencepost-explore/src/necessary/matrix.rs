@@ -19,7 +19,8 @@ const EXTREME_DRIFT_PPM: u64 = 450_000;
 /// The assumptions that each property of one lock was found to need.
 #[derive(Clone, Debug, Default)]
 pub struct Matrix {
-    /// One entry for each property and assumption that a claim links, or that a violation was attributed to.
+    /// One entry for each pair of property and assumption that appears in the lock's claims or in a
+    /// violation.
     pub cells: Vec<AssumptionResult>,
     /// Properties that broke inside the claims: these claims are too strong.
     pub too_strong: Vec<&'static str>,
@@ -117,9 +118,9 @@ fn try_extreme_faults(
     Ok(())
 }
 
-/// Tests leases that one server grants and another expires. Kills each server in turn, and at that moment
-/// slows its clock and speeds up the others. The drift starts no earlier, because a slow server would not be
-/// elected.
+/// Tests a lease that one leader grants and its successor expires. Kills each server in turn, and at that
+/// moment slows its clock and speeds up the others' clocks. The drift starts no earlier, because a server
+/// with a slow clock would not be elected leader.
 fn try_leader_changes(
     target: &SearchTarget<'_>,
     findings: &mut SearchFindings,
@@ -152,7 +153,7 @@ fn run_with_faults(
 impl Matrix {
     fn of(target: &SearchTarget<'_>, findings: SearchFindings, stopped: bool) -> Matrix {
         let mut matrix = Matrix { stopped, ..Matrix::default() };
-        // Skip claims that also hold without any assumption.
+        // Mark the assumptions that the claims rely on. Skip claims that also hold without any assumption.
         let has_assumptions =
             |claim: &&Claim| claim.alternatives.iter().all(|alternative| !alternative.is_empty());
         for claim in target.claims().iter().filter(has_assumptions) {

@@ -17,7 +17,8 @@ use fencepost_model::{FaultParameter, Plan, PlannedFault, Span};
 use fencepost_sim::{FaultOutcome, RunResult, Runtime};
 use std::sync::Arc;
 
-/// The smallest sufficient size of a fault is found to within `1 / PART` of its original size.
+/// The precision of the search for the smallest fault that still causes the violation: the fault's original
+/// size divided by this number.
 const RESOLUTION_DIVISOR: u64 = 256;
 
 /// The faults of a run that are needed for one of its violations.
@@ -26,7 +27,7 @@ pub struct Necessary {
     pub signature: ViolationSignature,
     /// Each fault of the plan in order, with whether the violation disappears if only that fault is removed.
     pub faults: Vec<FaultNeed>,
-    /// A sufficient set of faults in which each is needed, found by removing one after the other.
+    /// A minimal set of faults that still causes the violation, found by removing faults one at a time.
     pub enough: Vec<FaultNeed>,
     pub runs: u64,
 }

@@ -1,4 +1,4 @@
-//! Lists the possible changes to a lock that fails, one thing at a time.
+//! Lists the candidate remedies for a lock that fails. Each changes one thing, such as an option or the gate.
 
 use crate::Catalogue;
 use crate::advise::{AdviceResult, DURABLE, SuggestedChange, deployment, is_set_to, span_of, with_option};
@@ -90,7 +90,7 @@ pub(super) fn changes(
     all
 }
 
-/// The changes of options that the advice suggests.
+/// One remedy for each option change that `fencepost advise` suggests, with the resulting advice file.
 fn other_options(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advice)> {
     let apply = |change: SuggestedChange| {
         let changed = advice.with_settings(with_option(advice, &change.option, change.then.clone())?);

@@ -26,7 +26,8 @@ const STRESS_RUNS: u64 = 200;
 /// The longest simulated work. Longer work would only add more polling by waiters.
 const LONGEST_WORK: Span = Span::from_secs(2);
 
-/// The messages, disk syncs and wasted jobs of all fault-free runs together.
+/// The cost of using a lock when nothing goes wrong: messages, disk syncs and wasted jobs, summed over
+/// several runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct WorkCost {
     /// The number of jobs that clients began after getting the lock.
@@ -123,8 +124,8 @@ fn is_done(kind: &EventKind) -> bool {
     matches!(access, Access::Write { .. } | Access::Commit { .. })
 }
 
-/// The transport and the faults for messages to the resource and the provider. Transactions need a
-/// stream, on which nothing is lost or duplicated.
+/// Returns the transport to the resource and the provider, and scenario TOML that loses, duplicates and
+/// reorders their messages. Transactions need a reliable stream, so they get no such faults.
 fn packet_faults(variant: &Variant, shortest: Span, length: Span) -> (&'static str, String) {
     if variant.commit.is_transaction() {
         return ("stream", String::new());

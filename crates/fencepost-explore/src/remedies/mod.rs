@@ -115,7 +115,8 @@ pub fn remedies(
         advised.rows.iter().filter_map(|row| Some((row.hazard, size(row)?))).collect();
     let mut rows: Vec<RemedyResult> = Vec::new();
     for (change, advice) in changes(catalogue, advice, advised) {
-        // If the unchanged lock is safe, check only whether it is needed at all.
+        // If the lock is already safe, try only the remedies that remove it, to see whether it is needed at
+        // all.
         let is_safe = rows.first().is_some_and(RemedyResult::is_enough);
         if is_safe && !matches!(change, RemedyChange::NoLock(_)) {
             continue;

@@ -11,7 +11,8 @@ use std::sync::Arc;
 pub(super) struct DeviationLimits<'a> {
     /// The limits from the lock's claims; `None` if the search may exceed them.
     within: Option<&'a ClaimLimits>,
-    /// A scratch copy of the plan. Candidate faults are put into it to see what the claims leave of them.
+    /// A scratch copy of the plan. A candidate fault is added to it to see whether the lock's claims allow
+    /// the fault, cap its size or forbid it.
     scratch: Plan,
     /// Cache for `capped`: each fault with its capped form, or `None` if the claims forbid it.
     capped_faults: Vec<(Fault, Option<Fault>)>,
@@ -65,7 +66,8 @@ fn are_alike(one: &Fault, other: &Fault) -> bool {
     }
 }
 
-/// Copies the capped size from `like` to `what`. A fault on a single message keeps the message that it hits.
+/// Gives the fault `what` the size of `like`, a similar fault that was already capped. If `what` hits a
+/// single message, it still hits the same message.
 fn with_size_of(what: Fault, like: Fault) -> Fault {
     match (what, like) {
         (Fault::Message { kind, nth, client, .. }, Fault::Message { effect, .. }) => {

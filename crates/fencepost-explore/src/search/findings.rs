@@ -27,7 +27,8 @@ pub struct SearchFindings {
     /// Runs in which fencepost itself panicked.
     pub crashes: u64,
     pub first_crash: Option<Crash>,
-    /// The number of search branches that were skipped because an earlier run had reached the same state.
+    /// The number of fault combinations that the search skipped, because an earlier run had reached the same
+    /// state.
     pub merged: u64,
     /// The number of faults that were skipped because the claims forbid them.
     pub outside: u64,
@@ -46,7 +47,7 @@ pub struct FoundViolation {
     pub plan: Arc<Plan>,
     /// The violation as it occurred in the first run that showed it.
     pub violation: Violation,
-    /// The names for the numeric ids in the violation.
+    /// Maps the numeric ids in `violation` to the names of owners, processes and locks.
     pub roster: Arc<Roster>,
 }
 
@@ -76,8 +77,8 @@ impl SearchFindings {
         }
     }
 
-    /// Counts a run's duration, fingerprint and closest near miss, but not its verdicts. `plan` is called
-    /// only if the near miss is the closest so far.
+    /// Adds a run to the statistics, ignoring its verdicts: its duration, its behaviour fingerprint, and its
+    /// shortest gap between two holders. `plan` is called only if that gap is the shortest so far.
     pub fn count_behaviour(&mut self, result: &BranchResult, plan: impl FnOnce() -> Arc<Plan>) {
         self.runs += 1;
         self.virtual_time += result.ended_at.since(Instant::START);

@@ -9,34 +9,35 @@ use fencepost_sim::FaultPlaceKind;
 use std::fmt;
 
 fencepost_model::named! {
-    /// A kind of fault that a search can inject. The meaning of each lists the choices that are tried.
+    /// A kind of fault that a search can inject. Each variant's doc comment lists the choices that are tried,
+    /// and is printed after its name.
     #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
     pub enum Deviation {
-        /// past the receiver's next timer, past the lease, to the end
+        /// a message is late: past the next timer, the lease, or the run
         Lateness = "lateness",
-        /// just after its neighbour
+        /// a message arrives just after the receiver's next message
         Order = "order",
-        /// of one message
+        /// one message is lost
         Loss = "loss",
-        /// of one datagram
+        /// one datagram is delivered twice
         Doubling = "doubling",
-        /// past a renewal, past the lease
+        /// a process is paused past a renewal, or past the lease
         Pause = "pause",
-        /// past the lease
+        /// a machine sleeps past the lease
         Suspension = "suspension",
-        /// back after 10 ms, not back
+        /// a process is killed, and restarts after 10 ms or never
         Kill = "kill",
-        /// back after 10 ms, not back
+        /// a machine loses power, and restarts after 10 ms or never
         PowerCut = "power-cut",
-        /// ahead past the lease, back past the lease
+        /// a wall clock jumps ahead or back by more than the lease
         Jump = "jump",
-        /// once
+        /// the store is put under memory pressure once, and may evict
         Eviction = "eviction",
-        /// of the acquire that is open
+        /// an owner cancels its pending acquire
         Cancel = "cancel",
-        /// a tenth fast, a tenth slow, from the first place of a process on
+        /// a clock runs 10 % fast or slow from its process's first step on
         Drift = "drift",
-        /// of a holder's work, to the end
+        /// a holder's work hangs to the end of the run
         Hang = "hang",
     }
 }

@@ -52,19 +52,21 @@ pub struct SearchOptions {
 pub enum SearchEnd {
     Exhausted,
     RunsSpent,
-    /// [`SearchOptions::until`] was satisfied, or a run hangs or ends the process.
+    /// The search found a violation that satisfies [`SearchOptions::until`], or a run that hangs or crashes
+    /// the process.
     Broken,
     /// The search was stopped from outside, for example by a time limit or the user.
     Stopped,
 }
 
-/// The findings of a search so far. They cover all numbered batches of runs before `unit`.
+/// The findings of a search so far, and where to resume it. Runs are grouped into numbered batches, and
+/// `unit` is the first batch that the findings do not cover.
 #[derive(Clone, Debug, Default)]
 pub struct SearchProgress {
     pub unit: u64,
     pub findings: SearchFindings,
-    /// The number of previously unseen run fingerprints among the most recent runs, and the number of those
-    /// runs (up to about a thousand).
+    /// How often recent runs still find something new: the number of new behaviours, and the number of runs
+    /// that this covers (up to about a thousand).
     pub recent: (u64, u64),
 }
 

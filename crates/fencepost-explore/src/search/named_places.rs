@@ -21,14 +21,15 @@ pub struct NamedPlace<'a> {
     pub owner: Option<&'a str>,
     /// The client that sends or receives the message, if one does.
     pub client: Option<&'a str>,
-    /// The position among points or messages of the same kind, counted from 1.
+    /// Which occurrence this is of its kind of injection point or message, counted from 1.
     pub nth: u32,
-    /// The number of times that the same kind of point or message occurred before the current step of the
+    /// The number of injection points or messages of the same kind that occurred in earlier steps of the
     /// simulator's event loop.
     pub passed: u32,
     /// Whether this is the first point of its kind in its process.
     pub is_first: bool,
-    /// The delay that makes a message arrive just after the receiver's next one, if there is one.
+    /// The delay that would reorder this message, so that it arrives just after the receiver's next message;
+    /// `None` if there is no next message.
     pub past_neighbour: Option<Span>,
     /// Whether the point is in a client, or at a message to or from one.
     pub is_client_visible: bool,
@@ -125,7 +126,8 @@ impl<'a> Namer<'a> {
             FaultPlaceKind::Sent { label, source, target, .. } => {
                 let is_client = |process: &ProcessId| self.role(*process) == ProcessRole::Client;
                 let client = [*source, *target].into_iter().find(is_client);
-                // Number messages per kind and client, or per kind alone if no client is involved.
+                // A plan refers to "the nth message of a kind". Count separately for each client, and use the
+                // overall count if no client is involved.
                 let of_all = self.messages.entry((label, None)).or_default().next(place.step);
                 let nth = match client {
                     Some(_) => self.messages.entry((label, client)).or_default().next(place.step),
@@ -165,7 +167,8 @@ impl<'a> Namer<'a> {
 struct Heartbeats<'a> {
     /// The shortest time between two messages of a kind, from the same sender to the same receiver.
     periods: BTreeMap<&'a str, Span>,
-    /// The time of the last heartbeat that was not a repeat, by process and direction (`true` for sent).
+    /// For each process and direction (`true` for sent), the time of the last heartbeat that was kept as an
+    /// injection point.
     counted: BTreeMap<(ProcessId, bool), Instant>,
 }
 

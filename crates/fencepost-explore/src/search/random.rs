@@ -125,7 +125,8 @@ mod tests {
                 assert!(matches!(fault.place, Placement::At(at) if at < drawn.length), "{fault:?}");
                 assert!(matches!(fault.what.target(), Some(Target::Named(name)) if names.contains(&**name)));
             }
-            // The first fault is recurring. Its occurrences must be all kept or all dropped.
+            // The scenario's first fault recurs. Reducing the plan must keep all its occurrences, or drop
+            // them all.
             let repeated = |plan: &Plan| {
                 let early = |fault: &&fencepost_model::PlannedFault| {
                     fault.name.starts_with("1.")

@@ -1,4 +1,4 @@
-//! Saves a search in a small file, so that it can continue later.
+//! Saves the progress of a search for violations in a small file, so that the search can resume later.
 
 use super::{SearchFindings, SearchProgress, SearchTarget, Strategy};
 use crate::tally::Crash;
@@ -32,7 +32,8 @@ pub struct SearchState {
     breaks: Vec<StoredBreak>,
 }
 
-/// A violation. Only the plan that shows it is saved, and is run again when the search continues.
+/// A violation that the search has found, as saved to disk. The file holds no evidence, only the plan, which
+/// is run again when the search resumes.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 struct StoredBreak {

@@ -9,12 +9,12 @@ pub trait Strategy: Sync {
     /// The name of the strategy, as it is shown to users.
     fn word(&self) -> &'static str;
 
-    /// Describes what is tried, in lines for the user.
+    /// Lines of text that tell the user which plans this strategy tries.
     fn bounds(&self) -> Vec<String>;
 
     /// The number of work units; `None` if the search is unbounded.
     fn units(&self) -> Option<u64>;
 
-    /// Runs every plan of a unit; `None` if `stop` was raised before the end.
+    /// Runs every plan in the work unit with this number. Returns `None` if `stop` interrupted the work.
     fn work(&self, target: &SearchTarget<'_>, unit: u64, stop: &StopFlag) -> Option<SearchFindings>;
 }

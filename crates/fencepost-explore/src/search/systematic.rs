@@ -70,14 +70,15 @@ pub struct SystematicStrategy {
     ends: OnceLock<Vec<usize>>,
 }
 
-/// The faults that can be added to one run.
+/// One level of the search tree: all faults that could be injected next into a given run.
 struct Level {
-    /// The candidate faults, sorted by injection point and then in the order of `Menu::at`.
+    /// The faults that could be injected next, sorted by injection point. Faults at the same point are in the
+    /// order of `Menu::at`.
     steps: Vec<Step>,
     places: usize,
     /// A digest of the simulation's state at each injection point.
     states: Vec<u64>,
-    /// The number of faults that were skipped because the claims forbid them.
+    /// The number of faults that were not tried because they exceed what the lock claims to tolerate.
     outside: u64,
 }
 
@@ -86,8 +87,8 @@ struct Level {
 struct Step {
     place: usize,
     choice: usize,
-    /// The simulation step of the injection point, and how often the same kind of point occurred before that
-    /// step.
+    /// When to inject the fault: the step of the simulator's event loop, and the number of injection points
+    /// of the same kind that the run passed before that step.
     at: (u64, u32),
     fault: PlannedFault,
 }
@@ -131,7 +132,8 @@ impl SystematicStrategy {
         Arc::new(plan)
     }
 
-    /// Runs every plan that adds exactly `more` faults to those already chosen.
+    /// Extends the plan with the faults in `steps` by exactly `more` further faults, in every possible way,
+    /// and runs each resulting plan.
     fn deepen(
         &self,
         target: &SearchTarget<'_>,
@@ -256,7 +258,8 @@ impl Level {
             let first = level.steps.len();
             for (choice, (_, fault)) in menu.at(named).into_iter().enumerate() {
                 match limits.capped(fault, options.deviations) {
-                    // Skip duplicates: the claims may cap different faults to the same size.
+                    // Skip duplicates. Capping faults at the size that the lock claims to tolerate can make
+                    // two of them identical.
                     Some(fault) if level.steps[first..].iter().any(|step| step.fault.what == fault.what) => {}
                     Some(fault) => {
                         let at = (named.place.step, named.passed);
@@ -275,7 +278,7 @@ fn faults_of(steps: &[&Step]) -> Vec<PlannedFault> {
     steps.iter().enumerate().map(fault).collect()
 }
 
-/// The name of the fault at this index of a plan: its 1-based number.
+/// Names a fault after its position in the plan: index 0 becomes "1".
 fn nth(place: usize) -> String {
     (place + 1).to_string()
 }

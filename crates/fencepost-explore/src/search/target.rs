@@ -1,4 +1,4 @@
-//! The subject of a search: one variant of a scenario, and the means to run plans of it.
+//! The scenario variant in which a search looks for violations, with methods to build and run its plans.
 
 use crate::guarded_run::catch_panic;
 use crate::{Catalogue, PlanMonitor, Refused};
@@ -111,9 +111,8 @@ impl<'a> SearchTarget<'a> {
         self.span("ttl").unwrap_or(Span::from_secs(1))
     }
 
-    /// The time after which a lease is renewed or a request times out. It is the first of the
-    /// settings `renew`, `command-timeout` and `node-timeout` that is not zero, or else half of the
-    /// lease.
+    /// The lock's renewal interval or request time-out. Uses the first non-zero setting among `renew`,
+    /// `command-timeout` and `node-timeout`, and defaults to half of the lease.
     pub fn renewal(&self) -> Span {
         let named =
             ["renew", "command-timeout", "node-timeout"].into_iter().filter_map(|name| self.span(name));
@@ -129,7 +128,7 @@ impl<'a> SearchTarget<'a> {
         has.then(|| self.variant.settings.span(name))
     }
 
-    /// The number of threads for running plans: `wanted`, or fewer if the plan monitor requires it.
+    /// The number of threads for running plans: normally `wanted`, but 1 after a run has crashed the process.
     pub(crate) fn threads(&self, wanted: usize) -> usize {
         self.monitor.map_or(wanted, |monitor| monitor.threads(wanted))
     }
@@ -166,7 +165,8 @@ impl<'a> SearchTarget<'a> {
         })
     }
 
-    /// Runs a plan on an existing topology, and reuses the memory of the previous run.
+    /// Runs a plan without the usual setup cost: reuses the machines and processes in `topology`, and the
+    /// previous run's memory in `buffers`.
     pub fn run_on(
         &self,
         topology: &Topology,

@@ -58,8 +58,8 @@ impl<'a> Attempts<'a> {
         &self.signature
     }
 
-    /// The plan of a draft; `None` if the draft is invalid, for example because a fault names a removed
-    /// client.
+    /// Builds the plan for a candidate scenario. Returns `None` if shrinking has made the scenario invalid,
+    /// for example because a fault names a removed client.
     pub fn plan_of(&self, draft: &ScenarioDraft) -> Option<Plan> {
         let scenario = parse(&self.case.scenario, "shrunk.toml", &draft.text(&[]), &self.vocabulary).ok()?;
         Some(scenario.plan(&self.case.variant, 0))
@@ -97,8 +97,8 @@ impl<'a> Attempts<'a> {
         Some(properties_of(&broken_in(&result)))
     }
 
-    /// Whether every control run (twin) of this draft scenario violates only properties that it violated
-    /// before.
+    /// Checks that a smaller scenario still fails for the same cause. Its control runs, which each remove one
+    /// suspected cause, must not violate any property that they did not violate before.
     fn twins_survive(&mut self, draft: &ScenarioDraft) -> bool {
         let mut all = Vec::new();
         for (twin, before) in &self.twins {

@@ -41,8 +41,8 @@ pub struct ViolationSignature {
     /// Whether the violation involves the probe, an extra client that requests every lock at the end of a
     /// run. Shrinking must not bring in the probe, because real systems have none.
     pub needs_probe: bool,
-    /// The kind of evidence, such as a dead holder or a leftover key, and a number for its details, such as
-    /// which call gave a false reply.
+    /// Tells apart different ways to violate one property. Holds the kind of evidence (such as a dead holder)
+    /// and a code for its details (such as which call gave a false reply).
     symptom: (Discriminant<Evidence>, u8),
 }
 
@@ -136,7 +136,8 @@ pub fn shrink_found(
     })
 }
 
-/// The violation to keep: that of the given property, or the most severe one.
+/// Selects the violation that shrinking must preserve: a violation of `property` if one is given, otherwise
+/// the run's most severe violation.
 pub(crate) fn violation_to_keep(
     result: &RunResult,
     property: Option<&str>,
@@ -204,7 +205,7 @@ pub(crate) fn severity_rank(signature: &ViolationSignature) -> (bool, usize) {
 }
 
 impl ViolationSignature {
-    /// The features of a violation that a smaller run must share.
+    /// Extracts the features by which a violation is recognised again in a shrunk run.
     pub fn of(property: &'static str, violation: &Violation, roster: &Roster) -> ViolationSignature {
         let standing = StandingKind::of(&violation.standing);
         ViolationSignature {

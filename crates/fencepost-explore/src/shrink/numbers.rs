@@ -25,9 +25,9 @@ pub(super) fn step_of(fault: &mut PlannedFault) -> Option<&mut i64> {
     }
 }
 
-/// Candidates to replace a time, smallest first: zero, then 1, 2 and 5 times each power of ten, starting at a
-/// millisecond. Then comes the time itself, rounded down and up to seconds, tenths, hundredths and
-/// thousandths. No candidate leads back to the original, so shrinking terminates.
+/// Simpler values to try in place of `time` while shrinking. First come zero and the smaller values in the
+/// series 1 ms, 2 ms, 5 ms, 10 ms and so on. Then comes `time` rounded down and up to 1 s, 100 ms, 10 ms and
+/// 1 ms. No value leads back to the original, so shrinking terminates.
 pub(super) fn simpler_times(time: Span) -> Vec<Span> {
     let mut candidates = Vec::new();
     let mut add = |nanos: u64| {

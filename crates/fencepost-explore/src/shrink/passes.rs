@@ -14,7 +14,7 @@ const MAX_ROUNDS: usize = 8;
 /// Derives smaller scenarios from a draft, smallest first.
 type Pass = fn(&ScenarioDraft, &LastRun<'_>) -> Vec<ScenarioDraft>;
 
-/// All passes. Those that make a scenario easiest to read come first.
+/// The shrinking passes, in the order in which they run. Passes that help readability most come first.
 const PASSES: &[Pass] = &[
     ends_early,
     without_idle_faults,
@@ -32,7 +32,8 @@ const PASSES: &[Pass] = &[
     renumbered_clients,
 ];
 
-/// Observations from the last run of the current draft.
+/// What happened when the smallest scenario so far was last run. Shrinking passes use it to choose what to
+/// remove.
 struct LastRun<'a> {
     fault_outcomes: &'a [FaultOutcome],
     /// The time of the violation.
@@ -83,7 +84,8 @@ fn ends_early(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     ends.filter(|end| *end >= last.at).chain(soon).map(with).collect()
 }
 
-/// Removes the faults that are placed after the end, which a scenario does not allow.
+/// Drops faults that are scheduled later than `length`, because a scenario must not have a fault after the
+/// end of its run.
 fn only_before(faults: &[PlannedFault], length: Span) -> Vec<PlannedFault> {
     let in_time = |fault: &&PlannedFault| !matches!(fault.place, Placement::At(at) if at > length);
     faults.iter().filter(in_time).cloned().collect()
@@ -184,8 +186,8 @@ fn constants(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let distributions = [&network.latency, &workload.think, &workload.hold, &disk.sync];
     for ((table, key, times), distribution) in CANDIDATES.into_iter().zip(distributions) {
         let now = draft.get(table, key);
-        // Skip values that are already constant. Do not add a disk setting either, because few violations
-        // depend on disks.
+        // Skip a duration that is already constant. Also skip the disk's sync time unless the scenario sets
+        // it, because few violations depend on disks.
         if now.is_some_and(Value::is_str) || (table == "disk" && now.is_none()) {
             continue;
         }
@@ -250,7 +252,8 @@ fn renumbered_clients(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<Scenari
         return Vec::new();
     }
     let mut draft = draft.clone();
-    // Rename clients in ascending order, so that a new name is never mistaken for one still to be renamed.
+    // Rename clients in ascending order, so that a client's new name never collides with an old name that has
+    // yet to be replaced.
     for (old, new) in draft.clients.iter().zip(&names) {
         draft.faults.iter_mut().for_each(|fault| rename(fault, old, new));
     }

@@ -1,4 +1,4 @@
-//! One run as a scenario file, in parts that can be removed.
+//! An editable scenario that reproduces one run. Shrinking removes parts of it and writes it as a file.
 
 use crate::Catalogue;
 use fencepost_model::{CaseId, Commit, Gate, Plan, PlannedFault, SettingValue, Settings, Span};
@@ -35,8 +35,8 @@ pub struct ScenarioDraft {
 }
 
 impl ScenarioDraft {
-    /// Writes a plan derived from this scenario as a scenario file, which expects the variant to
-    /// break these properties. `None` if scenario files cannot express the plan.
+    /// Returns the text of a scenario file that reproduces `plan` and expects the properties in `broken` to
+    /// be violated. `None` if the scenario format cannot express the plan.
     pub fn written(
         catalogue: &Catalogue,
         scenario: &Scenario,
@@ -158,8 +158,8 @@ impl ScenarioDraft {
     }
 }
 
-/// Merges the variant's workload overrides into the file's `[workload]`. Returns `None` if it has no
-/// overrides.
+/// Merges a variant's own workload settings into the scenario file's `[workload]` table. Returns `None` if
+/// the variant has no such settings.
 fn merge_workload(file: &mut Table, variant: &str) -> Option<()> {
     const LOCK_KEYS: [&str; 3] = ["lock", "locks", "takes"];
     let variants = file.get("variant")?;
@@ -175,7 +175,8 @@ fn merge_workload(file: &mut Table, variant: &str) -> Option<()> {
     Some(())
 }
 
-/// The case that seeds the run's random draws: the scenario's `drawn-as`, or else the run's own case.
+/// The `drawn-as` value (`scenario@seed`) that gives the shrunk scenario the same random values as the
+/// original run. Takes into account that the original scenario may itself have a `drawn-as`.
 fn drawn_as(case: &CaseId, file: &Table) -> String {
     let other = file.get("drawn-as").and_then(Value::as_str).and_then(|other| other.rsplit_once('@'));
     match other.and_then(|(scenario, seed)| Some((scenario, seed.parse::<u64>().ok()?))) {

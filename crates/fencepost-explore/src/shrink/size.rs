@@ -15,7 +15,7 @@ pub struct RunSize {
     /// Faults that fired.
     pub faults: usize,
     pub events: u64,
-    /// The time during which owners could begin work.
+    /// The simulated length of the run, excluding the fault-free period at its end.
     pub length: Span,
 }
 

@@ -32,7 +32,7 @@ pub struct StoredRow {
     pub lost: Option<u64>,
     /// The number of requested seeds for which nothing is stored.
     pub missing: u64,
-    /// Whether other seeds of this variant were run in another part of the sweep.
+    /// Whether these counts cover only one part of a sweep that was split over several machines.
     pub partial: bool,
 }
 
@@ -51,7 +51,8 @@ pub struct StoredProperty {
     pub not_offered: u64,
 }
 
-/// Violations of one property in which the same assumptions of the lock were exceeded, if any.
+/// A group of violations of one property that relate to the lock's claims in the same way: inside them, not
+/// claimed, or outside them with the same assumptions exceeded.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StoredStanding {
     pub standing: StandingKind,
@@ -72,7 +73,8 @@ pub struct MissingRuns {
     pub scenario: String,
     pub variant: String,
     pub seeds: u64,
-    /// The number of requested seeds in this part of the sweep.
+    /// The total number of seeds requested for this scenario variant. In a split sweep, only this part's
+    /// seeds count.
     pub of: u64,
     pub first: u64,
 }
@@ -102,8 +104,8 @@ impl RowCounter {
         Some(self.last)
     }
 
-    /// Compares each variant's counts with its expectations. `partial` means that the runs are only a part of
-    /// a sweep.
+    /// Returns the results for each scenario variant, judged against the scenario's expectations. `partial`
+    /// means that the runs are only one part of a split sweep.
     pub fn finish(mut self, partial: bool) -> Vec<StoredRow> {
         self.rows.iter_mut().for_each(|row| row.judge(partial));
         self.rows
@@ -233,8 +235,8 @@ impl StoredProperty {
             }
             keep_smallest_seed(&mut self.first_unclear, Some(stored), |(seed, _)| *seed);
         }
-        // Count a run once for each set of exceeded assumptions, even if it violated the property both at the
-        // resource and at the provider.
+        // A run can violate a property twice, at the resource and at the provider. Count it only once if both
+        // violations exceed the same assumptions.
         let mut kinds = Vec::new();
         for violation in &run.broken {
             let kind = || StandingKind::of(&violation.standing);
@@ -287,7 +289,8 @@ impl StoredFault {
 }
 
 impl Summary {
-    /// Sums up stored rows. The counts of repeated runs and the `stopped` flag are left unset.
+    /// Totals the stored results of all scenario variants. Does not set the counts of determinism checks or
+    /// the `stopped` flag, because the rows do not contain them.
     pub fn of_stored(rows: &[StoredRow]) -> Summary {
         let mut summary = Summary::default();
         for row in rows {
@@ -300,7 +303,8 @@ impl Summary {
         self.close(end.repeated, end.not_repeated.len() as u64, end.stopped);
     }
 
-    /// Takes the counts of repeated runs and the `stopped` flag from another summary of the same sweep.
+    /// Copies two things from another summary of the same sweep: how many runs were repeated to check
+    /// determinism (and how many differed), and whether the sweep was interrupted.
     pub fn take_runs(&mut self, other: &Summary) {
         self.close(other.repeated, other.not_repeated, other.stopped);
     }

@@ -43,7 +43,7 @@ pub struct Head {
     pub finished: Option<Finished>,
 }
 
-/// The user's request: a [`RunRequest`] with its seeds.
+/// The scenarios, filters and seeds that the user asked to run, as stored in `run.json`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct StoredRequest {
@@ -74,7 +74,8 @@ pub struct ScenarioHead {
 }
 
 impl ScenarioHead {
-    /// Whether the scenario is in the `patterns` folder, whose variants are not compared across scenarios.
+    /// Whether the scenario is in the `patterns` folder, which demonstrates ways to use a lock. Reports show
+    /// these scenarios separately from the comparison of locks.
     pub fn is_pattern(&self) -> bool {
         self.path.rsplit('/').nth(1) == Some(crate::catalogue::PATTERNS)
     }
@@ -126,7 +127,7 @@ pub struct StoredExpect {
 pub struct Finished {
     pub runs: u64,
     pub repeated: u64,
-    /// Repeated runs that gave a different digest.
+    /// Runs that failed the determinism check: running them a second time gave a different digest.
     pub not_repeated: Vec<NotRepeated>,
     pub stopped: bool,
     pub exit: Exit,
@@ -145,8 +146,8 @@ pub struct StoredRun {
     pub messages: u64,
     pub events: u64,
     pub syncs: u64,
-    /// The violations in this run. Of those that exceed the same assumptions, each property keeps only the
-    /// first.
+    /// The violations in this run. If several violate the same property and exceed the same assumptions, only
+    /// the first is stored.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub broken: Vec<StoredViolation>,
     /// Properties without a clear verdict.

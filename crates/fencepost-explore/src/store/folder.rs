@@ -27,7 +27,8 @@ pub fn folder_name(started: &str, what: &[String]) -> String {
     format!("{time}-{}", suite_name(what))
 }
 
-/// A name for the run, made from the user's request.
+/// Turns the scenario names on the command line into the last part of a result folder's name, such as
+/// `classics`.
 fn suite_name(what: &[String]) -> String {
     let words: Vec<&str> = match what {
         [] => SUITES.into_iter().filter(|suite| *suite != REGRESSIONS).collect(),

@@ -39,7 +39,7 @@ impl Head {
         }
     }
 
-    /// Maps each scenario id and variant name to the index of its row.
+    /// Builds a lookup table from scenario id and variant name to that variant's index in `rows`.
     pub(super) fn row_indices(&self) -> RowIndices {
         self.rows.iter().map(|row| (row.scenario.clone(), row.variant.clone())).zip(0..).collect()
     }

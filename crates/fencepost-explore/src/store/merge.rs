@@ -40,7 +40,8 @@ fn write_whole(parts: &[&StoredSweep], out: &Path) -> Result<(), Refused> {
     fs::remove_file(&marker).map_err(|error| cannot_write(&marker, &error))
 }
 
-/// Writes the runs of all parts in the order of the whole sweep, and copies the cases.
+/// Merges the runs from all parts of a split sweep into one sorted `runs.jsonl` in `out`. Also copies the
+/// stored examples of violations.
 fn join(parts: &[&StoredSweep], head: &Head, out: &Path) -> Result<Finished, Refused> {
     let path = out.join(RUNS_FILE);
     let file = File::create_new(&path).map_err(|error| cannot_write(&path, &error))?;
@@ -89,7 +90,8 @@ fn differing(ends: &[&Finished], head: &Head) -> Vec<NotRepeated> {
     all
 }
 
-/// The scenario, variant and seed of each variant's first run with each kind of violation.
+/// Lists the runs to keep as examples, as (scenario, variant, seed). For each variant and kind of violation,
+/// that is the run with the smallest seed.
 fn first_violations(rows: &[StoredRow]) -> BTreeSet<(String, String, u64)> {
     let mut firsts = BTreeSet::new();
     for row in rows {
@@ -134,8 +136,8 @@ struct InOrder {
     read: Vec<u64>,
     row_indices: RowIndices,
     last: Option<(usize, u64)>,
-    /// The index of the scenario variant in which a run hung or crashed the process. Its later runs are
-    /// dropped, as on a single machine.
+    /// The index of the scenario variant in which a run hung or crashed the process. The merge drops that
+    /// variant's later seeds, because a sweep on a single machine would have skipped them.
     lost: Option<usize>,
 }
 

@@ -51,7 +51,7 @@ pub(super) fn complete_set(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, R
                 let message = format!("`{}` and `{name}` are both part {part}", other.dir.display());
                 return Err(Refused::bad(message, "name each part once"));
             }
-            // Ignore this unfinished attempt: its worker died, and another worker ran the part.
+            // Ignore this unfinished folder, because another folder holds a finished copy of the same part.
             Some(_) => {}
             None => drop(known.insert(part.part, stored)),
         }

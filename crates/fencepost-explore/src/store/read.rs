@@ -58,7 +58,7 @@ impl StoredSweep {
     pub fn runs(&self) -> Result<StoredRuns, Refused> {
         let path = self.dir.join(RUNS_FILE);
         let lines = match File::open(&path) {
-            // The writer was killed before it created the file.
+            // A missing file means no runs: the sweep was killed before it created the file.
             Err(error) if error.kind() == ErrorKind::NotFound => None,
             file => Some(BufReader::new(file.map_err(|error| cannot_read(&path, &error))?)),
         };
@@ -158,7 +158,7 @@ struct StoredSeeds {
 }
 
 impl StoredSeeds {
-    /// Adds a run. Returns `false` if its seed is not larger than all seeds before it.
+    /// Records the seed of a stored run. Returns `false` if the seed is a duplicate or out of order.
     fn add(&mut self, run: &StoredRun) -> bool {
         if run.lost.is_some() {
             self.lost = Some(run.seed);
@@ -241,8 +241,8 @@ pub(crate) fn cannot_read(path: &Path, error: &std::io::Error) -> Refused {
     Refused::unreadable(path, error, "look at its permissions")
 }
 
-/// Hashes scenario and variant. Together with the seed, this decides which part a run belongs to and whether
-/// it is repeated.
+/// Hashes the names of a scenario and a variant. The hash and the seed determine which part of a split sweep
+/// a run belongs to, and whether it is run twice to check determinism.
 pub(crate) fn row_digest(scenario: &str, variant: &str) -> Digest {
     let mut name = Digest::default();
     name.write(scenario.as_bytes());

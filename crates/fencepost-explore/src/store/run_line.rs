@@ -11,7 +11,7 @@ use fencepost_model::{
 use fencepost_sim::{FaultOutcome, RunResult};
 
 impl StoredRun {
-    /// Converts a run that was completed.
+    /// Builds the stored record of a run that finished normally.
     pub(crate) fn of(plan: &Plan, result: &RunResult, renderer: &dyn TextRenderer) -> StoredRun {
         let mut run = StoredRun {
             digest: result.digest,
@@ -30,12 +30,13 @@ impl StoredRun {
         run
     }
 
-    /// Converts a run in which fencepost itself panicked.
+    /// Builds the stored record of a run in which fencepost itself panicked.
     pub(crate) fn crashed(case: &CaseId, message: &str) -> StoredRun {
         StoredRun { crash: Some(message.to_owned()), ..StoredRun::named(case) }
     }
 
-    /// Converts a run that hangs or ends the process. Nothing else is known about it.
+    /// Builds the stored record of a run that hung or crashed the process. Its only result is a violation of
+    /// `well-behaved`.
     pub(crate) fn fatal(case: &CaseId, lost: &FatalRun, renderer: &dyn TextRenderer) -> StoredRun {
         let violation = fatal_violation(&lost.finding);
         let stored =

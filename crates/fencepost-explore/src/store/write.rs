@@ -36,14 +36,15 @@ pub struct Store {
     /// Identifies this process as the writer of the folder.
     token: String,
     state: Mutex<State>,
-    /// Notified whenever lines were written.
+    /// Notified whenever results were written to disk. Wakes threads that wait because they are too far
+    /// ahead.
     progressed: Condvar,
 }
 
 /// Selects the runs that are stored with measurements. These need more space than everything else.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum MeasurementScope {
-    /// Runs of the scenarios in a folder `comparison`, because their reports show measurements.
+    /// Store measurements only for scenarios in a folder named `comparison`, whose reports show them.
     #[default]
     Comparison,
     All,
@@ -55,8 +56,8 @@ struct State {
     next: u64,
     /// Chunks that arrived out of order and wait for earlier ones.
     waiting: BTreeMap<u64, Vec<u8>>,
-    /// Extra lines, keyed by the chunk of runs that they precede. Each records a run that hangs or crashes
-    /// the process.
+    /// Lines of `runs.jsonl` for runs that hung or crashed the process. The key is the number of the chunk of
+    /// ordinary runs before which they must be written.
     before: BTreeMap<u64, Vec<u8>>,
     runs: u64,
     /// The first error. Nothing is written after it.
@@ -106,7 +107,7 @@ impl Store {
         Err(Refused::bad(message, "wait for that process: it writes the same results"))
     }
 
-    /// Whether the sweep with this token has begun the folder and not finished it.
+    /// Whether `dir` holds unfinished results from the sweep that `token` identifies.
     pub fn is_begun_by(dir: &Path, token: &str) -> bool {
         fs::read_to_string(dir.join(WRITING)).is_ok_and(|found| found == token)
     }
@@ -116,8 +117,8 @@ impl Store {
         self.measured == MeasurementScope::All || is_in_folder(&scenario.path, COMPARISON)
     }
 
-    /// Queues extra lines for `runs.jsonl`. They are written before the chunk of runs with this number, or at
-    /// the end if there is no such chunk.
+    /// Queues lines for `runs.jsonl` about runs that hung or crashed the process. They are written before the
+    /// batch of ordinary runs numbered `chunk`, or at the end if there is no such batch.
     pub(crate) fn before(&self, chunk: u64, lines: &[u8]) {
         self.state().before.entry(chunk).or_default().extend_from_slice(lines);
     }

@@ -56,7 +56,7 @@ struct Belief {
 /// How the history shows that an owner stopped thinking it held the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum EndEvidence {
-    /// A notice of loss, or a successful release: until then the owner really held the lock.
+    /// The owner released the lock successfully, or was notified that it had lost the lock.
     Sure,
     /// A release that was refused, or whose outcome is unknown.
     Tried,
@@ -199,7 +199,8 @@ impl<F: FlawChoice> Beliefs<F> {
         }
     }
 
-    /// Reports an overlap if a conflicting owner got the lock while this one still thought it held it.
+    /// Judges an owner's belief after it has ended. Reports an overlap if a conflicting owner acquired the
+    /// lock during the belief.
     fn judge_ended(&mut self, belief: &Belief, key: ObjectId, how: EndEvidence) {
         let Some(intruder) = belief.intruder else { return };
         let (intruded, error) = (intruder.acquired.stamp, self.rules.error());

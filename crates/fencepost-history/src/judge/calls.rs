@@ -17,7 +17,8 @@ pub(super) struct Call {
 
 #[derive(Debug, Default)]
 pub(super) struct Calls {
-    /// Refused calls become `None`, so that the indices of the others stay valid.
+    /// All calls so far, in the order in which they began. A refused call is replaced by `None` instead of
+    /// being removed, so that indices stay valid.
     calls: Vec<Option<Call>>,
     /// The index of each open call, by the event number of its invocation.
     open: BTreeMap<u64, usize>,
@@ -49,8 +50,8 @@ impl Calls {
     }
 }
 
-/// All invocations and returns in order: event number, whether the call returns there, and its index. A call
-/// that was logged only when it returned begins and ends at the same event.
+/// Lists the start and the return of every call in history order, as (event number, is a return, index of the
+/// call). A call that was logged only when it returned starts and returns at the same event.
 pub(super) fn invocations_and_returns(calls: &[Call]) -> Vec<(u64, bool, usize)> {
     let mut all = Vec::new();
     for (place, call) in calls.iter().enumerate() {

@@ -22,12 +22,13 @@ pub(super) struct Fencing {
     verdict: HistoryVerdict,
 }
 
-/// Two tenures whose tokens are out of order, if they were granted in this order.
+/// Two acquires of which the second did not get a larger fencing token. This is a violation only if the
+/// service granted them in that order.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct BadToken {
     pub before: CitedEvent,
     after: CitedEvent,
-    /// Whether the second acquire began after the first had returned, which proves the order.
+    /// Whether the second acquire began after the first had returned, which proves that it was granted later.
     pub is_ordered: bool,
 }
 
@@ -36,8 +37,8 @@ impl Fencing {
         Fencing { largest: None, error, verdict: HistoryVerdict::Holds }
     }
 
-    /// Records a new token, and returns the offending pair of tenures if it is not larger than all earlier
-    /// ones. The caller decides whether they were really granted in this order.
+    /// Records the fencing token of an acquire. If it does not exceed the largest token so far, returns both
+    /// acquires. The caller must check that the service really granted them in that order.
     pub fn next<F: FlawChoice>(&mut self, event: &HistoryEvent) -> Option<BadToken> {
         let token = Some(event.token?);
         let is_fine = |largest| token > largest || (F::has(Flaw::TokenMayRepeat) && token == largest);

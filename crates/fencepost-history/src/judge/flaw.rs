@@ -56,7 +56,8 @@ flaws! {
     RefusedReleaseGivesBack,
     /// Wrongly lets an owner without a permit return one.
     ForgivesPermits,
-    /// Linearizes the pending call that returns last, instead of the one that returns first.
+    /// When the checker must linearize a pending call early, it wrongly picks the call that returns last
+    /// instead of first.
     LatestDeadline,
     /// Wrongly assumes that calls with an unknown outcome never take effect.
     NoUnknowns,
@@ -73,7 +74,7 @@ flaws! {
     /// Ignores holders that released so recently that clock error may hide an overlap.
     ForgetsRecentEnds,
     IgnoresReads,
-    /// Ignores reads as evidence that an element was in the set.
+    /// Wrongly accepts only an add, and not a read, as proof that an element was in the set.
     KnownByAddOnly,
     /// Wrongly orders the reads of a set by their returns instead of their invocations.
     ReadsByReturn,

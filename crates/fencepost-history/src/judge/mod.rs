@@ -62,7 +62,8 @@ struct LockJudge<F> {
     tokens: Tokens,
     resource: Option<Resource>,
     provider: Option<Resource>,
-    /// The whole history, kept for a search; `None` unless the rules ask for one.
+    /// All calls of the history, kept so that a linearization search can settle unclear verdicts. `None` if
+    /// that search is not enabled.
     all_calls: Option<Calls>,
 }
 
@@ -200,8 +201,8 @@ impl<F: FlawChoice> LockJudge<F> {
         if let Some(all_calls) = self.all_calls {
             decide_by_search(rules, key, &mut rows, all_calls);
         }
-        // The resource and the provider may both give a verdict on the same property. The caller keeps the
-        // worse one.
+        // This may add two verdicts for one property, from the resource and from the provider. The caller
+        // keeps the worse verdict.
         rows.extend([self.resource, self.provider].into_iter().flatten().map(Resource::finish));
         rows
     }
@@ -221,7 +222,8 @@ fn set_verdict(
     }
 }
 
-/// The rules for holding a lock in this model; `None` if the model is not a lock with an owner.
+/// The features of this lock model: re-entry depth, fencing tokens and shared mode. `None` if the model is
+/// not a lock with an owner.
 fn tenure_rules(model: Model) -> Option<TenureRules> {
     let kind = |depth, fenced, shared| Some(TenureRules { depth, fenced, shared });
     match model {
@@ -242,8 +244,9 @@ fn linearize<F: FlawChoice>(rules: &HistoryRules, key: ObjectId, calls: &[calls:
     }
 }
 
-/// Searches for a linearization if the one-pass check was inconclusive. The search ignores expired and lost
-/// locks, so the verdict stays unclear if those could explain its failure.
+/// Tries to settle verdicts that the one-pass check left unclear, by searching for a linearization. The
+/// search does not model expired or lost locks. So if it finds no legal order, the verdict stays unclear
+/// whenever such a lock could be the reason.
 fn decide_by_search(rules: &HistoryRules, key: ObjectId, rows: &mut [PropertyVerdict], all_calls: Calls) {
     let is_open =
         |row: &PropertyVerdict| matches!(row.opinion, HistoryVerdict::Unclear(Uncertainty::NeedsSearch(_)));

@@ -17,13 +17,13 @@ impl<T: Default> OwnerTable<T> {
         &mut self.pages.entry(who.0 / PAGE).or_default()[(who.0 % PAGE) as usize]
     }
 
-    /// Returns the entry of an owner; `None` if its page is not in use.
+    /// Returns an owner's entry without allocating; `None` if the page that would hold it does not exist yet.
     pub fn get(&self, who: HistoryOwnerId) -> Option<&T> {
         self.pages.get(&(who.0 / PAGE)).map(|page| &page[(who.0 % PAGE) as usize])
     }
 
-    /// All entries on allocated pages, ordered by owner. Includes default entries for owners that were never
-    /// looked up.
+    /// Iterates over the entries, ordered by owner. Entries are allocated a page at a time, so this includes
+    /// default entries for owners that were never used.
     pub fn values_mut(&mut self) -> impl Iterator<Item = &mut T> {
         self.pages.values_mut().flat_map(|page| page.iter_mut())
     }

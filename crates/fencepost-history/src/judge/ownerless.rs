@@ -21,7 +21,8 @@ use super::flaw::{Flaw, FlawChoice};
 use crate::{Action, CounterExample, HistoryVerdict, ObjectId, ViolationKind};
 use std::collections::BTreeSet;
 
-/// The event at which a call returns, and the call's index.
+/// The latest point at which a call can take effect: the event number of its return. Paired with the call's
+/// index.
 type Deadline = (u64, usize);
 
 struct Linearization<'a> {
@@ -100,8 +101,8 @@ impl Linearization<'_> {
         }
     }
 
-    /// Builds a counterexample from the call that cannot be linearized and the last call of its kind that
-    /// could.
+    /// Builds a counterexample for a call that cannot be linearized. It also cites the last call of the same
+    /// kind (acquire or release) that was linearized.
     fn example(&self, key: ObjectId, place: usize) -> CounterExample {
         let before = self.last[usize::from(self.calls[place].action == Action::Release)];
         let calls = before.into_iter().chain([place]);

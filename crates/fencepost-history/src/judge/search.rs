@@ -92,8 +92,8 @@ fn equivalence_key(model: Model, call: &Call) -> (Action, Option<HistoryOwnerId>
 }
 
 impl Search<'_> {
-    /// Linearizes a returning call in every candidate order. Returns whether any candidate is left; `None` if
-    /// the step budget is used up.
+    /// Handles the return of a call: extends each candidate linearization so that it includes the call.
+    /// Returns whether any candidate survives; `None` if the search has reached its step limit.
     fn place_at_return(&mut self, place: usize) -> Option<bool> {
         let (mut next, mut seen) = (Vec::new(), Frontier::default());
         // Search breadth-first, so that states that use fewer unknown-outcome calls are found first.
@@ -123,7 +123,8 @@ impl Search<'_> {
         Some(!self.configurations.is_empty())
     }
 
-    /// Queues every way to extend `from` by linearizing one more call, other than the returning one.
+    /// Queues each search state that results from `from` by linearizing one more pending call. The call at
+    /// index `returning` is excluded.
     fn extend(&self, from: &Configuration, returning: usize, queue: &mut VecDeque<Configuration>) {
         for open in self.open.iter().filter(|open| **open != returning) {
             let Err(at) = from.placed.binary_search(open) else { continue };

@@ -34,10 +34,11 @@ struct Owner {
     has_overlapping_calls: bool,
 }
 
-/// The highest number of permits held at once since a release was called.
+/// The highest number of permits held at once while a release is in flight. If the release is then refused,
+/// the true peak was one higher.
 #[derive(Clone, Debug)]
 struct Peak {
-    /// The event number of the call of the release.
+    /// The number of the event at which the release was called.
     asked: u64,
     count: u32,
     at: Option<CitedEvent>,
@@ -49,9 +50,10 @@ pub(super) struct Semaphore<F> {
     out: u32,
     /// The last acquire of each owner that has a permit.
     holders: BTreeMap<HistoryOwnerId, CitedEvent>,
-    /// Open releases, which are assumed to succeed.
+    /// Releases that are in flight, by owner. Their permits count as returned unless the release is refused.
     releasing: BTreeMap<HistoryOwnerId, Peak>,
-    /// Whether an owner made further calls after an unknown outcome, so that counts may be too high.
+    /// Whether an owner made further calls after one with an unknown outcome. If so, the number of held
+    /// permits may be overestimated.
     has_overlapping_calls: bool,
     capacity: HistoryVerdict,
     ownership: HistoryVerdict,

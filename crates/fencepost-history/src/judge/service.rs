@@ -17,7 +17,8 @@ use std::collections::BTreeMap;
 pub(super) struct ServiceGrants {
     error: i64,
     open_grants: BTreeMap<Holding, OpenGrant>,
-    /// Grants that no conflicting one has overlapped yet: exclusive ones, then shared ones.
+    /// The open grants that have not yet overlapped with a conflicting grant. Index 0 holds exclusive grants,
+    /// index 1 shared grants.
     alone: [Vec<Holding>; 2],
     verdict: HistoryVerdict,
 }

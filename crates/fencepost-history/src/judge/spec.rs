@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum State {
-    /// `count` tells how often `who` has taken the lock; `largest` is the largest token so far.
+    /// The state of a lock with an owner. `who` is the holder, `count` its number of re-entrant holds, and
+    /// `largest` the largest fencing token so far.
     Owned {
         who: Option<HistoryOwnerId>,
         count: u32,

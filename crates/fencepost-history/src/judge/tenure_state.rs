@@ -31,16 +31,16 @@ pub(super) struct Tenure {
     pub token: Option<u64>,
     pub releasing: Option<Stamp>,
     pub intruder: Option<Intruder>,
-    /// The first overlapping holder that clock error cannot explain. Only set if the overlap with the first
-    /// one, `intruder`, may be due to clock error.
+    /// A further owner that acquired the lock during this tenure. Only recorded if clock error could explain
+    /// the overlap with the first such owner, `intruder`.
     pub second: Option<Intruder>,
     pub bad_token: Option<BadToken>,
     /// Whether the lease may have run out before the acquire returned.
     pub late: bool,
     /// The owners whose tenures overlap this one, if it is unclear which grant came first.
     pub overlaps_with: Vec<HistoryOwnerId>,
-    /// Suspected violations that only count once the history proves that this owner still held the lock when
-    /// its acquire returned.
+    /// Suspected violations that involve this tenure. They are reported only if later events prove that it
+    /// had not already expired when its acquire returned.
     pub possible_violations: Vec<PossibleViolation>,
 }
 
@@ -59,8 +59,8 @@ pub(super) struct Intruder {
     pub lease_state: LeaseState,
     /// Whether this owner's lease may have run out before its acquire returned.
     pub late: bool,
-    /// Whether this owner was certainly granted the lock after the holder that it overlaps. If not, it may
-    /// have had an earlier grant whose reply was delayed.
+    /// Whether this owner was certainly granted the lock after the previous holder was. If `false`, its grant
+    /// may have come first, and only the reply was delayed.
     pub is_later: bool,
 }
 
@@ -122,7 +122,8 @@ pub(super) fn is_within_clock_error(earlier: Stamp, later: Stamp, error: i64) ->
     error > 0 && may_be_reversed(earlier, later, error.saturating_sub(1).max(1))
 }
 
-/// Whether an event lies between two others for every clock error. `until` is `None` for "for ever".
+/// Whether `event` lies between `from` and `until` even if clocks differ by up to `error`. An `until` of
+/// `None` means that there is no upper bound.
 pub(super) fn is_surely_between(from: Stamp, event: Stamp, until: Option<Stamp>, error: i64) -> bool {
     !may_be_reversed(from, event, error) && until.is_none_or(|until| !may_be_reversed(event, until, error))
 }

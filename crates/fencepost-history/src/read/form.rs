@@ -33,7 +33,7 @@ impl Form {
 /// Reads records: the maps inside an outer vector or list, or one after another without it.
 pub(super) struct Forms<R> {
     pub lexer: Lexer<R>,
-    /// `None` until an outer bracket is opened; then whether it has been closed.
+    /// Whether the list that encloses all records has been closed; `None` if no such list has been opened.
     outer: Option<bool>,
 }
 

@@ -42,10 +42,11 @@ pub(super) struct JepsenReader<R> {
     pub keys: NameTable,
     words: NameTable,
     open: BTreeMap<i64, Open>,
-    /// The client behind a process, once a record has named it.
+    /// Maps each Jepsen process number to the client that it acts for, once a record has named that client.
     clients: BTreeMap<i64, HistoryOwnerId>,
     uids: BTreeMap<String, HistoryOwnerId>,
-    /// Whether values are tuples of key and value; `None` until the first invocation.
+    /// Whether the file holds one history per key, so that values are `[key value]` tuples. `None` until the
+    /// first invocation has been read.
     keyed: Option<bool>,
     events: u64,
     pub skipped: Skipped,
@@ -109,7 +110,8 @@ impl<R: BufRead> JepsenReader<R> {
         Ok(None)
     }
 
-    /// The event of a record; `None` for a note or a record of the nemesis.
+    /// Converts a Jepsen record to an event. Returns `None` for records that belong to no call, such as those
+    /// of the nemesis (Jepsen's fault injector).
     fn event(&mut self, line: u64, record: &Form) -> Result<Option<HistoryEvent>, ReadError> {
         let at = match record.get("time") {
             Some(Form::Int(at)) => Some(*at),
@@ -322,7 +324,8 @@ fn is_false(value: &Form) -> bool {
     }
 }
 
-/// Whether the value of a first invocation is a tuple of key and value.
+/// Whether a call's value is a `[key value]` tuple, as opposed to the `[old new]` pair of a compare-and-set.
+/// Applied to a file's first invocation, to detect files with one history per key.
 fn is_tuple(action: Action, value: &Form) -> bool {
     let Form::List(pair) = value else { return false };
     pair.len() == 2 && (action != Action::Cas || matches!(pair[1], Form::List(_)))

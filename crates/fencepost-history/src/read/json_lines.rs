@@ -39,7 +39,7 @@ pub(super) struct JsonLinesReader<R> {
     pub keys: NameTable,
     open: BTreeMap<(HistoryOwnerId, ObjectId), (Stamp, Action)>,
     events: u64,
-    /// Whether the header says that one clock stamped all lines.
+    /// Whether the file's header declares that all timestamps come from the same clock.
     pub is_one_clock: bool,
 }
 

@@ -178,7 +178,7 @@ impl<R: BufRead> Lexer<R> {
             b't' => self.grow(text, b'\t'),
             b'r' => self.grow(text, b'\r'),
             b'u' => {
-                // Texts are only compared, so a Unicode escape can stay as it is.
+                // Do not decode Unicode escapes, because strings are only compared with each other.
                 self.grow(text, b'\\')?;
                 self.grow(text, b'u')
             }

@@ -80,7 +80,8 @@ pub struct Skipped {
     pub other_lines: u64,
 }
 
-/// Boxed, so that the readers are compiled with this crate's optimisation, and only once.
+/// The input of a reader. It is boxed instead of generic, so that the parsers are compiled only once, at this
+/// crate's optimisation level.
 type Source<'a> = BufReader<Box<dyn Read + 'a>>;
 
 enum FormatReader<'a> {
@@ -255,7 +256,7 @@ impl Format {
         }
     }
 
-    /// The meaning of failed and unknown outcomes. Reports print it, because verdicts depend on it.
+    /// A note for reports that explains how failed and unknown outcomes are interpreted in this file format.
     pub const fn outcome_note(self) -> &'static str {
         match self {
             Format::Lines => {

@@ -30,8 +30,8 @@ pub fn oracle_verdict(family: &Family, events: &[HistoryEvent]) -> Option<bool> 
     }
 }
 
-/// Whether the checker disagrees with the oracle. With leases or clock errors, it is allowed to answer
-/// "unclear".
+/// Whether the checker's verdict differs from that of the brute-force oracle. "Unclear" is not counted as
+/// wrong for histories with leases or clock errors.
 pub fn is_wrong(family: &Family, verdict: Option<bool>, expected: Option<bool>) -> bool {
     let may_doubt = family.lease != LeaseTerm::Never || family.error.is_some();
     verdict != expected && !(verdict.is_none() && may_doubt)

@@ -7,7 +7,8 @@ use fencepost_history::{HistoryRules, LeaseTerm, Model, judge_all};
 use fencepost_model::Span;
 use std::num::NonZero;
 
-/// Valid files of each format: one that uses everything in the format, and one with a lock.
+/// The valid histories that the tests corrupt. Each format has two: one that uses all of the format's syntax,
+/// and one that records the use of a lock.
 pub const VALID_FILES: [(&str, Format); 8] = [
     (
         "{\"t\": 1, \"who\": \"a\", \"op\": \"acquiring\", \"mode\": \"shared\"}\n{\"t\": 2, \"who\": \"a\", \"op\": \"granted\", \"tenure\": 1, \"token\": 9}\n{\"t\": 2, \"who\": \"a\", \"op\": \"acquired\", \"mode\": \"shared\", \"tenure\": 1}\n{\"t\": 3, \"who\": \"b\", \"op\": \"acquired\", \"token\": 4}\n{\"t\": 3, \"who\": \"a\", \"op\": \"extending\"}\n{\"t\": 4, \"who\": \"a\", \"op\": \"unknown\"}\n{\"t\": 5, \"who\": \"a\", \"op\": \"read\", \"tenure\": 2}\n{\"t\": 5, \"who\": \"a\", \"op\": \"releasing\"}\n{\"t\": 6, \"who\": \"a\", \"op\": \"ended\", \"tenure\": 1}\n{\"t\": 6, \"who\": \"a\", \"op\": \"released\"}\n{\"t\": 7, \"who\": \"b\", \"op\": \"released\"}\n",
@@ -63,9 +64,10 @@ fn corrupt(text: &mut Vec<u8>, rng: &mut Rng) {
     }
 }
 
-/// Reads and judges a corrupted file, by random rules. Returns whether it was refused.
+/// Corrupts a valid history file, using `number` as the seed, and judges it with random options. Returns
+/// whether the file was rejected with an error.
 ///
-/// Panics if a reader or a checker does, or if the error names a line that does not exist.
+/// Panics if a reader or a checker panics, or if the error names a line that does not exist.
 pub fn is_corrupted_file_refused(format: Format, number: u64) -> bool {
     let mut rng = Rng(number);
     let good: Vec<&str> = VALID_FILES.iter().filter(|(_, of)| *of == format).map(|(text, _)| *text).collect();

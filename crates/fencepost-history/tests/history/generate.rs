@@ -22,7 +22,7 @@ pub struct Family {
     pub view: View,
 }
 
-/// A question about a history. Each has an oracle of its own.
+/// The aspect of a history that a test checks. Each aspect has its own brute-force oracle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum View {
     /// Is there a legal order of the calls?
@@ -110,7 +110,7 @@ struct Open {
 
 #[derive(Default)]
 struct Service {
-    /// Number of holds of each owner; negative for a reader.
+    /// How many times each owner currently holds the lock; negative if it holds it in shared mode.
     has: [i64; 4],
     token: u64,
     given: [u64; 4],

@@ -18,8 +18,8 @@ fn scratch(name: &str) -> PathBuf {
     folder
 }
 
-/// Runs a command. Returns false if there is no such program, and says so on stderr directly,
-/// because the test harness would hide it.
+/// Runs a command, and returns `false` if the program is not installed. The notice about that is written
+/// directly to stderr, because the test harness would capture `eprintln!`.
 fn ran(command: &mut Command) -> bool {
     match command.output() {
         Ok(output) => {

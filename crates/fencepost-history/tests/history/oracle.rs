@@ -130,7 +130,8 @@ fn ops(events: &[HistoryEvent]) -> Vec<Op> {
     ops
 }
 
-/// Adds a call for the expiry of each tenure. It may happen at any time after the lease, or never.
+/// Models lease expiry by adding a pseudo-call for each tenure. The call may take effect at any time after
+/// the lease has run out, or never.
 fn expiries(ops: &mut Vec<Op>, events: &[HistoryEvent], lease: i64) {
     let clock = |from: u64| events[(from / 2) as usize].stamp.at.unwrap();
     let mut expiries = Vec::new();
@@ -158,8 +159,8 @@ fn expiries(ops: &mut Vec<Op>, events: &[HistoryEvent], lease: i64) {
         }
         let first = events.iter().find(|event| event.stamp.at.unwrap() >= renewed + lease);
         if let Some(first) = first {
-            // The earliest position for the expiry is just before the first event after the lease has run
-            // out.
+            // Let the expiry take effect no earlier than just before `first`, the first event after the end
+            // of the lease.
             let from = (first.stamp.n * 2).saturating_sub(1);
             expiries.push(Op {
                 who: ops[place].who,
@@ -214,7 +215,7 @@ fn apply(model: Model, ops: &[Op], done: u64, mut state: State, place: usize) ->
             _ => return None,
         },
         Model::CasRegister => {
-            // `holder` is the register's value here. It starts as -1, which stands for nil.
+            // For a register, the field `holder` is reused to store its value. It starts as -1, meaning nil.
             match op.kind {
                 Kind::Read(value) if state.holder == value => {}
                 Kind::Write(value) => state.holder = value,

@@ -32,8 +32,8 @@
 //!
 //! An external service that does jobs for owners, such as a payment service, is modelled as a
 //! resource too. It has a gate, and a register for each lock whose version counts the jobs that
-//! were done. Jobs ([`ResourceOperation::Charge`]) are all that it accepts. They never belong to a transaction,
-//! because a charge cannot be rolled back.
+//! were done. Jobs ([`ResourceOperation::Charge`]) are all that it accepts. They never belong to a
+//! transaction, because a charge cannot be rolled back.
 
 mod register;
 mod row;
@@ -108,7 +108,7 @@ pub enum ResourceReply {
         version: u64,
     },
     Written {
-        /// The new version, or how many jobs the provider has done.
+        /// The version that the write created. For a job at the provider, the number of jobs done so far.
         version: u64,
     },
     /// The gate refused the request, because its token or its parent version is too old.
@@ -152,7 +152,7 @@ pub enum CheckResult {
 pub struct Resource {
     gate: Gate,
     rows: Vec<Row>,
-    /// Rows that were unlocked, and whose waiting requests have not been looked at since.
+    /// Database rows that a transaction has just unlocked, and whose blocked requests have yet to be retried.
     unlocked: BTreeSet<LockId>,
     /// Transactions that have ended, but whose connections are still open.
     ended: BTreeSet<TransactionId>,
@@ -166,10 +166,11 @@ impl Resource {
         Resource { gate, rows: vec![Row::default(); locks], unlocked, ended, tickets: Ticket::default() }
     }
 
-    /// Accepts a request. Carries it out, unless the gate refuses it or it has to wait for a row.
+    /// Handles an incoming request. Carries it out, unless the gate refuses it or another transaction has
+    /// locked its row.
     ///
-    /// Panics if the gate compares tokens and the request has none, or if a commit or a rollback
-    /// names no transaction. Scenarios that would cause this are refused before they run.
+    /// Panics if the gate compares tokens and the request has none, or if a commit or a rollback names no
+    /// transaction. Scenarios that would cause this are refused before they run.
     pub fn check(&mut self, request: ResourceRequest) -> CheckResult {
         if request.transaction.is_some_and(|id| self.ended.contains(&id)) {
             return CheckResult::Done(ResourceResult { decided: None, reply: ResourceReply::AlreadyEnded });
@@ -236,7 +237,8 @@ impl Resource {
         ResourceResult { decided: None, reply: ResourceReply::RolledBack }
     }
 
-    /// Ends a transaction. Returns what it has written; `None` if it had locked nothing.
+    /// Ends a transaction and unlocks its row. Returns the row and the transaction's uncommitted writes;
+    /// `None` if it had not locked the row.
     fn end(&mut self, request: ResourceRequest) -> Option<(&mut Row, row::Staged)> {
         let id = request.transaction.expect("a commit or rollback names its transaction");
         self.ended.insert(id);

@@ -9,7 +9,8 @@ pub(super) struct Register {
     version: u64,
     /// The highest accepted fencing token. Only some gates update it on reads.
     highest_token: Option<Token>,
-    /// The sequence number and the reply of the last operation with `highest_token`.
+    /// The sequence number and the reply of the latest operation that carried the highest fencing token so
+    /// far.
     last: Option<(u32, ResourceReply)>,
     /// Maps each idempotency key to the version that its first write created.
     written: BTreeMap<u64, u64>,
@@ -38,8 +39,9 @@ impl Register {
         *self = Register { written, ..staged };
     }
 
-    /// Checks a request, and returns the reply if it must not be applied. Otherwise records its fencing
-    /// token, if `gate` tracks it. Within a transaction, `base` is the committed register.
+    /// Applies the gate to a request. Returns `None` if the request may proceed, and records its fencing
+    /// token if the gate tracks tokens. Otherwise returns the refusal, or the earlier reply to a duplicate.
+    /// Within a transaction, `base` is the committed register.
     pub fn check(
         &mut self,
         base: Option<&Register>,

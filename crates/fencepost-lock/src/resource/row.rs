@@ -20,7 +20,8 @@ pub(super) struct Row {
 pub(super) struct Staged {
     transaction: TransactionId,
     register: Register,
-    /// The version that the transaction's first write was based on; `None` if it only stored a token.
+    /// The version that the transaction's first write was based on; `None` if it has only read, and the gate
+    /// stored the read's fencing token.
     parent: Option<u64>,
 }
 
@@ -36,7 +37,8 @@ impl Row {
         other.is_some() && writes(gate, request)
     }
 
-    /// Decides on a read or a write that need not wait for the row.
+    /// Passes a read or a write through the gate, and applies it if accepted. The request must not be blocked
+    /// by another transaction.
     pub fn check(&mut self, gate: Gate, request: ResourceRequest) -> CheckResult {
         if let Some(transaction) = request.transaction {
             return CheckResult::Done(self.stage(gate, request, transaction));
@@ -55,8 +57,8 @@ impl Row {
         self.committed.apply(gate, request)
     }
 
-    /// Decides on a request of a transaction. Locks the row only if the request is accepted and
-    /// changes something.
+    /// Runs a request against its transaction's private copy of the row. Locks the row only if the request is
+    /// accepted and changes something.
     fn stage(&mut self, gate: Gate, request: ResourceRequest, transaction: TransactionId) -> ResourceResult {
         let own = self.staged.as_ref().filter(|staged| staged.transaction == transaction);
         let mut register =
@@ -79,8 +81,8 @@ impl Row {
         self.staged.take_if(|staged| staged.transaction == transaction)
     }
 
-    /// Makes a transaction's writes visible to others. Returns the update; `None` if only a token
-    /// was stored.
+    /// Commits a transaction's writes, which makes them visible to others. Returns the update to report;
+    /// `None` if the transaction changed only the stored fencing token.
     pub fn publish(&mut self, staged: Staged) -> Option<Access> {
         let Staged { register, parent, .. } = staged;
         self.committed.replace(register);

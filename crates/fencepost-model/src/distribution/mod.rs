@@ -25,7 +25,8 @@ enum Shape {
     Points(Points),
 }
 
-/// The serialised form. Evenly spaced quantiles are a bare list, as in older plans.
+/// The serialised form of a distribution. Evenly spaced quantiles are written as a bare list, for
+/// compatibility with older plans.
 #[derive(Serialize, Deserialize)]
 #[serde(untagged, expecting = "a list of quantiles, or `points` of rank and value")]
 enum Stored {
@@ -145,8 +146,9 @@ fn interpolated(quantiles: &[u64], rank: u64) -> u64 {
 fn rising_quantiles(width: u64, rise: u64) -> Vec<u64> {
     let (width, rise) = (u128::from(width), u128::from(rise));
     let power = (width / rise - 1).max(1);
-    // Find the weight w of u^(k+1) against u^k that gives the requested mean, in 32-bit fixed point: rise =
-    // width * ((1 - w) / (k + 1) + w / (k + 2)).
+    // The quantile function is (1 - w) * u^k + w * u^(k+1), scaled by `width`, where k is `power`. Find the
+    // weight w that gives the requested mean, in 32-bit fixed point:
+    // rise = width * ((1 - w) / (k + 1) + w / (k + 2)).
     let excess = (width << 32) / (power + 1) - (rise << 32).min((width << 32) / (power + 1));
     let weight = ((excess * (power + 1) * (power + 2)) / width).min(1 << 32);
     (0..=STEPS as u128)

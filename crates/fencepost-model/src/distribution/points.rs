@@ -15,8 +15,8 @@ pub(super) struct Points {
 /// The straight line from one point to the next.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Piece {
-    /// The cumulative probability at which the piece begins, in parts per million (`ppm`) and in units of
-    /// 2^-64 (`from`).
+    /// The cumulative probability at which this line segment begins, in parts per million. `from` holds the
+    /// same value in units of 2^-64.
     ppm: u32,
     from: u64,
     /// The value at the start of the piece.

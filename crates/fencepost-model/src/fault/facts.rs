@@ -20,9 +20,9 @@ pub enum FaultScope {
     Anybody,
     ClientOrServer,
     Server,
-    /// A client, by name or as the holder.
+    /// Only clients. A scenario file names the client, or writes `holder` for the current lock holder.
     Client,
-    /// A client or a single owner that asks for a lock.
+    /// Only callers of the lock: a whole client process, or a single owner within it.
     Caller,
     /// Any process that communicates by datagrams.
     DatagramUser,
@@ -44,7 +44,7 @@ pub enum FaultEnd {
 /// the fault.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum FaultImpact {
-    /// The target starts again without its memory.
+    /// The target crashes, and loses its in-memory state.
     Crash,
     /// The target does not run for the duration of the fault.
     Stop,

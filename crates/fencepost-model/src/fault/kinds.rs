@@ -98,13 +98,13 @@ faults! {
 }
 
 impl<Who, Time, Offset> Fault<Who, Time, Offset> {
-    /// The name in scenario files and in `sometimes = ["fired:…"]`.
+    /// The name of this kind of fault, such as `pause`, as it is written in scenario files.
     pub const fn word(&self) -> &'static str {
         self.kind().word()
     }
 
-    /// The [`FaultFacts`] of this kind of fault. Losing or duplicating a single message has a different
-    /// impact than delaying it.
+    /// General facts about this kind of fault, such as what it can target and what impact it has. Losing or
+    /// duplicating a single message has a different impact than delaying it.
     pub const fn facts(&self) -> FaultFacts {
         let mut facts = self.kind().facts();
         if let Fault::Message { effect: PacketFault::Lose | PacketFault::Duplicate, .. } = self {

@@ -31,7 +31,7 @@ pub enum Placement {
     At(Span),
     On(Trigger),
     AtPoint(Point),
-    /// The fault fires when the message that it selects is sent (see [`Fault::Message`]).
+    /// For a fault on a single message ([`Fault::Message`]): it fires when that message is sent.
     WithMessage,
 }
 
@@ -53,9 +53,9 @@ impl PlannedFault {
 #[serde(rename_all = "kebab-case")]
 pub struct Trigger {
     pub event: TriggerEvent,
-    /// The name of the owner concerned, or of its client; `None` for any.
+    /// Only events of the owner or client with this name trigger the fault; `None` for anybody's events.
     pub owner: Option<String>,
-    /// The occurrence of the event that triggers the fault, counting from 1.
+    /// Which occurrence of the event triggers the fault: 1 for the first, 2 for the second, and so on.
     pub nth: u32,
     /// The time between the event and the fault.
     pub after: Span,
@@ -66,11 +66,11 @@ pub struct Trigger {
 #[serde(rename_all = "kebab-case")]
 pub struct Point {
     pub kind: PointKind,
-    /// The kind of message, for points that concern messages; `None` for any.
+    /// Only points that send or deliver this kind of message trigger the fault; `None` for any kind.
     pub message: Option<String>,
-    /// The name of the process or owner; `None` for any.
+    /// Only points in the process or owner with this name trigger the fault; `None` for any.
     pub who: Option<String>,
-    /// The matching decision point that triggers the fault, counting from 1.
+    /// The fault fires the `nth` time that the run reaches a matching injection point, counting from 1.
     pub nth: u32,
 }
 
@@ -124,13 +124,13 @@ pub enum Target {
     Holder,
     /// The server that was elected or promoted last. The fault waits until there is one.
     Leader,
-    /// A role that this system does not have. The fault never fires, and is reported as *not
+    /// A target that the system under test does not have. The fault never fires, and is reported as *not
     /// offered*.
     Lacking(String),
 }
 
 impl Target {
-    /// The name in scenario files.
+    /// The target's name in scenario files, such as `holder` or `c1`.
     pub fn word(&self) -> &str {
         match self {
             Target::Named(name) | Target::Lacking(name) => name,
@@ -165,7 +165,7 @@ pub enum Split<Who = Target> {
     Between(Who),
 }
 
-/// The effect of a fault on one chosen message.
+/// What a fault does to a single message: it delays, loses or duplicates it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum PacketFault<Time = Span> {

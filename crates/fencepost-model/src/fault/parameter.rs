@@ -35,7 +35,8 @@ pub enum FaultParameter<'a, Who = Target, Time = Span, Offset = i64> {
     PacketFault(&'a mut PacketFault<Time>),
 }
 
-/// The source of the random values of one fault. `key` is the parameter's key in the scenario file.
+/// Draws concrete values for the random parameters of a fault. `key` names the parameter in the scenario
+/// file.
 pub trait DrawParameters<Who, Time, Offset> {
     fn target(&self, who: &Who) -> Target;
     fn split(&self, split: &Split<Who>) -> Split;
@@ -64,7 +65,8 @@ impl<'a> FaultParameter<'a> {
         }
     }
 
-    /// The absolute value, in nanoseconds or parts per million; `None` if the parameter is not an amount.
+    /// The parameter's absolute value, in nanoseconds or parts per million. `None` unless it is a duration, a
+    /// clock offset or a rate.
     pub fn amount(self) -> Option<u64> {
         match self {
             Self::Offset(by) => Some(by.unsigned_abs()),
@@ -74,7 +76,8 @@ impl<'a> FaultParameter<'a> {
         }
     }
 
-    /// Changes the [`amount`](Self::amount), if there is one, and keeps its sign.
+    /// Sets the absolute value of a duration, clock offset or rate, and keeps its sign. Other parameters are
+    /// left unchanged.
     pub fn set_amount(self, amount: u64) {
         match self {
             Self::Offset(by) => *by = amount as i64 * by.signum(),

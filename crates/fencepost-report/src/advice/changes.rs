@@ -26,7 +26,8 @@ pub(super) fn suggestions(advice: &Advice, advised: &AdviceResult) -> Vec<Sugges
     changes.map(suggest).collect()
 }
 
-/// The change in code of the user's library, or as a line of the advice file if there is no preset.
+/// Formats a suggested change as code for the user's lock library, or as a line of the advice file if no
+/// library was chosen.
 fn code(advice: &Advice, change: &SuggestedChange) -> String {
     let Some(chosen) = &advice.variant.preset else {
         return format!("settings = {{ {} }}", assignment(change));
@@ -73,7 +74,8 @@ fn reason(advice: &Advice, advised: &AdviceResult, change: &SuggestedChange) -> 
     format!("Now {now}. With the change, {}.{headroom}", effects.join(", and "))
 }
 
-/// The tolerance after the change; `None` if it is unlimited, or if the user has no figure to compare.
+/// How much of the hazard the lock would tolerate after the suggested change. `None` if that is unlimited, or
+/// if the user did not state how large the hazard is.
 fn tolerance_after_change(row: &HazardResult) -> Option<u64> {
     row.user_amount.and(row.remedy.as_ref()?.tolerance)
 }

@@ -41,7 +41,7 @@ pub fn headline(advice: &Advice, advised: &AdviceResult) -> String {
     }
 }
 
-/// Whether the lock always becomes free again and all work gets done, even if it is done twice.
+/// Whether the lock's failures at worst cause duplicate work: it never stays stuck, and all work finishes.
 fn only_wastes_work(advised: &AdviceResult) -> bool {
     let is_stuck = |row: &HazardResult| {
         row.measured == MeasuredTolerance::Never
@@ -94,8 +94,8 @@ fn long_work_reason(work: &LongWork) -> String {
     format!("{times}, {then}.")
 }
 
-/// Explains why the lock breaks without any fault, although the lease outlasts the work. `None` if it does
-/// not.
+/// Explains why the lock is unsafe even without a fault, for example because it is released before the
+/// commit. `None` if it takes a fault to break it.
 fn fault_free_reason(advice: &Advice, advised: &AdviceResult) -> Option<String> {
     let pause = advised.rows.iter().find(|row| row.hazard == Hazard::Pause)?;
     match pause.formula.as_ref()?.limit {

@@ -1,12 +1,12 @@
-//! Formats a map of the tolerance over the values of one or two options.
+//! Formats a table that shows how a lock's tolerance changes with one or two of its options.
 
 use super::words::hazard_amount;
 use fencepost_explore::advise::{ToleranceCell, ToleranceMap};
 use fencepost_model::{Span, ToleratedAmount};
 use std::fmt::Write;
 
-/// Shows the tolerance by the formula for each combination of values. ✗ marks combinations where
-/// the search found harm at the amount that the user stated.
+/// Formats a table with the calculated tolerance for each combination of option values. ✗ marks combinations
+/// that failed in simulation at the hazard size that the user stated.
 pub fn map(map: &ToleranceMap) -> String {
     let hazard = map.hazard;
     let mut text = format!("{hazard}: what the lock tolerates by the formula");

@@ -53,7 +53,7 @@ pub fn describe(advice: &Advice, advised: &AdviceResult) -> String {
     text
 }
 
-/// Shows how each tolerance was derived: the formula, and what the search found.
+/// Shows where each tolerance comes from: its formula, and the value measured by simulation.
 pub fn derivation(advised: &AdviceResult) -> String {
     let mut text = "\nWhere the figures come from\n".to_owned();
     for row in &advised.rows {
@@ -97,7 +97,7 @@ fn missing_keys_text(advice: &Advice, advised: &AdviceResult) -> String {
     text
 }
 
-/// Describes the lock and the fault-free run that hazards are added to.
+/// Formats the section "What this answer assumes": the lock, its settings, and how it is used without faults.
 fn assumptions(advice: &Advice, advised: &AdviceResult) -> String {
     let mut text = "What this answer assumes\n".to_owned();
     let mut lines = vec![lock_description(advice), usage(advice, advised)];

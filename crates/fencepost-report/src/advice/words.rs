@@ -62,7 +62,8 @@ pub fn tolerance(row: &HazardResult) -> String {
         }
         MeasuredTolerance::NotTried if row.headroom == Headroom::BrokenAnyway => "-".to_owned(),
         MeasuredTolerance::NotTried => "does not apply".to_owned(),
-        // Without a formula, the largest value that was tried is only a lower bound.
+        // No tested size of the hazard did harm. Without a formula to confirm that, report the largest tested
+        // size as a lower bound.
         MeasuredTolerance::Everything { tried } if row.agreement == Agreement::NoFormula => {
             format!("{} or more", value(row.axis, tried))
         }
@@ -78,7 +79,8 @@ pub fn tolerance(row: &HazardResult) -> String {
     }
 }
 
-/// Says how much headroom is left, or which figure is needed to tell.
+/// Says by how much the lock's tolerance exceeds the user's hazard, or which input is missing to compute
+/// that.
 pub fn headroom(row: &HazardResult) -> String {
     match row.headroom {
         Headroom::NotKnown(MissingFigure::Holds) => "give `holds`".to_owned(),

@@ -9,7 +9,8 @@ use fencepost_explore::{ConditionResult, NotRepeated, PropertyResult, RowStatus}
 pub struct CiFinding {
     pub scenario: String,
     pub variant: String,
-    /// The name of the affected property or expected event, or `run` if a run crashed or did not repeat.
+    /// The name of the property or expected event that this finding is about. It is `run` if a run crashed or
+    /// was not deterministic.
     pub what: String,
     pub status: RowStatus,
     /// A short description, without the names of scenario and variant.

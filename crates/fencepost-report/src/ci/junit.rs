@@ -72,7 +72,8 @@ fn case(row: &StoredRow, name: &str, status: TestCaseStatus) -> TestCase {
     case
 }
 
-/// Unexpected results are failures. Unclear results, and crashes of fencepost itself, are errors.
+/// Converts a finding to a JUnit status: a failure if the result is unexpected, and an error if it is unclear
+/// or fencepost itself crashed.
 fn failed(finding: &CiFinding) -> TestCaseStatus {
     let (kind, word) = match finding.status {
         RowStatus::Unexpected => (NonSuccessKind::Failure, "unexpected"),

@@ -62,7 +62,8 @@ fn promise_alerts(lock: &MonitoredLock) -> Vec<Alert> {
         summary: "A lease ended before its release, so two clients may have worked at once.".to_owned(),
     });
     if let Some(ServiceLevel { lease, renewal, .. }) = level.filter(ServiceLevel::has_lease) {
-        // Alert halfway between the time when the lease should be renewed or released and its expiry.
+        // Alert when a holder is late in renewing or releasing its lease: halfway between the time when that
+        // was due and the lease's expiry.
         let limit = Span((renewal.unwrap_or(work).min(lease) + lease).0 / 2);
         let summary = format!("A holder came close to the end of its lease of {}.", lease.in_seconds());
         alerts.push(above("LockLeaseRunningOut", "unrenewed", limit, summary));

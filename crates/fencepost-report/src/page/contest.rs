@@ -28,7 +28,8 @@ pub struct Contestant<'a> {
     pub head: &'a RowHead,
     /// The indexes of this variant's results in the stored run, one per scenario.
     pub rows: Vec<usize>,
-    /// Whether this is the first variant with its lock and settings. Later ones have the same costs.
+    /// Whether no earlier variant has the same lock and settings. Variants that share both have the same
+    /// costs.
     pub is_new_configuration: bool,
 }
 
@@ -80,7 +81,8 @@ impl<'a> Contest<'a> {
         &self.loaded.rows[index]
     }
 
-    /// The fault-free scenarios that vary the number of clients: all except the one that costs are measured in.
+    /// The fault-free scenarios used to show how locks scale with the number of clients. The baseline
+    /// scenario for costs is left out.
     pub fn contention_scenarios(&self) -> impl Iterator<Item = &'a str> + '_ {
         self.loaded.compared().filter(|id| self.is_calm(id) && Some(*id) != self.calm)
     }
@@ -89,8 +91,8 @@ impl<'a> Contest<'a> {
         self.loaded.rows_of(scenario).all(|row| row.faults.is_empty())
     }
 
-    /// The scenario's seeds on which locks are compared: those in which each fault took effect for every lock
-    /// that it applies to.
+    /// The seeds of this scenario that give a fair comparison: those in which each fault took effect for
+    /// every lock that it applies to.
     fn seeds_of(&self, scenario: &str) -> BTreeSet<u64> {
         let places = self.contestants.iter().flat_map(|one| &one.rows).copied();
         let theirs = places
@@ -100,8 +102,8 @@ impl<'a> Contest<'a> {
         seeds.reduce(|common, more| &common & &more).unwrap_or_default()
     }
 
-    /// Whether each kind of fault fired at least once for this scenario variant. Other variants are ignored
-    /// when choosing the seeds to compare, because one stuck lock would rule out every seed.
+    /// Whether each kind of fault fired at least once in this variant's runs. If not, the variant is ignored
+    /// when choosing the seeds for comparing locks, because one stuck lock would rule out every seed.
     fn all_faults_fired(&self, index: usize) -> bool {
         self.row(index).faults.iter().all(|fault| fault.fired > 0)
     }

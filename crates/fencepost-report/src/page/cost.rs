@@ -85,8 +85,8 @@ impl RecoveryTimes {
         self.took_us.len() as u64 + self.never
     }
 
-    /// A percentile of the recovery times. `None` if there were no crashes, or if it falls among those
-    /// without a recovery.
+    /// A percentile of the recovery times. Crashes without a recovery count as the slowest. `None` if the
+    /// percentile falls on such a crash, or if there were no crashes.
     pub fn quantile(&self, percent: usize) -> Option<u64> {
         let rank = rank(self.count() as usize, percent)?;
         self.took_us.get(rank).copied()

@@ -14,7 +14,8 @@ pub struct DataSheets {
     locks: BTreeMap<&'static str, Descriptor>,
     /// The claims, keyed by scenario and variant. Scenarios edited since the run are left out.
     claims: BTreeMap<(String, String), Vec<Claim>>,
-    /// Whether the searches find planted defects; `None` if that was not tested.
+    /// The results of `fencepost detection`, which tests whether planted bugs are found; `None` if there are
+    /// none.
     pub detection: Option<DetectionResults>,
 }
 

@@ -26,7 +26,7 @@ pub fn sentence(text: &str) -> Markup {
     }
 }
 
-/// Converts a sentence to HTML and begins it with a capital letter, unless it begins with a name.
+/// Converts a sentence to HTML and capitalises it, unless its first word is an identifier such as `c1.1`.
 pub fn capitalised(text: &str) -> Markup {
     let first = text.split(' ').next().unwrap_or_default();
     let is_word = first.chars().all(char::is_alphabetic);

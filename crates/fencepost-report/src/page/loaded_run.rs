@@ -14,7 +14,7 @@ pub struct LoadedRun {
     pub rows: Vec<StoredRow>,
     /// Runs that were requested but are not stored.
     pub missing: Vec<MissingRuns>,
-    /// Whether the last line of the store was cut off while it was written.
+    /// Whether the last line of the stored results is incomplete, because writing it was interrupted.
     pub torn: bool,
     /// For each entry of `rows`, the measurements of its runs in seed order.
     pub measured: Vec<Vec<RunMeasurements>>,
@@ -25,14 +25,14 @@ pub struct LoadedRun {
 #[derive(Clone, Debug)]
 pub struct RunMeasurements {
     pub seed: u64,
-    /// Whether every kind of fault applied to the lock and took effect at least once.
+    /// Whether each kind of fault that applies to this lock took effect at least once in this run.
     pub fired: bool,
     pub waits: Vec<GrantedAcquire>,
     /// The number of grants of each owner, including owners without any.
     pub by_owner: Vec<u64>,
     /// The names of the violated properties.
     pub broken: Vec<String>,
-    /// All other measurements. Their list of grants is left empty, because `waits` holds it more compactly.
+    /// The run's remaining measurements. Their list of grants is emptied to save memory; use `waits` instead.
     pub measures: Measures,
 }
 
@@ -104,8 +104,8 @@ impl RunMeasurements {
         })
     }
 
-    /// A lower bound on acquires that were never granted: those that ended without a grant, or the
-    /// owners that never got the lock, whichever is larger.
+    /// A lower bound on the number of acquires that were never granted. It is the larger of two counts:
+    /// acquires that ended without a grant, and owners that never got the lock.
     pub fn never_served(&self) -> u64 {
         let ended = self.measures.gave_up + self.measures.refused + self.measures.unknown;
         let without = self.by_owner.iter().filter(|grants| **grants == 0).count() as u64;

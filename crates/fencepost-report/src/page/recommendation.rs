@@ -42,11 +42,11 @@ impl Requirement {
     ];
 }
 
-/// Differences in messages per grant up to this percentage count as a tie. Which system the user already
-/// operates matters more.
+/// Two locks count as tied if their messages per grant differ by at most this percentage. Such a difference
+/// matters less than which system the user already operates.
 const SAME_MESSAGES: u64 = 50;
-/// Differences in recovery time up to this percentage count as a tie. It is large because there are few
-/// crashes to measure, and half a second decides nobody's choice.
+/// Two locks count as tied if their recovery times differ by at most this percentage. It is large because
+/// only a few crashes are measured, and half a second rarely matters when choosing a lock.
 const SAME_RECOVERY: u64 = 200;
 
 /// The measurements of one lock variant over all its runs.
@@ -75,7 +75,8 @@ pub struct LockResults<'a> {
     /// The assumptions behind two of the lock's claims: that only one owner thinks it holds the lock, and
     /// that data stays undamaged. `None` if unknown or not claimed.
     pub assumptions: [Option<BTreeSet<Assumption>>; 2],
-    /// The assumptions that were exceeded in runs with damage. `None` stands for damage that none excuses.
+    /// The assumptions that were exceeded in runs with damaged data. An entry of `None` means that some
+    /// damage was not explained by any exceeded assumption.
     pub damaged_by: BTreeSet<Option<Assumption>>,
 }
 
@@ -145,8 +146,8 @@ fn keep_least(locks: &mut Vec<&LockResults<'_>>, percent: u64, amount: fn(&LockR
     locks.retain(|lock| amount(lock) <= least.saturating_add(least / 100 * percent));
 }
 
-/// The assumptions behind the claims on these properties, over all scenarios whose claims are known. If a
-/// claim has alternative sets of assumptions, the smallest is used.
+/// Collects the assumptions under which a lock claims these properties, from all scenarios with known claims.
+/// If a claim has alternative sets of assumptions, the smallest set is used.
 fn assumptions(
     contest: &Contest<'_>,
     one: &Contestant<'_>,

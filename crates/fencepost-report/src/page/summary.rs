@@ -13,7 +13,8 @@ use std::fmt::Write;
 /// The maximum number of results to list individually.
 const ROWS: usize = 20;
 
-/// Summarises whether the lock is safe or which one to choose, then unexpected results and changes.
+/// Writes the Markdown summary of a stored run. It says whether the lock is safe, or which lock to choose,
+/// and lists unexpected results and changes since the run `against`.
 pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
     let report = ReportContext::of(loaded, sheets, against);
     let bad = loaded.unexpected();
@@ -84,13 +85,13 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
     text
 }
 
-/// The description of work with external effects, which no lock protects.
+/// The report's label for work with external side effects, which no lock can protect.
 pub(super) const EXTERNAL_WORK: &str = "It charges a card, sends mail or calls a partner";
 pub(super) const IDEMPOTENCY_ADVICE: &str =
     "send a key with each job that stays the same when it is tried again (`Idempotency-Key: order-4711`)";
 
-/// Names the software to install, and the recommended locks as the report calls them. Tied locks are joined
-/// with "or".
+/// Formats a recommendation: the libraries to install, then the locks' names in the report. Equally good
+/// locks are joined with "or".
 pub(super) fn names(picks: &[&LockResults<'_>]) -> String {
     let names = either(picks.iter().map(|pick| escape_markdown(pick.name)));
     match libraries_to_install(picks) {

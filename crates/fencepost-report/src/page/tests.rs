@@ -17,7 +17,8 @@ use fencepost_model::{
 const SCENARIOS: [&str; 4] = ["calm", "<script>alert(1)</script>", "dies", "one-pause"];
 const VARIANTS: [&str; 3] = ["plain", "\"><b onload='x'>gated", "none|`less`"];
 
-/// The properties that a pause violates in the variant with this index. Only the second one checks tokens.
+/// The properties that a pause violates in a synthetic variant. Variant 1 checks tokens, so it takes no
+/// damage.
 fn broken_by_a_pause(index: usize) -> &'static [&'static str] {
     if index == 1 { &[EXCLUSIVE_BELIEF] } else { &[EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT] }
 }
@@ -202,7 +203,7 @@ fn the_page_is_self_contained() {
 #[test]
 fn every_section_is_there_and_every_link_leads_somewhere() {
     let page = whole_page();
-    // The synthetic run has no data for these two sections.
+    // Skip the sections `patterns` and `detection`, for which the synthetic run has no data.
     for (anchor, _) in super::sections().filter(|(anchor, _)| !["patterns", "detection"].contains(anchor)) {
         assert!(page.contains(&format!("<div id=\"{anchor}\">")), "{anchor}");
     }

@@ -35,9 +35,9 @@ fn line(moment: &StoryStep, who: usize) -> String {
     if moment.wrong.is_some() { format!("{head}{}\n", paint(BAD, text)) } else { format!("{head}{text}\n") }
 }
 
-/// Summarises the search. `shown` is the finding that was already printed.
+/// Formats the closing summary of `fencepost try`. `shown` is the finding that was already printed.
 ///
-/// If there is damage, harmless findings and the list of faults are only included if `is_verbose`.
+/// If data was damaged, harmless findings and the list of faults are only included if `is_verbose`.
 pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool) -> String {
     let mut text = String::new();
     let has_all = is_verbose || !program.is_harmed();

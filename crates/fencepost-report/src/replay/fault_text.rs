@@ -96,7 +96,8 @@ pub(crate) fn what(fault: &Fault) -> String {
     text + &duration
 }
 
-/// The words for a parameter in a sentence. Most keys of scenario files can be used as they are.
+/// The words that introduce a fault's parameter in a sentence, such as "for" in "pause holder for 3s". Most
+/// parameters just use their key in scenario files.
 fn phrase(fault: &Fault, key: &str) -> String {
     let words = match key {
         "hold" => " for",

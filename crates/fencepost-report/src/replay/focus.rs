@@ -62,7 +62,7 @@ impl Focus {
         self.timeline.tenures.get(&tenure).map(|period| period.owner)
     }
 
-    /// Whether an event belongs to a tenure that is shown, or to no tenure.
+    /// Whether the replay may show this event. It hides events of tenures that were not selected.
     pub fn follows(&self, event: &Event) -> bool {
         event.kind.tenure().is_none_or(|tenure| self.tenures.contains(&tenure))
     }
@@ -100,7 +100,8 @@ impl Focus {
     }
 }
 
-/// The tenures that a violation refers to, or else the latest related ones before it.
+/// The tenures to show for a violation. If its evidence names none, these are the latest earlier tenures of
+/// the owners or the lock involved.
 fn related_tenures(violation: &Violation, periods: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
     let before = |fits: &dyn Fn(&TenurePeriod) -> bool, count: usize| {
         let earlier = periods.iter().rev().filter(|(_, period)| period.first <= violation.at && fits(period));
@@ -133,8 +134,8 @@ fn related_tenures(violation: &Violation, periods: &BTreeMap<TenureId, TenurePer
     }
 }
 
-/// Selects tenures of a run without violations: the first one that ended other than by a release,
-/// and those after it. If there is none, the first tenures.
+/// Selects a few consecutive tenures to show for a run without violations. They start at the first tenure
+/// that did not end in a release, or else at the start of the run.
 fn sample(periods: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
     let unusual =
         periods.values().position(|period| period.belief_end.is_some_and(|end| end != BeliefEnd::Released));

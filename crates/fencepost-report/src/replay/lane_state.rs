@@ -7,7 +7,7 @@ use fencepost_model::{Event, EventKind, MachineId, OwnerId, ProcessId, WorldEven
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct LaneState {
     believes: bool,
-    /// The number of active pauses and suspensions.
+    /// The number of pauses and suspensions that currently stop this owner. It runs only at zero.
     stops: u32,
     dead: bool,
 }
@@ -15,7 +15,7 @@ pub(super) struct LaneState {
 const DEAD: LaneState = LaneState { believes: false, stops: 0, dead: true };
 
 impl LaneState {
-    /// The symbol that shows the owner's state in rows about other participants.
+    /// The symbol in the owner's column for its current state: dead, stopped, holding the lock, or idle.
     pub fn glyph(self) -> char {
         match (self.dead, self.stops > 0, self.believes) {
             (true, ..) => '×',

@@ -50,8 +50,8 @@ pub(super) struct Marker<'a> {
 }
 
 impl Marker<'_> {
-    /// Calls `visit` for each event of the history with its index, its entry if it is shown, and the states of
-    /// the owners after it.
+    /// Calls `visit` for each event of the run. It receives the event's index, its diagram entry (`None` if
+    /// the event is hidden), and the owners' states after the event.
     pub fn for_each_event(&self, mut visit: impl FnMut(usize, Option<Mark>, &[LaneState])) {
         let mut states = LaneStates::new(self.run, self.focus, self.every_event);
         for (index, event) in self.run.history.iter().enumerate() {
@@ -86,7 +86,7 @@ impl Marker<'_> {
         }
     }
 
-    /// The lane of a process. A client's process uses the lane of its first owner that has one.
+    /// The diagram lane for a process's events. For a client, this is the lane of its first displayed owner.
     fn lane_of(&self, process: ProcessId) -> Option<Lane> {
         self.focus.lanes_of(process, self.run.roster).first().copied()
     }
@@ -126,8 +126,8 @@ impl Marker<'_> {
             }
             ClientEvent::DeadlineReached { tenure } => {
                 let index = self.focus.position(self.focus.owner_of(*tenure)?)?;
-                // Show a missed deadline only for a stopped owner. A running owner notices it at once, which
-                // is a separate event.
+                // Show "deadline missed" only for a paused or suspended owner. A running owner notices its
+                // deadline at once, and a separate event shows that.
                 states[index].is_stopped().then(|| Mark::new(Lane::Owner(index), "deadline missed"))
             }
             ClientEvent::BeliefEnded { tenure, why } => {
@@ -186,7 +186,7 @@ impl Marker<'_> {
         let ResourceEvent::Decided { tag, tenure, access, accepted, sent, .. } = event;
         let is_late = at.at.since(*sent) > LONG_DELAY;
         let answer = match access {
-            // Imported histories have no meaningful data versions.
+            // Show no data version for a history recorded outside the simulator, where it has no meaning.
             _ if self.run.imported.is_some() => if *accepted { "accepted" } else { "refused" }.to_owned(),
             _ if is_late => format!("{}sent {}", if *accepted { "" } else { "refused, " }, sent.in_seconds()),
             _ if !accepted => "refused".to_owned(),
@@ -254,15 +254,15 @@ impl Marker<'_> {
         Some(Mark::new(lane, if lane == Lane::Service { self.node(process, text) } else { text }))
     }
 
-    /// Whether the process stops or wakes only because its machine is suspended or resumed, which is shown
-    /// separately.
+    /// Whether the process's machine is suspended or woken at the same instant as this event. The diagram
+    /// then shows that instead of the process's own pause.
     fn is_machine_suspension(&self, index: usize, process: ProcessId) -> bool {
         let machine = self.run.roster.machine_of(process);
         self.run.coincides(index, WorldEvent::Suspended { machine })
             || self.run.coincides(index, WorldEvent::Woken { machine })
     }
 
-    /// The time from the event with this index to `end`. Empty if that never comes.
+    /// Formats the time from the event at `index` to the next `end` event. Empty if no such event follows.
     fn time_until(&self, index: usize, end: WorldEvent) -> String {
         let end = self.run.next_time_of(index, &[end]);
         end.map_or(String::new(), |end| end.since(self.run.history[index].at).in_seconds())

@@ -50,9 +50,10 @@ struct Narrator<'a> {
     focus: &'a Focus,
     /// The sequence numbers of the events that violate a property.
     flagged: BTreeSet<u64>,
-    /// Tenures whose lease has been seen to end, so that this is mentioned only once.
+    /// The tenures whose lease has ended so far. The text mentions the end of each lease only once.
     ended_leases: BTreeSet<TenureId>,
-    /// Tenures whose first write has been mentioned.
+    /// The tenures whose first accepted write is already in the text. Their later routine writes are left
+    /// out.
     wrote: BTreeSet<(TenureId, Site)>,
 }
 
@@ -150,7 +151,8 @@ impl Narrator<'_> {
         }
     }
 
-    /// Mentions commits, first and refused writes, and operations that violate a property.
+    /// Describes an operation at the resource if it is worth mentioning: a commit, a tenure's first write, a
+    /// refused write, or a violation.
     fn resource(&mut self, event: &ResourceEvent, at: &Event) -> Option<Clause> {
         let ResourceEvent::Decided { tag, tenure, access, accepted, sent, .. } = event;
         if let Access::Commit { version, .. } = access {
@@ -244,8 +246,8 @@ impl Narrator<'_> {
         Some((who, format!("{verb} at {} for {took}{}", from.in_seconds(), past.unwrap_or_default())))
     }
 
-    /// The name to show for a process: the server's name, or that of a described owner in it. `None` for
-    /// other processes.
+    /// The name that the text uses for a process: a server's own name, or for a client the name of its owner.
+    /// `None` if the text does not cover this process.
     fn shown(&self, process: ProcessId) -> Option<String> {
         if self.run.roster.processes[process.index()].role == ProcessRole::Server {
             return Some(self.run.roster.process(process).to_owned());

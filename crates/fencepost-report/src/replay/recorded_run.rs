@@ -19,8 +19,8 @@ pub(crate) struct RecordedRun<'a> {
     pub imported: Option<ImportedTexts<'a>>,
 }
 
-/// Texts to show instead of times and verdicts for an imported history, one that was recorded outside the
-/// simulator.
+/// For a history that was recorded outside the simulator: the texts that its diagram shows instead of times
+/// and verdicts.
 #[derive(Clone, Copy)]
 pub(crate) struct ImportedTexts<'a> {
     /// The position of each event in its file.
@@ -69,7 +69,7 @@ impl<'a> RecordedRun<'a> {
         before.chain(after).any(|event| event.kind == wanted)
     }
 
-    /// The time of the first of the `wanted` events from this index on.
+    /// The time of the next event that matches one of `wanted`, searching the history from `index` onwards.
     pub fn next_time_of(&self, index: usize, wanted: &[WorldEvent]) -> Option<Instant> {
         let is_wanted = |event: &&Event| matches!(&event.kind, EventKind::World(it) if wanted.contains(it));
         self.history[index..].iter().find(is_wanted).map(|event| event.at)

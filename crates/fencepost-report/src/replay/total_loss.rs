@@ -38,7 +38,8 @@ pub(super) fn total_loss(run: &RecordedRun<'_>) -> Option<String> {
     Some(format!("In the whole run, {}.", loss?))
 }
 
-/// Returns the sum of all committed changes, and the sum that the final data shows.
+/// Returns the expected total (the sum of all committed changes) and the actual total in the final data. They
+/// differ if updates were lost.
 fn sums(history: &[Event], change_of: &mut dyn FnMut(OpTag) -> i64) -> (i64, i64) {
     let (mut made, mut staged, mut values, mut last) = (0, BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
     for (tag, tenure, lock, access) in history.iter().filter_map(Event::accepted) {

@@ -31,7 +31,7 @@ pub struct SweepReport {
     scenarios: Vec<ScenarioTexts>,
     started: Option<Started>,
     rows: Vec<Row>,
-    /// The number of results in `rows` whose scenario is finished and printed.
+    /// How many entries of `rows` belong to scenarios that are finished and already printed.
     printed: usize,
     not_repeated: Vec<NotRepeated>,
 }
@@ -48,7 +48,7 @@ impl SweepReport {
         SweepReport { verbosity, ..SweepReport::default() }
     }
 
-    /// Takes the titles of scenarios from this selection. Without them, ids are shown.
+    /// Makes the report show the titles and cures of the selected scenarios. By default it shows their ids.
     #[must_use]
     pub fn with_titles(mut self, selection: &Selection) -> SweepReport {
         let texts = selection.scenarios.iter().map(|chosen| ScenarioTexts {

@@ -17,7 +17,7 @@ pub(super) fn line(row: &Row, width: usize) -> String {
     format!("  {:<width$}  {}{status}\n", row.variant, outcome(row))
 }
 
-/// The words that mark a result; `None` if it is as expected.
+/// The label for a result's status, such as `UNEXPECTED` or `CRASHED`; `None` if the result is as expected.
 pub(super) fn status_note(status: RowStatus) -> Option<String> {
     match status {
         RowStatus::Ok => None,
@@ -73,8 +73,8 @@ fn labelled(label: &str, text: &str) -> String {
     format!("{}\n", paint(MUTED, lines.trim_end()))
 }
 
-/// Explains each kind of violation once, using the example that occurred latest in its run. An earlier one
-/// may have barely exceeded the lock's assumptions.
+/// Lists the distinct reasons for a lock's violations, such as an exceeded assumption. For each reason it
+/// uses the example that occurred latest in its run, because an early one may barely exceed the limit.
 fn reasons(row: &Row) -> Vec<String> {
     if !row.defects.is_empty() {
         return vec![format!("this variant has a bug on purpose: {}", row.defects.join(", "))];

@@ -62,7 +62,8 @@ fn cases_to_replay(rows: &[Row], not_repeated: &[NotRepeated]) -> Vec<String> {
     cases
 }
 
-/// Scores a result as an example to replay. Damage caused by an exceeded assumption scores highest.
+/// Rates how good an example a result is for `fencepost replay`. The best shows damage that is explained by
+/// an exceeded assumption.
 fn example_score(row: &Row) -> usize {
     let excused = |standing: &StandingTally| matches!(standing.standing, StandingKind::Outside(_));
     let is_excused = |property: &&PropertyTally| property.standings.iter().any(excused);

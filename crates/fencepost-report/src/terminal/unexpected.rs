@@ -9,7 +9,8 @@ use fencepost_explore::{
 };
 use fencepost_model::property_name;
 
-/// Returns a paragraph for each result. Empty if everything is as expected.
+/// Returns a paragraph for each unexpected result and each run that was not deterministic. Empty if there are
+/// none.
 pub(super) fn unexpected(rows: &[Row], not_repeated: &[NotRepeated]) -> String {
     let mut text: String = rows.iter().map(of_row).collect();
     for case in not_repeated {

@@ -28,7 +28,7 @@ pub fn hello(server: &mut RespServer, connection: ClientId, arguments: &[Bytes])
         match option.to_ascii_uppercase().as_slice() {
             b"AUTH" if options.len() >= 2 => {
                 check_user(options.next())?;
-                // Skip the password.
+                // Skip the password argument of `AUTH`: any password is accepted.
                 options.next();
             }
             b"SETNAME" if options.len() >= 1 => name = options.next(),

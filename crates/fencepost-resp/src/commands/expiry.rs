@@ -4,7 +4,7 @@ use crate::database::RedisDatabase;
 use crate::number::integer;
 use crate::reply::{Bytes, CommandResult, Failure, RespReply};
 
-/// The form in which a time is given.
+/// How a command states an expiry: as a duration or as a Unix time, in seconds or in milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimeFormat {
     Seconds,
@@ -42,8 +42,8 @@ fn invalid(command: &str) -> Failure {
     Failure::new(format!("ERR invalid expire time in '{command}' command"))
 }
 
-/// The expiry of a key that is set now, in milliseconds since the epoch. The amount has to be
-/// greater than zero.
+/// Converts the expiry argument of a command such as `SET … PX` to milliseconds since the epoch. Fails unless
+/// the argument is greater than zero.
 pub fn future_expiry(unit: TimeFormat, amount: &[u8], now: i64, command: &str) -> Result<i64, Failure> {
     let amount = integer(amount)?;
     let instant = unit.instant(amount, now).filter(|_| amount > 0);

@@ -183,7 +183,7 @@ pub fn position(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandRes
     })
 }
 
-/// `LMOVE`, and `BLMOVE` without its time-out.
+/// Implements `LMOVE` and `BLMOVE`. The time-out argument of `BLMOVE` is not handled here.
 pub fn move_element(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
     Ok(pop_and_push(arguments, ListEnd::parse(&arguments[2])?, ListEnd::parse(&arguments[3])?))
 }
@@ -209,7 +209,8 @@ pub fn wait_and_pop(arguments: &[Bytes], end: ListEnd) -> Result<BlockingCommand
     command.with_timeout(last)
 }
 
-/// `LMPOP`, and `BLMPOP` without its time-out: pops from the first list that is not empty.
+/// Implements `LMPOP` and `BLMPOP`, which pop from the first non-empty list. The time-out argument of
+/// `BLMPOP` is not handled here.
 pub fn pop_from_first(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
     let (keys, rest) = super::numbered_keys(arguments)?;
     let [end, options @ ..] = rest else { return Err(Failure::SYNTAX) };

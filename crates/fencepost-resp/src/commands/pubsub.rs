@@ -6,8 +6,8 @@ use crate::reply::{Bytes, CommandResult, RespReply};
 use crate::server::{ClientId, RespServer};
 use crate::subscriptions::SubscriptionKind;
 
-/// The reply that confirms subscribing to or unsubscribing from one channel or pattern. It includes the
-/// client's subscription count, which covers both.
+/// Builds the reply that confirms one subscribe or unsubscribe. It includes the client's number of
+/// subscriptions: channels and patterns count together, shard channels separately.
 fn confirmation(
     server: &RespServer,
     connection: ClientId,

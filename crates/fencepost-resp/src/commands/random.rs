@@ -5,8 +5,9 @@ use crate::number::integer;
 use crate::reply::{Bytes, CommandResult, Failure, RespReply};
 use crate::value::ValueType;
 
-/// `HRANDFIELD`, `SRANDMEMBER` and `ZRANDMEMBER`: `key [count [WITHVALUES]]`, where `option` is the name of
-/// that last word. `pairs` lists the elements with their values. A negative count allows repeats.
+/// Implements `HRANDFIELD`, `SRANDMEMBER` and `ZRANDMEMBER`, which return random elements. A negative count
+/// allows repeats. `option` is the keyword that adds values to the reply, such as `WITHVALUES`. `pairs` lists
+/// a collection's elements with their values.
 pub fn choose<T: ValueType>(
     database: &mut RedisDatabase,
     arguments: &[Bytes],
@@ -19,7 +20,7 @@ pub fn choose<T: ValueType>(
         [_, _, word] if word.eq_ignore_ascii_case(option) => true,
         _ => return Err(Failure::SYNTAX),
     };
-    // A reply with more elements could not be sent anyway.
+    // A negative count asks for that many elements, with repeats. Reject counts too large for any reply.
     if count.is_some_and(|count| count < -i64::from(i32::MAX)) {
         return Err(Failure::new("ERR value is out of range"));
     }

@@ -88,7 +88,8 @@ pub fn reply(next: u64, items: Vec<RespReply>) -> RespReply {
     RespReply::Array(vec![RespReply::bulk(next.to_string()), RespReply::Array(items)])
 }
 
-/// The hash of a name (FNV-1a, folded to 48 bits so that every client can hold it), never 0.
+/// Hashes an element's name to its position in a scan, which serves as the cursor. The hash is FNV-1a, cut to
+/// 48 bits so that every client can represent it. It is never 0, which marks the end of a scan.
 fn hash_of(name: &[u8]) -> u64 {
     let hash = name.iter().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
         (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)

@@ -48,7 +48,8 @@ pub fn wait_for_replicas(arguments: &[Bytes]) -> Result<BlockingCommand, Failure
     }
     let serve = move |_: &mut _, _: &[u8]| Ok((wanted <= 0).then_some(RespReply::Integer(0)));
     Ok(BlockingCommand {
-        // A dummy key makes `serve` run immediately. Without keys, the command blocks until its time-out.
+        // A blocking command is tried once per key. So a dummy key makes `WAIT 0` reply immediately, while
+        // with no keys `WAIT` blocks until its time-out.
         keys: if wanted <= 0 { vec![Bytes::new()] } else { Vec::new() },
         accepts: |_| false,
         serve: Rc::new(serve),
@@ -129,7 +130,7 @@ pub fn change_settings(server: &mut RespServer, _: ClientId, arguments: &[Bytes]
     Ok(RespReply::OK)
 }
 
-/// `COMMAND`, and `COMMAND INFO` without names.
+/// Describes all commands, for `COMMAND` and for `COMMAND INFO` without arguments.
 pub fn describe_all(_: &mut Dataset, _: &mut Caller, _: &[Bytes]) -> CommandResult {
     Ok(RespReply::Array(main_commands().map(describe).collect()))
 }

@@ -57,7 +57,7 @@ impl AddOptions {
         Ok((add, arguments))
     }
 
-    /// The new score of a member; `None` if it stays as it is.
+    /// The score that `ZADD` gives a member; `None` if `NX`, `XX`, `GT` or `LT` prevents the update.
     fn score(&self, before: Option<f64>, score: f64) -> Option<f64> {
         let after = if self.increments { before.unwrap_or(0.0) + score } else { score };
         let is_kept = match before {
@@ -200,7 +200,7 @@ pub fn pop_from_first(arguments: &[Bytes]) -> Result<BlockingCommand, Failure> {
 }
 
 pub fn scan(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
-    // Scores are strings here in both versions of the protocol.
+    // `ZSCAN` returns scores as strings, even in RESP3.
     scan::collection(database, arguments, |set: &SortedSet| {
         set.members().iter().map(|(score, name)| (name.clone(), Some(format_double(*score).into()))).collect()
     })

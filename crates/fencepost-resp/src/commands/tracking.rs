@@ -67,8 +67,8 @@ fn receiver(server: &RespServer, text: &[u8]) -> Result<ClientId, Failure> {
     known.ok_or(Failure::new("ERR The client ID you want redirect to does not exist"))
 }
 
-/// Adds new prefixes to those that the client had before. No two may overlap. Without any, all keys
-/// are tracked.
+/// Adds new key prefixes to those that the client already tracks. Fails if two prefixes overlap. A client
+/// without prefixes tracks all keys.
 fn all_prefixes(before: Option<&TrackingMode>, new: Vec<Bytes>) -> Result<Vec<Bytes>, Failure> {
     let old = if let Some(TrackingMode::Prefixes(old)) = before { old.clone() } else { Vec::new() };
     let overlap = |one: &Bytes, other: &Bytes| one.starts_with(other) || other.starts_with(one);

@@ -17,7 +17,7 @@ const HOOK_INTERVAL: u32 = 1_000_000;
 
 const WRONG_ARGUMENTS: &[u8] = b"ERR wrong number or type of arguments";
 
-/// Creates an interpreter, and the function that calls a script.
+/// Creates a Lua interpreter. Also returns the Lua function through which scripts are run.
 pub fn interpreter() -> mlua::Result<(Lua, Function)> {
     let lua = Lua::new_with(StdLib::TABLE | StdLib::STRING | StdLib::MATH, LuaOptions::default())?;
     let native = lua.create_table()?;
@@ -166,7 +166,7 @@ fn random(lua: &Lua, limits: Variadic<i64>) -> mlua::Result<f64> {
     }
 }
 
-/// The text, if there is one argument and it is a string.
+/// The bytes of a Lua call's only argument; `None` unless there is exactly one and it is a string.
 fn only_text(arguments: &[Value]) -> Option<Bytes> {
     let [Value::String(text)] = arguments else { return None };
     Some(text.as_bytes().to_vec())
@@ -198,7 +198,7 @@ fn redis(lua: &Lua) -> mlua::Result<Table> {
     let error_reply = |lua: &Lua, texts: Variadic<Value>| {
         let text = only_text(&texts).unwrap_or_else(|| WRONG_ARGUMENTS.into());
         let text = text.strip_prefix(b"-").unwrap_or(&text);
-        // A single word is a message without an error code.
+        // An error text of one word has no error code, so prefix it with `ERR`.
         let code: &[u8] = if text.contains(&b' ') { b"" } else { b"ERR " };
         tagged(lua, "err", &[code, text].concat())
     };

@@ -21,7 +21,7 @@ const CHUNK: &str = "@user_script";
 pub struct Scripts {
     /// The text of each script, by its digest.
     texts: BTreeMap<String, Bytes>,
-    /// Created when the first script is compiled.
+    /// The Lua interpreter; `None` until the first script is compiled.
     interpreter: Option<Interpreter>,
 }
 
@@ -66,7 +66,8 @@ impl Scripts {
         Ok(digest)
     }
 
-    /// Returns the digest in its usual form, or an error if no such script was loaded.
+    /// Looks up a script by its digest, and returns the digest in lower case. Fails if no such script is
+    /// loaded.
     pub fn find(&mut self, digest: &[u8]) -> Result<String, Failure> {
         let digest = String::from_utf8_lossy(digest).to_ascii_lowercase();
         let found = self.texts.contains_key(&digest).then_some(digest);

@@ -15,8 +15,8 @@ pub(super) type Logs<'a> = dyn Fn(&str) -> Result<Vec<u8>, String> + 'a;
 pub struct TimeSample {
     /// The distribution of the times, linear between the known quantiles.
     pub distribution: Distribution,
-    /// The known quantiles in ascending order, by their names in the file: `p50`, …, `max`. For a log, only
-    /// those for which it has enough pauses.
+    /// The known quantiles in ascending order, by their names in the file: `p50`, …, `max`. If the times come
+    /// from a log, quantiles that need more pauses than it contains are left out.
     pub points: Vec<(&'static str, Span)>,
     pub max: Span,
     /// The period over which the times were measured.

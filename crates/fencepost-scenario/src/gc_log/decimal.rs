@@ -13,7 +13,7 @@ pub(super) fn nanos(text: &str, digits: u32) -> Option<u64> {
     whole.checked_add(kept.fold(0, |sum, digit| sum * 10 + u64::from(digit - b'0')))
 }
 
-/// The decimal places of each unit, down to a nanosecond.
+/// The decimal exponent that converts a unit to nanoseconds: one second is 10^9 ns.
 pub(super) const SECONDS: u32 = 9;
 pub(super) const MILLIS: u32 = 6;
 pub(super) const MICROS: u32 = 3;

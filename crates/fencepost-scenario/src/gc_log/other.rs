@@ -5,8 +5,8 @@ use super::{Line, pattern, stop};
 use regex::Regex;
 use std::sync::LazyLock;
 
-/// `gc 7 @1.234s 2%: 0.02+1.9+0.01 ms clock, …` of Go with `GODEBUG=gctrace=1`. The first and the
-/// last time are stops; in between, the collector runs concurrently with the program.
+/// Matches Go's `GODEBUG=gctrace=1` output: `gc 7 @1.234s 2%: 0.02+1.9+0.01 ms clock, …`. The first and last
+/// terms of the sum are stop-the-world pauses; the phases between them are concurrent.
 static GO: LazyLock<Regex> = LazyLock::new(|| {
     pattern(r"\bgc \d+ @[\d.]+s \d+%: (?P<first>[\d.]+)(?:\+[\d.]+)+?\+(?P<last>[\d.]+) ms clock")
 });

@@ -85,7 +85,7 @@ fn days(year: i64, month: i64, day: i64) -> i64 {
     era * 146_097 + of_era * 365 + of_era / 4 - of_era / 100 + of_year - 719_468
 }
 
-/// The time that the timestamps of a log cover, from uptimes and from dates.
+/// Measures the time span of a log, separately from its uptime stamps and from its dates.
 #[derive(Default)]
 pub(super) struct Clock {
     uptime: Coverage,
@@ -109,7 +109,7 @@ impl Clock {
     }
 }
 
-/// The time that timestamps of one kind cover, added up over restarts of the runtime.
+/// Sums the time span of one kind of timestamp (uptimes or dates) across restarts of the runtime.
 #[derive(Default)]
 struct Coverage {
     /// The time covered by earlier runs of the runtime, in nanoseconds.

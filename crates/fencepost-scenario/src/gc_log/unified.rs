@@ -10,7 +10,8 @@ use super::{Line, pattern, stop};
 use regex::Regex;
 use std::sync::LazyLock;
 
-/// The message about one collection. A collector with two generations writes `Y:` or `O:` in front.
+/// Matches a collector's message, which starts with an id such as `GC(7)`. Generational collectors add `Y:`
+/// or `O:` after the id.
 static COLLECTION: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?:^|[\s\]])GC\(\d+\) +(?:[YyOo]: )?(?P<what>.*?)\s*$"));
 /// Matches the stall of a thread that waits for free memory or for an object to be relocated.
@@ -20,7 +21,8 @@ static STALL: LazyLock<Regex> =
 const STOPPED: &str = "Total time for which application threads were stopped: ";
 /// Matches the `gc` and `safepoint` log tags.
 static TAGS: LazyLock<Regex> = LazyLock::new(|| pattern(r"\[(?:\w+,)*(?:gc|safepoint)(?:,\w+)*\s*\]"));
-/// `  2129 of 23607 ms (  9.0%): name`: how long Shenandoah held a thread back, in waits of about 10 ms each.
+/// Matches a report of how long the Shenandoah collector delayed a thread in total, in waits of about 10 ms
+/// each: `2129 of 23607 ms (  9.0%): name`.
 static PACED: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?P<held>\d+) of +(?P<all>\d+) ms \( *\d+\.\d%\): [^<]"));
 
@@ -74,7 +76,8 @@ fn millis(message: &str) -> Option<u64> {
     nanos(number, MILLIS)
 }
 
-/// Treats a thread as stalled if Shenandoah's pacer held it back for more than half of the period.
+/// Reports a stall if the Shenandoah collector delayed a thread (`held`) for more than half of the reporting
+/// period (`all`).
 fn paced(held: &str, all: &str) -> Line {
     match (nanos(held, MILLIS), nanos(all, MILLIS)) {
         (Some(held), Some(all)) if held > all / 2 => stop(Some(held), Line::Stall),

@@ -12,7 +12,7 @@ const RESTART_AFTER: KeySpec =
 const DIRECTION: KeySpec =
     key("direction", Word(WordKind::Direction), "both", "messages to the target, from the target, or both");
 
-/// The key of a kind of fault: its name, a summary, a description, and the keys of its table.
+/// Defines the TOML key for one kind of fault, from its name, summary, description and parameter keys.
 macro_rules! kind {
     ($name:literal, $summary:literal, $about:literal, $keys:expr) => {{
         const TABLE: TableSpec =

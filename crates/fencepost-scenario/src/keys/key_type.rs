@@ -30,12 +30,13 @@ pub enum KeyType {
     },
     /// A fixed time, or a distribution from which it is drawn.
     Distribution {
-        /// The shortest time. The longest is nine years.
+        /// The shortest time that the key accepts. The longest is always nine years.
         min: Span,
     },
     /// A time that may be negative, or a distribution from which it is drawn.
     SignedDistribution,
-    /// The minimum, maximum, mean or a quantile of a distribution. The distribution's bounds apply.
+    /// The minimum, maximum, mean or a quantile in a distribution's table. It has the same bounds as the key
+    /// that takes the distribution.
     DistributionPoint,
     Word(WordKind),
     Words(WordKind),
@@ -81,7 +82,7 @@ pub enum WordKind {
     Commit,
     Defect,
     Target,
-    /// A client or an owner that asks for a lock.
+    /// The client or owner whose acquire a `cancel` fault aborts.
     CancelTarget,
     /// The process or owner that an `at-point` fault targets.
     Process,

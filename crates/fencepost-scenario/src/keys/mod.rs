@@ -95,7 +95,7 @@ mod tests {
         assert_eq!(fault_kinds().len(), FaultKind::ALL.len());
         for (kind, word, _) in FaultKind::ALL {
             let mut keys = FAULT.key(word).and_then(KeySpec::table).expect(word).names();
-            // The one parameter `delay` of a message fault also stands for these two keys.
+            // A message fault's keys `delay`, `lose` and `duplicate` share one parameter, named `delay`.
             keys.retain(|key| !matches!(*key, "lose" | "duplicate"));
             let mut fault = kind.blank::<(), (), ()>();
             assert!(fault.parameters_mut().iter().map(|(key, _)| key).eq(&keys), "{word}");

@@ -51,7 +51,7 @@ fn limit_skew(plan: &mut Plan, limit: Span, descriptor: &Descriptor, of: fn(&str
     let most_ppm = u128::from(limit.0 / 4) * 1_000_000 / u128::from(duration.0.max(1));
     clip_rates(plan, u64::try_from(most_ppm).unwrap_or(u64::MAX), of);
     let most = i64::try_from(limit.0 / 4).unwrap_or(i64::MAX);
-    // Track how far each clock can be behind and ahead, whichever of its jumps have happened.
+    // Track each clock's lowest and highest possible offset, over any subset of its jumps.
     let mut reaches: BTreeMap<String, (i64, i64)> = BTreeMap::new();
     for machine in plan.machines.iter_mut().filter(|machine| of(&machine.role)) {
         machine.wall_offset = machine.wall_offset.clamp(-most, most);

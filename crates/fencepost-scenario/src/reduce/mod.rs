@@ -48,8 +48,8 @@ pub(crate) fn keep_within_claims(plan: &mut Plan, limits: &Limits, descriptor: &
     }
 }
 
-/// Returns 2 if the plan both pauses and suspends clients, and 1 otherwise. A lock's safety margin is divided
-/// by this number, because both kinds use it up, however far apart they are.
+/// Returns 2 if the plan both pauses and suspends clients, and 1 otherwise. The lock's safety margin is
+/// divided by this number, because a pause and a suspension add up even if they are far apart in time.
 fn count_stop_kinds(plan: &Plan) -> u64 {
     let occurs = |suspension: bool| {
         let of_kind = |fault: &&PlannedFault| (fault.what.facts().impact == Sleep) == suspension;
@@ -58,8 +58,8 @@ fn count_stop_kinds(plan: &Plan) -> u64 {
     (u64::from(occurs(true)) + u64::from(occurs(false))).max(1)
 }
 
-/// Limits pauses and delays. If they share a safety margin, what remains of it after network latency is split
-/// equally among the kinds that occur.
+/// Shortens pauses and message delays to fit the lock's claims. If one safety margin covers both, network
+/// latency is subtracted from it, and the rest is split equally among the kinds of fault in the plan.
 fn share_safety_margin(plan: &mut Plan, limits: &Limits) {
     let latency = plan.network.latency.max();
     let occurs = |of: fn(&Plan, &PlannedFault) -> bool| plan.faults.iter().any(|fault| of(plan, fault));

@@ -25,8 +25,8 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
         retain(plan, |_, fault| fault.what.facts().impact != RandomLoss);
     }
     if limits.has(Assumption::RenewalsGetThrough) {
-        // Remove server restarts and lost or duplicated messages, because the time that a client needs to
-        // reconnect is unknown here.
+        // Remove server restarts and lost or duplicated messages. They can force a client to reconnect, which
+        // delays its renewals by an unknown time.
         retain(plan, |plan, fault| {
             let restarts_server = restarts(&fault.what) && hits_server(plan, &fault.what);
             !restarts_server && !loses_or_duplicates(&fault.what)
@@ -38,7 +38,8 @@ pub(super) fn leave_out(plan: &mut Plan, limits: &Limits) {
 }
 
 pub(super) fn retain(plan: &mut Plan, mut keep: impl FnMut(&Plan, &PlannedFault) -> bool) {
-    // Filter in place, because a search calls this for every plan and nearly always keeps every fault.
+    // Filter in place to avoid an allocation: the search for failing plans calls this for every plan, and
+    // nearly always keeps every fault.
     let mut faults = std::mem::take(&mut plan.faults);
     faults.retain(|fault| keep(plan, fault));
     plan.faults = faults;

@@ -43,8 +43,8 @@ impl SharedBudget<'_> {
     }
 }
 
-/// The periods in which the faults that share the budget may be active. A fault that waits for a holder may
-/// begin as late as the end of the run, and one that waits for an event at any time.
+/// The time window in which each fault that consumes the budget may be active. A fault aimed at the lock
+/// holder may start as late as the end of the run. A fault triggered by an event may start at any time.
 fn windows(plan: &Plan, is_charged: &[bool], reach: Span) -> Vec<Window> {
     let end = plan.length.0;
     let window = |fault: &PlannedFault| {
@@ -65,9 +65,9 @@ fn windows(plan: &Plan, is_charged: &[bool], reach: Span) -> Vec<Window> {
     };
     let waiting: Vec<Option<u64>> = drawn.map(|(fault, _)| waits(fault)).collect();
     for (window, at) in windows.iter_mut().zip(&waiting) {
-        // A pause aimed at the holder waits until somebody holds the lock, so it may start late. Treat it as
-        // over soon after the next such pause is due: if both were still waiting, they would start together
-        // and overlap rather than add up.
+        // A pause aimed at the holder may start late, because it waits until somebody holds the lock. End its
+        // window soon after the next such pause is due. If both pauses were still waiting then, they would
+        // start together, so their durations would overlap rather than add up.
         let next = at.and_then(|at| waiting.iter().flatten().filter(|other| **other > at).min());
         if let Some(next) = next {
             window.to = window.to.min(next.saturating_add(reach.0));
@@ -76,8 +76,8 @@ fn windows(plan: &Plan, is_charged: &[bool], reach: Span) -> Vec<Window> {
     windows
 }
 
-/// The duration of a fault in nanoseconds. If the duration itself will be cut to fit the budget, it counts as
-/// at most `reach`.
+/// The duration of a fault in nanoseconds. A duration that will later be shortened to fit the time budget is
+/// capped at `reach`.
 fn duration(fault: &Fault, reach: Span) -> u64 {
     let hold = fault.clone().parameter_mut("hold").and_then(FaultParameter::amount).unwrap_or(0);
     if fault.facts().size == Some("hold") { hold.min(reach.0) } else { hold }
@@ -99,7 +99,7 @@ fn neighbour_counts(windows: &[Window], reach: Span) -> Vec<u64> {
     windows.iter().map(neighbours).collect()
 }
 
-/// Reduces a fault until it uses no more than `part`. Returns whether anything is left of it.
+/// Shortens a fault to fit `part`, its share of the time budget. Returns `false` if nothing is left of it.
 fn clip(fault: &mut Fault, part: Span, latency: Span, retransmit: Span) -> bool {
     match fault {
         // A message that was cut off arrives with the sender's next retransmission, and the gap

@@ -5,7 +5,8 @@ use super::{delays, stops_client};
 use crate::limits::Limits;
 use fencepost_model::{Assumption, Plan, PlannedFault, Span, WorkloadPlan};
 
-/// Shortens the work and the faults that interrupt it.
+/// Shortens the holders' work and the faults that interrupt it, so that the plan keeps the assumptions "work
+/// within the lease" and "renewals get through".
 pub(super) fn clip(plan: &mut Plan, limits: &Limits) {
     if let Some(limit) = limits.span(Assumption::WorkWithinLease) {
         let left = limit.saturating_sub(work_overhead(&plan.workload));
@@ -17,8 +18,8 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits) {
         SharedBudget { budget, reach: Some(limit), of: &stops_client }.share(plan);
     }
     if let Some(limit) = limits.span(Assumption::RenewalsGetThrough) {
-        // Give faults only a quarter of the limit, because it must also cover the normal interval between
-        // renewals.
+        // The limit is on the time without an answer from the service. Give faults only a quarter of it,
+        // because it must also cover the normal interval between renewals.
         let interrupts = |plan: &Plan, fault: &PlannedFault| stops_client(plan, fault) || delays(plan, fault);
         SharedBudget { budget: Span(limit.0 / 4), reach: Some(limit), of: &interrupts }.share(plan);
     }

@@ -53,8 +53,8 @@ const LOW_PAUSE: &str = "\
 [0.301s][info][gc          ] GC(1) Pause Degenerated GC (Mark) 20M->10M(64M) 12.5ms
 ";
 
-/// `-XX:+PrintGCDetails -XX:+PrintTenuringDistribution -XX:+PrintAdaptiveSizePolicy -XX:+PrintGCApplicationStoppedTime`
-/// of JDK 8 with G1, where a comma is the decimal point.
+/// A sample JDK 8 log of the G1 collector with decimal commas. Its options are `-XX:+PrintGCDetails`,
+/// `-XX:+PrintTenuringDistribution`, `-XX:+PrintAdaptiveSizePolicy` and `-XX:+PrintGCApplicationStoppedTime`.
 const G1_COMMAS: &str = "\
 2015-02-20T14:50:39.533+0100: 16576,607: Total time for which application threads were stopped: 0,0003060 seconds
 2015-02-20T14:50:41.432+0100: 16578,506: [GC pause (G1 Evacuation Pause) (young)
@@ -453,8 +453,8 @@ fn edits() -> impl Strategy<Value = Vec<(prop::sample::Index, u8, char)>> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 500, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// Each of the 500 logs has 40 mutated lines. Every line is counted exactly once, and there are
-    /// never more pauses than lines that can report one.
+    /// In a log of randomly mutated lines, the parser counts every line exactly once. It never finds more
+    /// pauses than there are pause lines and unreadable lines.
     #[test]
     fn mutated_lines(picks in prop::collection::vec((any::<prop::sample::Index>(), edits()), 40)) {
         let lines: Vec<&str> = ALL.iter().flat_map(|log| log.lines()).collect();

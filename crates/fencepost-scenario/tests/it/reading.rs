@@ -100,7 +100,8 @@ fn the_page_about_scenarios_names_every_key() {
     }
 }
 
-/// `SNAPSHOTS=overwrite` writes the sections about faults.
+/// The sections about faults in `scenarios/README.md` must match the key definitions. Run with
+/// `SNAPSHOTS=overwrite` to regenerate them.
 #[test]
 fn the_sections_about_faults_are_up_to_date() {
     let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios/README.md");

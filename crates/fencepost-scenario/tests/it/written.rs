@@ -1,5 +1,5 @@
-//! Tests writing a single run as its own scenario file, with fixed faults, another scenario's random values,
-//! and selected clients.
+//! Tests what is needed to save one run as a scenario file: writing faults with fixed values, reusing another
+//! scenario's random values, and keeping only some of the clients.
 
 use crate::{error_text, scenario};
 use fencepost_scenario::write_fault;
@@ -58,7 +58,7 @@ fn what_is_written_is_read_back() {
 fn a_run_can_have_the_draws_of_another_scenario() {
     let clock = "[clock]\ndrift = \"200ppm\"\nskew = \"50ms\"\n";
     let own = scenario(&format!("{HEAD}{clock}"));
-    // `test@5` refers to seed 5 of the first scenario, because the test helper gives every scenario the id
+    // `test@5` means seed 5 of the scenario `own`, because the test helper gives every scenario the id
     // `test`.
     let other = scenario(&format!("{HEAD}drawn-as = \"test@5\"\n{clock}"));
     assert_eq!((other.plan("redis", 0).key, other.plan("redis", 0).machines), {

@@ -13,7 +13,7 @@ use std::rc::Rc;
 pub struct DedicatedConnection {
     pub(crate) env: SimEnv,
     pub(crate) server: ProcessId,
-    /// `None` before the first request.
+    /// The id of the underlying connection; `None` until the first request opens one.
     pub(crate) id: Rc<Cell<Option<ConnectionId>>>,
 }
 

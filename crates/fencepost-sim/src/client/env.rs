@@ -17,7 +17,7 @@ use std::task::{Context, Poll};
 /// The panic payload that stops a spinning task.
 pub(crate) struct Spinning;
 
-/// The data that all environments of a run share.
+/// The state that all `SimEnv` handles of a run share.
 pub(crate) struct Shared {
     pub state: RefCell<WorldState>,
     /// Tasks that were spawned, but that the main loop has not taken over yet.
@@ -29,7 +29,8 @@ pub(crate) struct Task {
     pub owner: Option<OwnerId>,
     pub operation: Option<Rc<Operation>>,
     pub handle: Rc<TaskControl>,
-    /// The owner and its incarnation, if this is the owner's main task, whose end is reported as an event.
+    /// If this is an owner's main task: the owner and its incarnation. The end of such a task is reported as
+    /// an event.
     pub worker_of: Option<(OwnerId, u16)>,
     pub future: LocalBoxFuture<()>,
 }
@@ -37,7 +38,7 @@ pub(crate) struct Task {
 #[derive(Default)]
 pub(crate) struct TaskControl {
     pub cancelled: Cell<bool>,
-    /// The slot of the task; `None` before it has one, and after it has ended.
+    /// The task's index in the task table; `None` before the task is added, and after it has ended.
     pub slot: Cell<Option<u32>>,
 }
 
@@ -68,7 +69,7 @@ impl WorldState {
     fn count_call(&mut self) {
         self.clients.calls_left -= 1;
         if self.clients.calls_left == 0 {
-            // Destructors also call the environment while the panic unwinds.
+            // Reset the counter first, because destructors may call the environment while the panic unwinds.
             self.clients.reset_calls();
             panic_any(Spinning);
         }
@@ -76,8 +77,8 @@ impl WorldState {
 }
 
 impl SimEnv {
-    /// Calls into the simulated world. Client code can do nothing without this, so spinning is
-    /// detected here.
+    /// Runs `act` on the simulated world on behalf of client code. Counts the call, to detect tasks that loop
+    /// without ever yielding.
     #[inline(always)]
     pub(crate) fn with<T>(&self, act: impl FnOnce(&mut WorldState) -> T) -> T {
         let mut state = self.shared.state.borrow_mut();

@@ -19,7 +19,7 @@ use std::rc::Rc;
 /// The number of calls that a task may make to its environment without yielding before it counts as spinning.
 const CALLS_WITHOUT_WAITING: u32 = 100_000;
 
-/// An operation of an owner, whose messages and tasks may still be under way.
+/// The context of one operation of an owner, such as an acquire. Its messages and tasks may outlive the call.
 pub(crate) struct Operation {
     pub tag: OpTag,
     pub tenure: Option<TenureId>,
@@ -31,15 +31,15 @@ pub(crate) struct OwnerState {
     pub process: ProcessId,
     pub incarnation: u16,
     pub next_op: u32,
-    /// The call that has not returned yet, and its start.
+    /// The owner's pending lock call, with its tag and its start time.
     pub open_call: Option<(OpTag, Call, Instant)>,
     /// The operation number of an acquire that has been cancelled.
     pub cancelled: Option<u32>,
     pub task: u32,
 }
 
-/// The state of all client code. The tasks themselves are kept outside the world, so that they can
-/// be given access to it.
+/// The state of all client code. The tasks' futures are stored outside the simulated world, so that they can
+/// borrow the world while they are polled.
 #[derive(Default)]
 pub(crate) struct Clients {
     pub owners: Vec<OwnerState>,
@@ -113,7 +113,7 @@ impl Clients {
         }
     }
 
-    /// Numbers the next operation of an owner.
+    /// Allocates the tag that identifies an owner's next operation.
     pub fn next_tag(&mut self, owner: OwnerId, attempt: Option<u32>) -> OpTag {
         let state = &mut self.owners[owner.index()];
         state.next_op += 1;

@@ -15,11 +15,11 @@ use std::rc::Rc;
 use std::task::{Context, Poll};
 
 pin_project_lite::pin_project! {
-    /// Runs a future as part of an operation. Dropping the future also counts as part of it, because that
-    /// may start a clean-up.
+    /// Wraps a future so that its actions are attributed to an owner's operation. This includes dropping the
+    /// future, which may start a clean-up.
     struct InOperation<'a, F> {
         env: &'a SimEnv,
-        // While `work` runs, this field holds the enclosing operation instead.
+        // The operation to which `work` is attributed. While `work` runs, this holds the enclosing operation.
         operation: Option<Rc<Operation>>,
         #[pin]
         work: Option<F>,

@@ -86,7 +86,7 @@ struct Unsent {
     label: MessageLabel,
     body: Body,
     deadline: Mono,
-    /// Whether the fault injection point just before sending has been reached.
+    /// Whether the request has reached its fault injection point, which lies just before it is sent.
     is_at_point: bool,
 }
 
@@ -166,7 +166,8 @@ impl SimEnv {
                 Progress::Sending => unreachable!("a request is not polled while it is being sent"),
             };
             exchange.wait.register(context);
-            // The placeholder owns nothing, so skip its destructor.
+            // The replaced value is the placeholder `Progress::Sending`. It owns nothing, so skip its
+            // destructor.
             std::mem::forget(replace(progress, Progress::Sent(exchange)));
         });
     }
@@ -222,8 +223,8 @@ impl WorldState {
         exchange
     }
 
-    /// Whether the running task has to wait because its process was stopped. It goes on when the
-    /// process resumes, and never if the process died.
+    /// Whether the current task must yield because its process is paused, suspended or dead. Unless the
+    /// process is dead, the task is queued to continue when the process resumes.
     #[inline]
     pub(super) fn waits_to_resume(&mut self, env: &SimEnv) -> bool {
         if !env.is_alive(self) {

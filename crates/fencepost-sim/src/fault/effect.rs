@@ -8,7 +8,7 @@ use fencepost_model::{
     Span, Split, Target, WorldEvent,
 };
 
-/// The time after its start for which a fault may keep a correct lock from working.
+/// How long a fault may keep a correct lock from working, measured from the fault's start.
 pub(super) fn disturbance(what: &Fault) -> Disturbance {
     Disturbance(match *what {
         Fault::Pause { hold, .. }
@@ -35,7 +35,8 @@ pub(super) fn disturbance(what: &Fault) -> Disturbance {
 }
 
 impl WorldState {
-    /// Whether a fault that is due can begin on this process now. If not, it is dropped or waits here.
+    /// Whether a fault that is due can take effect on this process now. If not, the fault is dropped or
+    /// queued for later. A `cancel` fault is handled entirely here, and yields `false`.
     pub(super) fn can_begin(&mut self, fault: u32, what: &Fault, process: ProcessId) -> bool {
         match what {
             Fault::Kill { .. }
@@ -44,7 +45,8 @@ impl WorldState {
             | Fault::Suspend { .. }
             | Fault::PowerCut { .. }
             | Fault::Evict { .. } => self.machines[process].alive,
-            // A cancellation hits a call instead of the process, so nothing is left to begin afterwards.
+            // A `cancel` fault affects a pending acquire rather than the process, so it is handled entirely
+            // here.
             Fault::Cancel { .. } => {
                 self.cancel(fault, what, process);
                 false

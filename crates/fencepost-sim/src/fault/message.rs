@@ -7,7 +7,7 @@ use fencepost_model::{PacketFault, ProcessId};
 pub(super) struct MessageFault {
     pub fault: u32,
     pub kind: String,
-    /// The number of matching messages until it fires.
+    /// The number of matching messages left until the fault fires.
     pub left: u32,
     pub client: Option<ProcessId>,
     pub effect: PacketFault,

@@ -29,7 +29,7 @@ use point::PointFaults;
 /// The faults of a run.
 #[derive(Default)]
 pub(crate) struct Faults {
-    /// In the order of the plan.
+    /// The state of each fault, in the order of the plan.
     states: Vec<FaultState>,
     /// Faults that wait for an event, each with the number of occurrences left until it fires.
     triggered: Vec<(u32, u32)>,
@@ -37,12 +37,13 @@ pub(crate) struct Faults {
     due: Vec<u32>,
     /// Faults that are due, but wait for somebody to hold the lock.
     awaiting_holder: Vec<u32>,
-    /// Cancellations that are due, but wait for an open acquire.
+    /// `cancel` faults that are due, but wait until their target has a pending acquire.
     awaiting_acquire: Vec<u32>,
     points: PointFaults,
     messages: Vec<MessageFault>,
     hangs: Vec<hang::Hang>,
-    /// The places where a fault could be injected, if the run lists them.
+    /// The places in the run so far where a fault could be injected; `None` unless the run was asked to list
+    /// them.
     places: Option<Vec<FaultPlace>>,
 }
 
@@ -114,7 +115,7 @@ impl Faults {
         self.active(plan, machine).filter(|what| matches!(what, Fault::Suspend { .. })).count() as u32
     }
 
-    /// Ends the pauses of a process that died, because its next start creates a new process.
+    /// Ends the pause faults of a process that has died, so that they do not affect it after a restart.
     pub fn forget_pauses(&mut self, plan: &Plan, machine: MachineId) {
         for (state, fault) in self.states.iter_mut().zip(&plan.faults) {
             if state.hit == Some(machine) && matches!(fault.what, Fault::Pause { .. }) {

@@ -1,5 +1,5 @@
-//! Lists the places in a run where a fault could be injected. Only a search asks for them: it adds
-//! a fault at one of the places and runs the plan again.
+//! Lists the places in a run where a fault could be injected. The search for failing plans uses this list: it
+//! adds a fault at one of the places and runs the plan again.
 
 use super::point::AtPoint;
 use crate::world::{ScheduledStep, WorldState};
@@ -21,10 +21,11 @@ pub enum FaultPlaceListing {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultPlace {
     pub at: Instant,
-    /// The number of the step of the run, from 1; 0 before the first step.
+    /// The iteration of the simulator's main loop in which this place occurs, from 1; 0 before the loop
+    /// starts.
     pub step: u64,
     pub what: FaultPlaceKind,
-    /// See [`FaultPlace::state`].
+    /// A digest of the simulation's state at this place. [`FaultPlace::state`] says what it covers.
     state: u64,
 }
 
@@ -36,12 +37,12 @@ pub enum FaultPlaceKind {
     Point {
         kind: PointKind,
         process: ProcessId,
-        /// The owner of the operation that it belongs to, if any.
+        /// The owner whose operation reached this injection point, if any.
         owner: Option<OwnerId>,
-        /// The name of the message that it concerns, if any.
+        /// The name of the message that is sent or received at this injection point, if any.
         message: Option<String>,
     },
-    /// A message is sent. A fault chooses it by its name and by the processes at both ends.
+    /// The sending of a message. Faults select it by the message's name, sender and receiver.
     Sent {
         label: &'static str,
         source: ProcessId,
@@ -88,7 +89,7 @@ impl WorldState {
         }
     }
 
-    /// Sets the arrival time of the message that was listed last.
+    /// Adds a message's arrival time to the fault injection place that was just recorded for its sending.
     #[inline]
     pub fn list_arrival(&mut self, at: Instant) {
         if let Some(FaultPlaceKind::Sent { arrives, .. }) =

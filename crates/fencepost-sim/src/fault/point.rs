@@ -24,7 +24,7 @@ pub(super) struct AtPoint {
     pub left: u32,
 }
 
-/// The process and the owner that a name in the plan refers to. Either or both may be absent.
+/// The process and the owner that a fault's target name resolves to. Each is `None` if none has that name.
 struct NamedTarget {
     process: Option<ProcessId>,
     owner: Option<OwnerId>,
@@ -76,7 +76,7 @@ const fn bit(kind: PointKind) -> u8 {
 }
 
 impl NamedTarget {
-    /// Whether the name belongs to this process or to this owner.
+    /// Whether the fault's target is this process or this owner.
     fn is(&self, process: ProcessId, owner: Option<OwnerId>) -> bool {
         self.process == Some(process) || (owner.is_some() && self.owner == owner)
     }
@@ -89,7 +89,8 @@ fn is_about(place: &Placement, message: Option<&str>) -> bool {
 }
 
 impl WorldState {
-    /// Whether a fault or a search waits for decision points of this kind.
+    /// Whether injection points of this kind must be reported: either a fault waits for one, or the run lists
+    /// all places where a fault could be injected.
     #[inline]
     pub fn watches_points(&self, kind: PointKind) -> bool {
         self.faults.points.wait_for(kind) || self.faults.places.is_some()
@@ -167,8 +168,8 @@ impl WorldState {
         due.into_iter().for_each(|fault| self.fire(fault));
     }
 
-    /// Handles the decision point at the end of a sleep. Returns whether the process is stopped
-    /// there; then the sleep ends when the process resumes.
+    /// Handles the fault injection point at the end of a sleep. Returns whether the process is stopped there.
+    /// If so, the sleep is extended until the process resumes.
     pub fn stops_before_waking(&mut self, process: ProcessId, wait: &Rc<Wait>) -> bool {
         if !self.watches_points(PointKind::Wake) {
             return false;

@@ -14,17 +14,17 @@ use fencepost_model::{
 use serde::Serialize;
 use std::sync::Arc;
 
-/// The outcome of a fault in the plan.
+/// Whether a planned fault took effect during the run, and if so, when and on which target.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum FaultOutcome {
     Fired {
-        /// The first time that it took effect.
+        /// The time at which the fault first took effect.
         at: Instant,
-        /// The name of the machine, process, owner or message that it hit.
+        /// The name of the machine, process, owner or message that the fault hit.
         target: Arc<str>,
     },
-    /// It never took effect, for example because the event that it waited for did not happen.
+    /// The fault never took effect, for example because its trigger event did not happen.
     NotFired,
     /// The system does not have the role that the fault is aimed at.
     NotOffered,
@@ -34,8 +34,8 @@ fn targets_of(what: &Fault) -> impl Iterator<Item = &Target> {
     what.target().into_iter().chain(what.peer())
 }
 
-/// Whether an owner's code causes this event. If so, a fault without a delay fires before that code
-/// continues. A server instead finishes its work for that instant first.
+/// Whether an owner's code causes this trigger event. If so, a fault without a delay fires before the owner's
+/// code continues. For other events, it fires after the server has finished its work for that instant.
 fn is_caused_by_owner(event: TriggerEvent) -> bool {
     match event {
         TriggerEvent::Acquired
@@ -66,8 +66,8 @@ impl WorldState {
         self.observer.collect_triggers(self.faults.wait_for_events());
     }
 
-    /// Switches to a plan with one extra fault at the end, which waits for a decision point or a message.
-    /// `passed` is the number of matching points or messages that have already occurred.
+    /// Adds a fault to a run in progress. `plan` is the current plan with that fault appended. `passed` is
+    /// how often the injection point or message that the fault waits for has already occurred.
     pub fn add_fault(&mut self, plan: Plan, passed: u32) {
         self.plan = Arc::new(plan);
         let (plan, index) = (self.plan.clone(), self.faults.states.len());
@@ -110,8 +110,8 @@ impl WorldState {
         match target {
             Target::Named(name) => Some(self.process_named(name)),
             Target::Holder => self.observer.tenures.holder().map(|belief| belief.process),
-            // Before the first election, the fault waits until somebody holds the lock, because
-            // only a leader can grant it.
+            // There is no leader before the first election. The fault then waits until somebody holds the
+            // lock, which implies that a leader exists.
             Target::Leader => self.observer.leader,
             Target::Lacking(_) => None,
         }
@@ -163,8 +163,8 @@ impl WorldState {
         self.faults.due.append(&mut self.faults.awaiting_holder);
     }
 
-    /// Schedules the cancellations that waited for an acquire. They fire after everything else in
-    /// this step.
+    /// Schedules the `cancel` faults that were waiting for an acquire to start. They fire at the current
+    /// instant, after the simulator's current step has finished.
     pub fn acquire_appeared(&mut self) {
         for fault in std::mem::take(&mut self.faults.awaiting_acquire) {
             self.queue.push(self.now, ScheduledStep::Fire(fault));

@@ -9,7 +9,8 @@ use fencepost_model::{
     TenureEvent, TriggerEvent,
 };
 
-/// The trigger that an event represents, and the owner concerned; `None` if it is not a trigger.
+/// Maps an event to the fault trigger that it matches and the owner involved; `None` if it matches no
+/// trigger.
 pub(crate) fn trigger_of(kind: &EventKind, tenures: &Tenures) -> Option<Triggered> {
     match kind {
         EventKind::Tenure(TenureEvent::Granted { tag, .. }) => Some((TriggerEvent::Granted, Some(tag.owner))),
@@ -48,8 +49,8 @@ impl Faults {
         !self.triggered.is_empty()
     }
 
-    /// Counts an event for the faults that wait for it. Returns those that it triggers, each with
-    /// the time until it fires.
+    /// Counts an event towards each fault that waits for it. Returns the faults that are now triggered, each
+    /// with its delay before firing.
     pub fn count_event(
         &mut self,
         (event, owner): Triggered,

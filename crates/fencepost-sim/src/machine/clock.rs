@@ -16,7 +16,7 @@ pub struct MachineClock {
     reading: u64,
     /// Oscillator nanoseconds per million true nanoseconds.
     rate: u64,
-    /// The offset of the wall clock from [`EPOCH`] plus the oscillator's reading.
+    /// The wall clock's offset in nanoseconds: wall time is [`EPOCH`] + oscillator reading + this offset.
     wall_offset: i64,
     /// The lag of the monotonic clock behind the oscillator, while the machine is awake.
     behind: u64,

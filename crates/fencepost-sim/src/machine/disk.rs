@@ -16,7 +16,8 @@ pub struct Disk {
     /// Syncs that are under way, oldest first.
     syncing: Vec<Sync>,
     syncs_started: u32,
-    /// The faults that slow syncs down, each with the additional time; `None` if syncs hang.
+    /// The active disk stalls: each fault's index, and the time that it adds to a sync (`None` if syncs
+    /// hang).
     pub(crate) stalls: Vec<(u32, Option<Span>)>,
     /// The ids of syncs that are blocked until the disk stall ends.
     pub(crate) stuck: Vec<u32>,
@@ -47,7 +48,7 @@ struct PreviousVersion {
 struct Sync {
     number: u32,
     ticket: u32,
-    /// The data that it makes durable: version and length of each file when the sync began.
+    /// The data that this sync makes durable: the version and length of each file when the sync began.
     extents: Vec<(u32, usize)>,
 }
 

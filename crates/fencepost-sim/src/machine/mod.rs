@@ -15,9 +15,10 @@ use std::ops::{Index, IndexMut};
 
 pub(crate) struct Machine {
     pub clock: MachineClock,
-    /// The rate error in the plan, in parts per million.
+    /// The clock's rate error while no drift fault is active, in parts per million.
     base_ppm: i32,
-    /// The drifts in force, newest last: the number of each fault, and its rate error.
+    /// The active clock drift faults, newest last: each fault's index, and its rate error in parts per
+    /// million.
     pub drifts: Vec<(u32, i32)>,
     pub disk: Disk,
     /// Whether the machine has power. Without it, no message reaches the machine.
@@ -103,7 +104,8 @@ impl Machines {
         self.machines.iter().map(|machine| machine.disk.syncs_completed).sum()
     }
 
-    /// Sets a timer of a process. Returns the wake-up to schedule, if no earlier one is scheduled.
+    /// Sets a timer for a process. Returns a wake-up that the caller must add to the simulator's event queue,
+    /// unless the process already has an earlier one there.
     #[inline(always)]
     pub fn set_timer(&mut self, process: ProcessId, at: Mono, due: TimerAction) -> Option<WakeUp> {
         let timers = &mut self.processes[process.index()].timers;
@@ -111,7 +113,8 @@ impl Machines {
         if timers.needs_wake_up(at) { self.wake_up(process, at) } else { None }
     }
 
-    /// The wake-up to schedule for the earliest timer of a process, if no earlier one is scheduled.
+    /// Returns a wake-up for a process's earliest timer, which the caller must add to the simulator's event
+    /// queue. `None` if no new wake-up is needed.
     #[inline]
     pub fn next_wake_up(&mut self, process: ProcessId) -> Option<WakeUp> {
         let timers = &mut self.processes[process.index()].timers;

@@ -8,19 +8,19 @@ pub(crate) struct Process {
     pub role: ProcessRole,
     pub incarnation: u16,
     pub alive: bool,
-    /// Whether its server panicked. Such a process never starts again, because its state is
-    /// unknown.
+    /// Whether the server code in this process panicked. The process is then never restarted, because its
+    /// state is unknown.
     pub has_panicked: bool,
     pub starts_at_wake: bool,
     /// The number of active pauses and suspensions. The process only runs when this is 0.
     pub stopped: u32,
-    /// The input that arrived while it was stopped.
+    /// The input that arrived while the process was paused or suspended.
     pub waiting: WaitingInput,
     pub timers: TimerQueue,
     /// The number of random values drawn outside any lock operation since the process last started.
     draws: u32,
     pub wakeups: u32,
-    /// Counts the polls of its tasks.
+    /// Counts how often the process's tasks are polled at one virtual instant, to detect busy loops.
     pub polls: InstantCounter,
 }
 
@@ -121,7 +121,8 @@ impl Process {
         counts && self.running()
     }
 
-    /// Returns the incarnation and the sequence number for the next random draw outside any operation.
+    /// Counts a random draw that the process makes outside any lock operation. Returns the process's
+    /// incarnation and the draw's sequence number, which together identify the draw.
     #[inline]
     pub fn next_draw(&mut self) -> (u16, u32) {
         self.draws += 1;

@@ -6,7 +6,7 @@ use fencepost_model::Mono;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// The action of a timer.
+/// What a timer does when it fires: end a sleep, time out a request, or notify a server.
 pub(crate) enum TimerAction {
     Sleep(Rc<Wait>),
     TimeOut(Rc<Exchange>),
@@ -24,7 +24,8 @@ impl TimerAction {
     }
 }
 
-/// The timers of a process. Cancelled ones are only removed when they are first or last.
+/// The timers of a process, by deadline. A cancelled timer is removed lazily, once it is at either end of the
+/// queue.
 #[derive(Default)]
 pub(crate) struct TimerQueue {
     /// The earliest timer. Most processes have no other, so it is kept outside the list.
@@ -112,7 +113,7 @@ impl TimerQueue {
         self.wake_ups.pop();
     }
 
-    /// Prepares for another run.
+    /// Returns the timer queue to its initial state, so that the next run can reuse it.
     pub fn reset(&mut self) {
         self.clear();
         self.epoch = 0;

@@ -18,7 +18,7 @@ struct FilledBlock {
     byte: u8,
 }
 
-// SAFETY: whoever has the value has the block.
+// SAFETY: a `FilledBlock` is the only user of its memory, so it may move to another thread.
 unsafe impl Send for FilledBlock {}
 
 impl FilledBlock {
@@ -43,7 +43,7 @@ impl FilledBlock {
     }
 }
 
-/// The blocks in use, and a generator that decides what happens next.
+/// Allocates, resizes and frees blocks at random. Holds the live blocks and the random generator's state.
 #[derive(Clone)]
 struct RandomUser {
     blocks: Vec<FilledBlock>,

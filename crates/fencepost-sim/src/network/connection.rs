@@ -34,7 +34,7 @@ impl Hash for ConnectionId {
 pub(crate) enum ConnectionState {
     Opening,
     Open,
-    /// The client has closed it. Messages may still be under way.
+    /// The client has closed the connection. Messages may still be in flight.
     Closed,
 }
 
@@ -49,7 +49,7 @@ pub(crate) struct Connection {
     pub waiting: Option<Message>,
     /// The request that is under way.
     pub current: Option<Rc<Exchange>>,
-    /// When the last message of each direction arrives. Later messages cannot arrive earlier.
+    /// The arrival time of the last message sent in each direction. Later messages must not overtake it.
     pub last_arrival: [Instant; 2],
     /// The number of messages sent in each direction.
     pub sent: [u32; 2],
@@ -59,12 +59,12 @@ pub(crate) struct Connection {
     pub number_in_client: u32,
     /// The number of latencies drawn so far for messages that are not part of an owner's operation.
     pub draws: u32,
-    /// The number of its messages that are under way or waiting.
+    /// The number of this connection's messages that are in flight or queued.
     pub in_flight: u32,
     /// Whether this is a dedicated connection, which never returns to the pool.
     pub is_dedicated: bool,
-    /// The states of its ends, if it is a link between servers. A link has no requests, and does
-    /// not use `state`.
+    /// The state of both ends if this connection is a link between two servers; `None` for a client's
+    /// connection. A link carries no requests, and does not use `state`.
     pub link: Option<LinkEnds>,
 }
 
@@ -119,7 +119,7 @@ impl Pool {
     }
 }
 
-/// A connection that its client has just learned is broken.
+/// Describes a broken connection at the moment when its client notices the break.
 pub(crate) struct Broken {
     pub client: ProcessId,
     pub server: ProcessId,
@@ -131,7 +131,7 @@ pub(crate) struct Broken {
 pub(crate) struct Abandoned {
     /// Whether the request had been sent.
     pub was_sent: bool,
-    /// Whether the server has to be told.
+    /// Whether the connection was open, so that the server must be told that it has been closed.
     pub was_open: bool,
 }
 
@@ -231,8 +231,8 @@ impl Network {
         Abandoned { was_sent: self.close_client_end(slot), was_open }
     }
 
-    /// Closes the client's end, and drops a request that waited for the connection to open. Returns
-    /// `false` if there was such a request, which was never sent.
+    /// Closes the client's end of a connection. If a request was still waiting for the handshake, drops it
+    /// unsent and returns `false`.
     fn close_client_end(&mut self, slot: usize) -> bool {
         let connection = &mut self.connections[slot];
         connection.state = ConnectionState::Closed;

@@ -76,7 +76,8 @@ impl Datagram {
         Datagram { body: self.body.duplicate(), role: self.role.clone(), ..*self }
     }
 
-    /// The key for this datagram's random draws. `incarnation` is the sender's, and `duplicate` marks a duplicate.
+    /// The key for this datagram's random draws. `incarnation` is that of the sender. `duplicate` is set for
+    /// the second copy of a duplicated datagram, which gets its own random values.
     pub fn origin(&self, origins: &Origins, incarnation: u16, duplicate: bool) -> Origin {
         let is_answer = matches!(self.role, DatagramRole::Answer(_));
         let kind = 4 + u8::from(is_answer) + 2 * u8::from(duplicate);

@@ -76,7 +76,7 @@ impl Disturbances {
         datagrams.clear();
     }
 
-    /// Whether anything affects the messages of streams.
+    /// Whether a partition or a delay is active. The other network faults here affect only datagrams.
     #[inline]
     pub fn affect_streams(&self) -> bool {
         !(self.partitions.is_empty() && self.delays.is_empty())
@@ -134,7 +134,7 @@ impl Disturbances {
         self.datagrams.retain(|it| it.fault != fault);
     }
 
-    /// Connects a machine that has power again.
+    /// Removes the partition that isolated a machine while it had no power.
     pub fn restore_power(&mut self, machine: MachineId) {
         let without_power = Partition::without_power(machine);
         self.partitions.retain(|it| (it.fault, it.who) != (without_power.fault, machine));

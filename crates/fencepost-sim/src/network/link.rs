@@ -32,8 +32,8 @@ struct LinkEnd {
     incarnation: u16,
     /// The number of travel times drawn for messages from this end.
     draws: u32,
-    /// The position of the first message that this end stopped retransmitting. Neither it nor later messages
-    /// arrive.
+    /// The sequence number of the first message that this end gave up retransmitting, or `u32::MAX`. That
+    /// message and all later ones are never delivered.
     given_up: u32,
 }
 
@@ -76,8 +76,8 @@ impl Network {
         &mut ends.expect("only links are handled here").ends[end(to_server)]
     }
 
-    /// The direction in which a process sends on a link. `None` if its end is not in `state`, or if the
-    /// process has restarted since.
+    /// Whether a process sends towards the server that accepted the link (`true`) or away from it (`false`).
+    /// `None` if the process's end of the link is not in `state`, or if the process has restarted.
     fn direction_from(
         &self,
         (process, incarnation): (ProcessId, u16),
@@ -96,8 +96,8 @@ impl Network {
         self.direction_from(writer, id, ConnectionState::Open)
     }
 
-    /// Closes an end of a link. Returns the direction in which the peer has to be told; `None` if
-    /// it was closed before.
+    /// Closes one end of a link. Returns the direction in which to notify the peer (`true`: towards the
+    /// server that accepted the link); `None` if this end was already closed.
     pub fn close_link(&mut self, closer: (ProcessId, u16), id: usize) -> Option<bool> {
         let opening = self.direction_from(closer, id, ConnectionState::Opening);
         let to_server = opening.or(self.direction_from(closer, id, ConnectionState::Open))?;
@@ -105,9 +105,8 @@ impl Network {
         Some(to_server)
     }
 
-    /// Returns the number for the next random latency draw on a link, and whether the message goes to the
-    /// server that accepted the link. Each direction has its own sequence, separate from those of client
-    /// connections.
+    /// Returns the sequence number for a message's random latency, and whether the message goes to the server
+    /// that accepted the link. Each direction of a link is numbered separately.
     pub fn next_link_draw(&mut self, source: ProcessId, id: usize) -> (u32, bool) {
         let connection = &self.connections[id];
         let to_server = connection.client == source;
@@ -151,8 +150,9 @@ impl Network {
         }
     }
 
-    /// Breaks a link after retransmitting a message for too long. Returns a notification for the sender,
-    /// unless its end is already closed. `held` is the message's index among those that are held back.
+    /// Breaks a link because a message was retransmitted for too long. `held` is the message's index among
+    /// those that partitions hold back. Returns a notification for the sender, unless its end is already
+    /// closed.
     ///
     /// The abandoned message keeps its sequence number, because a gap would block all later messages.
     pub(super) fn give_up_link(&mut self, held: usize, machines: &Machines) -> Option<Message> {

@@ -15,7 +15,7 @@ pub(crate) enum PacketKind {
     Accept,
     Data,
     Close,
-    /// The kernel tells its own process that a link has timed out.
+    /// The kernel's notice to its own process that a link to another server has timed out.
     GaveUp,
     /// A placeholder for a message whose sender lost power before retransmitting it. It fills the gap in the
     /// sequence, so that later messages can arrive.
@@ -49,7 +49,8 @@ impl Packet {
     }
 }
 
-/// Hashes only the message's position in its stream. Its content follows from the earlier events of the run.
+/// Hashes which message of which stream this is, but not its content. The content follows from the earlier
+/// events of the run.
 impl Hash for Packet {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.connection, self.to_server, self.position, self.kind).hash(state);
@@ -80,7 +81,8 @@ pub(crate) enum Received {
 }
 
 impl Network {
-    /// Creates a data message and counts it as in flight, until [`Network::retire`] is called for it.
+    /// Creates a data message on the connection in `slot`. It counts as in flight until it is passed to
+    /// [`Network::retire`].
     #[inline(always)]
     pub fn message(&mut self, slot: usize, to_server: bool, content: Content) -> Message {
         let Content { label, body, bytes, exchange } = content;

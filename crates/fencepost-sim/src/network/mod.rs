@@ -39,7 +39,7 @@ pub(crate) struct Network {
     opened: u32,
     /// The connection pool of each process.
     pools: Vec<Pool>,
-    /// The slots of those connections that are links between servers. They are never reused.
+    /// The slots in `connections` that hold links between servers. These slots are never reused.
     links: Vec<usize>,
     pub datagrams: Slab<Datagram>,
     pub disturbances: Disturbances,
@@ -52,7 +52,7 @@ pub(crate) struct Network {
     pub delivered: u64,
 }
 
-/// The array index of a direction.
+/// Converts a message's direction to an array index: 1 towards the server, 0 towards the client.
 #[inline]
 fn direction_index(to_server: bool) -> usize {
     usize::from(to_server)
@@ -86,8 +86,9 @@ impl Network {
         (*opened, *bytes, *delivered) = (0, 0, 0);
     }
 
-    /// Numbers the next random latency draw for a message outside any operation. Also returns a value that
-    /// distinguishes it from other draws between the same processes.
+    /// Returns the inputs from which the random latency of a message is derived, if it belongs to no
+    /// operation. These are a counter, and a tag that separates it from other kinds of traffic between the
+    /// same processes.
     pub fn next_draw(&mut self, message: &Packet) -> (u32, u8) {
         let Packet { source, connection: id, .. } = *message;
         let connection = &mut self.connections[id];
@@ -99,8 +100,8 @@ impl Network {
         (connection.number_in_client << 10 | connection.draws, 2)
     }
 
-    /// Adds all state that affects future messages to the digest. `what` looks up a fault by its index, so
-    /// that the fault is hashed and not the index.
+    /// Adds all network state that affects future messages to the digest. `what` looks up a fault by its
+    /// index in the plan, so that equal faults hash the same whatever their index.
     pub fn fold_into<'a>(&self, digest: &mut Digest, what: impl Fn(u32) -> &'a Fault) {
         let Disturbances { partitions, delays, datagrams } = &self.disturbances;
         for partition in partitions {

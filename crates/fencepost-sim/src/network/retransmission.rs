@@ -27,8 +27,8 @@ pub(crate) enum GivenUp {
 }
 
 impl Network {
-    /// Puts a message into its stream, to arrive at this time or after the message before it.
-    /// Returns when it arrives; `None` if a partition is in the way.
+    /// Appends a message to its stream and returns its arrival time: `arrival`, or later if it would overtake
+    /// the previous message. `None` if a partition blocks the message.
     #[inline(always)]
     pub fn depart(&mut self, message: &mut Packet, arrival: Instant) -> Option<Instant> {
         let direction = direction_index(message.to_server);
@@ -98,16 +98,16 @@ impl Network {
         released
     }
 
-    /// Retransmits a held-back message, and returns when it arrives. `first` is the sender's initial
-    /// retransmission time-out, and `latency` is the latency.
+    /// Retransmits a message that a partition held back, and returns when it arrives. `first` is the sender's
+    /// initial retransmission time-out. The message is under way for `latency`.
     pub fn retransmit(&mut self, message: &Packet, now: Instant, first: Span, latency: Span) -> Instant {
         let last = &mut self.connections[message.connection].last_arrival[direction_index(message.to_server)];
         *last = (next_try(message.sent, first, now) + latency).max(*last);
         *last
     }
 
-    /// Stops retransmitting a connection's first message that a partition has blocked for at least
-    /// `limit`, if there is one.
+    /// Times out a connection on which a partition has blocked a message for at least `limit`. Returns the
+    /// side that gave up; `None` if no message was blocked for that long.
     pub fn give_up(&mut self, id: usize, now: Instant, limit: Span, machines: &Machines) -> Option<GivenUp> {
         let is_held = |message: &Message| message.connection == id && message.sent + limit <= now;
         let index = self.held.iter().position(is_held)?;
@@ -129,8 +129,8 @@ impl Network {
     }
 }
 
-/// When a sender that first sent at `sent` retransmits next, at or after `now`. Its time-out
-/// doubles with every attempt (RFC 6298).
+/// Returns the time of the next retransmission, at or after `now`, of a message first sent at `sent`. The
+/// time-out starts at `first` and doubles with every attempt (RFC 6298).
 fn next_try(sent: Instant, first: Span, now: Instant) -> Instant {
     let (mut at, mut timeout) = (sent + first, first);
     while at < now && timeout > Span::ZERO {

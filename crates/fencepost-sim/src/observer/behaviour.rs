@@ -1,5 +1,5 @@
-//! A summary of a run without its times. It shows a search whether a run did something new, and how
-//! close the run came to a violation.
+//! Summarises a run without its timestamps. A search for failures uses the summary to tell whether a run did
+//! something new, and how close it came to a violation.
 
 use fencepost_check::LockState;
 use fencepost_model::{
@@ -9,8 +9,8 @@ use fencepost_model::{
 use std::hash::Hash;
 use std::mem::discriminant;
 
-/// The behaviour of a run, in order but without times: what owners were told, what was granted, why
-/// it ended, what the resource accepted, and which processes died.
+/// A hash of a run's main events, in order but without timestamps. It covers the results of calls, the start
+/// and end of grants, the operations that the resource accepted, and the deaths of processes.
 #[derive(Default)]
 pub(crate) struct Behaviour {
     fingerprint: Digest,
@@ -42,9 +42,9 @@ impl Behaviour {
         }
     }
 
-    /// Returns the fingerprint, and the shortest gap between two successive holders of a lock, as the owners
-    /// saw it. The gap shows how close the run came to two holders at once. It is `None` if no lock had two
-    /// holders in succession.
+    /// Returns the hash of the run's behaviour, and the shortest gap between two successive holders of a
+    /// lock, as the owners saw it. The gap shows how close the run came to two holders at once. It is `None`
+    /// if no lock had two holders in succession.
     pub fn into_parts(self) -> (u64, Option<Span>) {
         (self.fingerprint.value(), self.nearest)
     }

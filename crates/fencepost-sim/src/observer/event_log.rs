@@ -13,10 +13,11 @@ pub(crate) struct EventLog {
     judge: Option<Box<Judge>>,
     history: Option<Vec<Event>>,
     digest: EventDigest,
-    /// Only `false` in a branch whose digest nobody reads.
+    /// Whether to compute the digest of the run's events. It is only skipped in a run that continues from a
+    /// snapshot and is not cross-checked.
     pub needs_digest: bool,
-    /// A digest of all events and process inputs, ignoring the indices of faults. Only maintained with
-    /// `FaultPlaceListing::WithStates`.
+    /// A digest of all events and process inputs, used to recognise equivalent states. It ignores the indices
+    /// of faults. Only maintained with `FaultPlaceListing::WithStates`.
     inputs: Digest,
     places: FaultPlaceListing,
     /// A summary of what happened in the run, without times. Only collected for searches that compare runs.
@@ -43,7 +44,7 @@ impl EventLog {
         }
     }
 
-    /// Also summarises the behaviour of the run, if `compares` is set.
+    /// If `compares` is set, makes the log also collect a summary of the run, for comparison with other runs.
     pub fn comparing(mut self, compares: bool) -> EventLog {
         self.behaviour = compares.then(Behaviour::default);
         self
@@ -123,7 +124,8 @@ impl EventLog {
         }
     }
 
-    /// Adds a simulation step to the digest, so that it also covers messages, which no checker sees.
+    /// Adds a word that describes a simulation step to the run's digest. This makes the digest cover messages
+    /// too, for which there are no checked events.
     #[inline]
     pub fn fold(&mut self, word: u64) {
         self.digest.fold(word);
@@ -144,7 +146,8 @@ impl EventLog {
         self.inputs.value()
     }
 
-    /// Judges a branch that is over. This is cheaper than collecting a full result.
+    /// Judges a finished branch: a run that was continued from a snapshot with one more fault. This is
+    /// cheaper than collecting a full result.
     pub fn conclude_branch(&mut self, end: EndOfRun, ended_at: Instant) -> BranchResult {
         let (fingerprint, smallest_gap) = self.behaviour.take().unwrap_or_default().into_parts();
         let all_hold = self.judge.as_mut().is_some_and(|judge| judge.all_hold_at_end(end, ended_at));

@@ -25,7 +25,7 @@ use fencepost_model::{
 use std::collections::BTreeMap;
 use tenures::{ObserverTimer, Reading};
 
-/// An event that faults can wait for, and the owner concerned.
+/// An event that can trigger a fault, and the owner that it concerns, if any.
 pub(crate) type Triggered = (TriggerEvent, Option<OwnerId>);
 
 /// The current time and the machines' clocks. The observer learns everything else from events.
@@ -45,7 +45,7 @@ pub(crate) struct Observer {
     changes: Vec<TenureChange>,
     /// Whether any fault waits for an event.
     collects_triggers: bool,
-    /// The events since [`Observer::take_triggers`] that faults may wait for.
+    /// The events that may trigger a fault, collected since the last call of [`Observer::take_triggers`].
     triggers: Vec<Triggered>,
     /// The server that was elected or promoted last.
     pub leader: Option<ProcessId>,
@@ -66,7 +66,7 @@ fn is_plain_data(event: &EventKind) -> bool {
 }
 
 impl Observer {
-    /// Creates the observer of a run, using the tables of an earlier one.
+    /// Creates the observer of a run. `tenures` is reused from an earlier run, to save allocations.
     pub fn new(
         mut tenures: Tenures,
         log: EventLog,
@@ -111,7 +111,8 @@ impl Observer {
         self.named_requests.get(&name).copied()
     }
 
-    /// Reports an event that is not a store's. Inlined, so that the large event is built in place.
+    /// Numbers and logs an event; store events use `emit_store` instead. Inlined, so that the large event is
+    /// built in place.
     #[inline(always)]
     pub fn emit(&mut self, moment: Moment<'_>, kind: EventKind) {
         let event = Event { n: self.log.next_number(), at: moment.now, kind };
@@ -125,7 +126,7 @@ impl Observer {
         }
     }
 
-    /// Reports an event of a store, followed by the changes of tenures that it implies.
+    /// Numbers and logs a store's event, followed by the grants, extensions and releases that it implies.
     #[inline(always)]
     pub fn emit_store(&mut self, moment: Moment<'_>, event: StoreEvent) {
         match event {
@@ -259,7 +260,8 @@ impl Observer {
         }
     }
 
-    /// Reports that an owner in this process thinks that it holds the lock. `started` is the event.
+    /// Reports that an owner in `process` now thinks that it holds the lock: emits the event `started`, and
+    /// sets a timer for the owner's deadline.
     pub fn start_belief(
         &mut self,
         moment: Moment<'_>,

@@ -7,8 +7,8 @@ use fencepost_model::{BeliefEnd, Instant, MachineId, Mono, NodeId, OpTag, OwnerI
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// The number of an owner's latest tenures that can be looked up by their acquire. If a late message from an
-/// older acquire still takes the lock, it starts a new tenure.
+/// The number of recent tenures per owner that can be looked up by the acquire that created them. If a
+/// delayed message of an older acquire still takes the lock, it starts a new tenure.
 const MAX_TRACKED: usize = 64;
 
 /// A timer for the expiry of a grant or of an owner's deadline.
@@ -46,7 +46,8 @@ pub(crate) struct Belief {
 
 struct Tenure {
     owner: OwnerId,
-    /// The id from `Projection::state`, which distinguishes the tries of one acquire.
+    /// Distinguishes the tenures that retries within one acquire create. The id comes from
+    /// `Projection::state`.
     state: u64,
     promises: Promises<LeaseTimer>,
     belief: Option<Belief>,
@@ -56,7 +57,8 @@ struct Tenure {
 #[derive(Clone, Default)]
 struct Attempts {
     known: Vec<(OpTag, TenureId)>,
-    /// Whether the tenures began out of the order of their acquires. If not, a lookup can stop early.
+    /// Whether an earlier acquire's tenure began after a later acquire's. If not, the list is sorted by
+    /// acquire, and a lookup can stop early.
     is_out_of_order: bool,
 }
 
@@ -125,7 +127,7 @@ impl Tenures {
         self.attempts[tag.owner.index()].tenures_of(tag)
     }
 
-    /// The newest tenure of the operation, or a new one.
+    /// Returns the newest tenure that this acquire created. Starts a new tenure if none is known.
     pub fn tenure_of(&mut self, tag: OpTag) -> TenureId {
         let known = self.tenures_of(tag).next();
         known.unwrap_or_else(|| self.new_tenure(tag, 0))
@@ -141,11 +143,11 @@ impl Tenures {
         won.unwrap_or_else(|| self.new_tenure(tag, 0))
     }
 
-    /// Returns the tenure for a lock entry that the operation has just created on a node.
+    /// Returns the tenure for a lock entry that the acquire `created_by` has just created on a node.
     ///
-    /// Entries with the same `state` id share a tenure. With id 0, recreating an entry that the node had lost
-    /// starts a new tenure, even within one acquire. With any other id it does not, because a node may lose
-    /// an entry and receive it again.
+    /// `state` is the entry's id from `Projection::state`; entries with the same id share a tenure. The
+    /// exception is the default id 0: recreating a lost entry then starts a new tenure, even within one
+    /// acquire.
     pub fn tenure_created(&mut self, created_by: OpTag, node: NodeId, state: u64) -> TenureId {
         let newest = self.tenures_of(created_by).find(|tenure| self.tenures[tenure.index()].state == state);
         let was_lost = |tenure: TenureId| {
@@ -162,8 +164,9 @@ impl Tenures {
         }
     }
 
-    /// Returns the tenure of the operation's lock entry on a node. Prefers the one that the node currently
-    /// grants, then one that it took over from another server, then the last one that it had.
+    /// Returns the tenure of the lock entry that the acquire `created_by` stored on `node`. If there are
+    /// several, prefers the tenure that the node still stores, then one inherited from another server, then
+    /// the node's latest.
     pub fn tenure_stored(&mut self, created_by: OpTag, node: NodeId) -> TenureId {
         let newest = |wanted: &dyn Fn(&NodePromise<LeaseTimer>) -> bool| {
             let has = |tenure: &TenureId| self.tenures[tenure.index()].promises.iter().any(wanted);
@@ -289,7 +292,8 @@ impl Tenures {
         self.tenures[tenure.index()].promises.ran_out(node);
     }
 
-    /// Notes that a node no longer stores the lock. After a `rightful` end, no expiry is reported.
+    /// Records that a node no longer stores a tenure's lock. If the grant ended legitimately (`rightful`), as
+    /// by a release, its expiry is no longer reported.
     pub fn gone(&mut self, tenure: TenureId, node: NodeId, rightful: bool) {
         self.tenures[tenure.index()].promises.gone(node, rightful, self.roles);
     }

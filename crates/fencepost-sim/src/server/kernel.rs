@@ -10,7 +10,8 @@ use fencepost_model::{ProcessId, Span};
 /// A process number. A restarted process has a new one, and none is used twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pid {
-    /// Identifies the machine, because each machine runs one process at a time.
+    /// The simulated process, across restarts. It also identifies the machine, which runs one process at a
+    /// time.
     pub host: ProcessId,
     incarnation: u16,
 }
@@ -38,7 +39,8 @@ impl ServerContext<'_> {
         (!is_cut && !sleeps).then(|| network.delay(host, self.process))
     }
 
-    /// Reports that a client's kernel has renewed the lock taken by the request `of`.
+    /// Reports that a client's kernel, rather than its process, has renewed a lock. `of` is the request that
+    /// took the lock.
     pub fn report_kernel_renewal(&mut self, of: &ReplyTo) {
         self.report_answer(of, self.state.now);
     }

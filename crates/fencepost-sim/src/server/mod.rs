@@ -64,9 +64,8 @@ pub trait Server {
     /// Called when a message arrives that the other end of a link wrote.
     fn stream(&mut self, _world: &mut ServerContext<'_>, _link: LinkId, _body: Box<dyn Any>) {}
 
-    /// Called when a link is gone. The other end closed it or does not know it, nobody listens
-    /// there, or this machine retransmitted in vain for too long. The last messages may or may not
-    /// have arrived.
+    /// Called when a link to another server is gone: the peer closed it, does not know it or is not
+    /// listening, or retransmission timed out. The last messages may or may not have arrived.
     fn unlinked(&mut self, _world: &mut ServerContext<'_>, _link: LinkId) {}
 
     /// Called when a sync is done that was begun with [`ServerContext::sync`].
@@ -100,7 +99,7 @@ pub(crate) enum ServerInput {
 pub(crate) struct Requester {
     pub tag: Option<OpTag>,
     pub tenure: Option<TenureId>,
-    /// When its message was sent; `None` if it did not come as a single message.
+    /// When the client sent the request; `None` if servers may have forwarded it in several messages.
     pub sent: Option<Instant>,
 }
 
@@ -233,8 +232,8 @@ impl<'a> ServerContext<'a> {
         self.state.emit_store(StoreEvent::Log { node: self.process, change });
     }
 
-    /// Reports a change of a replica's copy of a row. It belongs to no operation, and it is not a
-    /// grant.
+    /// Reports that a replica's copy of a row has changed. The change is not attributed to a client's
+    /// operation, and never counts as a grant.
     pub fn report_replica_row(&mut self, key: &Arc<str>, change: RowChange) {
         let (node, key) = (self.process, key.clone());
         let event = StoreEvent::Row { node, key, change, tag: None, sent: None, primary: false };

@@ -92,8 +92,8 @@ impl WorldState {
         }
     }
 
-    /// Gives a machine its power back. Its monotonic clock starts at zero. Messages that were sent
-    /// to it are retransmitted, but to connections that it does not know any more.
+    /// Powers a machine on again. Its monotonic clock restarts at zero. Peers retransmit their pending
+    /// messages, but the machine has forgotten those connections.
     fn restore_power(&mut self, machine: MachineId) {
         let state = &mut self.machines[machine];
         if !state.powered {

@@ -54,7 +54,8 @@ impl<'a> World<'a> {
             }
             let Some(at) = state.queue.next_at() else { return Some(EndOfRun::Complete) };
             if state.observer.next_at() <= at {
-                // Reporting an expiry may schedule an earlier step, so look at the queue again afterwards.
+                // Report expired leases and deadlines first. They may trigger a fault that is due before this
+                // step, so read the queue again afterwards.
                 state.expire_until(at);
                 continue;
             }
@@ -76,8 +77,8 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Called when no client task is left. Returns `true` during the final fault-free period. Otherwise starts that
-    /// period early, if the run's options ask for it.
+    /// Returns whether the run ends now that no client task is left. It does so only during the final
+    /// fault-free period. Before that, this starts the period early if the run's options ask for it.
     #[cold]
     fn ends_without_tasks(&mut self) -> bool {
         let mut state = self.shared.state.borrow_mut();

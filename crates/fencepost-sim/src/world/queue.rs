@@ -4,7 +4,7 @@ use crate::network::{ConnectionId, Message};
 use fencepost_model::Instant;
 use std::collections::BTreeMap;
 
-/// The number of steps that the sorted list of a [`Queue`] can hold.
+/// The number of steps that a [`Queue`] keeps in its fast sorted list. Further steps overflow into a tree.
 const MAX_NEAR: usize = 32;
 
 #[derive(Hash)]
@@ -47,7 +47,8 @@ pub(crate) enum ScheduledStep {
 pub(crate) struct Queue {
     /// The earliest steps, with the next one last. Only empty if the whole queue is.
     near: Vec<(Instant, ScheduledStep)>,
-    /// The steps that come after all of `near`, by time and then by a number that breaks ties.
+    /// The steps that overflowed from `near`, all due after those in it. The key is the time and a
+    /// tie-breaker.
     far: BTreeMap<(Instant, i64), ScheduledStep>,
     sequence: i64,
 }
@@ -88,7 +89,8 @@ impl Queue {
         }
         self.insert_near(at, step);
         if self.near.len() > MAX_NEAR {
-            // A negative number keeps this step ahead of those for the same instant that are already in the tree.
+            // Move the list's last step to the tree. A negative tie-breaker keeps it ahead of the tree's
+            // steps for the same instant.
             let (at, latest) = self.near.remove(0);
             self.far.insert((at, -self.sequence), latest);
         }

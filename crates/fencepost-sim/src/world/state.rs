@@ -126,7 +126,8 @@ impl WorldState {
         self.observer.take_triggers().into_iter().for_each(|event| self.trigger_faults(event));
     }
 
-    /// Reports an event that is not a store's.
+    /// Reports an event to the observer, and schedules the faults that it triggers. Store events use
+    /// `emit_store` instead.
     #[inline(always)]
     pub fn emit(&mut self, kind: EventKind) {
         self.observer.emit(Moment { now: self.now, machines: &self.machines }, kind);
@@ -145,13 +146,13 @@ impl WorldState {
         self.observer.log.trace(self.now, event);
     }
 
-    /// Reports the expiries that are due up to `until`. Each is reported at its own instant, before
-    /// anything else that happens there.
+    /// Reports the leases and owners' deadlines that expire up to `until`. Each expiry is reported at its own
+    /// instant, before any other step at that instant.
     #[cold]
     pub fn expire_until(&mut self, until: Instant) {
         while self.observer.next_at() <= until && self.observer.next_at() < Instant::NEVER {
-            // Stop if a queued step precedes the next lease expiry. The previous expiry may have triggered a
-            // fault.
+            // An expiry that was just reported may have triggered a fault and so queued a step. If that step
+            // is due before the next expiry, return to the main loop to run it first.
             if self.queue.next_at().is_some_and(|step| step < self.observer.next_at()) {
                 return;
             }
@@ -205,8 +206,8 @@ impl WorldState {
         self.observe(|observer, moment| observer.end_belief(moment, tenure, why));
     }
 
-    /// Reports misbehaviour in the code of an owner, or in code that belongs to no owner. The open
-    /// call of such an owner is no longer expected to return.
+    /// Reports misbehaviour, such as a panic, in the code under test. If that code belongs to an owner, the
+    /// owner's pending call is no longer expected to return.
     pub fn misbehaved(&mut self, owner: Option<OwnerId>, finding: Finding) {
         if let Some(owner) = owner {
             self.clients.owners[owner.index()].open_call = None;
@@ -214,7 +215,7 @@ impl WorldState {
         self.emit(EventKind::Client(ClientEvent::Misbehaved { owner, finding }));
     }
 
-    /// Reports that the run has used up its budget.
+    /// Reports as misbehaviour that the run has exceeded its limit on steps or on bytes in flight.
     #[cold]
     pub fn report_flood(&mut self) {
         let (steps, bytes, now) = (self.steps, self.network.bytes, self.now.in_seconds());

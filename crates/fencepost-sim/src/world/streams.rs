@@ -294,8 +294,8 @@ impl WorldState {
         }
     }
 
-    /// Closes the client's end of a connection. Returns `false` if a request was still waiting for the
-    /// handshake.
+    /// Closes the client's end of a connection. Returns `false` if its request was never sent, because the
+    /// handshake had not completed.
     pub fn abandon(&mut self, slot: usize) -> bool {
         let Abandoned { was_sent, was_open } = self.network.abandon(slot);
         if was_open {

@@ -33,7 +33,8 @@ impl World<'_> {
         }
     }
 
-    /// Polls a task, unless a fault holds it up. Releases the borrowed state before the task runs.
+    /// Polls a task, unless a fault delays it or has stopped its process. Drops `borrowed` first, because the
+    /// task borrows the world's state itself.
     #[inline(always)]
     pub(super) fn poll(&mut self, mut borrowed: RefMut<'_, WorldState>, slot: u32) {
         let Some(task) = self.tasks.get_mut(slot as usize) else { return };

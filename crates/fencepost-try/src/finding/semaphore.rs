@@ -3,7 +3,8 @@
 use super::ProgramFinding;
 use crate::history::History;
 
-/// Replaces the findings that assume a single holder with a count of the holders.
+/// Adapts a run's findings to a semaphore: drops those that assume a single holder, and adds one if there
+/// were more holders than permits.
 pub(super) fn revise(findings: &mut Vec<ProgramFinding>, history: &History, permits: usize) {
     use ProgramFinding::{CheckFailed, DoneAgain, GaveUp, NeverEnds, NotDone};
     findings.retain(|it| matches!(it, CheckFailed(_) | DoneAgain { .. } | NotDone(_) | NeverEnds | GaveUp));

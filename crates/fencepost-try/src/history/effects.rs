@@ -5,14 +5,15 @@ use crate::log::{CommandIndex, LoggedKeyChange};
 use fencepost_model::{Access, EventKind, Instant, ResourceEvent};
 use std::collections::BTreeMap;
 
-/// The first version number for database changes. Versions of Redis keys are always smaller.
+/// Changes to a database are recorded as writes with version numbers from this value up. Versions of Redis
+/// keys are always smaller.
 const FIRST_DATABASE_VERSION: u64 = 1 << 60;
-/// The first version number for printed lines that report finished work.
+/// Printed lines that report finished work are recorded as writes with version numbers from this value up.
 const FIRST_LINE_VERSION: u64 = 1 << 61;
 
 impl Converter<'_> {
-    /// Records that a copy of the program has printed that its work is done. Nobody knows which state the
-    /// work was based on, so it can be too late, but it never counts as a lost update.
+    /// Records a printed line that reports finished work as a write to the protected resource. The write may
+    /// be judged too late, but never a lost update, because it is unknown what the program had read.
     pub(super) fn work_reported(&mut self, copy: usize, line: Option<&str>, at: Instant) {
         let Some(held) = self.held_by(copy) else { return };
         let number = self.history.events.len() as u64;
@@ -75,9 +76,8 @@ impl Converter<'_> {
         self.sent.get(&command)?.tenure
     }
 
-    /// Emits the event that the protected resource accepted a read or write of the tenure with the index
-    /// `held`.
-    /// `command` is `None` if the access is known from a printed line.
+    /// Emits the event that the protected resource accepted a read or write. `held` is the index of the
+    /// tenure that made the access. `command` is `None` if the access is known only from a printed line.
     fn accepted(&mut self, held: usize, command: Option<CommandIndex>, access: Access, at: Instant) {
         let held = &self.tenures[held];
         let decided = ResourceEvent::Decided {

@@ -50,8 +50,8 @@ impl Run<'_> {
         Ok(planned.fault != InjectedFault::Kill && self.connection(via).client.is_some())
     }
 
-    /// Injects a fault if this program copy is stopped at its injection point. Returns whether the copy
-    /// continues.
+    /// If this program copy is stopped before a send, injects the fault that is planned there. Returns
+    /// whether the copy was resumed.
     pub(super) fn inject_if_held(&mut self, copy: usize) -> io::Result<bool> {
         let program = self.copies[copy].program;
         let Some((port, bytes)) = self.host.held(program) else { return Ok(false) };
@@ -79,7 +79,8 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Applies a fault. `connections` are those that the program may be about to use.
+    /// Applies a fault. `connections` are the connections on which the program may be about to send or
+    /// receive.
     pub(super) fn inject(
         &mut self,
         planned: PlacedFault,

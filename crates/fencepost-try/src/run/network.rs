@@ -198,7 +198,8 @@ impl Run<'_> {
             places.reached += 1;
             let place = places.reached;
             let arrives = self.inject_before_answer(via, place)?;
-            // Start again, because the fault may delay the reply.
+            // Try the delivery again from the top, because a fault that was just injected may delay the
+            // reply.
             return if arrives { self.answer(via, Some(bytes), Some(place)) } else { Ok(()) };
         };
         let kind = self.setup.kind_at(self.connection(via).port);

@@ -183,7 +183,8 @@ impl KeyReader<'_> {
             };
             let is_over =
                 |value: &LoggedValue| value.expires.is_some_and(|expires| expires < self.host.now());
-            // Redis keeps a key until the end of its last millisecond.
+            // Treat an expired previous value as absent, unless it is still there: Redis keeps a key until
+            // the end of its last millisecond.
             let is_same = |value: &LoggedValue| after.as_ref().is_some_and(|after| !is_changed(value, after));
             let before = before.filter(|value| !is_over(value) || is_same(value));
             let setter = commands.iter().find(|words| {

@@ -153,8 +153,8 @@ impl ServerRecipe {
         }
     }
 
-    /// Call this once the server is ready. PostgreSQL has a segment of shared memory that would outlive
-    /// it if it is killed; this marks the segment for removal. Its id is on line 7 of the lock file.
+    /// Marks PostgreSQL's shared memory segment for removal, because it would outlive a killed server. Call
+    /// this once the server is ready. The segment's id is on line 7 of `postmaster.pid`.
     pub(super) fn started(&self, folder: &Path) -> io::Result<()> {
         if self.kind == ServerKind::Postgres {
             let file = std::fs::read_to_string(folder.join("data/postmaster.pid"))?;

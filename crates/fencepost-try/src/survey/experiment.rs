@@ -98,8 +98,8 @@ impl Experiment {
         Ok(Rc::new(Experiment { prepared, baseline, work, job: survey.job }))
     }
 
-    /// The injection point for `at`; `None` if the program makes no such request, or does not wait for its
-    /// reply.
+    /// Finds the injection point that `at` describes in the fault-free run. `None` if the program makes no
+    /// such request, or does not wait for its reply.
     pub fn place(&self, at: InjectionPoint) -> Option<&CandidatePlace> {
         let began = printed(&self.baseline.outcome, 0, WORKING)?;
         let (InjectionPoint::Request(step) | InjectionPoint::Reply(step)) = at else {
@@ -140,7 +140,8 @@ impl Experiment {
         self.record(self.baseline.clone().into(), what)
     }
 
-    /// Runs with a fault, which `what` describes in a sentence without a full stop.
+    /// Runs the experiment with `fault` injected at `at`. `what` describes the fault for the report, in a
+    /// sentence without a full stop.
     pub fn with(self: &Rc<Self>, fault: InjectedFault, at: InjectionPoint, what: &str) -> io::Result<Trial> {
         let missed = || io::Error::other(format!("the worker did not get to {at:?}"));
         let run = self.attempt(&[PlacedFault { place: self.place(at).ok_or_else(missed)?.place, fault }])?;
@@ -181,7 +182,8 @@ impl Experiment {
     }
 }
 
-/// The first renewal that comes after a full interval. The client of etcd sends one much earlier.
+/// Returns the time of the first lease renewal that follows a full renewal interval. This skips the early
+/// renewal that etcd's client sends.
 fn first_regular(began: Instant, renewals: impl Iterator<Item = Instant>) -> Option<Instant> {
     let intervals: Vec<_> =
         renewals.scan(began, |last, at| Some((at, at.since(std::mem::replace(last, at))))).collect();
@@ -190,7 +192,8 @@ fn first_regular(began: Instant, renewals: impl Iterator<Item = Instant>) -> Opt
 }
 
 impl Trial {
-    /// Whether a second run has the same steps in the same order. Tokens and exact times may differ.
+    /// Repeats the run, and returns whether it has the same steps in the same order. Tokens and exact times
+    /// may differ.
     pub fn repeats(&self) -> io::Result<bool> {
         let again = match self.run.faults[..] {
             [] => self.experiment.prepared.search.baseline(self.experiment.job)?.into(),

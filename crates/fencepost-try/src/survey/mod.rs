@@ -18,9 +18,10 @@ use std::io;
 
 pub struct LibrarySurvey<'a> {
     pub worker: &'a LibraryWorker,
-    /// Parses arguments as `fencepost try` does, so that the printed command reproduces each run.
+    /// Builds a fault search from arguments of `fencepost try`. Using the same parser ensures that the
+    /// command printed in the report reproduces the run.
     pub prepare: &'a dyn Fn(Vec<String>) -> io::Result<PreparedSearch>,
-    /// The job number, which selects the processor to run on.
+    /// The index of the parallel job that runs this survey. It selects the CPU to run on.
     pub job: usize,
     /// Whether to repeat the run behind each answer, to check that it is reproducible.
     pub repeats: bool,

@@ -93,7 +93,7 @@ impl Consequence {
     }
 }
 
-/// A time in tenths of a second, rounded down so that a safe value stays safe.
+/// Formats a duration to a tenth of a second. Rounds down, so that a tolerance is never overstated.
 pub(super) fn format_tenths(span: Span) -> String {
     match span.as_millis() / 100 {
         0 => "under 0.1 s".to_owned(),

@@ -48,7 +48,7 @@ pub(super) struct SurveyedLibrary<'a> {
     long: Rc<Experiment>,
     /// The experiment in which the work takes half a lease, but at most ten seconds.
     steady: Rc<Experiment>,
-    /// A time after which the server has certainly ended a lease.
+    /// A duration that is long enough for the server to expire any lease that is not renewed.
     beyond_lease: Span,
 }
 

@@ -30,7 +30,7 @@ pub(super) enum Clock {
 }
 
 impl Clock {
-    /// The clock of this id, or `None` if it measures processor time.
+    /// Maps a Linux clock id, such as `CLOCK_REALTIME`, to its virtual clock. `None` for CPU-time clocks.
     pub fn of(id: i32) -> Option<Clock> {
         match id {
             libc::CLOCK_REALTIME
@@ -61,7 +61,8 @@ impl Clocks {
         self.zero(clock) + at.0 as i64
     }
 
-    /// The instant at which the clock shows this value, or the start of the run if it is earlier.
+    /// Converts a clock reading in nanoseconds to an instant of the run. Readings from before the run map to
+    /// its start.
     pub fn instant_of(&self, clock: Clock, reading: i64) -> Instant {
         Instant(u64::try_from(reading.saturating_sub(self.zero(clock))).unwrap_or(0))
     }

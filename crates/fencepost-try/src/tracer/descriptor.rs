@@ -45,7 +45,7 @@ impl<T> OpenFiles<T> {
         self.files.values().find(|(known, _)| *known == file).map(|(_, data)| data)
     }
 
-    /// All descriptors, even if they were closed since.
+    /// All recorded file descriptors, each with its process. Some may have been closed since.
     pub fn descriptors(&self) -> impl Iterator<Item = (pid_t, i32)> {
         self.files.keys().copied()
     }

@@ -48,7 +48,8 @@ impl Host for Tracer {
         Ok(())
     }
 
-    /// Always false: all programs are blocked at this point, so no further answer can come.
+    /// Always false: in virtual time the server has already run until it blocked, so waiting cannot bring an
+    /// answer.
     fn keep_waiting(&mut self, _: Instant) -> io::Result<bool> {
         Ok(false)
     }
@@ -147,7 +148,7 @@ impl Host for Tracer {
         })
     }
 
-    /// Nothing to do: a paused program gets no messages, and none of its deadlines expire.
+    /// Does nothing: in virtual time, the run pauses a program by withholding its messages and time-outs.
     fn pause(&mut self, _: ProgramId) {}
 
     fn release(&mut self, program: ProgramId) -> io::Result<()> {

@@ -92,8 +92,8 @@ impl Tracer {
         }
         let mut should_check = true;
         loop {
-            // Block only if some thread is known to be running. If it goes to sleep in an untraced call, the
-            // periodic timer signal ends the wait.
+            // Wait for the next ptrace event only if some thread is known to be running. If that thread goes
+            // to sleep in an untraced call, the periodic timer signal ends the wait.
             let change = match sys::next_change(!should_check) {
                 Err(Errno::ECHILD) => return Ok(true),
                 change => change?,
@@ -120,10 +120,9 @@ impl Tracer {
 
     /// Whether all threads are blocked, and no exit is still unreported.
     ///
-    /// Threads are checked one after the other. So one that already counted as waiting may be woken
-    /// by another, which then waits itself when it is checked. This cannot happen if all waits are
-    /// reported to the tracer. Otherwise, for example if a shell waits for its child, all threads
-    /// are checked again after a moment, and none of them may have run in between.
+    /// Threads are checked one at a time, so a thread may be woken just after it was seen blocked. The tracer
+    /// notices this for traced waits, but not for others, such as a shell waiting for its child. In that case
+    /// it checks all threads again after a moment, and requires that none has run in between.
     fn all_blocked(&mut self) -> bool {
         // Check the last busy thread first. It is probably still running, which saves checking the others.
         let busy = self.busy.and_then(|id| self.threads.get(&id)).filter(|thread| thread.is_in_user_code());

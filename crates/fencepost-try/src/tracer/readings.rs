@@ -12,10 +12,11 @@ use nix::errno::Errno;
 
 /// The thread's CPU time is checked once per this many clock readings.
 const READINGS_PER_CHECK: u32 = 10_000;
-/// A wait whose deadline has already passed counts as this many clock readings, because it costs as much.
+/// For detecting busy-wait loops, a wait whose deadline has already passed counts as this many clock
+/// readings, because it costs as much.
 const EMPTY_WAIT: u32 = 20;
-/// The most distinct stack depths at which a busy-wait loop reads the clock. A compiler that times its steps,
-/// such as Node's, uses more.
+/// A thread that reads the clock at more distinct stack depths than this is not busy-waiting. This excludes
+/// compilers that time their own steps, such as Node's.
 const MAX_LOOP_DEPTHS: u32 = 16;
 /// The minimum virtual time that passes per clock reading in a loop.
 const MIN_STEP: Span = Span::from_micros(1);
@@ -27,7 +28,8 @@ const PRECISION: u64 = 100;
 pub(super) struct Readings {
     /// The number of clock readings since the CPU time was last checked.
     count: u32,
-    /// A bit set of the stack depths, modulo 64, at which the thread has read the clock.
+    /// A bit set of the stack depths, modulo 64, at which the thread has read the clock. A busy-wait loop
+    /// sets only a few bits.
     depths: u64,
     /// The thread's CPU time at the last check; `None` before the first.
     used: Option<ProcessorTime>,

@@ -63,8 +63,8 @@ fn refuse(id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
     sys::skip_call(id, call, -i64::from(libc::ECONNREFUSED)).map(|()| true)
 }
 
-/// The path in the address of a Unix socket. `None` for other addresses, and for the services that
-/// the C library asks for names and ids.
+/// Extracts the path from the address of a Unix socket. `None` for other addresses, and for system services
+/// such as nscd, D-Bus and syslog.
 fn unix_server(address: &[u8]) -> Option<String> {
     let path = address.strip_prefix(&(libc::AF_UNIX as u16).to_ne_bytes())?;
     let path = String::from_utf8_lossy(path.split(|byte| *byte == 0).next()?);
@@ -72,8 +72,8 @@ fn unix_server(address: &[u8]) -> Option<String> {
     (!path.is_empty() && !system.iter().any(|part| path.contains(part))).then(|| path.into_owned())
 }
 
-/// Whether this is a datagram socket. Connecting one sends nothing; name resolution does so to compare
-/// addresses.
+/// Whether this is a datagram socket, on which `connect` sends nothing. Name resolvers connect such sockets
+/// only to compare addresses.
 fn is_datagram(process: pid_t, socket: i32) -> bool {
     let kind = sys::copy_descriptor(process, socket)
         .and_then(|socket| nix::sys::socket::getsockopt(&socket, nix::sys::socket::sockopt::SockType));

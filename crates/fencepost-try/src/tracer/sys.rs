@@ -117,7 +117,8 @@ pub(super) fn interrupt(thread: pid_t) -> nix::Result<()> {
     resume_with(libc::PTRACE_INTERRUPT, thread, 0)
 }
 
-/// The id that belongs to [`Change::Cloned`] (the new thread) or [`Change::Executed`] (the thread's former id).
+/// Returns the new thread's id after [`Change::Cloned`], or the thread's former id after
+/// [`Change::Executed`].
 pub(super) fn related_thread(thread: pid_t) -> nix::Result<pid_t> {
     let mut id: libc::c_ulong = 0;
     request(libc::PTRACE_GETEVENTMSG, thread, 0, &raw mut id as usize)?;

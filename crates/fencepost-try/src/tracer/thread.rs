@@ -73,7 +73,8 @@ impl Thread {
         }
     }
 
-    /// The time-out of the current call; `None` if there is none, or if it was handled.
+    /// When the thread's current wait times out in virtual time. `None` if it is not waiting, or if the wait
+    /// has no time-out or has already expired.
     pub fn deadline(&self) -> Option<Instant> {
         match &self.state {
             State::Waiting(wait) if !wait.expired => wait.deadline,
@@ -88,7 +89,8 @@ impl Thread {
         }
     }
 
-    /// Whether the thread continues with the program's code when it is resumed.
+    /// Whether the thread is in its own code or an untraced system call, rather than in a call that the
+    /// tracer controls.
     pub fn is_in_user_code(&self) -> bool {
         matches!(self.state, State::Running)
     }

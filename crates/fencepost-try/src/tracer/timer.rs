@@ -144,8 +144,8 @@ impl Expiry {
 
 /// The interval at which the tracer checks for programs that blocked in an untraced call, in microseconds.
 const TICK: i64 = 300;
-/// Once a program has stayed busy for this many of the tracer's polls, the polling interval is multiplied by
-/// this number.
+/// The factor by which the tracer lengthens its polling interval while a program stays busy. It is also the
+/// number of polls after which this happens.
 const SLOWDOWN: u32 = 8;
 
 /// Interrupts the thread that created it every [`TICK`] microseconds.

@@ -9,7 +9,7 @@ use libc::{pid_t, user_regs_struct};
 pub(super) struct Wait {
     /// The registers with which the program made the call.
     pub entered: user_regs_struct,
-    /// `None` if the call never times out.
+    /// When the blocking call times out in virtual time; `None` if it never does.
     pub deadline: Option<Instant>,
     /// Whether the thread was interrupted because the deadline had come.
     pub expired: bool,
@@ -23,7 +23,7 @@ const RESTART_WITHOUT_HANDLER: i64 = -514;
 const RESTART_BY_RECORD: i64 = -516;
 
 impl Wait {
-    /// Reads the call that a thread is about to make. Returns `None` if it does not wait.
+    /// Decodes the system call that a thread is about to make. Returns `None` if the call does not block.
     pub fn of(
         thread: pid_t,
         call: &user_regs_struct,
@@ -129,7 +129,7 @@ impl Wait {
 
 enum Timeout {
     Never,
-    /// Nanoseconds from now.
+    /// A relative time-out, in nanoseconds from now.
     After(i64),
     At(Instant),
 }

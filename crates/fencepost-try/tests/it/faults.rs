@@ -54,11 +54,11 @@ fn slow_work_lets_the_rest_of_a_program_renew_its_lock() {
         sent(&log).iter().filter(|(_, sent)| sent.starts_with("PEXPIRE")).count()
     };
     assert_eq!(renewals(InjectedFault::SlowWork(long)), 4);
-    // A pause stops renewals, although one may follow when it ends.
+    // A paused program cannot renew its lease. At most one renewal follows when it resumes.
     assert!(renewals(InjectedFault::Pause(long)) <= 1);
 }
 
-/// A reply that a pause delays counts as one injection point, so later points keep their numbers.
+/// A reply counts as a single injection point even if a pause delays it, so later points keep their numbers.
 #[test]
 fn an_answer_that_is_seen_after_a_pause_is_one_place() {
     let search = pause_search(shell(RENEWED));

@@ -6,8 +6,8 @@ use fencepost_try::output_lines::LinePatterns;
 use fencepost_try::places::CandidatePlace;
 use fencepost_try::search::{FaultRun, FaultSearch};
 
-/// A script that sends an order's invoice under a lock, unless it was already sent. It prints `$1` when it
-/// sends.
+/// A script that sends an order's invoice under a lock, unless it was already sent. It prints its first
+/// argument when it sends the invoice.
 const MAILER: &str = r#"
 until [ "$(ask "SET lock:mail $$ NX PX 30000")" = "+OK" ]; do sleep 0.2; done
 echo "looking at order 17"
@@ -47,8 +47,8 @@ fn a_job_that_is_done_twice_is_damage() {
     assert_eq!(paused.judged.findings.first(), Some(&again));
 }
 
-/// Late work without a job name is reported but not counted as harm, because the workers may have done
-/// different jobs.
+/// If a former lock holder prints that it did some work but names no job, this is reported but is not harm.
+/// The next holder may have done a different job.
 #[test]
 fn late_work_without_the_name_of_a_job_is_a_question() {
     let paused = paused(&mailer("sent an invoice", "^sent"));
@@ -57,7 +57,8 @@ fn late_work_without_the_name_of_a_job_is_a_question() {
     assert!(paused.judged.findings.contains(&late), "{:?}", paused.judged.findings);
 }
 
-/// Each of two keys is a permit, so the third copy waits for a second.
+/// Three copies share a semaphore with two permits, so one has to wait about a second. Two holders at once
+/// are a finding only if the user declares a single permit.
 #[test]
 fn a_semaphore_may_have_as_many_holders_as_permits() {
     let program = shell(

@@ -47,8 +47,8 @@ fn a_pause_before_the_write_loses_an_update_and_a_fencing_token_prevents_it() {
             let search = on_real_redis(program);
             let baseline = search.baseline(0).unwrap_or_else(|error| panic!("{name}: {error}"));
             assert_eq!(baseline.judged.findings, [], "{name} without faults");
-            // The first planned fault pauses the lock holder just before its write. With a JVM, which
-            // instance gets the lock first varies between runs, and only pausing that one does harm.
+            // Each copy's first planned fault is a pause just before its write, and only pausing the first
+            // holder does harm. With a JVM, the first holder varies between runs, so try every copy.
             let mut plan = search.plan(&baseline);
             let mut copies = BTreeSet::new();
             plan.retain(|planned| copies.insert(planned.place.copy));

@@ -88,7 +88,8 @@ struct AdviseCommand<'a> {
 }
 
 impl<'a> AdviseCommand<'a> {
-    /// Reads all files before the first run, so that mistakes are reported at once.
+    /// Reads the advice files and checks the output path, so that mistakes are reported before any
+    /// simulation.
     fn prepare(
         catalogue: &'a Catalogue,
         args: &'a AdviseArgs,
@@ -177,7 +178,8 @@ impl<'a> AdviseCommand<'a> {
         sweep(self.catalogue, &self.advice, (hazard, &options), self.options, &self.stop).map(Some)
     }
 
-    /// Writes the smallest run that shows the worst hazard to a file. `None` if no run shows one.
+    /// Shrinks the failing run of the worst hazard, writes it to a file, and returns the path. `None` if that
+    /// hazard has no failing run.
     fn save_failing_run(&self, advised: &AdviceResult) -> Result<Option<PathBuf>, ReplayError> {
         let Some(row) = advised.worst() else { return Ok(None) };
         let Some((property, failing_run)) = &row.failing_run else { return Ok(None) };

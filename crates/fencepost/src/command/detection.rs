@@ -1,4 +1,4 @@
-//! `fencepost detection`: checks that the searches find all known defects.
+//! `fencepost detection`: checks that the search strategies find the bugs deliberately planted in the locks.
 
 use super::{Outcome, index};
 use crate::args::{Common, Format};
@@ -44,7 +44,8 @@ pub(crate) struct DetectionArgs {
     pub common: Common,
 }
 
-/// Returns [`Exit::Unexpected`] if a defect is not found, or if a variant without it fails.
+/// Searches for each planted bug. Returns [`Exit::Unexpected`] if a bug is not found, or if the same lock
+/// without the bug raises a false alarm.
 pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let (stop, watch) = (supervision.stop_on_ctrl_c(), Stopwatch::start());
@@ -76,7 +77,7 @@ pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision
     })
 }
 
-/// The limits of the test, printed before its results.
+/// Builds the header of the results: fencepost's version, and the time and run limits for finding each bug.
 fn head(args: &DetectionArgs) -> DetectionHead {
     DetectionHead {
         version: env!("CARGO_PKG_VERSION").to_owned(),

@@ -130,7 +130,8 @@ struct VariantSearch<'a> {
     args: &'a ExploreArgs,
     /// This machine's share of the search, from `--partition`; `None` for the whole search.
     partition: Option<Partition>,
-    /// Whether to continue a search that was interrupted, or begun by an earlier process.
+    /// Whether to continue from the saved state of an interrupted search. With `--anew`, this happens only
+    /// after the supervisor has restarted a crashed process.
     resumes: bool,
     target: &'a SearchTarget<'a>,
     runtime: Runtime,
@@ -180,7 +181,7 @@ impl VariantSearch<'_> {
         })
     }
 
-    /// The partition's label for file names, so that several parts can write to one folder.
+    /// A file name suffix such as `.part-2-of-8`, so that machines that split a search can share one folder.
     fn part_name(&self) -> String {
         self.partition.map_or(String::new(), |it| format!(".part-{}-of-{}", it.part, it.of))
     }
@@ -272,7 +273,7 @@ impl VariantSearch<'_> {
                 print_stderr(&format!("continuing after {} runs, from `{path}`\n", progress.findings.runs));
                 Ok(progress)
             }
-            // The saved search had other options, so this one starts from the beginning.
+            // The saved state belongs to a search with different options, so ignore it and start over.
             Err(StateError::Another) => Ok(SearchProgress::default()),
             Err(StateError::Io(error)) => Err(Refused::unreadable(state, error, help)),
             Err(StateError::Unreadable(why)) => {

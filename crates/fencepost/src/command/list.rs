@@ -10,7 +10,8 @@ use fencepost_report::width::two_columns;
 use std::path::Path;
 
 const CLASSICS: &str = "classics";
-/// The built-in suites other than `classics`. They are listed with one line each.
+/// The name and summary of each built-in scenario suite except `classics`. By default, `fencepost list` shows
+/// this summary instead of the suite's scenarios.
 const OTHERS: &[(&str, &str)] = &[
     ("variations", "the same failures with other locks, and near misses"),
     ("patterns", "semaphores, leaders, queues and more, each beside its cure"),
@@ -96,8 +97,8 @@ mod tests {
     use super::*;
     use fencepost_report::width::TEXT;
 
-    /// The default list starts with the classics and stays short. A suite missing from `OTHERS` would be
-    /// listed in full.
+    /// The output of `fencepost list` starts with the classics and stays short. It would grow too long if a
+    /// built-in suite had no one-line summary in `OTHERS`.
     #[test]
     fn the_short_list_has_the_classics_first_and_every_suite() {
         let catalogue = crate::catalogue();

@@ -24,10 +24,10 @@ fn write(folder: &Path) -> io::Result<usize> {
     Ok(pages.len())
 }
 
-/// Returns the file names and contents of the pages, in the order of the help.
+/// Returns the file name and content of each man page: first the program's, then one for each subcommand.
 fn pages() -> io::Result<Vec<(String, Vec<u8>)>> {
     let mut whole = Cli::command();
-    // Sets the display names of the commands, such as `fencepost-run`.
+    // Make clap fill in the subcommands' display names, such as `fencepost-run`, which name the man pages.
     whole.build();
     let mut pages = vec![page(&whole)?];
     let visible = whole.get_subcommands().filter(|one| !one.is_hide_set() && one.get_name() != "help");

@@ -142,7 +142,8 @@ impl MarginCommand<'_> {
         Ok(options)
     }
 
-    /// Writes the failing run whose value is closest to a safe one, and returns its path.
+    /// Saves the run with the mildest fault or setting that still violates the property, and returns its
+    /// path.
     fn write(&self, target: &SearchTarget<'_>, threshold: &PropertyThreshold) -> Option<PathBuf> {
         let (plan, axis) = (&threshold.failing_run.as_ref()?.plan, self.axis.word().replace('.', "-"));
         let name = format!("{}-{}-{axis}-{}", target.scenario.id, target.variant.name, threshold.property);

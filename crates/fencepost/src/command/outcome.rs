@@ -1,4 +1,5 @@
-//! Reports that follow the runs: JUnit, GitHub annotations, and a comparison with an earlier run.
+//! Writes the optional reports on finished runs: JUnit, GitHub annotations, and a comparison with stored
+//! results.
 
 use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, save};
@@ -25,12 +26,12 @@ struct Baseline {
     rows: Vec<StoredRow>,
 }
 
-/// The results to report on.
+/// The results of a sweep, as input for the JUnit, GitHub and comparison reports.
 pub(super) struct ResultsToReport<'a> {
     pub rows: &'a [StoredRow],
     pub not_repeated: &'a [NotRepeated],
     pub summary: &'a Summary,
-    /// The command that repeats the runs.
+    /// The command line with which a reader of the report can reproduce these results.
     pub command: String,
 }
 

@@ -56,8 +56,8 @@ fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Re
     let index = index(catalogue)?;
     let replayed = replay_case(catalogue, &index, &args.case, runtime)?;
     match stored_digest(&args.case) {
-        // Warn if this build replays a stored case differently. Stored cases are self-contained, so no note
-        // about overridden scenario files is needed.
+        // Warn if the replay differs from the stored run. A stored case does not depend on scenario files, so
+        // it needs no note that a local file overrides a built-in scenario.
         Some(stored) if stored != replayed.result.digest => {
             let now = replayed.result.digest;
             print_stderr(&format!(
@@ -112,7 +112,7 @@ mod tests {
     use fencepost_explore::{RunRequest, ScenarioIndex, Selection};
     use fencepost_report::Picture;
 
-    /// Returns the first replay with a violation among a few seeds.
+    /// Replays the first six seeds of a scenario variant, and returns the first run that violates a property.
     fn first_violation(catalogue: &Catalogue, index: &ScenarioIndex, variant: &str) -> Option<Replayed> {
         let replays = (0..6).map(|seed| {
             let case = format!("{variant}@{seed}");

@@ -33,7 +33,7 @@ fn default_path(smaller: &Shrunk) -> PathBuf {
     Path::new(SCENARIO_FOLDER).join(REGRESSIONS).join(format!("{}.toml", smaller.name))
 }
 
-/// Writes the file, but never overwrites different content, which somebody may have edited.
+/// Writes the shrunk scenario. Fails if the file exists with different content, which may be a user's edits.
 fn write(path: &Path, text: &str) -> Result<(), Refused> {
     if fs::read_to_string(path).is_ok_and(|there| there == text) {
         return Ok(());

@@ -40,7 +40,7 @@ fn question(name: &str) -> Result<SurveyQuestion, String> {
         .ok_or_else(|| format!("the questions are {}", all.map(SurveyQuestion::name).join(", ")))
 }
 
-/// The content of a `library.toml`, or of `not-run.toml`.
+/// The example programs to test and the libraries left out, as listed in a `library.toml` or `not-run.toml`.
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct Listing {
@@ -106,7 +106,8 @@ impl SurveyArgs {
         Ok(exit)
     }
 
-    /// Returns each worker with its folder, sorted by language and id.
+    /// Returns the example programs from all `library.toml` files with their folders, sorted by language and
+    /// id.
     fn projects(&self) -> Result<Vec<WorkerProject>, Refused> {
         let mut projects = Vec::new();
         for entry in fs::read_dir(&self.programs).map_err(|error| unusable(&self.programs, error))?.flatten()
@@ -190,7 +191,7 @@ impl SurveyArgs {
     }
 }
 
-/// Sets up a search as `fencepost try` does with these arguments in this folder.
+/// Prepares the fault search that `fencepost try` would run in `folder` with the arguments `words`.
 fn prepare(words: Vec<String>, folder: &Path, stop: &StopFlag) -> io::Result<PreparedSearch> {
     let command = TryArgs::augment_args(clap::Command::new("try").no_binary_name(true));
     let args = command.try_get_matches_from(words).and_then(|matches| TryArgs::from_arg_matches(&matches));
@@ -200,7 +201,8 @@ fn prepare(words: Vec<String>, folder: &Path, stop: &StopFlag) -> io::Result<Pre
     Ok(PreparedSearch { options: test.options(), command: test.command_line(), search: test.search })
 }
 
-/// Whether two answers are the same. Times may differ by half a second, because waiters use random delays.
+/// Whether two survey results for a library match. Times in their texts may differ by half a second, because
+/// waiting clients retry after random delays.
 fn agree(one: &SurveyAnswer, other: &SurveyAnswer) -> bool {
     let words = [one, other].map(|answer| answer.text.split(' ').collect::<Vec<_>>());
     let is_same = |(one, other): (&&str, &&str)| match (one.parse::<f64>(), other.parse::<f64>()) {

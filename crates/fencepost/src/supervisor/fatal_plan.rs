@@ -9,7 +9,8 @@ use std::{fs, io};
 
 const FOUND: &str = ".fencepost/found";
 
-/// Says that a run hung or crashed the process. `cause` is inserted before the sentence about the lock.
+/// Formats the message for a run in which the lock hung or crashed the process. `cause` is a prefix for the
+/// explanation, such as "with the faults of its plan, ".
 pub(crate) fn describe(case: &str, cause: &str, finding: &Finding) -> String {
     let (property, what) = (property_name::WELL_BEHAVED, sentence::finding(finding));
     let plain = property_name::plain_description(property);

@@ -32,8 +32,8 @@ const MAX_FATAL_PLANS: usize = 8;
 pub(crate) enum WorkKind {
     OneRun,
     Sweep,
-    /// Searches, margins and shrinking, which run modified plans. Recording every plan would be too slow, so
-    /// the child process does so only when it repeats the work after a crash.
+    /// Commands such as `explore`, `margin` and `shrink`, whose runs cannot be reproduced from a seed. Saving
+    /// every plan would be too slow, so the child process saves plans only when it is rerun after a crash.
     EditedPlans,
 }
 
@@ -110,8 +110,8 @@ impl Supervisor {
         let mut command = Command::new(std::env::current_exe()?);
         command.args(std::env::args_os().skip(1)).env(PROGRESS_FILE, &self.progress_file);
         command.env(typed_command::COMMAND, typed_command::program()).stdin(Stdio::piped());
-        // Silence a child that only looks for the crashing run. Never pipe output that goes to a terminal,
-        // because of the child's progress bar.
+        // Discard the output of a child that was started only to find which run crashes. Let other children
+        // write directly to a terminal, because a pipe would break their progress bar.
         if instructions.suspects.is_some() {
             command.stdout(Stdio::null()).stderr(Stdio::null());
         } else if self.kind != WorkKind::EditedPlans && !io::stdout().is_terminal() {

@@ -135,7 +135,8 @@ impl Supervision {
                 while std::io::stdin().read_exact(&mut byte).is_ok() {
                     request_stop();
                 }
-                // The supervisor was killed, so nobody reads the results or removes its file.
+                // Standard input has closed, so the supervisor is dead. Delete its progress file and exit,
+                // because nobody will read the results.
                 let _ = std::env::var_os(PROGRESS_FILE).map(std::fs::remove_file);
                 supervision.exit_stopped();
             });
@@ -144,7 +145,8 @@ impl Supervision {
             ctrlc::set_handler(request_stop)
         };
         if let Err(error) = handler {
-            // A program that embeds fencepost may have its own handler for Ctrl-C.
+            // Only warn if the Ctrl-C handler cannot be installed: a program that embeds fencepost may
+            // already have its own.
             print_stderr(&format!("note: Ctrl-C will not wait for the results: {error}\n"));
         }
         stop

@@ -24,7 +24,7 @@ pub fn compare(name: &str, system: impl SimSystem + 'static) -> ComparisonTrial 
     ComparisonTrial { catalogue, reference: None, seeds: Seeds::first(RUNS) }
 }
 
-/// The number of runs of each lock in each scenario variant. It finds common failures in seconds.
+/// The default number of runs of each lock in each scenario variant: enough to find common failures quickly.
 const RUNS: u64 = 20;
 
 /// Your own lock, ready to be compared. Start with [`compare`].
@@ -38,7 +38,7 @@ pub struct ComparisonTrial {
 /// The results of a comparison.
 pub struct ComparisonResult {
     pub comparison: LockComparison,
-    /// All differences in words, without colours.
+    /// A readable description of how the two locks' results differ, without terminal colours.
     pub message: String,
 }
 
@@ -82,7 +82,8 @@ impl ComparisonTrial {
         let mut comparison = locks.run(&self.catalogue, options, &StopFlag::new(), &mut |_, _| {});
         comparison.find_needed_faults(&self.catalogue, &index, options.runtime);
         let text = lock_comparison::to_text(&locks, &comparison, false);
-        // Suggest commands as `cargo run`, which is how the user's project starts its command line.
+        // Rewrite the suggested replay commands to use `cargo run`, because only the binary of the user's
+        // project contains their lock.
         let message =
             strip_str(&text).to_string().replace("fencepost replay", "cargo run --release -- replay");
         Ok(ComparisonResult { comparison, message })

@@ -1,4 +1,5 @@
-//! The message of a failed test: the unexpected results, the story of one run, and what to do next.
+//! Builds the panic message of a failed scenario test: the unexpected results, a replay of one run, and
+//! hints.
 
 use super::TrialResult;
 use anstream::adapter::strip_str;

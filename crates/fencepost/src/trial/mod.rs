@@ -48,7 +48,7 @@ pub struct Trial {
     jobs: Option<NonZero<usize>>,
 }
 
-/// The results of a trial.
+/// The results of running a scenario with your own lock.
 pub struct TrialResult {
     /// The results of all runs, with verdicts.
     pub row: Row,
@@ -210,7 +210,8 @@ impl Trial {
     }
 }
 
-/// The first seed that shows something unexpected, or else something unclear.
+/// Returns the lowest seed with an unexpected violation or a checker panic. If there is none, returns a seed
+/// with an unclear verdict.
 fn first_surprising_seed(row: &Row) -> Option<u64> {
     let unexpected = row.properties().filter(|(_, opinion)| {
         matches!(
@@ -226,7 +227,8 @@ fn first_surprising_seed(row: &Row) -> Option<u64> {
 }
 
 impl TrialResult {
-    /// Whether every verdict is as expected, apart from those that need more seeds.
+    /// Whether every verdict matches the scenario's expectations, and all repeated runs were identical.
+    /// Expectations that need more seeds than were run are ignored.
     pub fn is_as_expected(&self) -> bool {
         matches!(self.row.status, RowStatus::Ok | RowStatus::Deferred) && self.summary.not_repeated == 0
     }

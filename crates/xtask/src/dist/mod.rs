@@ -19,7 +19,7 @@ const SHELLS: &[&str] = &["bash", "elvish", "fish", "powershell", "zsh"];
 /// Files from the root of the repository that are packed as well.
 const DOCUMENTS: &[&str] = &["LICENSE-APACHE", "LICENSE-MIT", "README.md"];
 
-/// A program of the release.
+/// An executable to build and pack into the release archive.
 struct Program {
     name: &'static str,
     /// The path of the program's `Cargo.toml`, relative to the repository root.
@@ -28,7 +28,7 @@ struct Program {
 }
 
 const MAIN: Program = Program { name: "fencepost", manifest: "Cargo.toml", runtime: BuildRuntime::Madsim };
-/// The helper that ships next to the main program, which starts it for `fencepost merge s3://…`.
+/// `fencepost-copy`, the helper executable that `fencepost merge s3://…` starts to download results.
 const COPIER: Program = Program {
     name: "fencepost-copy",
     manifest: "crates/fencepost-copy/Cargo.toml",
@@ -58,7 +58,8 @@ fn build(root: &Path, dist_folder: &Path, program: &Program, profile: &str) -> i
     let Program { name, manifest, runtime } = program;
     let args = ["build", "--locked", "--manifest-path", manifest, "-p", name, "--profile", profile];
     let mut build = process::cargo(root, *runtime, &args);
-    // This build has its own folder, because its flags differ from those of all other builds.
+    // Use a separate target folder, because the release's compiler flags differ from those of all other
+    // builds.
     let folder = dist_folder.join("build").join(name);
     build.env("CARGO_TARGET_DIR", &folder);
     build.env("CARGO_ENCODED_RUSTFLAGS", reproducible_flags(root, *runtime));
@@ -67,8 +68,8 @@ fn build(root: &Path, dist_folder: &Path, program: &Program, profile: &str) -> i
     Ok(folder.join(format!("{name}{EXE_SUFFIX}")))
 }
 
-/// The compiler flags for the runtime, plus flags that strip local paths, which would otherwise appear in
-/// panic messages.
+/// Returns the compiler flags for a release build: those that select the runtime, plus flags that keep this
+/// machine's paths out of panic messages.
 fn reproducible_flags(root: &Path, runtime: BuildRuntime) -> String {
     let mut flags: Vec<String> = runtime.flags().split_whitespace().map(str::to_owned).collect();
     let home = std::env::var_os("HOME").map(|home| PathBuf::from(home).join(".cargo"));

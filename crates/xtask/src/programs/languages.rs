@@ -69,7 +69,8 @@ impl Language {
             sources: ("src/bin", ".rs"),
             command: &["target/debug/{}"],
         },
-        // The libraries come from Debian's packages, so there is no manifest and nothing to install.
+        // PHP's libraries come from Debian packages. So a program file stands in for the manifest, and the
+        // install step only checks its syntax.
         Language {
             name: "PHP",
             manifest: "unfenced.php",

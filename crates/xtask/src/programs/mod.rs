@@ -41,7 +41,7 @@ const TESTED: &[&str] = &[
     "symfony-lock",
 ];
 
-/// The servers and tools that tests start, as in `tools.rs`.
+/// The servers and tools that tests start, by their names in `tools.rs`.
 const SERVERS: &[&str] = &["promtool", "redis-server", "etcd", "zookeeper", "postgres", "mariadbd"];
 
 /// The projects to prepare.
@@ -84,7 +84,8 @@ pub fn run(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     }
 }
 
-/// Returns all programs, and the problems that keep some of them, or their tests, from running.
+/// Installs the selected example projects. Returns their programs, and a message for each missing tool or
+/// failed installation.
 fn prepare(folder: &Path, selection: ProgramSelection) -> io::Result<(Vec<Program>, Vec<String>)> {
     let mut projects = ExampleProject::all(folder)?;
     projects.retain(|project| selection == ProgramSelection::All || TESTED.contains(&project.name.as_str()));
@@ -101,7 +102,8 @@ fn prepare(folder: &Path, selection: ProgramSelection) -> io::Result<(Vec<Progra
     Ok((programs, problems))
 }
 
-/// Installs projects that are sorted by language. Returns the problem of each, or `None` if it is ready.
+/// Installs the projects, which must be sorted by language. Returns an error message for each project, or
+/// `None` if it is ready.
 ///
 /// Languages run in parallel. The projects of one language run in turn, because they share a cache.
 fn install(projects: &[ExampleProject], tools: &Tools) -> Vec<Option<String>> {

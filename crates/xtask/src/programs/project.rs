@@ -51,8 +51,8 @@ impl ExampleProject {
         if fs::read(&stamp).is_ok_and(|before| before == inputs) {
             return Ok(());
         }
-        // Remove the stamp first. Otherwise a failed installation would look complete once the project's
-        // files are reverted.
+        // Delete the stamp file that records the last successful installation. Otherwise, if this one fails
+        // and the project's files are then reverted, the broken installation would look up to date.
         let _ = fs::remove_file(&stamp);
         for command in self.language.install {
             self.run(command)?;
@@ -65,7 +65,7 @@ impl ExampleProject {
         println!("{}: {shown}", self.name);
         let mut process = Command::new(self.path_of(command[0]));
         process.args(&command[1..]).current_dir(&self.folder);
-        // These variables are meant for building fencepost, so hide them from the example's build.
+        // Keep fencepost's own cargo settings from leaking into the build of an example program.
         for variable in ["CARGO_TARGET_DIR", "RUSTFLAGS"] {
             process.env_remove(variable);
         }

@@ -8,7 +8,7 @@ use crate::process;
 
 struct Tool {
     name: &'static str,
-    /// A command that prints the version or the location, and fails if a part is missing.
+    /// A command that prints the tool's version or location, and fails unless the tool is fully installed.
     probe: &'static [&'static str],
     /// The Debian packages that contain the tool.
     packages: &'static [&'static str],
@@ -41,7 +41,7 @@ const TOOLS: &[Tool] = &[
     },
     Tool {
         name: "python3",
-        // Debian has `venv` in a package of its own, and only `ensurepip` shows whether it is there.
+        // Import `ensurepip` to check that virtual environments work: Debian packages them separately.
         probe: &["python3", "-c", "import ensurepip, sys; print(sys.version)"],
         packages: &["python3", "python3-venv"],
     },

@@ -1,4 +1,4 @@
-//! A broken rule, with a message and a suggestion.
+//! A problem found by `cargo xtask tidy`: its file and line, a message, and a suggested fix.
 
 use std::fmt;
 

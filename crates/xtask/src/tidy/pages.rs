@@ -8,7 +8,7 @@ use crate::programs;
 /// Folders under `sims/` that do not contain a simulated lock.
 const NOT_SYSTEMS: [&str; 7] = ["src", "stores", "workloads", "benches", "examples", "tests", "bin"];
 
-/// These files are generated for other pages to include, so they need no title.
+/// Markdown files in this folder need no title, because they are generated for inclusion in other pages.
 const GALLERY: &str = "reports/gallery/";
 
 pub fn check(tree: &FileTree) -> Vec<TidyFinding> {
@@ -114,7 +114,8 @@ fn undescribed_systems(tree: &FileTree) -> impl Iterator<Item = TidyFinding> {
     folders.map(move |folder| TidyFinding::new(folder, 1, "the folder has no README.md", help))
 }
 
-/// Whether this is `sims/<system>` or `sims/stores/<primitive>`, perhaps with `src` between.
+/// Whether the folder holds one simulated lock (`sims/NAME`) or store (`sims/stores/NAME`). The same paths
+/// under `sims/src/` count too.
 fn is_system(folder: &str) -> bool {
     let Some(inside) = folder.strip_prefix("sims/") else { return false };
     let inside = inside.strip_prefix("src/").unwrap_or(inside);

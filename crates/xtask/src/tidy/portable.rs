@@ -42,7 +42,8 @@ fn checkout_folders(root: &str) -> Vec<String> {
     folders.map(|folder| format!("{folder}/")).collect()
 }
 
-/// The positions at which a path begins with `place`. Paths that only contain it are skipped.
+/// Returns the offsets in `text` of paths that begin with the prefix `place`. Matches in the middle of a
+/// longer path are skipped.
 fn starts<'t>(text: &'t str, place: &'t str) -> impl Iterator<Item = usize> + 't {
     let continues_path = |c: char| c.is_alphanumeric() || "_.-*~}/$".contains(c);
     let drive = place.starts_with(':');

@@ -18,10 +18,10 @@ pub struct FileTree {
 }
 
 pub struct SourceFile {
-    /// Relative to the root of the repository.
+    /// The file's path, relative to the root of the repository.
     pub path: String,
     pub bytes: usize,
-    /// The text, or the number of the first line that is not UTF-8.
+    /// The file's content, or the number of its first line that is not valid UTF-8.
     pub text: Result<String, usize>,
 }
 

@@ -12,7 +12,8 @@ use std::any::Any;
 
 /// The shortest time between two checks of the servers.
 const CHECK_INTERVAL: Span = Span::from_millis(100);
-/// The number of health checks per failure detection time.
+/// How many times the servers are pinged within `detect`, the time after which a silent primary counts as
+/// dead.
 const CHECKS: u64 = 10;
 /// The file in which the manager stores the primary and the epoch.
 const FILE: &str = "topology";
@@ -45,7 +46,7 @@ enum Step {
     Promoting(Mono),
     /// Waiting for this server to confirm its promotion.
     Waiting(ProcessId),
-    /// This server is primary. Clients are sent to it from this time on.
+    /// This server has been promoted. Clients are directed to it once the given time is reached.
     Redirecting(ProcessId, Mono),
 }
 
@@ -66,7 +67,7 @@ impl FailoverManager {
         CHECK_INTERVAL.max(Span(self.times.detect.0 / CHECKS))
     }
 
-    /// The server that all others have to follow; `None` while a new primary is being promoted.
+    /// The server that all others should replicate from; `None` while a new primary is being promoted.
     fn designated_primary(&self) -> Option<ProcessId> {
         match self.step {
             Step::Watching | Step::Promoting(_) => Some(self.primary),

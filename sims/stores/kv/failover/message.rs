@@ -9,8 +9,8 @@ pub(in crate::stores::kv) enum FailoverMessage {
     /// To a server: `PING`, with `INFO replication`.
     Ping,
     Pong(ReplicationReport),
-    /// To a server: `REPLICAOF` this primary, or `REPLICAOF NO ONE` if there is none. The number is
-    /// the epoch of the failover.
+    /// Tells a server to replicate from the given primary (`REPLICAOF`) or, with `None`, to become the
+    /// primary (`REPLICAOF NO ONE`). The number is the epoch of the failover.
     ReplicaOf(Option<ProcessId>, u64),
     /// From sentinel to sentinel: `SENTINEL IS-MASTER-DOWN-BY-ADDR`. If there is a candidate, it
     /// also asks for a vote in this epoch.

@@ -92,7 +92,8 @@ impl Node {
         self.report.is_some() && !self.says_primary() && now > self.role_since + span
     }
 
-    /// Whether `condition` has been true in every call for at least `span`. Passing `false` resets the timer.
+    /// Whether the server has been misconfigured for at least `span` without interruption. `condition` says
+    /// whether it is misconfigured now; `false` resets the timer.
     pub fn has_lasted(&mut self, condition: bool, now: Mono, span: Span) -> bool {
         if !condition {
             self.wrong_since = None;

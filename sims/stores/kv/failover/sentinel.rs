@@ -88,11 +88,11 @@ struct Failover {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
-    /// Votes are being counted.
+    /// The sentinel is collecting votes to become the leader of this failover.
     Elect,
     /// Waiting for this server to confirm its promotion.
     Promote(ProcessId),
-    /// The other servers are told to follow this one.
+    /// This server has been promoted, and the other servers are being told to replicate from it.
     Reconfigure(ProcessId),
 }
 

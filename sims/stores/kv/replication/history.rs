@@ -7,7 +7,7 @@
 
 use std::collections::VecDeque;
 
-/// A position in the replication stream, with the latest part of the stream.
+/// A server's position in the replication stream, and a backlog of recent bytes for partial resyncs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(in crate::stores::kv) struct ReplicationStream {
     pub id: u64,

@@ -53,8 +53,8 @@ impl Property for LeaderCompleteness {
 }
 
 impl LeaderCompleteness {
-    /// Checks that a new leader has all entries committed in earlier terms. If one is missing, returns the
-    /// member that applied it, the leader, and its index.
+    /// Checks that a new leader has all entries committed in earlier terms. If an entry is missing, returns
+    /// the member that applied it, the new leader, and the entry's index.
     fn elected(&mut self, node: NodeId, term: u64) -> Option<(NodeId, NodeId, u64)> {
         let log = self.logs.of(node).cloned().unwrap_or_default();
         let mut earlier = self.committed.iter().filter(|(_, committed)| committed.within < term);
@@ -64,8 +64,8 @@ impl LeaderCompleteness {
         lacking
     }
 
-    /// Checks that the leaders of later terms have the entry that `node` has applied. If one lacks it,
-    /// returns `node`, that leader, and the index.
+    /// Checks that every leader of a term after `within` had the entry that `node` has applied at `index`. If
+    /// a leader lacked it, returns `node`, that leader, and `index`.
     fn applied(&mut self, node: NodeId, index: u64, within: u64) -> Option<(NodeId, NodeId, u64)> {
         let chain = self.logs.of(node)?.at(index)??;
         let committed =

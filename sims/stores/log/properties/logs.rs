@@ -11,7 +11,8 @@ pub(super) fn change_of(event: &Event) -> Option<(NodeId, LogChange)> {
     }
 }
 
-/// The digest of an entry and all entries before it; `None` if some of them are in an unknown snapshot.
+/// A digest of a log entry and all entries before it, used to compare logs. `None` if the log starts with a
+/// snapshot whose entries the checker has not seen.
 pub(super) type Chain = Option<u64>;
 
 /// A member's log. Entries up to `start` are covered by its snapshot.
@@ -19,13 +20,14 @@ pub(super) type Chain = Option<u64>;
 pub(super) struct Log {
     /// Index of the last entry that a snapshot has replaced.
     start: u64,
-    /// Digest of everything up to `start`, if it is known.
+    /// The digest of all entries that the snapshot has replaced; `None` if the checker has not seen them.
     before: Option<u64>,
     links: Vec<Chain>,
 }
 
 impl Log {
-    /// The entry at an index; `None` if the log does not have it or a snapshot covers it.
+    /// The digest of the log up to the entry at `index`; `None` if that entry is missing or a snapshot has
+    /// replaced it.
     pub fn at(&self, index: u64) -> Option<Chain> {
         let place = index.checked_sub(self.start + 1)?;
         self.links.get(place as usize).copied()
@@ -59,7 +61,8 @@ fn chained(before: u64, term: u64, digest: u64) -> u64 {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Logs {
     logs: BTreeMap<NodeId, Log>,
-    /// Digest of each entry and all before it, as it was first seen, by index and term.
+    /// Maps an entry's index and term to the digest of the log up to that entry, in the first member that had
+    /// it.
     known: BTreeMap<(u64, u64), u64>,
 }
 

@@ -55,7 +55,8 @@ fn two_leaders_of_one_term() {
     breaks(&[(1, elected(3)), (1, elected(3)), (2, elected(4))], "");
 }
 
-/// The event of a restarted member that has no snapshot, after which it reports its entries again.
+/// The event that a member reports when it restarts without a snapshot. It empties the checker's copy of that
+/// member's log, until the member reports the entries on its disk.
 const FOUND: LogChange = LogChange::Found { index: 0, term: 0 };
 
 #[test]

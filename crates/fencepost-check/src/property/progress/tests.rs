@@ -152,7 +152,8 @@ fn the_lock_of_a_dead_holder_must_be_removed_in_time() {
     held().at("14s").judged().holds(PROGRESS);
 }
 
-/// If a dead owner's delayed request takes the lock, the time limit counts from then.
+/// If a dead owner's delayed request takes the lock, the time limit for freeing it counts from that grant,
+/// not from the death.
 #[test]
 fn the_bound_of_a_dead_holder_counts_from_the_appearance_of_its_state() {
     let appeared = || {

@@ -57,8 +57,8 @@ pub(super) struct Tenures<F> {
     owners: OwnerTable<Owner>,
     /// The current holders against which each new acquire must still be checked.
     live: Vec<HistoryOwnerId>,
-    /// Tenures that ended so recently that clock error may hide an overlap: the ending event, and whether the
-    /// lock was shared.
+    /// Tenures that ended so recently that clock error may hide an overlap with the next acquire. Each entry
+    /// holds the event that ended the tenure, and whether the tenure was shared.
     recent: Vec<(CitedEvent, bool)>,
     fencing: Fencing,
     grant: HistoryVerdict,
@@ -160,8 +160,8 @@ impl<F: FlawChoice> Tenures<F> {
         self.check_recent_ends(event, tenure.shared);
         let others = self.live.iter().filter(|who| **who != event.who);
         let mut holders = others.filter_map(|who| self.owners.get(*who)?.tenure.as_ref());
-        // Find a conflicting tenure. Expired ones count because they may still be extended, and those being
-        // released because the release may fail.
+        // Look for another owner's tenure that conflicts with this one. Include expired tenures, which may
+        // still be extended, and tenures with a release in flight, which may fail.
         let overlapping = holders.find(|other| !(tenure.shared && other.shared));
         if let Some(other) = overlapping {
             let example =
@@ -178,7 +178,8 @@ impl<F: FlawChoice> Tenures<F> {
             });
         }
         self.owners.of(event.who).tenure = Some(Box::new(tenure));
-        // Keep tracking the tenure: a later extension may still prove that it had not expired.
+        // Keep tracking this tenure although its lease seems to have run out. A later successful extension
+        // would prove that it was still valid.
         self.live.push(event.who);
     }
 
@@ -259,7 +260,8 @@ impl<F: FlawChoice> Tenures<F> {
         }
         let before = std::mem::replace(&mut tenure.renewed, renewal::<F>(event));
         tenure.renewed = tenure.renewed.max(before);
-        // The tenure had not expired, so recheck the tenures that overlap it against the extended lease.
+        // A successful extension proves that the tenure had not expired. So recheck, with the extended lease,
+        // the other owners that acquired the lock in the meantime.
         let (rules, asked) = (self.rules, event.invoked.unwrap_or(event.stamp));
         if matches!(rules.lease, LeaseTerm::Of(_)) {
             let renewed = tenure.renewed;
@@ -294,8 +296,8 @@ impl<F: FlawChoice> Tenures<F> {
         self.judge_ended(event.key, &tenure, End::Lost(event.stamp));
     }
 
-    /// Returns a violation, unless one of these owners made further calls after an unknown outcome. Then only
-    /// the full search can decide.
+    /// Turns a counterexample into a "violated" verdict. The verdict is "unclear" instead if an owner in
+    /// `who` had overlapping calls, because then only a search of all call orders can decide.
     fn violation_by(&self, who: &[HistoryOwnerId], example: CounterExample) -> HistoryVerdict {
         let has_overlapping_calls =
             who.iter().any(|who| self.owners.get(*who).is_some_and(|owner| owner.has_overlapping_calls));

@@ -40,8 +40,8 @@ impl<F: FlawChoice> Tenures<F> {
         if !is_later {
             new.overlaps_with.push(who);
         }
-        // Two acquires within the clock error of each other are only weak evidence of an overlap, so prefer a
-        // later acquire as evidence.
+        // An overlap is weak evidence if clock error could reverse the order of the two acquires. Replace
+        // such evidence with a later acquire when there is one.
         let began = tenure.acquired.stamp;
         let is_weak = |intruder: &Intruder| {
             rules.error() > 0 && may_be_reversed(began, intruder.acquired.stamp, rules.error())
@@ -50,12 +50,13 @@ impl<F: FlawChoice> Tenures<F> {
         if place.as_ref().is_none_or(is_weak) {
             *place = Some(intruder);
         }
-        // Keep comparing until there is an overlap that the clock error cannot explain.
+        // If clock error could explain this overlap, tell the caller to keep checking later acquires against
+        // this holder.
         !is_weak(&intruder)
     }
 
-    /// Records proof that an owner really held the lock when its acquire returned, which confirms its
-    /// suspected violations.
+    /// Reports the violations that were suspected of a tenure. Call this once a later event proves that the
+    /// tenure had not already expired when its acquire returned.
     pub(super) fn confirm(
         &mut self,
         acquired: &CitedEvent,
@@ -117,8 +118,9 @@ impl<F: FlawChoice> Tenures<F> {
             }
             return;
         };
-        // The second owner's reply may have arrived after its lease had run out. Then the violation stays
-        // uncertain until its tenure is shown to have existed later.
+        // The second owner's grant may have expired before its reply arrived, in which case there was no
+        // overlap. So the violation stays uncertain until a later event proves that this grant was still
+        // valid.
         let Some(Intruder { acquired, is_later: false, .. }) = tenure.intruder else {
             return self.grant.keep_worse(verdict);
         };
@@ -182,7 +184,8 @@ impl<F: FlawChoice> Tenures<F> {
         })
     }
 
-    /// Reports a possible overlap with a tenure that ended within the clock error.
+    /// Marks the verdict as unclear if this acquire follows the end of a conflicting tenure so closely that
+    /// clock error could hide an overlap.
     pub(super) fn check_recent_ends(&mut self, event: &HistoryEvent, shared: bool) {
         let error = self.rules.error();
         if error == 0 || F::has(Flaw::ForgetsRecentEnds) {

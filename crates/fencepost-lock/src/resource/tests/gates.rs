@@ -96,7 +96,7 @@ fn a_provider_does_a_job_once_only_by_its_key() {
     let charged = |job, number| Some(Access::Charge { job, number });
     assert_eq!(done(Gate::None), [charged(5, 1), charged(5, 2), charged(6, 3), charged(7, 4)]);
     assert_eq!(done(Gate::OncePerKey), [charged(5, 1), None, charged(6, 2), charged(7, 3)]);
-    // A provider that checked our tokens would still repeat a job for a newer owner.
+    // Fencing tokens do not prevent a double charge: the provider repeats job 5 for the newer owner.
     assert_eq!(done(Gate::Token), [charged(5, 1), charged(5, 2), charged(6, 3), None]);
 }
 

@@ -137,7 +137,8 @@ fn a_read_locks_the_row_only_where_the_gate_counts_it() {
     }
 }
 
-/// If the gate stores tokens on reads, a read waits for an open transaction and sees its update.
+/// If the gate records the fencing tokens of reads, a read blocks until another transaction's write is
+/// committed, and then returns the new version.
 #[test]
 fn a_counted_read_sees_the_update_that_it_waited_for() {
     let mut table = Table::new(Gate::TokenSeq);

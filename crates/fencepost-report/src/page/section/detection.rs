@@ -1,4 +1,4 @@
-//! Report section: how many planted defects the searches caught.
+//! Report section: how many deliberately planted bugs fencepost's search strategies found.
 
 use crate::detection::{DefectResult, DetectionResults, StrategyResult};
 use crate::page::ReportContext;

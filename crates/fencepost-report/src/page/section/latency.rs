@@ -88,7 +88,7 @@ fn contention_scenarios(contest: &Contest<'_>) -> Markup {
     }
 }
 
-/// Computes one value of a plot from the runs with a given number of contenders.
+/// Computes the y value of one point in a plot, from all runs with the same number of clients.
 type Height = fn(&[&RunMeasurements]) -> Option<f64>;
 
 /// The median waiting time in microseconds. `None` if fewer than half of the acquires were granted.
@@ -107,7 +107,7 @@ fn rate(runs: &[&RunMeasurements]) -> Option<f64> {
     (grants > 0 && micros > 0).then(|| grants as f64 * 1e6 / micros as f64)
 }
 
-/// Draws a panel for each lock, with `height` plotted against the number of clients.
+/// Draws one plot per lock: the metric that `height` computes, against the number of clients.
 fn crowd_panels(
     contest: &Contest<'_>,
     scenarios: &[&str],

@@ -8,7 +8,8 @@ use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::range;
 use maud::{Markup, PreEscaped, html};
 
-/// Returns the lengths of all overlaps of one kind in a run, in microseconds.
+/// Selects from a run the durations of either its overlapping beliefs or its overlapping grants, in
+/// microseconds.
 type Lengths = fn(&RunMeasurements) -> &[u64];
 
 /// Length of the logarithmic axis in powers of ten, from 0.1 ms to 100 s.

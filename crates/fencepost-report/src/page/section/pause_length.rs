@@ -17,8 +17,8 @@ const LONGEST: f64 = 3.0;
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let contest = &report.contest;
     let scenario = report.loaded.compared().find(|id| has_single_pause(contest, id))?;
-    // When plotting overlapping holders, draw one curve for variants that differ only in the resource's
-    // check, which cannot affect overlaps.
+    // Without `with_gates`, variants that differ only in the resource's check share one curve. That suits the
+    // plot of overlapping holders, because the check cannot affect overlaps.
     let rows = |properties: &'static [&'static str], with_gates: bool| -> Vec<Markup> {
         by_lock(contest.contestants.iter().filter(|one| with_gates || one.is_new_configuration))
             .into_iter()

@@ -9,7 +9,8 @@ use crate::page::plot::{Curve, Panel, PlotAxis, bar, range};
 use fencepost_check::measure::{Death, TimeShares, Victim};
 use maud::{Markup, PreEscaped, html};
 
-/// The crashes that get a table: who is hit, how, the heading, and a note after it.
+/// The kinds of crash that each get a table of recovery times: the victim, how it dies, the table's heading,
+/// and a note on the heading.
 const CRASH_KINDS: [(Victim, Death, &str, &str); 5] = [
     (Victim::Holder, Death::Kill, "The holder's process is killed", "its connections close at once"),
     (Victim::Holder, Death::PowerCut, "The holder's machine loses power", "its connections stay open"),

@@ -8,7 +8,7 @@ use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let head = &report.loaded.head;
-    // Several scenarios may use the same variant.
+    // This list has duplicates if several scenarios use the same variant. The table below removes them.
     let variants =
         head.rows.iter().map(|it| (&it.variant, &it.lock, &it.gate, it.commit, it.provider, &it.settings));
     let repeated = head.finished.as_ref().map_or(0, |finished| finished.repeated);

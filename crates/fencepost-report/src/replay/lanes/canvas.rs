@@ -7,7 +7,7 @@ use crate::replay::mark::{Lane, Mark};
 const START: usize = 11;
 /// The minimum width of an owner's lane. The servers' lane gets a little more.
 const NARROWEST: usize = 15;
-/// The shortest arrow from an owner to the resource, with its spaces.
+/// The minimum width in characters of an arrow from an owner to the resource, including the spaces around it.
 const ARROW: usize = 6;
 
 /// The positions of the lanes: one for the servers, one per owner, and one for the resource.

@@ -23,7 +23,8 @@ use crate::width::wrapped;
 use canvas::LaneColumns;
 use fencepost_model::EventKind;
 
-/// At most this many rows are drawn, unless every event or messages are requested.
+/// The maximum number of rows in the diagram. It does not apply if the user asks for all events or for
+/// messages.
 const MAX_ROWS: usize = 80;
 
 pub(super) fn lanes(run: &RecordedRun<'_>, options: &ReplayOptions) -> String {

@@ -66,7 +66,8 @@ fn belief_bar(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, belief: &
     svg.rect((x, top, BAR, (bottom - top).max(4)), "belief", &title);
 }
 
-/// Draws lines across the bar at `x`: one for each extension, and a wider one where its time runs out.
+/// Draws tick marks across the bar of a grant or a belief: one for each lease extension, and a wider one at
+/// the expiry.
 fn ticks(
     svg: &mut SvgWriter,
     layout: &DiagramLayout<'_>,

@@ -11,7 +11,7 @@ const TOLERATED_ERROR: u64 = 20_000_000;
 /// At most this many clocks get a column.
 const MAX_CLOCKS: usize = 3;
 
-/// The readings of one clock at each row.
+/// One clock of a machine, with its reading at each row of the diagram.
 #[derive(Clone, Debug)]
 pub(super) struct LocalClock {
     pub machine: MachineId,
@@ -44,8 +44,9 @@ impl LocalClock {
     }
 }
 
-/// Returns the clocks that differ most from true time, and the largest error of all others. `rows` holds
-/// for each diagram row the number of events that have happened so far, and its time.
+/// Selects the clocks whose readings the diagram shows: those that differ most from true time. Also returns
+/// the largest error among the other clocks. Each entry of `rows` holds a row's event count so far and its
+/// time.
 pub(super) fn clocks(
     run: &RecordedRun<'_>,
     focus: &Focus,

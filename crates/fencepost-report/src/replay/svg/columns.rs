@@ -18,9 +18,10 @@ pub(super) const BAR_SPACING: i64 = 13;
 const BAR_PADDING: (i64, i64) = (8, 9);
 /// Width of the column for violations.
 const FLAGS_WIDTH: i64 = 118;
-/// The width reserved for the arrow of each delayed operation.
+/// The width reserved for each arrow that shows a delayed operation on its way to the resource.
 pub(super) const FLIGHT: i64 = 12;
-/// Distance from the line of the resource to its text. Links between operations are drawn there.
+/// The gap between the resource's vertical line and its labels. It holds the lines that connect conflicting
+/// operations.
 pub(super) const LINKS: i64 = 26;
 
 /// Width of a picture for a phone.
@@ -28,7 +29,8 @@ const NARROW: i64 = 318;
 /// Distance from the line of the resource to the text column, in a picture for a phone.
 const NARROW_LINKS: i64 = 20;
 
-/// Minimum and maximum widths of texts.
+/// Minimum and maximum width of the text in the servers' lane. The next two are for an owner and the
+/// resource.
 const SERVICE_TEXT: (i64, i64) = (132, 260);
 const OWNER_TEXT: (i64, i64) = (92, 170);
 const RESOURCE_TEXT: (i64, i64) = (108, 170);
@@ -39,7 +41,7 @@ pub(super) struct ColumnLayout {
     pub width: i64,
     /// Whether this is the phone layout: bars close together, with a single text column to their right.
     pub is_narrow: bool,
-    /// The left edge of the columns with readings of local clocks.
+    /// The left edge of the columns that show the machines' own clock readings.
     clocks: i64,
     service: i64,
     service_text: (i64, i64),
@@ -55,7 +57,8 @@ pub(super) struct ColumnLayout {
     pub flags: i64,
 }
 
-/// The contents that the columns have to hold.
+/// The numbers of clocks, grants, owners and arrows in a picture, and its text widths. They determine how
+/// wide the columns are.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ColumnContents {
     pub clocks: i64,
@@ -133,7 +136,7 @@ impl ColumnLayout {
         self.clocks - 8
     }
 
-    /// The right edge of the readings of a clock. The first clock has `column` 1.
+    /// The right edge of the column that shows one machine's clock readings. `column` counts from 1.
     pub fn clock(&self, column: i64) -> i64 {
         self.clocks + column * CLOCK - 10
     }

@@ -20,7 +20,7 @@ pub(super) struct DiagramLayout<'a> {
     pub run: RecordedRun<'a>,
     pub focus: Focus,
     pub rows: Vec<Row>,
-    /// The number of rows that were left out at the end.
+    /// The number of rows that were cut off at the bottom of the diagram.
     pub more: usize,
     pub intervals: Intervals,
     pub clocks: Vec<LocalClock>,

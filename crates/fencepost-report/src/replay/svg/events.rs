@@ -10,7 +10,7 @@ use crate::formatting::counted;
 use crate::replay::mark::Lane;
 use fencepost_model::{EventKind, StoreEvent, WorldEvent};
 
-/// Draws the gaps where time was cut out, on top of the bars.
+/// Draws a zigzag break over the bars wherever an idle period was cut out of the time axis.
 pub(super) fn time_gaps(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     for gap in &layout.scale.time_gaps {
         let right = layout.columns.flags - 4;
@@ -34,7 +34,8 @@ fn describe(gap: &TimeGap) -> String {
     }
 }
 
-/// Writes the true time of each row. Readings of clocks that are off are added where they matter.
+/// Writes the true time next to each row. Inaccurate clocks get their readings added in the first and last
+/// row, at their own machine's events, at violations, and where their error changes.
 pub(super) fn times(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     let mut last = String::new();
     for (index, (row, placed)) in layout.placed_rows().enumerate() {

@@ -131,7 +131,7 @@ fn event_entries(layout: &DiagramLayout<'_>, entry: &mut impl FnMut(bool, &str, 
     }
 }
 
-/// The position and the text of an operation's entry in the legend.
+/// The legend entry for this kind of operation: its sort order and its label.
 fn meaning(access: &Access) -> (u8, &'static str) {
     match access {
         Access::Read { .. } => (0, "read"),

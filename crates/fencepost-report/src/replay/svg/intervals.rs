@@ -23,7 +23,7 @@ pub(super) fn is_lost_early(promise: &PromisePeriod) -> bool {
     promise.ended.map_or(lost, |ended| ended > gone)
 }
 
-/// The key that matches the end of an outage to its start.
+/// The stopped process or the fault behind an outage. It is used to match the outage's end to its start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Cause {
     Process(ProcessId),
@@ -43,7 +43,7 @@ pub(super) struct Outage {
 /// All grants, beliefs and outages to draw.
 #[derive(Default)]
 pub(super) struct Intervals {
-    /// Each grant with its column, chosen so that simultaneous grants do not overlap.
+    /// Each grant with the column in which its bar is drawn. Simultaneous grants get different columns.
     pub promises: Vec<(i64, PromisePeriod)>,
     /// Each belief with the lane of its owner.
     pub beliefs: Vec<(usize, BeliefPeriod)>,
@@ -68,7 +68,7 @@ impl Intervals {
         intervals
     }
 
-    /// Removes pauses of processes that are suspended together with their machine.
+    /// Removes process pauses that only result from suspending the machine, so that the outage is drawn once.
     fn remove_covered_pauses(&mut self, run: &RecordedRun<'_>) {
         let at = |outage: &Outage| run.history[outage.from].at;
         let wider: Vec<(Lane, Hatching, _)> = self.outages.iter().map(|s| (s.lane, s.kind, at(s))).collect();
@@ -78,7 +78,7 @@ impl Intervals {
         });
     }
 
-    /// Assigns each grant to the first free column.
+    /// Assigns each grant's bar to the first column that is free at its start, so that bars never overlap.
     fn place_promises<'a>(&mut self, promises: impl Iterator<Item = &'a PromisePeriod>) {
         let mut free_from: Vec<usize> = Vec::new();
         for promise in promises {
@@ -134,7 +134,8 @@ impl Intervals {
         open.filter(|outage| kinds.contains(&outage.kind)).for_each(|outage| outage.until = Some(index));
     }
 
-    /// Adds a fault on links or a disk to the lanes at both ends.
+    /// Records a network or disk fault as an outage in the lanes of its target, and of the peer if it has
+    /// one.
     fn cut(&mut self, index: usize, fault: usize, target: &str, run: &RecordedRun<'_>, focus: &Focus) {
         let cause = Cause::Fault(fault);
         let fault = &run.faults[fault].what;

@@ -68,7 +68,7 @@ impl PictureForm {
         }
     }
 
-    /// Maximum space for the time between two rows, in pixels.
+    /// The maximum height in pixels that elapsed time may add between two rows. Longer periods are cut out.
     fn longest_gap(self) -> i64 {
         if self == PictureForm::File { 60 } else { 16 }
     }

@@ -69,8 +69,8 @@ fn arrival(
     }
 }
 
-/// The x position at which an arrow from an owner starts: after the text in its lane, or after its bar if the
-/// text is elsewhere.
+/// The x coordinate at which an owner's arrow to the resource starts: right after the row's text, or in the
+/// phone layout right after the owner's bar.
 fn arrow_start(layout: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
     match row.lane {
         Lane::Owner(index) if layout.columns.is_narrow => layout.columns.owner(index) + BAR + 3,
@@ -78,7 +78,8 @@ fn arrow_start(layout: &DiagramLayout<'_>, row: &Row, placed: &Placed) -> i64 {
     }
 }
 
-/// Draws an accepted operation: a ring, a disc, a ring with a dot if it is not committed, or a square.
+/// Draws the symbol of an accepted operation: a ring for a read, a disc for a write or commit, a dotted ring
+/// for an uncommitted write, and a square for a call to the external provider.
 pub(super) fn symbol(svg: &mut SvgWriter, (x, y): (i64, i64), access: &Access, title: &str) {
     let (hollow, filled) = ("read", "write");
     match access {
@@ -117,7 +118,8 @@ fn delayed_arrow(
     let title = format!("from {}: {lasted} under way", layout.run.roster.owner(operation.owner));
     let number = format!("#{}", operation.tenure.0);
     let is_departure = |row: &Row| row.departs && row.at == operation.sent && row.text.ends_with(&number);
-    // There is no row for the departure if the owner has no lane.
+    // Start the arrow at the row in which the operation was sent. If its owner is not shown, there is no such
+    // row, so start at the height of the send time.
     let start = match layout.placed_rows().find(|(row, _)| is_departure(row)) {
         Some((row, placed)) => format!("M{} {}.5H{x}", arrow_start(layout, row, placed), placed.y),
         None => format!("M{x} {}", layout.scale.at(operation.sent)),

@@ -13,7 +13,7 @@ use fencepost_model::{
 #[derive(Clone, Debug)]
 pub(super) struct Row {
     pub at: Instant,
-    /// Index into the history. `None` for rows that were added at a time without an event.
+    /// The index of this row's event in the run's history. `None` for an extra row that has no event.
     pub event: Option<usize>,
     pub lane: Lane,
     pub text: String,
@@ -119,7 +119,8 @@ fn extends(run: &RecordedRun<'_>, row: &Row) -> bool {
     )
 }
 
-/// Whether this row and the two on either side are all routine renewals, so that it can be left out.
+/// Whether this row can be left out because it, the two rows above and the two below are all routine lease
+/// renewals.
 fn is_amid_renewals(steady: &[bool], index: usize) -> bool {
     const SHOWN: usize = 2;
     let window = index.checked_sub(SHOWN).and_then(|from| steady.get(from..=index + SHOWN));
@@ -152,7 +153,8 @@ fn of_events(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Vec<Row
     rows
 }
 
-/// Returns an entry for a deadline that passes unnoticed, because its owner is stopped or ignores it.
+/// Returns a "deadline passes" label if an owner goes on believing past its deadline at this event, because
+/// it is paused or ignores the deadline.
 fn deadline(run: &RecordedRun<'_>, focus: &Focus, index: usize, every_event: bool) -> Option<Mark> {
     let EventKind::Client(ClientEvent::DeadlineReached { tenure }) = &run.history[index].kind else {
         return None;
@@ -165,7 +167,7 @@ fn deadline(run: &RecordedRun<'_>, focus: &Focus, index: usize, every_event: boo
     (!ends_now).then(|| Mark::new(lane, "deadline passes"))
 }
 
-/// If a server lost a grant early, appends how early to the text.
+/// If a server dropped a lock at this event before the lease was over, appends how much too early that was.
 fn with_early_loss(run: &RecordedRun<'_>, index: usize, text: String) -> String {
     let event = &run.history[index];
     let EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) = &event.kind else { return text };

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 /// Minimum distance between two rows in pixels.
 const ROW: i64 = 17;
-/// Height of the mark where time was cut out.
+/// The height in pixels of the break symbol that replaces an idle period on the time axis.
 pub(super) const GAP_HEIGHT: i64 = 20;
 
 pub(super) struct Placed {
@@ -23,7 +23,7 @@ pub(super) struct Placed {
 
 /// An idle period that was cut out of the time axis.
 pub(super) struct TimeGap {
-    /// Vertical middle of the mark.
+    /// The y coordinate of the centre of the break symbol that stands for this idle period.
     pub y: i64,
     pub lasted: Span,
     /// The number of diagram rows that were left out in this period.
@@ -50,7 +50,8 @@ impl Scale {
     ) -> Scale {
         let unit = unit(rows, max_gap);
         let lanes = columns.lanes();
-        // For each lane, the vertical position where its last text ends. One extra entry is for the violations.
+        // For each lane, the y coordinate at which its last text ends, so that the next text does not overlap
+        // it. The extra entry is for the column of violations.
         let mut floors = vec![top; lanes.len() + 1];
         let lowest = |floors: &[i64]| floors.iter().copied().max().unwrap_or(top);
         let by_event = rows.iter().enumerate().filter_map(|(index, row)| Some((row.event?, index))).collect();
@@ -99,7 +100,7 @@ impl Scale {
         scale
     }
 
-    /// The position of an event. Without a row of its own, it is placed by its time.
+    /// The y coordinate of an event. If the event has no row, the coordinate is interpolated from its time.
     pub fn event(&self, index: usize, at: Instant) -> i64 {
         self.by_event.get(&index).map_or_else(|| self.at(at), |row| self.placed[*row].y)
     }
@@ -113,8 +114,8 @@ impl Scale {
     }
 }
 
-/// The position of a time among rows that are sorted by time. `point` gives the time and position of a row.
-/// Times before or after all rows are placed at the `edges`.
+/// Interpolates the y coordinate of the instant `at` between rows that are sorted by time. `point` returns a
+/// row's time and y coordinate. Instants before or after all rows are placed at the `edges`.
 pub(super) fn interpolate<T>(
     rows: &[T],
     point: fn(&T) -> (Instant, i64),
@@ -133,7 +134,7 @@ pub(super) fn interpolate<T>(
     }
 }
 
-/// The lanes that a row writes to or that its arrow crosses, as indexes.
+/// The indexes of the lanes that a row occupies with its text or its arrow.
 fn touched(row: &Row, lanes: &[Lane]) -> Vec<usize> {
     match (row.lane, &row.answer) {
         (Lane::Across, _) => (0..lanes.len()).collect(),
@@ -143,8 +144,8 @@ fn touched(row: &Row, lanes: &[Lane]) -> Vec<usize> {
     }
 }
 
-/// Chooses the scale in nanoseconds per pixel, as 1, 2 or 5 times a power of ten. It is the finest scale that
-/// cuts out few periods and adds little height.
+/// Chooses the scale of the time axis in nanoseconds per pixel: 1, 2 or 5 times a power of ten. It takes the
+/// finest scale at which the picture stays short and only a few idle periods have to be cut out.
 fn unit(rows: &[Row], max_gap: i64) -> u64 {
     let gaps: Vec<u64> = rows.windows(2).map(|pair| pair[1].at.since(pair[0].at).as_nanos()).collect();
     let max_gap = max_gap as u64;

@@ -60,7 +60,7 @@ fn no_two_texts_meet() {
     assert_legible(&classic());
 }
 
-/// On a phone, the pause and both violations are in the text beside the bars.
+/// The narrow phone layout still names the pause and both violations, in a single text column.
 #[test]
 fn a_phone_shows_the_same_in_one_column() {
     let run = TestRun::default();

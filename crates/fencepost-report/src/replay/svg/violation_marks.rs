@@ -10,10 +10,10 @@ use crate::replay::recorded_run::RecordedRun;
 use crate::sentence;
 use fencepost_model::{Evidence, Instant, OwnerId, Violation, property_name};
 
-/// Distance between brackets in pixels.
+/// The distance in pixels between neighbouring margin brackets, each of which spans one violation's duration.
 const BRACKET: i64 = 6;
 
-/// The text in the margin of a row.
+/// The lines of text in the margin next to a row: each violated property, and how long the violation lasted.
 pub(super) fn lines(run: &RecordedRun<'_>, row: &Row) -> Vec<String> {
     let mut lines = Vec::new();
     for name in &row.flags {
@@ -45,7 +45,7 @@ fn lasted(violation: &Violation) -> Option<String> {
     }
 }
 
-/// The area of a violation that lasts for some time.
+/// The shaded rectangle that marks how long a violation lasted, and in which lanes.
 struct Band {
     top: i64,
     bottom: i64,

@@ -1,4 +1,4 @@
-//! Computes the worst that can happen with a plan, independently of the code that makes plans.
+//! Computes a plan's worst-case pauses and delays, independently of the code that limits them.
 
 use super::LIMIT;
 use fencepost_model::{Fault, PacketFault, Placement, Plan, PlannedFault, Target};
@@ -11,8 +11,8 @@ pub fn hits_server(fault: &Fault) -> bool {
     fault.target().is_some_and(is_server)
 }
 
-/// The worst-case start time of each fault. One that must wait until somebody holds the lock is assumed to
-/// start just before the next such fault.
+/// The worst-case start time of each fault. A fault aimed at the lock holder has to wait for one, so it is
+/// assumed to start just before the next fault that is aimed at the holder.
 fn begins(plan: &Plan) -> Vec<u64> {
     let mut waiting: Vec<u64> = Vec::new();
     for fault in &plan.faults {
@@ -52,8 +52,8 @@ pub fn longest_stop(plan: &Plan) -> u64 {
     longest
 }
 
-/// An upper bound for the delay of a message: latency plus all faults within `LIMIT` of one
-/// instant.
+/// An upper bound for the delay of a message: the network latency plus the largest sum of delays from faults
+/// that are active within any period of length `LIMIT`.
 pub fn longest_delay(plan: &Plan) -> u64 {
     let latency = plan.network.latency.max().0;
     let mut late: Vec<(u64, u64, u64)> = Vec::new();

@@ -240,8 +240,8 @@ fn bounded_drift() {
 
 #[test]
 fn bounded_skew() {
-    // The worst case at the end of the run: each clock jumped in one direction only and drifted at its worst
-    // rate.
+    // Compute the largest possible skew at the end of the run: assume that each clock made only its forward
+    // or only its backward jumps, and always drifted at its worst rate.
     let apart = |plan: &Plan| {
         let reach = plan.machines.iter().filter(|machine| machine.role == "keeper").map(|machine| {
             let (mut behind, mut ahead, mut ppm) =

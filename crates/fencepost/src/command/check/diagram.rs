@@ -1,4 +1,4 @@
-//! Draws counter-examples that involve tenures, in the style of `fencepost replay`.
+//! Draws timelines of who held the lock in a recorded history's counter-examples, as `fencepost replay` does.
 
 use super::{Checked, story};
 use fencepost_history::{
@@ -35,8 +35,8 @@ pub(super) fn lanes(checked: &Checked, row: &PropertyVerdict, width: usize) -> O
     Some(convert_example(checked, row)?.diagram().lanes(width))
 }
 
-/// Draws the first counter-example that involves tenures as SVG. Violations come before unclear
-/// results. `None` if there is none.
+/// Draws an SVG timeline of the first counter-example that is about who held the lock, preferring violations
+/// to unclear results. `None` if there is no such counter-example.
 pub(super) fn svg(checked: &Checked) -> Option<String> {
     let rows = &checked.report.rows;
     let broken = rows.iter().filter(|row| matches!(row.opinion, HistoryVerdict::Violated(_)));
@@ -85,7 +85,7 @@ fn time_of(example: &CounterExample, index: usize) -> Instant {
     Instant(since.unwrap_or(index as u64 * 1_000_000_000))
 }
 
-/// Returns the tenure (one holding of the lock) of each event. Every acquire or grant begins a new one. For a
+/// Assigns a tenure to each event of a counter-example. Every acquire or grant begins a new tenure. For a
 /// stale write, tenures are numbered in reverse, because the last event belongs to the older holder.
 fn tenures(example: &CounterExample, owners: &[HistoryOwnerId]) -> Vec<TenureId> {
     let is_stale_write = matches!(example.story, ViolationKind::StaleWrite);

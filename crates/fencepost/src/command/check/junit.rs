@@ -16,7 +16,7 @@ pub(super) fn document(checked: &Checked) -> String {
             }
             HistoryVerdict::NotOffered => (TestCaseStatus::skipped(), "not offered".to_owned()),
         };
-        // For a passed test, `quick_junit` writes no message.
+        // Set the message for every status: `quick_junit` ignores it if the test passed.
         status.set_message(message);
         if let Some(example) = row.opinion.example() {
             status.set_description(events::list(checked, example));

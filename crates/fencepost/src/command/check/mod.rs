@@ -56,7 +56,7 @@ fn lease(text: &str) -> Result<LeaseTerm, String> {
     if text == "none" { Ok(LeaseTerm::Never) } else { text.parse().map(LeaseTerm::Of) }
 }
 
-/// A history with its verdicts.
+/// The result of checking a history file: its verdicts, and the names and options needed to print them.
 struct Checked {
     file: String,
     format: Format,
@@ -250,8 +250,8 @@ Next  fencepost explain exclusive-grant
         assert_eq!(checked.exit(), Exit::Unexpected);
     }
 
-    /// If only a late write reveals an overlap, the diagram shows both the writer and the owner that got the
-    /// lock meanwhile.
+    /// Sometimes only an old holder's late write reveals that two owners thought they held the lock. The
+    /// diagram must then show both the writer and the owner that got the lock meanwhile.
     #[test]
     fn a_belief_that_a_write_shows_is_drawn_with_both_owners() {
         let text = r#"{"history": "fencepost", "version": 1, "clocks": "one"}

@@ -7,7 +7,7 @@ use fencepost_history::{
 };
 use fencepost_report::formatting::list;
 
-/// The name of a verdict.
+/// The label printed for a verdict, such as `holds` or `BROKEN`.
 pub(super) fn word(opinion: &HistoryVerdict) -> &'static str {
     match opinion {
         HistoryVerdict::Holds => "holds",
@@ -20,7 +20,8 @@ pub(super) fn word(opinion: &HistoryVerdict) -> &'static str {
 /// Explains a verdict. Empty if there is nothing to add.
 pub(super) fn why(checked: &Checked, row: &PropertyVerdict) -> String {
     match &row.opinion {
-        // Explain a passing verdict only if clocks may differ.
+        // With `--clock-error`, say explicitly that holders cannot have overlapped. Other passing verdicts
+        // get no explanation.
         HistoryVerdict::Holds
             if checked.rules.clock_error.is_some()
                 && row.property.starts_with("exclusive-")

@@ -4,7 +4,7 @@ use super::{Checked, diagram, events, story};
 use fencepost_history::{HistoryVerdict, LeaseTerm};
 use fencepost_report::width::wrapped;
 
-/// Formats the whole text, for a terminal of this width.
+/// Formats the complete output of `fencepost check`, wrapped to `width` columns.
 pub(super) fn text(checked: &Checked, width: usize) -> String {
     let mut text = head(checked).lines().map(|line| wrapped("", "  ", line, width)).collect::<String>();
     if checked.report.events == 0 {

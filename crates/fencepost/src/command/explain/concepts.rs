@@ -1,4 +1,4 @@
-//! Pages for terms of the project itself, of reports, and of scenario files.
+//! Help pages for fencepost's concepts, the words in its reports, fault targets, and the values of settings.
 
 use super::page::{Category, Page};
 use super::terms;
@@ -40,7 +40,7 @@ fn roles(vocabulary: &Vocabulary) -> impl Iterator<Item = Page> {
     roles.into_values()
 }
 
-/// Returns pages for the values of settings, and for the two kinds of transport.
+/// Returns a help page for each named value that a lock setting accepts, and for each network transport.
 fn values(vocabulary: &Vocabulary) -> Vec<Page> {
     let mut pages: Vec<Page> = Vec::new();
     for lock in &vocabulary.systems {

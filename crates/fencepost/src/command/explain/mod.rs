@@ -24,7 +24,8 @@ pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Result<Strin
     if args.word.is_empty() { Ok(list_terms(&pages)) } else { explain_terms(&pages, &args.word) }
 }
 
-/// Returns the pages of all terms. A term may consist of several words: `bounded pause`.
+/// Returns the help pages for the terms on the command line. Adjacent words are read as one term where
+/// possible, as in `bounded pause`.
 fn explain_terms(pages: &[Page], words: &[String]) -> Result<String, Refused> {
     let (mut rest, mut texts) = (words, Vec::new());
     while !rest.is_empty() {
@@ -38,7 +39,7 @@ fn explain_terms(pages: &[Page], words: &[String]) -> Result<String, Refused> {
     Ok(texts.join("\n"))
 }
 
-/// Returns the pages of a term, which may have several meanings.
+/// Returns the help text for one term, with a page for each of its meanings.
 fn explain_term(pages: &[Page], word: &str) -> Result<String, Refused> {
     // Accept spaces in place of hyphens, because reports print some terms that way.
     let name = word.trim().replace(' ', "-").to_lowercase();

@@ -1,4 +1,4 @@
-//! Pages for presets: how the options of a library are modelled, and features that are not.
+//! Help pages for the presets of lock libraries: how each option is simulated, and what is left out.
 
 use super::page::{Category, Page};
 use super::systems::with_default;
@@ -27,7 +27,7 @@ fn page(preset: &Preset) -> Page {
         .section("Differences from the library", differences)
 }
 
-/// The lock and settings that the default options result in.
+/// Describes the simulated lock and settings that a library preset maps to with its default options.
 fn by_default(preset: &Preset) -> String {
     let specs: Vec<_> = preset.options.iter().map(|option| option.spec).collect();
     let Ok(MappedSettings { lock, settings }) = (preset.convert)(&Settings::defaults(&specs)) else {

@@ -103,7 +103,7 @@ fn settings(vocabulary: &Vocabulary) -> Vec<Page> {
     groups.into_iter().map(page).collect()
 }
 
-/// The claims of a lock with default settings, the default workload, and its default gate.
+/// Returns the properties that a lock claims when its settings, workload and gate are all the defaults.
 fn claims(vocabulary: &Vocabulary, lock: &Descriptor) -> Vec<Claim> {
     let text = format!("title = \"defaults\"\nlocks = [\"{}\"]\n", lock.name);
     let Ok(scenario) = parse("defaults", "defaults.toml", &text, vocabulary) else { return Vec::new() };

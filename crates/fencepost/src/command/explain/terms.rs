@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 pub(super) struct Term {
     pub category: Category,
     pub name: &'static str,
-    /// The explanation. Empty if it is generated from the code instead.
+    /// The term's explanation from `terms.txt`. Empty if its help page is generated from the code instead.
     pub text: String,
     /// The facts shown below the explanation, as pairs of label and value.
     rows: Vec<(String, String)>,

@@ -11,7 +11,7 @@ use std::process::{Command, ExitStatus};
 
 const PROGRAM: &str = "fencepost-copy";
 
-/// Copies what is at this URL to a new folder beside `out`.
+/// Downloads the partial results at `url` into a new folder `OUT-parts` next to `out`, and returns its path.
 pub(super) fn copy_beside(url: &str, out: &Path) -> Result<PathBuf, Refused> {
     let mut name = out.file_name().unwrap_or_default().to_owned();
     name.push("-parts");

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 pub(super) const FILE: &str = "lock.toml";
 pub(super) const TEMPLATE: &str = include_str!("advice.toml");
 
-/// Writes the file and returns the text to print.
+/// Writes a template advice file, by default `lock.toml`, and returns the message for the user.
 pub(super) fn new(out: Option<&Path>) -> Result<String, Refused> {
     let path = out.map_or(PathBuf::from(FILE), Path::to_owned);
     write(&path, TEMPLATE)?;

@@ -15,7 +15,8 @@ const FILES: [(&str, &str); 5] = [
     (".gitignore", "/target\n"),
 ];
 
-/// Compiles the template as part of this crate's tests, so that it is checked like all other code.
+/// The lock that `fencepost new lock` generates. It is compiled with this crate's tests, so that errors in
+/// the template are caught.
 #[cfg(test)]
 #[path = "project/lib.rs"]
 mod template;
@@ -79,7 +80,8 @@ fn check_name(catalogue: &Catalogue, name: &str) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Whether no package can have this name: Rust keywords, and crates that always exist.
+/// Whether the name is reserved, and so unusable for a package: a Rust keyword, a built-in crate, or one of
+/// cargo's build folders.
 fn is_taken_by_rust(name: &str) -> bool {
     const TAKEN: &str = "abstract alloc as async await become box break build const continue core crate deps do \
         dyn else enum examples extern false final fn for gen if impl in incremental let loop macro match mod move \
@@ -93,7 +95,8 @@ fn filled(template: &str, name: &str, source: &str) -> String {
     text.replace("{{source}}", source).replace("{{rust}}", env!("CARGO_PKG_RUST_VERSION"))
 }
 
-/// The dependency on fencepost: a relative path to the checkout, or a published version.
+/// Returns the new project's `Cargo.toml` dependency on fencepost: `path = …` if there is a local checkout,
+/// otherwise `version = …`.
 fn source(folder: &Path, checkout: Option<&Path>) -> String {
     let here = fs::canonicalize(folder).ok();
     let there = checkout.and_then(|checkout| fs::canonicalize(checkout.join(CRATE)).ok());
@@ -106,7 +109,7 @@ fn source(folder: &Path, checkout: Option<&Path>) -> String {
     }
 }
 
-/// The folder of this crate in a checkout.
+/// The path of this crate, relative to the root of fencepost's repository.
 const CRATE: &str = "crates/fencepost";
 
 pub(super) fn is_checkout(folder: &Path) -> bool {

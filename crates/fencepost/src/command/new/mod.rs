@@ -40,7 +40,7 @@ pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refus
     }
 }
 
-/// Fails if an option was given that has no effect on this kind of file.
+/// Rejects options that do not apply to the kind of file being created, such as `--parts` without `sweep`.
 fn check_options(args: &NewArgs) -> Result<(), Refused> {
     let kind = args.what.first().map_or("", String::as_str);
     for (is_given, option, kinds) in [

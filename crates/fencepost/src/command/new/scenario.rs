@@ -4,7 +4,7 @@ use super::write;
 use fencepost_explore::{Refused, SCENARIO_FOLDER};
 use std::path::{Path, PathBuf};
 
-/// The content of a new scenario, without its first line.
+/// The template of a new scenario file. A line that tells editors where the schema is gets prepended to it.
 const TEMPLATE: &str = include_str!("scenario.toml");
 
 /// Writes the scenario and returns the text to print.
@@ -15,7 +15,7 @@ pub(super) fn new(name: &str, out: Option<&Path>) -> Result<String, Refused> {
     Ok(format!("Wrote  {path}\nNext   fencepost run {path}\n"))
 }
 
-/// The path of the new scenario. Not every name is allowed, because it becomes the id.
+/// Returns the path of the new scenario file. Fails if `name` is not a valid scenario id.
 fn path(name: &str, out: Option<&Path>) -> Result<PathBuf, Refused> {
     let fits = |letter: char| letter.is_ascii_alphanumeric() || "-_.".contains(letter);
     let is_name = (1..=64).contains(&name.len()) && name.chars().all(fits);

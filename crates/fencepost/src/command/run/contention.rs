@@ -32,10 +32,11 @@ pub(super) fn monitored(selection: &Selection, rows: &[Row]) -> Vec<MonitoredLoc
     locks.collect()
 }
 
-/// A number of clients is skipped if its run is expected to take more seconds than this.
+/// The time limit in seconds for one run of the `--contention` page. Client counts that are expected to take
+/// longer are skipped.
 const LONGEST_RUN: f64 = 60.0;
 
-/// Fails before anything is run if the page cannot be written.
+/// Checks up front that `--contention` can work: exactly one scenario is selected, and the file is writable.
 pub(super) fn check(selection: &Selection, path: &Path) -> Result<(), Refused> {
     match selection.scenarios.len() {
         1 => check_writable(&[Some(path)]),
@@ -46,7 +47,8 @@ pub(super) fn check(selection: &Selection, path: &Path) -> Result<(), Refused> {
     }
 }
 
-/// Runs each variant with more and more clients. After Ctrl-C, the page has the runs so far.
+/// Runs each variant with an increasing number of clients, and writes the results as the `--contention` page.
+/// After Ctrl-C, the page shows the runs completed so far.
 pub(super) fn write_page(
     catalogue: &Catalogue,
     chosen: &SelectedScenario,
@@ -80,8 +82,8 @@ pub(super) fn write_page(
     Ok(if stop.is_raised() { Exit::Stopped } else { Exit::AsExpected })
 }
 
-/// Estimates the next run's seconds from the last two. It has three times the clients, which takes between 3
-/// and 27 times as long.
+/// Estimates how many seconds the next run will take, from the growth between the last two. Each run has
+/// about three times as many clients as the previous one, and is assumed to take 3 to 27 times as long.
 fn next_duration([before, last]: [f64; 2]) -> f64 {
     last * (last / before.max(0.1)).clamp(3.0, 27.0)
 }

@@ -59,8 +59,8 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
             ));
             None
         }
-        // Allow the violation without requiring it, because it occurs only beyond the seeds that the scenario
-        // runs by default.
+        // Mark the violation as allowed rather than required. It first occurs at a seed that the scenario
+        // does not run by default, so a default run would miss it.
         PropertyResult::Broke if property.first.is_some_and(|seed| seed >= row.of.seeds) => {
             Some(NewExpectation::MayBreak)
         }

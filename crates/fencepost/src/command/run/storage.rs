@@ -63,8 +63,8 @@ pub(super) fn close(
     store.finish(summary, not_repeated)?;
     let dir = store.dir.display();
     print_stderr(&format!("Stored   {dir}\n"));
-    // Suggest `report` only if the user asked to store a complete run. The summary already suggests a
-    // command.
+    // Print the `fencepost report` hint only if the user asked to store the results, and they are not just
+    // one partition. The summary above already suggests a next command.
     if (args.store || args.out.is_some()) && args.partition.is_none() {
         print_stderr(&format!("Report   fencepost report {dir}\n"));
     }

@@ -1,4 +1,4 @@
-//! Says how long a run took, and how long a thorough one would take.
+//! Reports how long `fencepost run` took, and estimates how long it would take with 1,000 seeds.
 
 use crate::args::RunArgs;
 use fencepost_explore::{Row, Selection, Summary};
@@ -7,7 +7,7 @@ use std::time::Duration;
 /// The number of seeds in a thorough run, enough to find rare failures.
 const THOROUGH: u64 = 1_000;
 
-/// The number of events that were simulated, and an estimate for a thorough run.
+/// Counts the simulated events, and extrapolates them to 1,000 seeds to estimate the time of a thorough run.
 #[derive(Default)]
 pub(super) struct TimeTaken {
     done: f64,

@@ -37,7 +37,8 @@ pub(super) fn limit(
         None => (recognise(&calm.outcome.log)?, "recognised by its scripts"),
     };
     let (lease, hold) = (calm.locks.longest_lease()?, calm.longest_hold()?);
-    // Give up if the program renews the lease by hand, because no preset knows its timing.
+    // Return no prediction if the program renews its lease but the library has no automatic renewal. The
+    // program then renews by hand, with a timing that the preset cannot describe.
     let renewal = if calm.judged.has_renewals() { library.renewal? } else { "" };
     let options = format!("{} = \"{lease}\", {renewal}", library.lease);
     let options = options.trim_end_matches([',', ' ']);
@@ -68,8 +69,8 @@ fn tolerated(catalogue: &Catalogue, hazard: Hazard, lock: &str, hold: Span) -> O
 mod tests {
     use super::*;
 
-    /// Every known library yields a pause tolerance just under its lease. Otherwise reports would silently
-    /// omit the figure.
+    /// For every known lock library, `advise` must compute a tolerated pause just under the lease. Otherwise
+    /// the report of `fencepost try` would silently omit this prediction.
     #[test]
     fn a_pause_is_tolerated_for_the_rest_of_the_lease() {
         let catalogue = crate::catalogue();
@@ -79,7 +80,8 @@ mod tests {
             let is_right = longest.is_some_and(|it| (28..=29).contains(&(it.0 / 1_000_000_000)));
             assert!(is_right, "{}: {longest:?}", library.preset);
             let Some(renewal) = library.renewal else { continue };
-            // Work that outlasts the lease depends on renewals, so it tolerates only a limited store outage.
+            // Holding the lock for 45 s with a 30 s lease needs renewals, so a long store outage must be
+            // harmful.
             let lock = format!("{lock}, {renewal}").trim_end_matches([',', ' ']).to_owned();
             let longest = tolerated(&catalogue, Hazard::Unreachable, &lock, Span::from_secs(45)).flatten();
             assert!(longest.is_some_and(|it| it < Span::from_secs(30)), "{lock}: {longest:?}");

@@ -212,14 +212,15 @@ impl FaultKindArg {
 }
 
 impl TryArgs {
-    /// The faults of a single run; `None` for a search.
+    /// The faults given on the command line for a single run; empty with `--no-fault`. `None` if fencepost
+    /// should search for harmful faults itself.
     pub fn planned(&self) -> Option<Vec<PlacedFault>> {
         let mut faults = [&self.pause[..], &self.cut, &self.fault].concat();
         faults.sort();
         (self.no_fault || !faults.is_empty()).then_some(faults)
     }
 
-    /// Completes these options with those from the file.
+    /// Fills in the options missing from the command line with those from the options file, if one was given.
     pub fn with_file(&self) -> Result<TryArgs, Refused> {
         let Some(path) = &self.file else { return Ok(self.clone()) };
         let help = "a program of yours comes after `--`: `fencepost try -- python worker.py`";

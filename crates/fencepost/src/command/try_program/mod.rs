@@ -165,8 +165,8 @@ impl<'a> TryCommand<'a> {
         let search = &self.test.search;
         let mut plan = search.plan(self.calm);
         if let Some(partition) = self.test.partition {
-            // Split the faults between machines by name rather than by position, because each machine may
-            // plan a slightly different list.
+            // Assign faults to machines by their description rather than by their index in the list, because
+            // each machine may compute a slightly different list.
             plan.retain(|planned| partition.contains(&format!("{planned:?}")));
         }
         let mut results = self.results();
@@ -206,14 +206,14 @@ impl<'a> TryCommand<'a> {
         self.write(&program)
     }
 
-    /// The time to set aside for one more run. In virtual time it is negligible.
+    /// The estimated wall time of one run of the program. Zero in virtual time, where it is negligible.
     fn time_of_a_try(&self) -> Duration {
         let search = &self.test.search;
         Duration::from_nanos(if search.real_time { search.estimated_run_time(self.calm).0 } else { 0 })
     }
 
-    /// Runs these lists of faults until the time is up. Returns the number of runs whose faults took effect,
-    /// and the pairs of faults to try next, if requested.
+    /// Runs the program once for each fault list in `plan`, until the time is up. Returns the number of runs
+    /// whose faults took effect and, with `--pairs`, the pairs of faults to try next.
     fn try_all(
         &mut self,
         plan: &[Vec<PlacedFault>],
@@ -221,7 +221,8 @@ impl<'a> TryCommand<'a> {
     ) -> Result<(usize, Vec<Vec<PlacedFault>>), Refused> {
         let (test, calm, search_stop) = (self.test, self.calm, StopFlag::new());
         let (mut done, mut harmed, mut pairs) = (0, 0, Vec::new());
-        // Metrics need all runs. After an early end they would depend on which runs happened to be under way.
+        // The built-in example stops at its first finding, unless metrics were requested. Stopping early
+        // would make the metrics depend on which parallel runs happened to be under way.
         let ends_at_finding = test.is_short_example() && !test.args.monitoring.is_wanted();
         let tried = test.search.try_all(calm, plan, &search_stop, &mut |attempt: FaultRun| {
             if attempt.was_injected() {
@@ -261,8 +262,8 @@ impl<'a> TryCommand<'a> {
             return Ok(None);
         }
         self.line.show("looking for the longest fault of this kind that does no harm");
-        // Allow at least three runs, even past the time limit. They usually give a rough estimate of the
-        // tolerated duration.
+        // Allow at least three runs even if the time limit has passed. That is usually enough for a rough
+        // estimate of the longest harmless fault.
         let longest = self.test.budget + self.test.budget / 4;
         let should_continue =
             |tried: usize| !self.stop.is_raised() && (tried < 3 || self.watch.elapsed() < longest);

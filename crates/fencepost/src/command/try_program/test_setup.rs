@@ -19,14 +19,14 @@ use std::time::Duration;
 const REDIS_PORT: u16 = 6379;
 /// Separates different programs on the command line.
 const SEPARATOR: &str = "//";
-/// The maximum number of program copies. Each costs a process, pipes and connections, and more rarely reveal
-/// anything new.
+/// The upper limit for `--copies`. Each copy of the program costs a process, pipes and connections, and
+/// additional copies rarely reveal anything new.
 const MAX_COPIES: usize = 64;
 
 /// Default time limits of a search: for a user's program, and for the example program.
 const DEFAULT_BUDGET: Duration = Duration::from_secs(60);
 const EXAMPLE_BUDGET: Duration = Duration::from_secs(4);
-/// A run in real time may take as long as the whole search, but always at least this long.
+/// With `--real-time`, the search's time limit also caps each run, but that cap is never lower than this.
 const SHORTEST_LIMIT: Duration = Duration::from_secs(60);
 /// Default time limit of a search in real time.
 const REAL_TIME_BUDGET: Duration = Duration::from_secs(300);
@@ -41,7 +41,7 @@ pub(crate) struct TestSetup {
 }
 
 impl TestSetup {
-    /// The example program with a fencing token, tested with pauses only.
+    /// Prepares a test of the fixed example program, which uses a fencing token. Only pauses are injected.
     pub fn cure(stop: &StopFlag) -> Result<TestSetup, Refused> {
         let program =
             example_program(&Options::default()).into_iter().chain(["--fenced".to_owned()]).collect();
@@ -75,8 +75,8 @@ impl TestSetup {
             false => DEFAULT_BUDGET,
         };
         let budget = options.budget.map_or(usual, |budget| Duration::from_nanos(budget.0));
-        // Run one at a time in real time or with the user's own database, because parallel runs would share a
-        // port or data.
+        // Disable parallel runs with `--real-time` or with the user's own database, because the runs would
+        // share a port or data.
         let jobs = if options.real_time || !setup.databases.is_empty() { 1 } else { jobs };
         if options.real_time {
             let budget = budget.max(SHORTEST_LIMIT);
@@ -110,7 +110,7 @@ impl TestSetup {
         words.collect::<Vec<_>>().join(" ")
     }
 
-    /// The options that recreate this setup, each followed by a space.
+    /// Formats the command-line options that reproduce this test setup, each followed by a space.
     pub fn options(&self) -> String {
         fn texts<T: ToString>(values: impl IntoIterator<Item = T>) -> Vec<String> {
             values.into_iter().map(|value| quoted(&value.to_string())).collect()
@@ -160,7 +160,7 @@ impl TestSetup {
     /// Converts an I/O error that prevented a run into a message with a hint for the user.
     pub fn explain_io_error(&self, error: &io::Error) -> Refused {
         match error.kind() {
-            // The error contains the name of the program.
+            // For a missing executable, the error's text is just the program's name.
             io::ErrorKind::NotFound => {
                 Refused::bad(format!("there is no program `{error}`"), missing_program(&error.to_string()))
             }
@@ -172,7 +172,7 @@ impl TestSetup {
                 "virtual time needs Linux on x86-64",
                 "type `fencepost try --real-time`, which is slower and works on every Unix",
             ),
-            // Only the tracer's errors carry an OS error code.
+            // An OS error code means that ptrace was denied. The error for a non-executable program has none.
             io::ErrorKind::PermissionDenied if error.raw_os_error().is_some() => Refused::bad(
                 "this machine does not allow `fencepost` to trace programs",
                 "type `fencepost try --real-time`, which is slower; or allow ptrace: `docker run --cap-add SYS_PTRACE`",

@@ -1,6 +1,7 @@
 //! Selects the messages to draw: all to or from the displayed clients, and lost or late ones between servers.
 //!
-//! Requests without effect are only counted. A waiting owner sends hundreds of them.
+//! Requests that neither acquire nor release the lock are counted but not drawn, because a waiting owner
+//! polls hundreds of times.
 
 use crate::replay::focus::Focus;
 use crate::replay::mark::LONG_DELAY;
@@ -30,7 +31,8 @@ impl Message {
     }
 }
 
-/// Returns the messages to draw in the order of sending, and the number of requests without effect.
+/// Returns the messages to draw, sorted by send time. Also returns the number of acquire and release requests
+/// that were left out because they changed nothing.
 pub(super) fn flights(run: &RecordedRun<'_>, focus: &Focus) -> (Vec<Message>, usize) {
     let clients: Vec<ProcessId> = focus.owners.iter().map(|owner| run.roster.process_of(*owner)).collect();
     let of_client = |it: &Message| clients.contains(&it.source) || clients.contains(&it.target);
@@ -78,7 +80,7 @@ fn record_trace(all: &mut Vec<Message>, trace: &TraceEvent, at: Instant) {
     }
 }
 
-/// Marks requests without effect, and the replies to them.
+/// Returns for each message whether it is an acquire or release request that changed nothing, or its reply.
 fn ineffective(run: &RecordedRun<'_>, focus: &Focus, messages: &[Message]) -> Vec<bool> {
     let mut is_ineffective = vec![false; messages.len()];
     for (request, message) in messages.iter().enumerate() {
@@ -96,8 +98,8 @@ fn ineffective(run: &RecordedRun<'_>, focus: &Focus, messages: &[Message]) -> Ve
     is_ineffective
 }
 
-/// Whether the server granted the lock to this client, or ended its grant, between two times. Only displayed
-/// grants count.
+/// Whether a request changed anything: between `from` and `to`, its server granted the lock to the sender or
+/// ended a grant. Only grants that the diagram shows count.
 fn has_effect(
     run: &RecordedRun<'_>,
     focus: &Focus,

@@ -13,16 +13,18 @@ const ARRIVAL: i64 = 12;
 const GAP: Span = Span::from_millis(100);
 /// The height of a labelled gap in time, in pixels.
 const GAP_ROOM: i64 = 26;
-/// Limits on the rows that are drawn: from the start, before the first violation, and after it.
+/// A long diagram keeps only its `FIRST` rows, plus `BEFORE` rows before the first violation and `AFTER` rows
+/// from there on.
 const FIRST: usize = 40;
 const BEFORE: usize = 80;
 const AFTER: usize = 40;
 
 pub(super) enum RowContent {
-    /// A process sends one message to one or more receivers. Holds an index into the messages for each.
+    /// A process sends a message to one or more receivers. Holds the index of each copy in the list of
+    /// messages.
     Departure(Vec<usize>),
     Arrival,
-    /// A label, as an index into the notes.
+    /// A text label on a process's timeline. Holds its index in the list of `Note`s.
     Note(usize),
 }
 
@@ -34,10 +36,10 @@ pub(super) struct Row {
 
 pub(super) struct Rows {
     pub all: Vec<Row>,
-    /// Positions and durations of long gaps.
+    /// The vertical position and duration of each long idle period between two rows.
     pub gaps: Vec<(i64, Span)>,
     pub bottom: i64,
-    /// The number of rows that were left out in the middle.
+    /// The number of rows that were dropped to keep a long diagram short.
     pub left_out: usize,
     top: i64,
 }
@@ -84,7 +86,7 @@ impl Rows {
         self.all.iter().find(leaves).map(|row| row.y)
     }
 
-    /// The position of a time, interpolated if it has no row.
+    /// The y coordinate of an instant. If no row has that time, it is interpolated between the nearest rows.
     pub fn at(&self, at: Instant) -> i64 {
         interpolate(&self.all, |row| (row.at, row.y), at, (self.top - 8, self.bottom))
     }

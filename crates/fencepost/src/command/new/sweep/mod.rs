@@ -12,11 +12,11 @@ use std::path::{Path, PathBuf};
 const SCHEDULERS: [&str; 3] = ["slurm", "kubernetes", "github"];
 /// The default number of parts into which a sweep is split.
 const PARTS: u64 = 8;
-/// The arguments of `fencepost run` if none are given.
+/// The default arguments for `fencepost run` in the generated job file.
 const RUN: [&str; 3] = ["comparison", "--seeds", "10000"];
 
-/// Writes the file for this scheduler and returns the text to print. `run` has the arguments of
-/// `fencepost run`.
+/// Writes a job file for Slurm, Kubernetes or GitHub Actions, and returns the message for the user. The job
+/// passes the arguments in `run` to `fencepost run`.
 pub(super) fn new(
     scheduler: Option<&str>,
     out: Option<&Path>,
@@ -55,7 +55,8 @@ pub(super) fn new(
         Some("github") => install_step(binary, &mut created)?,
         _ => String::new(),
     };
-    // Use this executable's path only for Slurm, whose nodes see the same path.
+    // A Slurm job can call this executable by its path, which is the same on the cluster's nodes. Jobs for
+    // other schedulers call plain `fencepost`.
     let program = own_path();
     let called = if scheduler == Some("slurm") { program.as_str() } else { "fencepost" };
     let numbers: Vec<String> = (1..=parts).map(|part| part.to_string()).collect();

@@ -38,7 +38,7 @@ pub(super) fn step(created: &mut CreatedFiles) -> Result<String, Refused> {
     ))
 }
 
-/// The checkout outside of this folder that the package depends on.
+/// Returns the local fencepost checkout that the user's `Cargo.toml` depends on by a `../` path, if any.
 fn checkout(manifest: &Path) -> Result<Option<PathBuf>, Refused> {
     let text = fs::read_to_string(manifest).map_err(|_| {
         let help =

@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 
 const KINDS: [&str; 3] = ["advice", "try", "lock"];
 
-/// Writes the workflow of this kind and returns the text to print. `program` is the program under
-/// test, for the kind `try`.
+/// Writes a GitHub Actions workflow and returns the message for the user. `kind` is `advice`, `try` or
+/// `lock`. Only `try` uses `program`, the command line of the program under test.
 pub(super) fn new(
     kind: Option<&str>,
     out: Option<&Path>,
