@@ -35,9 +35,9 @@ settings! {
         monitor_timeout: Span = Span::from_secs(5), TIMEOUT;
         /// `MonitorRetries`: how many errors in a row do not count as a loss of the lock
         monitor_retries: u64 = 0, number(0, 1_000);
-        /// `MonitorRetryTime`: the pause after such an error
+        /// `MonitorRetryTime`: the pause before each of the `MonitorRetries`
         monitor_retry_time: Span = Span::from_secs(2), TIMEOUT;
-        /// whether the program stops its work when the channel closes that `Lock` returns
+        /// whether the program stops its work when the channel returned by `Lock` closes
         loss_notice: bool = true;
         /// the pause of a contender that met a lock-delay; 5s in Consul's Go client
         delayed_retry: Span = Span::from_secs(5), TIMEOUT;

@@ -75,9 +75,8 @@ fn reproducible_flags(root: &Path, runtime: BuildRuntime) -> String {
     let home = std::env::var_os("HOME").map(|home| PathBuf::from(home).join(".cargo"));
     let crates = std::env::var_os("CARGO_HOME").map(PathBuf::from).or(home);
     let places = [(Some(root.to_owned()), "fencepost"), (crates, "cargo")];
-    for (dist_folder, name) in places.into_iter().filter_map(|(dist_folder, name)| Some((dist_folder?, name)))
-    {
-        flags.push(format!("--remap-path-prefix={}={name}", dist_folder.display()));
+    for (folder, name) in places.into_iter().filter_map(|(folder, name)| Some((folder?, name))) {
+        flags.push(format!("--remap-path-prefix={}={name}", folder.display()));
     }
     flags.join("\x1f")
 }

@@ -20,7 +20,7 @@ pub(in crate::stores::kv) enum FailoverMessage {
         candidate: Option<ProcessId>,
     },
     /// The reply to `IsDown`: whether the primary is down, and the sentinel's last vote with its epoch.
-    PropertyResult {
+    IsDownReply {
         primary: ProcessId,
         is_down: bool,
         vote: Option<(ProcessId, u64)>,

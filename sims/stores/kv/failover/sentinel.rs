@@ -300,7 +300,7 @@ impl Sentinel {
             }
         }
         let vote = candidate.and(self.election.vote);
-        let answer = FailoverMessage::PropertyResult { primary, is_down, vote };
+        let answer = FailoverMessage::IsDownReply { primary, is_down, vote };
         if votes_now {
             self.pending_replies.push((from, answer));
         } else {
@@ -345,9 +345,7 @@ impl Server for Sentinel {
             FailoverMessage::IsDown { primary, epoch, candidate } => {
                 self.opinion(world, from, (primary, epoch, candidate));
             }
-            FailoverMessage::PropertyResult { primary, is_down, vote }
-                if primary == self.election.primary =>
-            {
+            FailoverMessage::IsDownReply { primary, is_down, vote } if primary == self.election.primary => {
                 let now = world.mono();
                 for other in self.others.iter_mut().filter(|other| other.id == from) {
                     (other.says_down, other.reported_at) = (is_down, now);
