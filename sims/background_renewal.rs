@@ -10,8 +10,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 /// Wraps `lock` so that each lease is extended at the interval `every`, until it is released or lost. With
-/// `loss_notice`, the owner is notified of a loss. With `retries`, the owner gets no deadline. Returns `lock`
-/// unchanged if `every` is `None`.
+/// `loss_notice`, the owner is notified of a loss. With `retries`, failed renewals are retried as in
+/// node-redlock, which also gives the owner no deadline. Returns `lock` unchanged if `every` is `None`.
 pub(crate) fn renewed(
     lock: Rc<dyn AnyLock>,
     env: SimEnv,

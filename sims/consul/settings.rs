@@ -64,7 +64,7 @@ impl ConsulSettings {
         self.behavior == EndOfSession::Delete
     }
 
-    /// Time between two heartbeats of a node.
+    /// A third of the health check's time-out, so that one lost heartbeat does not end a session.
     pub fn node_heartbeat_interval(&self) -> Span {
         Span((self.node_check.0 / 3).max(1))
     }

@@ -62,8 +62,8 @@ impl PlanMonitor {
         if self.runs_one_at_a_time() { 1 } else { wanted }
     }
 
-    /// Whether plans must run one at a time, so that each can be announced and checked against those known to
-    /// hang or crash.
+    /// Whether plans must run one at a time, so that the supervising process knows which one is running, and
+    /// so that plans known to hang or crash can be skipped.
     pub(crate) fn runs_one_at_a_time(&self) -> bool {
         self.announce.is_some() || !self.fatal_plans.is_empty()
     }

@@ -27,7 +27,7 @@ pub struct ServiceLevel {
 pub enum AfterOutage {
     /// Renewal resumes, and the holder keeps the lock.
     Renews,
-    /// The holder may be told, as a precaution, that it lost the lock. Otherwise it keeps the lock.
+    /// After a short outage, the holder either keeps the lock or is told, as a precaution, that it lost it.
     MayGiveUp,
     /// Renewal may have ended, so the lock does not claim `keeps-renewing`.
     MayExpire,

@@ -66,7 +66,7 @@ impl ZooKeeperCommand {
     }
 }
 
-/// The answer to a command.
+/// The result of a write, such as opening a session or creating a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ZooKeeperAnswer {
     /// A session was opened with this id.

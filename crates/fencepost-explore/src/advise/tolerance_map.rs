@@ -33,7 +33,8 @@ pub enum ToleranceCell {
     Tolerated {
         /// The tolerance according to the lock's formula; `None` if the lock has no formula for this hazard.
         limit: Option<ToleratedAmount>,
-        /// Whether the user's amount did no harm in the search; `None` if it was not searched.
+        /// Whether a fault as large as the user has observed, such as their longest pause, did no harm in
+        /// simulated runs; `None` if it was not simulated.
         holds: Option<bool>,
     },
 }

@@ -12,8 +12,8 @@ pub(super) struct ElectionState {
     pub epoch: u64,
     /// The candidate that this sentinel last voted for, and the epoch of that vote.
     pub vote: Option<(ProcessId, u64)>,
-    /// The current primary, and the epoch in which it became primary.
     pub primary: ProcessId,
+    /// The epoch in which the current primary was elected.
     pub since: u64,
 }
 
