@@ -119,13 +119,13 @@ fn cargo_target_exists(command: &str) -> bool {
     let words: Vec<&str> = command.split(' ').collect();
     let file = |path: String| Path::new(ROOT).join(path).is_file();
     match words.as_slice() {
-        ["cargo", "xtask", chore, flags @ ..] => {
-            let chores = std::fs::read_to_string(Path::new(ROOT).join("crates/xtask/src/main.rs")).unwrap();
-            let (first, rest) = chore.split_at(1);
+        ["cargo", "xtask", task, flags @ ..] => {
+            let tasks = std::fs::read_to_string(Path::new(ROOT).join("crates/xtask/src/main.rs")).unwrap();
+            let (first, rest) = task.split_at(1);
             let has = |flag: &&str| {
-                chores.contains(&format!(" {}:", flag.trim_start_matches("--").replace('-', "_")))
+                tasks.contains(&format!(" {}:", flag.trim_start_matches("--").replace('-', "_")))
             };
-            chores.contains(&format!("Chore::{}{rest}", first.to_uppercase()))
+            tasks.contains(&format!("Task::{}{rest}", first.to_uppercase()))
                 && flags.iter().filter(|flag| flag.starts_with("--")).all(has)
         }
         ["cargo", "run", "--release", "-p", "fencepost-catalogue", "--example", name] => {
