@@ -28,7 +28,7 @@ struct TrackedLock {
     admission: Admission,
 }
 
-/// Which contenders in the queue hold the lock: the first one, the first few, or a group of readers.
+/// The contenders in the queue that hold the lock: the first one, the first few, or a group of readers.
 #[derive(Clone, Copy)]
 pub(crate) enum Admission {
     First,

@@ -27,7 +27,7 @@ settings! {
 }
 
 impl CoordinatorSettings {
-    /// How long the owner may rely on the lock after sending an acquire or extension: the lease minus the
+    /// The time the owner may rely on the lock after sending an acquire or extension: the lease minus the
     /// drift allowance and the safety margin.
     pub fn validity(&self) -> Span {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance) + self.reserve)

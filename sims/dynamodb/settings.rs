@@ -33,13 +33,13 @@ impl DynamoDbSettings {
         self.loss_notice || workload.obeys_deadline
     }
 
-    /// How long the owner may rely on the lock after sending an acquire or heartbeat: the lease minus the
+    /// The time the owner may rely on the lock after sending an acquire or heartbeat: the lease minus the
     /// drift allowance and the safety margin.
     pub fn validity(&self) -> Span {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance) + self.reserve)
     }
 
-    /// How long the lock's record version must stay unchanged before a contender may take over: the lease,
+    /// The time the lock's record version must stay unchanged before a contender may take over: the lease,
     /// plus an allowance for clock drift.
     pub fn takeover_wait(&self) -> Span {
         self.ttl + self.ttl.millionths(2 * self.drift_allowance)

@@ -60,7 +60,7 @@ const KEEP_ALIVE_CHECK_INTERVAL: Span = Span::from_millis(500);
 const EXPIRY_CHECK_INTERVAL: Span = Span::from_secs(1);
 
 impl EtcdSettings {
-    /// How long the owner may rely on the lock after sending a keep-alive: the lease minus the drift
+    /// The time the owner may rely on the lock after sending a keep-alive: the lease minus the drift
     /// allowance and the safety margin.
     pub fn validity(&self) -> Span {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance)).saturating_sub(self.reserve)

@@ -116,7 +116,7 @@ impl LeaseTiming {
         all
     }
 
-    /// How far the tolerance measured in a simulation may exceed the formula's result for this hazard. The
+    /// The margin by which a simulated tolerance may exceed the formula's result for this hazard. The
     /// formula assumes the worst case.
     fn uncounted(&self, hazard: Hazard) -> Span {
         match hazard {

@@ -6,7 +6,7 @@ use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// How many past values of a lock's key to remember, each with the acquire that wrote it. A restarted node
+/// The number of a key's past values to remember, each with the acquire that wrote it. A restarted node
 /// may restore an old value from its log, and the grant must be attributed to the original writer.
 const HISTORY_LIMIT: usize = 64;
 

@@ -6,7 +6,7 @@ use crate::stores::kv::{Eviction, Persistence};
 use fencepost_model::Span;
 
 words! {
-    /// What the client does when a renewal and all its retries get no answer.
+    /// The client's reaction when a renewal and all its retries get no answer.
     pub enum FailedRenewal {
         /// the next renewal follows as planned, and a timer tells the owner when the lease has ended
         Next = "next",

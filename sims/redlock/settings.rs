@@ -98,7 +98,7 @@ impl RedlockSettings {
         self.nodes / 2 + 1
     }
 
-    /// How long the owner may rely on the lock, counted from its first request to a node: `ttl` less the
+    /// The time the owner may rely on the lock, counted from its first request to a node: `ttl` less the
     /// drift allowance and the reserve. The time spent on collecting votes runs within this period.
     pub fn validity(&self) -> Span {
         let drift = if self.has(RedlockDefect::NoDriftMargin) { 0 } else { self.drift_allowance };

@@ -12,7 +12,7 @@ pub(crate) struct SessionRules {
     pub tells_loss: bool,
     /// Time after which the next renewal is due.
     pub renewal: Span,
-    /// How long the client tolerates getting no reply from the servers. `None` if it counts the session's
+    /// The time the client tolerates without a reply from the servers. `None` if it counts the session's
     /// lifetime from when it sent the last successful renewal instead.
     pub silence: Option<SilenceLimit>,
     /// Time-out of one attempt to close a session.

@@ -54,7 +54,7 @@ fn allow_for_commits(tolerance: &mut Tolerance, syncs: Span, ttl: Span) {
     tolerance.uncounted += syncs.saturating_mul(2);
 }
 
-/// What the lock tolerates when the database server fails. With a standby, the result is a replication lag;
+/// The lock's tolerance when the database server fails. With a standby, the result is a replication lag;
 /// without one, it is a downtime.
 fn failover(mode: StandbyMode, downtime: Tolerance, pause: &Tolerance) -> Tolerance {
     let needs_renewals = downtime.limit != ToleratedAmount::Everything;

@@ -27,7 +27,7 @@ const HOUR: u64 = 3_600_000_000_000;
 pub struct ScriptedClient {
     /// The only owner in this client.
     pub owner: Owner<SimEnv>,
-    /// How often this client has been restarted.
+    /// The number of times that this client has been restarted.
     pub life: u32,
     name: String,
     lines: Lines,

@@ -1,4 +1,4 @@
-//! What the checkers need to know about a run's lock and workload, such as the lock's claims, its quorum size
+//! The checkers' information about a run's lock and workload, such as the lock's claims, its quorum size
 //! and its time limits.
 
 use fencepost_model::{

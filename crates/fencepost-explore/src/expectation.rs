@@ -121,7 +121,7 @@ pub(crate) struct VerdictCounts {
     pub panicked: bool,
 }
 
-/// What the scenario file expects of one property of one variant.
+/// The scenario file's expectation for one property of one variant.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PropertyExpectation {
     /// The property may break.

@@ -18,7 +18,7 @@ pub struct FatalRun {
     /// The index of the run's scenario variant among all selected ones.
     pub row: usize,
     pub seed: u64,
-    /// What the lock's code did in this run, such as hanging or aborting the process.
+    /// The lock's misbehaviour in this run, such as hanging or aborting the process.
     pub finding: Finding,
 }
 

@@ -61,7 +61,7 @@ pub struct Grant<P> {
     pub lease: Lease,
     /// The fencing token; `None` if the lock issues none.
     pub token: Option<Token>,
-    /// Which of a semaphore's permits was granted; 0 for all other locks.
+    /// The number of the semaphore's permit that was granted; 0 for all other locks.
     pub slot: Slot,
 }
 

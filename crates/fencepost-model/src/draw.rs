@@ -39,7 +39,7 @@ pub enum DrawPurpose {
     Torn = 13,
 }
 
-/// Who a random value is drawn for: an owner's operation, a process, or a part of the plan.
+/// The consumer of a random value: an owner's operation, a process, or a part of the plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Origin {

@@ -6,7 +6,7 @@ use crate::{Bounds, Span};
 /// `keeps-renewing` and `bounded-hold` are checked against it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ServiceLevel {
-    /// How long an owner can rely on the lock, counted from when it sent the acquire or the renewal.
+    /// The time that an owner can rely on the lock, counted from when it sent the acquire or the renewal.
     pub lease: Span,
     /// The longest pause between two renewals in the background; `None` if there are none.
     pub renewal: Option<Span>,

@@ -151,7 +151,7 @@ pub enum Evidence {
         owners: Vec<OwnerId>,
         /// When the deadlock began.
         since: Instant,
-        /// How long a deadlock may last before it counts as a violation.
+        /// The time that a deadlock may last before it counts as a violation.
         bound: Span,
     },
     /// The lock stayed taken for too long after a live owner had given it up.

@@ -25,7 +25,7 @@ pub struct DetectionHead {
     pub most_runs: u64,
     /// The number of control runs with the planted defect switched off, which check for false alarms.
     pub twin_runs: u64,
-    /// How many independent attempts each search strategy gets to find each defect.
+    /// The number of independent attempts that each search strategy gets to find each defect.
     pub starts: u64,
     pub jobs: u64,
 }
@@ -50,7 +50,7 @@ pub struct DefectResult {
 pub struct StrategyResult {
     pub strategy: String,
     pub starts: u64,
-    /// How many of the strategy's independent attempts found the defect.
+    /// The number of the strategy's independent attempts that found the defect.
     pub caught: u64,
     /// The property whose violation revealed the defect.
     pub property: Option<String>,

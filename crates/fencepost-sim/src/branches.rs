@@ -36,7 +36,7 @@ thread_local! {
 pub struct Branch {
     /// The iteration of the simulator's main loop in which the fault fires, counted from 1.
     pub step: u64,
-    /// How often the injection point or message that the fault waits for has already occurred before `step`.
+    /// The number of times that the fault's injection point or message has occurred before `step`.
     pub passed: u32,
     pub fault: PlannedFault,
     /// Whether the result will be compared with a run of the same plan from its start.

@@ -20,7 +20,7 @@ pub struct CandidatePlace {
     pub at: Instant,
 }
 
-/// What a command does with the lock and with the data that the lock protects.
+/// The effect of a command on the lock and on the data that the lock protects.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CommandRole {
     /// Whether the command writes data that the lock protects.

@@ -26,7 +26,7 @@ pub(crate) struct FileSystemRules {
     pub lease: Span,
     /// Time from the death of a process until its files are closed.
     pub close_after: Span,
-    /// How long an NFS client waits before it first resends an unanswered lease renewal.
+    /// The time that an NFS client waits before it first resends an unanswered lease renewal.
     pub retransmit: Span,
 }
 

@@ -110,7 +110,7 @@ impl BaselineFigures {
     }
 }
 
-/// How long an unresponsive holder blocks other clients: the lease, plus the `lock-delay` setting if the lock
+/// The time that an unresponsive holder blocks others: the lease, plus the `lock-delay` setting if the lock
 /// has one.
 fn blocked_for(advice: &Advice) -> Option<Span> {
     let delay = span_of(&advice.variant, "lock-delay").unwrap_or_default();

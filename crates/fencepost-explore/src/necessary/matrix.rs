@@ -30,7 +30,7 @@ pub struct Matrix {
     pub stopped: bool,
 }
 
-/// How often one property broke while one assumption was exceeded, and whether the lock's claim lists that
+/// The violations of one property with one assumption exceeded, and whether the lock's claim lists that
 /// assumption.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AssumptionResult {

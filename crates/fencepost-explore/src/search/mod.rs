@@ -65,7 +65,7 @@ pub enum SearchEnd {
 pub struct SearchProgress {
     pub unit: u64,
     pub findings: SearchFindings,
-    /// How often recent runs still find something new: the number of new behaviours, and the number of runs
+    /// The rate at which recent runs find something new: the number of new behaviours, and the number of runs
     /// that this covers (up to about a thousand).
     pub recent: (u64, u64),
 }

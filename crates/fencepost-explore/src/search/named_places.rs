@@ -21,7 +21,7 @@ pub struct NamedPlace<'a> {
     pub owner: Option<&'a str>,
     /// The client that sends or receives the message, if one does.
     pub client: Option<&'a str>,
-    /// Which occurrence this is of its kind of injection point or message, counted from 1.
+    /// The position among injection points or messages of the same kind, counted from 1.
     pub nth: u32,
     /// The number of injection points or messages of the same kind that occurred in earlier steps of the
     /// simulator's event loop.

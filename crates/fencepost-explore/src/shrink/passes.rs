@@ -32,7 +32,7 @@ const PASSES: &[Pass] = &[
     renumbered_clients,
 ];
 
-/// What happened when the smallest scenario so far was last run. Shrinking passes use it to choose what to
+/// The result of the last run of the smallest scenario so far. Shrinking passes use it to choose what to
 /// remove.
 struct LastRun<'a> {
     fault_outcomes: &'a [FaultOutcome],

@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const SET_FULL: &str = "set-full";
 
-/// What the history shows about one element of the set: when it was first known to be there, the latest read
+/// The history's evidence about one element of the set: when it was first known to be there, the latest read
 /// that saw it, and the latest read that missed it. Reads carry the event number of their invocation.
 #[derive(Clone, Copy, Debug, Default)]
 struct Element {

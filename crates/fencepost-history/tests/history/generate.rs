@@ -110,7 +110,7 @@ struct Open {
 
 #[derive(Default)]
 struct Service {
-    /// How many times each owner currently holds the lock; negative if it holds it in shared mode.
+    /// Each owner's current hold count; negative if it holds it in shared mode.
     has: [i64; 4],
     token: u64,
     given: [u64; 4],

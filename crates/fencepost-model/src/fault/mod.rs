@@ -55,7 +55,7 @@ pub struct Trigger {
     pub event: TriggerEvent,
     /// Only events of the owner or client with this name trigger the fault; `None` for anybody's events.
     pub owner: Option<String>,
-    /// Which occurrence of the event triggers the fault: 1 for the first, 2 for the second, and so on.
+    /// The occurrence of the event that triggers the fault: 1 for the first, 2 for the second, and so on.
     pub nth: u32,
     /// The time between the event and the fault.
     pub after: Span,
@@ -165,7 +165,7 @@ pub enum Split<Who = Target> {
     Between(Who),
 }
 
-/// What a fault does to a single message: it delays, loses or duplicates it.
+/// The effect of a fault on a single message: it delays, loses or duplicates it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum PacketFault<Time = Span> {

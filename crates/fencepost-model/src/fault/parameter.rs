@@ -28,7 +28,7 @@ pub enum FaultParameter<'a, Who = Target, Time = Span, Offset = i64> {
     Split(&'a mut Split<Who>),
     /// The kind of message, such as `acquire-reply` or `write`.
     MessageKind(&'a mut MessageKind),
-    /// Which message of its kind is hit, counting from 1.
+    /// The position of the affected message among those of its kind, counting from 1.
     Nth(&'a mut Nth),
     /// The name of a client; `None` for any.
     ClientName(&'a mut ClientName),

@@ -31,7 +31,7 @@ pub struct SweepReport {
     scenarios: Vec<ScenarioTexts>,
     started: Option<Started>,
     rows: Vec<Row>,
-    /// How many entries of `rows` belong to scenarios that are finished and already printed.
+    /// The number of entries of `rows` that belong to scenarios that are finished and already printed.
     printed: usize,
     not_repeated: Vec<NotRepeated>,
 }

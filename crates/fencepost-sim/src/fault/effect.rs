@@ -8,7 +8,7 @@ use fencepost_model::{
     Span, Split, Target, WorldEvent,
 };
 
-/// How long a fault may keep a correct lock from working, measured from the fault's start.
+/// The time that a fault may keep a correct lock from working, measured from the fault's start.
 pub(super) fn disturbance(what: &Fault) -> Disturbance {
     Disturbance(match *what {
         Fault::Pause { hold, .. }

@@ -6,7 +6,7 @@ use fencepost_model::Mono;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// What a timer does when it fires: end a sleep, time out a request, or notify a server.
+/// The action of a timer when it fires: end a sleep, time out a request, or notify a server.
 pub(crate) enum TimerAction {
     Sleep(Rc<Wait>),
     TimeOut(Rc<Exchange>),

@@ -12,7 +12,7 @@ use std::any::Any;
 
 /// The shortest time between two checks of the servers.
 const CHECK_INTERVAL: Span = Span::from_millis(100);
-/// How many times the servers are pinged within `detect`, the time after which a silent primary counts as
+/// The number of pings to the servers within `detect`, the time after which a silent primary counts as
 /// dead.
 const CHECKS: u64 = 10;
 /// The file in which the manager stores the primary and the epoch.

@@ -26,7 +26,7 @@ const TIMEOUT: Span = Span::from_secs(60);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RequiredCopies {
     pub replicas: usize,
-    /// How long to wait for the replicas. On a time-out, the answer is [`Answer::TooFewCopies`], and the
+    /// The time to wait for the replicas. On a time-out, the answer is [`Answer::TooFewCopies`], and the
     /// write is not undone.
     pub timeout: Span,
 }
