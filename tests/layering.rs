@@ -5,7 +5,7 @@ use crate::support::ROOT;
 use cargo_metadata::MetadataCommand;
 
 /// The crates from the lowest layer to the highest, as in crates/README.md.
-const LAYERS: [&str; 13] = [
+const LAYERS: [&str; 15] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
@@ -16,6 +16,8 @@ const LAYERS: [&str; 13] = [
     "fencepost-explore",
     "fencepost-report",
     "fencepost-catalogue",
+    "fencepost-machine",
+    "fencepost-wire",
     "fencepost-try",
     "fencepost",
     "fencepost-tests",

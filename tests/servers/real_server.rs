@@ -1,9 +1,9 @@
 //! A real server whose time stands still until a test lets it pass.
 
+use fencepost_machine::host::Host;
+use fencepost_machine::tracer::Tracer;
 use fencepost_model::{Instant, Span, Wall};
-use fencepost_try::host::Host;
 use fencepost_try::store::{ServerKind, ServerProcess, StoreLink, TestServer};
-use fencepost_try::tracer::Tracer;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A real server process that runs in virtual time, and is killed on drop. Each method returns once all

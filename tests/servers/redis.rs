@@ -5,8 +5,8 @@ use crate::real_server::RealServer;
 use crate::sequences::{Choices, batches, sequence_count};
 use fencepost_model::{Span, Wall};
 use fencepost_resp::{ClientId, RespServer, ServerOutput};
-use fencepost_try::frame;
 use fencepost_try::store::{ServerKind, StoreLink};
+use fencepost_wire::redis::frame;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

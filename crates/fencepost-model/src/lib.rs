@@ -43,6 +43,7 @@ mod roster;
 mod service_level;
 mod setting;
 mod site;
+mod stop;
 mod time;
 mod use_case;
 mod verdict;
@@ -80,6 +81,7 @@ pub use roster::{LockEntry, MachineEntry, OwnerEntry, ProcessEntry, ProcessRole,
 pub use service_level::{AfterOutage, ServiceLevel};
 pub use setting::{SettingKind, SettingSpec, SettingValue, Settings};
 pub use site::Site;
+pub use stop::StopFlag;
 pub use time::{Instant, Mono, Span, Wall};
 pub use use_case::{DamageWording, UseCase};
 pub use verdict::{

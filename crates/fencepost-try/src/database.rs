@@ -2,9 +2,9 @@
 //!
 //! The database runs in real time while virtual time stands still, so queries take no time.
 
-use crate::host::short_sleep;
 use crate::protocol::postgres::{asks_for_encryption, expects_answer, is_complete};
 use crate::store::read_available;
+use fencepost_machine::host::short_sleep;
 use std::io::{self, Write};
 use std::net::TcpStream;
 

@@ -6,11 +6,11 @@ mod semaphore;
 
 use crate::fault::InjectedFault;
 use crate::history::{History, ObservedWrite};
-use crate::host::ProgramExit;
 use crate::locks::Locks;
 use crate::log::{LogEntry, LoggedValue, Observation, StoreKey};
 use crate::run::{RunOutcome, StopReason};
 use fencepost_check::{Judge, Rules};
+use fencepost_machine::host::ProgramExit;
 use fencepost_model::{
     EndOfRun, EndReason, Event, EventKind, Evidence, Instant, Judgement, OwnerId, Span, TenureEvent, Verdict,
     Violation, property_name,

@@ -5,9 +5,8 @@ pub mod contention;
 pub mod database;
 pub mod fault;
 pub mod finding;
-pub mod frame;
+
 pub mod history;
-pub mod host;
 pub mod library;
 pub mod locks;
 pub mod log;
@@ -18,16 +17,12 @@ pub mod parallel;
 pub mod places;
 pub mod program_copy;
 pub mod protocol;
-pub mod real_time;
 pub mod report;
 pub mod run;
-mod runtimes;
 pub mod search;
 pub mod setup;
 pub mod store;
 pub mod story;
 pub mod survey;
 pub mod tolerance;
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-pub mod tracer;
 pub mod worker;

@@ -1,10 +1,10 @@
 //! Finds out which keys are locks and how the program releases them, from a run without faults.
 
-use crate::frame;
 use crate::log::{LogEntry, LoggedKeyChange, LoggedValue, Observation, StoreKey};
 use crate::setup::Setup;
 use crate::store::{ServerKind, is_script, keys_of};
 use fencepost_model::{LockId, Span};
+use fencepost_wire::redis::frame;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! The log of a run: everything that was observed, in the order in which it happened.
 
 use crate::fault::InjectedFault;
-use crate::host::ProgramExit;
 use crate::output_lines::LineMeaning;
+use fencepost_machine::host::ProgramExit;
 use fencepost_model::Instant;
 
 #[derive(Clone, Debug, PartialEq, Eq)]

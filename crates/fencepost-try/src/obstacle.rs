@@ -1,7 +1,5 @@
 //! Explains why a program cannot be tested, or why a result is unclear, and what to do about it.
 
-use crate::frame;
-use crate::host::{ProgramExit, UncontrolledAction};
 use crate::log::Observation;
 use crate::output_lines::{LineMeaning, LinePatterns, is_message};
 use crate::run::{RunOutcome, StopReason};
@@ -9,7 +7,9 @@ use crate::search::FaultFreeRun;
 use crate::setup::Setup;
 use crate::store::ServerKind;
 use crate::story::{copy_name, shorten, time};
+use fencepost_machine::host::{ProgramExit, UncontrolledAction};
 use fencepost_model::Span;
+use fencepost_wire::redis::frame;
 
 /// The reason why a program cannot be tested, and the next step. Both are sentences without a full
 /// stop.

@@ -1,6 +1,6 @@
 //! Runs tasks on a pool of threads. Each task gets its thread's index, so that it can pin itself to a CPU.
 
-use fencepost_explore::StopFlag;
+use fencepost_model::StopFlag;
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::atomic::{AtomicUsize, Ordering};

@@ -1,15 +1,15 @@
 //! One running instance ("copy") of the program under test, with its connections to the store.
 
 use crate::database::DatabaseSession;
-use crate::frame;
-use crate::host::{
-    Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramExit, ProgramId, Socket, StartedProgram, Traffic,
-    short_sleep,
-};
 use crate::log::CommandIndex;
 use crate::protocol::SqlSession;
 use crate::store::{RedisSession, ServerKind, StoreLink, read_available};
+use fencepost_machine::host::{
+    Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramExit, ProgramId, Socket, StartedProgram, Traffic,
+    short_sleep,
+};
 use fencepost_model::{Instant, Span};
+use fencepost_wire::redis::frame;
 use std::collections::VecDeque;
 use std::io::{Read, Write};
 use std::net::TcpStream;

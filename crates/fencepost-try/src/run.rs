@@ -8,13 +8,14 @@ mod injection;
 mod network;
 
 use crate::fault::PlacedFault;
-use crate::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction, Woken};
 use crate::log::{CommandIndex, LogEntry, LoggedValue, NextAction, Observation, StoreKey};
+use crate::majority;
 use crate::output_lines::LineMeaning;
 use crate::program_copy::{CopyConnection, MAX_OUTPUT_BYTES, ProgramConnection, ProgramCopy};
 use crate::setup::Setup;
 use crate::store::{self, KeyReader, KeyWatch, ServerKind, TestServer};
-use crate::{majority, runtimes};
+use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction, Woken};
+use fencepost_machine::runtimes;
 use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;

@@ -3,21 +3,20 @@
 use crate::fault::PlacedFault;
 use crate::finding::{JudgedRun, gave_up, has_held_lock, judge};
 use crate::history::History;
-use crate::host::Host;
 use crate::locks::Locks;
 use crate::log::Observation;
 use crate::parallel::in_parallel;
 use crate::places::{CandidatePlace, FaultType, candidate_places, long_pause, plan};
-use crate::real_time::RealTimeHost;
 use crate::run::{RunOutcome, StopReason, run};
 use crate::setup::{Setup, USUAL_LIMIT};
 use crate::store::Replication;
-use fencepost_explore::StopFlag;
+use fencepost_machine::host::Host;
+use fencepost_machine::in_virtual_time;
+use fencepost_machine::real_time::RealTimeHost;
 use fencepost_model::Span;
+use fencepost_model::StopFlag;
 use std::collections::BTreeMap;
 use std::io;
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-use std::sync::OnceLock;
 
 #[derive(Clone, Debug)]
 pub struct FaultSearch {
@@ -231,26 +230,6 @@ impl FaultSearch {
     ) -> io::Result<()> {
         in_parallel(plan, self.jobs, stop, |faults, job| self.attempt(baseline, faults, job), on_result)
     }
-}
-
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
-fn in_virtual_time(job: usize) -> io::Result<Box<dyn Host>> {
-    use nix::sched::{CpuSet, sched_getaffinity, sched_getcpu};
-    let allowed = sched_getaffinity(nix::unistd::Pid::this())?;
-    let allowed = (0..CpuSet::count()).filter(|processor| allowed.is_set(*processor) == Ok(true));
-    let allowed: Vec<usize> = allowed.collect();
-    // Assign CPUs starting from the one that the first run happens to be on, so that concurrent fencepost
-    // processes use different CPUs.
-    static FIRST: OnceLock<usize> = OnceLock::new();
-    let here = || sched_getcpu().ok().and_then(|here| allowed.iter().position(|it| *it == here));
-    let first = *FIRST.get_or_init(|| here().unwrap_or(0));
-    let processor = allowed.get((first + job) % allowed.len().max(1)).copied();
-    Ok(Box::new(crate::tracer::Tracer::new(processor)?))
-}
-
-#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
-fn in_virtual_time(_: usize) -> io::Result<Box<dyn Host>> {
-    Err(io::ErrorKind::Unsupported.into())
 }
 
 impl FaultFreeRun {

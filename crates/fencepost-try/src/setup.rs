@@ -1,11 +1,11 @@
 //! The programs and servers of a run.
 
 use crate::database::DatabaseRoute;
-use crate::host::ProgramCommand;
 use crate::output_lines::LinePatterns;
 use crate::store::{Replication, ServerKind};
-use fencepost_explore::StopFlag;
+use fencepost_machine::host::ProgramCommand;
 use fencepost_model::Span;
+use fencepost_model::StopFlag;
 
 /// The default limit on the virtual time of a fault-free run.
 pub const USUAL_LIMIT: Span = Span::from_secs(300);

@@ -2,12 +2,12 @@
 
 use crate::fault::InjectedFault;
 use crate::finding::{JudgedRun, ProgramFinding, violations};
-use crate::host::ProgramExit;
 use crate::locks::{Locks, commands, round_lease};
 use crate::log::{CommandIndex, LoggedKeyChange, NextAction, Observation, StoreKey};
 use crate::output_lines::{LineMeaning, is_message};
 use crate::run::RunOutcome;
 use crate::store::ServerKind;
+use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Evidence, Instant, Span, property_name};
 use fencepost_report::program::StoryStep;
 use std::collections::{BTreeMap, BTreeSet};

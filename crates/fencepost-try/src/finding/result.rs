@@ -1,10 +1,10 @@
 //! Compares the data at the end of a run with the data at the end of a run without faults.
 
 use super::{ProgramFinding, all_finished};
-use crate::host::ProgramExit;
 use crate::locks::Locks;
 use crate::log::{LoggedValue, Observation, StoreKey};
 use crate::run::{RunOutcome, StopReason};
+use fencepost_machine::host::ProgramExit;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Reports a key whose final value differs from that in the fault-free run `baseline`. A difference counts

@@ -3,9 +3,9 @@
 mod mysql;
 pub(crate) mod postgres;
 
-use crate::frame;
 use crate::log::CommandIndex;
 use crate::store::ServerKind;
+use fencepost_wire::redis::frame;
 use std::collections::BTreeMap;
 
 /// Splits a Redis request into the command's name and arguments. For other servers, returns a single element

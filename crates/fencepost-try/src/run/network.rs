@@ -4,9 +4,10 @@ use super::{Message, Run, injection};
 use crate::database::{DatabaseRoute, DatabaseSession};
 use crate::log::{CommandIndex, LogEntry, Observation};
 use crate::program_copy::{CopyConnection, ProgramConnection};
+use crate::protocol;
 use crate::store::{Received, ServerKind, cluster_answer};
-use crate::{frame, protocol};
 use fencepost_model::{Instant, Span};
+use fencepost_wire::redis::frame;
 use std::io;
 
 /// The time that a message takes between a program and its store.

@@ -50,7 +50,7 @@ fn bulk(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::frame;
+    use fencepost_wire::redis::frame;
 
     #[test]
     fn each_answer_is_one_message() {

@@ -1,11 +1,11 @@
 //! Finds the keys that a command names, and reads their values.
 
 use super::{AtomicStep, Received, StoreLink, TestServer, ask};
-use crate::frame;
-use crate::host::Host;
 use crate::locks::{differs, is_changed};
 use crate::log::{LoggedKeyChange, LoggedValue, StoreKey};
+use fencepost_machine::host::Host;
 use fencepost_model::{Instant, Span};
+use fencepost_wire::redis::frame;
 use std::collections::BTreeMap;
 use std::io;
 

@@ -18,10 +18,10 @@ pub use recipe::ServerKind;
 pub use replicated::Replication;
 pub use session::{AtomicStep, RedisSession};
 
-use crate::frame;
-use crate::host::Host;
 use crate::setup::Setup;
+use fencepost_machine::host::Host;
 use fencepost_model::Instant;
+use fencepost_wire::redis::frame;
 use std::io;
 
 /// Identifies a connection to the store.

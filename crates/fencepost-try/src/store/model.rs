@@ -1,7 +1,7 @@
 //! Uses fencepost's model of Redis, for machines without a `redis-server`.
 
 use super::{Received, StoreLink, TestServer};
-use crate::host::Host;
+use fencepost_machine::host::Host;
 use fencepost_model::{Instant, Wall};
 use fencepost_resp::{ClientId, RespServer, ServerOutput};
 use std::io;

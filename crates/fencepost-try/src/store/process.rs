@@ -2,7 +2,7 @@
 
 use super::recipe::{Ready, ServerRecipe, free_port};
 use super::{Received, ServerKind, StoreLink, TestServer, saved, scratch};
-use crate::host::{Host, ProgramCommand, ProgramId, StartedProgram, Woken};
+use fencepost_machine::host::{Host, ProgramCommand, ProgramId, StartedProgram, Woken};
 use fencepost_model::{Instant, Span};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use std::collections::BTreeMap;

@@ -2,7 +2,7 @@
 
 use super::recipe::ServerRecipe;
 use super::{Received, ServerProcess, StoreLink, TestServer, ask_one};
-use crate::host::Host;
+use fencepost_machine::host::Host;
 use fencepost_model::{Instant, Span};
 use std::io;
 

@@ -1,8 +1,8 @@
 //! Saves and restores a Redis server's data across a restart, because the server runs without persistence.
 
 use super::{ServerProcess, TestServer, ask, ask_one};
-use crate::frame;
-use crate::host::Host;
+use fencepost_machine::host::Host;
+use fencepost_wire::redis::frame;
 use std::io;
 
 /// Restarts the server and gives it its data back. In real time, keys live a little longer than before.

@@ -1,8 +1,8 @@
 //! Follows the state of one connection to Redis, to know when a command takes effect and on which keys.
 
 use super::{is_script, keys_of};
-use crate::frame;
 use crate::log::StoreKey;
+use fencepost_wire::redis::frame;
 use std::collections::BTreeSet;
 
 #[derive(Debug, Default)]

@@ -2,11 +2,11 @@
 
 use crate::fault::InjectedFault;
 use crate::finding::ProgramFinding;
-use crate::host::ProgramExit;
 use crate::log::Observation;
 use crate::output_lines::LineMeaning;
 use crate::run::RunOutcome;
 use crate::search::FaultRun;
+use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
 use fencepost_report::libraries::SurveyGrade;
 use std::collections::BTreeSet;

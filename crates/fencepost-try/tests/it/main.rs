@@ -11,8 +11,8 @@ mod real_time;
 mod stores;
 mod time;
 
+use fencepost_machine::host::ProgramCommand;
 use fencepost_try::finding::ProgramFinding;
-use fencepost_try::host::ProgramCommand;
 use fencepost_try::log::{LogEntry, Observation};
 use fencepost_try::places::FaultType;
 use fencepost_try::search::{FaultRun, FaultSearch};

@@ -1,9 +1,9 @@
 //! Runs the example programs of `scenarios/programs` in the same way as users would.
 
 use crate::{command, loses_update, on_real_redis, transcript};
+use fencepost_machine::host::ProgramCommand;
 use fencepost_model::Span;
 use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
-use fencepost_try::host::ProgramCommand;
 use fencepost_try::log::Observation;
 use fencepost_try::places::FaultType;
 use serde::Deserialize;

@@ -1,8 +1,8 @@
 //! Tests virtual time, as a program sees it.
 
 use crate::command;
-use fencepost_try::host::{Host, ProgramExit, StartedProgram, UncontrolledAction};
-use fencepost_try::tracer::Tracer;
+use fencepost_machine::host::{Host, ProgramExit, StartedProgram, UncontrolledAction};
+use fencepost_machine::tracer::Tracer;
 use std::io::Read;
 
 /// Runs a shell script to its end, one deadline after the other. Returns the tracer and the output.

@@ -12,7 +12,7 @@ use crate::host::{
     Traffic, UncontrolledAction, output_pipe, short_sleep, sleep,
 };
 use crate::runtimes;
-use fencepost_explore::StopFlag;
+use fencepost_model::StopFlag;
 use fencepost_model::{Instant, Span};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;

@@ -91,7 +91,7 @@ pub struct Traffic {
     pub received: u64,
 }
 
-/// Counts the injection points that a program has reached. See [`FaultMoment`](crate::fault::FaultMoment).
+/// Counts the injection points that a program has reached.
 #[derive(Debug, Default)]
 pub struct PlaceCounter {
     pub reached: u64,
@@ -107,10 +107,10 @@ impl PlaceCounter {
 }
 
 /// The most calls of [`short_sleep`] while waiting for data to pass between two local sockets.
-pub(crate) const MAX_SHORT_SLEEPS: usize = 1_000;
+pub const MAX_SHORT_SLEEPS: usize = 1_000;
 
 /// Sleeps for a short real time, so that other processes can run.
-pub(crate) fn short_sleep() {
+pub fn short_sleep() {
     sleep(Duration::from_micros(50));
 }
 

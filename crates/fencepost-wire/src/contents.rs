@@ -1,0 +1,59 @@
+//! Reads and restores the data of a server, by asking the server itself.
+
+use crate::Login;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fmt::Debug;
+use std::io;
+
+/// Private connections to one server.
+pub trait Transport {
+    /// Opens a connection and returns its number.
+    fn connect(&mut self) -> io::Result<usize>;
+
+    /// Sends bytes, which may be none, and returns at least one byte of the answer. Fails if the server
+    /// stays silent or closes the connection.
+    fn exchange(&mut self, connection: usize, bytes: &[u8]) -> io::Result<Vec<u8>>;
+}
+
+/// The columns of a row, by name.
+pub type Row = BTreeMap<String, serde_json::Value>;
+
+/// The difference between a table or a key and its saved state. An update removes one row and adds one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Change {
+    /// The name of the table or the key, as in [`Statement::objects`](crate::Statement::objects). It has a
+    /// prefix only where two would have the same name otherwise.
+    pub object: String,
+    /// Whether this is a key of Redis. Its whole value is one row.
+    pub is_key: bool,
+    /// Whether this is a key that has an expiry.
+    pub expires: bool,
+    pub added: Vec<Row>,
+    pub removed: Vec<Row>,
+    /// The columns that the server fills from a counter.
+    pub generated: Vec<String>,
+}
+
+/// The data of one server. It keeps its connections open between calls.
+pub trait Contents: Debug {
+    /// Creates the user and the database if they are missing. A new database counts as saved while empty.
+    fn admit(&mut self, server: &mut dyn Transport, login: &Login) -> io::Result<()>;
+
+    /// Remembers the data as they are now.
+    fn save(&mut self, server: &mut dyn Transport) -> io::Result<()>;
+
+    /// Returns the committed changes since the data were saved or restored, sorted by name.
+    fn changes(&mut self, server: &mut dyn Transport) -> io::Result<Vec<Change>>;
+
+    /// Returns a mark for each table, which changes with each committed write to it. It is much cheaper
+    /// than [`Contents::changes`].
+    fn versions(&mut self, server: &mut dyn Transport) -> io::Result<BTreeMap<String, String>>;
+
+    /// Brings the saved data back while programs stay connected, with all counters for ids moved forward by
+    /// `shift`. Returns false if that is impossible, as after a change of the schema.
+    fn restore(&mut self, server: &mut dyn Transport, shift: u32) -> io::Result<bool>;
+
+    /// Forgets the connections and all that depends on them, because the server has restarted.
+    fn reconnect(&mut self);
+}

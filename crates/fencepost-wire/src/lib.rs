@@ -1,0 +1,12 @@
+//! Turns the bytes between a program and its servers into facts. This crate has no socket and no clock.
+//!
+//! A [`Session`] follows one connection. [`Contents`] reads and restores the data of one server.
+
+mod contents;
+mod fact;
+pub mod redis;
+mod session;
+
+pub use contents::{Change, Contents, Row, Transport};
+pub use fact::{Call, Fact, Failure, Statement, StatementKind};
+pub use session::{Handling, Login, Output, Request, Session};

@@ -1,0 +1,3 @@
+//! The protocol of Redis.
+
+pub mod frame;
