@@ -16,6 +16,8 @@ pub mod output_lines;
 pub mod parallel;
 pub mod places;
 pub mod program_copy;
+mod program_output;
+mod program_socket;
 pub mod protocol;
 pub mod report;
 pub mod run;

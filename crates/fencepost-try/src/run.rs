@@ -11,7 +11,8 @@ use crate::fault::PlacedFault;
 use crate::log::{CommandIndex, LogEntry, LoggedValue, NextAction, Observation, StoreKey};
 use crate::majority;
 use crate::output_lines::LineMeaning;
-use crate::program_copy::{CopyConnection, MAX_OUTPUT_BYTES, ProgramConnection, ProgramCopy};
+use crate::program_copy::{CopyConnection, ProgramConnection, ProgramCopy};
+use crate::program_output::{self, MAX_OUTPUT_BYTES};
 use crate::setup::Setup;
 use crate::store::{self, KeyReader, KeyWatch, ServerKind, TestServer};
 use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction, Woken};
@@ -19,11 +20,6 @@ use fencepost_machine::runtimes;
 use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-
-/// A pipe that holds this many bytes may be full, and may be blocking the program.
-const FULL_PIPE_BYTES: usize = 32 * 1024;
-/// After filling its output pipe this many times in a row, a program is considered to print endlessly.
-const MAX_FULL_PIPES: usize = 4096;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StopReason {
@@ -232,17 +228,7 @@ impl Run<'_> {
 
     /// Lets all programs work until they wait. Returns false if one of them works for too long.
     fn settle(&mut self) -> io::Result<bool> {
-        let copies = &mut self.copies;
-        let mut drain = || copies.iter_mut().map(|copy| copy.output.drain()).max().unwrap_or(0);
-        for _ in 0..MAX_FULL_PIPES {
-            if !self.host.settle(&mut || _ = drain())? {
-                return Ok(false);
-            }
-            if drain() < FULL_PIPE_BYTES {
-                return Ok(true);
-            }
-        }
-        Ok(false)
+        program_output::settle(&mut *self.host, self.copies.iter_mut().map(|copy| &mut copy.output))
     }
 
     /// The next event and its time; `None` if no event is left.

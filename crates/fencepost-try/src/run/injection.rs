@@ -47,7 +47,7 @@ impl Run<'_> {
             return Ok(true);
         }
         self.inject(planned, &[via], NextAction::Receive(command))?;
-        Ok(planned.fault != InjectedFault::Kill && self.connection(via).client.is_some())
+        Ok(planned.fault != InjectedFault::Kill && self.connection(via).socket.is_open())
     }
 
     /// If this program copy is stopped before a send, injects the fault that is planned there. Returns

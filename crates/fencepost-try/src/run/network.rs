@@ -76,7 +76,7 @@ impl Run<'_> {
     pub(super) fn hang_up(&mut self, via: CopyConnection) {
         let server = self.server_of(via);
         let connection = self.connection(via);
-        connection.close();
+        connection.socket.close();
         connection.session = None;
         if let Some((server, link)) = server.zip(connection.link.take()) {
             self.servers[server].process.close(link);
@@ -188,10 +188,10 @@ impl Run<'_> {
             return Ok(());
         }
         let Some(bytes) = bytes else {
-            self.connection(via).close();
+            self.connection(via).socket.close();
             return Ok(());
         };
-        if self.connection(via).client.is_none() {
+        if !self.connection(via).socket.is_open() {
             return Ok(());
         }
         let Some(place) = delayed_at else {
@@ -207,7 +207,7 @@ impl Run<'_> {
         for (command, reply) in self.connection(via).match_replies(kind, &bytes) {
             self.record(Observation::Answered { copy, place, command, reply });
         }
-        self.copies[copy].connections[via.index].deliver(&*self.host, &bytes);
+        self.copies[copy].connections[via.index].socket.deliver(&*self.host, &bytes);
         Ok(())
     }
 }

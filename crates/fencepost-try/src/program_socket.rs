@@ -1,0 +1,89 @@
+//! Fencepost's end of a connection that a program has opened.
+
+use crate::store::read_available;
+use fencepost_machine::host::{
+    Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramId, Socket, Traffic, short_sleep,
+};
+use std::io::{ErrorKind, Write};
+use std::net::{Shutdown, TcpStream};
+
+/// A socket whose bytes have always arrived before virtual time goes on.
+#[derive(Debug, Default)]
+pub struct ProgramSocket {
+    /// `None` once the connection is closed.
+    stream: Option<TcpStream>,
+    /// The program's own socket, and the traffic through it that was seen so far.
+    peer: Option<Socket>,
+    seen: Traffic,
+    /// The number of injection points that the program had reached when this socket was last read. Every
+    /// send adds one, so a change means that there may be new data.
+    places: u64,
+    /// Bytes that did not fit into the kernel's buffer. They follow once the program has read the others.
+    unsent: Vec<u8>,
+}
+
+impl ProgramSocket {
+    pub fn new(IncomingConnection { client, socket, .. }: IncomingConnection) -> ProgramSocket {
+        let is_ready = client.set_nonblocking(true).and_then(|()| client.set_nodelay(true)).is_ok();
+        ProgramSocket { stream: is_ready.then_some(client), peer: socket, ..ProgramSocket::default() }
+    }
+
+    pub fn is_open(&self) -> bool {
+        self.stream.is_some()
+    }
+
+    pub fn has_unsent(&self) -> bool {
+        self.is_open() && !self.unsent.is_empty()
+    }
+
+    /// Returns everything that the program has sent, and whether it has closed the connection.
+    pub fn read(&mut self, host: &mut dyn Host, program: ProgramId) -> (Vec<u8>, bool) {
+        if self.has_unsent() {
+            self.deliver(host, &[]);
+        }
+        let Some(stream) = &mut self.stream else { return (Vec::new(), false) };
+        let has_sent = std::mem::replace(&mut self.places, host.places(program).reached) != self.places;
+        let traffic = self.peer.filter(|_| has_sent).and_then(|peer| host.traffic(peer)).unwrap_or_default();
+        let mut all = Vec::new();
+        for _ in 0..MAX_SHORT_SLEEPS {
+            let (bytes, is_closed) = read_available(stream);
+            self.seen.sent += bytes.len() as u64;
+            all.extend(bytes);
+            if is_closed || self.seen.sent >= traffic.sent {
+                return (all, is_closed);
+            }
+            short_sleep();
+        }
+        (all, false)
+    }
+
+    /// Sends bytes to the program, which may have ended already.
+    pub fn deliver(&mut self, host: &dyn Host, bytes: &[u8]) {
+        let Some(stream) = &mut self.stream else { return };
+        self.unsent.extend(bytes);
+        let before = self.seen.received;
+        while !self.unsent.is_empty() {
+            match stream.write(&self.unsent) {
+                Ok(written) => self.seen.received += self.unsent.drain(..written).len() as u64,
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                Err(error) if error.kind() == ErrorKind::WouldBlock => break,
+                Err(_) => self.unsent.clear(),
+            }
+        }
+        let Some(peer) = self.peer.filter(|_| self.seen.received > before) else { return };
+        for _ in 0..MAX_SHORT_SLEEPS {
+            if host.traffic(peer).is_none_or(|traffic| traffic.received >= self.seen.received) {
+                return;
+            }
+            short_sleep();
+        }
+    }
+
+    pub fn close(&mut self) {
+        if let Some(stream) = self.stream.take() {
+            // Shut the socket down explicitly. Dropping it is not enough, because a process forked by a
+            // concurrent run may have inherited it.
+            let _ = stream.shutdown(Shutdown::Both);
+        }
+    }
+}
