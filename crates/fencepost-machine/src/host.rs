@@ -1,7 +1,8 @@
 //! The interface between a run and the host that executes its programs, in virtual or real time.
 
-use fencepost_model::{Instant, Span};
+use fencepost_model::{Instant, Span, StopFlag};
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use serde::{Deserialize, Serialize};
 use std::ffi::OsString;
 use std::fmt;
 use std::fs::File;
@@ -52,7 +53,7 @@ pub struct StartedProgram {
     pub errors: File,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ProgramExit {
     Code(i32),
     Signal(i32),
@@ -72,6 +73,8 @@ impl fmt::Display for ProgramExit {
 pub struct Socket {
     pub(crate) process: i32,
     pub(crate) descriptor: i32,
+    /// The inode, which shows whether the descriptor has been reused; `None` if it was not recorded.
+    pub(crate) inode: Option<u64>,
 }
 
 #[derive(Debug)]
@@ -80,6 +83,9 @@ pub struct IncomingConnection {
     pub client: TcpStream,
     /// The program's own end; `None` if it is not known.
     pub socket: Option<Socket>,
+    /// The name that the program resolved, or else the address that it dialled. Without an open network, it
+    /// is always `127.0.0.1`.
+    pub host: String,
     /// The port to which the program meant to connect.
     pub port: u16,
 }
@@ -143,6 +149,8 @@ pub enum UncontrolledAction {
     UnknownProcess(String),
     /// The program sent a command that the Redis model does not support, although real Redis may.
     UnknownCommand(String),
+    /// The program synced the file at this path, so it may keep data there.
+    WroteFile(String),
 }
 
 /// The programs that the latest event may have woken.
@@ -195,6 +203,19 @@ pub trait Host {
         self.start(command, &[])
     }
 
+    /// Starts a program with an open network. [`Host::accept`] returns its connections to all hosts and
+    /// ports, and it listens on free loopback ports. Programs with the same `machine` get the same clock
+    /// offset and the same random numbers.
+    fn start_open(&mut self, _command: &ProgramCommand, _machine: usize) -> io::Result<StartedProgram> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
+    /// The TCP listeners of a program with an open network, in the order of its `listen` calls. Each has the
+    /// port that the program sees, and its real address.
+    fn listeners(&self, _: ProgramId) -> Vec<(u16, SocketAddr)> {
+        Vec::new()
+    }
+
     /// Returns the connections that a program has opened since the last call.
     fn accept(&mut self, program: ProgramId) -> Vec<IncomingConnection>;
 
@@ -218,6 +239,14 @@ pub trait Host {
     /// Kills a program with all of its processes.
     fn kill(&mut self, program: ProgramId);
 
+    /// Sends SIGTERM to the program's first process.
+    fn terminate(&mut self, _: ProgramId) {}
+
+    /// Kills a program, waits until its processes are gone, and frees its resources. Its id stays valid.
+    fn forget(&mut self, _: ProgramId) -> io::Result<()> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+
     fn places(&mut self, program: ProgramId) -> &mut PlaceCounter;
 
     /// Whether a program's commands may be forwarded to the store. If not, ask again later.
@@ -239,5 +268,16 @@ pub trait Host {
     /// Moves the program's wall clock by this many nanoseconds; back if negative.
     fn step_clock(&mut self, program: ProgramId, nanos: i64);
 
+    /// Moves the wall clocks of all programs and servers, including those that start later.
+    fn step_all_clocks(&mut self, _nanos: i64) {}
+
     fn troubles(&self, program: ProgramId) -> Vec<UncontrolledAction>;
+
+    /// Returns the program's [`Host::troubles`] and clears them.
+    fn take_troubles(&mut self, _: ProgramId) -> Vec<UncontrolledAction> {
+        Vec::new()
+    }
+
+    /// Makes [`Host::settle`] fail with [`io::ErrorKind::Interrupted`] once this flag is raised.
+    fn stop_on(&mut self, _: StopFlag) {}
 }

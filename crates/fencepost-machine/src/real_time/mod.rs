@@ -254,7 +254,9 @@ impl Host for RealTimeHost {
     fn accept(&mut self, program: ProgramId) -> Vec<IncomingConnection> {
         let port = self.port;
         let opened = self.programs[program.0].opened.drain(..);
-        opened.map(|client| IncomingConnection { client, socket: None, port }).collect()
+        opened
+            .map(|client| IncomingConnection { client, socket: None, host: "127.0.0.1".into(), port })
+            .collect()
     }
 
     /// Always `None`: in real time, bytes in transit are simply read a little later.

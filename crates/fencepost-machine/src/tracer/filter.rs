@@ -39,13 +39,26 @@ const ALWAYS_INTERCEPTED: &[i64] = &[
     libc::SYS_futex_waitv,
 ];
 
+/// The calls that are also intercepted in a program with an open network.
+const OPEN_NETWORK: &[i64] = &[
+    libc::SYS_bind,
+    libc::SYS_getsockname,
+    libc::SYS_getpeername,
+    libc::SYS_sendmmsg,
+    libc::SYS_recvmmsg,
+    libc::SYS_sendfile,
+    libc::SYS_splice,
+    libc::SYS_unlink,
+    libc::SYS_unlinkat,
+];
+
 /// The options for socket time-outs in the newer format, which supports times after 2038.
 pub(super) const SO_RCVTIMEO_NEW: i32 = 66;
 pub(super) const SO_SNDTIMEO_NEW: i32 = 67;
 
-pub(super) fn filter() -> BpfProgram {
-    let mut rules: BTreeMap<i64, Vec<SeccompRule>> =
-        ALWAYS_INTERCEPTED.iter().map(|call| (*call, Vec::new())).collect();
+pub(super) fn filter(is_open: bool) -> BpfProgram {
+    let calls = ALWAYS_INTERCEPTED.iter().chain(if is_open { OPEN_NETWORK } else { &[] });
+    let mut rules: BTreeMap<i64, Vec<SeccompRule>> = calls.map(|call| (*call, Vec::new())).collect();
     // Intercept only futex waits, not wake-ups. Mask off the flags in the upper bits of the operation.
     let operation = |operation: i32| int(1, SeccompCmpOp::MaskedEq(0x7f), operation);
     let waits = [libc::FUTEX_WAIT, libc::FUTEX_WAIT_BITSET].map(|wait| rule(vec![operation(wait)]));

@@ -1,18 +1,19 @@
 //! Implements [`Host`] for the tracer, so that a run uses virtual time.
 
 use super::clocks::WALL_AT_START;
+use super::network::Network;
 use super::thread::State;
 use super::{Tracer, sys, traffic};
 use crate::host::{
     Host, IncomingConnection, MAX_SHORT_SLEEPS, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket,
     StartedProgram, Traffic, UncontrolledAction, Woken, short_sleep,
 };
-use fencepost_model::{Instant, Span};
+use fencepost_model::{Instant, Span, StopFlag};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::collections::BTreeMap;
 use std::io;
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 
 /// A busy-wait loop that takes longer than this probably never ends.
 const LONG_LOOP: Span = Span::from_secs(10);
@@ -23,7 +24,7 @@ impl Host for Tracer {
     }
 
     fn wall_at_start(&self) -> i64 {
-        WALL_AT_START
+        WALL_AT_START + self.wall_step
     }
 
     fn advance(&mut self, to: Instant) {
@@ -62,23 +63,40 @@ impl Host for Tracer {
             redirects.insert(*from, listener.local_addr()?.port());
             listeners.push((*from, listener));
         }
-        let started = self.spawn(command, redirects)?;
+        let started = self.spawn_closed(command, redirects)?;
         self.programs[started.program.0].listeners = listeners;
         Ok(started)
     }
 
     fn start_server(&mut self, command: &ProgramCommand, peers: &[(u16, u16)]) -> io::Result<StartedProgram> {
-        self.spawn(command, peers.iter().copied().collect())
+        self.spawn_closed(command, peers.iter().copied().collect())
+    }
+
+    fn start_open(&mut self, command: &ProgramCommand, machine: usize) -> io::Result<StartedProgram> {
+        self.spawn(command, machine, BTreeMap::new(), Some(Box::new(Network::new()?)))
+    }
+
+    fn listeners(&self, program: ProgramId) -> Vec<(u16, SocketAddr)> {
+        let program = &self.programs[program.0];
+        program.network.as_ref().map(|network| network.listeners(&program.processes)).unwrap_or_default()
     }
 
     fn accept(&mut self, program: ProgramId) -> Vec<IncomingConnection> {
+        if let Some(network) = &mut self.programs[program.0].network {
+            return std::mem::take(&mut network.incoming);
+        }
         let mut accepted = Vec::new();
         for _ in 0..MAX_SHORT_SLEEPS {
             let it = &self.programs[program.0];
             for (port, listener) in &it.listeners {
                 while let Ok((client, from)) = listener.accept() {
                     let socket = traffic::socket_at(it, from.port());
-                    accepted.push(IncomingConnection { client, socket, port: *port });
+                    accepted.push(IncomingConnection {
+                        client,
+                        socket,
+                        host: "127.0.0.1".into(),
+                        port: *port,
+                    });
                 }
             }
             if it.accepted + accepted.len() >= it.connects {
@@ -132,6 +150,19 @@ impl Host for Tracer {
         }
     }
 
+    fn terminate(&mut self, program: ProgramId) {
+        let program = &mut self.programs[program.0];
+        if program.ended.is_none() && program.contains(program.root) {
+            program.is_woken = true;
+            // Ignore errors: the process may already have exited.
+            let _ = kill(Pid::from_raw(program.root), Signal::SIGTERM);
+        }
+    }
+
+    fn forget(&mut self, program: ProgramId) -> io::Result<()> {
+        Ok(self.remove_program(program)?)
+    }
+
     fn places(&mut self, program: ProgramId) -> &mut PlaceCounter {
         &mut self.programs[program.0].places
     }
@@ -169,6 +200,19 @@ impl Host for Tracer {
 
     fn step_clock(&mut self, program: ProgramId, nanos: i64) {
         self.programs[program.0].clocks.step(nanos);
+    }
+
+    fn step_all_clocks(&mut self, nanos: i64) {
+        self.wall_step += nanos;
+        self.live.iter().for_each(|program| self.programs[*program].clocks.step(nanos));
+    }
+
+    fn stop_on(&mut self, stop: StopFlag) {
+        self.stop = stop;
+    }
+
+    fn take_troubles(&mut self, program: ProgramId) -> Vec<UncontrolledAction> {
+        std::mem::take(&mut self.programs[program.0].troubles).into_iter().collect()
     }
 
     fn troubles(&self, program: ProgramId) -> Vec<UncontrolledAction> {

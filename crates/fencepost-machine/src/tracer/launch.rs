@@ -51,6 +51,7 @@ impl Launch {
         output: OwnedFd,
         errors: OwnedFd,
         processor: Option<usize>,
+        is_open: bool,
     ) -> io::Result<Launch> {
         let program = find(&command.program, command.folder.as_deref())?;
         let arguments = [&command.program].into_iter().chain(&command.arguments).cloned();
@@ -65,7 +66,7 @@ impl Launch {
             output,
             errors,
             processor,
-            filter: super::filter::filter(),
+            filter: super::filter::filter(is_open),
             parent: std::process::id(),
         })
     }

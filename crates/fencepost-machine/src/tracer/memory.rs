@@ -1,6 +1,6 @@
 //! Reads and writes the memory of a traced process.
 
-use libc::pid_t;
+use libc::{pid_t, user_regs_struct};
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 use nix::unistd::Pid;
 use std::io::{IoSlice, IoSliceMut};
@@ -55,4 +55,74 @@ pub(super) fn write_time(thread: pid_t, address: u64, nanos: i64, unit: i64) -> 
     bytes[..8].copy_from_slice(&nanos.div_euclid(SECOND).to_ne_bytes());
     bytes[8..].copy_from_slice(&(nanos.rem_euclid(SECOND) / unit).to_ne_bytes());
     write(thread, address, &bytes)
+}
+
+/// Reads a null-terminated path.
+pub(super) fn text(thread: pid_t, address: u64) -> nix::Result<Vec<u8>> {
+    // Read aligned blocks, because the page after the text may not be mapped.
+    const BLOCK: u64 = 256;
+    let mut text = Vec::new();
+    while text.len() < libc::PATH_MAX as usize {
+        let at = address + text.len() as u64;
+        let mut block = vec![0; (BLOCK - at % BLOCK) as usize];
+        read_into(thread, at, &mut block)?;
+        text.extend(block.iter().take_while(|byte| **byte != 0));
+        if block.contains(&0) {
+            return Ok(text);
+        }
+    }
+    Err(nix::errno::Errno::ENAMETOOLONG)
+}
+
+/// The parts of a message that a thread is about to send, each as an address and a length.
+pub(super) struct Message {
+    /// The destination; `None` for the socket's peer.
+    pub name: Option<(u64, u64)>,
+    buffers: Vec<(u64, u64)>,
+}
+
+impl Message {
+    /// The first message of a call. It is empty if the data come from a file or a pipe.
+    pub fn of(thread: pid_t, call: &user_regs_struct) -> nix::Result<Message> {
+        let (name, buffers) = match call.orig_rax as i64 {
+            libc::SYS_sendmsg | libc::SYS_sendmmsg => return Message::at(thread, call.rsi),
+            libc::SYS_writev => (None, buffers(thread, call.rsi, call.rdx)?),
+            libc::SYS_sendto => ((call.r8 != 0).then_some((call.r8, call.r9)), vec![(call.rsi, call.rdx)]),
+            libc::SYS_write => (None, vec![(call.rsi, call.rdx)]),
+            _ => (None, Vec::new()),
+        };
+        Ok(Message { name, buffers })
+    }
+
+    /// Reads a `msghdr`.
+    pub fn at(thread: pid_t, header: u64) -> nix::Result<Message> {
+        let fields: [u8; 32] = read(thread, header)?;
+        let [name, length, vector, count] =
+            [0, 1, 2, 3].map(|it| u64::from_ne_bytes(fields.as_chunks().0[it]));
+        let name = (name != 0 && length as u32 != 0).then_some((name, length));
+        Ok(Message { name, buffers: buffers(thread, vector, count)? })
+    }
+
+    /// Keeps only the first buffer.
+    pub fn first_buffer(mut self) -> Message {
+        self.buffers.truncate(1);
+        self
+    }
+
+    /// The content, up to `limit` bytes.
+    pub fn bytes(&self, thread: pid_t, limit: u64) -> nix::Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        for (address, length) in &self.buffers {
+            let start = bytes.len();
+            bytes.resize(length.saturating_add(start as u64).min(limit) as usize, 0);
+            read_into(thread, *address, &mut bytes[start..])?;
+        }
+        Ok(bytes)
+    }
+}
+
+/// Reads an array of `iovec`.
+fn buffers(thread: pid_t, vector: u64, count: u64) -> nix::Result<Vec<(u64, u64)>> {
+    let at = |index: u64| Ok((word(thread, vector + 16 * index)?, word(thread, vector + 16 * index + 8)?));
+    (0..count.min(libc::UIO_MAXIOV as u64)).map(at).collect()
 }

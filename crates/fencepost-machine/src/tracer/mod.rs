@@ -13,6 +13,7 @@ mod filter;
 mod host;
 mod launch;
 mod memory;
+mod network;
 mod processor;
 mod program;
 mod readings;
@@ -26,11 +27,11 @@ mod traffic;
 mod wait;
 
 use crate::host::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, UncontrolledAction, Woken};
-use fencepost_model::Instant;
+use fencepost_model::{Instant, StopFlag};
 use libc::{pid_t, user_regs_struct};
 use nix::errno::Errno;
 use program::Program;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use sys::Change;
 use thread::{Activity, State, Thread};
@@ -39,12 +40,22 @@ use wait::Wait;
 
 /// The time for which programs may run without blocking. Both CPU time and real time must exceed it.
 const BUSY_LIMIT: Duration = Duration::from_secs(20);
+/// The same limit while a program with an open network does not listen yet. Large services start slowly.
+const START_LIMIT: Duration = Duration::from_secs(120);
 
 /// Programs that share a virtual clock. Only the thread that created the tracer may use it.
 #[derive(Debug)]
 pub struct Tracer {
     now: Instant,
     programs: Vec<Program>,
+    /// The indices of the programs that have not been forgotten.
+    live: BTreeSet<usize>,
+    /// The machine number for the next program without an open network; `None` before the first.
+    next_machine: Option<usize>,
+    /// The sum of the steps of all wall clocks, in nanoseconds.
+    wall_step: i64,
+    socket_files: network::SocketFiles,
+    stop: StopFlag,
     threads: BTreeMap<pid_t, Thread>,
     timers: Timers,
     /// New threads that stopped before the clone event that identifies their program.
@@ -64,6 +75,11 @@ impl Tracer {
         Ok(Tracer {
             now: Instant::START,
             programs: Vec::new(),
+            live: BTreeSet::new(),
+            next_machine: None,
+            wall_step: 0,
+            socket_files: network::SocketFiles::default(),
+            stop: StopFlag::new(),
             threads: BTreeMap::new(),
             timers: Timers::default(),
             unassigned_threads: Vec::new(),
@@ -83,15 +99,19 @@ impl Tracer {
     fn run_until_blocked(&mut self, drain_pipes: &mut dyn FnMut()) -> nix::Result<bool> {
         let (since, mut used_before) = (std::time::Instant::now(), None);
         let woken = std::mem::replace(&mut self.woken, Woken::Any);
-        for (number, program) in self.programs.iter_mut().enumerate() {
+        for number in self.live.iter().copied() {
+            let program = &mut self.programs[number];
             program.is_watched = false;
             let group = if program.is_server() { Woken::Servers } else { Woken::Only(ProgramId(number)) };
-            if woken == Woken::Any || woken == group {
+            if std::mem::take(&mut program.is_woken) || woken == Woken::Any || woken == group {
                 program.watch();
             }
         }
         let mut should_check = true;
         loop {
+            if self.stop.is_raised() {
+                return Err(Errno::EINTR);
+            }
             // Wait for the next ptrace event only if some thread is known to be running. If that thread goes
             // to sleep in an untraced call, the periodic timer signal ends the wait.
             let change = match sys::next_change(!should_check) {
@@ -107,7 +127,7 @@ impl Tracer {
                     if since.elapsed() > BUSY_LIMIT {
                         let used = self.threads.values().map(Thread::processor_time);
                         let used = used.map(|used| used.user + used.kernel).sum::<Duration>();
-                        if used.saturating_sub(*used_before.get_or_insert(used)) > BUSY_LIMIT {
+                        if used.saturating_sub(*used_before.get_or_insert(used)) > self.busy_limit() {
                             return Ok(false);
                         }
                     }
@@ -116,6 +136,12 @@ impl Tracer {
                 None => should_check = false,
             }
         }
+    }
+
+    fn busy_limit(&self) -> Duration {
+        let mut networks =
+            self.watched().filter_map(|(_, thread)| self.programs[thread.program].network.as_ref());
+        if networks.any(|network| !network.has_listened()) { START_LIMIT } else { BUSY_LIMIT }
     }
 
     /// Whether all threads are blocked, and no exit is still unreported.
@@ -193,13 +219,22 @@ impl Tracer {
             Change::Cloned => self.handle_clone(id),
             Change::Executed => self.handle_exec(id),
             Change::Trap => sys::resume(id, 0).map(|()| self.threads[&id].is_in_user_code()),
-            Change::Signal(signal) => sys::resume(id, signal).map(|()| true),
+            Change::Signal(signal) => self.handle_signal(id, signal),
         };
         match answered {
             // The thread was killed while it was stopped. Its end is reported separately.
             Err(Errno::ESRCH) => Ok(false),
             answered => answered,
         }
+    }
+
+    /// Delivers a signal. A handler ends the interrupted wait, so the next wait gets its own deadline.
+    fn handle_signal(&mut self, id: pid_t, signal: i32) -> nix::Result<bool> {
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
+        if thread.interrupted.is_some() && thread.catches(signal) {
+            thread.interrupted = None;
+        }
+        sys::resume(id, signal).map(|()| true)
     }
 
     /// Handles a system call that the filter has stopped before it is made.
@@ -213,6 +248,9 @@ impl Tracer {
         let number = call.orig_rax as i64;
         if let Some(result) = self.answer(id, &call)? {
             return sys::skip_call(id, call, result).map(|()| true);
+        }
+        if let Some(handled) = self.handle_open_call(id, &call) {
+            return handled;
         }
         match number {
             libc::SYS_connect => return self.handle_connect(id, call),
@@ -257,6 +295,11 @@ impl Tracer {
             }
             // Skip syncs by fencepost's own servers, whose files are deleted after the run.
             libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].is_server() => 0,
+            libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].network.is_some() => {
+                let Some(path) = descriptor::regular_file(process, call.rdi as i32) else { return Ok(None) };
+                self.programs[program].troubles.insert(UncontrolledAction::WroteFile(path));
+                0
+            }
             // Disable `io_uring`: its waits cannot be traced, and libraries that use it have a fallback.
             libc::SYS_io_uring_setup => -i64::from(libc::ENOSYS),
             libc::SYS_setsockopt => {
@@ -311,7 +354,10 @@ impl Tracer {
         match std::mem::replace(&mut thread.state, State::Running) {
             State::Waiting(wait) => {
                 let returned = sys::registers(id)?;
-                let after = wait.finish(id, returned)?;
+                let after = wait.finish(id, returned, self.now)?;
+                if let Some(network) = &self.programs[thread.program].network {
+                    network.rewrite_sources(id, &wait.entered, after.rax as i64)?;
+                }
                 if wait.deadline.is_some() {
                     sys::set_registers(id, &after)?;
                 }

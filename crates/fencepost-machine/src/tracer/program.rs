@@ -1,7 +1,8 @@
 //! A traced program with all its processes.
 
 use super::clocks::Clocks;
-use super::descriptor::OpenFiles;
+use super::descriptor::{OpenFiles, Processes};
+use super::network::Network;
 use crate::host::{PlaceCounter, ProgramExit, UncontrolledAction};
 use libc::pid_t;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,6 +16,8 @@ pub(super) struct Program {
     pub redirects: BTreeMap<u16, u16>,
     /// Listeners for the program's connections, by the port to which it connects.
     pub listeners: Vec<(u16, TcpListener)>,
+    /// `None` if only the ports in `redirects` are reachable.
+    pub network: Option<Box<Network>>,
     pub ended: Option<ProgramExit>,
     pub threads: u32,
     pub places: PlaceCounter,
@@ -24,6 +27,8 @@ pub(super) struct Program {
     pub refuses: bool,
     /// Whether the tracer includes this program when it checks that all threads are blocked.
     pub is_watched: bool,
+    /// Whether the tracer itself has woken the program since all threads were last blocked.
+    pub is_woken: bool,
     pub has_run: bool,
     pub troubles: BTreeSet<UncontrolledAction>,
     /// Sockets that are connected to fencepost, with the port that the program named.
@@ -32,19 +37,22 @@ pub(super) struct Program {
     receive_timeout: OpenFiles<u64>,
     /// The ports on which the program itself listens.
     pub listening: BTreeSet<u16>,
-    processes: BTreeSet<pid_t>,
+    pub processes: Processes,
     random: u64,
 }
 
 impl Program {
     pub fn new(root: pid_t, number: usize, redirects: BTreeMap<u16, u16>) -> Program {
+        let mut processes = Processes::default();
+        processes.insert(root);
         Program {
             root,
             clocks: Clocks::of_machine(number),
             redirects,
             is_watched: true,
             has_run: true,
-            processes: BTreeSet::from([root]),
+            is_woken: true,
+            processes,
             random: number as u64,
             ..Program::default()
         }
@@ -52,7 +60,7 @@ impl Program {
 
     /// Whether this is a server such as Redis, rather than a program under test.
     pub fn is_server(&self) -> bool {
-        self.listeners.is_empty()
+        self.listeners.is_empty() && self.network.is_none()
     }
 
     pub fn watch(&mut self) {
@@ -60,7 +68,7 @@ impl Program {
     }
 
     pub fn contains(&self, process: pid_t) -> bool {
-        self.processes.contains(&process)
+        self.processes.contains(process)
     }
 
     /// The port that the program dialled on this socket; `None` if the socket was not redirected to
@@ -73,6 +81,11 @@ impl Program {
         self.redirected.inherit(parent, child);
         self.receive_timeout.inherit(parent, child);
         self.processes.insert(child);
+    }
+
+    pub fn remove_process(&mut self, process: pid_t) {
+        self.receive_timeout.remove_process(process);
+        self.processes.remove(process);
     }
 
     pub fn set_receive_timeout(&mut self, process: pid_t, socket: i32, nanos: i64) {

@@ -65,7 +65,7 @@ fn refuse(id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
 
 /// Extracts the path from the address of a Unix socket. `None` for other addresses, and for system services
 /// such as nscd, D-Bus and syslog.
-fn unix_server(address: &[u8]) -> Option<String> {
+pub(super) fn unix_server(address: &[u8]) -> Option<String> {
     let path = address.strip_prefix(&(libc::AF_UNIX as u16).to_ne_bytes())?;
     let path = String::from_utf8_lossy(path.split(|byte| *byte == 0).next()?);
     let system = ["/nscd/", "/systemd/", "/dbus/", "/sss/", "/avahi-daemon/", "/uuidd/", "/dev/log"];
@@ -85,7 +85,7 @@ pub(super) fn local_port(process: pid_t, socket: i32) -> Option<u16> {
     socket.local_addr().ok().map(|address| address.port())
 }
 
-fn parse(bytes: &[u8]) -> Option<SocketAddr> {
+pub(super) fn parse(bytes: &[u8]) -> Option<SocketAddr> {
     let family = i32::from(u16::from_ne_bytes(bytes.get(..2)?.try_into().ok()?));
     let port = u16::from_be_bytes(bytes.get(2..4)?.try_into().ok()?);
     let host: IpAddr = match family {

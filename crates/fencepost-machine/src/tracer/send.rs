@@ -6,9 +6,21 @@ use libc::{pid_t, user_regs_struct};
 
 impl Tracer {
     pub(super) fn handle_send(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<bool> {
+        let thread = &self.threads[&id];
+        let port = self.programs[thread.program].port_of(thread.process, call.rdi as i32);
+        self.send_or_hold(id, call, port)
+    }
+
+    /// Lets a send go ahead, unless it goes to a redirected `port` and the program has to stop here.
+    pub(super) fn send_or_hold(
+        &mut self,
+        id: pid_t,
+        call: &user_regs_struct,
+        port: Option<u16>,
+    ) -> nix::Result<bool> {
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         let program = &mut self.programs[thread.program];
-        if let Some(port) = program.port_of(thread.process, call.rdi as i32) {
+        if let Some(port) = port {
             program.places.reached += 1;
             if program.places.should_hold() {
                 thread.state = State::Held(port, outgoing(id, call));
@@ -31,15 +43,6 @@ const MAX_INSPECTED_BYTES: u64 = 4096;
 
 /// The first bytes that a call is about to send; empty if they cannot be read.
 fn outgoing(thread: pid_t, call: &user_regs_struct) -> Vec<u8> {
-    // Find the call's `iovec` array, which begins with the address and length of the first buffer.
-    let vector = match call.orig_rax as i64 {
-        libc::SYS_writev => Some(call.rsi),
-        // The pointer to the `iovec` array is the third field of `msghdr`.
-        libc::SYS_sendmsg => memory::word(thread, call.rsi + 16).ok(),
-        _ => None,
-    };
-    let first = |at| Some((memory::word(thread, at).ok()?, memory::word(thread, at + 8).ok()?));
-    let (address, length) = vector.and_then(first).unwrap_or((call.rsi, call.rdx));
-    let mut bytes = vec![0; length.min(MAX_INSPECTED_BYTES) as usize];
-    memory::read_into(thread, address, &mut bytes).map_or_else(|_| Vec::new(), |()| bytes)
+    let message = memory::Message::of(thread, call).map(memory::Message::first_buffer);
+    message.and_then(|it| it.bytes(thread, MAX_INSPECTED_BYTES)).unwrap_or_default()
 }

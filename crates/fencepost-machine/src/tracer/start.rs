@@ -1,14 +1,16 @@
 //! Starts programs, follows their new threads and processes, and handles their end.
 
 use super::launch::Launch;
+use super::network::Network;
 use super::program::Program;
 use super::sys::{self, Change};
 use super::thread::{State, Thread};
 use super::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Tracer, memory};
 use crate::host::{Host, output_pipe};
 use libc::{pid_t, user_regs_struct};
+use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
+use nix::unistd::{Pid, getpgid};
 use std::collections::BTreeMap;
 use std::io;
 
@@ -19,24 +21,78 @@ const RANDOM: u64 = 25;
 const IGNORE: u64 = 1;
 
 impl Tracer {
+    /// Starts a program or a server that can reach only the ports in `redirects`.
+    pub(super) fn spawn_closed(
+        &mut self,
+        command: &ProgramCommand,
+        redirects: BTreeMap<u16, u16>,
+    ) -> io::Result<StartedProgram> {
+        // Reserve machine number 0 for Redis, so that programs get the same clocks and random numbers with
+        // real Redis and with the model.
+        let machine = self.next_machine.unwrap_or(usize::from(!redirects.is_empty()));
+        let started = self.spawn(command, machine, redirects, None)?;
+        self.next_machine = Some(machine + 1);
+        Ok(started)
+    }
+
     /// Starts a program. It does nothing until [`Host::settle`] is called.
     ///
     /// Fails if the program cannot be executed, or if this machine does not allow tracing.
     pub(super) fn spawn(
         &mut self,
         command: &ProgramCommand,
+        machine: usize,
         redirects: BTreeMap<u16, u16>,
+        network: Option<Box<Network>>,
     ) -> io::Result<StartedProgram> {
         let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
-        let launch = Launch::new(command, write_output, write_errors, self.processor)?;
+        let launch = Launch::new(command, write_output, write_errors, self.processor, network.is_some())?;
         let root = sys::start(&launch)?;
-        let number = self.programs.len();
-        // Reserve machine number 0 for Redis, so that programs get the same clocks and random numbers with
-        // real Redis and with the model.
-        let has_redis = self.programs.first().map_or(redirects.is_empty(), Program::is_server);
-        self.programs.push(Program::new(root, number + usize::from(!has_redis), redirects));
+        let (number, mut program) = (self.programs.len(), Program::new(root, machine, redirects));
+        program.network = network;
+        program.clocks.step(self.wall_step);
+        self.programs.push(program);
+        self.live.insert(number);
         self.add_thread(root, number, root);
         Ok(StartedProgram { program: ProgramId(number), output, errors })
+    }
+
+    /// Kills a program, waits until its threads are gone, and drops everything but its exit and troubles.
+    pub(super) fn remove_program(&mut self, id: ProgramId) -> nix::Result<()> {
+        if !self.live.contains(&id.0) {
+            return Ok(());
+        }
+        self.kill(id);
+        while self.threads_of(id).next().is_some() {
+            match sys::next_change(true) {
+                Ok(Some((thread, change))) => {
+                    if let Some(thread) = self.threads.get(&thread) {
+                        self.programs[thread.program].is_woken = true;
+                    }
+                    self.handle_change(thread, change)?;
+                    if change == Change::Cloned {
+                        self.kill(id);
+                    }
+                }
+                // A thread that died before its clone event was handled has no exit left to report.
+                Ok(None) | Err(Errno::ECHILD) => {
+                    self.threads.retain(|_, it| it.program != id.0 || it.exists())
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        let old = std::mem::take(&mut self.programs[id.0]);
+        // Kill children whose parent died before it could report the fork.
+        for child in self.unassigned_threads.iter().map(|child| Pid::from_raw(*child)) {
+            if getpgid(Some(child)) == Ok(Pid::from_raw(old.root)) {
+                let _ = kill(child, Signal::SIGKILL);
+            }
+        }
+        self.timers.remove(|process| old.contains(process));
+        self.socket_files.forget(id.0);
+        self.live.remove(&id.0);
+        (self.programs[id.0].ended, self.programs[id.0].troubles) = (old.ended, old.troubles);
+        Ok(())
     }
 
     fn add_thread(&mut self, id: pid_t, program: usize, process: pid_t) {
@@ -77,8 +133,13 @@ impl Tracer {
     }
 
     pub(super) fn handle_exit(&mut self, id: pid_t, status: i32) {
+        self.unassigned_threads.retain(|thread| *thread != id);
         let Some(thread) = self.threads.remove(&id) else { return };
         let program = &mut self.programs[thread.program];
+        if id == thread.process && program.network.is_some() {
+            program.remove_process(id);
+            self.timers.remove(|process| process == id);
+        }
         if id != program.root {
             return;
         }
@@ -93,8 +154,12 @@ impl Tracer {
 impl Drop for Tracer {
     /// Kills everything that still runs, and waits until it is gone.
     fn drop(&mut self) {
-        for program in 0..self.programs.len() {
+        for program in std::mem::take(&mut self.live) {
             self.kill(ProgramId(program));
+            self.socket_files.forget(program);
+        }
+        for thread in &self.unassigned_threads {
+            let _ = kill(Pid::from_raw(*thread), Signal::SIGKILL);
         }
         while let Ok(change) = sys::next_change(true) {
             if let Some((id, change)) = change

@@ -142,15 +142,26 @@ pub(super) fn skip_call(thread: pid_t, call: user_regs_struct, result: i64) -> n
     resume(thread, 0)
 }
 
-/// Copies a file descriptor of another process. Both refer to the same open file.
-pub(super) fn copy_descriptor(process: pid_t, descriptor: c_int) -> nix::Result<OwnedFd> {
-    // SAFETY: both calls return new descriptors, which nobody else owns.
+/// Opens a `pidfd`, through which descriptors of the process can be copied.
+pub(super) fn open_process(process: pid_t) -> nix::Result<OwnedFd> {
+    // SAFETY: the call returns a new descriptor, which nobody else owns.
     unsafe {
-        let handle = Errno::result(libc::syscall(libc::SYS_pidfd_open, process, 0))?;
-        let handle = OwnedFd::from_raw_fd(handle as c_int);
-        let copy = Errno::result(libc::syscall(libc::SYS_pidfd_getfd, handle.as_raw_fd(), descriptor, 0))?;
+        Errno::result(libc::syscall(libc::SYS_pidfd_open, process, 0))
+            .map(|it| OwnedFd::from_raw_fd(it as c_int))
+    }
+}
+
+/// Copies a file descriptor of the process behind a `pidfd`. Both refer to the same open file.
+pub(super) fn copy_from(process: &OwnedFd, descriptor: c_int) -> nix::Result<OwnedFd> {
+    // SAFETY: the call returns a new descriptor, which nobody else owns.
+    unsafe {
+        let copy = Errno::result(libc::syscall(libc::SYS_pidfd_getfd, process.as_raw_fd(), descriptor, 0))?;
         Ok(OwnedFd::from_raw_fd(copy as c_int))
     }
+}
+
+pub(super) fn copy_descriptor(process: pid_t, descriptor: c_int) -> nix::Result<OwnedFd> {
+    copy_from(&open_process(process)?, descriptor)
 }
 
 /// Fires a traced program's `timerfd` immediately, through a duplicate of its descriptor.

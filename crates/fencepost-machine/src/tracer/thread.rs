@@ -110,6 +110,19 @@ impl Thread {
         }
     }
 
+    /// Whether the kernel still knows the thread, if only as a zombie.
+    pub fn exists(&self) -> bool {
+        self.stat.as_ref().and_then(state_letter).is_some()
+    }
+
+    /// Whether the thread's process has a handler for this signal.
+    pub fn catches(&self, signal: i32) -> bool {
+        let status = std::fs::read_to_string(format!("/proc/{}/status", self.process)).unwrap_or_default();
+        let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:"));
+        let caught = caught.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
+        caught.is_some_and(|mask| mask >> (signal - 1) & 1 == 1)
+    }
+
     /// The number of times the thread has been scheduled, or 0 if it is in a traced wait.
     pub fn times_scheduled(&self) -> u64 {
         if !matches!(self.state, State::Running) {

@@ -101,6 +101,12 @@ impl Timers {
         };
     }
 
+    /// Disarms the timers of all processes for which `is_gone` is true.
+    pub fn remove(&mut self, is_gone: impl Fn(pid_t) -> bool) {
+        self.alarms.retain(|process, _| !is_gone(*process));
+        self.descriptors.retain(|(process, _), _| !is_gone(*process));
+    }
+
     pub fn next(&self, program: &Program) -> Option<Instant> {
         let alarms = self.alarms.iter().filter(|(process, _)| program.contains(**process));
         let descriptors = self.descriptors.iter().filter(|((process, _), _)| program.contains(*process));

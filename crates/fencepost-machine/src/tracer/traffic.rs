@@ -15,11 +15,14 @@ pub(super) fn socket_at(program: &Program, port: u16) -> Option<Socket> {
     let mut redirected = program.redirected.descriptors();
     let (process, descriptor) =
         redirected.find(|(process, descriptor)| redirect::local_port(*process, *descriptor) == Some(port))?;
-    Some(Socket { process, descriptor })
+    Some(Socket { process, descriptor, inode: None })
 }
 
 pub(super) fn of(socket: Socket) -> Option<Traffic> {
     let copy = sys::copy_descriptor(socket.process, socket.descriptor).ok()?;
+    if socket.inode.is_some_and(|inode| nix::sys::stat::fstat(&copy).map(|file| file.st_ino) != Ok(inode)) {
+        return None;
+    }
     let info = sys::tcp_info(copy.as_raw_fd()).ok()?;
     let number = |at: usize| Some(u64::from_ne_bytes(info.get(at..at + 8)?.try_into().ok()?));
     Some(Traffic { sent: number(SENT)?, received: number(RECEIVED)? })

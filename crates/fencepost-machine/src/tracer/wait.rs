@@ -17,6 +17,8 @@ pub(super) struct Wait {
 
 /// Codes for an interrupted call, from `ERESTARTSYS` to `ERESTART_RESTARTBLOCK`.
 const RESTARTS: std::ops::RangeInclusive<i64> = -516..=-512;
+/// The kernel's `ERESTARTSYS`: restart the system call, even after a handler if that has `SA_RESTART`.
+const RESTART: i64 = -512;
 /// The kernel's `ERESTARTNOHAND`: restart the system call, or return `EINTR` if a signal handler has run.
 const RESTART_WITHOUT_HANDLER: i64 = -514;
 /// The kernel's `ERESTART_RESTARTBLOCK`: restart the system call with the remainder of its time-out.
@@ -66,7 +68,12 @@ impl Wait {
     }
 
     /// Computes the registers with which the program continues after the call has returned.
-    pub fn finish(&self, thread: pid_t, returned: user_regs_struct) -> nix::Result<user_regs_struct> {
+    pub fn finish(
+        &self,
+        thread: pid_t,
+        returned: user_regs_struct,
+        now: Instant,
+    ) -> nix::Result<user_regs_struct> {
         let entered = self.entered;
         let mut after = returned;
         (after.rdi, after.rsi, after.rdx) = (entered.rdi, entered.rsi, entered.rdx);
@@ -79,10 +86,33 @@ impl Wait {
             after.rax = self.timed_out() as u64;
             // Keep the kernel from restarting the call.
             after.orig_rax = u64::MAX;
-        } else if result == RESTART_BY_RECORD {
+        } else if result == RESTART_BY_RECORD || (result == RESTART && self.deadline.is_some()) {
+            // The kernel never restarts a call with a time-out after a signal handler.
             after.rax = RESTART_WITHOUT_HANDLER as u64;
         }
+        if interrupted && !self.expired {
+            self.write_time_left(thread, now)?;
+        }
         Ok(after)
+    }
+
+    /// Tells an interrupted sleep or `select` how much of its time-out is left, as the kernel does.
+    fn write_time_left(&self, thread: pid_t, now: Instant) -> nix::Result<()> {
+        let call = &self.entered;
+        let (address, unit) = match call.orig_rax as i64 {
+            libc::SYS_nanosleep => (call.rsi, 1),
+            libc::SYS_clock_nanosleep if call.rsi as i32 & libc::TIMER_ABSTIME == 0 => (call.r10, 1),
+            libc::SYS_select => (call.r8, 1_000),
+            libc::SYS_pselect6 => (call.r8, 1),
+            _ => return Ok(()),
+        };
+        let Some(deadline) = self.deadline.filter(|_| address != 0) else { return Ok(()) };
+        memory::write_time(
+            thread,
+            address,
+            deadline.0.saturating_sub(now.0).min(i64::MAX as u64) as i64,
+            unit,
+        )
     }
 
     /// Whether a signal has interrupted the call and the kernel starts it again.
@@ -166,7 +196,7 @@ fn timeout(thread: pid_t, call: &user_regs_struct, clocks: &Clocks) -> nix::Resu
         libc::SYS_select if call.r8 == 0 => Timeout::Never,
         libc::SYS_select => Timeout::After(memory::timeval(thread, call.r8)?),
         libc::SYS_mq_timedreceive | libc::SYS_mq_timedsend => at(Clock::Wall, call.r8)?,
-        libc::SYS_recvfrom | libc::SYS_recvmsg => Timeout::Never,
+        libc::SYS_recvfrom | libc::SYS_recvmsg | libc::SYS_recvmmsg => Timeout::Never,
         _ => return Ok(None),
     };
     Ok(Some(timeout))

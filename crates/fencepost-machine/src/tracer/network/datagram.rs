@@ -1,0 +1,113 @@
+//! Delivers a program's datagrams to its own sockets, answers those to name servers, and drops all others.
+
+use super::socket::{Address, Kind};
+use super::{Action, Call, Network, dns, errno};
+use crate::tracer::memory::{self, Message};
+use libc::{pid_t, user_regs_struct};
+use nix::errno::Errno;
+use nix::sys::socket::{MsgFlags, sendto};
+use std::collections::btree_map::Entry;
+use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
+
+const MAX_DATAGRAM_BYTES: u64 = 1 << 18;
+/// The size of `struct mmsghdr`, and the offset of its field for the number of bytes sent.
+const BATCH_ENTRY: u64 = 64;
+const BATCH_LENGTH: u64 = 56;
+/// The most messages that the kernel takes in one `sendmmsg`.
+const MAX_BATCH: u32 = 1024;
+
+impl Network {
+    pub(super) fn send_datagrams(&mut self, call: &Call) -> nix::Result<Action> {
+        let (thread, registers) = (call.thread, call.registers);
+        match registers.orig_rax as i64 {
+            // These calls have no address, and the socket's peer is on loopback.
+            libc::SYS_sendfile | libc::SYS_splice => Ok(Action::Pass),
+            libc::SYS_sendmmsg => {
+                let count = u64::from((registers.rdx as u32).min(MAX_BATCH));
+                for entry in (0..count).map(|index| registers.rsi + index * BATCH_ENTRY) {
+                    let sent = self.send_datagram(call, &Message::at(thread, entry)?)?;
+                    memory::write(thread, entry + BATCH_LENGTH, &(sent as u32).to_ne_bytes())?;
+                }
+                Ok(Action::Return(count as i64))
+            }
+            _ => match Message::of(thread, registers)? {
+                // The peer of a Unix socket belongs to the program, and the message may carry descriptors.
+                Message { name: None, .. } if call.socket.is_unix => Ok(Action::Pass),
+                message => self.send_datagram(call, &message).map(|sent| Action::Return(sent as i64)),
+            },
+        }
+    }
+
+    fn send_datagram(&mut self, call: &Call, message: &Message) -> nix::Result<usize> {
+        let (socket, flags) = (&call.socket, MsgFlags::MSG_DONTWAIT | MsgFlags::MSG_NOSIGNAL);
+        let bytes = message.bytes(call.thread, MAX_DATAGRAM_BYTES)?;
+        let to = match message.name {
+            Some((at, length)) => Address::read(call.thread, at, length)?,
+            None if socket.is_unix => return nix::sys::socket::send(socket.raw(), &bytes, flags),
+            None => Address::Inet(self.dialled.get(&socket.inode).ok_or(Errno::EDESTADDRREQ)?.address),
+        };
+        match to {
+            Address::Inet(to) if !socket.is_unix => {
+                let from = self.ensure_bound(socket)?;
+                if let Some(port) = self.own_port(call, to) {
+                    return sendto(socket.raw(), &bytes, &socket.loopback(port), flags);
+                }
+                if let Some(reply) = (to.port() == dns::PORT).then(|| self.names.answer(&bytes)).flatten() {
+                    self.name_server(to)?.send_to(&reply, (Ipv4Addr::LOCALHOST, from)).map_err(errno)?;
+                }
+            }
+            Address::Unix(name) if socket.is_unix => {
+                if let Some(real) = self.own_unix_socket(call, &name) {
+                    return sendto(socket.raw(), &bytes, &real, flags);
+                }
+            }
+            _ => return Err(Errno::EAFNOSUPPORT),
+        }
+        Ok(bytes.len())
+    }
+
+    /// The socket that sends the replies of the name server at this address.
+    pub(super) fn name_server(&mut self, address: SocketAddr) -> nix::Result<&UdpSocket> {
+        Ok(match self.name_servers.entry(address) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(new) => new.insert(UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).map_err(errno)?),
+        })
+    }
+
+    /// Replaces the real source of received datagrams with the address that the program expects. Resolvers
+    /// ignore a reply from any other address.
+    pub fn rewrite_sources(&self, thread: pid_t, call: &user_regs_struct, result: i64) -> nix::Result<()> {
+        // The first two fields of `msghdr` are the address and its length.
+        let header = |at| self.rewrite_source(thread, memory::word(thread, at)?, at + 8);
+        match call.orig_rax as i64 {
+            _ if result < 0 => Ok(()),
+            libc::SYS_recvfrom => self.rewrite_source(thread, call.r8, call.r9),
+            libc::SYS_recvmsg => header(call.rsi),
+            libc::SYS_recvmmsg => (0..result as u64).try_for_each(|it| header(call.rsi + it * BATCH_ENTRY)),
+            _ => Ok(()),
+        }
+    }
+
+    fn rewrite_source(&self, thread: pid_t, at: u64, length_at: u64) -> nix::Result<()> {
+        if at == 0 {
+            return Ok(());
+        }
+        let length = u32::from_ne_bytes(memory::read(thread, length_at)?);
+        let Ok(Address::Inet(real)) = Address::read(thread, at, length.into()) else { return Ok(()) };
+        let server =
+            self.name_servers.iter().find(|(_, socket)| socket.local_addr().is_ok_and(|it| it == real));
+        let own = || self.bound.values().find(|it| (it.kind, it.real_port) == (Kind::Datagram, real.port()));
+        let shown = server.map(|it| *it.0).or_else(|| Some(SocketAddr::new(real.ip(), own()?.asked.port())));
+        let is_v6 = length as usize == size_of::<libc::sockaddr_in6>();
+        shown.map_or(Ok(()), |shown| memory::write(thread, at, &Address::Inet(shown).encode(is_v6)))
+    }
+}
+
+/// The flags of a call that sends; 0 if it has none.
+pub(super) fn send_flags(call: &user_regs_struct) -> i32 {
+    match call.orig_rax as i64 {
+        libc::SYS_sendto | libc::SYS_sendmmsg => call.r10 as i32,
+        libc::SYS_sendmsg => call.rdx as i32,
+        _ => 0,
+    }
+}

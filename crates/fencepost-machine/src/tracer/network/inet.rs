@@ -1,0 +1,198 @@
+//! Binds and connects the internet sockets of a program, always on loopback.
+
+use super::socket::{Kind, OpenSocket};
+use super::{Action, Call, Network, dns, errno};
+use crate::host::{IncomingConnection, Socket, short_sleep};
+use crate::tracer::descriptor::Processes;
+use crate::tracer::sys;
+use nix::errno::Errno;
+use nix::sys::socket::{SockaddrStorage, bind, connect, getpeername, getsockopt, setsockopt, sockopt};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+
+/// The state of a TCP socket that is neither connected nor connecting (`TCP_CLOSE`).
+const UNCONNECTED: u8 = 7;
+/// The most short sleeps while the kernel completes a handshake on loopback, which rarely needs any.
+const MAX_HANDSHAKE_SLEEPS: usize = 20_000;
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Dialled {
+    pub address: SocketAddr,
+    /// Whether the connection goes to a listener of the same program.
+    pub is_own: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Bound {
+    origin: Socket,
+    pub kind: Kind,
+    /// The address that the program asked for, with the real port if it asked for any free one.
+    pub asked: SocketAddr,
+    pub real_port: u16,
+}
+
+impl Bound {
+    /// Whether the socket is still open and, for TCP, listens.
+    fn receives(&self, processes: &Processes) -> bool {
+        OpenSocket::find(processes, self.origin).is_some_and(|socket| {
+            self.kind == Kind::Datagram || getsockopt(&socket.copy, sockopt::AcceptConn) == Ok(true)
+        })
+    }
+}
+
+impl Network {
+    /// Binds the socket to a free port on 127.0.0.1.
+    pub(super) fn bind(&mut self, socket: &OpenSocket, mut asked: SocketAddr) -> nix::Result<()> {
+        // With these options, the kernel may choose a port that another socket has.
+        setsockopt(&socket.copy, sockopt::ReusePort, &false)?;
+        setsockopt(&socket.copy, sockopt::ReuseAddr, &false)?;
+        allow_ipv4(socket);
+        bind(socket.raw(), &socket.loopback(0))?;
+        let real_port = socket.real_port()?;
+        if asked.port() == 0 {
+            asked.set_port(real_port);
+        }
+        self.bound.retain(|_, old| (old.kind, old.real_port) != (socket.kind, real_port));
+        self.bound.insert(socket.inode, Bound { origin: socket.origin, kind: socket.kind, asked, real_port });
+        Ok(())
+    }
+
+    /// Binds a socket that has no port yet, before the kernel binds it to all interfaces. Returns its port.
+    pub(super) fn ensure_bound(&mut self, socket: &OpenSocket) -> nix::Result<u16> {
+        if socket.real_port()? == 0 {
+            let any: IpAddr =
+                if socket.is_v6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() };
+            self.bind(socket, SocketAddr::new(any, 0))?;
+        }
+        socket.real_port()
+    }
+
+    pub(super) fn listen(&mut self, call: &Call) -> nix::Result<Action> {
+        self.ensure_bound(&call.socket)?;
+        self.listening.retain(|inode| self.bound.get(inode).is_some_and(|it| it.receives(call.processes)));
+        if !self.listening.contains(&call.socket.inode) {
+            self.listening.push(call.socket.inode);
+        }
+        Ok(Action::Pass)
+    }
+
+    /// The open TCP listeners, each with the port that the program sees and its real address.
+    pub fn listeners(&self, processes: &Processes) -> Vec<(u16, SocketAddr)> {
+        let open = self.listening_sockets().filter(|it| it.receives(processes));
+        open.map(|it| (it.asked.port(), (Ipv4Addr::LOCALHOST, it.real_port).into())).collect()
+    }
+
+    fn listening_sockets(&self) -> impl Iterator<Item = &Bound> {
+        self.listening.iter().filter_map(|inode| self.bound.get(inode))
+    }
+
+    /// The real port of the program's own socket at this address; `None` if it has none there.
+    pub(super) fn own_port(&self, call: &Call, to: SocketAddr) -> Option<u16> {
+        let same_port = |it: &&Bound| it.kind == call.socket.kind && it.asked.port() == to.port();
+        let mut candidates: Vec<&Bound> = match call.socket.kind {
+            Kind::Stream => self.listening_sockets().filter(same_port).collect(),
+            Kind::Datagram => self.bound.values().filter(same_port).collect(),
+        };
+        candidates.retain(|it| it.asked.ip() == to.ip() || self.names.is_this_machine(to.ip()));
+        candidates.sort_by_key(|it| (it.asked.ip() != to.ip(), it.asked.is_ipv4() != to.is_ipv4()));
+        candidates.into_iter().find(|it| it.receives(call.processes)).map(|it| it.real_port)
+    }
+
+    pub(super) fn connect(&mut self, call: &Call, to: SocketAddr) -> nix::Result<Action> {
+        let socket = &call.socket;
+        if to.is_ipv6() && !socket.is_v6 {
+            return Err(Errno::EAFNOSUPPORT);
+        }
+        allow_ipv4(socket);
+        if socket.kind == Kind::Datagram {
+            return self.connect_datagram(call, to);
+        }
+        let gateway = self.gateway.local_addr().map_err(errno)?.port();
+        if sys::tcp_info(socket.raw())?[0] != UNCONNECTED {
+            // A repeated call only asks how the first one went, and the kernel ignores its address.
+            return connect(socket.raw(), &socket.loopback(gateway)).map(|()| Action::Return(0));
+        }
+        let own = self.own_port(call, to);
+        if own.is_none() && call.refuses {
+            return Err(Errno::ECONNREFUSED);
+        }
+        // Fast Open would put off the handshake until the first send. Not all kernels have it.
+        let _ = setsockopt(&socket.copy, sockopt::TcpFastOpenConnect, &false);
+        let result = connect(socket.raw(), &socket.loopback(own.unwrap_or(gateway)));
+        if matches!(result, Ok(()) | Err(Errno::EINPROGRESS | Errno::EINTR)) {
+            self.dialled.insert(socket.inode, Dialled { address: to, is_own: own.is_some() });
+            if own.is_none() {
+                self.accept(socket, to)?;
+            }
+        }
+        match result {
+            // The tracer's tick has interrupted a blocking call. The program waits for the handshake that
+            // has begun, so the kernel ignores its address.
+            Err(Errno::EINTR) => Ok(Action::Pass),
+            result => result.map(|()| Action::Return(0)),
+        }
+    }
+
+    /// Takes the other end of a new connection from the gateway, whose backlog therefore never fills.
+    fn accept(&mut self, socket: &OpenSocket, to: SocketAddr) -> nix::Result<()> {
+        let port = socket.real_port()?;
+        for _ in 0..MAX_HANDSHAKE_SLEEPS {
+            match self.gateway.accept() {
+                Ok((client, from)) if from.port() == port => {
+                    let (host, socket) = (self.names.host(to.ip()), Some(socket.origin));
+                    self.incoming.push(IncomingConnection { client, socket, host, port: to.port() });
+                    return Ok(());
+                }
+                // Close connections from other processes.
+                Ok(_) => {}
+                Err(error) if error.kind() == std::io::ErrorKind::WouldBlock => short_sleep(),
+                Err(error) => return Err(errno(error)),
+            }
+        }
+        Err(Errno::ETIMEDOUT)
+    }
+
+    fn connect_datagram(&mut self, call: &Call, to: SocketAddr) -> nix::Result<Action> {
+        let port = match self.own_port(call, to) {
+            Some(port) => port,
+            None if to.port() == dns::PORT => self.name_server(to)?.local_addr().map_err(errno)?.port(),
+            None => self.sink.local_addr().map_err(errno)?.port(),
+        };
+        self.ensure_bound(&call.socket)?;
+        connect(call.socket.raw(), &call.socket.loopback(port))?;
+        self.dialled.insert(call.socket.inode, Dialled { address: to, is_own: false });
+        Ok(Action::Return(0))
+    }
+
+    /// The result of `getsockname`; `None` if it is the real address.
+    pub(super) fn own_address(&self, socket: &OpenSocket) -> Option<SocketAddr> {
+        let is_dialled = self.dialled.contains_key(&socket.inode);
+        let mut address = match self.bound.get(&socket.inode) {
+            Some(bound) if !is_dialled => return Some(bound.asked),
+            Some(bound) => bound.asked,
+            None if is_dialled => return None,
+            // An accepted socket has the port of its listener.
+            None => {
+                let port = socket.real_port().ok()?;
+                self.listening_sockets().find(|it| it.real_port == port)?.asked
+            }
+        };
+        if address.ip().is_unspecified() {
+            address.set_ip(Ipv4Addr::LOCALHOST.into());
+        }
+        Some(address)
+    }
+
+    /// The result of `getpeername`; `None` if it is the real address or an error.
+    pub(super) fn peer_address(&self, socket: &OpenSocket) -> Option<SocketAddr> {
+        let dialled = self.dialled.get(&socket.inode)?;
+        getpeername::<SockaddrStorage>(socket.raw()).ok().map(|_| dialled.address)
+    }
+}
+
+/// Lets an IPv6 socket use 127.0.0.1, because many containers have no `::1`.
+fn allow_ipv4(socket: &OpenSocket) {
+    if socket.is_v6 {
+        // This fails for a bound socket, on which the option is already off.
+        let _ = setsockopt(&socket.copy, sockopt::Ipv6V6Only, &false);
+    }
+}

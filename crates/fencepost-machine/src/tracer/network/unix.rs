@@ -1,0 +1,138 @@
+//! Keeps the Unix sockets of each program private.
+//!
+//! A socket really gets an abstract name that the kernel chooses. Its path gets a file without a socket
+//! behind it, because programs go on to `stat` or `chmod` that path.
+
+use super::socket::{Address, Kind, OpenSocket};
+use super::{Action, Call, Network};
+use crate::host::{Socket, UncontrolledAction};
+use crate::tracer::{memory, redirect};
+use libc::{pid_t, user_regs_struct};
+use nix::errno::Errno;
+use nix::sys::socket::{UnixAddr, bind, connect, getpeername, getsockname};
+use nix::sys::stat::{Mode, SFlag, mknod};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsStr;
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::FileTypeExt;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug)]
+pub(super) struct Bound {
+    origin: Socket,
+    asked: Vec<u8>,
+    /// The absolute path, or the abstract name.
+    key: PathBuf,
+    real: UnixAddr,
+}
+
+/// The socket files that the tracer has created, each with the programs that have bound its path.
+#[derive(Debug, Default)]
+pub(in crate::tracer) struct SocketFiles(BTreeMap<PathBuf, BTreeSet<usize>>);
+
+impl SocketFiles {
+    fn create(&mut self, path: &Path, program: usize) -> nix::Result<()> {
+        match mknod(path, SFlag::S_IFSOCK, Mode::S_IRWXU, 0) {
+            Ok(()) => drop(self.0.entry(path.to_owned()).or_default()),
+            Err(Errno::EEXIST) if is_socket(path) => {}
+            Err(Errno::EEXIST) => return Err(Errno::EADDRINUSE),
+            Err(error) => return Err(error),
+        }
+        self.0.entry(path.to_owned()).and_modify(|users| _ = users.insert(program));
+        Ok(())
+    }
+
+    /// Handles `unlink`. A socket file stays if another program or a real service may be using it.
+    pub(super) fn unlink(&mut self, thread: pid_t, call: &user_regs_struct, program: usize) -> Action {
+        let (folder, name) = match call.orig_rax as i64 {
+            libc::SYS_unlink => (libc::AT_FDCWD, call.rdi),
+            _ => (call.rdi as i32, call.rsi),
+        };
+        let Ok(name) = memory::text(thread, name) else { return Action::Pass };
+        let path = resolve(thread, folder, &name);
+        if !is_socket(&path) {
+            return Action::Pass;
+        }
+        self.0.entry(path).and_modify(|users| _ = users.remove(&program));
+        self.remove_unused();
+        Action::Return(0)
+    }
+
+    pub fn forget(&mut self, program: usize) {
+        self.0.values_mut().for_each(|users| _ = users.remove(&program));
+        self.remove_unused();
+    }
+
+    fn remove_unused(&mut self) {
+        self.0.retain(|path, users| {
+            if users.is_empty() && is_socket(path) {
+                // A file that stays behind does no harm.
+                let _ = std::fs::remove_file(path);
+            }
+            !users.is_empty()
+        });
+    }
+}
+
+impl Network {
+    pub(super) fn bind_unix(
+        &mut self,
+        call: &Call,
+        asked: Vec<u8>,
+        files: &mut SocketFiles,
+        program: usize,
+    ) -> nix::Result<Action> {
+        let key = resolve(call.thread, libc::AT_FDCWD, &asked);
+        if key.is_absolute() {
+            files.create(&key, program)?;
+        }
+        bind(call.socket.raw(), &UnixAddr::new_unnamed())?;
+        let real = getsockname(call.socket.raw())?;
+        self.unix.retain(|old| old.key != key);
+        self.unix.push(Bound { origin: call.socket.origin, asked, key, real });
+        Ok(Action::Return(0))
+    }
+
+    pub(super) fn connect_unix(&self, call: &mut Call, name: &[u8]) -> nix::Result<Action> {
+        if let Some(real) = self.own_unix_socket(call, name) {
+            return connect(call.socket.raw(), &real).map(|()| Action::Return(0));
+        }
+        let key = resolve(call.thread, libc::AT_FDCWD, name);
+        let is_foreign = call.socket.kind == Kind::Stream && self.unix.iter().all(|it| it.key != key);
+        let path = redirect::unix_server(&Address::Unix(name.to_vec()).encode(false));
+        call.troubles.extend(path.filter(|_| is_foreign).map(UncontrolledAction::UnixSocket));
+        Err(Errno::ECONNREFUSED)
+    }
+
+    /// The real address of the program's open socket with this name.
+    pub(super) fn own_unix_socket(&self, call: &Call, name: &[u8]) -> Option<UnixAddr> {
+        let key = resolve(call.thread, libc::AT_FDCWD, name);
+        let bound = self.unix.iter().find(|it| it.key == key)?;
+        OpenSocket::find(call.processes, bound.origin).map(|_| bound.real)
+    }
+
+    /// The name that the program gave to this socket or to its peer.
+    pub(super) fn unix_name(&self, socket: &OpenSocket, of_peer: bool) -> Option<Address> {
+        let real: UnixAddr =
+            if of_peer { getpeername(socket.raw()) } else { getsockname(socket.raw()) }.ok()?;
+        self.unix.iter().find(|it| it.real == real).map(|it| Address::Unix(it.asked.clone()))
+    }
+}
+
+/// Makes a path absolute, starting from a thread's descriptor for a folder. Abstract names stay as they are.
+fn resolve(thread: pid_t, folder: i32, name: &[u8]) -> PathBuf {
+    let path = Path::new(OsStr::from_bytes(name));
+    if name.starts_with(&[0]) {
+        return path.to_owned();
+    }
+    let path = match folder {
+        libc::AT_FDCWD => Path::new(&format!("/proc/{thread}/cwd")).join(path),
+        _ => Path::new(&format!("/proc/{thread}/fd/{folder}")).join(path),
+    };
+    let real = || Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?));
+    real().unwrap_or(path)
+}
+
+fn is_socket(path: &Path) -> bool {
+    path.symlink_metadata().is_ok_and(|file| file.file_type().is_socket())
+}
