@@ -41,6 +41,9 @@ const ALWAYS_INTERCEPTED: &[i64] = &[
 
 /// The calls that are also intercepted in a program with an open network.
 const OPEN_NETWORK: &[i64] = &[
+    libc::SYS_sched_yield,
+    libc::SYS_accept,
+    libc::SYS_accept4,
     libc::SYS_bind,
     libc::SYS_getsockname,
     libc::SYS_getpeername,

@@ -11,9 +11,11 @@ mod clocks;
 mod descriptor;
 mod filter;
 mod host;
+mod idle;
 mod launch;
 mod memory;
 mod network;
+mod polling;
 mod processor;
 mod program;
 mod readings;
@@ -34,7 +36,7 @@ use program::Program;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use sys::Change;
-use thread::{Activity, State, Thread};
+use thread::{State, Thread};
 use timer::Timers;
 use wait::Wait;
 
@@ -98,7 +100,10 @@ impl Tracer {
     #[expect(clippy::disallowed_types, reason = "it bounds the real time of a run, and no run depends on it")]
     fn run_until_blocked(&mut self, drain_pipes: &mut dyn FnMut()) -> nix::Result<bool> {
         let (since, mut used_before) = (std::time::Instant::now(), None);
-        let woken = std::mem::replace(&mut self.woken, Woken::Any);
+        let woken = match std::mem::replace(&mut self.woken, Woken::Any) {
+            Woken::Only(program) if self.programs[program.0].is_server() => Woken::Servers,
+            woken => woken,
+        };
         for number in self.live.iter().copied() {
             let program = &mut self.programs[number];
             program.is_watched = false;
@@ -144,57 +149,12 @@ impl Tracer {
         if networks.any(|network| !network.has_listened()) { START_LIMIT } else { BUSY_LIMIT }
     }
 
-    /// Whether all threads are blocked, and no exit is still unreported.
-    ///
-    /// Threads are checked one at a time, so a thread may be woken just after it was seen blocked. The tracer
-    /// notices this for traced waits, but not for others, such as a shell waiting for its child. In that case
-    /// it checks all threads again after a moment, and requires that none has run in between.
-    fn all_blocked(&mut self) -> bool {
-        // Check the last busy thread first. It is probably still running, which saves checking the others.
-        let busy = self.busy.and_then(|id| self.threads.get(&id)).filter(|thread| thread.is_in_user_code());
-        if busy.is_some_and(|thread| thread.activity() == Activity::Running) {
-            return false;
-        }
-        if !self.check_idle() {
-            return false;
-        }
-        let times_scheduled =
-            |this: &Tracer| this.watched().map(|(_, thread)| thread.times_scheduled()).collect::<Vec<_>>();
-        let before = times_scheduled(self);
-        if before.iter().all(|turns| *turns == 0) {
-            return true;
-        }
-        self.check_idle() && {
-            crate::host::short_sleep();
-            self.check_idle() && times_scheduled(self) == before
-        }
-    }
-
     fn threads_of(&self, program: ProgramId) -> impl Iterator<Item = &Thread> {
         self.threads.values().filter(move |thread| thread.program == program.0)
     }
 
     fn watched(&self) -> impl Iterator<Item = (&pid_t, &Thread)> {
         self.threads.iter().filter(|(_, thread)| self.programs[thread.program].is_watched)
-    }
-
-    fn check_idle(&mut self) -> bool {
-        let has_others = |id: pid_t| {
-            let process = self.threads[&id].process;
-            id == process
-                && self.threads.iter().any(|(other, thread)| *other != id && thread.process == process)
-        };
-        let works = |id: pid_t, thread: &Thread| match thread.activity() {
-            Activity::Running => true,
-            Activity::Waiting => false,
-            Activity::Ended => !has_others(id),
-        };
-        // Check threads in a traced wait last, because they are rarely running. Each check takes
-        // microseconds, and a Java program has a hundred threads.
-        let mut threads: Vec<(&pid_t, &Thread)> = self.watched().collect();
-        threads.sort_by_key(|(_, thread)| !thread.is_in_user_code());
-        self.busy = threads.into_iter().find(|(id, thread)| works(**id, thread)).map(|(id, _)| *id);
-        self.busy.is_none()
     }
 
     /// Handles a thread's change of state. Returns whether the thread is certainly running now.
@@ -240,7 +200,11 @@ impl Tracer {
     /// Handles a system call that the filter has stopped before it is made.
     fn handle_call(&mut self, id: pid_t) -> nix::Result<bool> {
         let call = sys::registers(id)?;
-        if self.hold_if_spinning(id, &call) { Ok(false) } else { self.execute(id, call) }
+        if self.hold_if_spinning(id, &call) || self.hold_if_yielding(id, &call) {
+            Ok(false)
+        } else {
+            self.execute(id, call)
+        }
     }
 
     /// Answers a system call, or lets the kernel execute it.
@@ -334,9 +298,12 @@ impl Tracer {
         let Some(mut wait) = Wait::of(id, call, &program.clocks, now)? else {
             return sys::resume(id, 0).map(|()| true);
         };
-        if matches!(call.orig_rax as i64, libc::SYS_recvfrom | libc::SYS_recvmsg) {
+        if wait.has_socket_timeout() {
             let receive_timeout = program.receive_timeout(thread.process, call.rdi as i32);
             wait.deadline = receive_timeout.map(|receive_timeout| Instant(now.0 + receive_timeout));
+        }
+        if program.network.is_some() {
+            wait.deadline = thread.polling.stretch(wait.deadline, now);
         }
         wait.keep_deadline(thread.interrupted.take().as_deref());
         thread.readings.record_wait(wait.deadline, now);

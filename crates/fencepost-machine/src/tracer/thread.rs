@@ -1,10 +1,12 @@
 //! One thread of a traced program.
 
+use super::polling::Polling;
 use super::readings::Readings;
 use super::redirect::ReplacedAddress;
 use super::wait::Wait;
 use fencepost_model::Instant;
 use libc::pid_t;
+use std::cell::OnceCell;
 use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::time::Duration;
@@ -18,11 +20,15 @@ pub(super) struct Thread {
     pub number: u32,
     pub state: State,
     pub readings: Readings,
+    pub polling: Polling,
     /// A wait that a signal has interrupted and that the kernel will start again.
     pub interrupted: Option<Box<Wait>>,
     /// The thread's open `stat` file in `/proc`; `None` if the thread was gone before it could be opened.
     stat: Option<File>,
     schedstat: Option<File>,
+    /// The `syscall` file, which is opened when the thread first blocks in an untraced call.
+    syscall: OnceCell<Option<File>>,
+    id: pid_t,
 }
 
 #[derive(Debug)]
@@ -67,9 +73,12 @@ impl Thread {
             number,
             state: State::Running,
             readings: Readings::default(),
+            polling: Polling::default(),
             interrupted: None,
             stat,
             schedstat,
+            syscall: OnceCell::new(),
+            id,
         }
     }
 
@@ -110,6 +119,15 @@ impl Thread {
         }
     }
 
+    /// Whether the kernel confirms that the thread is blocked in a system call. The state in `stat` is not
+    /// enough, because a thread shows as sleeping before it has checked whether it needs to sleep.
+    pub fn is_off_processor(&self) -> bool {
+        let open = || File::open(format!("/proc/{}/task/{}/syscall", self.process, self.id)).ok();
+        let mut first = [0];
+        let file = self.syscall.get_or_init(open).as_ref();
+        file.is_some_and(|file| file.read_at(&mut first, 0).is_ok() && first[0].is_ascii_digit())
+    }
+
     /// Whether the kernel still knows the thread, if only as a zombie.
     pub fn exists(&self) -> bool {
         self.stat.as_ref().and_then(state_letter).is_some()
@@ -123,11 +141,8 @@ impl Thread {
         caught.is_some_and(|mask| mask >> (signal - 1) & 1 == 1)
     }
 
-    /// The number of times the thread has been scheduled, or 0 if it is in a traced wait.
+    /// The number of times the thread has been scheduled.
     pub fn times_scheduled(&self) -> u64 {
-        if !matches!(self.state, State::Running) {
-            return 0;
-        }
         let line = self.schedstat.as_ref().and_then(read).unwrap_or_default();
         line.split_whitespace().nth(2).and_then(|turns| turns.parse().ok()).unwrap_or(0)
     }

@@ -15,6 +15,10 @@ pub(super) struct Wait {
     pub expired: bool,
 }
 
+/// The calls whose time-out is the `SO_RCVTIMEO` of their socket.
+const RECEIVES: [i64; 5] =
+    [libc::SYS_recvfrom, libc::SYS_recvmsg, libc::SYS_recvmmsg, libc::SYS_accept, libc::SYS_accept4];
+
 /// Codes for an interrupted call, from `ERESTARTSYS` to `ERESTART_RESTARTBLOCK`.
 const RESTARTS: std::ops::RangeInclusive<i64> = -516..=-512;
 /// The kernel's `ERESTARTSYS`: restart the system call, even after a handler if that has `SA_RESTART`.
@@ -41,6 +45,10 @@ impl Wait {
             Some(Timeout::At(at)) => Some(at.max(now)),
         };
         Ok(Some(Wait { entered: *call, deadline, expired: false }))
+    }
+
+    pub fn has_socket_timeout(&self) -> bool {
+        RECEIVES.contains(&(self.entered.orig_rax as i64))
     }
 
     /// The registers for the same call without a time-out.
@@ -136,9 +144,8 @@ impl Wait {
             libc::SYS_futex | libc::SYS_futex_waitv | libc::SYS_mq_timedreceive | libc::SYS_mq_timedsend => {
                 libc::ETIMEDOUT
             }
-            libc::SYS_rt_sigtimedwait | libc::SYS_semtimedop | libc::SYS_recvfrom | libc::SYS_recvmsg => {
-                libc::EAGAIN
-            }
+            libc::SYS_rt_sigtimedwait | libc::SYS_semtimedop => libc::EAGAIN,
+            _ if self.has_socket_timeout() => libc::EAGAIN,
             _ => 0,
         };
         -i64::from(error)
@@ -196,7 +203,7 @@ fn timeout(thread: pid_t, call: &user_regs_struct, clocks: &Clocks) -> nix::Resu
         libc::SYS_select if call.r8 == 0 => Timeout::Never,
         libc::SYS_select => Timeout::After(memory::timeval(thread, call.r8)?),
         libc::SYS_mq_timedreceive | libc::SYS_mq_timedsend => at(Clock::Wall, call.r8)?,
-        libc::SYS_recvfrom | libc::SYS_recvmsg | libc::SYS_recvmmsg => Timeout::Never,
+        number if RECEIVES.contains(&number) => Timeout::Never,
         _ => return Ok(None),
     };
     Ok(Some(timeout))

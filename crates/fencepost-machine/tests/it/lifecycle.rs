@@ -78,3 +78,16 @@ fn the_stop_flag_interrupts_a_busy_program() {
     let error = host.settle(&mut || _ = stop.raise()).unwrap_err();
     assert_eq!(error.kind(), std::io::ErrorKind::Interrupted);
 }
+
+#[test]
+fn polling_threads_let_time_pass_cheaply() {
+    let script = r#"
+import _thread
+def poll(pause):
+    global turns
+    while True: pause(); turns += 1
+turns = 0
+for pause in os.sched_yield, lambda: time.sleep(2e-5): _thread.start_new_thread(poll, (pause,))
+time.sleep(2); print(turns < 20000, flush=True); os._exit(0)"#;
+    assert_eq!(output_of(script), "True\n");
+}

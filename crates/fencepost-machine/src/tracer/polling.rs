@@ -1,0 +1,65 @@
+//! Slows down threads that poll with `sched_yield` or with very short sleeps.
+//!
+//! A loop around `sched_yield` would keep virtual time from passing. Sleeps of 20 µs would make one idle
+//! second cost 50,000 events. So the pauses of such a thread grow with the time for which it has polled.
+//! This applies only to programs with an open network.
+
+use super::Tracer;
+use super::thread::{Activity, State};
+use fencepost_model::{Instant, Span};
+use libc::{pid_t, user_regs_struct};
+
+/// A thread polls if all its waits are shorter than this.
+const SHORT_WAIT: Span = Span::from_millis(1);
+/// A pause is at least `1 / GROWTH` of the time for which the thread has polled, up to [`MAX_PAUSE`].
+const GROWTH: u64 = 20;
+const MAX_PAUSE: Span = Span::from_millis(20);
+/// The number of calls of `sched_yield` in a row that take no time.
+const FREE_YIELDS: u32 = 200;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Polling {
+    /// When the thread began to poll; `None` if it does not.
+    since: Option<Instant>,
+    yields: u32,
+}
+
+impl Polling {
+    /// Records a wait, and returns its deadline, which is later if the thread has polled for a while.
+    pub fn stretch(&mut self, deadline: Option<Instant>, now: Instant) -> Option<Instant> {
+        self.yields = 0;
+        match deadline {
+            Some(deadline) if deadline <= now => Some(deadline),
+            Some(deadline) if deadline < now + SHORT_WAIT => Some(deadline.max(self.next_turn(now))),
+            _ => {
+                self.since = None;
+                deadline
+            }
+        }
+    }
+
+    fn next_turn(&mut self, now: Instant) -> Instant {
+        now + Span(now.since(*self.since.get_or_insert(now)).0 / GROWTH).min(MAX_PAUSE)
+    }
+}
+
+impl Tracer {
+    /// Whether this call is a `sched_yield` in a loop that only time can end. If so, the thread is held.
+    pub(super) fn hold_if_yielding(&mut self, id: pid_t, call: &user_regs_struct) -> bool {
+        if call.orig_rax as i64 != libc::SYS_sched_yield {
+            return false;
+        }
+        // The loop may be waiting for a thread that is still at work.
+        let is_idle = self.threads[&id].polling.yields >= FREE_YIELDS
+            && self
+                .watched()
+                .all(|(_, it)| it.polling.yields >= FREE_YIELDS || it.activity() != Activity::Running);
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
+        thread.polling.yields = thread.polling.yields.saturating_add(1);
+        if is_idle {
+            let until = thread.polling.next_turn(self.now).max(self.now + Span::from_micros(10));
+            thread.state = State::Spinning { since: self.now, until };
+        }
+        is_idle
+    }
+}
