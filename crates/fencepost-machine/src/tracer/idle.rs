@@ -13,8 +13,7 @@ impl Tracer {
     /// for its child. So these must be off the processor before the last check, and must not run during it.
     pub(super) fn all_blocked(&mut self) -> bool {
         // Check the last busy thread first. It is probably still running, which saves checking the others.
-        let busy = self.busy.and_then(|id| self.threads.get(&id)).filter(|thread| thread.is_in_user_code());
-        if busy.is_some_and(|thread| thread.activity() == Activity::Running) {
+        if self.busy.and_then(|id| self.threads.get(&id)).is_some_and(keeps_running) {
             return false;
         }
         self.busy = self.find_busy(true);
@@ -49,4 +48,14 @@ impl Tracer {
         let mut threads = self.watched().filter(|(_, thread)| thread.is_in_user_code() == in_user_code);
         threads.find(|(id, thread)| works(**id, thread)).map(|(id, _)| *id)
     }
+}
+
+/// Whether the thread is running, even after a chance to fall asleep if it has entered a wait. Falling asleep
+/// causes no ptrace event, so the tracer would otherwise notice it only at the next tick.
+fn keeps_running(thread: &Thread) -> bool {
+    thread.activity() == Activity::Running
+        && (thread.is_in_user_code() || {
+            std::thread::yield_now();
+            thread.activity() == Activity::Running
+        })
 }

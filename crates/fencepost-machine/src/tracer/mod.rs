@@ -62,7 +62,7 @@ pub struct Tracer {
     timers: Timers,
     /// New threads that stopped before the clone event that identifies their program.
     unassigned_threads: Vec<pid_t>,
-    /// The thread that was still running when the tracer last checked whether all are blocked.
+    /// The thread that was last known to run. The tracer checks it before all others.
     busy: Option<pid_t>,
     processor: Option<usize>,
     _pinned: Option<processor::PinnedThread>,
@@ -311,6 +311,7 @@ impl Tracer {
         if wait.deadline.is_some() {
             sys::set_registers(id, &wait.without_timeout())?;
         }
+        self.busy = Some(id);
         sys::resume_until_return(id)?;
         Ok(false)
     }

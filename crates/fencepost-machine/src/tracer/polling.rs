@@ -19,8 +19,10 @@ const FREE_YIELDS: u32 = 200;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Polling {
-    /// When the thread began to poll; `None` if it does not.
-    since: Option<Instant>,
+    /// When the thread began to poll.
+    since: Instant,
+    /// When its latest short pause ends; `None` if it does not poll.
+    until: Option<Instant>,
     yields: u32,
 }
 
@@ -30,16 +32,20 @@ impl Polling {
         self.yields = 0;
         match deadline {
             Some(deadline) if deadline <= now => Some(deadline),
-            Some(deadline) if deadline < now + SHORT_WAIT => Some(deadline.max(self.next_turn(now))),
+            Some(deadline) if deadline < now + SHORT_WAIT => Some(self.pause(now, deadline)),
             _ => {
-                self.since = None;
+                self.until = None;
                 deadline
             }
         }
     }
 
-    fn next_turn(&mut self, now: Instant) -> Instant {
-        now + Span(now.since(*self.since.get_or_insert(now)).0 / GROWTH).min(MAX_PAUSE)
+    /// Returns the end of a pause that lasts at least until `earliest`.
+    fn pause(&mut self, now: Instant, earliest: Instant) -> Instant {
+        if self.until.is_none_or(|until| until + SHORT_WAIT < now) {
+            self.since = now;
+        }
+        *self.until.insert(earliest.max(now + Span(now.since(self.since).0 / GROWTH).min(MAX_PAUSE)))
     }
 }
 
@@ -57,7 +63,7 @@ impl Tracer {
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         thread.polling.yields = thread.polling.yields.saturating_add(1);
         if is_idle {
-            let until = thread.polling.next_turn(self.now).max(self.now + Span::from_micros(10));
+            let until = thread.polling.pause(self.now, self.now + Span::from_micros(10));
             thread.state = State::Spinning { since: self.now, until };
         }
         is_idle
