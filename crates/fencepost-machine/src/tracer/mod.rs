@@ -11,8 +11,11 @@ mod clocks;
 mod descriptor;
 mod filter;
 mod host;
+mod idle;
 mod launch;
 mod memory;
+mod network;
+mod polling;
 mod processor;
 mod program;
 mod readings;
@@ -26,30 +29,40 @@ mod traffic;
 mod wait;
 
 use crate::host::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, UncontrolledAction, Woken};
-use fencepost_model::Instant;
+use fencepost_model::{Instant, StopFlag};
 use libc::{pid_t, user_regs_struct};
 use nix::errno::Errno;
 use program::Program;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use sys::Change;
-use thread::{Activity, State, Thread};
+use thread::{State, Thread};
 use timer::Timers;
 use wait::Wait;
 
 /// The time for which programs may run without blocking. Both CPU time and real time must exceed it.
 const BUSY_LIMIT: Duration = Duration::from_secs(20);
+/// The same limit while a program with an open network does not listen yet. Large services start slowly.
+const START_LIMIT: Duration = Duration::from_secs(120);
 
 /// Programs that share a virtual clock. Only the thread that created the tracer may use it.
 #[derive(Debug)]
 pub struct Tracer {
     now: Instant,
     programs: Vec<Program>,
+    /// The indices of the programs that have not been forgotten.
+    live: BTreeSet<usize>,
+    /// The machine number for the next program without an open network; `None` before the first.
+    next_machine: Option<usize>,
+    /// The sum of the steps of all wall clocks, in nanoseconds.
+    wall_step: i64,
+    socket_files: network::SocketFiles,
+    stop: StopFlag,
     threads: BTreeMap<pid_t, Thread>,
     timers: Timers,
     /// New threads that stopped before the clone event that identifies their program.
     unassigned_threads: Vec<pid_t>,
-    /// The thread that was still running when the tracer last checked whether all are blocked.
+    /// The thread that was last known to run. The tracer checks it before all others.
     busy: Option<pid_t>,
     processor: Option<usize>,
     _pinned: Option<processor::PinnedThread>,
@@ -64,6 +77,11 @@ impl Tracer {
         Ok(Tracer {
             now: Instant::START,
             programs: Vec::new(),
+            live: BTreeSet::new(),
+            next_machine: None,
+            wall_step: 0,
+            socket_files: network::SocketFiles::default(),
+            stop: StopFlag::new(),
             threads: BTreeMap::new(),
             timers: Timers::default(),
             unassigned_threads: Vec::new(),
@@ -82,16 +100,23 @@ impl Tracer {
     #[expect(clippy::disallowed_types, reason = "it bounds the real time of a run, and no run depends on it")]
     fn run_until_blocked(&mut self, drain_pipes: &mut dyn FnMut()) -> nix::Result<bool> {
         let (since, mut used_before) = (std::time::Instant::now(), None);
-        let woken = std::mem::replace(&mut self.woken, Woken::Any);
-        for (number, program) in self.programs.iter_mut().enumerate() {
+        let woken = match std::mem::replace(&mut self.woken, Woken::Any) {
+            Woken::Only(program) if self.programs[program.0].is_server() => Woken::Servers,
+            woken => woken,
+        };
+        for number in self.live.iter().copied() {
+            let program = &mut self.programs[number];
             program.is_watched = false;
             let group = if program.is_server() { Woken::Servers } else { Woken::Only(ProgramId(number)) };
-            if woken == Woken::Any || woken == group {
+            if std::mem::take(&mut program.is_woken) || woken == Woken::Any || woken == group {
                 program.watch();
             }
         }
         let mut should_check = true;
         loop {
+            if self.stop.is_raised() {
+                return Err(Errno::EINTR);
+            }
             // Wait for the next ptrace event only if some thread is known to be running. If that thread goes
             // to sleep in an untraced call, the periodic timer signal ends the wait.
             let change = match sys::next_change(!should_check) {
@@ -107,7 +132,7 @@ impl Tracer {
                     if since.elapsed() > BUSY_LIMIT {
                         let used = self.threads.values().map(Thread::processor_time);
                         let used = used.map(|used| used.user + used.kernel).sum::<Duration>();
-                        if used.saturating_sub(*used_before.get_or_insert(used)) > BUSY_LIMIT {
+                        if used.saturating_sub(*used_before.get_or_insert(used)) > self.busy_limit() {
                             return Ok(false);
                         }
                     }
@@ -118,30 +143,10 @@ impl Tracer {
         }
     }
 
-    /// Whether all threads are blocked, and no exit is still unreported.
-    ///
-    /// Threads are checked one at a time, so a thread may be woken just after it was seen blocked. The tracer
-    /// notices this for traced waits, but not for others, such as a shell waiting for its child. In that case
-    /// it checks all threads again after a moment, and requires that none has run in between.
-    fn all_blocked(&mut self) -> bool {
-        // Check the last busy thread first. It is probably still running, which saves checking the others.
-        let busy = self.busy.and_then(|id| self.threads.get(&id)).filter(|thread| thread.is_in_user_code());
-        if busy.is_some_and(|thread| thread.activity() == Activity::Running) {
-            return false;
-        }
-        if !self.check_idle() {
-            return false;
-        }
-        let times_scheduled =
-            |this: &Tracer| this.watched().map(|(_, thread)| thread.times_scheduled()).collect::<Vec<_>>();
-        let before = times_scheduled(self);
-        if before.iter().all(|turns| *turns == 0) {
-            return true;
-        }
-        self.check_idle() && {
-            crate::host::short_sleep();
-            self.check_idle() && times_scheduled(self) == before
-        }
+    fn busy_limit(&self) -> Duration {
+        let mut networks =
+            self.watched().filter_map(|(_, thread)| self.programs[thread.program].network.as_ref());
+        if networks.any(|network| !network.has_listened()) { START_LIMIT } else { BUSY_LIMIT }
     }
 
     fn threads_of(&self, program: ProgramId) -> impl Iterator<Item = &Thread> {
@@ -150,25 +155,6 @@ impl Tracer {
 
     fn watched(&self) -> impl Iterator<Item = (&pid_t, &Thread)> {
         self.threads.iter().filter(|(_, thread)| self.programs[thread.program].is_watched)
-    }
-
-    fn check_idle(&mut self) -> bool {
-        let has_others = |id: pid_t| {
-            let process = self.threads[&id].process;
-            id == process
-                && self.threads.iter().any(|(other, thread)| *other != id && thread.process == process)
-        };
-        let works = |id: pid_t, thread: &Thread| match thread.activity() {
-            Activity::Running => true,
-            Activity::Waiting => false,
-            Activity::Ended => !has_others(id),
-        };
-        // Check threads in a traced wait last, because they are rarely running. Each check takes
-        // microseconds, and a Java program has a hundred threads.
-        let mut threads: Vec<(&pid_t, &Thread)> = self.watched().collect();
-        threads.sort_by_key(|(_, thread)| !thread.is_in_user_code());
-        self.busy = threads.into_iter().find(|(id, thread)| works(**id, thread)).map(|(id, _)| *id);
-        self.busy.is_none()
     }
 
     /// Handles a thread's change of state. Returns whether the thread is certainly running now.
@@ -193,7 +179,7 @@ impl Tracer {
             Change::Cloned => self.handle_clone(id),
             Change::Executed => self.handle_exec(id),
             Change::Trap => sys::resume(id, 0).map(|()| self.threads[&id].is_in_user_code()),
-            Change::Signal(signal) => sys::resume(id, signal).map(|()| true),
+            Change::Signal(signal) => self.handle_signal(id, signal),
         };
         match answered {
             // The thread was killed while it was stopped. Its end is reported separately.
@@ -202,10 +188,23 @@ impl Tracer {
         }
     }
 
+    /// Delivers a signal. A handler ends the interrupted wait, so the next wait gets its own deadline.
+    fn handle_signal(&mut self, id: pid_t, signal: i32) -> nix::Result<bool> {
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
+        if thread.interrupted.is_some() && thread.catches(signal) {
+            thread.interrupted = None;
+        }
+        sys::resume(id, signal).map(|()| true)
+    }
+
     /// Handles a system call that the filter has stopped before it is made.
     fn handle_call(&mut self, id: pid_t) -> nix::Result<bool> {
         let call = sys::registers(id)?;
-        if self.hold_if_spinning(id, &call) { Ok(false) } else { self.execute(id, call) }
+        if self.hold_if_spinning(id, &call) || self.hold_if_yielding(id, &call) {
+            Ok(false)
+        } else {
+            self.execute(id, call)
+        }
     }
 
     /// Answers a system call, or lets the kernel execute it.
@@ -213,6 +212,9 @@ impl Tracer {
         let number = call.orig_rax as i64;
         if let Some(result) = self.answer(id, &call)? {
             return sys::skip_call(id, call, result).map(|()| true);
+        }
+        if let Some(handled) = self.handle_open_call(id, &call) {
+            return handled;
         }
         match number {
             libc::SYS_connect => return self.handle_connect(id, call),
@@ -257,6 +259,11 @@ impl Tracer {
             }
             // Skip syncs by fencepost's own servers, whose files are deleted after the run.
             libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].is_server() => 0,
+            libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].network.is_some() => {
+                let Some(path) = descriptor::regular_file(process, call.rdi as i32) else { return Ok(None) };
+                self.programs[program].troubles.insert(UncontrolledAction::WroteFile(path));
+                0
+            }
             // Disable `io_uring`: its waits cannot be traced, and libraries that use it have a fallback.
             libc::SYS_io_uring_setup => -i64::from(libc::ENOSYS),
             libc::SYS_setsockopt => {
@@ -291,9 +298,12 @@ impl Tracer {
         let Some(mut wait) = Wait::of(id, call, &program.clocks, now)? else {
             return sys::resume(id, 0).map(|()| true);
         };
-        if matches!(call.orig_rax as i64, libc::SYS_recvfrom | libc::SYS_recvmsg) {
+        if wait.has_socket_timeout() {
             let receive_timeout = program.receive_timeout(thread.process, call.rdi as i32);
             wait.deadline = receive_timeout.map(|receive_timeout| Instant(now.0 + receive_timeout));
+        }
+        if program.network.is_some() {
+            wait.deadline = thread.polling.stretch(wait.deadline, now);
         }
         wait.keep_deadline(thread.interrupted.take().as_deref());
         thread.readings.record_wait(wait.deadline, now);
@@ -301,6 +311,7 @@ impl Tracer {
         if wait.deadline.is_some() {
             sys::set_registers(id, &wait.without_timeout())?;
         }
+        self.busy = Some(id);
         sys::resume_until_return(id)?;
         Ok(false)
     }
@@ -311,7 +322,10 @@ impl Tracer {
         match std::mem::replace(&mut thread.state, State::Running) {
             State::Waiting(wait) => {
                 let returned = sys::registers(id)?;
-                let after = wait.finish(id, returned)?;
+                let after = wait.finish(id, returned, self.now)?;
+                if let Some(network) = &self.programs[thread.program].network {
+                    network.rewrite_sources(id, &wait.entered, after.rax as i64)?;
+                }
                 if wait.deadline.is_some() {
                     sys::set_registers(id, &after)?;
                 }
