@@ -4,9 +4,15 @@
 
 mod contents;
 mod fact;
+pub mod http;
 pub mod redis;
 mod session;
+pub mod shape;
+pub mod smtp;
+mod text;
+pub mod tls;
 
 pub use contents::{Change, Contents, Row, Transport};
 pub use fact::{Call, Fact, Failure, Statement, StatementKind};
 pub use session::{Handling, Login, Output, Request, Session};
+pub use shape::shape;

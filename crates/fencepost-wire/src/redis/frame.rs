@@ -1,54 +1,104 @@
 //! Splits the data of the Redis protocol, versions 2 and 3, into messages.
 
+/// Finds the end of a message that arrives in parts. It reads no byte twice, and does not recurse.
+#[derive(Debug, Default)]
+pub struct Scanner {
+    /// The start of the next element. It lies beyond the bytes while a string is incomplete.
+    at: usize,
+    /// The position up to which the current line has no end.
+    searched: usize,
+    /// The number of elements that are still missing; `None` before the first line is complete.
+    missing: Option<usize>,
+}
+
+impl Scanner {
+    /// Returns the length of the message that `bytes` begins with, and resets the scanner.
+    /// After `None`, call it again with the same bytes and those that follow.
+    pub fn length(&mut self, bytes: &[u8]) -> Option<usize> {
+        while self.missing != Some(0) {
+            let from = self.at.max(self.searched);
+            let Some(offset) = bytes.get(from..)?.iter().position(|byte| *byte == b'\n') else {
+                self.searched = bytes.len();
+                return None;
+            };
+            let line = &bytes[self.at..=from + offset];
+            let (size, elements) = match (line[0], count(line)) {
+                (b'$' | b'=' | b'!', Some(size)) => (size.saturating_add(2), 0),
+                (b'*' | b'~' | b'>', Some(count)) => (0, count),
+                (b'%', Some(pairs)) => (0, pairs.saturating_mul(2)),
+                // A RESP3 attribute map precedes the message that it annotates, so read one more element.
+                (b'|', Some(pairs)) => (0, pairs.saturating_mul(2).saturating_add(1)),
+                _ => (0, 0),
+            };
+            self.at = (self.at + line.len()).saturating_add(size);
+            self.missing = Some((self.missing.unwrap_or(1) - 1).saturating_add(elements));
+        }
+        (self.at <= bytes.len()).then(|| std::mem::take(self).at)
+    }
+
+    /// Removes the complete messages from the buffer, and returns them.
+    pub fn take(&mut self, buffer: &mut Vec<u8>) -> Vec<Vec<u8>> {
+        let (mut taken, mut at) = (Vec::new(), 0);
+        while let Some(size) = self.length(&buffer[at..]) {
+            taken.push(buffer[at..at + size].to_vec());
+            at += size;
+        }
+        buffer.drain(..at);
+        taken
+    }
+}
+
+/// The number after the type byte of a line; `None` if there is none, or if it is negative.
+fn count(line: &[u8]) -> Option<usize> {
+    std::str::from_utf8(line.get(1..)?).ok()?.trim_end().parse().ok()
+}
+
 /// The length of the first complete message in the bytes; `None` if it is not complete yet.
 ///
 /// Anything that is not a message of the protocol counts as one line.
 pub fn length(bytes: &[u8]) -> Option<usize> {
-    let line = bytes.windows(2).position(|pair| pair == b"\r\n")? + 2;
-    let number = || std::str::from_utf8(&bytes[1..line - 2]).ok()?.parse::<i64>().ok();
-    match bytes[0] {
-        b'$' | b'=' | b'!' => match number() {
-            Some(size @ 0..) => {
-                let end = line + size as usize + 2;
-                (end <= bytes.len()).then_some(end)
-            }
-            _ => Some(line),
-        },
-        b'*' | b'~' | b'>' => messages(bytes, line, number()),
-        b'%' => messages(bytes, line, number().map(|pairs| pairs * 2)),
-        // A RESP3 attribute map precedes the message that it annotates, so read one more element.
-        b'|' => messages(bytes, line, number().map(|pairs| pairs * 2 + 1)),
-        _ => Some(line),
-    }
+    Scanner::default().length(bytes)
 }
 
-/// The end of `count` messages that begin at `from`; `None` if they are not complete yet.
-fn messages(bytes: &[u8], from: usize, count: Option<i64>) -> Option<usize> {
-    (0..count.unwrap_or(0).max(0)).try_fold(from, |at, _| Some(at + length(&bytes[at..])?))
-}
-
+/// Removes the complete messages from the buffer. Keep a [`Scanner`] instead if messages can be large.
 pub fn take(buffer: &mut Vec<u8>) -> Vec<Vec<u8>> {
-    let mut taken = Vec::new();
-    while let Some(end) = length(buffer) {
-        let rest = buffer.split_off(end);
-        taken.push(std::mem::replace(buffer, rest));
-    }
-    taken
+    Scanner::default().take(buffer)
 }
 
 /// Splits an encoded Redis command into its name and arguments.
 pub fn words(command: &[u8]) -> Vec<Vec<u8>> {
     if command.first() != Some(&b'*') {
-        return command.trim_ascii().split(|byte| *byte == b' ').map(<[u8]>::to_vec).collect();
+        return inline_words(command);
     }
-    let Some(line) = command.windows(2).position(|pair| pair == b"\r\n") else { return Vec::new() };
-    let (mut words, mut at) = (Vec::new(), line + 2);
-    while let Some(size) = command.get(at..).filter(|rest| !rest.is_empty()).and_then(length) {
+    let after_line =
+        |bytes: &[u8]| bytes.iter().position(|byte| *byte == b'\n').map_or(bytes.len(), |at| at + 1);
+    let (mut words, mut at) = (Vec::new(), after_line(command));
+    while let Some(size) = length(&command[at..]) {
         let word = &command[at..at + size];
-        let head = word.windows(2).position(|pair| pair == b"\r\n").map_or(size, |head| head + 2);
+        let head = after_line(word);
         words.push(word[head..size.saturating_sub(2).max(head)].to_vec());
         at += size;
     }
+    words
+}
+
+/// Splits a line at spaces outside quotes. A backslash inside quotes keeps the next byte as it is.
+fn inline_words(line: &[u8]) -> Vec<Vec<u8>> {
+    let (mut words, mut word, mut quote) = (Vec::new(), None::<Vec<u8>>, None);
+    let mut bytes = line.iter().copied();
+    while let Some(byte) = bytes.next() {
+        match (quote, byte) {
+            (None, b'"' | b'\'') => {
+                quote = Some(byte);
+                word.get_or_insert_default();
+            }
+            (None, _) if byte.is_ascii_whitespace() => words.extend(word.take()),
+            (Some(_), b'\\') => word.get_or_insert_default().extend(bytes.next()),
+            (Some(open), _) if open == byte => quote = None,
+            _ => word.get_or_insert_default().push(byte),
+        }
+    }
+    words.extend(word);
     words
 }
 
@@ -95,6 +145,22 @@ mod tests {
                 assert_eq!(length(&bytes[..part]), None, "{part} bytes of {message:?}");
             }
         }
+    }
+
+    #[test]
+    fn deep_nesting_and_huge_lengths_are_only_incomplete() {
+        let deep = b"*1\r\n".repeat(200_000);
+        assert_eq!(length(&deep), None);
+        assert_eq!(length(&[&deep[..], b":1\r\n"].concat()), Some(deep.len() + 4));
+        for kind in ['$', '*', '%', '|'] {
+            assert_eq!(length(format!("{kind}{}\r\n:1\r\n", usize::MAX).as_bytes()), None);
+        }
+    }
+
+    #[test]
+    fn an_inline_command_may_have_quotes_and_a_bare_line_feed() {
+        let taken = take(&mut b"SET  \"a b\" ''\nGET".to_vec());
+        assert_eq!(words(&taken.concat()), [&b"SET"[..], b"a b", b""]);
     }
 
     #[test]

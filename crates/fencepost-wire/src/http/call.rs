@@ -1,0 +1,103 @@
+//! Describes an HTTP request as a call and as a statement.
+
+use super::message::Head;
+use crate::text::{digest, one_line, without_boundaries};
+use crate::{Call, Statement, StatementKind, shape};
+use serde_json::{Map, Value};
+
+/// Describes a request. `default_host` counts only if the request names no host.
+pub fn describe(head: &Head, bytes: &[u8], default_host: &str) -> Call {
+    let absolute = ["http://", "https://"].iter().find_map(|scheme| head.target.strip_prefix(scheme));
+    let (host, target) = match absolute {
+        Some(rest) => rest.split_at(rest.find(['/', '?']).unwrap_or(rest.len())),
+        None if head.header("host").is_empty() => (default_host, head.target.as_str()),
+        None => (head.header("host"), head.target.as_str()),
+    };
+    let host = host.strip_suffix(":80").or(host.strip_suffix(":443")).unwrap_or(host).to_ascii_lowercase();
+    let target = if target.starts_with('/') { target.to_owned() } else { format!("/{target}") };
+    let body = content(head, bytes);
+    let key = stated_key(head, &target, &body).or_else(|| {
+        let is_idempotent = head.method == "PUT" || head.method == "DELETE";
+        is_idempotent.then(|| format!("{} {target} {:.16}", head.method, digest(body.to_string().as_bytes())))
+    });
+    Call { method: head.method.clone(), host, target, body, key }
+}
+
+pub fn statement(call: &Call) -> Statement {
+    let Call { method, host, target, body, .. } = call;
+    let body = body.as_str().map_or_else(|| body.to_string(), str::to_owned);
+    Statement {
+        name: format!("{method} {host}{}", shape(path(target))),
+        text: one_line(&format!("{method} {host}{target} {body}")),
+        kind: if is_read(call) { StatementKind::Read } else { StatementKind::Write },
+        objects: vec![host.clone()],
+    }
+}
+
+pub fn is_read(call: &Call) -> bool {
+    matches!(call.method.as_str(), "GET" | "HEAD" | "OPTIONS")
+}
+
+/// The target without its query.
+pub fn path(target: &str) -> &str {
+    target.split_once('?').map_or(target, |(path, _)| path)
+}
+
+/// The idempotency key in a header, in the body or in the query.
+fn stated_key(head: &Head, target: &str, body: &Value) -> Option<String> {
+    let is_key = |name: &str| name.to_ascii_lowercase().contains("idempoten");
+    let header = head.headers.iter().find(|(name, value)| {
+        !value.is_empty()
+            && (is_key(name) || name == "paypal-request-id" || name == "repeatability-request-id")
+    });
+    header.map(|(_, value)| value.clone()).or_else(|| {
+        let query = form(target.split_once('?').map_or("", |(_, query)| query));
+        let fields = body.as_object().into_iter().flatten().chain(&query);
+        fields.filter(|(name, _)| is_key(name)).find_map(|(_, value)| match value {
+            Value::String(text) if !text.is_empty() => Some(text.clone()),
+            Value::Number(number) => Some(number.to_string()),
+            _ => None,
+        })
+    })
+}
+
+/// Parses a body as JSON or as a form. Binary and compressed data gives its length and its digest.
+fn content(head: &Head, bytes: &[u8]) -> Value {
+    let Ok(text) = std::str::from_utf8(bytes) else {
+        return format!("<{} bytes, SHA-1 {:.16}>", bytes.len(), digest(bytes)).into();
+    };
+    serde_json::from_str(text).unwrap_or_else(|_| {
+        if !text.is_empty() && head.has("content-type", "x-www-form-urlencoded") {
+            form(text).into()
+        } else {
+            without_boundaries(head.header("content-type"), text).into()
+        }
+    })
+}
+
+/// The fields of a form or a query. A repeated name gives an array.
+fn form(text: &str) -> Map<String, Value> {
+    let mut fields = Map::new();
+    for field in text.split('&').filter(|field| !field.is_empty()) {
+        let (name, value) = field.split_once('=').unwrap_or((field, ""));
+        let value = Value::from(percent_decode(value));
+        match fields.entry(percent_decode(name)).or_insert(Value::Null) {
+            slot @ Value::Null => *slot = value,
+            Value::Array(values) => values.push(value),
+            slot => *slot = vec![slot.take(), value].into(),
+        }
+    }
+    fields
+}
+
+fn percent_decode(text: &str) -> String {
+    let text = text.replace('+', " ");
+    let mut parts = text.split('%');
+    let mut bytes = parts.next().unwrap_or_default().as_bytes().to_vec();
+    for part in parts {
+        let byte = part.get(..2).and_then(|digits| u8::from_str_radix(digits, 16).ok());
+        bytes.push(byte.unwrap_or(b'%'));
+        bytes.extend(part.bytes().skip(if byte.is_some() { 2 } else { 0 }));
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
+}

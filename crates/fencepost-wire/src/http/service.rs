@@ -1,0 +1,80 @@
+//! Encodes the requests that fencepost sends to a service, and reads the responses.
+
+use super::message::{Event, Expected, Reader};
+use serde_json::Value;
+
+/// The greatest number of bytes that is kept of a body that is not JSON.
+const MAX_TEXT: usize = 4096;
+
+/// A request to the service under test.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ServiceRequest {
+    pub method: String,
+    pub target: String,
+    pub headers: Vec<(String, String)>,
+    pub body: Vec<u8>,
+}
+
+impl ServiceRequest {
+    /// Encodes the request, and adds the usual headers that it lacks.
+    pub fn encode(&self, host: &str) -> Vec<u8> {
+        let lacks = |name: &str| !self.headers.iter().any(|(given, _)| given.eq_ignore_ascii_case(name));
+        let length = self.body.len().to_string();
+        let mut usual = vec![("Host", host), ("Accept", "*/*"), ("Connection", "close")];
+        if lacks("Transfer-Encoding") {
+            usual.push(("Content-Length", &length));
+        }
+        if !self.body.is_empty() {
+            let is_json = serde_json::from_slice::<Value>(&self.body).is_ok();
+            usual.push((
+                "Content-Type",
+                if is_json { "application/json" } else { "application/x-www-form-urlencoded" },
+            ));
+        }
+        usual.retain(|(name, _)| lacks(name));
+        usual.extend(self.headers.iter().map(|(name, value)| (name.as_str(), value.as_str())));
+        let headers: String = usual.iter().map(|(name, value)| format!("{name}: {value}\r\n")).collect();
+        [format!("{} {} HTTP/1.1\r\n{headers}\r\n", self.method, self.target).as_bytes(), &self.body].concat()
+    }
+}
+
+/// The final response of a service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HttpResponse {
+    pub status: u16,
+    /// Parsed JSON, or else text of at most 4 KB.
+    pub body: Value,
+}
+
+/// Reads the responses on one connection.
+#[derive(Debug, Default)]
+pub struct ResponseReader {
+    reader: Reader,
+}
+
+impl ResponseReader {
+    /// Takes bytes from the service, and returns the responses that are complete now, except for 1xx.
+    pub fn read(&mut self, bytes: &[u8], is_closed: bool) -> Vec<HttpResponse> {
+        let mut responses = Vec::new();
+        self.reader.push(bytes);
+        while let Some(event) = self.reader.next(Expected::Response) {
+            if let Event::End(body) = event {
+                responses.extend(self.response(&body));
+            }
+        }
+        self.reader.raw.clear();
+        if is_closed && let Some(body) = self.reader.close() {
+            responses.extend(self.response(&body));
+        }
+        responses
+    }
+
+    fn response(&self, body: &[u8]) -> Option<HttpResponse> {
+        let body = serde_json::from_slice(body).unwrap_or_else(|_| {
+            let text = String::from_utf8_lossy(body);
+            (0..=MAX_TEXT).rev().find_map(|end| text.get(..end.min(text.len()))).unwrap_or_default().into()
+        });
+        let status = self.reader.head.status;
+        (status >= 200).then_some(HttpResponse { status, body })
+    }
+}
