@@ -48,9 +48,12 @@ fn is_base64(text: &str) -> bool {
             && word.chars().skip(1).any(|c| c.is_ascii_uppercase())
     };
     let letters = text.bytes().filter(u8::is_ascii_alphabetic).count();
-    let syllables = text.split(|c: char| !c.is_ascii_lowercase()).map(str::len).filter(|size| *size >= 3);
-    text.split(|c: char| !c.is_ascii_alphanumeric()).any(is_mixed)
-        && syllables.sum::<usize>() * 5 < letters * 3
+    // In a name, most letters are in long runs. Shorter runs count too if no two capitals are adjacent.
+    let has_capital_pair = text.as_bytes().windows(2).any(|pair| pair.iter().all(u8::is_ascii_uppercase));
+    let min = if has_capital_pair { 3 } else { 2 };
+    let in_runs: usize =
+        text.split(|c: char| !c.is_ascii_lowercase()).map(str::len).filter(|size| *size >= min).sum();
+    text.split(|c: char| !c.is_ascii_alphanumeric()).any(is_mixed) && in_runs * 5 < letters * 3
 }
 
 fn push_word(shaped: &mut String, word: &str) {
