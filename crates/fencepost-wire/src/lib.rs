@@ -4,8 +4,10 @@
 
 mod contents;
 mod fact;
+pub mod postgres;
 pub mod redis;
 mod session;
+mod sql;
 
 pub use contents::{Change, Contents, Row, Transport};
 pub use fact::{Call, Fact, Failure, Statement, StatementKind};

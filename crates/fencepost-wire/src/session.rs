@@ -26,6 +26,11 @@ pub trait Session: Debug {
     fn commit_held(&mut self) -> Output {
         Output::default()
     }
+
+    /// Returns whether TLS was not offered, and the program has sent nothing since it learned that.
+    fn wanted_tls(&self) -> bool {
+        false
+    }
 }
 
 /// Bytes of a program that belong together, such as the messages that prepare, bind and execute a statement.

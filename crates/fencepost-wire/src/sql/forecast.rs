@@ -1,0 +1,89 @@
+//! Predicts the state of a transaction from the requests, because a pipeline runs ahead of its answers.
+
+use super::locks::LockVerb;
+use super::{Action, Analysis, Dialect};
+use crate::StatementKind;
+
+#[derive(Debug)]
+pub(crate) struct Forecast {
+    dialect: Dialect,
+    is_open: bool,
+    autocommits: bool,
+    /// Whether the transaction has run a statement.
+    has_run: bool,
+    /// Whether a write or lock outside a transaction block waits for the end of its request.
+    needs_commit: bool,
+    may_hold_locks: bool,
+}
+
+impl Forecast {
+    pub fn new(dialect: Dialect) -> Self {
+        Self {
+            dialect,
+            is_open: false,
+            autocommits: true,
+            has_run: false,
+            needs_commit: false,
+            may_hold_locks: false,
+        }
+    }
+
+    pub fn is_in_transaction(&self) -> bool {
+        self.is_open || !self.autocommits
+    }
+
+    /// Follows a statement, and corrects its kind where that depends on the statements before it.
+    pub fn admit(&mut self, analysis: &mut Analysis) {
+        let is_mysql = self.dialect == Dialect::Mysql;
+        for call in &analysis.access.calls {
+            if call.verb == LockVerb::Take {
+                self.may_hold_locks = true;
+            } else if call.verb == LockVerb::ReleaseAll {
+                // Pools send this whenever they get a connection back.
+                let is_alone = analysis.access.calls.len() == 1 && analysis.kind == Some(StatementKind::Lock);
+                if !std::mem::take(&mut self.may_hold_locks) && is_alone {
+                    analysis.kind = None;
+                }
+            }
+        }
+        match analysis.action {
+            Action::Commit | Action::Rollback => {
+                analysis.kind = analysis.kind.filter(|_| self.has_run);
+                self.close();
+            }
+            Action::Begin | Action::SetAutocommit(_) => {
+                let begins = analysis.action == Action::Begin;
+                let enables = analysis.action == Action::SetAutocommit(true);
+                if is_mysql && (begins || enables && !self.autocommits) {
+                    analysis.kind = self.has_run.then_some(StatementKind::Commit);
+                    self.close();
+                }
+                self.is_open |= begins;
+                self.autocommits = if begins { self.autocommits } else { enables };
+            }
+            Action::Define if is_mysql && !analysis.is_temporary() => self.close(),
+            _ => {
+                self.has_run |= analysis.kind.is_some() && (!is_mysql || self.is_in_transaction());
+                self.needs_commit |= analysis.kind.is_some_and(|kind| kind != StatementKind::Read);
+            }
+        }
+    }
+
+    /// Ends a request. Returns whether this commits a write or lock outside a transaction block.
+    pub fn end_request(&mut self) -> bool {
+        let commits = self.needs_commit && !self.is_in_transaction();
+        if !self.is_in_transaction() {
+            self.close();
+        }
+        commits
+    }
+
+    /// Takes the state that the server reports. Call this only if every request has been answered.
+    pub fn correct(&mut self, is_open: bool, autocommits: bool, has_run: bool) {
+        (self.is_open, self.autocommits, self.has_run) = (is_open, autocommits, has_run);
+    }
+
+    fn close(&mut self) {
+        (self.is_open, self.has_run, self.needs_commit) = (false, false, false);
+    }
+}

@@ -1,0 +1,190 @@
+//! Finds the tables that a query reads, writes and locks, and the functions that it calls.
+
+use super::locks::LockCall;
+use super::tokens::{Dialect, Kind, Token, at, is_in};
+
+/// Keywords and types that a bracket can follow.
+const NOT_FUNCTIONS: &str = "all and any array as between bit by case cast char character columns conflict \
+    cube dec decimal default distinct div else escape except exists filter float from group grouping having \
+    ilike in index interval intersect is join key lateral like limit match against materialized not numeric \
+    of offset on only operator or over partition regexp returning rollup row select set sets some then \
+    timestamptz union using value values varchar varying when where window with xor zone binary first next";
+
+/// Built-in functions that change no data of the user.
+const HARMLESS: &str = "abs acos adddate age ascii asin atan atan2 avg bin bit_and bit_or bool_and bool_or btrim \
+    cardinality ceil ceiling char_length character_length chr clock_timestamp coalesce col_description concat \
+    concat_ws connection_id convert convert_from convert_to convert_tz cos count crc32 crypt cume_dist curdate \
+    currval curtime database date datediff day dayofmonth dayofweek decode degrees dense_rank digest encode \
+    every exp extract field find_in_set first_value floor format format_type found_rows from_unixtime \
+    gen_random_bytes gen_random_uuid gen_salt generate_series generate_subscripts greatest group_concat \
+    hashtext hashtextextended hex hour if ifnull initcap insert instr is_free_lock is_used_lock isnull lag \
+    last_day last_insert_id last_value lastval lcase lead least left length ln localtime localtimestamp locate \
+    log lower lpad ltrim max md5 min minute mod mode month nextval now nth_value ntile nullif num_nonnulls \
+    obj_description octet_length overlay percent_rank percentile_cont percentile_disc pi plainto_tsquery \
+    position pow power quarter radians rand random rank repeat replace reverse right round row_count \
+    row_number row_to_json rpad rtrim schema second set_config setweight sha1 sha2 sha256 sign similarity sin \
+    sleep split_part sqrt starts_with statement_timestamp stddev str_to_date strpos subdate substr substring \
+    substring_index sum sysdate tan time timediff timeofday timestamp timestampadd timestampdiff timezone \
+    transaction_timestamp translate trim trunc truncate tsrange tstzrange daterange int4range int8range ucase \
+    unaccent unhex unix_timestamp unnest upper user uuid variance version websearch_to_tsquery week weekday \
+    width_bucket year";
+const HARMLESS_PREFIXES: &str = "_pg_ array_ current_ date_ has_ inet_ json_ jsonb_ make_ pg_ quote_ regexp_ \
+    st_ string_ time_ to_ ts_ txid_ utc_ uuid_";
+
+/// The data that a statement touches.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Access {
+    pub reads: Vec<String>,
+    pub writes: Vec<String>,
+    /// The tables that are locked, in whole or in part.
+    pub locked: Vec<String>,
+    pub calls: Vec<LockCall>,
+    /// Whether a write can have happened although the server counts no rows, as in a `WITH` clause.
+    pub hides_count: bool,
+    pub is_opaque: bool,
+}
+
+#[derive(Clone, Copy, Default, PartialEq)]
+enum Clause {
+    #[default]
+    None,
+    With,
+    Columns,
+    /// The words between `DELETE` and its `FROM`.
+    Delete,
+    From,
+    Other,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Role {
+    Read,
+    Write,
+}
+
+/// The state inside one pair of brackets.
+#[derive(Default)]
+struct Level {
+    clause: Clause,
+    column: usize,
+    /// The role of the next name; `None` if that is not a table.
+    expects: Option<Role>,
+    reads: Vec<String>,
+}
+
+pub(super) fn add(list: &mut Vec<String>, name: &str) {
+    if !list.iter().any(|entry| entry == name) {
+        list.push(name.into());
+    }
+}
+
+/// Returns the last part of the dotted name at `index`, and the index after it.
+pub(super) fn table_at(tokens: &[Token], mut index: usize) -> Option<(&str, usize)> {
+    while at(tokens, index + 1) == "." {
+        index += 2;
+    }
+    tokens.get(index).filter(|token| token.is_name()).map(|token| (token.value.as_str(), index + 1))
+}
+
+pub(super) fn scan(tokens: &[Token], dialect: Dialect, values: &[String]) -> Access {
+    let mut access = Access::default();
+    let (mut level, mut outer) = (Level::default(), Vec::<Level>::new());
+    let mut not_tables = vec!["dual"];
+    let mut writes_in_with = false;
+    for (index, token) in tokens.iter().enumerate() {
+        let (previous, next) = (at(tokens, index.wrapping_sub(1)), at(tokens, index + 1));
+        let word = if previous == "." || previous == "as" && token.is_name() && next == "," {
+            ""
+        } else {
+            token.syntax()
+        };
+        let is_modifier =
+            is_in(word, "only lateral ignore low_priority high_priority delayed temp temporary");
+        if token.syntax() == "." || token.is_name() && next == "." || is_modifier {
+            continue;
+        }
+        let expected = level.expects.take();
+        if word == "(" {
+            let clause = if expected.is_some() { Clause::From } else { Clause::None };
+            outer
+                .push(std::mem::replace(&mut level, Level { clause, expects: expected, ..Level::default() }));
+        } else if word == ")" {
+            let inner = std::mem::replace(&mut level, outer.pop().unwrap_or_default());
+            inner.reads.iter().for_each(|table| add(&mut level.reads, table));
+        } else if word == "for" && is_in(next, "update share no key") || word == "lock" && next == "in" {
+            level.clause = Clause::Other;
+            level.reads.iter().for_each(|table| add(&mut access.locked, table));
+        } else if level.follow(word, previous, next, expected, dialect) || !token.is_name() {
+        } else if level.clause == Clause::With && is_in(previous, "with recursive ,") {
+            not_tables.push(&token.value);
+        } else if expected == Some(Role::Write) {
+            add(&mut access.writes, &token.value);
+            writes_in_with |= !outer.is_empty();
+        } else if next == "(" && !is_in(previous, ") as ::") {
+            let top = outer.first().unwrap_or(&level);
+            let column = (top.clause == Clause::Columns).then_some(top.column);
+            match LockCall::parse(tokens, index, values, column) {
+                Some(call) => access.calls.push(call),
+                None if token.value == "to_regclass" => add(&mut access.reads, "pg_class"),
+                None => access.is_opaque |= !is_harmless(token),
+            }
+        } else if expected.is_some() && (previous == "." || !not_tables.contains(&token.value.as_str())) {
+            add(&mut access.reads, &token.value);
+            add(&mut level.reads, &token.value);
+        }
+    }
+    let returns = tokens.iter().any(|token| token.syntax() == "returning");
+    access.hides_count = writes_in_with && (access.writes.len() > 1 || !returns);
+    access
+}
+
+impl Level {
+    /// Moves on to the clause that `word` begins. Returns false if it is no such keyword.
+    fn follow(
+        &mut self,
+        word: &str,
+        previous: &str,
+        next: &str,
+        expected: Option<Role>,
+        dialect: Dialect,
+    ) -> bool {
+        let starts = matches!(self.clause, Clause::None | Clause::With) && next != "(";
+        (self.clause, self.expects) = match (word, self.clause) {
+            ("with", _) if !is_in(next, "time ordinality hold ties rollup") => (Clause::With, None),
+            ("select", _) => (Clause::Columns, None),
+            ("insert" | "replace" | "merge" | "update", _) if starts => (Clause::Other, Some(Role::Write)),
+            ("delete", _) if starts => (Clause::Delete, None),
+            ("table", _) if starts => (Clause::Other, Some(Role::Read)),
+            ("into", Clause::Columns) if dialect == Dialect::Postgres => (Clause::Other, Some(Role::Write)),
+            ("into" | "table", clause) => (clause, expected),
+            ("from", Clause::Delete) => (Clause::From, Some(Role::Write)),
+            ("from", clause) if clause != Clause::None && previous != "distinct" => {
+                (Clause::From, Some(Role::Read))
+            }
+            ("join" | "straight_join", clause) if clause != Clause::Columns => {
+                (Clause::From, Some(Role::Read))
+            }
+            ("using", _) if next != "(" => (Clause::From, Some(Role::Read)),
+            (",", Clause::From) => (Clause::From, Some(Role::Read)),
+            (",", Clause::Columns) => {
+                self.column += 1;
+                (Clause::Columns, None)
+            }
+            ("values", _) => (Clause::Other, None),
+            (_, Clause::From | Clause::Columns)
+                if is_in(word, "where group order having limit window set returning conflict duplicate") =>
+            {
+                (Clause::Other, None)
+            }
+            _ => return false,
+        };
+        true
+    }
+}
+
+fn is_harmless(function: &Token) -> bool {
+    let name = function.value.to_lowercase();
+    function.kind == Kind::Word && is_in(&name, NOT_FUNCTIONS)
+        || is_in(&name, HARMLESS)
+        || HARMLESS_PREFIXES.split(' ').any(|prefix| name.starts_with(prefix))
+}

@@ -1,0 +1,85 @@
+use super::{Dialect, analyse, join};
+use crate::Statement;
+use crate::StatementKind::{Lock, Read, Write};
+
+fn statement(sql: &str, dialect: Dialect) -> Option<Statement> {
+    join(&analyse(sql, dialect, &[]))
+}
+
+#[test]
+fn names_do_not_depend_on_values_or_drivers() {
+    let cases = [
+        (
+            "UPDATE \"Item\" SET a=-1.5e-3, b = NULL /* x /* y */ */ WHERE c=$1",
+            "update item set a = ?, b = ? where c = ?",
+        ),
+        (
+            "select a - 1 from t where b in (1, 2,3) and c is not null",
+            "select a - ? from t where b in (?) and c is not null",
+        ),
+        ("insert into t values ('a''b'::text, E'\\''), ($x$;$x$, 2) -- c", "insert into t values (?, ?)"),
+        ("ROLLBACK TO SAVEPOINT \"s140_x1\"", "rollback to savepoint ?"),
+        ("DECLARE c_17 CURSOR FOR SELECT * FROM t", "declare ? cursor for select * from t"),
+        ("begin; delete from a; delete from a; set x = 1; delete from b", "delete from a; delete from b"),
+    ];
+    for (sql, name) in cases {
+        assert_eq!(statement(sql, Dialect::Postgres).unwrap().name, name);
+    }
+    let mysql = statement("SELECT `a` FROM t WHERE b = \"x\\\"\" AND c = ? # d", Dialect::Mysql);
+    assert_eq!(mysql.unwrap().name, "select a from t where b = ? and c = ?");
+}
+
+#[test]
+fn finds_kinds_and_objects() {
+    let cases = [
+        ("select extract(epoch from a), count(*) from public.t, u join v using (id)", Read, "t,u,v"),
+        (
+            "select * from (a join b on x) where c is distinct from d and e in (select 1 from f)",
+            Read,
+            "a,b,f",
+        ),
+        ("select x::numeric(3, 1) from unnest($1) u(x), pg_catalog.pg_class", Read, "pg_class"),
+        ("with j as (select id from job for update skip locked) update job set a = 1 from j", Write, "job"),
+        ("with a(x) as (delete from t returning x), b as (select 1) select * from a, b", Write, "t"),
+        ("insert into t (a) select 1 from u on conflict (a) do update set a = 1, b = 2", Write, "t,u"),
+        ("merge into t using u on a when matched then update set a = 1", Write, "t,u"),
+        ("select * from t for no key update of t nowait", Lock, "t"),
+        ("select pg_try_advisory_xact_lock('7'::int, hashtext('a'))", Lock, "advisory lock 7, hashtext(a)"),
+        ("lock table a, b in exclusive mode", Lock, "a,b"),
+        ("select * from buy(1)", Write, ""),
+        ("do $$ begin perform 1; end $$", Write, ""),
+        ("create unique index if not exists i on s.t (a, b)", Write, "t"),
+        ("create function f() returns int begin atomic select 1; end; drop table a, b", Write, "f,a,b"),
+        ("copy t (a) from stdin", Write, "t"),
+    ];
+    for (sql, kind, objects) in cases {
+        let found = statement(sql, Dialect::Postgres).unwrap();
+        assert_eq!((found.kind, found.objects.join(",").as_str()), (kind, objects), "{sql}");
+    }
+    let found = statement("select get_lock(concat('a', 1), 10)", Dialect::Mysql).unwrap();
+    assert_eq!(found.objects, ["lock concat(a, 1)"]);
+}
+
+#[test]
+fn statements_without_data_are_none() {
+    for sql in [
+        "",
+        "begin",
+        "set a = 1",
+        "show all",
+        "savepoint a",
+        "select 1, pg_catalog.version()",
+        "deallocate a",
+    ] {
+        assert_eq!(statement(sql, Dialect::Postgres), None, "{sql}");
+    }
+}
+
+#[test]
+fn text_has_the_values_and_a_limit() {
+    let text = |value: String| {
+        join(&analyse("DELETE FROM t\n WHERE a=$1", Dialect::Postgres, &[value])).unwrap().text
+    };
+    assert_eq!(text("'x'".into()), "DELETE FROM t WHERE a='x'");
+    assert_eq!(text("é".repeat(400)).chars().count(), 300);
+}
