@@ -4,6 +4,7 @@
 
 mod contents;
 mod fact;
+pub mod mysql;
 pub mod postgres;
 pub mod redis;
 mod session;

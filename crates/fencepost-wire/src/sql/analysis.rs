@@ -65,9 +65,9 @@ impl Analysis {
         matches!(self.action, Action::Commit | Action::Rollback)
     }
 
-    /// Returns whether this is DDL for a temporary table, for which MariaDB does not commit.
-    pub fn is_temporary(&self) -> bool {
-        self.name.split(' ').take(4).any(|word| word == "temporary")
+    /// Returns whether this is DDL that MariaDB runs outside any transaction.
+    pub fn defines_permanently(&self) -> bool {
+        self.action == Action::Define && !self.name.split(' ').take(4).any(|word| word == "temporary")
     }
 
     pub(super) fn named_locks(&self) -> impl Iterator<Item = &String> {
@@ -170,7 +170,7 @@ fn classify(tokens: &[Token], dialect: Dialect, values: &[String]) -> (Action, A
         ("discard", "all") => {
             (Action::Nothing, Access { calls: vec![LockCall::release_all()], ..Access::default() })
         }
-        ("use", _) => plain(Action::Use(tokens.get(1).map(|name| name.value.clone()).unwrap_or_default())),
+        ("use", _) => plain(Action::Use(tokens.get(1).map(|token| token.name.clone()).unwrap_or_default())),
         ("show", _) if is_mysql && has(tokens, "tables table") => reads("tables"),
         ("show", _) if is_mysql && has(tokens, "columns fields index indexes keys") => reads("columns"),
         ("describe" | "desc", _) => reads("columns"),

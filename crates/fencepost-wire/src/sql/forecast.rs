@@ -14,6 +14,8 @@ pub(crate) struct Forecast {
     /// Whether a write or lock outside a transaction block waits for the end of its request.
     needs_commit: bool,
     may_hold_locks: bool,
+    /// Whether MariaDB's `LOCK TABLES` is in force. A `BEGIN` ends it.
+    pub has_table_locks: bool,
 }
 
 impl Forecast {
@@ -25,6 +27,7 @@ impl Forecast {
             has_run: false,
             needs_commit: false,
             may_hold_locks: false,
+            has_table_locks: false,
         }
     }
 
@@ -55,13 +58,20 @@ impl Forecast {
                 let begins = analysis.action == Action::Begin;
                 let enables = analysis.action == Action::SetAutocommit(true);
                 if is_mysql && (begins || enables && !self.autocommits) {
-                    analysis.kind = self.has_run.then_some(StatementKind::Commit);
+                    let ends_something = self.has_run || begins && self.has_table_locks;
+                    analysis.kind = ends_something.then_some(StatementKind::Commit);
                     self.close();
                 }
                 self.is_open |= begins;
+                self.has_table_locks &= !begins;
                 self.autocommits = if begins { self.autocommits } else { enables };
             }
-            Action::Define if is_mysql && !analysis.is_temporary() => self.close(),
+            Action::UnlockTables if !self.has_table_locks => analysis.kind = None,
+            Action::LockTables | Action::UnlockTables if is_mysql => {
+                self.has_table_locks = analysis.action == Action::LockTables;
+                self.close();
+            }
+            Action::Define if is_mysql && analysis.defines_permanently() => self.close(),
             _ => {
                 self.has_run |= analysis.kind.is_some() && (!is_mysql || self.is_in_transaction());
                 self.needs_commit |= analysis.kind.is_some_and(|kind| kind != StatementKind::Read);

@@ -11,7 +11,7 @@ mod transaction;
 pub(crate) use analysis::{Action, Analysis, analyse, join};
 pub(crate) use forecast::Forecast;
 pub(crate) use text::{date, literal, time};
-pub(crate) use tokens::Dialect;
+pub(crate) use tokens::{Dialect, count_placeholders};
 pub(crate) use transaction::{Outcome, Transaction};
 
 #[cfg(test)]

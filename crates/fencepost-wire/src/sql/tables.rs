@@ -83,7 +83,7 @@ pub(super) fn table_at(tokens: &[Token], mut index: usize) -> Option<(&str, usiz
     while at(tokens, index + 1) == "." {
         index += 2;
     }
-    tokens.get(index).filter(|token| token.is_name()).map(|token| (token.value.as_str(), index + 1))
+    tokens.get(index).filter(|token| token.is_name()).map(|token| (token.name.as_str(), index + 1))
 }
 
 pub(super) fn scan(tokens: &[Token], dialect: Dialect, values: &[String]) -> Access {
@@ -116,9 +116,9 @@ pub(super) fn scan(tokens: &[Token], dialect: Dialect, values: &[String]) -> Acc
             level.reads.iter().for_each(|table| add(&mut access.locked, table));
         } else if level.follow(word, previous, next, expected, dialect) || !token.is_name() {
         } else if level.clause == Clause::With && is_in(previous, "with recursive ,") {
-            not_tables.push(&token.value);
+            not_tables.push(&token.name);
         } else if expected == Some(Role::Write) {
-            add(&mut access.writes, &token.value);
+            add(&mut access.writes, &token.name);
             writes_in_with |= !outer.is_empty();
         } else if next == "(" && !is_in(previous, ") as ::") {
             let top = outer.first().unwrap_or(&level);
@@ -128,13 +128,15 @@ pub(super) fn scan(tokens: &[Token], dialect: Dialect, values: &[String]) -> Acc
                 None if token.value == "to_regclass" => add(&mut access.reads, "pg_class"),
                 None => access.is_opaque |= !is_harmless(token),
             }
-        } else if expected.is_some() && (previous == "." || !not_tables.contains(&token.value.as_str())) {
-            add(&mut access.reads, &token.value);
-            add(&mut level.reads, &token.value);
+        } else if expected.is_some() && (previous == "." || !not_tables.contains(&token.name.as_str())) {
+            add(&mut access.reads, &token.name);
+            add(&mut level.reads, &token.name);
         }
     }
     let returns = tokens.iter().any(|token| token.syntax() == "returning");
-    access.hides_count = writes_in_with && (access.writes.len() > 1 || !returns);
+    // MariaDB counts no row if an upsert finds the same values.
+    let upserts = tokens.windows(2).any(|pair| pair[0].syntax() == "duplicate" && pair[1].syntax() == "key");
+    access.hides_count = upserts || writes_in_with && (access.writes.len() > 1 || !returns);
     access
 }
 

@@ -23,6 +23,8 @@ pub(super) struct Token {
     pub kind: Kind,
     /// The text without quotes. Words are in lower case.
     pub value: String,
+    /// The name of the table or database that the token may stand for. MariaDB keeps its case.
+    pub name: String,
     pub span: Range<usize>,
 }
 
@@ -103,10 +105,16 @@ pub(super) fn tokenize(sql: &str, dialect: Dialect) -> Vec<Token> {
                 plain(Kind::Symbol, operator.map_or(first.len_utf8(), |operator| operator.len()))
             }
         };
-        tokens.push(Token { kind, value, span: start..start + length });
+        let name = if is_mysql && kind == Kind::Word { rest[..length].into() } else { value.clone() };
+        tokens.push(Token { kind, value, name, span: start..start + length });
         start += length;
     }
     tokens
+}
+
+/// Returns the number of parameters of a statement for MariaDB.
+pub(crate) fn count_placeholders(sql: &str) -> usize {
+    tokenize(sql, Dialect::Mysql).iter().filter(|token| matches!(token.kind, Kind::Parameter(_))).count()
 }
 
 fn is_word_character(character: char) -> bool {

@@ -130,7 +130,8 @@ impl Transaction {
         if takes_snapshot && snapshots && !std::mem::replace(&mut self.has_snapshot, true) {
             facts.push(Fact::TookSnapshot);
         }
-        self.has_run = true;
+        self.has_run |= self.dialect == Dialect::Postgres
+            || !matches!(analysis.action, Action::LockTables | Action::UnlockTables);
     }
 
     fn follow_call(&mut self, call: &LockCall, outcome: &Outcome, facts: &mut Vec<Fact>) {
