@@ -69,6 +69,8 @@ struct Level {
     column: usize,
     /// The role of the next name; `None` if that is not a table.
     expects: Option<Role>,
+    /// Whether the brackets stand in place of a table, so that an outer `FOR UPDATE` reaches into them.
+    is_table: bool,
     reads: Vec<String>,
 }
 
@@ -98,19 +100,20 @@ pub(super) fn scan(tokens: &[Token], dialect: Dialect, values: &[String]) -> Acc
         } else {
             token.syntax()
         };
-        let is_modifier =
-            is_in(word, "only lateral ignore low_priority high_priority delayed temp temporary");
+        let is_modifier = is_in(word, "only lateral ignore low_priority high_priority delayed");
         if token.syntax() == "." || token.is_name() && next == "." || is_modifier {
             continue;
         }
         let expected = level.expects.take();
         if word == "(" {
             let clause = if expected.is_some() { Clause::From } else { Clause::None };
-            outer
-                .push(std::mem::replace(&mut level, Level { clause, expects: expected, ..Level::default() }));
+            outer.push(std::mem::replace(
+                &mut level,
+                Level { clause, expects: expected, is_table: expected.is_some(), ..Level::default() },
+            ));
         } else if word == ")" {
             let inner = std::mem::replace(&mut level, outer.pop().unwrap_or_default());
-            inner.reads.iter().for_each(|table| add(&mut level.reads, table));
+            inner.reads.iter().filter(|_| inner.is_table).for_each(|table| add(&mut level.reads, table));
         } else if word == "for" && is_in(next, "update share no key") || word == "lock" && next == "in" {
             level.clause = Clause::Other;
             level.reads.iter().for_each(|table| add(&mut access.locked, table));

@@ -45,6 +45,8 @@ fn finds_kinds_and_objects() {
         ("merge into t using u on a when matched then update set a = 1", Write, "t,u"),
         ("select * from t for no key update of t nowait", Lock, "t"),
         ("select pg_try_advisory_xact_lock('7'::int, hashtext('a'))", Lock, "advisory lock 7, hashtext(a)"),
+        ("select * from a, (select * from c) d where x in (select x from b) for share", Lock, "a,c,b"),
+        ("insert into temp (a) values (1)", Write, "temp"),
         ("lock table a, b in exclusive mode", Lock, "a,b"),
         ("select * from buy(1)", Write, ""),
         ("do $$ begin perform 1; end $$", Write, ""),
