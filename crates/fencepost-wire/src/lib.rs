@@ -11,6 +11,9 @@ pub mod shape;
 pub mod smtp;
 mod text;
 pub mod tls;
+pub mod mysql;
+pub mod postgres;
+mod sql;
 
 pub use contents::{Change, Contents, Row, Transport};
 pub use fact::{Call, Fact, Failure, Statement, StatementKind};
