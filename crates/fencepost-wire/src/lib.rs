@@ -4,7 +4,11 @@
 
 mod contents;
 mod fact;
+pub mod mysql;
+pub mod postgres;
 pub mod redis;
+mod rows;
+mod saved_tables;
 mod session;
 
 pub use contents::{Change, Contents, Row, Transport};

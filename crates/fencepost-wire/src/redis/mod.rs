@@ -1,3 +1,7 @@
 //! The protocol of Redis.
 
+mod client;
+mod contents;
 pub mod frame;
+
+pub use contents::RedisContents;

@@ -1,0 +1,7 @@
+//! The protocol of MySQL and MariaDB.
+
+mod catalog;
+mod client;
+mod contents;
+
+pub use contents::MysqlContents;

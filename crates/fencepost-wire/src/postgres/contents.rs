@@ -1,0 +1,221 @@
+//! Saves, compares and restores all databases of a PostgreSQL server.
+
+use super::catalog::{Database, Details, Lock};
+use super::client::{Client, identifier, literal};
+use super::restore::{Script, Sequence, read_sequences};
+use crate::rows::{Record, Rows, fields};
+use crate::saved_tables::{Reader, SavedTables, Survey, Table};
+use crate::{Change, Contents, Login, Transport};
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+
+/// The data of a PostgreSQL server, version 15 or newer, that trusts the superuser `postgres`.
+///
+/// A table may have up to 1,000,000 rows. A restore keeps the order of the rows in tables of up to 5,000.
+#[derive(Debug, Default)]
+pub struct PostgresContents {
+    cluster: Cluster,
+    saved: SavedTables<Details>,
+    /// The saved sequences by database. It is empty until the data are saved.
+    sequences: BTreeMap<String, Vec<Sequence>>,
+    /// Whether a program has logged in to `template1`. It is not watched otherwise, because a connection to
+    /// it blocks `CREATE DATABASE`.
+    watches_template: bool,
+}
+
+/// The connections to a server.
+#[derive(Debug, Default)]
+struct Cluster {
+    admin: Option<Client>,
+    databases: BTreeMap<String, Database>,
+    /// The last result of `STATE`, and the survey that belongs to it.
+    latest: (Rows, Survey<Details>),
+}
+
+/// Lists the databases, the roles and the programs' locks. The snapshot changes with every commit.
+const STATE: &str = "
+    SELECT 'database', datname::text, oid::text, NULL FROM pg_database WHERE datallowconn AND datconnlimit <> -2
+    UNION ALL SELECT 'role', rolname, NULL, NULL FROM pg_authid WHERE oid >= 16384
+    UNION ALL SELECT 'snapshot', pg_current_snapshot()::text, NULL, NULL
+    UNION ALL SELECT 'lock', mode, database::text, relation::text FROM pg_locks
+        WHERE locktype = 'relation' AND mode <> 'SIReadLock' AND pid IS DISTINCT FROM pg_backend_pid()";
+
+/// The row of the schema for a database or a role.
+fn schema_row(kind: &str, name: &str) -> String {
+    json!({"kind": kind, "name": name}).to_string()
+}
+
+impl Cluster {
+    fn admin(&mut self, server: &mut dyn Transport) -> io::Result<Client> {
+        match self.admin {
+            Some(client) => Ok(client),
+            None => Ok(*self.admin.insert(Client::connect(server, "postgres")?)),
+        }
+    }
+
+    fn survey(&mut self, server: &mut dyn Transport, with_template: bool) -> io::Result<Survey<Details>> {
+        let state = self.admin(server)?.query(server, STATE)?;
+        if state == self.latest.0 {
+            return Ok(self.latest.1.clone());
+        }
+        let rows: Vec<[String; 4]> = state.iter().cloned().map(fields).collect();
+        let (mut survey, mut names) = (Survey::default(), BTreeSet::new());
+        for [kind, name, oid, _] in &rows {
+            if kind == "role" || kind == "database" {
+                survey.schema.insert(schema_row(kind, name));
+            }
+            if kind != "database" || name == "template1" && !with_template {
+                continue;
+            }
+            let mut database = match self.databases.remove(name) {
+                Some(database) if database.oid == *oid => database,
+                _ => Database::connect(server, name, oid)?,
+            };
+            let locks = rows.iter().filter(|[kind, _, database, _]| kind == "lock" && database == oid);
+            let lock = |[_, mode, _, relation]: [String; 4]| Lock { relation, mode };
+            database.locks = locks.cloned().map(lock).collect();
+            self.databases.entry(name.clone()).or_insert(database).survey(server, name, &mut survey)?;
+            names.insert(name);
+        }
+        self.databases.retain(|name, _| names.contains(name));
+        self.latest = (state, survey.clone());
+        Ok(survey)
+    }
+}
+
+impl Reader<Details> for Cluster {
+    fn parts(
+        &mut self,
+        server: &mut dyn Transport,
+        table: &Table<Details>,
+    ) -> io::Result<BTreeMap<u32, String>> {
+        self.databases[&table.object.database].parts(server, table)
+    }
+
+    fn records(
+        &mut self,
+        server: &mut dyn Transport,
+        table: &Table<Details>,
+        parts: Option<&[u32]>,
+    ) -> io::Result<Vec<Record>> {
+        self.databases[&table.object.database].records(server, table, parts)
+    }
+}
+
+impl PostgresContents {
+    fn compare(&mut self, server: &mut dyn Transport) -> io::Result<Survey<Details>> {
+        let survey = self.cluster.survey(server, self.watches_template)?;
+        self.saved.compare(&mut self.cluster, server, &survey)?;
+        Ok(survey)
+    }
+
+    /// Adds one database to the saved state.
+    fn save_database(&mut self, server: &mut dyn Transport, name: &str) -> io::Result<()> {
+        let sql = format!("SELECT oid FROM pg_database WHERE datname = {}", literal(name));
+        let [oid] = fields(self.cluster.admin(server)?.query(server, &sql)?.concat());
+        let (mut database, mut survey) = (Database::connect(server, name, &oid)?, Survey::default());
+        database.survey(server, name, &mut survey)?;
+        survey.schema.insert(schema_row("database", name));
+        self.sequences.insert(name.to_owned(), read_sequences(&database, server)?);
+        self.cluster.databases.insert(name.to_owned(), database);
+        self.cluster.latest = Default::default();
+        self.saved.save(&mut self.cluster, server, survey)
+    }
+
+    /// Writes back the tables that differ, and the sequences. With `fixes_order`, it only rewrites the tables
+    /// whose rows are out of order. Returns false if a lock or the server prevents that.
+    fn write(&mut self, server: &mut dyn Transport, shift: u32, fixes_order: bool) -> io::Result<bool> {
+        let mut scripts = Vec::new();
+        for (name, database) in &self.cluster.databases {
+            let mut script = Script::default();
+            for (table, difference) in self.saved.differences.iter().filter(|(it, _)| it.database == *name) {
+                let saved = &self.saved.tables[table];
+                let can_reorder =
+                    saved.parts.is_none() && !saved.table.details.is_view && database.locks.is_empty();
+                let is_due = !fixes_order || can_reorder && !difference.is_in_order;
+                if is_due && !script.add_table(database, saved, difference, fixes_order) {
+                    return Ok(false);
+                }
+            }
+            let sequences = self.sequences.get(name).filter(|_| !fixes_order);
+            if sequences.is_some_and(|sequences| !script.add_sequences(database, sequences, shift)) {
+                return Ok(false);
+            }
+            scripts.push((database, script));
+        }
+        for (database, script) in scripts {
+            if !script.run(database, server)? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+}
+
+impl Contents for PostgresContents {
+    fn admit(&mut self, server: &mut dyn Transport, login: &Login) -> io::Result<()> {
+        let admin = self.cluster.admin(server)?;
+        let database = if login.database.is_empty() { &login.user } else { &login.database };
+        // The casts shorten long names, as a login does.
+        let sql = format!(
+            "SELECT u, d, u IN (SELECT rolname FROM pg_authid), d IN (SELECT datname FROM pg_database) \
+             FROM (SELECT {}::name, {}::name) login(u, d)",
+            literal(&login.user),
+            literal(database)
+        );
+        let [user, database, has_user, has_database] = fields(admin.query(server, &sql)?.concat());
+        if has_user != "t" {
+            admin.query(server, &format!("CREATE ROLE {} SUPERUSER LOGIN", identifier(&user)))?;
+            self.saved.schema.insert(schema_row("role", &user));
+        }
+        if has_database != "t" {
+            let (name, owner) = (identifier(&database), identifier(&user));
+            admin.query(server, &format!("CREATE DATABASE {name} OWNER {owner} TEMPLATE template0"))?;
+        }
+        self.watches_template |= database == "template1";
+        let is_new =
+            (has_database != "t" || database == "template1") && !self.sequences.contains_key(&database);
+        if is_new && !self.sequences.is_empty() {
+            self.save_database(server, &database)?;
+        }
+        Ok(())
+    }
+
+    fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {
+        // A login to `template1` during the preparation usually serves only to create another database.
+        self.watches_template &= !self.sequences.is_empty();
+        let survey = self.cluster.survey(server, self.watches_template)?;
+        (self.saved, self.sequences) = Default::default();
+        self.saved.save(&mut self.cluster, server, survey)?;
+        for (name, database) in &self.cluster.databases {
+            self.sequences.insert(name.clone(), read_sequences(database, server)?);
+        }
+        Ok(())
+    }
+
+    fn changes(&mut self, server: &mut dyn Transport) -> io::Result<Vec<Change>> {
+        let survey = self.compare(server)?;
+        Ok(self.saved.changes(&survey))
+    }
+
+    fn versions(&mut self, server: &mut dyn Transport) -> io::Result<BTreeMap<String, String>> {
+        Ok(self.saved.versions(&self.cluster.survey(server, self.watches_template)?))
+    }
+
+    fn restore(&mut self, server: &mut dyn Transport, shift: u32) -> io::Result<bool> {
+        let mut survey = self.compare(server)?;
+        for fixes_order in [false, true] {
+            if !self.saved.can_restore(&survey) || !self.write(server, shift, fixes_order)? {
+                return Ok(false);
+            }
+            survey = self.compare(server)?;
+        }
+        Ok(self.saved.accept_marks())
+    }
+
+    fn reconnect(&mut self) {
+        self.cluster = Cluster::default();
+        self.saved.differences.clear();
+    }
+}

@@ -1,0 +1,8 @@
+//! The protocol of PostgreSQL.
+
+mod catalog;
+mod client;
+mod contents;
+mod restore;
+
+pub use contents::PostgresContents;

@@ -1,0 +1,260 @@
+//! Saves, compares and restores all keys of a Redis server.
+
+use super::client::{Pipeline, Reply};
+use crate::{Change, Contents, Login, Row, Transport};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+
+const MAX_KEYS: usize = 1_000_000;
+
+/// The data of a server that is compatible with Redis 7. It may have up to 1,000,000 keys.
+#[derive(Debug, Default)]
+pub struct RedisContents {
+    connection: Option<usize>,
+    saved: Snapshot,
+}
+
+/// The name of a key and the number of its database.
+type Key = (Vec<u8>, u32);
+
+#[derive(Debug, Default)]
+struct Snapshot {
+    /// The server's time, in milliseconds.
+    now: i64,
+    entries: BTreeMap<Key, Entry>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+struct Entry {
+    /// The answer to `TYPE`.
+    kind: String,
+    /// The time of expiry, in milliseconds; `None` if the key does not expire.
+    deadline: Option<i64>,
+    /// The replies to the commands of [`reads`], with sets and hashes sorted.
+    value: Vec<Reply>,
+}
+
+/// The commands that read a value of this type, without the key. Only real servers have the types that need
+/// `DUMP`.
+fn reads(kind: &str) -> &'static [(&'static str, &'static str)] {
+    match kind {
+        "string" => &[("GET", "")],
+        "hash" => &[("HGETALL", "")],
+        "list" => &[("LRANGE", "0 -1")],
+        "set" => &[("SMEMBERS", "")],
+        "zset" => &[("ZRANGE", "0 -1 WITHSCORES")],
+        "stream" => &[("DUMP", ""), ("XRANGE", "- +"), ("XINFO GROUPS", "")],
+        _ => &[("DUMP", "")],
+    }
+}
+
+/// The bytes as text, or as `\x` and hexadecimal digits if they are not UTF-8.
+fn text(bytes: &[u8]) -> String {
+    let hex = |_| bytes.iter().fold("\\x".to_owned(), |hex, byte| hex + &format!("{byte:02x}"));
+    std::str::from_utf8(bytes).map_or_else(hex, String::from)
+}
+
+/// Converts a list of alternating names and values.
+fn columns(list: &Reply) -> Row {
+    list.items().chunks_exact(2).map(|pair| (text(pair[0].bytes()), text(pair[1].bytes()).into())).collect()
+}
+
+impl Entry {
+    fn sort(&mut self) {
+        match (self.kind.as_str(), &mut self.value[..]) {
+            ("set", [Reply::List(members)]) => members.sort(),
+            ("hash", [Reply::List(items)]) => {
+                let mut pairs: Vec<&[Reply]> = items.chunks(2).collect();
+                pairs.sort();
+                *items = pairs.concat();
+            }
+            _ => {}
+        }
+    }
+
+    fn row(&self) -> Row {
+        let texts = |items: &[Reply]| items.iter().map(|item| text(item.bytes())).collect::<Value>();
+        let first = &self.value[0];
+        let value = match self.kind.as_str() {
+            "hash" => return columns(first),
+            "list" | "set" => texts(first.items()),
+            "zset" => first.items().chunks(2).map(texts).collect(),
+            "stream" => {
+                let entries = self.value[1].items().iter().filter_map(|entry| entry.items().get(1));
+                let mut row =
+                    Row::from([("value".to_owned(), json!(entries.map(columns).collect::<Vec<_>>()))]);
+                let mut groups: Vec<Row> = self.value[2].items().iter().map(columns).collect();
+                for group in &mut groups {
+                    group.retain(|name, _| ["name", "pending", "lag"].contains(&name.as_str()));
+                }
+                row.extend((!groups.is_empty()).then(|| ("groups".to_owned(), json!(groups))));
+                return row;
+            }
+            _ => text(first.bytes()).into(),
+        };
+        Row::from([("value".to_owned(), value)])
+    }
+
+    /// Adds the command that creates the key, without an expiry.
+    fn write(&self, (name, database): &Key, pipeline: &mut Pipeline) {
+        let first = &self.value[0];
+        let items = first.items().iter().map(Reply::bytes);
+        let (command, arguments): (&[u8], Vec<&[u8]>) = match self.kind.as_str() {
+            "string" => (b"SET", vec![first.bytes()]),
+            "hash" => (b"HSET", items.collect()),
+            "list" => (b"RPUSH", items.collect()),
+            "set" => (b"SADD", items.collect()),
+            // The reverse order puts each score before its member.
+            "zset" => (b"ZADD", items.rev().collect()),
+            _ => (b"RESTORE", vec![b"0", first.bytes()]),
+        };
+        pipeline.add(*database, &[&[command, name], &arguments[..]].concat());
+    }
+}
+
+/// Compares two states of a key; `None` if they look the same.
+fn change(object: String, before: Option<&Entry>, after: Option<&Entry>) -> Option<Change> {
+    let removed: Vec<Row> = before.map(Entry::row).into_iter().collect();
+    let mut added: Vec<Row> = after.map(Entry::row).into_iter().collect();
+    if let (Some(before), Some(after)) = (before, after) {
+        if before.kind == after.kind && before.deadline == after.deadline && added == removed {
+            return None;
+        }
+        if before.deadline.is_some() != after.deadline.is_some() {
+            added[0].insert("(expires)".to_owned(), after.deadline.is_some().into());
+        }
+    }
+    // A permanent key that gets an expiry is a change of permanent data.
+    let expires = before.iter().chain(&after).all(|entry| entry.deadline.is_some());
+    Some(Change { object, is_key: true, expires, added, removed, generated: Vec::new() })
+}
+
+impl RedisContents {
+    fn connection(&mut self, server: &mut dyn Transport) -> io::Result<usize> {
+        match self.connection {
+            Some(connection) => Ok(connection),
+            None => Ok(*self.connection.insert(server.connect()?)),
+        }
+    }
+
+    fn snapshot(&mut self, server: &mut dyn Transport) -> io::Result<Snapshot> {
+        let connection = self.connection(server)?;
+        let head =
+            Pipeline::default().add(0, &[b"TIME"]).add(0, &[b"INFO", b"keyspace"]).run(server, connection)?;
+        let now =
+            head[0].items().iter().zip([1_000_000, 1]).map(|(part, unit)| part.number() * unit).sum::<i64>();
+        let size = |line: &str| {
+            let (database, rest) = line.strip_prefix("db")?.split_once(":keys=")?;
+            Some((database.parse().ok()?, rest.split(',').next()?.parse().ok()?))
+        };
+        let sizes: BTreeMap<u32, usize> = text(head[1].bytes()).lines().filter_map(size).collect();
+        let count: usize = sizes.values().sum();
+        if count > MAX_KEYS {
+            return Err(io::Error::other(format!(
+                "Redis has {count} keys, but at most {MAX_KEYS} can be compared"
+            )));
+        }
+        let [mut names, mut types, mut values] = std::array::from_fn(|_| Pipeline::default());
+        for database in sizes.keys() {
+            names.add(*database, &[b"KEYS", b"*"]);
+        }
+        let mut keys: Vec<Key> = Vec::new();
+        for (&database, names) in sizes.keys().zip(names.run(server, connection)?) {
+            for name in names.items().iter().map(Reply::bytes) {
+                types.add(database, &[b"TYPE", name]).add(database, &[b"PEXPIRETIME", name]);
+                keys.push((name.to_vec(), database));
+            }
+        }
+        let mut entries = Vec::new();
+        for (key, replies) in keys.into_iter().zip(types.run(server, connection)?.chunks_exact(2)) {
+            let (kind, deadline) = (text(replies[0].bytes()), replies[1].number());
+            for (command, arguments) in reads(&kind) {
+                let words = |text: &'static str| text.split_whitespace().map(str::as_bytes);
+                values.add(
+                    key.1,
+                    &words(command).chain([&key.0[..]]).chain(words(arguments)).collect::<Vec<_>>(),
+                );
+            }
+            entries.push((
+                key,
+                Entry { kind, deadline: (deadline >= 0).then_some(deadline), value: Vec::new() },
+            ));
+        }
+        let mut values = values.run(server, connection)?.into_iter();
+        for (_, entry) in &mut entries {
+            entry.value = values.by_ref().take(reads(&entry.kind).len()).collect();
+            entry.sort();
+        }
+        entries.retain(|(_, entry)| entry.kind != "none");
+        Ok(Snapshot { now: now / 1000, entries: entries.into_iter().collect() })
+    }
+}
+
+impl Contents for RedisContents {
+    fn admit(&mut self, _: &mut dyn Transport, _: &Login) -> io::Result<()> {
+        Ok(())
+    }
+
+    fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {
+        self.saved = self.snapshot(server)?;
+        Ok(())
+    }
+
+    fn changes(&mut self, server: &mut dyn Transport) -> io::Result<Vec<Change>> {
+        let current = self.snapshot(server)?.entries;
+        let keys: BTreeSet<&Key> = self.saved.entries.keys().chain(current.keys()).collect();
+        let keys: Vec<&Key> = keys.into_iter().collect();
+        let mut changes = Vec::new();
+        for namesakes in keys.chunk_by(|one, other| one.0 == other.0) {
+            for &key in namesakes {
+                let (before, after) = (self.saved.entries.get(key), current.get(key));
+                if before != after {
+                    let prefix = if namesakes.len() > 1 { format!("db{}/", key.1) } else { String::new() };
+                    changes.extend(change(prefix + &text(&key.0), before, after));
+                }
+            }
+        }
+        changes.sort_by(|one, other| one.object.cmp(&other.object));
+        Ok(changes)
+    }
+
+    fn versions(&mut self, server: &mut dyn Transport) -> io::Result<BTreeMap<String, String>> {
+        let connection = self.connection(server)?;
+        let info =
+            text(Pipeline::default().add(0, &[b"INFO", b"persistence"]).run(server, connection)?[0].bytes());
+        let writes = info.lines().filter_map(|line| line.strip_prefix("rdb_changes_since_last_save:"));
+        Ok(writes.map(|count| ("keys".to_owned(), count.to_owned())).collect())
+    }
+
+    fn restore(&mut self, server: &mut dyn Transport, _: u32) -> io::Result<bool> {
+        let current = self.snapshot(server)?;
+        let elapsed = current.now - std::mem::replace(&mut self.saved.now, current.now);
+        let mut pipeline = Pipeline::default();
+        // The transaction keeps blocked programs from seeing a partly restored state.
+        pipeline.add(0, &[b"MULTI"]);
+        for (name, database) in current.entries.keys().filter(|key| !self.saved.entries.contains_key(key)) {
+            pipeline.add(*database, &[b"DEL", name]);
+        }
+        for (key, saved) in &mut self.saved.entries {
+            let found = current.entries.get(key);
+            let has_same_value = found.is_some_and(|it| it.kind == saved.kind && it.value == saved.value);
+            if !has_same_value {
+                saved.write(key, pipeline.add(key.1, &[b"DEL", &key.0]));
+            }
+            if let Some(deadline) = &mut saved.deadline {
+                *deadline = (*deadline + elapsed).max(current.now + 1);
+                pipeline.add(key.1, &[b"PEXPIREAT", &key.0, deadline.to_string().as_bytes()]);
+            } else if found.is_some_and(|it| it.deadline.is_some()) {
+                pipeline.add(key.1, &[b"PERSIST", &key.0]);
+            }
+        }
+        let connection = self.connection(server)?;
+        let replies = pipeline.add(0, &[b"EXEC"]).try_run(server, connection)?;
+        Ok(replies.iter().all(|reply| reply.error().is_none()))
+    }
+
+    fn reconnect(&mut self) {
+        self.connection = None;
+    }
+}
