@@ -21,7 +21,8 @@ const SCHEMA_STATEMENTS: &str = "
             WHERE variable_name RLIKE '^COM_(CREATE|ALTER|DROP|RENAME)')
         - (SELECT SUM(variable_value) FROM information_schema.session_status
             WHERE variable_name RLIKE '^COM_ALTER'),
-        (SELECT COUNT(*) FROM information_schema.processlist WHERE id <> CONNECTION_ID() AND info IS NOT NULL)";
+        (SELECT COUNT(*) FROM information_schema.processlist
+            WHERE id <> CONNECTION_ID() AND info IS NOT NULL)";
 
 #[derive(Clone, Debug)]
 pub struct Column {

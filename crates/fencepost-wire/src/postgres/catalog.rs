@@ -154,7 +154,8 @@ impl Database {
     ) -> io::Result<BTreeMap<u32, String>> {
         let sql = format!(
             "SELECT part, (SELECT {MARK} FROM ONLY {} WHERE {}) \
-             FROM generate_series(0, pg_relation_size({}) / current_setting('block_size')::int / {PART_PAGES}) \
+             FROM generate_series(0, \
+             pg_relation_size({}) / current_setting('block_size')::int / {PART_PAGES}) \
              parts(part)",
             table.sql,
             in_part(),
@@ -238,7 +239,8 @@ const TABLES: &str = "
             UNION SELECT inhparent FROM pg_inherits WHERE inhrelid = c.oid AND c.relispartition
             UNION SELECT r.oid) related(id)),
         (SELECT string_agg(format(', t.%I', attname), '' ORDER BY attnum)
-            FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''),
+            FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+                AND attgenerated = ''),
         c.relkind,
         n.nspname <> 'pg_catalog'
             AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgenabled IN ('A', 'R'))
@@ -278,9 +280,11 @@ const SCHEMA: &str = "
             FROM rel JOIN pg_sequence ON seqrelid = rel.oid
         UNION ALL SELECT 'constraint', name, conname, pg_get_constraintdef(c.oid)
             FROM pg_constraint c JOIN ns ON ns.oid = connamespace LEFT JOIN rel ON conrelid = rel.oid
-        UNION ALL SELECT 'trigger', name, tgname, concat_ws(' ', pg_get_triggerdef(t.oid), nullif(tgenabled, 'O'))
+        UNION ALL SELECT 'trigger', name, tgname,
+                concat_ws(' ', pg_get_triggerdef(t.oid), nullif(tgenabled, 'O'))
             FROM rel JOIN pg_trigger t ON tgrelid = rel.oid WHERE NOT tgisinternal OR tgenabled <> 'O'
-        UNION ALL SELECT 'rule', name, rulename, concat_ws(' ', pg_get_ruledef(r.oid), nullif(ev_enabled, 'O'))
+        UNION ALL SELECT 'rule', name, rulename,
+                concat_ws(' ', pg_get_ruledef(r.oid), nullif(ev_enabled, 'O'))
             FROM rel JOIN pg_rewrite r ON ev_class = rel.oid
         UNION ALL SELECT 'policy', name, polname, concat_ws(' ', polcmd, polpermissive, polroles::regrole[],
                 pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid))
@@ -289,10 +293,12 @@ const SCHEMA: &str = "
                 CASE WHEN prokind <> 'a' THEN pg_get_functiondef(p.oid) END
             FROM pg_proc p JOIN ns ON ns.oid = pronamespace
         UNION ALL SELECT 'type', NULL, t.oid::regtype::text, concat_ws(' ', nullif(typbasetype, 0)::regtype,
-                typdefault, (SELECT json_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = t.oid))
+                typdefault, (SELECT json_agg(enumlabel ORDER BY enumsortorder)
+                    FROM pg_enum WHERE enumtypid = t.oid))
             FROM pg_type t JOIN ns ON ns.oid = typnamespace WHERE typrelid = 0 AND typelem = 0
         UNION ALL SELECT 'extension', NULL, extname, extversion FROM pg_extension
-        UNION ALL SELECT 'event trigger', NULL, evtname, concat_ws(' ', evtevent, evtfoid::regproc, evtenabled)
+        UNION ALL SELECT 'event trigger', NULL, evtname,
+                concat_ws(' ', evtevent, evtfoid::regproc, evtenabled)
             FROM pg_event_trigger
         UNION ALL SELECT 'comment', name, nullif(objsubid, 0)::text, description
             FROM rel JOIN pg_description ON objoid = rel.oid AND classoid = 'pg_class'::regclass

@@ -35,7 +35,8 @@ struct Cluster {
 
 /// Lists the databases, the roles and the programs' locks. The snapshot changes with every commit.
 const STATE: &str = "
-    SELECT 'database', datname::text, oid::text, NULL FROM pg_database WHERE datallowconn AND datconnlimit <> -2
+    SELECT 'database', datname::text, oid::text, NULL FROM pg_database
+        WHERE datallowconn AND datconnlimit <> -2
     UNION ALL SELECT 'role', rolname, NULL, NULL FROM pg_authid WHERE oid >= 16384
     UNION ALL SELECT 'snapshot', pg_current_snapshot()::text, NULL, NULL
     UNION ALL SELECT 'lock', mode, database::text, relation::text FROM pg_locks

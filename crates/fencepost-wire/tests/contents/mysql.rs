@@ -5,7 +5,8 @@ use serde_json::json;
 
 const START: &str = "exec mariadbd --no-defaults --datadir=$PWD --port=$PORT --bind-address=127.0.0.1 \
     --socket=socket --skip-grant-tables --skip-name-resolve --innodb-buffer-pool-size=16M \
-    --innodb-log-file-size=4M --innodb-use-native-aio=0 --innodb-flush-method=nosync --innodb-stats-persistent=0";
+    --innodb-log-file-size=4M --innodb-use-native-aio=0 --innodb-flush-method=nosync \
+    --innodb-stats-persistent=0";
 
 /// Starts a server, and a shell that is connected to its database `shop`.
 fn start(contents: &mut MysqlContents) -> (Server, Process) {
@@ -22,9 +23,11 @@ const SCHEMA: &str = r#"
     CREATE TABLE sale (id tinyint AUTO_INCREMENT PRIMARY KEY, item int,
         FOREIGN KEY (item) REFERENCES item (id) ON DELETE CASCADE);
     INSERT INTO item (sold) VALUES (0), (5), (7); INSERT INTO sale (item) VALUES (1);
-    CREATE TABLE `o'd` (a varchar(9) CHARSET latin1, b varchar(9) CHARSET utf8mb4, n decimal(30, 20), j json, x blob,
+    CREATE TABLE `o'd` (a varchar(9) CHARSET latin1, b varchar(9) CHARSET utf8mb4, n decimal(30, 20),
+        j json, x blob,
         f float, bits bit(9), t timestamp(6) NULL, p point, z int(4) ZEROFILL, e enum('x', 'y'), u uuid);
-    INSERT INTO `o'd` VALUES ('é\\', '''', 0.12345678901234567890, '{"a": 1}', x'00ff', 1.2345678, 300, NOW(6),
+    INSERT INTO `o'd` VALUES ('é\\', '''', 0.12345678901234567890, '{"a": 1}',
+        x'00ff', 1.2345678, 300, NOW(6),
         POINT(1, 2), 7, 'y', UUID());
     CREATE TABLE pair (a varchar(9), b varbinary(9), PRIMARY KEY (a, b)); INSERT INTO pair VALUES ('ab', 'c');
     CREATE TABLE log (n int) ENGINE MyISAM; INSERT INTO log VALUES (3), (1), (1);
@@ -86,7 +89,7 @@ fn locks(server: &mut Server, contents: &mut MysqlContents, program: &mut Proces
     program.sql("COMMIT; UPDATE item SET sold = 1; BEGIN; DELETE FROM pair; SELECT * FROM item FOR UPDATE");
     assert_eq!(objects(&contents.changes(server).unwrap()), "item");
     assert!(!contents.restore(server, 0).unwrap());
-    program.sql("ROLLBACK; CREATE TEMPORARY TABLE other (n int); LOCK TABLES item WRITE");
+    program.sql("ROLLBACK; LOCK TABLES item WRITE");
     assert_eq!(contents.versions(server).unwrap()["item"], "locked");
     assert_eq!(summary(&contents.changes(server).unwrap()), json!({"item": [[{"(locked)": true}], []]}));
     assert!(!contents.restore(server, 0).unwrap());

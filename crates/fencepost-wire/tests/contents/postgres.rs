@@ -24,7 +24,8 @@ const SCHEMA: &str = r#"
     INSERT INTO "o'd d" VALUES (E'a\t\\N\n', 0.12345678901234567890, 'null', '\x00ff', '{0.1,NaN}');
     CREATE TABLE log (n int); CREATE TABLE child () INHERITS (log); INSERT INTO log VALUES (1), (1);
     INSERT INTO child VALUES (2);
-    CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO log VALUES (9); RETURN NULL; END';
+    CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
+        AS 'BEGIN INSERT INTO log VALUES (9); RETURN NULL; END';
     CREATE TRIGGER note AFTER INSERT OR DELETE ON sale EXECUTE FUNCTION note();
     CREATE TABLE event (n int) PARTITION BY LIST (n); CREATE TABLE rest PARTITION OF event DEFAULT;
     CREATE TABLE one PARTITION OF event FOR VALUES IN (1); INSERT INTO event VALUES (1);
@@ -120,7 +121,10 @@ fn schema(server: &mut Server, contents: &mut PostgresContents, program: &mut Pr
         program.sql(reverse);
         assert_eq!(undo(contents, server), [], "{reverse}");
     }
-    program.sql("ALTER TABLE sale DISABLE TRIGGER note; DELETE FROM item WHERE id = 2; ALTER TABLE sale ENABLE TRIGGER note");
+    program.sql(
+        "ALTER TABLE sale DISABLE TRIGGER note; DELETE FROM item WHERE id = 2;
+        ALTER TABLE sale ENABLE TRIGGER note",
+    );
     server.restart();
     contents.reconnect();
     assert_eq!(summary(&undo(contents, server)), json!({"item": [[], [{"id": 2, "sold": 5, "twice": 10}]]}));

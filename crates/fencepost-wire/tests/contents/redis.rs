@@ -49,11 +49,11 @@ fn common_types(server: &mut dyn Transport, contents: &mut RedisContents) {
         "db3/h": [[{"value": "1"}], []],
         "l": [[{"value": ["a"]}], [{"value": ["b", "a"]}]],
         "set": [[{"value": ["a", "b", "c"]}], [{"value": ["a", "b"]}]],
-        "z": [[{"value": [["a", "0.10000000000000001"]]}], [{"value": [["a", "0.10000000000000001"], ["b", "inf"]]}]],
+        "z": [[{"value": [["a", "0.1"]]}], [{"value": [["a", "0.1"], ["b", "inf"]]}]],
         "new": [[{"value": "1"}], []],
     });
     let digits = |text: String| text.replace("0.10000000000000001", "0.1");
-    assert_eq!(digits(summary(&undo(contents, server)).to_string()), digits(expected.to_string()));
+    assert_eq!(digits(summary(&undo(contents, server)).to_string()), expected.to_string());
     send(server, "EXPIRE s 100; PERSIST lease; SET lock a EX 100");
     let changes = undo(contents, server);
     assert_eq!(objects(&changes), "lease lock s");
