@@ -5,15 +5,17 @@
 mod contents;
 mod fact;
 pub mod http;
+pub mod mysql;
+pub mod postgres;
 pub mod redis;
+mod rows;
+mod saved_tables;
 mod session;
 pub mod shape;
 pub mod smtp;
+mod sql;
 mod text;
 pub mod tls;
-pub mod mysql;
-pub mod postgres;
-mod sql;
 
 pub use contents::{Change, Contents, Row, Transport};
 pub use fact::{Call, Fact, Failure, Statement, StatementKind};

@@ -1,14 +1,17 @@
 //! The protocol of MySQL, as MariaDB speaks it.
 
 mod answers;
+mod catalog;
+mod client;
+mod contents;
 mod effects;
 mod handshake;
 mod packet;
 mod requests;
 mod session;
 mod values;
-
-pub use session::MysqlSession;
-
 #[cfg(test)]
 mod tests;
+
+pub use contents::MysqlContents;
+pub use session::MysqlSession;

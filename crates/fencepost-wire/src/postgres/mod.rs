@@ -2,12 +2,16 @@
 
 mod answers;
 mod batch;
+mod catalog;
+mod client;
+mod contents;
 mod message;
 mod requests;
+mod restore;
 mod session;
 mod values;
-
-pub use session::PostgresSession;
-
 #[cfg(test)]
 mod tests;
+
+pub use contents::PostgresContents;
+pub use session::PostgresSession;
