@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 /// The scenario folder of a checkout.
 pub const SCENARIO_FOLDER: &str = "scenarios";
 
-/// The subfolder with example programs. It is skipped, because its TOML files are not scenarios.
-const PROGRAMS: &str = "programs";
+/// The subfolders with example programs. They are skipped, because their TOML files are not scenarios.
+const EXAMPLES: [&str; 2] = ["programs", "services"];
 
 /// The scenarios that can be named without a path: those on disk, then the other built-in ones.
 #[derive(Clone, Debug, Default)]
@@ -150,7 +150,8 @@ fn built_in(path: &str, text: &'static str) -> ScenarioSource {
 /// Lists the scenario files under `root`, sorted by path.
 pub(crate) fn scenario_files_in(root: &Path) -> Result<Vec<ScenarioSource>, Refused> {
     let mut paths = Vec::new();
-    collect(root, &root.join(PROGRAMS), &mut paths).map_err(|error| cannot_read(root, &error))?;
+    let examples = EXAMPLES.map(|name| root.join(name));
+    collect(root, &examples, &mut paths).map_err(|error| cannot_read(root, &error))?;
     paths.sort();
     let source = |path: PathBuf| {
         let parent = path.parent().and_then(|parent| parent.strip_prefix(root).ok());
@@ -162,11 +163,11 @@ pub(crate) fn scenario_files_in(root: &Path) -> Result<Vec<ScenarioSource>, Refu
     Ok(paths.into_iter().map(source).collect())
 }
 
-/// Collects the TOML files under a folder, but skips the folder `except`.
-fn collect(folder: &Path, except: &Path, paths: &mut Vec<PathBuf>) -> io::Result<()> {
+/// Collects the TOML files under a folder, but skips the folders in `except`.
+fn collect(folder: &Path, except: &[PathBuf], paths: &mut Vec<PathBuf>) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
-        if path == except {
+        if except.contains(&path) {
             continue;
         } else if path.is_dir() {
             collect(&path, except, paths)?;
