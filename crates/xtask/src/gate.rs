@@ -32,6 +32,7 @@ pub fn run(root: &Path, quick: bool) -> TaskOutcome {
             _ if !compiled => TaskOutcome::NotRun("the tests do not compile: mend that first".into()),
             StepAction::Tidy => tidy::run(root),
             StepAction::Programs => programs::run(root, programs::ProgramSelection::Tested),
+            StepAction::ServiceLints => programs::services::lint(root, programs::ProgramSelection::Tested),
             StepAction::Cargo(runtime, args) => cargo(root, *runtime, args, &mut tests),
         };
         if matches!(step, StepAction::Cargo(BuildRuntime::Madsim, ["test", ..])) {

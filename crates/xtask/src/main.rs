@@ -46,6 +46,9 @@ enum Task {
         /// Prepare every project, not only those that tests use
         #[arg(long)]
         all: bool,
+        /// Only run the linters and type checkers of the example services
+        #[arg(long)]
+        lint: bool,
     },
     /// Run every lock library under faults, and recreate the page in reports/libraries
     Libraries {
@@ -83,8 +86,10 @@ fn main() -> ExitCode {
     let outcome = match Cli::parse().task {
         Task::Test { quick } => gate::run(&root, quick),
         Task::Tidy => tidy::run(&root),
-        Task::Programs { all: false } => programs::run(&root, ProgramSelection::Tested),
-        Task::Programs { all: true } => programs::run(&root, ProgramSelection::All),
+        Task::Programs { all, lint } => {
+            let selection = if all { ProgramSelection::All } else { ProgramSelection::Tested };
+            if lint { programs::services::lint(&root, selection) } else { programs::run(&root, selection) }
+        }
         Task::Libraries { args } => libraries::run(&root, &args),
         Task::Gallery => gallery::run(&root).into(),
         Task::Bench { only } => bench::run(&root, only),

@@ -7,6 +7,8 @@ pub enum StepAction {
     Tidy,
     /// Installs what the example programs need, because tests start them.
     Programs,
+    /// Runs the linters and type checkers of the example services.
+    ServiceLints,
     /// Runs cargo with these arguments. `cargo test` fails if no test ran. `--quick` skips steps without madsim.
     Cargo(BuildRuntime, &'static [&'static str]),
 }
@@ -14,6 +16,7 @@ pub enum StepAction {
 /// Each step with its name in the summary.
 pub const STEPS: &[(&str, StepAction)] = &[
     ("programs", StepAction::Programs),
+    ("service lints", StepAction::ServiceLints),
     ("format", StepAction::Cargo(Madsim, &["fmt", "--all", "--check"])),
     ("lints", StepAction::Cargo(Madsim, &["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"])),
     ("tidy", StepAction::Tidy),
@@ -34,6 +37,7 @@ impl StepAction {
         match self {
             StepAction::Tidy => "cargo xtask tidy".into(),
             StepAction::Programs => "cargo xtask programs".into(),
+            StepAction::ServiceLints => "cargo xtask programs --lint".into(),
             StepAction::Cargo(Madsim, args) => format!("cargo {}", args.join(" ")),
             StepAction::Cargo(Bare, args) => format!("cargo {} (without madsim)", args.join(" ")),
         }

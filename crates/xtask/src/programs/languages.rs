@@ -17,6 +17,10 @@ pub struct Language {
     /// The command that starts the program called `{}`. It must not be a wrapper that stays alive,
     /// because the wrapper would be paused or killed in place of the program.
     pub command: &'static [&'static str],
+    /// The folders of a project that contain its executables after the installation.
+    pub path: &'static [&'static str],
+    /// The commands that lint and type-check an installed example service. They run in its folder.
+    pub lints: &'static [&'static [&'static str]],
 }
 
 impl Language {
@@ -32,6 +36,12 @@ impl Language {
             built: ".venv",
             sources: ("", ".py"),
             command: &[".venv/bin/python", "{}.py"],
+            path: &[".venv/bin"],
+            lints: &[
+                &[".venv/bin/ruff", "check", "--no-cache"],
+                &[".venv/bin/ruff", "format", "--no-cache", "--check"],
+                &[".venv/bin/mypy", "--strict", "--cache-dir", ".venv/mypy-cache", "."],
+            ],
         },
         Language {
             name: "JavaScript",
@@ -41,6 +51,8 @@ impl Language {
             built: "node_modules",
             sources: ("", ".js"),
             command: &["node", "{}.js"],
+            path: &[],
+            lints: &[&["node_modules/.bin/eslint", "--max-warnings", "0"], &["node_modules/.bin/tsc"]],
         },
         Language {
             name: "Go",
@@ -50,6 +62,8 @@ impl Language {
             built: "bin",
             sources: ("cmd", ""),
             command: &["bin/{}"],
+            path: &["bin"],
+            lints: &[&["sh", "-c", "! gofmt -l . 2>&1 | grep ."], &["go", "vet", "./..."]],
         },
         Language {
             name: "Java",
@@ -59,6 +73,9 @@ impl Language {
             built: "target",
             sources: ("src/main/java", ".java"),
             command: &["java", "-cp", "target/classes:target/dependency/*", "{}"],
+            path: &[],
+            // The service's `pom.xml` compiles with `-Xlint -Werror`, so the installation is the check.
+            lints: &[],
         },
         Language {
             name: "Rust",
@@ -68,6 +85,8 @@ impl Language {
             built: "target",
             sources: ("src/bin", ".rs"),
             command: &["target/debug/{}"],
+            path: &["target/debug"],
+            lints: &[],
         },
         // PHP's libraries come from Debian packages. So a program file stands in for the manifest, and the
         // install step only checks its syntax.
@@ -79,6 +98,8 @@ impl Language {
             built: "vendor",
             sources: ("", ".php"),
             command: &["php", "{}.php"],
+            path: &[],
+            lints: &[],
         },
     ];
 }

@@ -1,10 +1,12 @@
-//! `cargo xtask programs` prepares the example programs in `scenarios/programs`, which tests run.
+//! `cargo xtask programs` prepares the example programs in `scenarios/programs` and the example
+//! services in `scenarios/services`, which tests run.
 //!
 //! It installs missing tools if it may, then the libraries of each project. Then it writes
-//! `target/programs.json`, which tells tests how to start each program.
+//! `target/programs.json` and `target/services.json`, which tell tests how to start them.
 
 mod languages;
 mod project;
+pub mod services;
 pub mod tools;
 
 use std::fs;
@@ -18,6 +20,7 @@ use crate::outcome::TaskOutcome;
 use crate::process;
 use languages::Language;
 use project::ExampleProject;
+use services::Service;
 use tools::Tools;
 
 /// The folder of the projects, relative to the root of the repository.
@@ -66,40 +69,59 @@ struct Program {
     problem: Option<String>,
 }
 
-/// Prepares the projects and lists their programs. Nothing is installed or built twice.
+/// The result of installing the selected projects.
+#[derive(Default)]
+struct Prepared {
+    programs: Vec<Program>,
+    services: Vec<Service>,
+    /// A message for each missing tool or failed installation.
+    problems: Vec<String>,
+}
+
+/// Prepares the projects and lists their programs and services. Nothing is installed or built twice.
 pub fn run(root: &Path, selection: ProgramSelection) -> TaskOutcome {
-    let list = process::target(root).join("programs.json");
-    let prepared = prepare(&root.join(FOLDER), selection).and_then(|(programs, problems)| {
-        fs::create_dir_all(process::target(root))?;
-        fs::write(&list, serde_json::to_string_pretty(&programs)?)?;
-        Ok((programs.len(), problems))
+    let prepared = prepare(root, selection).and_then(|Prepared { programs, services, problems }| {
+        write_list(root, "programs", &programs)?;
+        write_list(root, "services", &services)?;
+        Ok(problems)
     });
     match prepared {
-        Err(error) => TaskOutcome::NotRun(format!("{FOLDER} could not be prepared: {error}")),
-        Ok((count, problems)) => {
-            println!("{count} programs are listed in {}", list.display());
+        Err(error) => TaskOutcome::NotRun(format!("the examples could not be prepared: {error}")),
+        Ok(problems) => {
             problems.iter().for_each(|problem| println!("not ready: {problem}"));
             if problems.is_empty() { TaskOutcome::Passed } else { TaskOutcome::NotRun(problems.join("; ")) }
         }
     }
 }
 
-/// Installs the selected example projects. Returns their programs, and a message for each missing tool or
-/// failed installation.
-fn prepare(folder: &Path, selection: ProgramSelection) -> io::Result<(Vec<Program>, Vec<String>)> {
-    let mut projects = ExampleProject::all(folder)?;
+fn write_list(root: &Path, name: &str, entries: &[impl Serialize]) -> io::Result<()> {
+    let list = process::target(root).join(format!("{name}.json"));
+    fs::create_dir_all(process::target(root))?;
+    fs::write(&list, serde_json::to_string_pretty(entries)?)?;
+    println!("{} {name} are listed in {}", entries.len(), list.display());
+    Ok(())
+}
+
+/// Installs the selected example programs and services.
+fn prepare(root: &Path, selection: ProgramSelection) -> io::Result<Prepared> {
+    let mut projects = ExampleProject::all(&root.join(FOLDER))?;
     projects.retain(|project| selection == ProgramSelection::All || TESTED.contains(&project.name.as_str()));
+    projects.extend(services::selected(root, selection)?);
     projects.sort_by_key(|project| project.language.name);
     let needed = projects.iter().flat_map(|project| project.language.tools);
     let tools = Tools::find_or_install(needed.chain(SERVERS));
 
-    let mut programs = Vec::new();
-    let mut problems: Vec<String> = tools.problem(SERVERS).into_iter().collect();
+    let mut prepared = Prepared::default();
+    prepared.problems.extend(tools.problem(SERVERS));
     for (project, problem) in projects.iter().zip(install(&projects, &tools)) {
-        problems.extend(problem.iter().map(|problem| format!("{}: {problem}", project.name)));
-        programs.extend(project.programs(problem.as_deref())?);
+        prepared.problems.extend(problem.iter().map(|problem| format!("{}: {problem}", project.name)));
+        if project.is_in(&root.join(services::FOLDER)) {
+            prepared.services.push(project.service(problem.as_deref()));
+        } else {
+            prepared.programs.extend(project.programs(problem.as_deref())?);
+        }
     }
-    Ok((programs, problems))
+    Ok(prepared)
 }
 
 /// Installs the projects, which must be sorted by language. Returns an error message for each project, or
@@ -121,7 +143,8 @@ fn install(projects: &[ExampleProject], tools: &Tools) -> Vec<Option<String>> {
 
 /// Whether installing a project creates this folder. `path` is relative to the repository root.
 pub fn is_built(path: &str) -> bool {
-    let inside = path.strip_prefix(FOLDER).and_then(|path| path.split_once('/'));
+    let inside = path.strip_prefix(FOLDER).or_else(|| path.strip_prefix(services::FOLDER));
+    let inside = inside.and_then(|path| path.split_once('/'));
     inside.is_some_and(|(_, folder)| Language::ALL.iter().any(|language| language.built == folder))
 }
 
@@ -133,6 +156,7 @@ mod tests {
     fn built_folders_are_told_from_sources() {
         assert!(is_built("scenarios/programs/python/.venv"));
         assert!(is_built("scenarios/programs/rust/target"));
+        assert!(is_built("scenarios/services/express/node_modules"));
         assert!(!is_built("scenarios/programs/rust/src/bin"));
         assert!(!is_built("scenarios/programs/go"));
     }

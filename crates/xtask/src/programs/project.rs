@@ -7,11 +7,15 @@ use std::process::Command;
 
 use super::Program;
 use super::languages::Language;
+use super::services::Service;
 use super::tools::Tools;
 use crate::process;
 
 /// The file that describes a project's programs to `fencepost survey`.
 pub const DESCRIPTION: &str = "library.toml";
+
+/// Files and folders that do not affect an installation.
+const NOT_INPUTS: [&str; 3] = [DESCRIPTION, "cases.toml", "__pycache__"];
 
 /// A folder with example programs and the manifest of their package manager.
 pub struct ExampleProject {
@@ -23,7 +27,8 @@ pub struct ExampleProject {
 impl ExampleProject {
     /// The projects in a folder, sorted by name. Fails if a subfolder has no known manifest.
     pub fn all(folder: &Path) -> io::Result<Vec<ExampleProject>> {
-        let folders = names(folder)?.into_iter().filter(|name| folder.join(name).is_dir());
+        let folders =
+            names(folder)?.into_iter().filter(|name| !name.starts_with('.') && folder.join(name).is_dir());
         folders.map(|name| ExampleProject::open(folder.join(&name), name)).collect()
     }
 
@@ -60,6 +65,12 @@ impl ExampleProject {
         fs::create_dir_all(&built).and_then(|()| fs::write(stamp, inputs)).map_err(unreadable)
     }
 
+    /// Runs all linters of the installed project. Returns a message for each one that failed.
+    pub fn lint(&self) -> Vec<String> {
+        let errors = self.language.lints.iter().filter_map(|command| self.run(command).err());
+        errors.map(|error| format!("{}: {error}", self.name)).collect()
+    }
+
     fn run(&self, command: &[&str]) -> Result<(), String> {
         let shown = command.join(" ");
         println!("{}: {shown}", self.name);
@@ -72,12 +83,12 @@ impl ExampleProject {
         process::run(process).map_err(|error| format!("`{shown}`: {error}"))
     }
 
-    /// The names and contents of the project's files, except `library.toml` and build output.
+    /// The names and contents of the project's files, except [`NOT_INPUTS`] and build output.
     fn inputs(&self, folder: &Path) -> io::Result<Vec<u8>> {
         let mut inputs = Vec::new();
         for name in names(folder)? {
             let path = folder.join(&name);
-            if path == self.folder.join(self.language.built) || name == DESCRIPTION {
+            if path == self.folder.join(self.language.built) || NOT_INPUTS.contains(&name.as_str()) {
                 continue;
             }
             inputs.extend_from_slice(name.as_bytes());
@@ -109,6 +120,22 @@ impl ExampleProject {
         }
     }
 
+    /// The project as an example service. `problem` is the reason why it cannot be started.
+    pub fn service(&self, problem: Option<&str>) -> Service {
+        let text = |path: &Path| path.to_string_lossy().into_owned();
+        Service {
+            name: self.name.clone(),
+            folder: text(&self.folder),
+            path: self.language.path.iter().map(|folder| text(&self.folder.join(folder))).collect(),
+            problem: problem.map(str::to_owned),
+        }
+    }
+
+    /// Whether the project lies in this folder.
+    pub fn is_in(&self, folder: &Path) -> bool {
+        self.folder.starts_with(folder)
+    }
+
     /// Resolves a path relative to the project's folder. Bare command names are returned unchanged.
     fn path_of(&self, program: &str) -> PathBuf {
         if program.contains('/') { self.folder.join(program) } else { program.into() }
@@ -137,6 +164,8 @@ mod tests {
         built: "built",
         sources: ("src", ".sh"),
         command: &["src/{}.sh", "{}"],
+        path: &["built"],
+        lints: &[&["false"], &["true"], &["sh", "-c", "exit 2"]],
     };
 
     fn project(folder: &Path) -> ExampleProject {
@@ -157,6 +186,7 @@ mod tests {
             (result.is_ok(), fs::read(folder.path().join("built/count")).expect("installed").len() / 2)
         };
         assert_eq!(installed_after("true"), (true, 1));
+        fs::write(folder.path().join("cases.toml"), "").expect("written");
         assert_eq!(installed_after("true"), (true, 1));
         assert_eq!(installed_after("exit 3"), (false, 2));
         assert_eq!(installed_after("true"), (true, 3), "a failed installation is repeated");
@@ -176,6 +206,21 @@ mod tests {
             problem: Some("no shell".into()),
         };
         assert_eq!(programs, [expected]);
+    }
+
+    #[test]
+    fn a_service_is_listed_with_the_folder_of_its_executables() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let service = project(folder.path()).service(None);
+        assert_eq!(service.path, [format!("{}/built", service.folder)]);
+    }
+
+    #[test]
+    fn linting_goes_on_after_a_failure() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let failures = project(folder.path()).lint();
+        assert_eq!(failures.len(), 2, "{failures:?}");
+        assert!(failures[0].starts_with("shell: `false`"), "{failures:?}");
     }
 
     #[test]
