@@ -21,12 +21,12 @@ switch (process.argv[2]) {
       insert into invoice_counter values (0);
       create function issue_invoice(booking int) returns int language plpgsql as $$
       declare
-        next int;
+        issued int;
       begin
-        select last + 1 into next from invoice_counter for update;
-        update invoice_counter set last = next;
-        insert into invoices values (next, booking);
-        return next;
+        select last + 1 into issued from invoice_counter for update;
+        update invoice_counter set last = issued;
+        insert into invoices values (issued, booking);
+        return issued;
       end $$`);
     await postgres.end();
     break;

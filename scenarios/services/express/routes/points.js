@@ -117,10 +117,11 @@ points.post('/members/:id/release-before-commit', async (request, response) => {
 });
 
 // Two gifts in opposite directions lock the rows in opposite orders.
-points.post('/members/:from/give/:to', async (request, response) => {
+points.post('/members/:from/give/:to/:amount', async (request, response) => {
+  const { from, to, amount } = request.params;
   await transaction(async (db) => {
-    await db.execute('update members set points = points - 10 where id = ?', [request.params.from]);
-    await db.execute('update members set points = points + 10 where id = ?', [request.params.to]);
+    await db.execute('update members set points = points - ? where id = ?', [amount, from]);
+    await db.execute('update members set points = points + ? where id = ?', [amount, to]);
   });
   response.sendStatus(200);
 });
