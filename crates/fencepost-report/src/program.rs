@@ -8,7 +8,7 @@ pub(crate) use ci::story_text;
 pub use ci::{annotations, junit};
 pub use page::page;
 pub(crate) use page::story as story_table;
-pub use text::{finding_text, hint, margin_note, setup_text, summary};
+pub use text::{finding_text, hint, margin_note, setup_text, summary, unfinished};
 
 use serde::{Deserialize, Serialize};
 
@@ -34,6 +34,8 @@ pub struct TryReport {
     pub unclear: Vec<String>,
     /// Whether every planned fault was tried.
     pub is_complete: bool,
+    /// The columns that were not compared, because they differ between repeats of the same work.
+    pub masked: Vec<String>,
 }
 
 /// One kind of failure that `fencepost try` found, with a run that shows it.
@@ -56,6 +58,15 @@ pub struct TryFinding {
     pub picture: String,
     /// The topic for `fencepost explain` that describes the cure.
     pub cure: Option<&'static str>,
+    /// The names with which a try file accepts or forbids this finding, such as `no-lock:orders`.
+    pub names: Vec<String>,
+    /// Whether this is damage that the try file accepts. It does not count as harm.
+    pub is_accepted: bool,
+    /// The bad luck that the finding needs; `None` if only `after` says so.
+    pub needs: Option<String>,
+    /// Sentences about the cause and about its cure; `None` if the cause is not known.
+    pub why: Option<String>,
+    pub remedy: Option<String>,
 }
 
 /// One step in the timeline of a run.

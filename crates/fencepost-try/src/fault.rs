@@ -1,6 +1,7 @@
 //! Faults for running programs, and the places at which they can be injected.
 
 use fencepost_model::Span;
+use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
@@ -14,7 +15,7 @@ pub struct FaultMoment {
     pub number: u64,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum InjectedFault {
     /// The program stops for this long, while time goes on for everything else.
     Pause(Span),
@@ -32,6 +33,8 @@ pub enum InjectedFault {
     /// error. Both send it again afterwards, as TCP does.
     Silence(Span),
     Kill,
+    /// The program gets SIGTERM, as in a deployment.
+    Terminate,
     /// The program's wall clock is moved by this many nanoseconds; back if negative.
     SetClock(i64),
     /// The store's wall clock is moved by this many nanoseconds; back if negative.
@@ -53,6 +56,25 @@ pub struct PlacedFault {
 }
 
 impl InjectedFault {
+    /// The name of the fault on the command line.
+    pub const fn name(&self) -> &'static str {
+        match self {
+            InjectedFault::Pause(_) => "pause",
+            InjectedFault::SlowWork(_) => "slow-work",
+            InjectedFault::Cut => "cut",
+            InjectedFault::Error => "error",
+            InjectedFault::Refuse(_) => "refuse",
+            InjectedFault::Silence(_) => "silence",
+            InjectedFault::Kill => "kill",
+            InjectedFault::Terminate => "term",
+            InjectedFault::SetClock(_) => "clock",
+            InjectedFault::SetStoreClock(_) => "server-clock",
+            InjectedFault::Failover => "failover",
+            InjectedFault::Restart { keeps_data: true } => "restart",
+            InjectedFault::Restart { keeps_data: false } => "restart-empty",
+        }
+    }
+
     /// Whether the fault affects a server rather than the program under test.
     pub const fn affects_server(&self) -> bool {
         matches!(

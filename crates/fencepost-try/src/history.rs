@@ -207,6 +207,7 @@ impl Converter<'_> {
             InjectedFault::SetStoreClock(by) => WorldEvent::Stepped { machine: MachineId(STORE.0), by },
             InjectedFault::Restart { .. } => WorldEvent::Killed { process: STORE },
             InjectedFault::SlowWork(_)
+            | InjectedFault::Terminate
             | InjectedFault::Cut
             | InjectedFault::Failover
             | InjectedFault::Error

@@ -46,13 +46,16 @@ pub const KNOWN: [LockLibrary; 5] = [
 
 /// The library whose scripts the programs sent; `None` if none is known.
 pub fn recognise(log: &[LogEntry]) -> Option<LockLibrary> {
-    let sends = |script: &str| {
-        log.iter().any(|entry| match &entry.what {
-            Observation::Sent { words, .. } => {
-                words.iter().any(|word| word.windows(script.len()).any(|part| part == script.as_bytes()))
-            }
-            _ => false,
-        })
+    log.iter().find_map(|entry| match &entry.what {
+        Observation::Sent { words, .. } => sender_of(words),
+        _ => None,
+    })
+}
+
+/// The library whose script is in this command; `None` if none is known.
+pub fn sender_of(words: &[Vec<u8>]) -> Option<LockLibrary> {
+    let contains = |script: &str| {
+        words.iter().any(|word| word.windows(script.len()).any(|part| part == script.as_bytes()))
     };
-    KNOWN.into_iter().find(|library| sends(library.script))
+    KNOWN.into_iter().find(|library| contains(library.script))
 }

@@ -1,5 +1,6 @@
 //! Explains why a program cannot be tested, or why a result is unclear, and what to do about it.
 
+use crate::finding::has_held_lock;
 use crate::log::Observation;
 use crate::output_lines::{LineMeaning, LinePatterns, is_message};
 use crate::run::{RunOutcome, StopReason};
@@ -29,6 +30,11 @@ const USUAL_PORTS: [(u16, &str, &str); 6] = [
     (3306, "MySQL", "mysql"),
 ];
 
+/// The name and the option of the server that usually listens on this port; `None` for other ports.
+pub(crate) fn usual_server(port: u16) -> Option<(&'static str, &'static str)> {
+    USUAL_PORTS.into_iter().find(|(usual, ..)| *usual == port).map(|(_, server, option)| (server, option))
+}
+
 /// Describes something that could not be controlled, and what to do about it.
 pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
     match trouble {
@@ -36,8 +42,8 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
             format!("{who} uses `{call}`, whose time cannot be controlled; try `--real-time`")
         }
         UncontrolledAction::Refused(address) => {
-            let usual = USUAL_PORTS.into_iter().find(|(port, ..)| *port == address.port());
-            let (port, server, option) = usual.unwrap_or((address.port(), "Redis", "redis"));
+            let port = address.port();
+            let (server, option) = usual_server(port).unwrap_or(("Redis", "redis"));
             format!(
                 "{who} wanted to connect to {address}, which is no part of this test, and was refused; if that is \
                  its {server}, type `--{option} {port}`"
@@ -53,6 +59,9 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
         UncontrolledAction::UnknownCommand(command) => format!(
             "{who} sent `{command}`, which the model of Redis does not know; install `redis-server` and try again"
         ),
+        UncontrolledAction::WroteFile(path) => {
+            format!("{who} keeps data in the file {path}, and files are neither compared nor restored")
+        }
         UncontrolledAction::Tls => {
             format!("{who} speaks TLS to Redis; switch it off for the test (`redis://`, not `rediss://`)")
         }
@@ -137,6 +146,16 @@ fn why_no_lock(outcome: &RunOutcome, program: &str, setup: &Setup) -> Option<Obs
     }
     let help = "if it takes one, name the key with `--lock KEY`, or type `--permits N` for a semaphore; the copies have to want it at the same time";
     obstacle("no key of the program looks like a lock".to_owned(), trouble.as_deref().unwrap_or(help))
+}
+
+/// Describes a copy that fails after it has had the lock, in the run without faults. Its work is then not
+/// tested.
+pub(crate) fn crash_without_fault(FaultFreeRun { outcome, locks, .. }: &FaultFreeRun) -> Option<String> {
+    let mut holders = (0..outcome.copies).filter(|copy| has_held_lock(outcome, locks, *copy));
+    let (copy, how) = holders
+        .find_map(|copy| Some((copy, outcome.ended(copy).filter(|it| *it != ProgramExit::Code(0))?)))?;
+    let line = last_line(outcome, copy).map(|line| format!(": {line}")).unwrap_or_default();
+    Some(format!("{} had the lock and {how} without any fault{line}", copy_name(copy)))
 }
 
 /// Whether a program has sent a command with this name.

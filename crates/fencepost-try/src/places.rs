@@ -51,10 +51,11 @@ pub enum FaultType {
     /// [`InjectedFault::SetClock`] and [`InjectedFault::SetStoreClock`].
     Clock,
     Failover,
+    Terminate,
 }
 
 impl FaultType {
-    pub const ALL: [FaultType; 10] = [
+    pub const ALL: [FaultType; 11] = [
         FaultType::Pause,
         FaultType::Cut,
         FaultType::SlowWork,
@@ -65,6 +66,7 @@ impl FaultType {
         FaultType::Silence,
         FaultType::Clock,
         FaultType::Failover,
+        FaultType::Terminate,
     ];
 }
 
@@ -79,6 +81,7 @@ impl InjectedFault {
             InjectedFault::Silence(_) => FaultType::Silence,
             InjectedFault::Failover => FaultType::Failover,
             InjectedFault::Kill => FaultType::Kill,
+            InjectedFault::Terminate => FaultType::Terminate,
             InjectedFault::SetClock(_) | InjectedFault::SetStoreClock(_) => FaultType::Clock,
             InjectedFault::Restart { .. } => FaultType::Restart,
         }

@@ -1,11 +1,11 @@
 //! Describes the results of a search in words, for the report.
 
-mod wording;
+pub(crate) mod wording;
 
 use crate::fault::PlacedFault;
 use crate::finding::{JudgedRun, ProgramFinding, gave_up};
 use crate::log::{LogEntry, Observation};
-use crate::obstacle::{describe_trouble, is_sent};
+use crate::obstacle::{crash_without_fault, describe_trouble, is_sent};
 use crate::output_lines::LineMeaning;
 use crate::places::FaultType;
 use crate::run::{RunOutcome, StopReason};
@@ -58,16 +58,16 @@ pub struct AdvisedLimit {
 
 impl AdvisedLimit {
     /// Compares the computed limit with the tolerance that was measured for the program.
-    fn compared(&self, found: FaultTolerance) -> String {
+    pub fn compared(&self, kind: FaultType, safe: Span, harmful: Span) -> String {
         let AdvisedLimit { longest, settings, reason } = self;
         let computed = longest.map_or_else(|| "no limit".to_owned(), time);
         let text = format!("`fencepost advise` computes {computed} for {settings} ({reason})");
         let longest = longest.unwrap_or(Span::LONGEST);
-        let distance = found.safe.saturating_sub(longest).max(longest.saturating_sub(found.harmful));
-        if distance.0 <= found.safe.0 / 10 {
+        let distance = safe.saturating_sub(longest).max(longest.saturating_sub(harmful));
+        if distance.0 <= safe.0 / 10 {
             return format!("{text}.");
         }
-        if found.kind != FaultType::Pause && longest > found.harmful {
+        if kind != FaultType::Pause && longest > harmful {
             return format!(
                 "{text}. Trust the program: `advise` assumes that an outage delays no write of the work."
             );
@@ -94,6 +94,7 @@ impl<'a> Results<'a> {
             unclear: BTreeSet::new(),
         };
         results.note_troubles(&baseline.outcome);
+        results.unclear.extend(crash_without_fault(baseline));
         results
     }
 
@@ -153,7 +154,8 @@ impl<'a> Results<'a> {
         findings.sort_by_key(|(finding, _)| *finding);
         let hints = findings.iter().filter_map(|(finding, found)| self.unclear_hint(finding, &found.what));
         let unclear: Vec<String> = self.unclear.iter().cloned().chain(hints.take(1)).collect();
-        let advised = tolerance.and_then(|it| Some(self.advised.as_ref()?.compared(it)));
+        let advised =
+            tolerance.and_then(|it| Some(self.advised.as_ref()?.compared(it.kind, it.safe, it.harmful)));
         let tolerance = tolerance.map(|it| {
             let (safe, harmful) = (timed_fault(it.kind, it.safe), time(it.harmful));
             // Faults are tried kind by kind, so all faults of one kind have been tried once a later kind has
@@ -179,6 +181,7 @@ impl<'a> Results<'a> {
             untried: self.untried(),
             unclear,
             is_complete,
+            masked: Vec::new(),
         }
     }
 
@@ -230,6 +233,7 @@ impl<'a> Results<'a> {
             None => format!("{} without a lease", key.text()),
         });
         let wrong = self.baseline.judged.findings.first().map(describe);
+        let wrong = wrong.or(crash_without_fault(self.baseline).map(|_| "a copy failed".to_owned()));
         let wrong = wrong.map_or("and nothing went wrong".to_owned(), |wrong| format!("but {wrong}"));
         let leases = leases.collect::<Vec<_>>().join(", ");
         let staggered = " They do not wait for a lock that is taken, so each one started when the lease before it had ended.";
@@ -258,6 +262,7 @@ impl<'a> Results<'a> {
             picture: picture(judged),
             cure: matches!(finding, ProgramFinding::LostUpdate { .. } | ProgramFinding::LateWrite(_))
                 .then_some("fencing"),
+            ..TryFinding::default()
         }
     }
 

@@ -212,6 +212,7 @@ pub fn fault_line(fault: InjectedFault, store: ServerKind) -> String {
         InjectedFault::SlowWork(length) => format!("works {} longer than usual", time(length)),
         InjectedFault::Cut => "loses its connection".to_owned(),
         InjectedFault::Kill => "is killed".to_owned(),
+        InjectedFault::Terminate => "gets SIGTERM".to_owned(),
         InjectedFault::SetClock(by) | InjectedFault::SetStoreClock(by) => {
             format!("has its clock set {}", describe_clock_step(by))
         }
@@ -272,9 +273,12 @@ pub fn time(time: Span) -> String {
     format!("{} s", seconds.trim_end_matches('0').trim_end_matches('.'))
 }
 
+/// Cuts a text to this many characters, and replaces control characters, which a terminal would obey.
 pub fn shorten(text: &str, longest: usize) -> String {
+    let plain = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
     if text.chars().count() <= longest {
-        return text.to_owned();
+        plain.collect()
+    } else {
+        plain.take(longest - 1).chain(['…']).collect()
     }
-    text.chars().take(longest - 1).chain(['…']).collect()
 }

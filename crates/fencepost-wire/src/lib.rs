@@ -6,7 +6,9 @@ mod contents;
 mod fact;
 pub mod http;
 pub mod mysql;
+mod opaque;
 pub mod postgres;
+pub mod protocol;
 pub mod redis;
 mod rows;
 mod saved_tables;
@@ -19,5 +21,6 @@ pub mod tls;
 
 pub use contents::{Change, Contents, Row, Transport};
 pub use fact::{Call, Fact, Failure, Statement, StatementKind};
+pub use protocol::{Peer, Protocol};
 pub use session::{Handling, Login, Output, Request, Session};
 pub use shape::shape;

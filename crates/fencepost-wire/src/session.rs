@@ -12,6 +12,12 @@ pub trait Session: Debug {
         Vec::new()
     }
 
+    /// The number of these bytes that precede a TLS handshake which the program begins without waiting for an
+    /// answer. Only they go to [`Session::receive`].
+    fn plain_length(&self, bytes: &[u8]) -> usize {
+        bytes.len()
+    }
+
     /// Takes bytes from the program, and returns the requests that are complete now.
     fn receive(&mut self, bytes: &[u8]) -> Vec<Request>;
 

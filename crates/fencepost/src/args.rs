@@ -96,6 +96,8 @@ pub(crate) enum SchemaOf {
     Scenario,
     /// Advice files, which `fencepost advise` reads
     Advice,
+    /// Files with options for `fencepost try`
+    Try,
 }
 
 #[derive(Debug, Args)]

@@ -5,6 +5,8 @@ use super::{StoryStep, TryFinding, TryReport};
 use crate::page::{document, format};
 use maud::{Markup, PreEscaped, html};
 
+const LANES_STYLE: &str = include_str!("lanes.css");
+
 pub fn page(program: &TryReport) -> String {
     let worst = program.findings.first().filter(|found| found.is_harm);
     let others = &program.findings[usize::from(worst.is_some())..];
@@ -13,8 +15,8 @@ pub fn page(program: &TryReport) -> String {
             (head(program, worst))
             @if let Some(found) = worst {
                 (PreEscaped(&found.picture))
-                section #account { h2 { "What happened" } (story(&found.story)) }
-                @if found.cure.is_some() { section #cure { h2 { "What prevents it" } (cure(found)) } }
+                section #account { h2 { "What happened" } (lanes(&found.story)) }
+                @if found.cure.is_some() || found.remedy.is_some() { section #cure { h2 { "What prevents it" } (cure(found)) } }
                 section #repeat { h2 { "Run it again" } pre { (found.repeat) } }
             }
             @if !others.is_empty() {
@@ -23,7 +25,7 @@ pub fn page(program: &TryReport) -> String {
             section #tried { h2 { "What was tried" } (tried(program)) }
         }
     };
-    document(&headline(program, worst), &body)
+    document(&headline(program, worst), &html! { style { (PreEscaped(LANES_STYLE)) } (body) })
 }
 
 fn head(program: &TryReport, worst: Option<&TryFinding>) -> Markup {
@@ -33,7 +35,7 @@ fn head(program: &TryReport, worst: Option<&TryFinding>) -> Markup {
             h1 { @if worst.is_some() { span.bad { "✗ " } } (headline(program, worst)) }
             p.verdict {
                 @match worst {
-                    Some(found) => { "After " (found.after.join("; ")) ". " },
+                    Some(found) => { @if found.needs.is_some() { "It needs " } @else { "After " } (found.after.join("; ")) ". " },
                     None if program.unclear.is_empty() => { "That says nothing about faults that were not tried." },
                     None => { @for unclear in &program.unclear { (format::capitalised(unclear)) ". " } },
                 }
@@ -68,11 +70,46 @@ pub(crate) fn story(story: &[StoryStep]) -> Markup {
     }
 }
 
+/// Draws a story with one column for each copy and server, and time going down.
+fn lanes(story: &[StoryStep]) -> Markup {
+    let mut lanes: Vec<&str> = story.iter().map(|moment| moment.who.as_str()).collect();
+    lanes.sort_by_key(|who| (!who.starts_with('w'), who.len(), *who));
+    lanes.dedup();
+    html! {
+        table.lanes {
+            tr { td {} @for who in &lanes { th scope="col" { (who) } } }
+            @for moment in story {
+                tr {
+                    td { (moment.at) " s" }
+                    @for who in &lanes {
+                        td {
+                            @if *who == moment.who {
+                                div.step.wrong[moment.wrong.is_some()] {
+                                    (moment.text)
+                                    @if let Some(wrong) = &moment.wrong { " " strong.bad { "✗ " (wrong) } }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
 fn cure(found: &TryFinding) -> Markup {
     html! {
-        p {
-            "A fencing token: the lock hands out a number with each grant, and the store refuses a write whose "
-            "number is smaller than the largest that it has seen."
+        @if let Some((why, remedy)) = found.why.as_ref().zip(found.remedy.as_ref()) {
+            p { (why) }
+            p { (format::sentence(remedy)) }
+        } @else if found.cure.is_some() {
+            p {
+                "A fencing token: the lock hands out a number with each grant, and the store refuses a write whose "
+                "number is smaller than the largest that it has seen."
+            }
+        }
+        @if !found.names.is_empty() {
+            p { "Its name in a try file: " @for name in &found.names { code { (name) } " " } }
         }
         @if let Some(topic) = found.cure { pre { "fencepost explain " (topic) } }
     }
@@ -83,10 +120,14 @@ fn other(found: &TryFinding) -> Markup {
         details {
             summary {
                 @if found.is_harm { strong.bad { "✗ " } }
-                (format::capitalised(&found.what)) " " span.tally { "after " (found.after.join("; ")) }
+                (format::capitalised(&found.what)) " " span.tally {
+                    @if found.is_accepted { "accepted; " }
+                    @if found.needs.is_some() { "needs " } @else { "after " } (found.after.join("; "))
+                }
             }
             (PreEscaped(&found.picture))
-            (story(&found.story))
+            (lanes(&found.story))
+            (cure(found))
             pre { (found.repeat) }
         }
     }
@@ -96,6 +137,7 @@ fn tried(program: &TryReport) -> Markup {
     html! {
         p { (format::sentence(&program.setting)) ". " (program.calm) }
         @if !program.tried.is_empty() { ul { @for tried in &program.tried { li { (tried) } } } }
+        @if !program.masked.is_empty() { p { "Not compared: " (program.masked.join(", ")) "." } }
         @if let Some(untried) = &program.untried { p { (untried) } }
         @if !program.is_complete { p { "More was planned: a longer " code { "--for" } " tries it." } }
         @if let Some(advised) = &program.advised { p { (format::sentence(advised)) } }

@@ -3,6 +3,7 @@
 use super::{StoryStep, TryFinding, TryReport};
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, UNCLEAR, paint};
 use crate::width::{TEXT, hanging};
+use fencepost_model::Span;
 
 /// The maximum number of steps to print for a run. Longer runs are trimmed so that the first wrong step stays
 /// visible.
@@ -15,8 +16,9 @@ pub fn setup_text(program: &TryReport) -> String {
 }
 
 pub fn finding_text(found: &TryFinding) -> String {
-    let mark = if found.is_harm { paint(BAD, "BROKEN") } else { paint(UNCLEAR, "note  ") };
-    let mut text = format!("\n{mark}  {}\n\n", hanging(&found.what, 8));
+    let mut text = format!("\n{}  {}\n", mark(found), hanging(&found.what, 8));
+    text.extend(found.needs.iter().map(|needs| margin_note("Needs", needs)));
+    text.push('\n');
     let who = found.story.iter().map(|moment| moment.who.len()).max().unwrap_or(0);
     let wrong = found.story.iter().position(|moment| moment.wrong.is_some());
     let end = wrong.map_or(usize::MAX, |wrong| LONGEST_STORY.max(wrong + 1)).min(found.story.len());
@@ -25,7 +27,50 @@ pub fn finding_text(found: &TryFinding) -> String {
     if shown.len() < found.story.len() {
         text += &format!("    `--html FILE` shows all {} steps.\n", found.story.len());
     }
+    if let Some((why, remedy)) = found.why.as_ref().zip(found.remedy.as_ref()) {
+        text += &format!("\n{}{}", margin_note("Why", why), margin_note("Cure", remedy));
+    }
     text
+}
+
+fn mark(found: &TryFinding) -> String {
+    match (found.is_harm, found.is_accepted) {
+        (true, _) => paint(BAD, "BROKEN"),
+        (false, true) => paint(MUTED, "known "),
+        (false, false) => paint(UNCLEAR, "note  "),
+    }
+}
+
+/// Formats a finding without its story.
+fn brief(found: &TryFinding) -> String {
+    let Some(needs) = &found.needs else {
+        let mark = if found.is_harm { mark(found) } else { paint(MUTED, "seen  ") };
+        let after = found.after.first().map(|after| format!(" ({after})")).unwrap_or_default();
+        return format!("{mark}  {}\n", hanging(&format!("{}{after}", found.what), 8));
+    };
+    let remedy = found.remedy.iter().filter(|_| found.is_harm).map(|remedy| margin_note("Cure", remedy));
+    let what = format!("\n{}  {}\n", mark(found), hanging(&found.what, 8));
+    [what, margin_note("Needs", needs)].into_iter().chain(remedy).chain([names(found)]).collect()
+}
+
+/// Formats the names with which a try file accepts or forbids a finding.
+fn names(found: &TryFinding) -> String {
+    let names: Vec<String> = found.names.iter().map(|name| format!("{name:?}")).collect();
+    if names.is_empty() { String::new() } else { margin_note("Name", &names.join(", ")) }
+}
+
+/// Says that a search ended before all its runs were done. `rest` is the real time that they would take.
+pub fn unfinished(done: usize, planned: usize, is_broken: bool, rest: Option<Span>) -> String {
+    let damage = if is_broken { "only" } else { "no damage in" };
+    let rest = rest.map(|rest| match rest.as_millis().div_ceil(1000) {
+        seconds @ ..120 => format!("; the rest takes about {seconds} s more"),
+        seconds => format!("; the rest takes about {} minutes more", seconds.div_ceil(60)),
+    });
+    let tried = if is_broken { " were tried" } else { "" };
+    format!(
+        "{damage} {done} of {planned} runs{tried}{}; `--for TIME` sets the limit",
+        rest.unwrap_or_default()
+    )
 }
 
 fn line(moment: &StoryStep, who: usize) -> String {
@@ -41,27 +86,36 @@ fn line(moment: &StoryStep, who: usize) -> String {
 pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool) -> String {
     let mut text = String::new();
     let has_all = is_verbose || !program.is_harmed();
+    let is_shown =
+        |found: &TryFinding| shown.is_some_and(|shown| shown.what == found.what && shown.why == found.why);
+    text.extend(program.findings.iter().find(|found| is_shown(found)).map(names));
     let figures: Vec<String> =
         program.tolerance.iter().chain(&program.advised).map(|it| hanging(it, 0)).collect();
     if !figures.is_empty() {
         text += &format!("\n{}\n", figures.join("\n"));
     }
     let others = program.findings.iter().filter(|found| found.is_harm || found.is_notable || has_all);
-    for found in others.filter(|found| shown.is_none_or(|shown| shown.what != found.what)) {
-        let mark = if found.is_harm { paint(BAD, "BROKEN") } else { paint(MUTED, "seen  ") };
-        let after = found.after.first().map(|after| format!(" ({after})")).unwrap_or_default();
-        text += &format!("{mark}  {}\n", hanging(&format!("{}{after}", found.what), 8));
+    let others: Vec<&TryFinding> = others.filter(|found| !is_shown(found)).collect();
+    text.extend(others.iter().map(|found| brief(found)));
+    if !program.masked.is_empty() && is_verbose {
+        text += &format!("\n{}", margin_note("Masked", &program.masked.join(", ")));
+    }
+    if others.iter().any(|found| found.needs.is_some()) || text.is_empty() && !program.is_harmed() {
+        text.push('\n');
     }
     for unclear in &program.unclear {
         text += &format!("{}  {}\n", paint(UNCLEAR, "UNCLEAR"), hint(unclear, 9));
     }
     if !program.is_harmed() && program.unclear.is_empty() && !program.tried.is_empty() {
-        let only = "None of these faults did damage. That says nothing about faults that were not tried.";
-        text += &format!("{}  {}\n", paint(GOOD, "ok    "), hanging(only, 8));
+        let other = if program.findings.iter().any(|found| found.is_accepted) { "other " } else { "" };
+        let only = format!(
+            "None of these faults did {other}damage. That says nothing about faults that were not tried."
+        );
+        text += &format!("{}  {}\n", paint(GOOD, "ok    "), hanging(&only, 8));
     }
-    if !program.tried.is_empty() && has_all {
-        let stopped = if program.is_complete { "" } else { "; more was planned, see `--for`" };
-        text += &format!("\nTried   {}\n", hanging(&format!("{}{stopped}", program.tried.join(", ")), 8));
+    if !program.tried.is_empty() && (has_all || shown.is_some_and(|shown| shown.needs.is_some())) {
+        let gap = if text.ends_with("\n\n") { "" } else { "\n" };
+        text += &format!("{gap}{}", margin_note("Tried", &program.tried.join(", ")));
     }
     if let Some(untried) = &program.untried {
         text += &margin_note("Missing", untried);
@@ -71,7 +125,7 @@ pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool
         // Put a long command on its own line, so that it is easy to copy.
         let space = if is_long { "\n" } else { "  " };
         text += &format!("{}{space}{}\n", paint(HEAD, "Repeat"), paint(COMMAND, &worst.repeat));
-        if let Some(cure) = worst.cure {
+        if let Some(cure) = worst.cure.filter(|_| worst.remedy.is_none()) {
             let command = paint(COMMAND, format!("fencepost explain {cure}"));
             text += &format!("{}    {command}\n", paint(HEAD, "Cure"));
         }
@@ -136,6 +190,7 @@ mod tests {
             ],
             picture: String::new(),
             cure: Some("fencing"),
+            ..TryFinding::default()
         }
     }
 

@@ -68,6 +68,11 @@ pub(super) fn describe_for(use_case: Option<UseCase>, finding: &ProgramFinding) 
         ProgramFinding::Stuck | ProgramFinding::Blocked(_) => property_name::PROGRESS,
         _ => return text,
     };
+    in_words_of(use_case, property, text)
+}
+
+/// Adds to a finding what the violation of this property means in a use case, if there is one.
+pub(crate) fn in_words_of(use_case: Option<UseCase>, property: &str, text: String) -> String {
     match use_case.and_then(|use_case| use_case.loss(property)) {
         Some(loss) => format!("{}: {}", text.trim_end_matches(LOST_UPDATE), loss.sentence),
         None => text,
@@ -75,7 +80,7 @@ pub(super) fn describe_for(use_case: Option<UseCase>, finding: &ProgramFinding) 
 }
 
 /// A fault of a kind that has a duration, such as `a pause of 31 s`.
-pub(super) fn timed_fault(kind: FaultType, length: Span) -> String {
+pub(crate) fn timed_fault(kind: FaultType, length: Span) -> String {
     let length = time(length);
     match kind {
         FaultType::SlowWork => format!("work that takes {length} longer"),
@@ -102,10 +107,11 @@ pub(super) fn faults_by_kind(runs: &[Vec<PlacedFault>], store: ServerKind) -> Ve
     text.collect()
 }
 
-fn fault_noun(fault: InjectedFault, store: ServerKind) -> String {
+pub(crate) fn fault_noun(fault: InjectedFault, store: ServerKind) -> String {
     match (fault, fault.length()) {
         (InjectedFault::Cut, _) => "a lost connection".to_owned(),
         (InjectedFault::Kill, _) => "a killed copy".to_owned(),
+        (InjectedFault::Terminate, _) => "a SIGTERM".to_owned(),
         (InjectedFault::Failover, _) => "a failover".to_owned(),
         (_, Some(length)) => timed_fault(fault.kind(), length),
         _ if fault.affects_server() => format!("a server that {}", fault_line(fault, store)),
@@ -122,21 +128,15 @@ pub(super) fn flags(faults: &[PlacedFault]) -> String {
 }
 
 fn flag(planned: PlacedFault) -> String {
-    let place = planned.place;
-    let seconds = |nanos: i64| format!("{}ms", nanos / 1_000_000);
-    match planned.fault {
-        InjectedFault::Pause(length) => format!("--pause {place}:{}", duration_argument(length)),
-        InjectedFault::Cut => format!("--cut {place}"),
-        InjectedFault::SlowWork(length) => format!("--fault {place}:slow-work:{}", duration_argument(length)),
-        InjectedFault::Error => format!("--fault {place}:error"),
-        InjectedFault::Refuse(length) => format!("--fault {place}:refuse:{}", duration_argument(length)),
-        InjectedFault::Silence(length) => format!("--fault {place}:silence:{}", duration_argument(length)),
-        InjectedFault::Failover => format!("--fault {place}:failover"),
-        InjectedFault::Kill => format!("--fault {place}:kill"),
-        InjectedFault::SetClock(by) => format!("--fault {place}:clock:{}", seconds(by)),
-        InjectedFault::SetStoreClock(by) => format!("--fault {place}:server-clock:{}", seconds(by)),
-        InjectedFault::Restart { keeps_data: true } => format!("--fault {place}:restart"),
-        InjectedFault::Restart { keeps_data: false } => format!("--fault {place}:restart-empty"),
+    let (place, name) = (planned.place, planned.fault.name());
+    match (planned.fault, planned.fault.length().map(duration_argument)) {
+        (InjectedFault::Pause(_), Some(length)) => format!("--pause {place}:{length}"),
+        (InjectedFault::Cut, _) => format!("--cut {place}"),
+        (InjectedFault::SetClock(by) | InjectedFault::SetStoreClock(by), _) => {
+            format!("--fault {place}:{name}:{}ms", by / 1_000_000)
+        }
+        (_, Some(length)) => format!("--fault {place}:{name}:{length}"),
+        (_, None) => format!("--fault {place}:{name}"),
     }
 }
 
@@ -144,7 +144,7 @@ fn duration_argument(length: Span) -> String {
     time(length).replace(' ', "")
 }
 
-pub(super) fn kind_noun(kind: FaultType, count: usize) -> String {
+pub(crate) fn kind_noun(kind: FaultType, count: usize) -> String {
     let word = match kind {
         FaultType::Pause => "pause",
         FaultType::Cut => "lost connection",
@@ -152,6 +152,7 @@ pub(super) fn kind_noun(kind: FaultType, count: usize) -> String {
         FaultType::Restart => "server restart",
         FaultType::Failover => "failover",
         FaultType::Kill => "killed copy",
+        FaultType::Terminate => "SIGTERM",
         FaultType::Error => "error reply",
         FaultType::Refuse => "outage",
         FaultType::Silence => "silent connection",

@@ -108,6 +108,7 @@ impl Run<'_> {
                 self.host.kill(program);
                 self.copies[copy].connections.iter_mut().for_each(ProgramConnection::discard_unsent);
             }
+            InjectedFault::Terminate => self.host.terminate(program),
             InjectedFault::Cut => connections.iter().for_each(|via| self.hang_up(*via)),
             InjectedFault::Silence(_) => self.copies[copy].silent_until = until,
             InjectedFault::Error => self.failing = Some(copy),

@@ -6,81 +6,9 @@ use crate::log::{LoggedKeyChange, LoggedValue, StoreKey};
 use fencepost_machine::host::Host;
 use fencepost_model::{Instant, Span};
 use fencepost_wire::redis::frame;
+use fencepost_wire::redis::keys::keys_of;
 use std::collections::BTreeMap;
 use std::io;
-
-/// Commands that name no keys.
-const WITHOUT_KEYS: &[&str] = &[
-    "ACL",
-    "AUTH",
-    "CLIENT",
-    "CLUSTER",
-    "COMMAND",
-    "CONFIG",
-    "DBSIZE",
-    "DISCARD",
-    "ECHO",
-    "EXEC",
-    "FUNCTION",
-    "HELLO",
-    "INFO",
-    "KEYS",
-    "LASTSAVE",
-    "MONITOR",
-    "MULTI",
-    "PING",
-    "PSUBSCRIBE",
-    "PUBLISH",
-    "PUNSUBSCRIBE",
-    "PUBSUB",
-    "QUIT",
-    "RANDOMKEY",
-    "READONLY",
-    "READWRITE",
-    "RESET",
-    "ROLE",
-    "SCAN",
-    "SCRIPT",
-    "SELECT",
-    "SENTINEL",
-    "SPUBLISH",
-    "SSUBSCRIBE",
-    "SUBSCRIBE",
-    "SUNSUBSCRIBE",
-    "TIME",
-    "UNSUBSCRIBE",
-    "UNWATCH",
-    "WAIT",
-];
-
-/// Commands whose arguments are all keys.
-const ONLY_KEYS: &[&str] =
-    &["DEL", "UNLINK", "EXISTS", "TOUCH", "MGET", "WATCH", "RENAME", "RENAMENX", "SINTER", "SUNION", "SDIFF"];
-
-pub fn keys_of(words: &[Vec<u8>]) -> Vec<&[u8]> {
-    let Some(name) = words.first().map(|name| String::from_utf8_lossy(name).to_uppercase()) else {
-        return Vec::new();
-    };
-    let rest = words[1..].iter().map(Vec::as_slice);
-    match name.as_str() {
-        name if WITHOUT_KEYS.contains(&name) => Vec::new(),
-        name if ONLY_KEYS.contains(&name) => rest.collect(),
-        "MSET" | "MSETNX" => rest.step_by(2).collect(),
-        "EVAL" | "EVALSHA" | "EVAL_RO" | "EVALSHA_RO" | "FCALL" | "FCALL_RO" => {
-            let count =
-                words.get(2).and_then(|count| std::str::from_utf8(count).ok()?.parse().ok()).unwrap_or(0);
-            rest.skip(2).take(count).collect()
-        }
-        "BLPOP" | "BRPOP" | "BZPOPMIN" | "BZPOPMAX" => rest.take(words.len().saturating_sub(2)).collect(),
-        _ => rest.take(1).collect(),
-    }
-}
-
-/// Whether the command runs a script, which may do anything with its keys.
-pub fn is_script(words: &[Vec<u8>]) -> bool {
-    let name = frame::name(words);
-    name.starts_with(b"EVAL") || name.starts_with(b"FCALL")
-}
 
 /// Whether the command sets its keys regardless of their current values.
 fn sets_always(words: &[Vec<u8>]) -> bool {
@@ -121,12 +49,13 @@ pub struct KeyWatch {
 }
 
 /// Commands that read a whole value, one per type. They are tried in this order.
-const READS: [&[&[u8]]; 5] = [
+const READS: [&[&[u8]]; 6] = [
     &[b"GET"],
     &[b"HGETALL"],
     &[b"SMEMBERS"],
     &[b"LRANGE", b"0", b"-1"],
     &[b"ZRANGE", b"0", b"-1", b"WITHSCORES"],
+    &[b"XRANGE", b"-", b"+"],
 ];
 
 /// Reads the keys of a server on a separate connection.
@@ -204,6 +133,15 @@ impl KeyReader<'_> {
             });
         }
         Ok(changes)
+    }
+
+    /// Deletes those of the keys that were read so far which `is_chosen` selects.
+    pub fn delete_known(&mut self, is_chosen: impl Fn(&StoreKey) -> bool) -> io::Result<()> {
+        let chosen: Vec<StoreKey> = self.watch.known.keys().filter(|key| is_chosen(key)).cloned().collect();
+        let delete = |key: &StoreKey| {
+            self.ask(&[select(key.database), frame::command(&[b"DEL", &key.name])]).map(drop)
+        };
+        chosen.iter().try_for_each(delete)
     }
 
     /// Reads all keys of a database.

@@ -7,11 +7,12 @@ mod process;
 mod recipe;
 mod replicated;
 mod saved;
-mod scratch;
+pub(crate) mod scratch;
 mod session;
 
 pub use cluster::answer as cluster_answer;
-pub use keys::{KeyReader, KeyWatch, is_script, keys_of};
+pub use fencepost_wire::redis::keys::{is_script, keys_of};
+pub use keys::{KeyReader, KeyWatch};
 pub use model::RedisModel;
 pub use process::{ServerProcess, read_available};
 pub use recipe::ServerKind;
@@ -32,12 +33,21 @@ pub type Received = Vec<(StoreLink, Option<Vec<u8>>)>;
 
 /// Starts the server with this index. Fails if it is not installed or does not become ready.
 pub fn start(setup: &Setup, server: usize, host: &mut dyn Host) -> io::Result<Box<dyn TestServer>> {
-    Ok(match (setup.servers[server].0, &setup.replication) {
-        (_, Some(replication)) if server == 0 => {
-            Box::new(replicated::ReplicatedRedis::start(host, replication)?)
-        }
-        (ServerKind::Redis, _) if setup.uses_model => Box::new(RedisModel::start(host)),
-        (kind, _) => Box::new(ServerProcess::start(host, kind.into())?),
+    match setup.replication.as_ref().filter(|_| server == 0) {
+        Some(replication) => Ok(Box::new(replicated::ReplicatedRedis::start(host, replication)?)),
+        None => start_single(setup.servers[server].0, setup.uses_model, host),
+    }
+}
+
+/// Starts a server without a replica. With `uses_model`, the model stands in for Redis.
+pub fn start_single(
+    kind: ServerKind,
+    uses_model: bool,
+    host: &mut dyn Host,
+) -> io::Result<Box<dyn TestServer>> {
+    Ok(match kind {
+        ServerKind::Redis if uses_model => Box::new(RedisModel::start(host)),
+        kind => Box::new(ServerProcess::start(host, kind.into())?),
     })
 }
 
@@ -68,6 +78,14 @@ pub trait TestServer {
 
     /// Moves the store's wall clock by this many nanoseconds; back if negative.
     fn step_clock(&mut self, host: &mut dyn Host, nanos: i64);
+
+    /// Follows [`Host::step_all_clocks`], which moves only the clocks of processes.
+    fn follow_all_clocks(&mut self, _nanos: i64) {}
+
+    /// Shuts the server down, and returns a copy of its files.
+    fn stop(&mut self, _: &mut dyn Host) -> io::Result<tempfile::TempDir> {
+        Err(io::Error::other("this server has no files"))
+    }
 
     /// Stops the primary from sending changes to its replica.
     fn cut_replication(&mut self, _: &mut dyn Host) -> io::Result<()> {

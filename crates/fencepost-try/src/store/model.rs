@@ -76,6 +76,10 @@ impl TestServer for RedisModel {
         self.wall_offset += nanos;
     }
 
+    fn follow_all_clocks(&mut self, nanos: i64) {
+        self.wall_offset += nanos;
+    }
+
     fn missing_features(&self) -> Vec<String> {
         self.server.missing_features().keys().cloned().collect()
     }

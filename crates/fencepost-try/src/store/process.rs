@@ -30,8 +30,17 @@ pub struct ServerProcess {
 impl ServerProcess {
     /// Starts a server and waits until it is ready. Fails if it is not installed or does not start.
     pub fn start(host: &mut dyn Host, recipe: ServerRecipe) -> io::Result<ServerProcess> {
+        ServerProcess::start_with(host, recipe, None)
+    }
+
+    /// Like [`ServerProcess::start`], with a copy of the files that [`TestServer::stop`] has returned.
+    pub fn start_with(
+        host: &mut dyn Host,
+        recipe: ServerRecipe,
+        files: Option<&Path>,
+    ) -> io::Result<ServerProcess> {
         let mut attempt = || {
-            let (folder, port) = (scratch::folder()?, free_port()?);
+            let (folder, port) = (files.map_or_else(scratch::folder, scratch::copy_of)?, free_port()?);
             launch(host, &recipe, folder.path(), port).map(|running| (folder, port, running))
         };
         // Retry once, because another program may take the port before the server binds it.
@@ -177,6 +186,20 @@ impl TestServer for ServerProcess {
             ServerKind::Redis if keeps_data => saved::restart_with_data(self, host),
             _ => self.relaunch(host, keeps_data),
         }
+    }
+
+    fn stop(&mut self, host: &mut dyn Host) -> io::Result<TempDir> {
+        self.links.keys().copied().collect::<Vec<_>>().into_iter().for_each(|link| self.close(link));
+        let (program, limit) = (self.running.program, host.now() + STARTUP);
+        host.terminate(program);
+        while host.settle(&mut || drop(output(&self.running)))? && host.exit_of(program).is_none() {
+            let Some(next) = host.next_deadline(program).filter(|next| *next < limit) else { break };
+            host.advance(next);
+            host.expire(program)?;
+        }
+        // A server that did not stop in time recovers from its log at the next start.
+        host.forget(program)?;
+        scratch::copy_of(self.folder.path())
     }
 
     fn step_clock(&mut self, host: &mut dyn Host, nanos: i64) {

@@ -33,6 +33,23 @@ impl ServerKind {
         }
     }
 
+    /// The kind of server that speaks the protocol with this name; `None` if fencepost itself answers.
+    pub fn named(protocol: &str) -> Option<ServerKind> {
+        [ServerKind::Redis, ServerKind::Postgres, ServerKind::Mysql]
+            .into_iter()
+            .find(|it| it.name() == protocol)
+    }
+
+    /// Names a server of this kind, such as `etcd behind port 2379`.
+    pub fn describe(self, port: u16, uses_model: bool) -> String {
+        let name = match self {
+            ServerKind::Redis if uses_model => "the model of Redis",
+            ServerKind::Redis => "a `redis-server`",
+            kind => kind.name(),
+        };
+        format!("{name} behind port {port}")
+    }
+
     /// Finds the server's program or archive. The error says what to install.
     pub fn installed(self) -> io::Result<PathBuf> {
         let (file, package) = match self {
@@ -185,7 +202,9 @@ fn unprivileged() -> &'static [&'static str] {
 fn prepare_postgres(folder: &Path) -> io::Result<()> {
     static TEMPLATE: Mutex<Option<PathBuf>> = Mutex::new(None);
     if folder.join("data").exists() {
-        return std::fs::remove_file(folder.join("data/postmaster.pid"));
+        // Only a server that was killed has left this file.
+        let _ = std::fs::remove_file(folder.join("data/postmaster.pid"));
+        return Ok(());
     }
     let mut template = TEMPLATE.lock().unwrap_or_else(PoisonError::into_inner);
     let template = match &*template {

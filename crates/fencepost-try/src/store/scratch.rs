@@ -4,7 +4,7 @@ use std::fs::Permissions;
 use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::process::CommandExt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{ChildStdin, Command, Stdio};
 use std::sync::{Mutex, PoisonError};
 use tempfile::TempDir;
@@ -35,10 +35,17 @@ fn root() -> io::Result<PathBuf> {
 }
 
 /// Creates an empty folder, which a server can enter even if it runs as another user.
-pub(super) fn folder() -> io::Result<TempDir> {
+pub(crate) fn folder() -> io::Result<TempDir> {
     let folder = TempDir::new_in(root()?)?;
     std::fs::set_permissions(&folder, Permissions::from_mode(0o755))?;
     Ok(folder)
+}
+
+/// Creates a folder with a copy of everything in `original`, with the same owners.
+pub(super) fn copy_of(original: &Path) -> io::Result<TempDir> {
+    let copy = folder()?;
+    stdout_of(&Command::new("cp").arg("-a").arg(original.join(".")).arg(copy.path()).output()?)?;
+    Ok(copy)
 }
 
 /// Returns a command's output, or fails with its error message.

@@ -9,9 +9,9 @@ mod handshake;
 mod packet;
 mod requests;
 mod session;
-mod values;
 #[cfg(test)]
 mod tests;
+mod values;
 
 pub use contents::MysqlContents;
 pub use session::MysqlSession;

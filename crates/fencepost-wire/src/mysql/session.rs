@@ -2,10 +2,11 @@
 
 use super::answers::{Event, Expected, IN_TRANSACTION, MORE_RESULTS, Reader};
 use super::effects::Effects;
-use super::handshake::{DEPRECATE_EOF, limit_greeting};
+use super::handshake::{DEPRECATE_EOF, TLS_REQUEST_LENGTH, limit_greeting};
 use super::packet::{FULL, HEADER, encode, frame, payload};
 use super::requests::{Command, PING, QUERY, RESET_STATEMENT, Requests, Role};
 use crate::sql::Action;
+use crate::tls::is_handshake;
 use crate::{Fact, Failure, Handling, Output, Request, Session, StatementKind};
 use std::collections::{BTreeSet, VecDeque};
 use std::mem::take;
@@ -14,9 +15,6 @@ const INJECTED_CODE: u16 = 1317;
 const INJECTED_MESSAGE: &str = "Query execution was interrupted";
 
 /// A connection to MariaDB, with the text or the binary protocol. The server gets one command at a time.
-///
-/// A program starts its TLS handshake without waiting for an answer. If [`Output::starts_tls`] is set, the
-/// bytes of that request after the first 36 are the start of the handshake, and the caller has to use them.
 #[derive(Debug)]
 pub struct MysqlSession {
     offers_tls: bool,
@@ -310,6 +308,13 @@ impl Session for MysqlSession {
             self.send_hidden(QUERY, b"COMMIT", &mut output);
         }
         output
+    }
+
+    fn plain_length(&self, bytes: &[u8]) -> usize {
+        let asks_for_tls = self.offers_tls
+            && !self.has_received
+            && bytes.get(TLS_REQUEST_LENGTH..).is_some_and(is_handshake);
+        if asks_for_tls { TLS_REQUEST_LENGTH } else { bytes.len() }
     }
 
     fn wanted_tls(&self) -> bool {

@@ -9,9 +9,14 @@ mod message;
 mod requests;
 mod restore;
 mod session;
-mod values;
 #[cfg(test)]
 mod tests;
+mod values;
 
 pub use contents::PostgresContents;
 pub use session::PostgresSession;
+
+/// Whether the first bytes of a connection are a login with version 3, or a request for encryption.
+pub fn is_startup(first_bytes: &[u8]) -> bool {
+    matches!(first_bytes, [0, 0, _, _, 0, 3, 0, _, ..] | [0, 0, 0, 8, 0x04, 0xd2, 0x16, _, ..])
+}

@@ -9,3 +9,8 @@ mod statement;
 
 pub use contents::RedisContents;
 pub use session::RedisSession;
+
+/// Whether the first bytes of a connection are a Redis command.
+pub fn is_command(first_bytes: &[u8]) -> bool {
+    matches!(first_bytes, [b'*', b'1'..=b'9', ..])
+}

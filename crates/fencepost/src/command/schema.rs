@@ -1,5 +1,4 @@
-//! `fencepost schema`: prints the JSON schemas with which editors check scenario files and advice
-//! files.
+//! `fencepost schema`: prints the JSON schemas with which editors check scenario, advice and try files.
 
 use crate::args::{SchemaArgs, SchemaOf};
 use fencepost_explore::Catalogue;
@@ -10,6 +9,7 @@ pub(crate) fn schema(catalogue: &Catalogue, args: &SchemaArgs) -> String {
     let schema = match args.of {
         SchemaOf::Scenario => schema_of(&vocabulary),
         SchemaOf::Advice => advice_schema(&vocabulary),
+        SchemaOf::Try => super::try_program::Options::schema(),
     };
     format!("{schema:#}\n")
 }

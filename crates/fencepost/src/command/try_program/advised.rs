@@ -4,7 +4,8 @@ use fencepost_explore::advise::{AdviseOptions, PlaceSample, formula};
 use fencepost_explore::{Catalogue, Refused};
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
 use fencepost_scenario::parse_advice;
-use fencepost_try::library::{KNOWN, recognise};
+use fencepost_try::library::{KNOWN, LockLibrary, recognise};
+use fencepost_try::outcome::reference::Reference;
 use fencepost_try::places::FaultType;
 use fencepost_try::report::AdvisedLimit;
 use fencepost_try::search::FaultFreeRun;
@@ -17,11 +18,40 @@ pub(super) fn check_name(preset: &str) -> Result<(), Refused> {
     Err(Refused::not_among(["preset", "presets"], preset, KNOWN.iter().map(|library| library.preset)))
 }
 
-/// The longest harmless fault according to `advise`. `None` if no preset fits, the lock has no lease, or
-/// `advise` does not cover this fault.
+/// A lock as a run without faults has shown it.
+pub(super) struct SeenLock {
+    /// `None` if its scripts are those of no known library.
+    pub library: Option<LockLibrary>,
+    pub lease: Span,
+    pub hold: Span,
+    pub is_renewed: bool,
+}
+
+impl SeenLock {
+    /// `None` if the lock has no lease.
+    pub fn of(calm: &FaultFreeRun) -> Option<SeenLock> {
+        let (lease, hold) = (calm.locks.longest_lease()?, calm.longest_hold()?);
+        Some(SeenLock {
+            library: recognise(&calm.outcome.log),
+            lease,
+            hold,
+            is_renewed: calm.judged.has_renewals(),
+        })
+    }
+
+    pub fn in_reference(reference: &Reference) -> Option<SeenLock> {
+        let preset = reference.all().find_map(|run| run.library.as_deref());
+        let library = KNOWN.into_iter().find(|library| Some(library.preset) == preset);
+        let (hold, is_renewed) = reference.longest_hold()?;
+        Some(SeenLock { library, lease: reference.longest_lease()?, hold, is_renewed })
+    }
+}
+
+/// The longest harmless fault according to `advise`. `None` if no preset fits, or `advise` does not cover this
+/// fault.
 pub(super) fn limit(
     catalogue: &Catalogue,
-    calm: &FaultFreeRun,
+    SeenLock { library, lease, hold, is_renewed }: SeenLock,
     preset: Option<&str>,
     kind: FaultType,
 ) -> Option<AdvisedLimit> {
@@ -34,12 +64,11 @@ pub(super) fn limit(
         Some(preset) => {
             (*KNOWN.iter().find(|library| library.preset == preset)?, "the preset that you named")
         }
-        None => (recognise(&calm.outcome.log)?, "recognised by its scripts"),
+        None => (library?, "recognised by its scripts"),
     };
-    let (lease, hold) = (calm.locks.longest_lease()?, calm.longest_hold()?);
     // Return no prediction if the program renews its lease but the library has no automatic renewal. The
     // program then renews by hand, with a timing that the preset cannot describe.
-    let renewal = if calm.judged.has_renewals() { library.renewal? } else { "" };
+    let renewal = if is_renewed { library.renewal? } else { "" };
     let options = format!("{} = \"{lease}\", {renewal}", library.lease);
     let options = options.trim_end_matches([',', ' ']);
     let longest = tolerated(catalogue, hazard, &format!("preset = \"{}\", {options}", library.preset), hold)?;

@@ -1,6 +1,6 @@
 //! The output of `fencepost try` for its example program: the failure, its cause and the fix.
 
-use super::TryCommand;
+use super::lock_search::TryCommand;
 use super::test_setup::TestSetup;
 use fencepost_explore::{Refused, StopFlag};
 use fencepost_report::program::{TryReport, margin_note};

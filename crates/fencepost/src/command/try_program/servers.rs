@@ -1,6 +1,6 @@
 //! Chooses the servers of a test from its options.
 
-use super::args::{Options, Server};
+use super::options::{Options, Server};
 use fencepost_explore::Refused;
 use fencepost_try::database::DatabaseRoute;
 use fencepost_try::setup::Setup;
@@ -61,14 +61,7 @@ fn check(setup: &Setup, options: &Options) -> Result<(), Refused> {
 
 /// Lists the servers, such as `etcd behind port 2379`.
 pub(super) fn describe(setup: &Setup) -> String {
-    let servers = setup.servers.iter().map(|(kind, port)| {
-        let name = match kind {
-            ServerKind::Redis if setup.uses_model => "the model of Redis",
-            ServerKind::Redis => "a `redis-server`",
-            kind => kind.name(),
-        };
-        format!("{name} behind port {port}")
-    });
+    let servers = setup.servers.iter().map(|(kind, port)| kind.describe(*port, setup.uses_model));
     let replica = setup.replication.iter().map(|replication| match replication {
         Replication::Managed => "a replica".to_owned(),
         Replication::Sentinel { port, .. } => format!("a replica, a sentinel behind port {port}"),

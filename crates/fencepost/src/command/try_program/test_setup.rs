@@ -1,6 +1,7 @@
 //! The setup of a test: the program, its copies, and the Redis server.
 
-use super::args::{FaultKindArg, Options, Server, TryArgs};
+use super::args::TryArgs;
+use super::options::{FaultKindArg, Options, Server};
 use super::servers;
 use crate::scheduler::PartitionArg;
 use fencepost_explore::store::quoted;
@@ -24,12 +25,12 @@ const SEPARATOR: &str = "//";
 const MAX_COPIES: usize = 64;
 
 /// Default time limits of a search: for a user's program, and for the example program.
-const DEFAULT_BUDGET: Duration = Duration::from_secs(60);
+const DEFAULT_BUDGET: Duration = Duration::from_secs(300);
 const EXAMPLE_BUDGET: Duration = Duration::from_secs(4);
 /// With `--real-time`, the search's time limit also caps each run, but that cap is never lower than this.
 const SHORTEST_LIMIT: Duration = Duration::from_secs(60);
-/// Default time limit of a search in real time.
-const REAL_TIME_BUDGET: Duration = Duration::from_secs(300);
+/// The default limit on parallel runs. Each has its own servers and copies of the program.
+const MAX_JOBS: usize = 8;
 
 pub(crate) struct TestSetup {
     pub args: TryArgs,
@@ -68,12 +69,8 @@ impl TestSetup {
         check_permits(&setup)?;
         servers::choose(&mut setup, options, is_example)?;
         let kinds = fault_kinds(&args, &setup)?;
-        let jobs = options.jobs.unwrap_or_else(|| threads(None)).max(1);
-        let usual = match options.real_time {
-            true => REAL_TIME_BUDGET,
-            false if is_example => EXAMPLE_BUDGET,
-            false => DEFAULT_BUDGET,
-        };
+        let jobs = options.jobs.unwrap_or_else(|| threads(None).min(MAX_JOBS)).max(1);
+        let usual = if is_example && !options.real_time { EXAMPLE_BUDGET } else { DEFAULT_BUDGET };
         let budget = options.budget.map_or(usual, |budget| Duration::from_nanos(budget.0));
         // Disable parallel runs with `--real-time` or with the user's own database, because the runs would
         // share a port or data.
@@ -112,43 +109,7 @@ impl TestSetup {
 
     /// Formats the command-line options that reproduce this test setup, each followed by a space.
     pub fn options(&self) -> String {
-        fn texts<T: ToString>(values: impl IntoIterator<Item = T>) -> Vec<String> {
-            values.into_iter().map(|value| quoted(&value.to_string())).collect()
-        }
-        let options = &self.args.options;
-        let is_model = self.search.setup.uses_model && options.server.is_some();
-        let flags = [
-            ("--real-time ", options.real_time),
-            ("--replica ", options.replica),
-            ("--server model ", is_model),
-        ];
-        let mut text: String =
-            flags.into_iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| flag).collect();
-        let valued = [
-            ("redis", texts(&options.redis)),
-            ("sentinel", texts(&options.sentinel)),
-            ("postgres", texts(&options.postgres)),
-            ("mysql", texts(options.mysql)),
-            ("etcd", texts(options.etcd)),
-            ("zookeeper", texts(options.zookeeper)),
-            ("consul", texts(options.consul)),
-            ("copies", texts(options.copies)),
-            ("permits", texts(options.permits)),
-            ("stagger", texts(options.stagger)),
-            ("limit", texts(options.limit)),
-            ("lease", texts(options.lease)),
-            ("lock", texts(&options.lock)),
-            ("inside", texts(&options.inside)),
-            ("outside", texts(&options.outside)),
-            ("effect", texts(&options.effect)),
-            ("workload", texts(&options.workload)),
-            ("before", texts(&options.before)),
-            ("after", texts(&options.after)),
-        ];
-        for (name, values) in valued {
-            text.extend(values.iter().map(|value| format!("--{name} {value} ")));
-        }
-        text
+        self.args.options.flags()
     }
 
     pub fn store_name(&self) -> String {
@@ -163,6 +124,13 @@ impl TestSetup {
             // For a missing executable, the error's text is just the program's name.
             io::ErrorKind::NotFound => {
                 Refused::bad(format!("there is no program `{error}`"), missing_program(&error.to_string()))
+            }
+            io::ErrorKind::InvalidInput if error.raw_os_error().is_none() => Refused::bad(
+                error.to_string(),
+                "`fencepost try --help` lists the options; each command has to work by hand first",
+            ),
+            io::ErrorKind::TimedOut if error.raw_os_error().is_none() => {
+                Refused::bad(error.to_string(), "give it less to do")
             }
             io::ErrorKind::AddrInUse => Refused::bad(
                 error.to_string(),
@@ -216,9 +184,16 @@ fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {
     if programs.iter().any(|program| program.is_empty()) {
         return Err(Refused::bad("there is no program", "type `fencepost try -- python worker.py`"));
     }
-    let count = args.options.copies.unwrap_or(args.options.permits.unwrap_or(1).saturating_add(1).max(2));
+    let requests = args.options.request.len() + args.options.send.len();
+    let count = args
+        .options
+        .copies
+        .unwrap_or(args.options.permits.unwrap_or(1).saturating_add(1).max(2).max(requests));
+    // A single copy can race with itself, if it has threads.
+    let is_enough =
+        count > 1 || count == 1 && requests == 0 && super::outcome::lock_search_option(args).is_none();
     let copies: Vec<_> = match (programs.as_slice(), count) {
-        ([only], copies @ 2..=MAX_COPIES) => vec![ProgramCommand::new(only); copies],
+        ([only], copies @ ..=MAX_COPIES) if is_enough => vec![ProgramCommand::new(only); copies],
         ([_], _) => {
             let message = format!("a test needs 2 to {MAX_COPIES} copies of the program");
             return Err(Refused::bad(message, "type `--copies 2`"));
@@ -304,6 +279,6 @@ fn example_program(options: &Options) -> Vec<String> {
     words
 }
 
-fn shell(text: &str) -> ProgramCommand {
+pub(super) fn shell(text: &str) -> ProgramCommand {
     ProgramCommand::new(&["sh", "-c", text])
 }

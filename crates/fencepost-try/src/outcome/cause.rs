@@ -1,0 +1,231 @@
+//! Explains damage by the locks that were seen.
+
+use super::effects::Effect;
+use super::judge::{Symptom, has_deadlock};
+use super::locks::{LockChange, LockEvent, LockKind};
+use super::reference::Reference;
+use crate::fault::InjectedFault;
+use crate::record::{RunRecord, Step};
+use crate::schedule::Schedule;
+use fencepost_model::Span;
+use fencepost_wire::{Fact, Failure, shape};
+use std::collections::BTreeSet;
+
+/// The reason for damage. Each has its own cure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Cause {
+    NoLock,
+    WrongKey,
+    ReadBeforeLock,
+    ReleaseBeforeCommit,
+    LockNotAtomic,
+    ResultIgnored,
+    ForeignRelease,
+    Deadlock,
+    /// The database refused one copy, as it should, and that copy did not expect it.
+    UnhandledConflict,
+    LeaseRanOut,
+    /// A fault of the server or the connection took the lock away.
+    LockLost,
+    NotIdempotent,
+    StuckLock,
+    /// The damage needs no overlap.
+    NoOverlap,
+    /// Both copies took the same lock, and it did not keep them apart.
+    NotCovered,
+}
+
+/// The cause of damage, with the step that shows it best.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Explanation {
+    pub cause: Cause,
+    /// The index of the event in the record; `None` if no single step is to blame.
+    pub index: Option<usize>,
+    /// The time from the start of a delay to the end of the lease; `None` if no lease is known to have ended.
+    pub margin: Option<Span>,
+}
+
+impl Cause {
+    /// The name in reports and in the list of accepted findings.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Cause::NoLock => "no-lock",
+            Cause::WrongKey => "wrong-key",
+            Cause::ReadBeforeLock => "read-before-lock",
+            Cause::ReleaseBeforeCommit => "release-before-commit",
+            Cause::LockNotAtomic => "lock-not-atomic",
+            Cause::ResultIgnored => "result-ignored",
+            Cause::ForeignRelease => "foreign-release",
+            Cause::Deadlock => "deadlock",
+            Cause::UnhandledConflict => "unhandled-conflict",
+            Cause::LeaseRanOut => "lease-ran-out",
+            Cause::LockLost => "lock-lost",
+            Cause::NotIdempotent => "not-idempotent",
+            Cause::StuckLock => "stuck-lock",
+            Cause::NoOverlap => "no-overlap",
+            Cause::NotCovered => "not-covered",
+        }
+    }
+
+    const fn at(self, index: Option<usize>) -> Explanation {
+        Explanation { cause: self, index, margin: None }
+    }
+}
+
+/// Finds the cause of a symptom of a run.
+pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Explanation {
+    let step_where =
+        |is_wanted: &dyn Fn(&Step) -> bool| run.events.iter().position(|it| it.step().is_some_and(is_wanted));
+    let deadlock = step_where(&|step| has_deadlock(&step.facts));
+    let events = reference.locks.events(run);
+    match symptom {
+        Symptom::RepeatedCall(_) => return Cause::NotIdempotent.at(None),
+        Symptom::Stuck(_) => return Cause::StuckLock.at(None),
+        Symptom::Hung(_) if run.attempts.iter().all(|it| it.answer.is_none()) && run.attempts.len() > 1 => {
+            return Cause::Deadlock.at(None);
+        }
+        Symptom::Hung(_) => return Cause::StuckLock.at(None),
+        _ if matches!(run.schedule, Schedule::Serial(_)) => return Cause::NoOverlap.at(None),
+        Symptom::Failed { .. } if deadlock.is_some() => return Cause::Deadlock.at(deadlock),
+        Symptom::Failed { .. } => {
+            let is_conflict = |fact: &Fact| matches!(fact, Fact::Failed { kind: Failure::Conflict, .. });
+            if let Some(index) = step_where(&|step| step.facts.iter().any(is_conflict)) {
+                return Cause::UnhandledConflict.at(Some(index));
+            }
+        }
+        _ => {}
+    }
+    if let Some(explanation) = broken_lock(run, &events, reference) {
+        return explanation;
+    }
+    // Without a second copy at work during the first, only the failure itself can have done the damage.
+    let has_failure = run.schedule.fault().is_some_and(|fault| fault.length().is_none());
+    let is_overlap = (1..run.attempts.len()).flat_map(|it| run.steps(it)).map(|(index, _)| index).min()
+        < reference.effects(run, 0).last().map(|effect| effect.index);
+    match symptom {
+        Symptom::RepeatedJob(_) if has_failure && !is_overlap => Cause::NotIdempotent.at(None),
+        Symptom::CheckFailed(_) if has_failure && !is_overlap => Cause::NoOverlap.at(None),
+        _ => misused_lock(run, &events, reference),
+    }
+}
+
+/// Finds a lock that a copy lost while it still had work to do.
+fn broken_lock(run: &RunRecord, events: &[LockEvent], reference: &Reference) -> Option<Explanation> {
+    let first = events.iter().find(|event| match event.change {
+        LockChange::Lost { .. } => run.steps(event.attempt).any(|(index, _)| index > event.index),
+        LockChange::Overwrote | LockChange::RemovedForeign => true,
+        _ => false,
+    })?;
+    let expired = match first.change {
+        LockChange::Lost { expired } => expired.filter(|expired| *expired <= run.events[first.index].at),
+        LockChange::Overwrote => return Some(Cause::LockNotAtomic.at(Some(first.index))),
+        _ => return Some(Cause::ForeignRelease.at(Some(first.index))),
+    };
+    let is_timed = run
+        .schedule
+        .fault()
+        .is_some_and(|fault| matches!(fault, InjectedFault::Pause(_) | InjectedFault::SlowWork(_)));
+    let margin = expired.map(|expired| run.delay().map_or(Span::ZERO, |(at, _)| expired.since(at)));
+    Some(match run.schedule.fault() {
+        _ if expired.is_some() || is_timed => Explanation { cause: Cause::LeaseRanOut, index: None, margin },
+        Some(_) => Cause::LockLost.at(Some(first.index)),
+        None if first.kind == LockKind::Table && reference.locks.tables.contains(&first.lock) => {
+            Cause::LockNotAtomic.at(Some(first.index))
+        }
+        None => return None,
+    })
+}
+
+/// Finds the way in which the locks fail to cover the work.
+fn misused_lock(run: &RunRecord, events: &[LockEvent], reference: &Reference) -> Explanation {
+    let attempts = 0..run.attempts.len();
+    let own = |attempt: usize| events.iter().filter(move |event| event.attempt == attempt);
+    let is_proper = |event: &&LockEvent| event.is_grant() && event.kind != LockKind::Row;
+    let writes_after = |attempt: usize, index: usize| {
+        let shared = touched_by_others(run, attempt, |_| true);
+        let is_late = |it: &Effect| it.index > index && !it.parts.is_disjoint(&shared);
+        reference.effects(run, attempt).iter().find(|effect| is_late(effect)).map(|effect| effect.index)
+    };
+    for attempt in attempts.clone() {
+        let refusal = own(attempt).find(|event| event.change == LockChange::Refused);
+        if let Some(refusal) = refusal.filter(|_| !own(attempt).any(|event| is_proper(&event)))
+            && writes_after(attempt, refusal.index).is_some()
+        {
+            return Cause::ResultIgnored.at(Some(refusal.index));
+        }
+    }
+    let names = |attempt| own(attempt).filter(is_proper).map(|event| &event.lock).collect::<BTreeSet<_>>();
+    let taken: Vec<_> = attempts.clone().map(names).filter(|names| !names.is_empty()).collect();
+    if taken.len() > 1 && taken[1..].iter().all(|names| names.is_disjoint(&taken[0])) {
+        return Cause::WrongKey.at(events.iter().rfind(is_proper).map(|event| event.index));
+    }
+    for attempt in attempts.clone() {
+        let release =
+            own(attempt).rfind(|event| event.change == LockChange::Released && event.kind != LockKind::Row);
+        let release = release.or_else(|| own(attempt).find(|event| event.change == LockChange::Released));
+        if let Some(release) = release.filter(|release| writes_after(attempt, release.index).is_some()) {
+            return Cause::ReleaseBeforeCommit.at(Some(release.index));
+        }
+    }
+    let takes_lock = |copy: usize| {
+        reference.led_by(copy).any(|run| reference.locks.events(run).iter().any(LockEvent::is_grant))
+    };
+    for attempt in attempts.clone().filter(|attempt| takes_lock(run.attempts[*attempt].copy)) {
+        if let Some(index) = stale_read(run, attempt, own(attempt).find(|event| event.is_grant()), reference)
+        {
+            return Cause::ReadBeforeLock.at(Some(index));
+        }
+    }
+    let is_locked = taken.len() > 1 && attempts.into_iter().all(|it| takes_lock(run.attempts[it].copy));
+    if is_locked { Cause::NotCovered.at(None) } else { Cause::NoLock.at(None) }
+}
+
+/// The step at which an attempt reads before it has its lock, without reading the same again afterwards.
+fn stale_read(
+    run: &RunRecord,
+    attempt: usize,
+    grant: Option<&LockEvent>,
+    reference: &Reference,
+) -> Option<usize> {
+    let granted = grant.map_or(usize::MAX, |grant| grant.index);
+    let is_row_lock = grant.is_some_and(|grant| grant.kind == LockKind::Row);
+    let snapshot = run
+        .steps(attempt)
+        .find(|(index, step)| *index <= granted && step.facts.contains(&Fact::TookSnapshot));
+    let written = touched_by_others(run, attempt, |step| !is_read(step));
+    let reads = |step: &Step| {
+        if is_read(step) && !reference.locks.is_lock_step(step) { objects(step) } else { BTreeSet::new() }
+    };
+    let again: BTreeSet<String> =
+        run.steps(attempt).filter(|(index, _)| *index >= granted).flat_map(|it| reads(it.1)).collect();
+    let early = || run.steps(attempt).filter(|(index, _)| *index < granted);
+    let stale = early()
+        .filter(|(_, step)| reads(step).iter().any(|it| written.contains(it) && !again.contains(it)))
+        .last();
+    // An attempt that fails before its lock has acted on what it read there, even if that was the catalog.
+    let unlocked = early().filter(|(_, step)| grant.is_none() && !reads(step).is_empty()).last();
+    stale.or(snapshot.filter(|_| grant.is_some() && !is_row_lock)).or(unlocked).map(|(index, _)| index)
+}
+
+fn is_read(step: &Step) -> bool {
+    step.keys.iter().all(|key| !key.is_written)
+        && !step.facts.iter().any(|it| matches!(it, Fact::Wrote { .. } | Fact::Called(_)))
+}
+
+/// The tables and shapes of keys that a step names.
+pub(super) fn objects(step: &Step) -> BTreeSet<String> {
+    match step.keys.is_empty() {
+        true => step.statement.objects.iter().cloned().collect(),
+        false => step.keys.iter().map(|key| shape(&key.name)).collect(),
+    }
+}
+
+/// The objects of those steps of the other attempts that `is_wanted` selects.
+pub(super) fn touched_by_others(
+    run: &RunRecord,
+    attempt: usize,
+    is_wanted: impl Fn(&Step) -> bool,
+) -> BTreeSet<String> {
+    let others = run.events.iter().filter(|event| event.attempt != attempt).filter_map(|event| event.step());
+    others.filter(|step| is_wanted(step)).flat_map(objects).collect()
+}

@@ -1,0 +1,370 @@
+//! Compares a run with the runs that do the same work without overlap.
+
+use super::locks::{self, LockChange, LockKind};
+use super::parts::{self, Part, PartKind, Parts, differing};
+use super::reference::Reference;
+use super::serial::{self, AcceptedWork};
+use crate::fault::InjectedFault;
+use crate::record::{Answer, Happening, RunRecord};
+use crate::schedule::{Moment, Schedule, Serial};
+use fencepost_model::Span;
+use fencepost_wire::{Fact, Failure, shape};
+use std::collections::BTreeSet;
+
+/// A copy that was held for longer than this may have failed because of a time-out of its own.
+const SHORT_HOLD: Span = Span::from_millis(250);
+
+/// Something that is wrong or remarkable in a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Symptom {
+    /// The user's check failed, and printed this line.
+    CheckFailed(String),
+    /// No run without overlap leaves this part as it is.
+    WrongData(Difference),
+    /// A call was made more often than the whole work ever makes it. That needed a failure, but no overlap.
+    RepeatedCall(Difference),
+    RepeatedJob(String),
+    /// This attempt failed although nothing but the order was changed. `error` is the server's message.
+    Failed {
+        attempt: usize,
+        error: Option<String>,
+    },
+    /// This attempt never answered.
+    Hung(usize),
+    /// This lock stays taken for ever.
+    Stuck(String),
+
+    /// The data are right, but no run without overlap gives these answers.
+    OtherAnswers,
+    /// Each of these parts matches some run without overlap, but no single run matches all.
+    MixedOrders(Vec<String>),
+    /// A copy wrote to this part on a path that it never takes without overlap.
+    SideWrite(String),
+    /// These keys have an expiry, and match no run without overlap.
+    StaleKeys(String),
+    RemovedForeignLock(String),
+    /// A copy lost a reply, and did its write again.
+    RepeatedWrite,
+    /// The copy that met the fault never answered.
+    HungAfterFault,
+}
+
+/// A part as a run left it, and as the most similar run without overlap does.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Difference {
+    pub name: String,
+    pub found: Part,
+    pub expected: Part,
+}
+
+/// The result for one run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RunVerdict {
+    /// Damage comes first.
+    pub symptoms: Vec<Symptom>,
+    /// Sentences about things that keep the run from being called harmless.
+    pub unclear: Vec<String>,
+}
+
+impl Symptom {
+    pub const fn is_damage(&self) -> bool {
+        use Symptom::{CheckFailed, Failed, Hung, RepeatedCall, RepeatedJob, Stuck, WrongData};
+        matches!(
+            self,
+            CheckFailed(_)
+                | WrongData(_)
+                | RepeatedCall(_)
+                | RepeatedJob(_)
+                | Failed { .. }
+                | Hung(_)
+                | Stuck(_)
+        )
+    }
+}
+
+impl RunVerdict {
+    pub fn has_damage(&self) -> bool {
+        self.symptoms.iter().any(Symptom::is_damage)
+    }
+}
+
+/// Judges a run. The error lists runs without overlap, of which the reference needs at least one more.
+pub fn judge(run: &RunRecord, reference: &Reference) -> Result<RunVerdict, Vec<Serial>> {
+    let mut verdict = RunVerdict { symptoms: Vec::new(), unclear: run.troubles.clone() };
+    verdict.symptoms.extend(run.failed_check.clone().map(Symptom::CheckFailed));
+    verdict.symptoms.extend(repeated_jobs(run));
+    verdict.symptoms.extend(progress(run, reference));
+    if !matches!(run.schedule, Schedule::Serial(_)) {
+        compare(run, reference, &mut verdict)?;
+        verdict.symptoms.extend(failures(run, reference));
+    }
+    let removed = reference.locks.events(run).into_iter().find(|it| it.change == LockChange::RemovedForeign);
+    verdict.symptoms.extend(removed.map(|event| Symptom::RemovedForeignLock(event.lock)));
+    verdict.symptoms.sort_by_key(|symptom| !symptom.is_damage());
+    Ok(verdict)
+}
+
+/// Compares the data, the calls and the answers.
+fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> Result<(), Vec<Serial>> {
+    let (found, work) = (reference.parts(run), AcceptedWork::of(run, reference));
+    let (whole, partial) = (serial::whole(run, reference), serial::partial(run, &work, reference));
+    // Try the schedules without a gap first, because they explain most runs.
+    let mut schedules: Vec<&Serial> = whole.iter().chain(&partial).collect();
+    schedules.sort_by_key(|serial| (serial.wait, serial.gap));
+    let outcomes =
+        |serial: &Serial| reference.runs(serial).iter().map(|run| reference.parts(run)).collect::<Vec<_>>();
+    let known: Vec<(&Serial, Parts)> = schedules
+        .iter()
+        .flat_map(|serial| outcomes(serial).into_iter().map(move |parts| (*serial, parts)))
+        .collect();
+    let wrong = |expected: &Parts| data_differences(&found, expected, run, reference);
+
+    if let Some((matching, _)) = known.iter().find(|(_, expected)| wrong(expected).is_empty()) {
+        if !whole.contains(matching) {
+            verdict.symptoms.extend(repeated_calls(&found, &whole, reference)?);
+            let is_repeated = work.has_retry && run.attempts.iter().all(|attempt| attempt.is_success());
+            let has_lost_reply = run.schedule.overlap().is_some_and(|it| it.place.moment == Moment::After);
+            let is_cut = run.schedule.fault() == Some(InjectedFault::Cut);
+            verdict
+                .symptoms
+                .extend((is_repeated && has_lost_reply && is_cut).then_some(Symptom::RepeatedWrite));
+            verdict.unclear.extend(hidden_work(run, reference));
+        }
+        if run.schedule.fault().is_none_or(|fault| matches!(fault, InjectedFault::Pause(_))) {
+            verdict.symptoms.extend(notes(run, &found, &known, reference));
+        }
+        return Ok(());
+    }
+    // Before anything is called wrong, run every schedule, and repeat it to learn its noise.
+    for (runs, variation) in [(0, 0), (1, 1)] {
+        let mut missing: Vec<Serial> = Vec::new();
+        for serial in schedules.iter().filter(|serial| reference.runs(serial).len() == runs) {
+            let serial = Serial { variation, ..(*serial).clone() };
+            missing.extend((!missing.contains(&serial)).then_some(serial));
+        }
+        if !missing.is_empty() {
+            return Err(missing);
+        }
+    }
+    let same_work = known.iter().filter(|(serial, _)| partial.contains(serial));
+    let Some((_, closest)) = same_work.chain(&known).min_by_key(|(_, expected)| wrong(expected).len()) else {
+        return Ok(());
+    };
+    let is_unexplained = |name: &String| known.iter().all(|(_, expected)| wrong(expected).contains(name));
+    let unexplained: Vec<String> = wrong(closest).into_iter().filter(is_unexplained).collect();
+    if unexplained.is_empty() {
+        let names: BTreeSet<String> =
+            known.iter().take(whole.len()).flat_map(|(_, expected)| wrong(expected)).collect();
+        verdict.symptoms.push(Symptom::MixedOrders(names.into_iter().collect()));
+        verdict.symptoms.extend(repeated_calls(&found, &whole, reference)?);
+    }
+    for name in unexplained {
+        let difference = Difference::of(&name, &found, closest);
+        let is_usual_row = |(row, _): &(parts::Cells, i64)| {
+            reference
+                .usual()
+                .any(|run| reference.parts(run).get(&name).is_some_and(|it| it.rows.get(row) > Some(&0)))
+        };
+        let is_aside = work.side_parts.contains(&name)
+            && !difference.found.surplus(&difference.expected).iter().any(is_usual_row);
+        verdict.symptoms.push(if is_aside {
+            Symptom::SideWrite(name)
+        } else {
+            Symptom::WrongData(difference)
+        });
+    }
+    Ok(())
+}
+
+impl Difference {
+    fn of(name: &str, found: &Parts, expected: &Parts) -> Difference {
+        let [found, expected] = [found, expected].map(|parts| parts.get(name));
+        let kind = found.or(expected).map(|part| part.kind).unwrap_or_default();
+        let [found, expected] =
+            [found, expected].map(|part| part.cloned().unwrap_or(Part { kind, ..Part::default() }));
+        Difference { name: name.to_owned(), found, expected }
+    }
+}
+
+/// The parts in which two outcomes differ, and in which that means damage.
+fn data_differences(
+    found: &Parts,
+    expected: &Parts,
+    run: &RunRecord,
+    reference: &Reference,
+) -> BTreeSet<String> {
+    let is_data = |name: &String| {
+        [found, expected].iter().flat_map(|parts| parts.get(name)).any(|it| it.kind.is_data())
+    };
+    let has_expired = |name: &String| {
+        let keys = run.events.iter().filter_map(|event| event.step()).flat_map(|step| &step.keys);
+        let mut own = keys.filter(|key| shape(&key.name) == *name);
+        own.any(|key| {
+            key.after.as_ref().and_then(|it| it.expires).is_some_and(|expires| expires <= run.end())
+        })
+    };
+    let is_judged = |name: &String| !reference.noise.unstable.contains(name) && !has_expired(name);
+    differing(found, expected).into_iter().filter(|name| is_data(name) && is_judged(name)).collect()
+}
+
+/// Finds calls that the run makes more often than the whole work does.
+fn repeated_calls(
+    found: &Parts,
+    whole: &[Serial],
+    reference: &Reference,
+) -> Result<Vec<Symptom>, Vec<Serial>> {
+    let mut symptoms = Vec::new();
+    for (name, part) in found.iter().filter(|(_, part)| part.kind == PartKind::Calls && part.total() > 1) {
+        let outcomes = whole.iter().flat_map(|serial| reference.runs(serial)).map(|run| reference.parts(run));
+        let most = outcomes.max_by_key(|parts| parts.get(name).map(Part::total)).unwrap_or_default();
+        if most.get(name).is_some_and(|most| most.total() >= part.total()) {
+            continue;
+        }
+        if let Some(missing) = whole.iter().find(|serial| reference.runs(serial).is_empty()) {
+            return Err(vec![missing.clone()]);
+        }
+        symptoms.extend(
+            most.contains_key(name).then(|| Symptom::RepeatedCall(Difference::of(name, found, &most))),
+        );
+    }
+    Ok(symptoms)
+}
+
+fn repeated_jobs(run: &RunRecord) -> Option<Symptom> {
+    let mut done = BTreeSet::new();
+    run.events.iter().find_map(|event| match &event.what {
+        Happening::Printed { job: Some(job), .. } if !done.insert(job) => {
+            Some(Symptom::RepeatedJob(job.clone()))
+        }
+        _ => None,
+    })
+}
+
+/// Says so if a copy may have done more work than could be counted.
+fn hidden_work(run: &RunRecord, reference: &Reference) -> Option<String> {
+    let mut idle = (0..run.attempts.len())
+        .filter(|it| run.attempts[*it].is_success() && reference.effects(run, *it).is_empty());
+    let (_, step) =
+        idle.find_map(|attempt| run.steps(attempt).find(|(_, step)| step.facts.contains(&Fact::Opaque)))?;
+    Some(format!(
+        "it is not known what `{}` wrote; check the data with `--after COMMAND`",
+        step.statement.name
+    ))
+}
+
+/// Finds differences that are no damage in a run whose data are right.
+fn notes(run: &RunRecord, found: &Parts, known: &[(&Serial, Parts)], reference: &Reference) -> Vec<Symptom> {
+    let is_unexplained = |name: &str| {
+        !reference.noise.unstable.contains(name)
+            && known.iter().all(|(_, it)| differing(found, it).contains(name))
+    };
+    let mut notes = Vec::new();
+    let successes = |run: &RunRecord| run.attempts.iter().filter(|attempt| attempt.is_success()).count();
+    let whole = || {
+        known.iter().filter(|(serial, _)| serial.is_whole()).flat_map(|(serial, _)| reference.runs(serial))
+    };
+    let has_more_successes = whole().all(|other| successes(run) > successes(other));
+    if run.schedule.fault().is_some() {
+        return has_more_successes.then_some(Symptom::OtherAnswers).into_iter().collect();
+    }
+    let labels =
+        |run: &RunRecord| run.attempts.iter().map(|it| (it.copy, it.label())).collect::<BTreeSet<_>>();
+    let is_unusual = whole().all(|other| labels(other) != labels(run)) || is_unexplained(parts::ANSWERS);
+    // A copy that finds the lock taken, or loses against another, has a reason to answer otherwise.
+    let has_reason = (0..run.attempts.len())
+        .any(|it| was_turned_away(run, it, reference) && !run.attempts[it].is_success());
+    let has_waited = (0..run.attempts.len()).any(|attempt| was_refused(run, attempt, reference));
+    if has_more_successes || is_unusual && !has_reason && !has_waited {
+        notes.push(Symptom::OtherAnswers);
+    }
+    let stale =
+        found.iter().filter(|(name, part)| part.kind == PartKind::ExpiringKeys && is_unexplained(name));
+    notes.extend(stale.map(|(name, _)| Symptom::StaleKeys(name.clone())));
+    notes
+}
+
+fn was_refused(run: &RunRecord, attempt: usize, reference: &Reference) -> bool {
+    reference.locks.events(run).iter().any(|it| it.attempt == attempt && it.change == LockChange::Refused)
+}
+
+/// Whether a lock, a condition or a constraint has turned the attempt away.
+fn was_turned_away(run: &RunRecord, attempt: usize, reference: &Reference) -> bool {
+    let mut facts = run.steps(attempt).flat_map(|(_, step)| &step.facts);
+    was_refused(run, attempt, reference)
+        || facts.any(|fact| matches!(fact, Fact::Unmatched { .. } | Fact::Failed { .. }))
+}
+
+/// Finds attempts that fail in a run without a fault, in a way that they never do without overlap.
+fn failures(run: &RunRecord, reference: &Reference) -> Option<Symptom> {
+    if run.schedule.fault().is_some() {
+        return None;
+    }
+    let is_usual = |code: &str| {
+        reference
+            .usual()
+            .flat_map(RunRecord::facts)
+            .any(|it| matches!(it, Fact::Failed { code: usual, .. } if usual == code))
+    };
+    let is_long = run.delay().is_some_and(|(_, length)| length > SHORT_HOLD);
+    run.attempts.iter().enumerate().find_map(|(index, attempt)| {
+        let answer = attempt
+            .answer()
+            .filter(|it| !it.is_success() && !reference.labels(attempt.copy).contains(&it.label()))?;
+        let steps = run
+            .steps(index)
+            .filter(|(_, step)| !reference.locks.is_lock_step(step) || has_deadlock(&step.facts));
+        let error = steps.flat_map(|(_, step)| &step.facts).filter_map(|fact| match fact {
+            Fact::Failed { code, message, .. } if !is_usual(code) => Some(message.clone()),
+            _ => None,
+        });
+        let error = error.into_iter().next();
+        let was_held =
+            run.events.iter().any(|it| it.attempt == index && matches!(it.what, Happening::Held { .. }));
+        let is_damage = match error {
+            Some(_) => answer.is_crash() || matches!(answer, Answer::Exit(_)),
+            None => answer.is_crash() && !was_refused(run, index, reference) && !(was_held && is_long),
+        };
+        is_damage.then_some(Symptom::Failed { attempt: index, error })
+    })
+}
+
+pub(super) fn has_deadlock(facts: &[Fact]) -> bool {
+    facts.iter().any(|fact| matches!(fact, Fact::Failed { kind: Failure::Deadlock, .. }))
+}
+
+/// Finds a lock that nobody will ever get again, or else an attempt that never answered.
+fn progress(run: &RunRecord, reference: &Reference) -> Option<Symptom> {
+    let events = reference.locks.events(run);
+    let last = run.attempts.len().checked_sub(1)?;
+    for left in locks::held(&events) {
+        let is_stuck = match left.kind {
+            LockKind::Key => {
+                left.expires().is_none() && run.changes.iter().any(|it| it.object == left.lock && !it.expires)
+            }
+            LockKind::Row => false,
+            // A table that the usual runs leave changed records progress, and a claim in it is meant to last.
+            LockKind::Table
+                if reference.usual().any(|run| run.changes.iter().any(|it| it.object == left.lock)) =>
+            {
+                false
+            }
+            // The last attempt of such a run began after every lease had ended.
+            LockKind::Table | LockKind::Named => {
+                let is_late = run.attempts[..last].iter().any(|it| it.copy == run.attempts[last].copy);
+                let refusal = events.iter().rfind(|it| it.attempt == last && it.lock == left.lock);
+                (is_late || run.attempts[last].answer.is_none())
+                    && refusal.is_some_and(|it| it.change == LockChange::Refused)
+            }
+        };
+        if is_stuck && run.attempts[left.attempt].answer.is_some() {
+            return Some(Symptom::Stuck(left.lock.clone()));
+        }
+    }
+    let is_hit = |attempt: usize| {
+        let fault = run.schedule.fault().filter(|fault| fault.length().is_none() || fault.affects_server());
+        fault.is_some_and(|fault| attempt == 0 || fault.affects_server() && fault != InjectedFault::Error)
+    };
+    let hung: Vec<usize> = (0..=last).filter(|attempt| run.attempts[*attempt].answer.is_none()).collect();
+    let blameless = hung.iter().copied().find(|attempt| !is_hit(*attempt));
+    blameless.map(Symptom::Hung).or((!hung.is_empty()).then_some(Symptom::HungAfterFault))
+}

@@ -1,0 +1,176 @@
+//! Runs the work without overlap, and checks that a search can build on these runs.
+
+use super::drive::Profile;
+use super::parts::differing;
+use super::pool::{Job, Pool};
+use super::reference::{Hints, Reference};
+use crate::record::{Attempt, RunRecord};
+use crate::schedule::{Schedule, Serial};
+use crate::story::{copy_name, time};
+use crate::testbed::Subject;
+use fencepost_model::Span;
+use std::collections::BTreeSet;
+use std::io;
+use std::sync::Arc;
+
+/// The time after which a busy program is taken to work in an endless loop.
+const ENDLESS: Span = Span::from_secs(60);
+/// A program that has sent fewer statements by then gets the whole time limit.
+const FEW_EVENTS: usize = 100;
+
+/// The reason why the outcome of a program cannot be judged.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Unjudgeable {
+    pub message: String,
+    pub help: String,
+    /// Whether the program has sent a statement. If not, it is not set up for a test.
+    pub has_begun: bool,
+    /// Whether the search that follows a lock in Redis may still work, as for a program that never ends.
+    pub suits_lock_search: bool,
+}
+
+/// The reference of a program, and the way in which it has to be run.
+pub(super) struct Learned {
+    pub reference: Reference,
+    /// Whether the services remember earlier runs, and have to be started anew for each.
+    pub is_cold: bool,
+}
+
+pub(super) fn learn(
+    subject: &Subject,
+    hints: &Hints,
+    pool: &Pool,
+) -> io::Result<Result<Learned, Unjudgeable>> {
+    let count = subject.work.len();
+    let leaders =
+        (0..count).filter(|copy| *copy < 2 || !(0..*copy).any(|other| subject.are_alike(other, *copy)));
+    let orders: Vec<Serial> =
+        leaders.map(|first| Serial::whole((0..count).map(|it| (first + it) % count))).collect();
+    let run = |orders: Vec<Serial>, is_cold: bool, limit: Span| -> io::Result<Vec<RunRecord>> {
+        let job = |serial| Job { schedule: Schedule::Serial(serial), is_cold, is_optional: false };
+        let jobs = orders.into_iter().map(job).collect();
+        pool.run(jobs, pool.size(), &Arc::new(Profile::unknown(limit))).into_iter().flatten().collect()
+    };
+    let mut limit = subject.setup.limit.min(ENDLESS);
+    let mut first = run(orders.clone(), false, limit)?;
+    let is_slow =
+        |run: &RunRecord| run.attempts.iter().any(|it| it.answer.is_none()) && run.events.len() < FEW_EVENTS;
+    if limit < subject.setup.limit && first.iter().any(is_slow) {
+        limit = subject.setup.limit;
+        first = run(orders.clone(), false, limit)?;
+    }
+    if let Some(obstacle) = first.iter().find_map(|run| fails_alone(subject, run, limit)) {
+        return Ok(Err(obstacle));
+    }
+    // The repeats go to other testbeds, so that process ids count as noise too.
+    let varied: Vec<Serial> = orders.iter().rev().map(|it| Serial { variation: 1, ..it.clone() }).collect();
+    let mut learned = match subject.is_service() {
+        true if subject.is_cold => Learned { reference: Reference::default(), is_cold: true },
+        true => {
+            let reference =
+                Reference::new(hints.clone(), run([orders.clone(), varied.clone()].concat(), false, limit)?);
+            let is_cold =
+                !repeats(&reference) || first.iter().any(|cold| !is_like_reference(cold, &reference));
+            Learned { reference, is_cold }
+        }
+        false => Learned {
+            reference: Reference::new(hints.clone(), [first, run(varied.clone(), false, limit)?].concat()),
+            is_cold: false,
+        },
+    };
+    if learned.is_cold {
+        learned.reference = Reference::new(hints.clone(), run([orders, varied].concat(), true, limit)?);
+    }
+    Ok(without_basis(subject, &learned.reference).map_or(Ok(learned), Err))
+}
+
+/// Explains a first attempt that crashes or hangs, although nobody else works.
+fn fails_alone(subject: &Subject, run: &RunRecord, limit: Span) -> Option<Unjudgeable> {
+    let attempt = run.attempts.first()?;
+    let who = copy_name(attempt.copy);
+    let (how, help) = match attempt.answer() {
+        None if subject.is_service() => {
+            (format!("did not answer within {}", time(limit)), "try the request by hand")
+        }
+        None => (format!("did not end within {}", time(limit)), "a longer `--limit` gives it more time"),
+        Some(answer) if answer.is_crash() || !answer.is_success() && !subject.is_service() => (
+            super::wording::answered(answer, true),
+            "it has to work by itself first; `--before COMMAND` prepares its data",
+        ),
+        Some(_) => return None,
+    };
+    let error = run.steps(0).flat_map(|(_, step)| &step.facts).filter_map(|fact| match fact {
+        fencepost_wire::Fact::Failed { message, .. } => Some(message),
+        _ => None,
+    });
+    let reason =
+        error.last().or(attempt.last_line.as_ref()).map(|line| format!(": {line}")).unwrap_or_default();
+    let has_call =
+        run.facts().any(|fact| matches!(fact, fencepost_wire::Fact::Called(_))) && subject.mock.is_none();
+    let stub = if has_call && subject.stubs.is_empty() {
+        ", and `--stub` answers its calls with more than `200 {}`"
+    } else {
+        ""
+    };
+    Some(Unjudgeable {
+        message: format!("{who} {how} although it ran alone and without a fault{reason}"),
+        help: run.troubles.first().cloned().unwrap_or_else(|| format!("{help}{stub}")),
+        has_begun: run.steps(0).next().is_some(),
+        suits_lock_search: attempt.answer.is_none() && !subject.is_service(),
+    })
+}
+
+/// Explains why these runs are no basis for a verdict.
+fn without_basis(subject: &Subject, reference: &Reference) -> Option<Unjudgeable> {
+    let run = reference.usual().next()?;
+    let has_effects =
+        |run: &RunRecord| (0..run.attempts.len()).any(|it| !reference.effects(run, it).is_empty());
+    let (message, help) = if !reference.usual().any(has_effects) {
+        let answer =
+            run.attempts[0].answer().map(|it| super::wording::answered(it, true)).unwrap_or_default();
+        let help = match subject.is_service() {
+            true => "check the request, and prepare its data with `--before COMMAND`",
+            false => "if it prints a line when its work is done, name that line with `--effect REGEX`",
+        };
+        (format!("no work was seen: w1 {answer}, and changed no table or key and called nobody"), help)
+    } else if !repeats(reference) {
+        let parts = unstable(reference).into_iter().collect::<Vec<_>>().join(", ");
+        let what = if parts.is_empty() { "the answers or the check".to_owned() } else { parts };
+        let help = "make the work the same each time, and keep its data in the servers and not in files";
+        (format!("the same work without overlap gave different results, in {what}"), help)
+    } else {
+        return None;
+    };
+    Some(Unjudgeable {
+        message,
+        help: run.troubles.first().cloned().unwrap_or_else(|| help.to_owned()),
+        has_begun: run.steps(0).next().is_some() || subject.is_service(),
+        suits_lock_search: !subject.is_service(),
+    })
+}
+
+fn unstable(reference: &Reference) -> BTreeSet<String> {
+    let parts = reference.usual().flat_map(|run| reference.parts(run));
+    parts
+        .filter(|(name, part)| part.kind.is_data() && reference.noise.unstable.contains(name))
+        .map(|(name, _)| name)
+        .collect()
+}
+
+/// Whether the repeats of each order agree, apart from noise.
+fn repeats(reference: &Reference) -> bool {
+    unstable(reference).is_empty() && reference.usual().all(|run| is_like_reference(run, reference))
+}
+
+/// Whether a run without overlap gives the same answers and data as the reference does in its order.
+fn is_like_reference(run: &RunRecord, reference: &Reference) -> bool {
+    let summary = |run: &RunRecord| {
+        (run.attempts.iter().map(Attempt::label).collect::<Vec<_>>(), run.failed_check.is_some())
+    };
+    reference.led_by(run.attempts[0].copy).all(|other| {
+        let parts = [run, other].map(|run| reference.parts(run));
+        let is_data =
+            |name: &String| parts.iter().flat_map(|parts| parts.get(name)).any(|part| part.kind.is_data());
+        summary(run) == summary(other) && !differing(&parts[0], &parts[1]).iter().any(is_data)
+    })
+}

@@ -1,0 +1,272 @@
+//! Recognises the locks of a program, and follows who holds them.
+
+use crate::record::{Condition, KeyUse, RunRecord, Step};
+use fencepost_model::Instant;
+use fencepost_wire::{Fact, Failure, shape};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The keys and tables that a program uses as locks. Locks of the database itself need no learning.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct KnownLocks {
+    /// The shapes of the keys, such as `lock:order:?`.
+    pub keys: BTreeSet<String>,
+    /// The tables that a program writes before and after its work.
+    pub tables: BTreeSet<String>,
+    /// Whether keys with an expiry count as data. They do if the program writes nothing else.
+    pub counts_expiring: bool,
+}
+
+/// A change of a lock.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LockEvent {
+    /// The index of the event in the record.
+    pub index: usize,
+    pub attempt: usize,
+    pub lock: String,
+    pub kind: LockKind,
+    pub change: LockChange,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LockKind {
+    Key,
+    /// A lock of the database that has a name, such as an advisory lock.
+    Named,
+    Row,
+    Table,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LockChange {
+    Granted {
+        expires: Option<Instant>,
+    },
+    Renewed {
+        expires: Option<Instant>,
+    },
+    Refused,
+    Released,
+    /// Another attempt has found the lock free, although this one never gave it back.
+    Lost {
+        expired: Option<Instant>,
+    },
+    /// This attempt has set the lock although another held it.
+    Overwrote,
+    /// This attempt has removed the lock although another held it.
+    RemovedForeign,
+}
+
+impl KnownLocks {
+    /// Learns from runs without overlap. `named` are keys that the user has called locks.
+    pub fn learn<'a>(runs: impl Iterator<Item = &'a RunRecord>, named: &[String]) -> KnownLocks {
+        let mut locks =
+            KnownLocks { keys: named.iter().map(|key| shape(key)).collect(), ..KnownLocks::default() };
+        for run in runs {
+            for attempt in 0..run.attempts.len() {
+                let steps: Vec<&Step> = run.steps(attempt).map(|(_, step)| step).collect();
+                locks.keys.extend(lock_keys(&steps));
+                locks.tables.extend(lock_table(&steps));
+            }
+        }
+        locks
+    }
+
+    pub fn is_key(&self, name: &str) -> bool {
+        self.keys.contains(&shape(name))
+    }
+
+    /// Whether a step does nothing but take, test or release a lock.
+    pub fn is_lock_step(&self, step: &Step) -> bool {
+        let is_lock_fact =
+            |fact: &Fact| matches!(fact, Fact::Granted { is_row: false, .. } | Fact::Refused { .. });
+        step.keys.iter().any(|key| self.is_key(&key.name))
+            || step.facts.iter().any(is_lock_fact)
+            || step.statement.objects.iter().any(|object| self.tables.contains(object))
+    }
+
+    /// The changes of all locks in a run, in their order.
+    pub fn events(&self, run: &RunRecord) -> Vec<LockEvent> {
+        let mut tracker = Tracker::default();
+        for (index, event) in run.events.iter().enumerate() {
+            let Some(step) = event.step() else { continue };
+            (tracker.index, tracker.attempt, tracker.server) = (index, event.attempt, step.server);
+            step.keys.iter().filter(|key| self.is_key(&key.name)).for_each(|key| tracker.key(key));
+            for fact in &step.facts {
+                match fact {
+                    Fact::Granted { lock, is_row: true } => tracker.push(lock, LockKind::Row, GRANTED),
+                    Fact::Granted { lock, is_row: false } => tracker.grant(lock, LockKind::Named, None),
+                    Fact::Refused { lock } => tracker.push(lock, LockKind::Named, LockChange::Refused),
+                    Fact::Released { lock } => tracker.release(lock),
+                    Fact::Wrote { object, .. } if self.tables.contains(object) => tracker.table(object),
+                    Fact::Unmatched { .. } | Fact::Failed { kind: Failure::Duplicate, .. } => {
+                        let tables = step.statement.objects.iter().filter(|it| self.tables.contains(*it));
+                        tables.for_each(|table| tracker.refuse(table, LockKind::Table));
+                    }
+                    _ => {}
+                }
+            }
+        }
+        tracker.events
+    }
+}
+
+const GRANTED: LockChange = LockChange::Granted { expires: None };
+
+/// The locks that are still held after these events, each as its last grant or renewal.
+pub fn held<'a>(events: impl IntoIterator<Item = &'a LockEvent>) -> Vec<&'a LockEvent> {
+    let mut held: BTreeMap<&str, &LockEvent> = BTreeMap::new();
+    for event in events {
+        match event.change {
+            LockChange::Granted { .. } | LockChange::Renewed { .. } => drop(held.insert(&event.lock, event)),
+            LockChange::Released | LockChange::RemovedForeign => drop(held.remove(event.lock.as_str())),
+            _ => {}
+        }
+    }
+    held.into_values().collect()
+}
+
+impl LockEvent {
+    /// The end of the lease that this event gives; `None` if it gives none.
+    pub const fn expires(&self) -> Option<Instant> {
+        match self.change {
+            LockChange::Granted { expires } | LockChange::Renewed { expires } => expires,
+            _ => None,
+        }
+    }
+
+    pub const fn is_grant(&self) -> bool {
+        matches!(self.change, LockChange::Granted { .. })
+    }
+}
+
+/// The keys that an attempt creates after a check, and then removes or leaves to expire.
+fn lock_keys(steps: &[&Step]) -> Vec<String> {
+    let removes = |key: &KeyUse| key.before.is_some() && key.after.is_none();
+    let uses = |steps: &[&Step], name: &str, is_wanted: &dyn Fn(&KeyUse) -> bool| {
+        steps.iter().flat_map(|step| &step.keys).any(|key| key.name == name && is_wanted(key))
+    };
+    let mut locks = Vec::new();
+    // A key that appears while another is removed belongs to the release, such as a signal for waiters.
+    for (index, step) in steps.iter().enumerate().filter(|(_, step)| !step.keys.iter().any(removes)) {
+        for key in step.keys.iter().filter(|key| key.before.is_none() && key.after.is_some()) {
+            let (earlier, later) = (&steps[..index], &steps[index..]);
+            let is_checked = key.condition != Condition::None
+                || step.statement.name.to_ascii_lowercase().starts_with("incr")
+                || uses(earlier, &key.name, &|_| true);
+            let expires =
+                uses(later, &key.name, &|key| key.after.as_ref().is_some_and(|it| it.expires.is_some()));
+            if is_checked && uses(later, &key.name, &removes)
+                || key.condition == Condition::IfMissing && expires
+            {
+                locks.push(shape(&key.name));
+            }
+        }
+    }
+    locks
+}
+
+/// The table that an attempt writes first and last, in transactions of their own, with other work between.
+fn lock_table(steps: &[&Step]) -> Option<String> {
+    let mut work: Vec<Option<&str>> = Vec::new();
+    for fact in steps.iter().flat_map(|step| &step.facts) {
+        match fact {
+            Fact::Wrote { object, .. } => work.push(Some(object)),
+            Fact::Called(_) => work.push(Some("")),
+            Fact::Committed if work.last().is_some_and(Option::is_some) => work.push(None),
+            _ => {}
+        }
+    }
+    let [Some(first), None, between @ .., Some(last), None] = &work[..] else { return None };
+    let has_work = between.iter().flatten().any(|object| object != first);
+    (first == last && has_work && !first.is_empty()).then(|| (*first).to_owned())
+}
+
+#[derive(Default)]
+struct Tracker {
+    index: usize,
+    attempt: usize,
+    server: Option<usize>,
+    /// The holder of each lock and the end of its lease, by server and name.
+    holders: BTreeMap<(Option<usize>, String), (usize, Option<Instant>)>,
+    events: Vec<LockEvent>,
+}
+
+impl Tracker {
+    fn push(&mut self, lock: &str, kind: LockKind, change: LockChange) {
+        self.events.push(LockEvent {
+            index: self.index,
+            attempt: self.attempt,
+            lock: lock.to_owned(),
+            kind,
+            change,
+        });
+    }
+
+    fn holder(&self, lock: &str) -> Option<usize> {
+        self.holders.get(&(self.server, lock.to_owned())).map(|(holder, _)| *holder)
+    }
+
+    /// Whether the attempt has had this lock and not given it back, whoever holds it now.
+    fn believes(&self, lock: &str) -> bool {
+        let own = self.events.iter().filter(|it| it.attempt == self.attempt && it.lock == lock);
+        !held(own).is_empty()
+    }
+
+    fn grant(&mut self, lock: &str, kind: LockKind, expires: Option<Instant>) {
+        let former = self.holders.insert((self.server, lock.to_owned()), (self.attempt, expires));
+        if let Some((attempt, expired)) = former.filter(|(holder, _)| *holder != self.attempt) {
+            let change = LockChange::Lost { expired };
+            self.events.push(LockEvent { index: self.index, attempt, lock: lock.to_owned(), kind, change });
+        }
+        self.push(lock, kind, LockChange::Granted { expires });
+    }
+
+    fn refuse(&mut self, lock: &str, kind: LockKind) {
+        if !self.believes(lock) {
+            self.push(lock, kind, LockChange::Refused);
+        }
+    }
+
+    fn release(&mut self, lock: &str) {
+        let is_named = self.holder(lock) == Some(self.attempt);
+        if is_named {
+            self.holders.remove(&(self.server, lock.to_owned()));
+        }
+        let kind = self
+            .events
+            .iter()
+            .rfind(|it| it.lock == lock && it.is_grant())
+            .map_or(LockKind::Named, |it| it.kind);
+        self.push(lock, kind, LockChange::Released);
+    }
+
+    fn table(&mut self, table: &str) {
+        if self.believes(table) { self.release(table) } else { self.grant(table, LockKind::Table, None) }
+    }
+
+    fn key(&mut self, key: &KeyUse) {
+        let (name, expires) = (&key.name, key.after.as_ref().and_then(|after| after.expires));
+        let is_own = self.holder(name) == Some(self.attempt);
+        match (&key.before, &key.after) {
+            (None, None) => {}
+            (None, Some(_)) => self.grant(name, LockKind::Key, expires),
+            (Some(_), None) if is_own || self.holder(name).is_none() => self.release(name),
+            (Some(_), None) => {
+                self.holders.remove(&(self.server, name.clone()));
+                self.push(name, LockKind::Key, LockChange::RemovedForeign);
+            }
+            (Some(_), Some(_)) if is_own && key.is_written => {
+                self.holders.insert((self.server, name.clone()), (self.attempt, expires));
+                self.push(name, LockKind::Key, LockChange::Renewed { expires });
+            }
+            (Some(_), Some(_))
+                if key.is_written && key.condition == Condition::None && !self.believes(name) =>
+            {
+                self.holders.insert((self.server, name.clone()), (self.attempt, expires));
+                self.push(name, LockKind::Key, LockChange::Overwrote);
+                self.push(name, LockKind::Key, LockChange::Granted { expires });
+            }
+            (Some(_), Some(_)) => self.refuse(name, LockKind::Key),
+        }
+    }
+}

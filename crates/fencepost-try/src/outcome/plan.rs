@@ -1,0 +1,292 @@
+//! Chooses the orders and faults to try, from the runs without overlap.
+
+use super::cause::objects;
+use super::drive::LONGEST_WAIT;
+use super::locks::{self, LockChange, LockKind};
+use super::reference::Reference;
+use crate::fault::InjectedFault;
+use crate::places::{FaultType, OUTAGE};
+use crate::record::{Happening, RunRecord, Step};
+use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
+use crate::testbed::Subject;
+use fencepost_model::{Instant, Span};
+use fencepost_wire::{Fact, StatementKind};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Of the repeats of a statement in a loop, this many and the last are places.
+pub(super) const MAX_REPEATS: u32 = 8;
+/// The longest pause during which another copy waits for a lock. Most time-outs are shorter.
+const LONGEST_WAITING: Span = Span::from_secs(31);
+
+/// A statement of a copy that works alone.
+struct Site<'a> {
+    copy: usize,
+    step: &'a Step,
+    previous: Option<&'a Step>,
+    is_effect: bool,
+    /// Whether the statement takes or releases a lock that is not on a row.
+    changes_lock: bool,
+    is_grant: bool,
+    /// Whether the statement before this one was an effect or took a lock.
+    follows_change: bool,
+    is_last: bool,
+    holds_lock: bool,
+    /// The time that is left of each lease, rounded to milliseconds.
+    leases: BTreeSet<Span>,
+    /// Whether the statement lies between a write to a table and a later effect, so a lease may be running.
+    may_hold_lease: bool,
+}
+
+impl Site<'_> {
+    fn overlap(&self, moment: Moment, fault: Option<InjectedFault>, variant: Variant) -> Schedule {
+        overlap(self.copy, self.step, moment, fault, variant)
+    }
+
+    fn is_write(&self) -> bool {
+        self.step.statement.kind != StatementKind::Read
+    }
+}
+
+fn place(copy: usize, step: &Step, moment: Moment) -> Place {
+    Place { copy, name: step.statement.name.clone(), count: step.count, moment }
+}
+
+fn overlap(
+    copy: usize,
+    step: &Step,
+    moment: Moment,
+    fault: Option<InjectedFault>,
+    variant: Variant,
+) -> Schedule {
+    let (place, arrival) = (place(copy, step, moment), step.sent.since(Instant::START));
+    Schedule::Overlap(Overlap { place, arrival, fault, variant })
+}
+
+/// The statements of each copy that differs from all earlier ones.
+fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
+    let mut sites = Vec::new();
+    for copy in
+        (0..subject.work.len()).filter(|copy| !(0..*copy).any(|other| subject.are_alike(other, *copy)))
+    {
+        let Some(run) = reference.led_by(copy).next() else { continue };
+        let is_in = |run: &RunRecord, step: &Step, count| {
+            run.steps(0).any(|(_, it)| it.statement.name == step.statement.name && it.count == count)
+        };
+        let is_place = |step: &Step| {
+            (step.count <= MAX_REPEATS || !is_in(run, step, step.count + 1))
+                && reference.led_by(copy).all(|repeat| is_in(repeat, step, step.count))
+        };
+        let (effects, events) = (reference.effects(run, 0), reference.locks.events(run));
+        let events: Vec<_> = events.iter().filter(|it| it.attempt == 0 && it.kind != LockKind::Row).collect();
+        let steps: Vec<(usize, &Step)> = run.steps(0).filter(|(_, step)| is_place(step)).collect();
+        let is_effect = |index: usize| effects.iter().any(|effect| effect.index == index);
+        let is_grant = |index: usize| events.iter().any(|event| event.index == index && event.is_grant());
+        let commits =
+            |index: usize| run.events[index].step().is_some_and(|step| step.facts.contains(&Fact::Committed));
+        for (position, (index, step)) in steps.iter().copied().enumerate() {
+            let previous = position.checked_sub(1).map(|previous| steps[previous]);
+            let held = locks::held(events.iter().copied().filter(|event| event.index < index));
+            let left = |expires: Instant| Span::from_millis(expires.since(step.sent).as_millis() + 1);
+            sites.push(Site {
+                copy,
+                step,
+                previous: previous.map(|(_, step)| step),
+                is_effect: is_effect(index),
+                changes_lock: events
+                    .iter()
+                    .any(|event| event.index == index && event.change != LockChange::Refused),
+                is_grant: is_grant(index),
+                follows_change: previous.is_some_and(|(index, _)| is_effect(index) || is_grant(index)),
+                is_last: position + 1 == steps.len(),
+                holds_lock: !held.is_empty(),
+                leases: held.iter().filter_map(|lock| lock.expires()).map(left).collect(),
+                may_hold_lease: effects.iter().any(|it| it.index < index && commits(it.index))
+                    && effects.iter().any(|effect| effect.index >= index),
+            });
+        }
+    }
+    sites
+}
+
+/// The schedules without a fault and with one hold: writes first, in the order of the program.
+pub(super) fn orders(subject: &Subject, reference: &Reference) -> Vec<Schedule> {
+    let mut sites = sites(subject, reference);
+    sites.sort_by_key(|site| !site.is_write());
+    let before = sites.iter().map(|site| site.overlap(Moment::Before, None, Variant::Plain));
+    let inside = sites.iter().filter(|site| site.step.can_hold_commit);
+    let inside = inside.map(|site| site.overlap(Moment::Inside, None, Variant::Plain));
+    [Schedule::Together].into_iter().chain(before).chain(inside).collect()
+}
+
+/// The schedules that a harmless run with one hold suggests.
+pub(super) fn follow_ups(run: &RunRecord, reference: &Reference) -> Vec<Schedule> {
+    let Some(first) = run.schedule.overlap().filter(|it| it.fault.is_none() && it.variant == Variant::Plain)
+    else {
+        return Vec::new();
+    };
+    let position = |is_wanted: fn(&Happening) -> bool| {
+        run.events.iter().position(|it| it.attempt == 0 && is_wanted(&it.what))
+    };
+    let held = position(|what| matches!(what, Happening::Held { .. }));
+    let (Some(held), Some(resumed), Some(next)) =
+        (held, position(|it| *it == Happening::Resumed), run.attempts.get(1))
+    else {
+        return Vec::new();
+    };
+    let with = |fault, variant| Schedule::Overlap(Overlap { fault, variant, ..first.clone() });
+    let events = reference.locks.events(run);
+    let mut schedules = Vec::new();
+    if events.iter().any(|it| it.change == LockChange::RemovedForeign && it.index < resumed) {
+        schedules.push(with(None, Variant::Again));
+    }
+    let rest = touched(run, 0, |index| index > resumed);
+    let Some((_, (true, shared))) = rest.first() else { return schedules };
+
+    // Hold the second copy too, at each write whose data the first still needs. That matters only if it has
+    // used the data of the first copy's held write by then.
+    let (meanwhile, mut has_met) = (touched(run, 1, |index| index < resumed), false);
+    for (step, (is_write, objects)) in &meanwhile {
+        let is_needed = rest.iter().any(|(_, (_, later))| !later.is_disjoint(objects));
+        if has_met
+            && *is_write
+            && is_needed
+            && step.count <= *reference.pace().counts.get(&step.statement.name).unwrap_or(&1)
+        {
+            schedules.push(with(None, Variant::SecondHold(place(next.copy, step, Moment::Before))));
+        }
+        has_met |= !objects.is_disjoint(shared);
+    }
+    // A copy that waits for a lock may give up after a while, and go on without it.
+    let is_blocked = next.answer.as_ref().is_none_or(|(at, _)| *at > run.events[resumed].at);
+    let is_effect = reference
+        .effects(run, 0)
+        .iter()
+        .any(|it| run.steps(0).find(|(index, _)| *index > resumed).is_some_and(|step| step.0 == it.index));
+    if is_blocked && is_effect {
+        let own = events.iter().filter(|event| event.attempt == 0 && event.index < held);
+        let left = locks::held(own)
+            .into_iter()
+            .filter_map(|lock| lock.expires())
+            .map(|it| it.since(run.events[held].at));
+        let length = left.map(|left| Span(left.0 / 10 * 9)).fold(LONGEST_WAITING, Span::min);
+        schedules
+            .push(with(Some(InjectedFault::Pause(Span::from_millis(length.as_millis()))), Variant::Waiting));
+    }
+    schedules
+}
+
+/// A step with whether it can write, and the data that it uses. A commit uses the data of its transaction.
+type Access<'a> = (&'a Step, (bool, BTreeSet<String>));
+
+fn touched(run: &RunRecord, attempt: usize, is_wanted: impl Fn(usize) -> bool) -> Vec<Access<'_>> {
+    let (mut all, mut open) = (Vec::new(), BTreeMap::<usize, BTreeSet<String>>::new());
+    for (index, step) in run.steps(attempt) {
+        let (mut used, is_write) = (objects(step), step.statement.kind != StatementKind::Read);
+        if step.facts.iter().any(|fact| matches!(fact, Fact::Committed | Fact::RolledBack)) {
+            used.extend(open.remove(&step.connection).unwrap_or_default());
+        } else if is_write && step.keys.is_empty() {
+            open.entry(step.connection).or_default().extend(used.clone());
+        }
+        all.extend(is_wanted(index).then_some((step, (is_write, used))));
+    }
+    all
+}
+
+/// The schedules with a fault, the likeliest kinds first, and in turns between kinds and copies.
+pub(super) fn faults(subject: &Subject, reference: &Reference, kinds: &[FaultType]) -> Vec<Schedule> {
+    let sites = sites(subject, reference);
+    let mut all: Vec<Schedule> = sites.iter().flat_map(|site| faults_at(site, reference)).collect();
+    all.retain(|schedule| schedule.fault().is_some_and(|fault| kinds.contains(&fault.kind())));
+    let (mut seen, mut turns) = (BTreeSet::new(), BTreeMap::new());
+    all.retain(|schedule| seen.insert(schedule.to_string()));
+    all.sort_by_cached_key(|schedule| {
+        let (overlap, kind) = (schedule.overlap(), schedule.fault().map(|fault| fault.kind()));
+        let turn = turns.entry((kind, overlap.map(|it| it.place.copy))).or_insert(0);
+        *turn += 1;
+        (need(schedule), *turn, kind)
+    });
+    all
+}
+
+fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
+    use InjectedFault::{
+        Cut, Error, Failover, Kill, Pause, Refuse, Restart, SetClock, SetStoreClock, Silence, SlowWork,
+        Terminate,
+    };
+    use Moment::{After, Before};
+    let mut all = Vec::new();
+    for lease in site.leases.iter().copied() {
+        // Without a pause, the lease of a copy that renews it does not end, so that time cannot be skipped.
+        let previous = site.previous.filter(|_| lease <= LONGEST_WAIT && site.is_effect);
+        for (fault, variant) in [
+            (SlowWork(lease), Variant::TakenOver),
+            (SlowWork(lease), Variant::Plain),
+            (Silence(lease), Variant::Plain),
+        ] {
+            all.extend(previous.map(|previous| overlap(site.copy, previous, After, Some(fault), variant)));
+        }
+        all.extend(site.is_write().then(|| site.overlap(Before, Some(Pause(lease)), Variant::TakenOver)));
+        all.push(site.overlap(Before, Some(Pause(lease)), Variant::Plain));
+    }
+    let lease = site.leases.last().copied();
+    let step = lease.unwrap_or_else(|| reference.table_lease()).0 as i64 + 1_000_000_000;
+    let is_change = site.is_effect || site.changes_lock;
+    let is_locked_effect = site.is_effect && site.holds_lock;
+    let holds_key = site.is_effect && lease.is_some();
+    let planned = [
+        (Before, Pause(reference.table_lease()), site.may_hold_lease && site.is_write() && lease.is_none()),
+        // An error cannot undo a lock of the database, so the program would be told something untrue.
+        (
+            Before,
+            Error,
+            (site.is_write() || site.follows_change) && site.step.statement.kind != StatementKind::Lock,
+        ),
+        (Before, Terminate, site.is_effect),
+        (After, Kill, is_change && !site.is_last),
+        (Before, Cut, is_change || site.follows_change),
+        (After, Cut, is_change),
+        (Before, Restart { keeps_data: true }, is_locked_effect),
+        (Before, Refuse(OUTAGE), site.is_effect),
+        (Before, Restart { keeps_data: false }, holds_key && !keeps_data_in_redis(reference)),
+        (Before, SetStoreClock(step), holds_key),
+        (Before, SetClock(step), is_locked_effect),
+        (Before, Failover, site.is_grant && !site.step.keys.is_empty()),
+    ];
+    let planned = planned.into_iter().filter(|(.., is_useful)| *is_useful);
+    all.extend(planned.map(|(moment, fault, _)| site.overlap(moment, Some(fault), Variant::Plain)));
+    all
+}
+
+/// Whether the program has data in Redis, which no lock could protect from a server that loses them.
+pub(super) fn keeps_data_in_redis(reference: &Reference) -> bool {
+    let keys =
+        reference.usual().flat_map(|run| &run.events).filter_map(|it| it.step()).flat_map(|step| &step.keys);
+    keys.filter(|key| !reference.locks.is_key(&key.name)).any(|key| {
+        key.after.as_ref().is_some_and(|it| it.expires.is_none() || reference.locks.counts_expiring)
+    })
+}
+
+/// The bad luck that a schedule needs, the least first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Need {
+    Nothing,
+    Order,
+    /// Slow work, an error or SIGTERM.
+    Hiccup,
+    /// A pause past the lease, a kill or a broken connection.
+    Fault,
+    /// The loss of a server, or a wrong clock.
+    Outage,
+}
+
+pub(super) fn need(schedule: &Schedule) -> Need {
+    match schedule.overlap().map(|overlap| overlap.fault.map(|fault| fault.kind())) {
+        None => Need::Nothing,
+        Some(None) => Need::Order,
+        Some(Some(FaultType::SlowWork | FaultType::Error | FaultType::Terminate)) => Need::Hiccup,
+        Some(Some(FaultType::Pause | FaultType::Kill | FaultType::Cut | FaultType::Silence)) => Need::Fault,
+        Some(Some(FaultType::Restart | FaultType::Refuse | FaultType::Clock | FaultType::Failover)) => {
+            Need::Outage
+        }
+    }
+}

@@ -1,0 +1,144 @@
+//! Runs schedules on several testbeds at once, each in a thread of its own.
+//!
+//! The schedules are dealt out in turns and not by speed, so each testbed sees the same runs every time.
+
+use super::drive::{Profile, drive};
+use crate::fault::InjectedFault;
+use crate::record::{Attempt, RunRecord};
+use crate::schedule::{Schedule, Serial, Variant};
+use crate::testbed::{PreparedData, Subject, Testbed};
+use fencepost_machine::in_virtual_time;
+use fencepost_model::Span;
+use std::io;
+use std::sync::Arc;
+use std::sync::mpsc::{Receiver, Sender, channel};
+use std::thread::Scope;
+
+/// The number of runs that a service gets to recover from a fault, before it is started again.
+const RECOVERY_RUNS: usize = 4;
+
+/// One run to do.
+#[derive(Clone, Debug)]
+pub(super) struct Job {
+    pub schedule: Schedule,
+    /// Whether servers and services are started anew for this run.
+    pub is_cold: bool,
+    /// Whether the run is left out if the time is over.
+    pub is_optional: bool,
+}
+
+/// The result of a job; `None` if it was left out.
+pub(super) type JobResult = Option<io::Result<RunRecord>>;
+
+pub(super) struct Pool {
+    workers: Vec<(Sender<(Job, Arc<Profile>)>, Receiver<JobResult>)>,
+}
+
+struct Worker<'a> {
+    number: usize,
+    subject: &'a Arc<Subject>,
+    prepared: &'a PreparedData,
+    testbed: Option<Testbed>,
+    /// Whether the last run may have left broken connections or locks in a service.
+    may_be_hurt: bool,
+}
+
+impl Pool {
+    /// Creates the threads. Each starts its testbed with its first job.
+    pub fn start<'scope>(
+        scope: &'scope Scope<'scope, '_>,
+        size: usize,
+        (subject, prepared): (&'scope Arc<Subject>, &'scope PreparedData),
+        is_over: &'scope (dyn Fn() -> bool + Sync),
+    ) -> Pool {
+        let start = |number| {
+            let ((to_worker, jobs), (results, from_worker)) = (channel::<(Job, Arc<Profile>)>(), channel());
+            scope.spawn(move || {
+                let mut worker = Worker { number, subject, prepared, testbed: None, may_be_hurt: false };
+                for (job, profile) in jobs {
+                    let result = (!(job.is_optional && is_over())).then(|| worker.run(&job, &profile));
+                    if let Some(Err(_)) = result {
+                        worker.testbed = None;
+                    }
+                    if results.send(result).is_err() {
+                        return;
+                    }
+                }
+            });
+            (to_worker, from_worker)
+        };
+        Pool { workers: (0..size).map(start).collect() }
+    }
+
+    pub fn size(&self) -> usize {
+        self.workers.len()
+    }
+
+    /// Deals the jobs out to the first `workers` testbeds, and returns the results in the order of the jobs.
+    pub fn run(&self, jobs: Vec<Job>, workers: usize, profile: &Arc<Profile>) -> Vec<JobResult> {
+        let turns = || self.workers[..workers].iter().cycle();
+        let count = jobs.len();
+        for (job, (to_worker, _)) in jobs.into_iter().zip(turns()) {
+            to_worker.send((job, profile.clone())).expect("a worker lives as long as its pool");
+        }
+        turns().take(count).map(|(_, results)| results.recv().expect("a worker answers each job")).collect()
+    }
+}
+
+impl Worker<'_> {
+    fn run(&mut self, job: &Job, profile: &Profile) -> io::Result<RunRecord> {
+        if job.is_cold {
+            self.testbed = None;
+        }
+        self.recover(profile)?;
+        let was_warm = self.testbed.is_some() && self.subject.is_service();
+        let mut record = self.run_once(&job.schedule, profile)?;
+        let has_one_place =
+            job.schedule.overlap().is_some_and(|it| !matches!(it.variant, Variant::SecondHold(_)));
+        if !record.is_reached && was_warm && has_one_place {
+            // Something in the service, such as a rate limit, has outlived the earlier runs.
+            self.testbed = None;
+            record = self.run_once(&job.schedule, profile)?;
+        }
+        let is_delay = |fault| matches!(fault, InjectedFault::Pause(_) | InjectedFault::SlowWork(_));
+        let is_whole = !matches!(&job.schedule, Schedule::Serial(serial) if !serial.is_whole());
+        let has_crash = record.attempts.iter().any(|it| it.answer().is_none_or(|answer| answer.is_crash()));
+        self.may_be_hurt =
+            !is_whole || has_crash || job.schedule.fault().is_some_and(|fault| !is_delay(fault));
+        Ok(record)
+    }
+
+    fn run_once(&mut self, schedule: &Schedule, profile: &Profile) -> io::Result<RunRecord> {
+        let is_ready = self.testbed.as_mut().map(|testbed| testbed.reset(schedule)).transpose()?;
+        if is_ready != Some(true) {
+            // A thread can trace for only one testbed at a time.
+            self.testbed = None;
+            let host = in_virtual_time(self.number)?;
+            self.testbed = Some(Testbed::start(self.subject.clone(), host, self.prepared, schedule)?);
+        }
+        drive(self.testbed.as_mut().expect("it has just been started"), self.subject, profile)
+    }
+
+    /// Lets services work without faults until they answer as usual, or else gives their testbed up.
+    fn recover(&mut self, profile: &Profile) -> io::Result<()> {
+        if !std::mem::take(&mut self.may_be_hurt) || !self.subject.is_service() || profile.answers.is_empty()
+        {
+            return Ok(());
+        }
+        let schedule = Schedule::Serial(Serial::whole(0..self.subject.work.len()));
+        for _ in 0..RECOVERY_RUNS {
+            let Some(testbed) = &mut self.testbed else { return Ok(()) };
+            // Pools test a connection only after it has been idle for a moment.
+            testbed.wait(Span::from_secs(1))?;
+            let record = self.run_once(&schedule, profile)?;
+            if record.attempts.iter().map(Attempt::label).eq(profile.answers.iter().cloned()) {
+                return Ok(());
+            }
+            if record.attempts.iter().any(|attempt| attempt.answer.is_none()) {
+                break;
+            }
+        }
+        self.testbed = None;
+        Ok(())
+    }
+}

@@ -1,0 +1,319 @@
+//! Tries one schedule after the other: orders first, then faults.
+
+use super::cause::Cause;
+use super::drive::Profile;
+use super::findings::{Findings, OutcomeFinding, Policy};
+use super::judge::{RunVerdict, judge};
+use super::learn::{Learned, Unjudgeable, learn};
+use super::plan::{self, Need};
+use super::pool::{Job, JobResult, Pool};
+use super::reference::Hints;
+use crate::fault::InjectedFault;
+use crate::places::FaultType;
+use crate::record::RunRecord;
+use crate::schedule::{Overlap, Schedule, Serial};
+use crate::testbed::{Subject, Testbed};
+use fencepost_machine::in_virtual_time;
+use fencepost_model::Span;
+use std::collections::BTreeSet;
+use std::io;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+/// The number of runs that each testbed does before their results are looked at.
+const RUNS_PER_ROUND: usize = 3;
+/// The search for the margin of a lease that cannot be seen begins here, and ends at this ratio.
+const SHORTEST_PAUSE: Span = Span::from_millis(10);
+const PRECISION: f64 = 1.02;
+
+/// A search for the orders and faults that spoil the outcome of a program.
+#[derive(Debug)]
+pub struct OutcomeSearch {
+    pub subject: Arc<Subject>,
+    pub hints: Hints,
+    pub policy: Policy,
+    pub kinds: Vec<FaultType>,
+    /// The number of testbeds. Each has its own processor.
+    pub jobs: usize,
+    /// The name of the only schedule to run; `None` for all of them.
+    pub replay: Option<String>,
+}
+
+/// The caller's side of a search.
+pub struct SearchHooks<'a> {
+    /// Whether the time for the search is over.
+    pub is_over: &'a (dyn Fn() -> bool + Sync),
+    /// Whether the schedule with this name is this machine's to run.
+    pub is_own: &'a dyn Fn(&str) -> bool,
+    /// Gets the findings once the program has been learned, and after each round.
+    pub on_progress: &'a mut dyn FnMut(&Findings),
+}
+
+struct Search<'a, 'b> {
+    options: &'a OutcomeSearch,
+    hooks: &'a mut SearchHooks<'b>,
+    pool: &'a Pool,
+    profile: Arc<Profile>,
+    findings: Findings,
+    /// The schedules that harmless runs have suggested.
+    follow_ups: Vec<Schedule>,
+}
+
+impl OutcomeSearch {
+    /// Searches until everything is tried, the time is over, or the user stops it. Fails if the program
+    /// cannot be started.
+    pub fn run(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {
+        let offered_tls = self.subject.offers_tls.load(Ordering::Relaxed);
+        let result = self.run_once(hooks);
+        let needs_tls = !offered_tls && self.subject.offers_tls.load(Ordering::Relaxed);
+        if needs_tls && !matches!(result, Ok(Ok(_))) { self.run_once(hooks) } else { result }
+    }
+
+    fn run_once(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {
+        let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time(0)?)?;
+        let is_over = hooks.is_over;
+        std::thread::scope(|scope| {
+            let pool = Pool::start(scope, self.jobs, (&self.subject, &prepared), is_over);
+            let Learned { reference, is_cold } = match learn(&self.subject, &self.hints, &pool)? {
+                Ok(learned) => learned,
+                Err(obstacle) => return Ok(Err(obstacle)),
+            };
+            let profile = Arc::new(Profile::of(&reference));
+            let mut findings = Findings::new(reference, self.policy.clone());
+            findings.is_cold = is_cold;
+            let mut search =
+                Search { options: self, hooks, pool: &pool, profile, findings, follow_ups: Vec::new() };
+            match search.run() {
+                Err(error) if error.kind() != io::ErrorKind::Interrupted => Err(error),
+                _ => Ok(Ok(search.findings)),
+            }
+        })
+    }
+}
+
+impl Search<'_, '_> {
+    fn run(&mut self) -> io::Result<()> {
+        let usual: Vec<RunRecord> = self.findings.reference.usual().cloned().collect();
+        for run in &usual {
+            let verdict = self.judge(run)?;
+            self.findings.unclear.extend(verdict.unclear);
+            for symptom in &verdict.symptoms {
+                self.findings.add(OutcomeFinding::new(run, symptom, &self.findings.reference));
+            }
+        }
+        let (options, reference) = (self.options, &self.findings.reference);
+        let mut orders = plan::orders(&options.subject, reference);
+        let mut faults = plan::faults(&options.subject, reference, &options.kinds);
+        if let Some(name) = &options.replay {
+            return self.replay(name, [orders, faults].concat(), usual);
+        }
+        [&mut orders, &mut faults]
+            .into_iter()
+            .for_each(|all| all.retain(|it| (self.hooks.is_own)(&it.to_string())));
+        self.findings.planned = orders.len() + faults.len();
+        (self.hooks.on_progress)(&self.findings);
+        // Damage that needs no overlap would show in every run, and hide everything else.
+        if self.findings.sorted().first().is_some_and(|it| it.cause().is_some() && options.policy.fails(it)) {
+            self.findings.planned = 0;
+            return Ok(());
+        }
+        self.try_all(&orders)?;
+        let (pairs, waits): (Vec<_>, Vec<_>) =
+            std::mem::take(&mut self.follow_ups).into_iter().partition(|it| it.fault().is_none());
+        faults.extend(waits);
+        faults.sort_by_key(plan::need);
+        self.try_all(&pairs)?;
+        self.try_all(&faults)?;
+        self.find_margins()?;
+        self.compare_with_cold(orders.get(1))
+    }
+
+    fn job(&self, schedule: Schedule, is_optional: bool) -> Job {
+        Job { schedule, is_cold: self.findings.is_cold, is_optional }
+    }
+
+    fn try_all(&mut self, schedules: &[Schedule]) -> io::Result<()> {
+        for round in schedules.chunks(RUNS_PER_ROUND * self.pool.size()) {
+            let jobs = round.iter().map(|schedule| self.job(schedule.clone(), true)).collect();
+            for result in self.pool.run(jobs, self.pool.size(), &self.profile) {
+                let was_run = result.is_some();
+                match self.record_of(result)? {
+                    Some(run) => self.add(&run)?,
+                    None => self.findings.missed += usize::from(was_run),
+                }
+            }
+            (self.hooks.on_progress)(&self.findings);
+        }
+        Ok(())
+    }
+
+    /// The record of a run that got to its place. A run that broke down makes the result unclear.
+    fn record_of(&mut self, result: JobResult) -> io::Result<Option<RunRecord>> {
+        match result.transpose() {
+            Err(error) if error.kind() != io::ErrorKind::Interrupted => {
+                self.findings.unclear.insert(format!("a run broke down: {error}"));
+                Ok(None)
+            }
+            result => Ok(result?.filter(|run| run.is_reached)),
+        }
+    }
+
+    /// Judges a run, after any further runs without overlap that this needs.
+    fn judge(&mut self, run: &RunRecord) -> io::Result<RunVerdict> {
+        loop {
+            let missing = match judge(run, &self.findings.reference) {
+                Ok(verdict) => return Ok(verdict),
+                Err(missing) => missing,
+            };
+            let jobs =
+                missing.into_iter().take(self.pool.size()).map(|it| self.job(Schedule::Serial(it), false));
+            for result in self.pool.run(jobs.collect(), self.pool.size(), &self.profile) {
+                let Some(serial) = self.record_of(result)? else { return Ok(RunVerdict::default()) };
+                self.findings.reference.extend(vec![serial]);
+            }
+        }
+    }
+
+    fn add(&mut self, run: &RunRecord) -> io::Result<()> {
+        let mut verdict = self.judge(run)?;
+        let mut shown = run.clone();
+        let is_new = |symptom| {
+            let finding = OutcomeFinding::new(run, symptom, &self.findings.reference);
+            (symptom.is_damage() || self.options.policy.fails(&finding)) && !self.findings.has_like(&finding)
+        };
+        if self.options.subject.is_service() && !self.findings.is_cold && verdict.symptoms.iter().any(is_new)
+        {
+            let Some(confirmed) = self.run_cold(&run.schedule, &verdict)? else {
+                self.findings.missed += 1;
+                return Ok(());
+            };
+            (shown, verdict) = confirmed;
+        }
+        self.findings.tried.push(run.schedule.clone());
+        if !verdict.has_damage() && self.options.replay.is_none() {
+            let mut more = plan::follow_ups(&shown, &self.findings.reference);
+            more.retain(|it| it.fault().is_none_or(|fault| self.options.kinds.contains(&fault.kind())));
+            self.findings.planned += more.len();
+            self.follow_ups.extend(more);
+        }
+        self.findings.unclear.extend(verdict.unclear);
+        for symptom in &verdict.symptoms {
+            self.findings.add(OutcomeFinding::new(&shown, symptom, &self.findings.reference));
+        }
+        (self.hooks.on_progress)(&self.findings);
+        Ok(())
+    }
+
+    /// Repeats a run from a cold start, so that nothing which earlier runs left in a service can be its cause.
+    /// If it differs from the `warm` result, it is repeated once more: a race may need open connections.
+    fn run_cold(
+        &mut self,
+        schedule: &Schedule,
+        warm: &RunVerdict,
+    ) -> io::Result<Option<(RunRecord, RunVerdict)>> {
+        let serial = Serial { variation: 2, ..Serial::whole(0..self.options.subject.work.len()) };
+        let schedules =
+            [(schedule.clone(), true), (Schedule::Serial(serial), false), (schedule.clone(), false)];
+        let jobs = schedules.map(|(schedule, is_cold)| Job { schedule, is_cold, is_optional: false });
+        let mut runs = Vec::new();
+        for result in self.pool.run(jobs.into(), 1, &self.profile) {
+            runs.push(self.record_of(result)?);
+        }
+        self.findings.reference.extend(runs.remove(1).into_iter().collect());
+        let mut last = None;
+        for run in runs.into_iter().flatten() {
+            let verdict = self.judge(&run)?;
+            let is_final = verdict.has_damage() || !warm.has_damage() && verdict.symptoms == warm.symptoms;
+            last = Some((run, verdict));
+            if is_final {
+                break;
+            }
+        }
+        Ok(last)
+    }
+
+    /// Repeats one harmless run from a cold start, as a sample for all of them.
+    fn compare_with_cold(&mut self, schedule: Option<&Schedule>) -> io::Result<()> {
+        let is_warm = self.options.subject.is_service() && !self.findings.is_cold;
+        let Some(schedule) =
+            schedule.filter(|_| is_warm && !self.findings.has_damage() && self.findings.is_complete())
+        else {
+            return Ok(());
+        };
+        if let Some((run, verdict)) = self.run_cold(schedule, &RunVerdict::default())? {
+            for symptom in verdict.symptoms.iter().filter(|symptom| symptom.is_damage()) {
+                self.findings.add(OutcomeFinding::new(&run, symptom, &self.findings.reference));
+            }
+        }
+        Ok(())
+    }
+
+    /// Finds the longest harmless pause by bisection, where the end of the lease cannot be seen.
+    fn find_margins(&mut self) -> io::Result<()> {
+        let all = self.findings.sorted().into_iter();
+        let unknown = all.filter(|it| it.cause() == Some(Cause::LeaseRanOut) && it.margin.is_none());
+        for finding in unknown.cloned().collect::<Vec<_>>() {
+            let Some(mut harmful) = finding.shortest_delay else { continue };
+            let (mut safe, mut places) = (harmful, BTreeSet::new());
+            for overlap in
+                finding.schedules.iter().filter_map(Schedule::overlap).filter(|it| places.insert(&it.place))
+            {
+                if safe < harmful && !self.is_harmful(overlap, safe)? {
+                    continue;
+                }
+                (harmful, safe) = (safe, SHORTEST_PAUSE);
+                while harmful.0 as f64 > safe.0 as f64 * PRECISION
+                    && harmful.saturating_sub(safe) > SHORTEST_PAUSE
+                {
+                    let middle = Span::from_millis(
+                        ((harmful.as_millis() * safe.as_millis()) as f64).sqrt() as u64 + 1,
+                    );
+                    *(if self.is_harmful(overlap, middle)? { &mut harmful } else { &mut safe }) = middle;
+                }
+            }
+            if let Some(known) = self.findings.get_mut(&finding.name) {
+                (known.margin, known.shortest_delay) = (Some(safe), Some(harmful));
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a pause of this length does damage. A run that fails counts as damage, to err on the safe side.
+    fn is_harmful(&mut self, overlap: &Overlap, length: Span) -> io::Result<bool> {
+        let schedule =
+            Schedule::Overlap(Overlap { fault: Some(InjectedFault::Pause(length)), ..overlap.clone() });
+        let result = self.pool.run(vec![self.job(schedule, false)], 1, &self.profile).remove(0);
+        self.record_of(result)?.map_or(Ok(true), |run| Ok(self.judge(&run)?.has_damage()))
+    }
+
+    /// Runs only the schedule with this name.
+    fn replay(&mut self, name: &str, mut planned: Vec<Schedule>, usual: Vec<RunRecord>) -> io::Result<()> {
+        if let Some(serial) = usual.into_iter().find(|run| run.schedule.to_string() == name) {
+            self.findings.replayed = Some(serial);
+            return Ok(());
+        }
+        let is_origin = |it: &&Schedule| plan::need(it) == Need::Order && name.starts_with(&format!("{it}:"));
+        if let Some(origin) = planned.iter().find(is_origin).cloned() {
+            let result = self.pool.run(vec![self.job(origin, false)], 1, &self.profile).remove(0);
+            planned.extend(
+                self.record_of(result)?
+                    .iter()
+                    .flat_map(|run| plan::follow_ups(run, &self.findings.reference)),
+            );
+        }
+        let Some(schedule) = planned.iter().find_map(|schedule| schedule.named(name)) else {
+            let message = format!("this program has no run `{name}`; its statements may have changed");
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+        };
+        self.findings.planned = 1;
+        let result = self.pool.run(vec![self.job(schedule, false)], 1, &self.profile).remove(0);
+        match self.record_of(result)? {
+            Some(run) => {
+                self.add(&run)?;
+                self.findings.replayed = Some(run);
+            }
+            None => self.findings.missed += 1,
+        }
+        Ok(())
+    }
+}

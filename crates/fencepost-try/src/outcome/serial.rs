@@ -1,0 +1,136 @@
+//! Lists the ways to do the work of a run without overlap.
+
+use super::effects::Effect;
+use super::reference::Reference;
+use crate::fault::InjectedFault;
+use crate::record::RunRecord;
+use crate::schedule::{Extent, Serial, Turn};
+use fencepost_model::Span;
+use std::collections::BTreeSet;
+
+/// All orders are listed for up to this many turns. With more, only the order that the run suggests is.
+const MAX_PERMUTED: usize = 4;
+/// A copy that begins this much later than the fault has waited for a lease.
+const LATE: Span = Span::from_millis(500);
+
+/// The work that the copies of a run had accepted. A copy that was refused or fenced off has done less than
+/// its whole work, and a copy that tried again has done more.
+#[derive(Debug, Default)]
+pub struct AcceptedWork {
+    /// Each try with the index of its last event, in the order of each attempt.
+    tries: Vec<(usize, Turn)>,
+    /// The parts that a copy wrote on a path that it never takes without overlap, as when it logs a refusal.
+    pub side_parts: BTreeSet<String>,
+    /// Whether an attempt began its work more than once.
+    pub has_retry: bool,
+}
+
+impl AcceptedWork {
+    pub fn of(run: &RunRecord, reference: &Reference) -> AcceptedWork {
+        let mut work = AcceptedWork::default();
+        for (index, attempt) in run.attempts.iter().enumerate() {
+            let paths = reference.paths(attempt.copy);
+            let is_path = |effects: &[&Effect]| {
+                let is_prefix =
+                    |path: &Vec<Effect>| path.iter().zip(effects).all(|(a, b)| a.statements == b.statements);
+                paths.iter().any(|path| path.len() >= effects.len() && is_prefix(path))
+            };
+            let effects = reference.effects(run, index);
+            let mut tries: Vec<Vec<&Effect>> = vec![Vec::new()];
+            for effect in &effects {
+                let current = tries.last_mut().expect("there is a first try");
+                let is_aside = !attempt.is_success()
+                    || effect.statements.iter().all(|name| name.starts_with("insert"))
+                    || paths.iter().flatten().all(|usual| usual.parts.is_disjoint(&effect.parts));
+                if is_path(&[current.as_slice(), &[effect]].concat()) {
+                    current.push(effect);
+                } else if is_path(&[effect]) {
+                    tries.push(vec![effect]);
+                } else if is_aside {
+                    work.side_parts.extend(effect.parts.iter().cloned());
+                } else {
+                    current.push(effect);
+                }
+            }
+            work.has_retry |= tries.len() > 1;
+            let whole = paths.iter().map(Vec::len).max().unwrap_or(0);
+            for effects in tries {
+                let extent =
+                    if effects.len() >= whole { Extent::Whole } else { Extent::Effects(effects.len()) };
+                work.tries
+                    .extend(effects.last().map(|last| (last.index, Turn { copy: attempt.copy, extent })));
+            }
+        }
+        work.tries.sort();
+        work
+    }
+
+    fn turns(&self) -> Vec<Turn> {
+        self.tries.iter().map(|(_, turn)| turn.clone()).collect()
+    }
+}
+
+/// The schedules in which all attempts of the run do their whole work.
+pub fn whole(run: &RunRecord, reference: &Reference) -> Vec<Serial> {
+    let mut attempts: Vec<_> = run.attempts.iter().collect();
+    attempts.sort_by_key(|attempt| attempt.answer.as_ref().map(|(at, _)| *at));
+    let orders = orders(&Serial::whole(attempts.into_iter().map(|attempt| attempt.copy)).turns);
+    let mut all = with_gaps(&orders, run, reference);
+    // A copy that was paused does the rest of its work at a later time of day.
+    let late = all.iter().filter(|it| it.gap > Span::ZERO).map(|it| Serial {
+        wait: it.gap,
+        gap: Span::ZERO,
+        ..it.clone()
+    });
+    all.extend(late.collect::<Vec<_>>());
+    all
+}
+
+/// The schedules in which each copy does as much as it did in the run, or meets the same fault.
+pub fn partial(run: &RunRecord, work: &AcceptedWork, reference: &Reference) -> Vec<Serial> {
+    let mut all = orders(&work.turns());
+    if let Some((overlap, fault)) = run.schedule.overlap().and_then(|it| Some((it, it.fault?))) {
+        let is_failure = !matches!(
+            fault,
+            InjectedFault::SetClock(_) | InjectedFault::SetStoreClock(_) | InjectedFault::Failover
+        ) && (fault.length().is_none() || fault.affects_server());
+        let copy = overlap.place.copy;
+        let mut turns = vec![Turn { copy, extent: Extent::Fault(overlap.place.clone(), fault) }];
+        turns.extend(work.turns().into_iter().filter(|turn| turn.copy != copy));
+        all.extend(orders(&turns).into_iter().filter(|_| is_failure));
+    }
+    with_gaps(&all, run, reference)
+}
+
+/// Each order without a gap, and with one as well if leases had time to end in the run.
+fn with_gaps(orders: &[Vec<Turn>], run: &RunRecord, reference: &Reference) -> Vec<Serial> {
+    let waited = run.delay().filter(|_| run.schedule.fault().is_some()).map(|(at, _)| run.end().since(at));
+    let stepped = match run.schedule.fault() {
+        Some(InjectedFault::SetClock(nanos) | InjectedFault::SetStoreClock(nanos)) => {
+            Some(Span(nanos.unsigned_abs()))
+        }
+        _ => None,
+    };
+    let gap = waited.max(stepped).filter(|waited| *waited > LATE).map(|waited| {
+        let lease = reference.longest_lease().map(|lease| lease + Span::from_secs(1));
+        lease.filter(|lease| waited < lease.saturating_mul(3)).unwrap_or_else(|| reference.table_lease())
+    });
+    let serial =
+        |gap| orders.iter().map(move |turns| Serial { turns: turns.clone(), gap, ..Serial::default() });
+    serial(Span::ZERO).chain(gap.into_iter().flat_map(serial)).collect()
+}
+
+/// The orders of these turns, the given one first. The turns of one copy keep their order.
+fn orders(turns: &[Turn]) -> Vec<Vec<Turn>> {
+    if turns.len() <= 1 || turns.len() > MAX_PERMUTED {
+        return vec![turns.to_vec()];
+    }
+    let mut all = Vec::new();
+    for (index, first) in turns.iter().enumerate() {
+        if !turns[..index].iter().any(|earlier| earlier.copy == first.copy) {
+            let rest = [&turns[..index], &turns[index + 1..]].concat();
+            all.extend(orders(&rest).into_iter().map(|rest| [vec![first.clone()], rest].concat()));
+        }
+    }
+    all
+}

@@ -1,0 +1,294 @@
+//! The sentences for symptoms, causes and cures.
+
+use super::cause::Cause;
+use super::findings::OutcomeFinding;
+use super::judge::{Difference, Symptom};
+use super::parts::{Cells, KEY_COLUMN, MASKED, PartKind};
+use super::reference::Reference;
+use crate::fault::InjectedFault;
+use crate::record::{Answer, RunRecord};
+use crate::schedule::{Moment, Schedule, Variant};
+use crate::story::{copy_name, shorten, time};
+use fencepost_machine::host::ProgramExit;
+use fencepost_model::Span;
+
+/// The end of an attempt, such as `answers 200`. With `is_past`, such as `answered 200`.
+pub(super) fn answered(answer: &Answer, is_past: bool) -> String {
+    let [present, past] = match answer {
+        Answer::Http { status, .. } => ["answers", "answered"].map(|verb| format!("{verb} {status}")),
+        Answer::Exit(exit @ ProgramExit::Code(code)) => [format!("ends with code {code}"), exit.to_string()],
+        Answer::Exit(exit @ ProgramExit::Signal(signal)) => {
+            [format!("is ended by signal {signal}"), exit.to_string()]
+        }
+        Answer::Dropped => {
+            ["closes", "closed"].map(|verb| format!("{verb} the connection without an answer"))
+        }
+    };
+    if is_past { past } else { present }
+}
+
+/// The answers of all attempts, such as `200 and 409`.
+pub(super) fn answers(run: &RunRecord) -> String {
+    list(run.attempts.iter().map(|attempt| attempt.label()).collect())
+}
+
+/// Joins items as in `a, b and c`.
+pub(super) fn list(mut items: Vec<String>) -> String {
+    let last = items.pop().unwrap_or_default();
+    if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }
+}
+
+/// Describes a finding in a sentence without a full stop.
+pub(super) fn headline(finding: &OutcomeFinding, reference: &Reference) -> String {
+    let who = |attempt: &usize| copy_name(finding.run.attempts[*attempt].copy);
+    match &finding.symptom {
+        Symptom::CheckFailed(line) => format!("your check failed: {line}"),
+        Symptom::WrongData(difference) | Symptom::RepeatedCall(difference) => {
+            wrong_part(difference, finding, reference)
+        }
+        Symptom::RepeatedJob(job) => format!("`{job}` was done twice"),
+        Symptom::Failed { attempt, error } => {
+            let failed = &finding.run.attempts[*attempt];
+            let reason =
+                error.as_ref().or(failed.last_line.as_ref()).map(|it| format!(": {}", shorten(it, 120)));
+            let how = failed.answer().map(|answer| answered(answer, true)).unwrap_or_default();
+            format!(
+                "{} {how}, which it never does without overlap{}",
+                who(attempt),
+                reason.unwrap_or_default()
+            )
+        }
+        Symptom::Hung(attempt) => format!("{} never finished its work", who(attempt)),
+        Symptom::Stuck(lock) => format!("nobody can get {lock} any more"),
+        Symptom::OtherAnswers => {
+            let (own, usual) =
+                (answers(&finding.run), reference.usual().next().map(answers).unwrap_or_default());
+            match reference.usual().any(|run| answers(run) == own) {
+                true => "the data are right, but the bodies of the answers are none that the copies give without overlap".to_owned(),
+                false => format!("the data are right, but the answers are {own}; without overlap they are {usual}"),
+            }
+        }
+        Symptom::MixedOrders(names) => {
+            format!(
+                "{} are each as some order of the copies leaves them, but no single order leaves all so",
+                list(names.clone())
+            )
+        }
+        Symptom::SideWrite(name) => format!(
+            "a copy wrote to {name} in a way that it never does without overlap, so that was not judged"
+        ),
+        Symptom::StaleKeys(name) => {
+            format!("{name} has a value that it never has without overlap, until it expires")
+        }
+        Symptom::RemovedForeignLock(lock) => format!("a copy removed {lock} while another copy held it"),
+        Symptom::RepeatedWrite => {
+            "a copy lost the reply to a write and sent it again, so the write was done twice".to_owned()
+        }
+        Symptom::HungAfterFault => "a copy never answered after a fault".to_owned(),
+    }
+}
+
+fn times(count: i64) -> String {
+    match count {
+        1 => "once".to_owned(),
+        2 => "twice".to_owned(),
+        count => format!("{count} times"),
+    }
+}
+
+fn wrong_part(
+    Difference { name, found, expected }: &Difference,
+    finding: &OutcomeFinding,
+    reference: &Reference,
+) -> String {
+    let (total, usual) = (found.total(), expected.total());
+    let (extra, missing) = (found.surplus(expected), expected.surplus(found));
+    let shown = extra.first().or(missing.first()).map(|(row, _)| row.as_slice()).unwrap_or_default();
+    let cell = |wanted: &str| {
+        shown.iter().find(|(column, value)| column == wanted && value != MASKED).map(|it| it.1.as_str())
+    };
+    let name = match (found.kind, cell("target")) {
+        (PartKind::Calls, Some(target)) if name == "mail" => &format!("mail to {target}"),
+        (PartKind::Calls, Some(target)) => &format!("{}{target}", name.split('/').next().unwrap_or(name)),
+        _ => cell(KEY_COLUMN).unwrap_or(name),
+    };
+    if total != usual {
+        let (count, how) = (total.abs_diff(usual), if total > usual { "too many" } else { "too few" });
+        return match found.kind {
+            PartKind::Calls | PartKind::Lines if total == 0 => format!("{name} is missing"),
+            PartKind::Calls if usual == 0 => format!("{name} was sent, which it never is without overlap"),
+            PartKind::Calls => format!("{name} was sent {} instead of {}", times(total), times(usual)),
+            PartKind::Lines => format!("the work was done {} instead of {}", times(total), times(usual)),
+            PartKind::Table if count == 1 => format!("{name} has one row {how}: {}", row_text(shown)),
+            PartKind::Table => format!("{name} has {count} rows {how}, such as: {}", row_text(shown)),
+            _ => format!(
+                "{name} has {count} {} {how}: {}",
+                if count == 1 { "value" } else { "values" },
+                row_text(shown)
+            ),
+        };
+    }
+    let differences = |other: &Cells| shown.iter().filter(|cell| !other.contains(cell)).count();
+    let closest = missing.iter().map(|(row, _)| row).min_by_key(|row| differences(row));
+    let changed = closest.and_then(|closest| {
+        let (column, value) = shown.iter().find(|cell| !closest.contains(cell))?;
+        Some((column, value, &closest.iter().find(|(other, _)| other == column)?.1))
+    });
+    let Some((column, value, usual)) = changed else {
+        return format!("{name} has other values than without overlap: {}", row_text(shown));
+    };
+    let column =
+        if found.kind == PartKind::Keys && column == "value" { String::new() } else { format!(".{column}") };
+    let run = &finding.run;
+    let writers = (0..run.attempts.len()).filter(|it| {
+        reference
+            .effects(run, *it)
+            .iter()
+            .any(|effect| effect.parts.contains(&finding.name[finding.group().len() + 1..]))
+    });
+    // A number is too close to its old value if an update was lost, and too far from it after a stale check.
+    let old = found
+        .rows
+        .iter()
+        .filter(|(_, count)| **count < 0)
+        .flat_map(|(row, _)| row)
+        .find(|it| format!(".{}", it.0) == column || column.is_empty() && it.0 == "value");
+    let distance = |text: &str| {
+        Some((text.parse::<f64>().ok()? - old.map_or(Ok(0.0), |it| it.1.parse::<f64>()).ok()?).abs())
+    };
+    let is_overdone = distance(value).zip(distance(usual)).is_some_and(|(found, usual)| found > usual);
+    let is_lost = writers.count() > 1 && !is_overdone && found.kind != PartKind::Calls;
+    let lost = if is_lost { ": an update was lost" } else { "" };
+    format!("{name}{column} is {} instead of {}{lost}", shorten(value, 40), shorten(usual, 40))
+}
+
+fn row_text(row: &[(String, String)]) -> String {
+    let cells =
+        row.iter().filter(|(column, value)| value != MASKED && value != "NULL" && column != KEY_COLUMN);
+    let text = cells
+        .map(|(column, value)| format!("{column} = {}", shorten(value, 24)))
+        .collect::<Vec<_>>()
+        .join(", ");
+    if text.is_empty() { "all its values vary".to_owned() } else { shorten(&text, 70) }
+}
+
+/// The bad luck that a finding needs.
+pub(super) fn needs(finding: &OutcomeFinding) -> String {
+    let delay = finding.run.delay().map_or(Span::ZERO, |(_, length)| length).max(Span::from_millis(1));
+    let overlap = match &finding.run.schedule {
+        Schedule::Serial(_) => {
+            return "nothing: it happens even if the copies work one after the other".to_owned();
+        }
+        Schedule::Together => {
+            return "no fault: it happens if the copies just start at the same time".to_owned();
+        }
+        Schedule::Overlap(overlap) => overlap,
+    };
+    let shortest = time(finding.shortest_delay.unwrap_or(delay));
+    match (overlap.fault, &overlap.variant) {
+        (None, _) if finding.margin > Some(Span::ZERO) => {
+            format!("a delay of {shortest}, which outlasts the lease")
+        }
+        (None, Variant::SecondHold(_)) => {
+            "no fault, only an unlucky order in which each copy is late once".to_owned()
+        }
+        (None, Variant::Again) => "no fault, only an unlucky order of three attempts".to_owned(),
+        (None, _) => format!("no fault, only an unlucky order: a delay of {} is enough", time(delay)),
+        (Some(InjectedFault::SlowWork(_)), _) => {
+            format!("a pause of {shortest}, or work that takes that much longer")
+        }
+        (Some(InjectedFault::Pause(_)), _) => format!("a pause of {shortest}"),
+        (Some(InjectedFault::Silence(_)), _) => {
+            format!("a connection to Redis that is silent for {shortest}")
+        }
+        (Some(InjectedFault::Cut), _) if overlap.place.moment == Moment::After => "a lost reply".to_owned(),
+        (Some(fault), _) => crate::report::wording::fault_noun(fault, crate::store::ServerKind::Redis),
+    }
+}
+
+/// The reason for the damage, and what prevents it.
+pub(super) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
+    match cause {
+        Cause::NoLock => (
+            "Nothing keeps the copies apart between reading and writing.",
+            "Let the database decide in one step: a unique constraint, `SET n = n + 1`, or a condition in the write \
+             whose result you check. Or read and write in one transaction, with FOR UPDATE or an advisory lock.",
+        ),
+        Cause::WrongKey => (
+            "The copies work on the same data under different locks.",
+            "Name the lock after the data that it protects, not after the request or the process.",
+        ),
+        Cause::ReadBeforeLock => (
+            "A copy acts on what it read before it had the lock.",
+            "Take the lock first, and read afterwards. With REPEATABLE READ, take it before the transaction begins.",
+        ),
+        Cause::ReleaseBeforeCommit => (
+            "The lock ends before the write is visible to the next holder.",
+            "Release the lock after the commit, or read the row FOR UPDATE in the transaction that writes it.",
+        ),
+        Cause::LockNotAtomic => (
+            "Testing the lock and taking it are two steps, and both copies pass the test.",
+            "Take the lock in one step, such as `SET key owner NX PX lease`, and check the result.",
+        ),
+        Cause::ResultIgnored => (
+            "A copy goes on although it did not get the lock.",
+            "Check the result of taking the lock, and wait or stop if it failed or timed out.",
+        ),
+        Cause::ForeignRelease => (
+            "A copy removes the lock that another copy holds, so the next attempt gets in.",
+            "Release the lock only if you got it, with a script that compares the owner and deletes in one step.",
+        ),
+        Cause::Deadlock => (
+            "Each copy waits for a lock that the other holds.",
+            "Take locks and update rows in one fixed order, such as by id, or retry the whole transaction.",
+        ),
+        Cause::UnhandledConflict => (
+            "The database refuses one of two transactions that overlap, and the program does not expect that.",
+            "Retry the whole transaction after a serialization failure, or answer that the client should.",
+        ),
+        Cause::LeaseRanOut => (
+            "The lease ends while its holder is still at work, and the holder does not notice.",
+            "Let the store refuse the late write: a version or fencing token in its condition, or FOR UPDATE in its \
+             transaction. A longer or renewed lease only makes this rarer.",
+        ),
+        Cause::LockLost => (
+            "The fault takes the lock away, and its holder does not notice.",
+            "Let the store refuse the late write: a version or fencing token in its condition, or a lock in the \
+             transaction that writes.",
+        ),
+        Cause::NotIdempotent => (
+            "The call is made, the copy fails before that is recorded, and the next attempt calls again. No lock \
+             prevents that.",
+            "Send an idempotency key that is the same in each attempt, such as the id of the order.",
+        ),
+        Cause::StuckLock => (
+            "The lock is never released, and has no lease that would end.",
+            "Take the lock and set its expiry in one step, such as `SET key owner NX PX lease`, and release it on \
+             every path.",
+        ),
+        Cause::NoOverlap => (
+            "The copies do not overlap, so no lock prevents this.",
+            "Do all writes in one transaction, and make the work safe to repeat. If the data were wrong from the \
+             start, prepare them with `--before COMMAND`.",
+        ),
+        Cause::NotCovered => (
+            "Both copies take the same lock, but it does not cover all the work from the first read to the last write.",
+            "Hold one lock from the first read until after the commit, and on every path that writes these data.",
+        ),
+    }
+}
+
+/// The remark on the step that shows the cause.
+pub(super) const fn remark(cause: Cause) -> Option<&'static str> {
+    Some(match cause {
+        Cause::WrongKey => "another lock for the same data",
+        Cause::ReadBeforeLock => "before it has the lock",
+        Cause::ReleaseBeforeCommit => "before its write is committed",
+        Cause::LockNotAtomic | Cause::ForeignRelease => "another copy holds it",
+        Cause::ResultIgnored => "and goes on",
+        Cause::LockLost => "its holder does not know",
+        Cause::Deadlock => "each waited for the other",
+        Cause::UnhandledConflict => "not retried",
+        _ => return None,
+    })
+}

@@ -1,0 +1,204 @@
+//! The record of one run on a testbed. It is plain data, so a judge can be tested on a saved one.
+
+use crate::fault::InjectedFault;
+use crate::schedule::{Moment, Schedule};
+use fencepost_machine::host::ProgramExit;
+use fencepost_model::{Instant, Span};
+use fencepost_wire::{Change, Fact, Statement};
+use serde::{Deserialize, Serialize};
+
+/// Everything that a run did and left behind. Its times count from the start of the run.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct RunRecord {
+    pub schedule: Schedule,
+    /// Whether the run got to all places of its schedule.
+    pub is_reached: bool,
+    pub attempts: Vec<Attempt>,
+    pub events: Vec<RunEvent>,
+    /// The changes of all tables and keys.
+    pub changes: Vec<Change>,
+    /// The last line that the user's check printed; `None` if it passed or there is none.
+    pub failed_check: Option<String>,
+    /// Sentences about things that could not be seen or controlled.
+    pub troubles: Vec<String>,
+    /// The servers that ran, such as `PostgreSQL behind port 5432`.
+    pub servers: Vec<String>,
+    /// The preset of the lock library whose scripts were sent; `None` if none is known.
+    pub library: Option<String>,
+}
+
+/// One piece of work: a request to a service, or a start of a program that ends.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Attempt {
+    pub copy: usize,
+    pub began: Instant,
+    /// The answer and its time; `None` if the copy never answered.
+    pub answer: Option<(Instant, Answer)>,
+    /// The printed line that best explains a failure.
+    pub last_line: Option<String>,
+}
+
+/// The way in which an attempt ended.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Answer {
+    Http {
+        status: u16,
+        body: serde_json::Value,
+    },
+    Exit(ProgramExit),
+    /// The service closed the connection without an answer.
+    Dropped,
+}
+
+/// Something that happened to the attempt with this index.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct RunEvent {
+    pub at: Instant,
+    pub attempt: usize,
+    pub what: Happening,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Happening {
+    /// A server answered a statement.
+    Step(Step),
+    /// The copy printed a line that matches `--effect`. `job` is the pattern's group, if it has one.
+    Printed {
+        line: String,
+        job: Option<String>,
+    },
+    /// The copy was stopped at a statement.
+    Held {
+        moment: Moment,
+        statement: Statement,
+    },
+    Resumed,
+    Fault(InjectedFault),
+    Answered,
+}
+
+/// A statement with its result.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Step {
+    pub statement: Statement,
+    /// The position among the attempt's statements with this name, from 1.
+    pub count: u32,
+    pub sent: Instant,
+    /// The number of the connection. Transactions do not cross connections.
+    pub connection: usize,
+    /// The index of the server; `None` for the outside.
+    pub server: Option<usize>,
+    pub facts: Vec<Fact>,
+    /// The Redis keys that the statement names.
+    pub keys: Vec<KeyUse>,
+    /// Whether the statement can be stopped between its work and its commit.
+    pub can_hold_commit: bool,
+}
+
+/// A Redis key before and after a command.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct KeyUse {
+    pub name: String,
+    /// `None` if the key did not exist.
+    pub before: Option<KeyValue>,
+    pub after: Option<KeyValue>,
+    /// Whether the command wrote the key, even if its value stayed the same.
+    pub is_written: bool,
+    pub condition: Condition,
+}
+
+/// The check that a Redis command makes before it writes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Condition {
+    #[default]
+    None,
+    /// The command writes only if the key is missing, as `SET … NX` does.
+    IfMissing,
+    /// A script or a watched transaction, which may check anything.
+    Unknown,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct KeyValue {
+    /// The beginning of the value.
+    pub text: String,
+    pub expires: Option<Instant>,
+}
+
+impl Answer {
+    pub const fn is_success(&self) -> bool {
+        matches!(self, Answer::Http { status: ..400, .. } | Answer::Exit(ProgramExit::Code(0)))
+    }
+
+    /// Whether the copy broke down, and did not just refuse the work. An exit code may mean either.
+    pub const fn is_crash(&self) -> bool {
+        match self {
+            Answer::Http { status, .. } => *status >= 500 && *status != 503,
+            Answer::Exit(exit) => matches!(exit, ProgramExit::Signal(_)),
+            Answer::Dropped => true,
+        }
+    }
+
+    /// The answer without its body, such as `200` or `exit 1`.
+    pub fn label(&self) -> String {
+        match self {
+            Answer::Http { status, .. } => status.to_string(),
+            Answer::Exit(ProgramExit::Code(code)) => format!("exit {code}"),
+            Answer::Exit(ProgramExit::Signal(signal)) => format!("signal {signal}"),
+            Answer::Dropped => "no answer".to_owned(),
+        }
+    }
+}
+
+impl Attempt {
+    pub fn answer(&self) -> Option<&Answer> {
+        self.answer.as_ref().map(|(_, answer)| answer)
+    }
+
+    pub fn is_success(&self) -> bool {
+        self.answer().is_some_and(Answer::is_success)
+    }
+
+    pub fn label(&self) -> String {
+        self.answer().map_or("no answer".to_owned(), Answer::label)
+    }
+}
+
+impl RunEvent {
+    pub const fn step(&self) -> Option<&Step> {
+        match &self.what {
+            Happening::Step(step) => Some(step),
+            _ => None,
+        }
+    }
+}
+
+impl RunRecord {
+    /// The steps of an attempt, each with the index of its event.
+    pub fn steps(&self, attempt: usize) -> impl Iterator<Item = (usize, &Step)> {
+        let own = self.events.iter().enumerate().filter(move |(_, event)| event.attempt == attempt);
+        own.filter_map(|(index, event)| Some((index, event.step()?)))
+    }
+
+    /// The facts of all attempts.
+    pub fn facts(&self) -> impl Iterator<Item = &Fact> {
+        self.events.iter().filter_map(RunEvent::step).flat_map(|step| &step.facts)
+    }
+
+    /// The time at which the first attempt that was held stopped, and the time for which it stood still.
+    /// `None` if nobody was held.
+    pub fn delay(&self) -> Option<(Instant, Span)> {
+        let fault = self.events.iter().position(|it| matches!(it.what, Happening::Fault(_)));
+        let stop =
+            fault.or_else(|| self.events.iter().position(|it| matches!(it.what, Happening::Held { .. })))?;
+        let RunEvent { at, attempt, .. } = self.events[stop];
+        let resumed =
+            self.events[stop..].iter().find(|it| it.attempt == attempt && it.what == Happening::Resumed);
+        Some((at, resumed.map_or(Span::ZERO, |resumed| resumed.at.since(at))))
+    }
+
+    /// The time of the last event.
+    pub fn end(&self) -> Instant {
+        self.events.last().map_or(Instant::START, |event| event.at)
+    }
+}

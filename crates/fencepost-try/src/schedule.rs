@@ -1,0 +1,169 @@
+//! The plan of one run: who works when, who is held where, and which fault strikes.
+
+use crate::fault::InjectedFault;
+use fencepost_model::{Digest, Span};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// A statement of a copy. Its name and count survive changes elsewhere in the program.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Place {
+    pub copy: usize,
+    /// The text of the statement without values.
+    pub name: String,
+    /// The position among the statements with this name, from 1.
+    pub count: u32,
+    pub moment: Moment,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Moment {
+    /// The server has not seen the statement yet.
+    Before,
+    /// The statement has run outside a transaction, and has not committed yet.
+    Inside,
+    /// The server has answered, and the program has not seen the answer yet.
+    After,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Schedule {
+    /// All copies begin at once, and nobody is held.
+    #[default]
+    Together,
+    Serial(Serial),
+    Overlap(Overlap),
+}
+
+/// The copies work one after the other.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Serial {
+    pub turns: Vec<Turn>,
+    /// The time that is skipped before the first turn.
+    pub wait: Span,
+    /// The time that is skipped between two turns.
+    pub gap: Span,
+    /// Selects other clocks, random numbers and ids. Overlapping runs always use variation 0.
+    pub variation: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Turn {
+    pub copy: usize,
+    pub extent: Extent,
+}
+
+/// The amount of work that a copy does in its turn.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Extent {
+    Whole,
+    /// The copy is cut off after this many effects.
+    Effects(usize),
+    /// The copy meets a fault, and does whatever it does then.
+    Fault(Place, InjectedFault),
+}
+
+/// One copy is stopped at a place, and the others work meanwhile.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Overlap {
+    pub place: Place,
+    /// The time that the copy takes to get to the place.
+    pub arrival: Span,
+    /// The fault at the place; `None` if only the order is changed.
+    pub fault: Option<InjectedFault>,
+    pub variant: Variant,
+}
+
+/// The behaviour of the other copies while the first is stopped.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Variant {
+    /// They work until they have finished or are blocked. In a pause, they begin when it is over.
+    Plain,
+    /// The next copy is held at this place too, until the first has finished or is blocked.
+    SecondHold(Place),
+    /// The next copy does its work twice.
+    Again,
+    /// The pause ends as soon as the next copy has taken over.
+    TakenOver,
+    /// The others begin at the start of the pause, and wait.
+    Waiting,
+}
+
+impl Serial {
+    /// The whole work of these copies, in this order.
+    pub fn whole(copies: impl IntoIterator<Item = usize>) -> Serial {
+        let turns = copies.into_iter().map(|copy| Turn { copy, extent: Extent::Whole }).collect();
+        Serial { turns, ..Serial::default() }
+    }
+
+    pub fn is_whole(&self) -> bool {
+        self.turns.iter().all(|turn| turn.extent == Extent::Whole)
+    }
+}
+
+impl Schedule {
+    pub const fn variation(&self) -> u32 {
+        match self {
+            Schedule::Serial(serial) => serial.variation,
+            _ => 0,
+        }
+    }
+
+    pub const fn overlap(&self) -> Option<&Overlap> {
+        match self {
+            Schedule::Overlap(overlap) => Some(overlap),
+            _ => None,
+        }
+    }
+
+    pub fn fault(&self) -> Option<InjectedFault> {
+        self.overlap()?.fault
+    }
+
+    /// Returns this schedule if it has this name, with the length of a fault taken from the name.
+    pub fn named(&self, name: &str) -> Option<Schedule> {
+        let length =
+            name.split(':').find_map(|part| part.strip_suffix("ms")?.parse().ok()).map(Span::from_millis);
+        let mut schedule = self.clone();
+        if let (Schedule::Overlap(Overlap { fault: Some(fault), .. }), Some(length)) = (&mut schedule, length)
+        {
+            *fault = fault.with_length(length);
+        }
+        (schedule.to_string() == name).then_some(schedule)
+    }
+}
+
+impl fmt::Display for Place {
+    /// Writes a name such as `w1-3f9a1c`, which needs no quotes in a shell.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut digest = Digest::default();
+        self.name.bytes().for_each(|byte| digest.fold(byte.into()));
+        digest.fold(u64::from(self.count) << 2 | self.moment as u64);
+        write!(f, "w{}-{:06x}", self.copy + 1, digest.value() >> 40)
+    }
+}
+
+impl fmt::Display for Schedule {
+    /// Writes the name for `--replay`. A run that is derived from another has that one's name as a prefix.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let overlap = match self {
+            Schedule::Together => return f.write_str("together"),
+            Schedule::Serial(_) => return f.write_str("serial"),
+            Schedule::Overlap(overlap) => overlap,
+        };
+        write!(f, "{}", overlap.place)?;
+        if let Some(fault) = overlap.fault {
+            write!(f, ":{}", fault.name())?;
+        }
+        if let Some(length) = overlap.fault.and_then(|fault| fault.length()) {
+            write!(f, ":{}ms", length.as_millis())?;
+        }
+        match &overlap.variant {
+            Variant::Plain => Ok(()),
+            Variant::SecondHold(place) => write!(f, ":{place}"),
+            Variant::Again => f.write_str(":again"),
+            Variant::TakenOver => f.write_str(":taken-over"),
+            Variant::Waiting => f.write_str(":waiting"),
+        }
+    }
+}

@@ -1,0 +1,208 @@
+//! Starts and resets a testbed, and runs the user's commands before and after the work.
+
+use super::{CopyState, PreparedData, Role, Subject, Testbed};
+use crate::obstacle::describe_trouble;
+use crate::record::{Attempt, RunRecord};
+use crate::schedule::Schedule;
+use crate::story::{copy_name, shorten};
+use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction};
+use fencepost_model::{Instant, Span};
+use std::io;
+use std::sync::Arc;
+
+/// The machines of the programs that are no copies. Those of the copies follow.
+const BEFORE_MACHINE: usize = 1;
+const AFTER_MACHINE: usize = 2;
+const MOCK_MACHINE: usize = 3;
+pub(super) const FIRST_COPY_MACHINE: usize = 4;
+
+/// Each variation moves the counters for ids by this much, and the clocks by more than a second.
+const ID_SHIFT: u32 = 100;
+const CLOCK_SHIFT: Span = Span::from_millis(1_100);
+/// The time for which a service that has started is watched for statements that it sends by itself.
+const IDLE: Span = Span::from_secs(3);
+
+impl Testbed {
+    /// Runs the user's `--before` command, and returns the data that it leaves.
+    pub fn prepare(subject: Arc<Subject>, host: Box<dyn Host>) -> io::Result<PreparedData> {
+        let Some(before) = subject.setup.before.clone() else { return Ok(PreparedData::default()) };
+        let mut testbed = Testbed::new(subject, host);
+        testbed.start_mock()?;
+        if let Some(failure) = testbed.run_command(&before, BEFORE_MACHINE)? {
+            return Err(testbed.error(&format!("the command that prepares the data failed: {failure}")));
+        }
+        testbed.remove(Role::Mock)?;
+        testbed.wait(Span::from_millis(1))?;
+        testbed.into_prepared()
+    }
+
+    /// Starts the servers with the prepared data and the services one after the other, and prepares a run.
+    pub fn start(
+        subject: Arc<Subject>,
+        host: Box<dyn Host>,
+        prepared: &PreparedData,
+        schedule: &Schedule,
+    ) -> io::Result<Testbed> {
+        let mut testbed = Testbed::new(subject, host);
+        testbed.variation = schedule.variation();
+        testbed.host.advance(Instant::START + prepared.took);
+        testbed.load(prepared)?;
+        if testbed.subject.is_service() {
+            testbed.start_mock()?;
+            (0..testbed.copies.len()).try_for_each(|copy| testbed.start_service(copy))?;
+            testbed.learn_background()?;
+        }
+        testbed.save()?;
+        testbed.step_all_clocks(testbed.clock_shift().0 as i64);
+        testbed.began = testbed.host.now();
+        let troubles = std::mem::take(&mut testbed.record.troubles);
+        if !testbed.reset(schedule)? {
+            return Err(testbed.error(
+                "the data cannot be restored between runs, because the idle service locks or changes tables",
+            ));
+        }
+        testbed.record.troubles = troubles;
+        Ok(testbed)
+    }
+
+    /// Finds the statements that an idle service repeats, such as those of a poller.
+    fn learn_background(&mut self) -> io::Result<()> {
+        self.wait(Span::from_secs(1))?;
+        self.copies.iter_mut().for_each(|copy| copy.attempt = Some(0));
+        self.wait(IDLE)?;
+        let counts = self.copies.iter_mut().flat_map(|copy| std::mem::take(&mut copy.counts));
+        self.background = counts.filter(|(_, count)| *count > 1).map(|(name, _)| name).collect();
+        self.copies.iter_mut().for_each(|copy| copy.attempt = None);
+        Ok(())
+    }
+
+    fn start_mock(&mut self) -> io::Result<()> {
+        let Some(mock) = self.subject.mock.clone() else { return Ok(()) };
+        self.launch(Role::Mock, &mock, MOCK_MACHINE)?;
+        self.await_listener(Role::Mock)
+    }
+
+    /// Prepares a run. Returns false if the testbed cannot be used any more.
+    pub fn reset(&mut self, schedule: &Schedule) -> io::Result<bool> {
+        let variation = schedule.variation();
+        if self.is_spent {
+            return Ok(false);
+        }
+        self.step_all_clocks(-(self.skipped.0 as i64));
+        self.skipped = Span::ZERO;
+        self.start_mock()?;
+        let earlier_shift = self.clock_shift();
+        self.variation = variation;
+        self.step_all_clocks(self.clock_shift().0 as i64);
+        if self.subject.is_service() {
+            (0..self.copies.len()).try_for_each(|copy| self.start_service(copy))?;
+        } else {
+            // No program is left that could notice, so each run can begin at the same time of day.
+            self.step_all_clocks(-((self.host.now().since(self.began) + earlier_shift).0 as i64));
+        }
+        if !self.restore(variation * ID_SHIFT)? {
+            return Ok(false);
+        }
+        self.began = self.host.now();
+        self.record = RunRecord { schedule: schedule.clone(), is_reached: true, ..RunRecord::default() };
+        Ok(true)
+    }
+
+    fn clock_shift(&self) -> Span {
+        CLOCK_SHIFT.saturating_mul(self.variation.into())
+    }
+
+    /// Ends a run: reads the data, runs the user's check, and returns the record.
+    pub fn finish(&mut self) -> io::Result<RunRecord> {
+        for copy in 0..self.copies.len() {
+            self.end_faults(copy)?;
+            if !self.subject.is_service() || self.is_working(copy) {
+                if let Some(port) = self.ports(copy).first().filter(|_| !self.subject.is_service()) {
+                    let help = "name a request for it, as in `--request 'POST /buy'`";
+                    self.trouble(Role::Copy(copy), &format!("listens on port {port}; {help}"));
+                }
+                self.keep_last_line(copy);
+                self.remove(Role::Copy(copy))?;
+            }
+            self.remove(Role::Sender(copy))?;
+            self.collect_troubles(Role::Copy(copy));
+            let starts = if self.subject.is_service() { self.copies[copy].starts } else { 0 };
+            self.copies[copy] = CopyState { starts, ..CopyState::default() };
+        }
+        self.wait(Span::from_millis(1))?;
+        (self.record.changes, self.record.servers) = (self.changes()?, self.server_names());
+        if let Some(mut after) = self.subject.setup.after.clone() {
+            let succeeded = self.record.attempts.iter().filter(|it| Attempt::is_success(it)).count();
+            after.environment.push(("FENCEPOST_SUCCEEDED".into(), succeeded.to_string().into()));
+            self.record.failed_check = self.run_command(&after, AFTER_MACHINE)?;
+        }
+        self.record.library = self.library.map(|library| library.preset.to_owned());
+        self.record.troubles.sort();
+        self.record.troubles.dedup();
+        Ok(std::mem::take(&mut self.record))
+    }
+
+    /// Runs a command of the user. Returns `None` on success, or else its last line or the way it ended.
+    fn run_command(&mut self, command: &ProgramCommand, machine: usize) -> io::Result<Option<String>> {
+        self.launch(Role::Command, command, machine)?;
+        let events = std::mem::take(&mut self.record.events);
+        let has_ended = self.run_until(self.subject.setup.limit, |it| it.programs[&Role::Command].has_ended);
+        self.record.events = events;
+        has_ended?;
+        self.wait(Span::from_millis(1))?;
+        let program = &self.programs[&Role::Command];
+        let failure = match self.host.exit_of(program.id) {
+            Some(ProgramExit::Code(0)) => None,
+            Some(exit) => Some(program.last_line.clone().unwrap_or_else(|| format!("it {exit}"))),
+            None => Some("it did not end".to_owned()),
+        };
+        self.remove(Role::Command)?;
+        Ok(failure.map(|failure| shorten(&failure, 200)))
+    }
+
+    /// An error with this message, followed by the first trouble, which is often its cause.
+    pub(super) fn error(&self, message: &str) -> io::Error {
+        let cause = self.record.troubles.first().map(|trouble| format!("; {trouble}"));
+        io::Error::new(io::ErrorKind::InvalidInput, format!("{message}{}", cause.unwrap_or_default()))
+    }
+
+    pub(super) fn collect_troubles(&mut self, role: Role) {
+        let Some(program) = self.programs.get(&role) else { return };
+        for trouble in self.host.take_troubles(program.id) {
+            // Only the files of a copy that is at work can hold the data of a run.
+            let is_at_work = self.copy_of(role).is_some_and(|copy| copy.attempt.is_some());
+            if is_at_work || !matches!(trouble, UncontrolledAction::WroteFile(_)) {
+                self.report(role, &trouble);
+            }
+        }
+    }
+
+    pub(super) fn report(&mut self, role: Role, trouble: &UncontrolledAction) {
+        self.record.troubles.push(describe_trouble(&role.group(), trouble));
+    }
+
+    /// Records something that could not be controlled. `text` is a sentence without its subject.
+    pub(super) fn trouble(&mut self, role: Role, text: &str) {
+        self.record.troubles.push(format!("{} {text}", role.group()));
+    }
+}
+
+impl Role {
+    pub(super) fn name(self) -> String {
+        match self {
+            Role::Copy(copy) => copy_name(copy),
+            other => other.group(),
+        }
+    }
+
+    /// The name without the number of a copy, so that a trouble of all copies is reported once.
+    fn group(self) -> String {
+        match self {
+            Role::Copy(_) => "the program",
+            Role::Sender(_) => "the command of `--send`",
+            Role::Command => "the command of `--before` or `--after`",
+            Role::Mock => "the mock",
+        }
+        .to_owned()
+    }
+}

@@ -1,0 +1,166 @@
+//! Holds and resumes copies, and injects faults.
+
+use super::network::LATENCY;
+use super::{Gate, Hold, Role, Testbed};
+use crate::fault::InjectedFault;
+use crate::record::{Answer, Happening};
+use crate::store::ServerKind;
+use fencepost_machine::host::ProgramExit;
+use fencepost_model::{Instant, Span};
+use fencepost_wire::Handling;
+use fencepost_wire::protocol::REDIS;
+use std::io;
+
+/// The time by which a paused copy wakes up after its held statement has gone on. It is enough for the
+/// answer to arrive, so the copy was paused just before it sent the statement, not while it waited.
+const WAKING: Span = Span::from_millis(1);
+/// The longest time that slow work waits for the copy's next statement.
+const NEXT_SEND: Span = Span::from_secs(600);
+
+impl Testbed {
+    /// Sets the condition on which the copy is held next; `None` to let it run.
+    pub fn set_gate(&mut self, copy: usize, gate: Option<Gate>) {
+        self.copies[copy].gate = gate;
+    }
+
+    pub fn is_held(&self, copy: usize) -> bool {
+        self.copies[copy].hold.is_some()
+    }
+
+    /// Lets a held or paused copy go on.
+    pub fn resume(&mut self, copy: usize) -> io::Result<()> {
+        let state = &mut self.copies[copy];
+        let was_silent = std::mem::take(&mut state.silent_until) == Instant::NEVER;
+        if state.hold.is_some() || was_silent {
+            self.note(copy, Happening::Resumed);
+        }
+        self.release(copy, Handling::Normal)
+    }
+
+    fn release(&mut self, copy: usize, handling: Handling) -> io::Result<()> {
+        let (now, state) = (self.now(), &mut self.copies[copy]);
+        state.active_at = now;
+        state.paused_until = state.paused_until.min(self.host.now() + WAKING);
+        match (state.hold.take(), self.programs.get(&Role::Copy(copy))) {
+            (Some(Hold::Connection(id)), _) => self.resume_connection(id, handling),
+            (Some(Hold::Thread), Some(program)) => self.host.release(program.id),
+            _ => Ok(()),
+        }
+    }
+
+    /// Ends the attempt early. A service stays up, but all further writes of this attempt fail.
+    pub fn cut_off(&mut self, copy: usize) -> io::Result<()> {
+        self.copies[copy].is_cut_off = true;
+        if self.subject.is_service() { Ok(()) } else { self.kill(copy) }
+    }
+
+    pub fn kill(&mut self, copy: usize) -> io::Result<()> {
+        let is_service = self.subject.is_service();
+        self.set_answer(
+            copy,
+            if is_service { Answer::Dropped } else { Answer::Exit(ProgramExit::Signal(9)) },
+        );
+        self.copies[copy].hold = None;
+        self.remove(Role::Copy(copy))
+    }
+
+    /// Injects a fault at the place where the copy is held. The copy may still be held afterwards. A pause,
+    /// slow work and silence last until [`Testbed::resume`].
+    pub fn inject(&mut self, copy: usize, fault: InjectedFault) -> io::Result<()> {
+        let program = self.programs[&Role::Copy(copy)].id;
+        if let InjectedFault::SlowWork(_) = fault {
+            // Stop the thread itself before its next send, so that no time-out of a socket is running.
+            self.host.places(program).hold_from = Some(0);
+            self.release(copy, Handling::Normal)?;
+            self.run_until(NEXT_SEND, |it| it.host.held(program).is_some() || !it.is_working(copy))?;
+            self.host.places(program).hold_from = None;
+            self.copies[copy].hold = self.host.held(program).map(|_| Hold::Thread);
+            self.record.is_reached &= self.is_held(copy);
+        }
+        self.note(copy, Happening::Fault(fault));
+        match fault {
+            InjectedFault::SlowWork(_) => {}
+            InjectedFault::Pause(_) => self.copies[copy].paused_until = Instant::NEVER,
+            InjectedFault::Kill => self.kill(copy)?,
+            InjectedFault::Terminate => self.host.terminate(program),
+            InjectedFault::Error => self.release(copy, Handling::Fail)?,
+            InjectedFault::Cut => {
+                if let Some(Hold::Connection(id)) = self.copies[copy].hold {
+                    self.hang_up(id);
+                }
+            }
+            InjectedFault::Silence(_) => {
+                self.release(copy, Handling::Normal)?;
+                self.wait(LATENCY)?;
+                self.copies[copy].silent_until = Instant::NEVER;
+            }
+            InjectedFault::Refuse(_) => {
+                self.disconnect(|connection| connection.server().is_some());
+                self.refuse(true)?;
+            }
+            // To its clients, a server that keeps its data has only closed their connections.
+            InjectedFault::Restart { keeps_data: true } => self.disconnect(|it| it.server().is_some()),
+            InjectedFault::Restart { keeps_data: false } => {
+                if let Some(server) = self.first_redis() {
+                    self.disconnect(|connection| connection.server() == Some(server));
+                    self.servers[server].process.restart(&mut *self.host, false)?;
+                    self.servers[server].reconnect();
+                    self.changed_objects(server)?;
+                }
+            }
+            InjectedFault::SetClock(nanos) => {
+                (0..self.copies.len())
+                    .filter(|other| *other != copy)
+                    .for_each(|other| self.set_clock(other, nanos));
+            }
+            InjectedFault::SetStoreClock(nanos) => self.set_redis_clock(nanos),
+            InjectedFault::Failover => {
+                if let Some(server) = self.first_redis() {
+                    self.is_spent = true;
+                    self.servers[server].process.cut_replication(&mut *self.host)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Kills the primary of Redis, so that its replica takes over.
+    pub fn fail_over(&mut self) -> io::Result<()> {
+        let Some(server) = self.first_redis() else { return Ok(()) };
+        self.disconnect(|connection| connection.speaks(&REDIS) && connection.waiting.is_empty());
+        self.servers[server].process.fail_over(&mut *self.host)?;
+        self.servers[server].reconnect();
+        Ok(())
+    }
+
+    /// Refuses all new connections, or accepts them again.
+    pub fn refuse(&mut self, refuse: bool) -> io::Result<()> {
+        self.programs.values().try_for_each(|program| self.host.refuse(program.id, refuse))
+    }
+
+    fn first_redis(&self) -> Option<usize> {
+        self.servers.iter().position(|server| server.kind == ServerKind::Redis)
+    }
+
+    fn set_clock(&mut self, copy: usize, error: i64) {
+        let step = error - std::mem::replace(&mut self.copies[copy].clock_error, error);
+        if let Some(program) = self.programs.get(&Role::Copy(copy)) {
+            self.host.step_clock(program.id, step);
+        }
+    }
+
+    fn set_redis_clock(&mut self, error: i64) {
+        let step = error - std::mem::replace(&mut self.redis_clock_error, error);
+        if let Some(server) = self.first_redis() {
+            self.servers[server].process.step_clock(&mut *self.host, step);
+        }
+    }
+
+    /// Undoes the faults that would otherwise last into the next run.
+    pub(super) fn end_faults(&mut self, copy: usize) -> io::Result<()> {
+        self.set_clock(copy, 0);
+        self.set_redis_clock(0);
+        self.copies[copy].gate = None;
+        self.release(copy, Handling::Normal)
+    }
+}

@@ -1,0 +1,129 @@
+//! Asks Redis what each command has done to its keys.
+
+use super::Testbed;
+use crate::library;
+use crate::locks::differs;
+use crate::log::{LoggedKeyChange, LoggedValue, StoreKey};
+use crate::record::{Condition, KeyUse, KeyValue};
+use crate::store::{AtomicStep, KeyReader, ServerKind, cluster_answer};
+use crate::story::shorten;
+use fencepost_wire::redis::frame;
+use fencepost_wire::{Fact, Handling, Output, Request, StatementKind};
+use std::io;
+
+/// The most characters of a value that a record keeps.
+const MAX_VALUE_CHARS: usize = 200;
+
+impl Testbed {
+    /// Executes a Redis command, and adds the values of its keys to the step with this number.
+    pub(super) fn forward_to_redis(
+        &mut self,
+        id: usize,
+        number: usize,
+        request: Request,
+        handling: Handling,
+    ) -> io::Result<()> {
+        let connection = self.connections.get_mut(&id).expect("the caller has just seen it");
+        let words = frame::words(&request.bytes);
+        if let Some(answer) = cluster_answer(&words, connection.port) {
+            return self.apply(id, Output { to_program: answer, ..Output::default() });
+        }
+        self.library = self.library.or_else(|| library::sender_of(&words));
+        let step = connection.redis.step(words);
+        let kind = connection.unanswered.get(&number).map(|step| step.statement.kind);
+        let watched = connection.server().zip(kind).filter(|_| handling == Handling::Normal);
+        let mut output = self.session(id).forward(number, request, handling);
+        let Some((server, kind)) = watched else { return self.apply(id, output) };
+
+        let is_write = kind != StatementKind::Read;
+        let (keys, condition) = (step.keys.clone(), condition(&step));
+        let only_keys = || AtomicStep { keys: keys.clone(), ..AtomicStep::default() };
+        let before = self.with_keys(server, |reader| reader.read_changes(only_keys()))?;
+        if step.is_checked {
+            self.with_keys(server, |reader| reader.watch(&keys))?;
+        }
+        self.send_upstream(id, &std::mem::take(&mut output.to_server))?;
+        let after =
+            if is_write { self.with_keys(server, |reader| reader.read_changes(step))? } else { Vec::new() };
+        let uses: Vec<KeyUse> = before
+            .iter()
+            .enumerate()
+            .map(|(index, before)| self.key_use(before, after.get(index), condition))
+            .collect();
+        let is_hidden =
+            is_write && !self.changed_objects(server)?.is_empty() && !uses.iter().any(may_explain_a_write);
+        if let Some(step) = self.connections.get_mut(&id).and_then(|it| it.unanswered.get_mut(&number)) {
+            step.keys = uses;
+            if is_hidden {
+                step.facts = vec![Fact::Wrote { object: "other keys".to_owned(), rows: 0 }, Fact::Committed];
+            }
+        }
+        self.apply(id, output)
+    }
+
+    fn with_keys<T>(
+        &mut self,
+        server: usize,
+        read: impl FnOnce(&mut KeyReader<'_>) -> io::Result<T>,
+    ) -> io::Result<T> {
+        let server = &mut self.servers[server];
+        let (store, watch) = (&mut *server.process, &mut server.keys);
+        let mut reader = KeyReader { store, host: &mut *self.host, watch, others: Vec::new() };
+        let result = read(&mut reader);
+        server.unread.extend(reader.others);
+        result
+    }
+
+    /// Describes a key from a reading before a command and, if the command can write, one after it.
+    fn key_use(
+        &self,
+        before: &LoggedKeyChange,
+        after: Option<&LoggedKeyChange>,
+        condition: Condition,
+    ) -> KeyUse {
+        let value = |value: &Option<LoggedValue>| {
+            value.as_ref().map(|value| KeyValue {
+                text: shorten(&value.text(), MAX_VALUE_CHARS),
+                expires: value.expires.map(|at| self.in_run(at)),
+            })
+        };
+        KeyUse {
+            name: before.key.text(),
+            before: value(&before.after),
+            after: value(&after.unwrap_or(before).after),
+            is_written: after
+                .is_some_and(|it| it.is_written || differs(before.after.as_ref(), it.after.as_ref())),
+            condition,
+        }
+    }
+
+    /// Deletes the Redis keys with these names, as if their leases had ended.
+    pub fn expire_keys(&mut self, names: &[String]) -> io::Result<()> {
+        for server in 0..self.servers.len() {
+            if self.servers[server].kind == ServerKind::Redis {
+                let is_named = |key: &StoreKey| names.contains(&key.text());
+                self.with_keys(server, |reader| reader.delete_known(is_named))?;
+                self.changed_objects(server)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether the server's count of writes may have grown because of this key.
+fn may_explain_a_write(key: &KeyUse) -> bool {
+    key.is_written || key.after.as_ref().is_some_and(|value| value.expires.is_some())
+}
+
+fn condition(step: &AtomicStep) -> Condition {
+    let is_if_missing = |words: &Vec<Vec<u8>>| {
+        let name = frame::name(words);
+        name.ends_with(b"SETNX")
+            || name == b"SET" && words.iter().skip(3).any(|word| word.eq_ignore_ascii_case(b"NX"))
+    };
+    match step.commands.iter().any(is_if_missing) {
+        true => Condition::IfMissing,
+        false if step.is_checked => Condition::Unknown,
+        false => Condition::None,
+    }
+}

@@ -1,0 +1,331 @@
+//! Servers and services that stay up in one virtual time, while one run after the other takes place.
+//!
+//! The testbed carries every message. It can hold a copy at a statement, and it records what each statement
+//! did. It knows no lock, and decides nothing: [`crate::outcome`] does that.
+
+mod command;
+mod connection;
+mod faults;
+mod keys;
+mod network;
+mod servers;
+mod steps;
+mod subject;
+mod work;
+
+pub use servers::PreparedData;
+pub use subject::{Certificates, Subject, Work};
+
+use crate::library::LockLibrary;
+use crate::output_lines::{LineMeaning, is_message};
+use crate::program_output::{self, ProgramOutput};
+use crate::record::{Happening, RunEvent, RunRecord};
+use crate::schedule::Place;
+use connection::Connection;
+use fencepost_machine::host::{Host, ProgramCommand, ProgramId, Woken};
+use fencepost_machine::runtimes;
+use fencepost_model::{Instant, Span};
+use fencepost_wire::Request;
+use servers::Server;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::sync::Arc;
+
+/// A run with more events than this does not end, as far as a search is concerned.
+const MAX_EVENTS: usize = 20_000;
+
+pub struct Testbed {
+    subject: Arc<Subject>,
+    host: Box<dyn Host>,
+    servers: Vec<Server>,
+    programs: BTreeMap<Role, Program>,
+    copies: Vec<CopyState>,
+    connections: BTreeMap<usize, Connection>,
+    /// Messages by their time of arrival, then in the order in which they were sent.
+    messages: BTreeMap<(Instant, usize), (usize, Message)>,
+    /// The last number that a message, a request or a connection got.
+    numbered: usize,
+    /// The names of statements that services send by themselves, again and again.
+    background: BTreeSet<String>,
+    /// The record of the current run.
+    pub record: RunRecord,
+    /// The host's time at the start of the run.
+    began: Instant,
+    /// The time that this run has skipped by setting all wall clocks forward.
+    skipped: Span,
+    variation: u32,
+    /// Whether a fault has done something that [`Testbed::reset`] cannot undo.
+    is_spent: bool,
+    /// Whether the start is over, and the data of the servers have been saved.
+    is_saved: bool,
+    /// The distance of the first Redis server's wall clock from the true time, in nanoseconds.
+    redis_clock_error: i64,
+    /// The lock library that was recognised by its scripts, which a program may send only once.
+    library: Option<LockLibrary>,
+}
+
+/// The job of a program on the testbed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Role {
+    Copy(usize),
+    /// The user's command that sends a request to this copy.
+    Sender(usize),
+    /// The command of `--before` or `--after`.
+    Command,
+    Mock,
+}
+
+struct Program {
+    id: ProgramId,
+    output: ProgramOutput,
+    last_line: Option<String>,
+    has_ended: bool,
+}
+
+/// The condition on which a copy is held.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Gate {
+    At(Place),
+    NextStatement,
+    NextWrite,
+    NextAnswer,
+}
+
+/// The thing that a held copy waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Hold {
+    /// A request, a commit or an answer on this connection.
+    Connection(usize),
+    /// The thread that is about to send.
+    Thread,
+}
+
+#[derive(Default)]
+struct CopyState {
+    /// The index of the copy's latest attempt; `None` if it has had none in this run.
+    attempt: Option<usize>,
+    /// The request that the copy works on, if it is a service.
+    request: Option<work::OpenRequest>,
+    /// How often the current attempt has sent each statement, by name.
+    counts: BTreeMap<String, u32>,
+    gate: Option<Gate>,
+    hold: Option<Hold>,
+    /// The time of the copy's latest statement, answer or resumption.
+    active_at: Instant,
+    /// The copy's timers and messages wait until this time.
+    paused_until: Instant,
+    /// The copy's traffic with Redis waits until this time.
+    silent_until: Instant,
+    /// Whether all further writes of the attempt fail.
+    is_cut_off: bool,
+    /// The distance of the copy's wall clock from the true time, in nanoseconds.
+    clock_error: i64,
+    starts: usize,
+}
+
+enum Message {
+    Request(Request),
+    Hangup,
+    Reply(connection::Reply),
+}
+
+/// The source of the next event. The order of the variants breaks ties between simultaneous events.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Source {
+    Message((Instant, usize)),
+    Server(usize),
+    Program(Role),
+}
+
+impl Testbed {
+    fn new(subject: Arc<Subject>, mut host: Box<dyn Host>) -> Testbed {
+        host.stop_on(subject.setup.stop.clone());
+        Testbed {
+            copies: subject.setup.copies.iter().map(|_| CopyState::default()).collect(),
+            subject,
+            host,
+            servers: Vec::new(),
+            programs: BTreeMap::new(),
+            connections: BTreeMap::new(),
+            messages: BTreeMap::new(),
+            numbered: 0,
+            background: BTreeSet::new(),
+            record: RunRecord::default(),
+            began: Instant::START,
+            skipped: Span::ZERO,
+            variation: 0,
+            is_spent: false,
+            is_saved: false,
+            redis_clock_error: 0,
+            library: None,
+        }
+    }
+
+    /// The time since the start of the run.
+    pub fn now(&self) -> Instant {
+        self.in_run(self.host.now())
+    }
+
+    fn in_run(&self, at: Instant) -> Instant {
+        Instant(at.since(self.began).0) + self.skipped
+    }
+
+    /// Lets everything run until `is_done` holds, for at most `longest`. Returns whether it holds.
+    pub fn run_until(
+        &mut self,
+        longest: Span,
+        mut is_done: impl FnMut(&Testbed) -> bool,
+    ) -> io::Result<bool> {
+        let end = self.host.now() + longest;
+        self.host.restrict_to(Woken::Any);
+        loop {
+            if self.subject.setup.stop.is_raised() {
+                return Err(io::ErrorKind::Interrupted.into());
+            }
+            let outputs = self.programs.values_mut().map(|program| &mut program.output);
+            if !program_output::settle(&mut *self.host, outputs)? {
+                return Err(io::Error::new(
+                    io::ErrorKind::TimedOut,
+                    "a program works or prints without a break",
+                ));
+            }
+            if self.collect()? {
+                continue;
+            }
+            if is_done(self) {
+                return Ok(true);
+            }
+            if self.is_overfull() {
+                return Ok(false);
+            }
+            let Some((at, source)) = self.next().filter(|(at, _)| *at <= end) else {
+                self.host.advance(end);
+                return Ok(false);
+            };
+            self.host.advance(at);
+            let woken = self.fire(source)?;
+            self.host.restrict_to(woken);
+        }
+    }
+
+    /// Whether the run has so many events that time does not go on any more.
+    pub fn is_overfull(&self) -> bool {
+        self.record.events.len() > MAX_EVENTS
+    }
+
+    /// Lets everything run for this long.
+    pub fn wait(&mut self, time: Span) -> io::Result<()> {
+        self.run_until(time, |_| false).map(drop)
+    }
+
+    /// Lets time pass without running anything, by setting all wall clocks forward.
+    pub fn skip(&mut self, time: Span) {
+        self.step_all_clocks(time.0 as i64);
+        self.skipped = self.skipped + time;
+    }
+
+    fn step_all_clocks(&mut self, nanos: i64) {
+        self.host.step_all_clocks(nanos);
+        self.servers.iter_mut().for_each(|server| server.process.follow_all_clocks(nanos));
+    }
+
+    /// The next event and its time; `None` if no event is left.
+    fn next(&self) -> Option<(Instant, Source)> {
+        let messages = self.messages.iter().map(|(key, (connection, message))| {
+            (key.0.max(self.blocked_until(*connection, message)), Source::Message(*key))
+        });
+        let servers = self.servers.iter().enumerate().filter_map(|(index, server)| {
+            Some((server.process.next_deadline(&*self.host)?, Source::Server(index)))
+        });
+        let programs = self.programs.iter().filter_map(|(role, program)| {
+            let paused_until = self.copy_of(*role).map_or(Instant::START, |copy| copy.paused_until);
+            Some((self.host.next_deadline(program.id)?.max(paused_until), Source::Program(*role)))
+        });
+        messages.chain(servers).chain(programs).min()
+    }
+
+    fn fire(&mut self, source: Source) -> io::Result<Woken> {
+        match source {
+            Source::Message(key) => {
+                let (connection, message) = self.messages.remove(&key).expect("the next event is queued");
+                self.deliver(connection, message)
+            }
+            Source::Server(server) => {
+                self.servers[server].process.expire(&mut *self.host).map(|()| Woken::Servers)
+            }
+            Source::Program(role) => {
+                let program = self.programs[&role].id;
+                self.host.expire(program).map(|()| Woken::Only(program))
+            }
+        }
+    }
+
+    /// Takes in what the programs and servers have done. Returns whether one of them can go on at once.
+    fn collect(&mut self) -> io::Result<bool> {
+        let mut can_continue = false;
+        let programs: Vec<_> = self.programs.iter().map(|(role, program)| (*role, program.id)).collect();
+        for (role, id) in programs {
+            if self.host.has_run(id) {
+                can_continue |= self.collect_requests(role, id)?;
+                self.collect_output(role);
+                self.collect_answer(role);
+            }
+        }
+        Ok(self.collect_replies()? | can_continue)
+    }
+
+    fn collect_output(&mut self, role: Role) {
+        let Some(program) = self.programs.get_mut(&role) else { return };
+        program.has_ended = self.host.exit_of(program.id).is_some();
+        let lines = if program.has_ended { program.output.take_all() } else { program.output.take() };
+        let last = lines.iter().rfind(|line| is_message(line) && !line.starts_with(runtimes::JAVA_NOTE));
+        program.last_line = last.cloned().or(program.last_line.take());
+        let Role::Copy(copy) = role else { return };
+        if std::mem::take(&mut program.output.is_truncated) && self.subject.setup.lines.has_effect() {
+            self.report(role, &fencepost_machine::host::UncontrolledAction::LostOutput);
+        }
+        for line in lines {
+            if let LineMeaning::Effect { job } = self.subject.setup.lines.meaning(&line) {
+                self.note(copy, Happening::Printed { line, job });
+            }
+        }
+    }
+
+    /// Starts a program in this role, in place of any earlier one. `machine` selects its random numbers.
+    fn launch(&mut self, role: Role, command: &ProgramCommand, machine: usize) -> io::Result<()> {
+        self.remove(role)?;
+        let mut command = command.clone();
+        command.environment.extend(self.subject.certificates.variables());
+        let started = self.host.start_open(&command, machine)?;
+        let output = ProgramOutput::new(started.output, started.errors);
+        self.programs
+            .insert(role, Program { id: started.program, output, last_line: None, has_ended: false });
+        Ok(())
+    }
+
+    /// Ends the program in this role, with all its connections.
+    fn remove(&mut self, role: Role) -> io::Result<()> {
+        self.collect_troubles(role);
+        self.disconnect(|connection| connection.role == role);
+        self.programs.remove(&role).map_or(Ok(()), |program| self.host.forget(program.id))
+    }
+
+    fn copy_of(&self, role: Role) -> Option<&CopyState> {
+        match role {
+            Role::Copy(copy) => Some(&self.copies[copy]),
+            _ => None,
+        }
+    }
+
+    /// Adds an event to the copy's latest attempt, if it has one.
+    fn note(&mut self, copy: usize, what: Happening) {
+        if let Some(attempt) = self.copies[copy].attempt {
+            self.record.events.push(RunEvent { at: self.now(), attempt, what });
+        }
+    }
+
+    fn number(&mut self) -> usize {
+        self.numbered += 1;
+        self.numbered
+    }
+}

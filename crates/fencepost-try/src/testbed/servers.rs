@@ -1,0 +1,293 @@
+//! Starts servers when programs connect to them, and saves, compares and restores their data.
+
+use super::{Role, Testbed};
+use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, StoreLink, TestServer};
+use fencepost_machine::host::{Host, Woken};
+use fencepost_model::{Instant, Span};
+use fencepost_wire::{Change, Contents, Fact, Statement, StatementKind, Transport, protocol};
+use std::collections::BTreeMap;
+use std::io;
+use tempfile::TempDir;
+
+/// The virtual time after which a server that does not answer fencepost counts as broken.
+const PATIENCE: Span = Span::from_secs(60);
+
+pub(super) struct Server {
+    pub kind: ServerKind,
+    port: u16,
+    pub process: Box<dyn TestServer>,
+    pub keys: KeyWatch,
+    /// `None` if fencepost cannot read this server's data.
+    contents: Option<Box<dyn Contents>>,
+    /// The version of each table after the latest write; `None` as long as nothing has needed them.
+    versions: Option<BTreeMap<String, String>>,
+    /// Whether an answer has left it open what a statement changed.
+    has_uncertain_writes: bool,
+    /// Bytes for programs that arrived while fencepost waited for an answer of its own.
+    pub unread: Received,
+    /// Whether something was sent to the server since its replies were last collected.
+    pub was_spoken_to: bool,
+    /// The bytes that Redis got from `--before`, by connection; `None` at other times.
+    commands: Option<Vec<(StoreLink, Vec<u8>)>>,
+}
+
+/// The data that `--before` has left. Each testbed starts with a copy.
+#[derive(Debug, Default)]
+pub struct PreparedData {
+    servers: Vec<(ServerKind, u16, SavedData)>,
+    /// The virtual time that the preparation took.
+    pub(super) took: Span,
+}
+
+#[derive(Debug)]
+enum SavedData {
+    /// The commands that rebuild the data. Unlike a dump, they work for the model of Redis and for replicas.
+    Commands(Vec<(StoreLink, Vec<u8>)>),
+    Files(TempDir),
+}
+
+impl Server {
+    /// Notes that a program has sent these bytes.
+    pub fn remember(&mut self, link: StoreLink, bytes: &[u8]) {
+        self.was_spoken_to = true;
+        self.commands.iter_mut().for_each(|commands| commands.push((link, bytes.to_vec())));
+    }
+
+    /// Forgets fencepost's own connections, because the server has restarted.
+    pub fn reconnect(&mut self) {
+        self.keys = KeyWatch::default();
+        self.contents.iter_mut().for_each(|contents| contents.reconnect());
+    }
+}
+
+/// Fencepost's own connections to a server.
+struct OwnConnections<'a> {
+    process: &'a mut dyn TestServer,
+    host: &'a mut dyn Host,
+    unread: &'a mut Received,
+}
+
+impl Transport for OwnConnections<'_> {
+    fn connect(&mut self) -> io::Result<usize> {
+        self.process.connect(self.host)
+    }
+
+    fn exchange(&mut self, connection: usize, bytes: &[u8]) -> io::Result<Vec<u8>> {
+        self.process.send(self.host, connection, bytes)?;
+        let end = self.host.now() + PATIENCE;
+        loop {
+            self.unread.extend(self.process.receive(self.host)?);
+            if let Some(own) = self.unread.iter().position(|(link, _)| *link == connection) {
+                return self
+                    .unread
+                    .remove(own)
+                    .1
+                    .ok_or_else(|| io::Error::other("a server closed its connection"));
+            }
+            let next = self.process.next_deadline(self.host).filter(|next| *next < end);
+            self.host.advance(next.ok_or_else(|| io::Error::other("a server does not answer"))?);
+            self.process.expire(self.host)?;
+            self.host.restrict_to(Woken::Servers);
+            self.host.settle(&mut || {})?;
+        }
+    }
+}
+
+impl Testbed {
+    /// The kind of server that the user has put behind this port; `None` if there is none.
+    pub(super) fn named_server(&self, port: u16) -> Option<ServerKind> {
+        let setup = &self.subject.setup;
+        setup.ports().contains(&port).then(|| setup.kind_at(port))
+    }
+
+    /// The index of the server behind this port, which is started if it does not run yet.
+    pub(super) fn server_at(&mut self, kind: ServerKind, port: u16) -> io::Result<usize> {
+        let setup = &self.subject.setup;
+        let port = if self.named_server(port).is_some() {
+            setup.servers[setup.server_at(port).unwrap_or(0)].1
+        } else {
+            port
+        };
+        if let Some(server) = self.servers.iter().position(|server| server.port == port) {
+            return Ok(server);
+        }
+        let server = self.start_server(kind, port, None)?;
+        if self.is_saved {
+            self.ask(server, |contents, transport| contents.save(transport))?;
+            self.changed_objects(server)?;
+        } else if kind == ServerKind::Redis && self.programs.contains_key(&Role::Command) {
+            self.servers[server].commands = Some(Vec::new());
+        }
+        Ok(server)
+    }
+
+    fn start_server(&mut self, kind: ServerKind, port: u16, files: Option<&TempDir>) -> io::Result<usize> {
+        let (setup, host) = (&self.subject.setup, &mut *self.host);
+        let process: Box<dyn TestServer> =
+            match setup.servers.iter().position(|server| *server == (kind, port)) {
+                _ if files.is_some() => {
+                    Box::new(ServerProcess::start_with(host, kind.into(), files.map(TempDir::path))?)
+                }
+                Some(named) => store::start(setup, named, host)?,
+                None => store::start_single(kind, setup.uses_model, host)?,
+            };
+        self.servers.push(Server {
+            kind,
+            port,
+            process,
+            keys: KeyWatch::default(),
+            contents: protocol::named(kind.name()).and_then(|it| it.contents).map(|new| new()),
+            versions: None,
+            has_uncertain_writes: false,
+            unread: Received::new(),
+            was_spoken_to: false,
+            commands: None,
+        });
+        Ok(self.servers.len() - 1)
+    }
+
+    /// Asks a server about its data; `None` if fencepost cannot read them.
+    pub(super) fn ask<T>(
+        &mut self,
+        server: usize,
+        question: impl FnOnce(&mut dyn Contents, &mut dyn Transport) -> io::Result<T>,
+    ) -> io::Result<Option<T>> {
+        let Server { process, contents, unread, was_spoken_to, .. } = &mut self.servers[server];
+        let mut transport = OwnConnections { process: &mut **process, host: &mut *self.host, unread };
+        *was_spoken_to = true;
+        contents.as_mut().map(|contents| question(&mut **contents, &mut transport)).transpose()
+    }
+
+    /// The tables that have changed since the last call.
+    pub(super) fn changed_objects(&mut self, server: usize) -> io::Result<Vec<String>> {
+        let now = self.ask(server, |contents, transport| contents.versions(transport))?.unwrap_or_default();
+        let Some(before) = self.servers[server].versions.replace(now.clone()) else { return Ok(Vec::new()) };
+        Ok(now
+            .into_iter()
+            .filter(|(name, version)| before.get(name) != Some(version))
+            .map(|(name, _)| name)
+            .collect())
+    }
+
+    /// Asks the database what a transaction has changed, if the answers to its statements leave that open.
+    pub(super) fn clarify(
+        &mut self,
+        id: usize,
+        statement: &Statement,
+        facts: &mut Vec<Fact>,
+    ) -> io::Result<()> {
+        let connection = self.connections.get_mut(&id).expect("the caller has just seen it");
+        let Some(server) = connection.server().filter(|it| self.servers[*it].kind != ServerKind::Redis)
+        else {
+            return Ok(());
+        };
+        let is_partial = statement.kind == StatementKind::Rollback && !facts.contains(&Fact::RolledBack);
+        connection.is_uncertain |= is_partial || facts.contains(&Fact::Opaque);
+        self.servers[server].has_uncertain_writes |= connection.is_uncertain;
+        if self.servers[server].kind == ServerKind::Postgres {
+            // PostgreSQL shows even a write that leaves the same values, so nothing remains unknown.
+            facts.retain(|fact| *fact != Fact::Opaque);
+        }
+        let commit = facts.iter().position(|fact| *fact == Fact::Committed);
+        let is_over = commit.is_some() || facts.contains(&Fact::RolledBack);
+        let is_uncertain = is_over && std::mem::take(&mut connection.is_uncertain);
+        if let Some(commit) = commit.filter(|_| self.servers[server].has_uncertain_writes) {
+            let changed = self.changed_objects(server)?.into_iter().filter(|_| is_uncertain);
+            facts.splice(commit..commit, changed.map(|object| Fact::Wrote { object, rows: 0 }));
+        }
+        Ok(())
+    }
+
+    /// Ends the servers, and returns their data.
+    pub(super) fn into_prepared(mut self) -> io::Result<PreparedData> {
+        let mut servers = Vec::new();
+        for mut server in std::mem::take(&mut self.servers) {
+            let data = match server.commands {
+                Some(commands) => SavedData::Commands(commands),
+                None => SavedData::Files(server.process.stop(&mut *self.host)?),
+            };
+            servers.push((server.kind, server.port, data));
+        }
+        Ok(PreparedData { servers, took: self.host.now().since(Instant::START) })
+    }
+
+    /// Starts the servers of the preparation with their data, and all others that the user has named.
+    pub(super) fn load(&mut self, prepared: &PreparedData) -> io::Result<()> {
+        for (kind, port, data) in &prepared.servers {
+            let commands = match data {
+                SavedData::Commands(commands) => commands,
+                SavedData::Files(files) => {
+                    self.start_server(*kind, *port, Some(files))?;
+                    continue;
+                }
+            };
+            let server = self.start_server(*kind, *port, None)?;
+            let (process, mut links) = (&mut self.servers[server].process, BTreeMap::new());
+            for (original, bytes) in commands {
+                let link = match links.get(original) {
+                    Some(link) => *link,
+                    None => *links.entry(*original).or_insert(process.connect(&mut *self.host)?),
+                };
+                process.send(&mut *self.host, link, bytes)?;
+                process.receive(&mut *self.host)?;
+            }
+            links.into_values().for_each(|link| process.close(link));
+        }
+        // These servers take seconds to start, which would be a pause in the middle of a run.
+        let setup = self.subject.setup.clone();
+        for (index, (kind, port)) in setup.servers.iter().enumerate() {
+            if *kind != ServerKind::Redis || index == 0 && setup.replication.is_some() {
+                self.server_at(*kind, *port)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Remembers the data of all servers as the state from which each run starts.
+    pub(super) fn save(&mut self) -> io::Result<()> {
+        self.is_saved = true;
+        for server in 0..self.servers.len() {
+            self.ask(server, |contents, transport| contents.save(transport))?;
+            self.changed_objects(server)?;
+        }
+        Ok(())
+    }
+
+    /// Brings the saved data back. Returns false if that is impossible.
+    pub(super) fn restore(&mut self, shift: u32) -> io::Result<bool> {
+        for server in 0..self.servers.len() {
+            if self.ask(server, |contents, transport| contents.restore(transport, shift))? != Some(true) {
+                return Ok(false);
+            }
+            if self.servers[server].has_uncertain_writes || self.servers[server].kind == ServerKind::Redis {
+                self.changed_objects(server)?;
+            }
+        }
+        Ok(true)
+    }
+
+    /// The changes of all servers' data in this run.
+    pub(super) fn changes(&mut self) -> io::Result<Vec<Change>> {
+        let mut all = Vec::new();
+        for server in 0..self.servers.len() {
+            let kind = self.servers[server].kind;
+            match self.ask(server, |contents, transport| contents.changes(transport))? {
+                Some(changes) => all.extend(changes),
+                None => self.record.troubles.push(format!("the data in {} cannot be compared", kind.name())),
+            }
+            for missing in self.servers[server].process.missing_features() {
+                self.report(
+                    Role::Copy(0),
+                    &fencepost_machine::host::UncontrolledAction::UnknownCommand(missing),
+                );
+            }
+        }
+        Ok(all)
+    }
+
+    /// Lists the servers that run, such as `PostgreSQL behind port 5432`.
+    pub(super) fn server_names(&self) -> Vec<String> {
+        let uses_model = self.subject.setup.uses_model;
+        self.servers.iter().map(|server| server.kind.describe(server.port, uses_model)).collect()
+    }
+}

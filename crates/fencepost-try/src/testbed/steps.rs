@@ -1,0 +1,170 @@
+//! Records the statements of a copy, and holds it at the one that its gate names.
+
+use super::connection::Queued;
+use super::{Gate, Hold, Message, Role, Testbed};
+use crate::record::{Happening, Step};
+use crate::schedule::Moment;
+use fencepost_wire::protocol::REDIS;
+use fencepost_wire::{Fact, Failure, Handling, Request, Statement, StatementKind};
+use std::io;
+
+impl Testbed {
+    /// The step that a request begins; `None` if the request is no part of an attempt.
+    pub(super) fn new_step(
+        &mut self,
+        role: Role,
+        connection: usize,
+        server: Option<usize>,
+        request: &Request,
+    ) -> Option<Step> {
+        let (Role::Copy(copy), Some(statement)) = (role, &request.statement) else { return None };
+        if self.background.contains(&statement.name) {
+            return None;
+        }
+        let (sent, state) = (self.now(), &mut self.copies[copy]);
+        state.attempt?;
+        state.active_at = sent;
+        let count = state.counts.entry(statement.name.clone()).or_default();
+        *count += 1;
+        let (statement, can_hold_commit) = (statement.clone(), request.can_hold_commit);
+        Some(Step { statement, count: *count, sent, connection, server, can_hold_commit, ..Step::default() })
+    }
+
+    /// Passes on the requests that wait on a connection, up to the first that has to be held.
+    pub(super) fn forward_waiting(&mut self, id: usize) -> io::Result<()> {
+        while let Some(connection) = self.connections.get_mut(&id) {
+            let role = connection.role;
+            let is_held =
+                matches!(role, Role::Copy(copy) if self.copies[copy].hold == Some(Hold::Connection(id)));
+            if is_held || connection.holds_commit_of.is_some() {
+                break;
+            }
+            let Some(next) = connection.waiting.pop_front() else { break };
+            let Some(queued) = next else {
+                self.hang_up(id);
+                break;
+            };
+            let (Role::Copy(copy), Some(step)) = (role, &queued.step) else {
+                self.forward(id, queued, Handling::Normal, None)?;
+                continue;
+            };
+            let state = &mut self.copies[copy];
+            let moment = state.gate.as_ref().and_then(|gate| gate.moment_for(step));
+            state.gate.take_if(|_| moment.is_some());
+            let is_write = matches!(step.statement.kind, StatementKind::Write | StatementKind::Commit);
+            match moment {
+                Some(Moment::Before) => {
+                    let statement = step.statement.clone();
+                    connection.waiting.push_front(Some(queued));
+                    self.hold(copy, id, Moment::Before, statement);
+                }
+                Some(Moment::Inside) if step.can_hold_commit => {
+                    self.forward(id, queued, Handling::HoldCommit, moment)?
+                }
+                _ if state.is_cut_off && is_write => self.forward(id, queued, Handling::Fail, None)?,
+                _ => self.forward(id, queued, Handling::Normal, moment)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn hold(&mut self, copy: usize, connection: usize, moment: Moment, statement: Statement) {
+        self.copies[copy].hold = Some(Hold::Connection(connection));
+        self.note(copy, Happening::Held { moment, statement });
+    }
+
+    /// Hands a request to its server. `hold` is the moment at which the copy is held afterwards, if any.
+    pub(super) fn forward(
+        &mut self,
+        id: usize,
+        Queued { request, step }: Queued,
+        handling: Handling,
+        hold: Option<Moment>,
+    ) -> io::Result<()> {
+        let number = self.number();
+        if let Some((server, login)) = self.connections[&id].server().zip(request.login.as_ref()) {
+            self.ask(server, |contents, transport| contents.admit(transport, login))?;
+        }
+        let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
+        connection.unanswered.extend(step.map(|step| (number, step)));
+        connection.holds_answer_to = connection.holds_answer_to.or(hold.map(|_| number));
+        if connection.speaks(&REDIS) {
+            return self.forward_to_redis(id, number, request, handling);
+        }
+        let output = self.session(id).forward(number, request, handling);
+        self.apply(id, output)
+    }
+
+    /// Records the result of a statement, and holds the copy if it was to stop here.
+    pub(super) fn finish_step(
+        &mut self,
+        id: usize,
+        number: usize,
+        mut facts: Vec<Fact>,
+        is_commit_held: bool,
+    ) -> io::Result<()> {
+        let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
+        let (Role::Copy(copy), Some(mut step)) = (connection.role, connection.unanswered.remove(&number))
+        else {
+            return Ok(());
+        };
+        let is_here = connection.holds_answer_to == Some(number);
+        if is_here && is_commit_held {
+            connection.holds_commit_of = Some(number);
+            let statement = Statement { kind: StatementKind::Commit, ..step.statement.clone() };
+            connection.unanswered.insert(number, Step { statement, count: 0, ..step.clone() });
+        }
+        if facts.iter().any(|fact| matches!(fact, Fact::Failed { kind: Failure::Resend, .. })) {
+            // The program sends the same statement again, and that must not count as another one.
+            self.copies[copy].counts.entry(step.statement.name).and_modify(|count| *count -= 1);
+            if is_here {
+                connection.holds_answer_to = None;
+                self.copies[copy].gate = Some(Gate::NextAnswer);
+            }
+            return Ok(());
+        }
+        self.clarify(id, &step.statement, &mut facts)?;
+        step.facts.extend(facts);
+        self.copies[copy].active_at = self.now();
+        let statement = step.statement.clone();
+        self.note(copy, Happening::Step(step));
+        if is_here {
+            self.hold(copy, id, if is_commit_held { Moment::Inside } else { Moment::After }, statement);
+        }
+        Ok(())
+    }
+
+    /// Lets a held connection go on. `handling` applies to the request that was held before the server.
+    pub(super) fn resume_connection(&mut self, id: usize, handling: Handling) -> io::Result<()> {
+        let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
+        let was_answered = connection.holds_answer_to.take().is_some();
+        let is_commit_held = connection.holds_commit_of.take().is_some();
+        let first = if was_answered { None } else { connection.waiting.pop_front().flatten() };
+        for reply in std::mem::take(&mut connection.held_replies) {
+            self.transmit(id, Message::Reply(reply));
+        }
+        if is_commit_held {
+            let output = self.session(id).commit_held();
+            self.apply(id, output)?;
+        }
+        if let Some(first) = first {
+            self.forward(id, first, handling, None)?;
+        }
+        self.forward_waiting(id)
+    }
+}
+
+impl Gate {
+    /// The moment at which this step is held; `None` if it passes.
+    fn moment_for(&self, step: &Step) -> Option<Moment> {
+        let is_write = matches!(step.statement.kind, StatementKind::Write | StatementKind::Commit);
+        match self {
+            Gate::At(place) => {
+                (place.name == step.statement.name && place.count == step.count).then_some(place.moment)
+            }
+            Gate::NextStatement => Some(Moment::Before),
+            Gate::NextWrite => is_write.then_some(Moment::Before),
+            Gate::NextAnswer => Some(Moment::After),
+        }
+    }
+}
