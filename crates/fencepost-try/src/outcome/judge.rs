@@ -146,15 +146,17 @@ fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> 
             return Err(missing);
         }
     }
-    let same_work = known.iter().filter(|(serial, _)| partial.contains(serial));
-    let Some((_, closest)) = same_work.chain(&known).min_by_key(|(_, expected)| wrong(expected).len()) else {
-        return Ok(());
+    // The parts may come from different orders, but only of the work that was accepted.
+    let same_work = || known.iter().filter(|(serial, _)| work.is_done_by(serial)).map(|(_, expected)| expected);
+    let Some(closest) = same_work().min_by_key(|expected| wrong(expected).len()) else { return Ok(()) };
+    let is_unexplained = |name: &String| match work.side_parts.contains(name) {
+        true => known.iter().all(|(_, expected)| wrong(expected).contains(name)),
+        false => same_work().all(|expected| wrong(expected).contains(name)),
     };
-    let is_unexplained = |name: &String| known.iter().all(|(_, expected)| wrong(expected).contains(name));
     let unexplained: Vec<String> = wrong(closest).into_iter().filter(is_unexplained).collect();
     if unexplained.is_empty() {
         let names: BTreeSet<String> =
-            known.iter().take(whole.len()).flat_map(|(_, expected)| wrong(expected)).collect();
+            same_work().flat_map(wrong).collect();
         verdict.symptoms.push(Symptom::MixedOrders(names.into_iter().collect()));
         verdict.symptoms.extend(repeated_calls(&found, &whole, reference)?);
     }

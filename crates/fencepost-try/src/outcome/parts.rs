@@ -16,6 +16,8 @@ pub const ANSWERS: &str = "answers";
 pub const KEY_COLUMN: &str = "(key)";
 /// The value that stands for any value of a masked column, except for NULL.
 pub const MASKED: &str = "*";
+/// The name under which a database reports new and altered tables.
+const SCHEMA: &str = "schema";
 const NULL: &str = "NULL";
 
 /// The columns of a row with their values, sorted. Fields of nested JSON are columns of their own.
@@ -95,7 +97,8 @@ impl Noise {
     /// Learns from groups of runs. The runs of one group have done the same work in the same order.
     pub fn learn(groups: &[&[RunRecord]], locks: &KnownLocks) -> Noise {
         let mut noise = Noise::default();
-        let changes = groups.iter().flat_map(|group| group.iter()).flat_map(|run| &run.changes);
+        let runs = groups.iter().flat_map(|group| group.iter());
+        let changes = runs.filter(|run| run.changes.iter().any(|it| it.object == SCHEMA)).flat_map(|run| &run.changes);
         let generated =
             changes.flat_map(|it| it.generated.iter().map(|column| (it.object.clone(), column.clone())));
         let generated: BTreeSet<_> = generated.collect();

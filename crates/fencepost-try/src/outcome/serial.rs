@@ -65,6 +65,14 @@ impl AcceptedWork {
         work
     }
 
+    /// Whether this schedule does the same work, in any order.
+    pub fn is_done_by(&self, serial: &Serial) -> bool {
+        let (mut own, mut other) = (self.turns(), serial.turns.clone());
+        own.sort();
+        other.sort();
+        own == other
+    }
+
     fn turns(&self) -> Vec<Turn> {
         self.tries.iter().map(|(_, turn)| turn.clone()).collect()
     }

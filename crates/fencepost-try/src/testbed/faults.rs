@@ -82,7 +82,13 @@ impl Testbed {
             InjectedFault::SlowWork(_) => {}
             InjectedFault::Pause(_) => self.copies[copy].paused_until = Instant::NEVER,
             InjectedFault::Kill => self.kill(copy)?,
-            InjectedFault::Terminate => self.host.terminate(program),
+            InjectedFault::Terminate => {
+                self.host.terminate(program);
+                // A program that ends at once has not sent the statement at which it is held.
+                if self.run_until(WAKING, |it| it.host.exit_of(program).is_some())? {
+                    self.kill(copy)?;
+                }
+            }
             InjectedFault::Error => self.release(copy, Handling::Fail)?,
             InjectedFault::Cut => {
                 if let Some(Hold::Connection(id)) = self.copies[copy].hold {
