@@ -1,7 +1,7 @@
 //! Carries out a schedule on a testbed.
 
 use super::effects;
-use super::locks::{self, KnownLocks, LockEvent, LockKind};
+use super::locks::{self, KnownLocks, LockChange, LockEvent, LockKind};
 use super::reference::{Pace, Reference};
 use crate::fault::InjectedFault;
 use crate::record::{Attempt, RunRecord};
@@ -163,7 +163,7 @@ impl Driver<'_> {
             ) => {
                 self.testbed.inject(copy, fault)?;
                 if *variant != Variant::Waiting {
-                    self.pass((length + Span::from_millis(2)).saturating_sub(lead))?;
+                    self.pass((length + Span::from_millis(2)).saturating_sub(lead), copy)?;
                 }
             }
             Some(fault) => {
@@ -240,7 +240,7 @@ impl Driver<'_> {
         if record.schedule.fault().is_none() || left.is_empty() || was_granted {
             return Ok(());
         }
-        self.pass(self.time_to_expiry(&left))?;
+        self.pass(self.time_to_expiry(&left), record.attempts[0].copy)?;
         self.testbed.begin(copy)?;
         self.finish(copy).map(drop)
     }
@@ -324,12 +324,35 @@ impl Driver<'_> {
 
     /// Waits for a copy to finish, also for as long as a lease lasts. Returns whether it did.
     fn finish(&mut self, copy: usize) -> io::Result<bool> {
+        if self.is_stuck_behind_key(copy)? {
+            return Ok(false);
+        }
         if self.advance(copy, self.profile.patience, |_| false)? {
             return Ok(true);
         }
         let wait = self.time_to_expiry(&self.left_locks());
         self.testbed.skip(wait);
         Ok(wait > Span::ZERO && self.advance(copy, self.profile.patience, |_| false)?)
+    }
+
+    /// Lets a copy that waits for a key which nobody will release doze until its lease ends, because polling
+    /// is expensive. Returns whether it still waits, and the key has no lease.
+    fn is_stuck_behind_key(&mut self, copy: usize) -> io::Result<bool> {
+        if self.testbed.is_working(copy) {
+            self.until_blocked(copy, |_| false)?;
+        }
+        let (record, attempt) = (&self.testbed.record, self.testbed.attempt_of(copy));
+        let refusal = self.profile.locks.events(record).into_iter().rfind(|it| Some(it.attempt) == attempt);
+        let refusal = refusal.filter(|it| it.change == LockChange::Refused && self.testbed.is_working(copy));
+        let is_abandoned =
+            |lock: &LockEvent| lock.kind == LockKind::Key && record.attempts[lock.attempt].answer.is_some();
+        let mut left = self.left_locks().into_iter().filter(is_abandoned);
+        let Some(lock) = refusal.and_then(|refusal| left.find(|lock| lock.lock == refusal.lock)) else {
+            return Ok(false);
+        };
+        let (holder, now) = (record.attempts[lock.attempt].copy, self.testbed.now());
+        self.pass(lock.expires().map_or(LONGEST_WAIT, |expires| expires.since(now)), holder)?;
+        Ok(lock.expires().is_none() && !self.advance(copy, REACTION, |_| false)?)
     }
 
     fn finish_all(&mut self) -> io::Result<()> {
@@ -359,10 +382,10 @@ impl Driver<'_> {
         locks.iter().map(left).max().unwrap_or(Span::ZERO)
     }
 
-    /// Lets time pass, and skips most of it if it is long.
-    fn pass(&mut self, time: Span) -> io::Result<()> {
+    /// Lets time pass in which only this copy may work, and skips most of it if it is long.
+    fn pass(&mut self, time: Span, copy: usize) -> io::Result<()> {
         let waited = if time > LONGEST_WAIT { REACTION } else { time };
-        self.testbed.wait(waited)?;
+        self.testbed.doze(waited, copy)?;
         self.testbed.skip(time.saturating_sub(waited));
         Ok(())
     }

@@ -147,7 +147,8 @@ fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> 
         }
     }
     // The parts may come from different orders, but only of the work that was accepted.
-    let same_work = || known.iter().filter(|(serial, _)| work.is_done_by(serial)).map(|(_, expected)| expected);
+    let same_work =
+        || known.iter().filter(|(serial, _)| work.is_done_by(serial)).map(|(_, expected)| expected);
     let Some(closest) = same_work().min_by_key(|expected| wrong(expected).len()) else { return Ok(()) };
     let is_unexplained = |name: &String| match work.side_parts.contains(name) {
         true => known.iter().all(|(_, expected)| wrong(expected).contains(name)),
@@ -155,8 +156,7 @@ fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> 
     };
     let unexplained: Vec<String> = wrong(closest).into_iter().filter(is_unexplained).collect();
     if unexplained.is_empty() {
-        let names: BTreeSet<String> =
-            same_work().flat_map(wrong).collect();
+        let names: BTreeSet<String> = same_work().flat_map(wrong).collect();
         verdict.symptoms.push(Symptom::MixedOrders(names.into_iter().collect()));
         verdict.symptoms.extend(repeated_calls(&found, &whole, reference)?);
     }

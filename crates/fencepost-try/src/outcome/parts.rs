@@ -98,7 +98,8 @@ impl Noise {
     pub fn learn(groups: &[&[RunRecord]], locks: &KnownLocks) -> Noise {
         let mut noise = Noise::default();
         let runs = groups.iter().flat_map(|group| group.iter());
-        let changes = runs.filter(|run| run.changes.iter().any(|it| it.object == SCHEMA)).flat_map(|run| &run.changes);
+        let changes =
+            runs.filter(|run| run.changes.iter().any(|it| it.object == SCHEMA)).flat_map(|run| &run.changes);
         let generated =
             changes.flat_map(|it| it.generated.iter().map(|column| (it.object.clone(), column.clone())));
         let generated: BTreeSet<_> = generated.collect();

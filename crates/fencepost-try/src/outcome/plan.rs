@@ -24,6 +24,7 @@ struct Site<'a> {
     step: &'a Step,
     previous: Option<&'a Step>,
     is_effect: bool,
+    is_first_effect: bool,
     /// Whether the statement takes or releases a lock that is not on a row.
     changes_lock: bool,
     is_grant: bool,
@@ -92,6 +93,7 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
                 step,
                 previous: previous.map(|(_, step)| step),
                 is_effect: is_effect(index),
+                is_first_effect: effects.first().is_some_and(|effect| effect.index == index),
                 changes_lock: events
                     .iter()
                     .any(|event| event.index == index && event.change != LockChange::Refused),
@@ -245,8 +247,8 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
         (After, Kill, is_change && !site.is_last),
         (Before, Cut, is_change || site.follows_change),
         (After, Cut, is_change),
-        (Before, Restart { keeps_data: true }, is_locked_effect),
-        (Before, Refuse(OUTAGE), site.is_effect),
+        (Before, Restart { keeps_data: true }, site.is_first_effect),
+        (Before, Refuse(OUTAGE), site.is_first_effect),
         (Before, Restart { keeps_data: false }, holds_key && !keeps_data_in_redis(reference)),
         (Before, SetStoreClock(step), holds_key),
         (Before, SetClock(step), is_locked_effect),

@@ -1,6 +1,6 @@
 //! Runs schedules on several testbeds at once, each in a thread of its own.
 //!
-//! The schedules are dealt out in turns and not by speed, so each testbed sees the same runs every time.
+//! The schedules are dealt out by a fixed rule and not by speed, so each testbed sees the same runs every time.
 
 use super::drive::{Profile, drive};
 use crate::fault::InjectedFault;
@@ -43,6 +43,18 @@ struct Worker<'a> {
     may_be_hurt: bool,
 }
 
+impl Job {
+    /// A guess at the effort, in ordinary runs. A service that was ended has to start again.
+    fn cost(&self) -> usize {
+        match self.schedule.fault() {
+            _ if self.is_cold => 40,
+            Some(InjectedFault::Kill | InjectedFault::Terminate) => 20,
+            Some(_) => 2,
+            None => 1,
+        }
+    }
+}
+
 impl Pool {
     /// Creates the threads. Each starts its testbed with its first job.
     pub fn start<'scope>(
@@ -56,7 +68,19 @@ impl Pool {
             scope.spawn(move || {
                 let mut worker = Worker { number, subject, prepared, testbed: None, may_be_hurt: false };
                 for (job, profile) in jobs {
+                    let t0 = std::time::Instant::now();
                     let result = (!(job.is_optional && is_over())).then(|| worker.run(&job, &profile));
+                    if std::env::var_os("FPDBG").is_some() {
+                        eprintln!(
+                            "DBG {number} {:?} {} {}",
+                            t0.elapsed(),
+                            job.schedule,
+                            match &job.schedule {
+                                Schedule::Serial(s) => format!("{s:?}"),
+                                _ => String::new(),
+                            }
+                        );
+                    }
                     if let Some(Err(_)) = result {
                         worker.testbed = None;
                     }
@@ -76,12 +100,17 @@ impl Pool {
 
     /// Deals the jobs out to the first `workers` testbeds, and returns the results in the order of the jobs.
     pub fn run(&self, jobs: Vec<Job>, workers: usize, profile: &Arc<Profile>) -> Vec<JobResult> {
-        let turns = || self.workers[..workers].iter().cycle();
-        let count = jobs.len();
-        for (job, (to_worker, _)) in jobs.into_iter().zip(turns()) {
-            to_worker.send((job, profile.clone())).expect("a worker lives as long as its pool");
+        let (mut loads, mut dealt) = (vec![0; workers], Vec::new());
+        for job in jobs {
+            let worker = (0..workers).min_by_key(|worker| loads[*worker]).expect("there is a worker");
+            loads[worker] += job.cost();
+            self.workers[worker].0.send((job, profile.clone())).expect("a worker lives as long as its pool");
+            dealt.push(worker);
         }
-        turns().take(count).map(|(_, results)| results.recv().expect("a worker answers each job")).collect()
+        dealt
+            .into_iter()
+            .map(|worker| self.workers[worker].1.recv().expect("a worker answers each job"))
+            .collect()
     }
 }
 

@@ -21,7 +21,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 /// The number of runs that each testbed does before their results are looked at.
-const RUNS_PER_ROUND: usize = 3;
+const RUNS_PER_ROUND: usize = 8;
 /// The search for the margin of a lease that cannot be seen begins here, and ends at this ratio.
 const SHORTEST_PAUSE: Span = Span::from_millis(10);
 const PRECISION: f64 = 1.02;
@@ -133,7 +133,14 @@ impl Search<'_, '_> {
     }
 
     fn try_all(&mut self, schedules: &[Schedule]) -> io::Result<()> {
-        for round in schedules.chunks(RUNS_PER_ROUND * self.pool.size()) {
+        // The first rounds are short, so that an early finding is shown early.
+        let mut rest = schedules;
+        for size in [1, 2, 4].into_iter().chain(std::iter::repeat(RUNS_PER_ROUND)) {
+            let round;
+            (round, rest) = rest.split_at(rest.len().min(size * self.pool.size()));
+            if round.is_empty() {
+                break;
+            }
             let jobs = round.iter().map(|schedule| self.job(schedule.clone(), true)).collect();
             for result in self.pool.run(jobs, self.pool.size(), &self.profile) {
                 let was_run = result.is_some();

@@ -50,8 +50,11 @@ impl Testbed {
             .enumerate()
             .map(|(index, before)| self.key_use(before, after.get(index), condition))
             .collect();
-        let is_hidden =
-            is_write && !self.changed_objects(server)?.is_empty() && !uses.iter().any(may_explain_a_write);
+        let is_refused = condition == Condition::IfMissing && !uses.iter().any(|key| key.is_written);
+        let is_hidden = is_write
+            && !is_refused
+            && !self.changed_objects(server)?.is_empty()
+            && !uses.iter().any(may_explain_a_write);
         if let Some(step) = self.connections.get_mut(&id).and_then(|it| it.unanswered.get_mut(&number)) {
             step.keys = uses;
             if is_hidden {

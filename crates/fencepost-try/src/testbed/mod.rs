@@ -34,6 +34,9 @@ use std::sync::Arc;
 /// A run with more events than this does not end, as far as a search is concerned.
 const MAX_EVENTS: usize = 20_000;
 
+/// The longest time by which a timer fires late in [`Testbed::doze`].
+const NAP: Span = Span::from_secs(3);
+
 pub struct Testbed {
     subject: Arc<Subject>,
     host: Box<dyn Host>,
@@ -53,6 +56,8 @@ pub struct Testbed {
     began: Instant,
     /// The time that this run has skipped by setting all wall clocks forward.
     skipped: Span,
+    /// The time until which timers wait, and the program whose timers do not; `None` if none wait.
+    dozing: Option<(Instant, Role)>,
     variation: u32,
     /// Whether a fault has done something that [`Testbed::reset`] cannot undo.
     is_spent: bool,
@@ -153,6 +158,7 @@ impl Testbed {
             record: RunRecord::default(),
             began: Instant::START,
             skipped: Span::ZERO,
+            dozing: None,
             variation: 0,
             is_spent: false,
             is_saved: false,
@@ -218,6 +224,20 @@ impl Testbed {
         self.run_until(time, |_| false).map(drop)
     }
 
+    /// Lets time pass while only this copy matters. The timers of everything else fire late and seldom, because
+    /// idle servers and services wake up many times a second.
+    pub fn doze(&mut self, time: Span, awake: usize) -> io::Result<()> {
+        let end = self.host.now() + time;
+        while self.host.now() < end && !self.is_overfull() {
+            let nap = end.since(self.host.now()).min(NAP);
+            self.dozing = Some((self.host.now() + nap, Role::Copy(awake)));
+            let waited = self.wait(nap);
+            self.dozing = None;
+            waited?;
+        }
+        Ok(())
+    }
+
     /// Lets time pass without running anything, by setting all wall clocks forward.
     pub fn skip(&mut self, time: Span) {
         self.step_all_clocks(time.0 as i64);
@@ -234,12 +254,17 @@ impl Testbed {
         let messages = self.messages.iter().map(|(key, (connection, message))| {
             (key.0.max(self.blocked_until(*connection, message)), Source::Message(*key))
         });
+        let dozing_until =
+            |role| self.dozing.filter(|(_, awake)| Some(*awake) != role).map_or(Instant::START, |it| it.0);
         let servers = self.servers.iter().enumerate().filter_map(|(index, server)| {
-            Some((server.process.next_deadline(&*self.host)?, Source::Server(index)))
+            Some((server.process.next_deadline(&*self.host)?.max(dozing_until(None)), Source::Server(index)))
         });
         let programs = self.programs.iter().filter_map(|(role, program)| {
             let paused_until = self.copy_of(*role).map_or(Instant::START, |copy| copy.paused_until);
-            Some((self.host.next_deadline(program.id)?.max(paused_until), Source::Program(*role)))
+            Some((
+                self.host.next_deadline(program.id)?.max(paused_until).max(dozing_until(Some(*role))),
+                Source::Program(*role),
+            ))
         });
         messages.chain(servers).chain(programs).min()
     }
