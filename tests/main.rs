@@ -32,6 +32,7 @@ mod redis;
 mod redis_failover;
 mod redis_settings;
 mod redlock;
+mod released;
 mod remedies;
 mod search;
 mod server_time;

@@ -1,7 +1,7 @@
 //! Tests locks that users write themselves.
 
 use crate::determinism::DIGESTS;
-use crate::support::{CommandOutput, ROOT, TempProject, succeed};
+use crate::support::{CommandOutput, ROOT, TempProject, cargo_without_madsim, succeed};
 use fencepost::lock::{AcquireRequest, Acquired, Extended, Lock, Released, Status};
 use fencepost::model::Descriptor;
 use fencepost::redis::{self, Keys, RedisLock, RedisSettings};
@@ -9,8 +9,7 @@ use fencepost::sim::{NoProjection, SimEnv, SimSystem};
 use fencepost::stores::kv::SimKeyValue;
 use fencepost::{PropertyResult, Trial, compare, scenario};
 use fencepost_catalogue::EnabledDefects;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 use std::sync::Arc;
 
 /// The built-in Redis lock, with a prefix on its keys.
@@ -154,14 +153,7 @@ fn compare_digests(runs: &str) {
 
 /// Runs cargo in a project, without the flags that enable madsim. Returns its standard output.
 fn cargo(project: &Path, args: &str) -> String {
-    let target = std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| "../target".into(), PathBuf::from);
-    let target = Path::new(env!("CARGO_MANIFEST_DIR")).join(target).join("bare");
-    let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    for flags in ["RUSTFLAGS", "RUSTDOCFLAGS", "CARGO_ENCODED_RUSTFLAGS", "CARGO_BUILD_RUSTFLAGS"] {
-        command.env_remove(flags);
-    }
-    command.env_remove("CARGO_MANIFEST_DIR").env("CARGO_TARGET_DIR", target).env("NO_COLOR", "1");
-    let output = CommandOutput::of(command.args(args.split(' ')).current_dir(project));
+    let output = CommandOutput::of(&mut cargo_without_madsim(project, args));
     output.expect(0, &[]);
     output.stdout
 }

@@ -2,6 +2,7 @@
 
 pub mod advice;
 pub mod advice_files;
+mod cargo;
 mod echo;
 mod github;
 mod misbehaving;
@@ -13,6 +14,7 @@ mod scripted_run;
 mod shipped;
 mod system;
 
+pub use cargo::cargo_without_madsim;
 pub use github::run_workflow;
 pub use misbehaving::Misbehaviour;
 pub use project::{BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, sleep_millis, succeed};

@@ -1,0 +1,61 @@
+//! Runs the commands in the `checks.toml` of a release on its files.
+
+use super::fields;
+use super::known_breaks::Break;
+use super::release::Release;
+use crate::support::{BINARY, CommandOutput};
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct CheckList {
+    check: Vec<Check>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Check {
+    /// The arguments, separated by spaces. `{fencepost}` stands for the path of the binary.
+    run: String,
+    /// Files to copy first, each with its new path.
+    #[serde(default)]
+    copy: BTreeMap<String, String>,
+    #[serde(default)]
+    exit: i32,
+    /// Texts that the output has to contain.
+    #[serde(default)]
+    prints: Vec<String>,
+    /// The file in `json` with the release's own output, whose fields have to be kept.
+    fields: Option<String>,
+}
+
+pub fn breaks(release: &Release) -> Vec<Break> {
+    let list: CheckList = toml::from_str(&release.read("checks.toml")).expect("checks.toml is valid");
+    list.check.iter().flat_map(|check| check.breaks(release)).collect()
+}
+
+impl Check {
+    fn arguments(&self) -> impl Iterator<Item = &str> {
+        self.run.split(' ').map(|word| if word == "{fencepost}" { BINARY } else { word })
+    }
+
+    fn breaks(&self, release: &Release) -> Vec<Break> {
+        let project = release.project();
+        self.copy.iter().for_each(|(source, target)| project.write(target, project.read(source)));
+        let output = CommandOutput::of(project.command("").args(self.arguments()));
+        let text = format!("{}{}", output.stdout, output.stderr);
+        if output.code != self.exit {
+            return vec![Break::new(
+                &self.run,
+                format!("exit code {}, not {}\n{text}", output.code, self.exit),
+            )];
+        }
+        if let Some(missing) = self.prints.iter().find(|part| !text.contains(*part)) {
+            return vec![Break::new(&self.run, format!("`{missing}` is not in:\n{text}"))];
+        }
+        let Some(file) = &self.fields else { return Vec::new() };
+        let lost = fields::lost(&release.read(&format!("json/{file}")), &output.stdout);
+        lost.into_iter().map(|(path, message)| Break::new(format!("{file} {path}"), message)).collect()
+    }
+}

@@ -1,0 +1,94 @@
+//! Tests that today's build accepts what each release wrote, and what users wrote for it. `README.md` in this
+//! folder describes the corpus.
+
+mod checks;
+mod fields;
+mod known_breaks;
+mod lock_project;
+mod release;
+
+use crate::support::TempProject;
+use known_breaks::Break;
+use release::Release;
+use std::collections::BTreeSet;
+
+/// Runs one part of the guard on every release. Fails unless the breaks are exactly the known ones.
+fn guard(part: &str, find_breaks: impl Fn(&Release) -> Vec<Break>) {
+    let problems: Vec<String> = Release::all()
+        .iter()
+        .flat_map(|release| {
+            let problems = known_breaks::compare(&release.known_breaks(part), &find_breaks(release));
+            problems.into_iter().map(move |problem| format!("{} [{part}] {problem}", release.name))
+        })
+        .collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n\n"));
+}
+
+#[test]
+fn released_files_and_json_fields_still_work() {
+    guard("checks", checks::breaks);
+}
+
+/// The parser rejects a wrong command, flag or value before it reaches `--help`. So nothing has to run, and
+/// a hidden alias passes.
+#[test]
+fn released_commands_and_flags_are_accepted() {
+    guard("command-line", |release| {
+        let lines = release.read("command-line.txt");
+        assert!(lines.lines().count() > 100, "{} has too few commands and flags", release.name);
+        refused_lines(lines.lines(), "{} --help")
+    });
+}
+
+/// A term that today's index does not list is looked up, because it may be a hidden alias.
+#[test]
+fn released_terms_are_explained() {
+    let index = TempProject::new().run("explain").expect(0, &[]);
+    let listed: Vec<&str> = index.lines().filter(|line| line.starts_with("  ")).collect();
+    let listed: BTreeSet<&str> = listed.iter().flat_map(|line| line.split(',')).map(str::trim).collect();
+    guard("terms", |release| {
+        let terms = release.read("terms.txt");
+        assert!(terms.lines().count() > 100, "{} has too few terms", release.name);
+        refused_lines(terms.lines().filter(|term| !listed.contains(term)), "explain {}")
+    });
+}
+
+/// Runs the command `template` once for each line, and returns the lines for which it fails.
+fn refused_lines<'a>(lines: impl Iterator<Item = &'a str>, template: &str) -> Vec<Break> {
+    let project = TempProject::new();
+    let refused = |line: &str| {
+        let output = project.run(&template.replace("{}", line));
+        (output.code != 0).then(|| Break::new(line, output.stderr))
+    };
+    lines.filter_map(refused).collect()
+}
+
+#[test]
+fn removed_commands_flags_and_values_are_noticed() {
+    let removed = ["walk", "run --gone", "run --format gone", "run --seeds", "list gone"];
+    let lines = ["run --seeds 2", "teeth"].into_iter().chain(removed);
+    let found: Vec<String> = refused_lines(lines, "{} --help").into_iter().map(|it| it.what).collect();
+    assert_eq!(found, removed);
+}
+
+/// Each scenario that a release shipped is loaded as a user's own file. The filter selects no variant, so a
+/// file that loads gives exit code 4.
+#[test]
+fn released_scenarios_load() {
+    guard("scenarios", |release| {
+        let project = TempProject::new();
+        release::unpack(&release.path("scenarios.tar.gz"), &project);
+        let files = release::files_in(project.folder.path());
+        assert!(files.len() > 100, "{} has only {} scenarios", release.name, files.len());
+        let refused = |file: &String| {
+            let output = project.run(&format!("run {file} --lock no-such-lock*"));
+            (output.code != 4).then(|| Break::new(file, output.stderr))
+        };
+        files.iter().filter_map(refused).collect()
+    });
+}
+
+#[test]
+fn released_lock_projects_compile() {
+    guard("lock-project", lock_project::breaks);
+}

@@ -1,0 +1,86 @@
+#!/usr/bin/env python3
+"""Records the interface of a released binary: `record.py BINARY FOLDER`.
+
+Writes FOLDER/command-line.txt, FOLDER/terms.txt and the JSON output of every check in FOLDER/checks.toml that has `fields`.
+Needs Python 3.11. README.md describes the other steps of adding a release.
+"""
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import tomllib
+from pathlib import Path
+
+BINARY, RELEASE = (Path(argument).resolve() for argument in sys.argv[1:])
+ENVIRONMENT = {**os.environ, "FENCEPOST_COMMAND": "fencepost", "NO_COLOR": "1"}
+# Commands that `--help` does not list.
+HIDDEN = ["man", "worker", "survey"]
+# A flag without a list of possible values is recorded with the first of these that it accepts.
+VALUES = ["2", "2s", "1/2", "w1:9:31s", "w1:9", "w1:9:kill", "pause.hold", "pause.hold=300ms", "pause", "mutex",
+          "exclusive-grant", "ttl", "flash-sale"]
+
+
+def run(words, folder=None):
+    return subprocess.run([BINARY, *words], cwd=folder, env=ENVIRONMENT, capture_output=True, text=True)
+
+
+def accepts(line):
+    return run([*line.split(), "--help"]).returncode == 0
+
+
+def entries(command):
+    """Yields each argument and flag in the short help: its names, whether it takes a value, and its values."""
+    for entry in re.split(r"\n(?= {2,6}[-<\[])", run([command, "-h"]).stdout)[1:]:
+        text = " ".join(entry.split("\n\n")[0].split())
+        listed = re.search(r"\[possible values: ([^]]*)]", text)
+        flag = re.match(r"(?:(-\w), )?(--[\w-]+)( <)?", text)
+        names = [name for name in flag.group(1, 2) if name] if flag else []
+        yield names, bool(flag and flag[3]), listed[1].split(", ") if listed else []
+
+
+def command_lines():
+    listed = re.findall(r"^  ([a-z]+)  ", run(["--help"]).stdout, re.MULTILINE)
+    yield from ["-h", "-V", "--version"]
+    for command in filter(accepts, listed + HIDDEN):
+        yield command
+        for names, takes_value, values in entries(command):
+            if not names:
+                yield from (f"{command} {value}" for value in values)
+            for name in names:
+                if takes_value:
+                    found = [line for value in values or VALUES if accepts(line := f"{command} {name} {value}")]
+                    assert found, f"add a value for `{command} {name}` to VALUES"
+                    yield from found if values else found[:1]
+                elif name not in ("-h", "--help"):
+                    yield f"{command} {name}"
+
+
+def terms():
+    lists = re.findall(r"^[A-Z].*\n((?:  .*\n)+)", run(["explain"]).stdout, re.MULTILINE)
+    words = {word.strip() for text in lists for word in text.split(",")}
+    return sorted(word for word in words if re.fullmatch(r"\S+", word))
+
+
+def record_output(check):
+    with tempfile.TemporaryDirectory() as folder:
+        shutil.copytree(RELEASE / "files", folder, dirs_exist_ok=True)
+        for archive in Path(folder).glob("*.tar.gz"):
+            shutil.unpack_archive(archive, folder)
+        for source, target in check.get("copy", {}).items():
+            Path(folder, target).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(Path(folder, source), Path(folder, target))
+        result = run(check["run"].replace("{fencepost}", str(BINARY)).split(), folder)
+    if result.returncode != check.get("exit", 0):
+        print(f"`{check['run']}` ends with {result.returncode}\n{result.stderr}", file=sys.stderr)
+    if "fields" in check:
+        (RELEASE / "json").mkdir(exist_ok=True)
+        (RELEASE / "json" / check["fields"]).write_text(result.stdout.replace(str(BINARY), "fencepost"))
+
+
+(RELEASE / "command-line.txt").write_text("".join(f"{line}\n" for line in command_lines()))
+(RELEASE / "terms.txt").write_text("".join(f"{term}\n" for term in terms()))
+for check in tomllib.loads((RELEASE / "checks.toml").read_text())["check"]:
+    record_output(check)

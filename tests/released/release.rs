@@ -1,0 +1,80 @@
+//! Finds the releases in the corpus, and reads their files.
+
+use super::known_breaks::{self, KnownBreak};
+use crate::support::{ROOT, TempProject, command_in, succeed};
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// The commit of each release, oldest first.
+const RELEASES: [&str; 2] = ["db900f8", "a7ac828d"];
+
+pub struct Release {
+    pub name: &'static str,
+}
+
+fn corpus() -> PathBuf {
+    Path::new(ROOT).join("tests/released")
+}
+
+impl Release {
+    pub fn all() -> [Release; RELEASES.len()] {
+        RELEASES.map(|name| Release { name })
+    }
+
+    pub fn path(&self, file: &str) -> PathBuf {
+        corpus().join(self.name).join(file)
+    }
+
+    pub fn read(&self, file: &str) -> String {
+        fs::read_to_string(self.path(file)).unwrap_or_else(|error| panic!("{}/{file}: {error}", self.name))
+    }
+
+    /// The known breaks in one part of the guard. Only the first release may have any.
+    pub fn known_breaks(&self, part: &str) -> Vec<KnownBreak> {
+        if self.name == RELEASES[0] {
+            known_breaks::parse(&self.read("known-breaks.txt"), part)
+        } else {
+            vec![]
+        }
+    }
+
+    /// Creates a temporary folder with a copy of `files`, in which the archives are unpacked.
+    pub fn project(&self) -> TempProject {
+        let (project, folder) = (TempProject::new(), self.path("files"));
+        for file in files_in(&folder) {
+            if file.ends_with(".tar.gz") {
+                unpack(&folder.join(file), &project);
+            } else {
+                project.write(&file, fs::read(folder.join(&file)).unwrap());
+            }
+        }
+        project
+    }
+}
+
+pub fn unpack(archive: &Path, project: &TempProject) {
+    succeed(command_in(&project.folder, "tar", "-xzf").arg(archive));
+}
+
+/// The sorted paths of all files under a folder, relative to it.
+pub fn files_in(folder: &Path) -> Vec<String> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
+        let name = entry.file_name().to_string_lossy().into_owned();
+        if entry.path().is_dir() {
+            files.extend(files_in(&entry.path()).iter().map(|file| format!("{name}/{file}")));
+        } else {
+            files.push(name);
+        }
+    }
+    files.sort();
+    files
+}
+
+#[test]
+fn every_folder_of_the_corpus_is_a_listed_release() {
+    let files = files_in(&corpus());
+    let folders = files.iter().filter_map(|file| Some(file.split_once('/')?.0));
+    let unlisted: Vec<&str> = folders.filter(|folder| !RELEASES.contains(folder)).collect();
+    assert!(unlisted.is_empty(), "add to RELEASES: {unlisted:?}");
+}

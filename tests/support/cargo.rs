@@ -1,0 +1,29 @@
+//! Runs cargo in a user's lock project.
+
+use super::ROOT;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// A cargo command without the flags that enable madsim. Spaces separate the `args`.
+///
+/// All projects share one target folder, so fencepost is compiled once; their packages need different names.
+/// They get the release profile of the checkout, because cargo's own optimises every crate and takes several
+/// times as long to compile.
+pub fn cargo_without_madsim(project: &Path, args: &str) -> Command {
+    let manifest: toml::Table = fs::read_to_string(format!("{ROOT}/Cargo.toml")).unwrap().parse().unwrap();
+    let profiles = toml::Table::from_iter([("release".to_owned(), manifest["profile"]["release"].clone())]);
+    let config = toml::Table::from_iter([("profile".to_owned(), profiles.into())]);
+    fs::create_dir_all(project.join(".cargo")).unwrap();
+    fs::write(project.join(".cargo/config.toml"), config.to_string()).unwrap();
+
+    let target = std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| "target".into(), PathBuf::from);
+    let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    for flags in ["RUSTFLAGS", "RUSTDOCFLAGS", "CARGO_ENCODED_RUSTFLAGS", "CARGO_BUILD_RUSTFLAGS"] {
+        command.env_remove(flags);
+    }
+    command.env_remove("CARGO_MANIFEST_DIR").env("NO_COLOR", "1");
+    command.env("CARGO_TARGET_DIR", Path::new(ROOT).join(target).join("bare"));
+    command.args(args.split(' ')).current_dir(project);
+    command
+}
