@@ -11,6 +11,7 @@ use fencepost_model::Assumption::{
 use fencepost_model::{EndOfRun, Finding, Standing, UnclearReason, Verdict, property_name};
 use fencepost_scenario::{Scenario, Variant};
 use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, OnceLock};
 
 /// Number of seeds within which every expected violation must occur.
 const MAX_SEEDS: u64 = 60;
@@ -145,9 +146,17 @@ fn blame(standing: &Standing) -> String {
     }
 }
 
+/// The result of [`run_seeds`]. Two tests need it for most variants, so it is computed only once.
+fn sweep(scenario: &Scenario, variant: &Variant) -> Found {
+    static SWEPT: Mutex<BTreeMap<String, Arc<OnceLock<Found>>>> = Mutex::new(BTreeMap::new());
+    let name = format!("{}/{}", scenario.id, variant.name);
+    let found = SWEPT.lock().unwrap().entry(name).or_default().clone();
+    found.get_or_init(|| run_seeds(scenario, variant)).clone()
+}
+
 /// Runs a variant with one seed after another until every expected violation has occurred, or the seed limit
 /// is reached. Returns all violations found.
-fn sweep(scenario: &Scenario, variant: &Variant) -> Found {
+fn run_seeds(scenario: &Scenario, variant: &Variant) -> Found {
     let mut found = Found::new();
     let name = format!("{}/{}", scenario.id, variant.name);
     for seed in 0..MAX_SEEDS.min(scenario.seeds) {

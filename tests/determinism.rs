@@ -8,7 +8,7 @@ use crate::support::{
     run_plan_with,
 };
 use fencepost_explore::SeedRunner;
-use fencepost_model::{Cause, Digest, DrawKey, DrawPurpose, Origin, Plan};
+use fencepost_model::{Cause, Digest, DrawKey, DrawPurpose, Event, Origin, Plan};
 use fencepost_sim::{FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime};
 use std::collections::BTreeSet;
 use std::thread;
@@ -58,17 +58,18 @@ fn recording() -> RunOptions {
     RunOptions { record: true, ..RunOptions::default() }
 }
 
-/// The whole result of a run as text, so that two runs can be compared byte by byte.
-fn as_text(result: &RunResult) -> String {
-    let json = serde_json::to_string(&(&result.history, &result.judgement, &result.fault_outcomes)).unwrap();
-    format!("{:016x} {} {} {json}", result.digest, result.steps, result.events)
+/// The whole result of a run, for comparing two runs. The events are kept as values, because writing them
+/// as JSON takes several times as long as the run.
+fn outcome(result: &RunResult) -> (String, Vec<Event>) {
+    let json = serde_json::to_string(&(&result.judgement, &result.fault_outcomes)).unwrap();
+    (format!("{:016x} {} {} {json}", result.digest, result.steps, result.events), result.history.clone())
 }
 
 /// Runs are identical with and without madsim. This catches locks that use a real clock or real randomness.
 #[test]
 fn both_runtimes_give_the_same_run() {
     for plan in quick_plans(1) {
-        let on = |runtime: Runtime| as_text(&run_plan_with(&plan, RunOptions { runtime, ..recording() }));
+        let on = |runtime: Runtime| outcome(&run_plan_with(&plan, RunOptions { runtime, ..recording() }));
         let bare = on(Runtime::Bare);
         if Runtime::Madsim.is_available() {
             assert!(on(Runtime::Madsim) == bare, "{} differs between runtimes", plan.case);
@@ -88,7 +89,7 @@ fn a_seed_gives_the_same_run_after_another_one() {
             let (plan, result) = runner.run(seed, options).expect("the run completes");
             assert_eq!(*plan, scenario.plan(variant, seed));
             let alone = run_plan_with(&plan, options);
-            assert_eq!((as_text(&result), result.roster), (as_text(&alone), alone.roster), "{}", plan.case);
+            assert_eq!((outcome(&result), result.roster), (outcome(&alone), alone.roster), "{}", plan.case);
         }
     }
 }
@@ -98,8 +99,8 @@ fn a_seed_gives_the_same_run_after_another_one() {
 fn reused_buffers_do_not_change_a_run() {
     let mut buffers = RunBuffers::default();
     for plan in quick_plans(1) {
-        let alone = as_text(&record_plan(&plan));
-        let together = as_text(&run_plan_in(&mut buffers, &plan, recording()));
+        let alone = outcome(&record_plan(&plan));
+        let together = outcome(&run_plan_in(&mut buffers, &plan, recording()));
         assert!(alone == together, "{} differs with reused buffers", plan.case);
     }
 }
@@ -125,7 +126,7 @@ fn listing_fault_places_does_not_change_a_run() {
     let options = RunOptions { compare: true, places: FaultPlaceListing::WithStates, ..recording() };
     for plan in quick_plans(1).iter().step_by(10) {
         let searched = run_plan_with(plan, options);
-        assert!(as_text(&searched) == as_text(&record_plan(plan)), "{}", plan.case);
+        assert!(outcome(&searched) == outcome(&record_plan(plan)), "{}", plan.case);
         assert!(!searched.places.is_empty(), "{}", plan.case);
     }
 }
@@ -133,13 +134,13 @@ fn listing_fault_places_does_not_change_a_run() {
 #[test]
 fn earlier_runs_leave_nothing_behind() {
     let plan = plan_of_case("store-restart/memory-only-fenced@1");
-    let alone = thread::scope(|scope| scope.spawn(|| as_text(&record_plan(&plan))).join()).unwrap();
+    let alone = thread::scope(|scope| scope.spawn(|| outcome(&record_plan(&plan))).join()).unwrap();
     for other in quick_plans(4).iter().take(50) {
         run_plan(other);
     }
     // Run a plan that is likely to leak state, through panics, wakers and unfinished tasks.
     run_messy_plan();
-    assert!(as_text(&record_plan(&plan)) == alone, "{} differs after other runs", plan.case);
+    assert!(outcome(&record_plan(&plan)) == alone, "{} differs after other runs", plan.case);
 }
 
 fn run_messy_plan() {
@@ -157,7 +158,7 @@ fn run_messy_plan() {
 #[test]
 fn concurrent_runs_do_not_affect_each_other() {
     let plans = quick_plans(1);
-    let run = |plan| as_text(&record_plan(plan));
+    let run = |plan| outcome(&record_plan(plan));
     let (forwards, backwards) = thread::scope(|scope| {
         let backwards = scope.spawn(|| Vec::from_iter(plans.iter().rev().map(run)));
         (Vec::from_iter(plans.iter().map(run)), backwards.join().unwrap())
