@@ -9,6 +9,7 @@ use crate::programs;
 use crate::steps::{COMPONENTS, STEPS, StepAction};
 use crate::test_results::TestResults;
 use crate::tidy;
+use crate::tier::Tier;
 
 struct StepResult {
     name: &'static str,
@@ -17,22 +18,22 @@ struct StepResult {
     tests: TestResults,
 }
 
-/// Runs all steps of `cargo xtask test`. After a failed step the others still run, unless the workspace does
+/// Runs the steps of this tier. After a failed step the others still run, unless the workspace does
 /// not compile.
 #[expect(clippy::disallowed_types, reason = "tasks report wall time and simulate nothing")]
-pub fn run(root: &Path, quick: bool) -> TaskOutcome {
+pub fn run(root: &Path, tier: Tier) -> TaskOutcome {
     let mut rows: Vec<StepResult> = Vec::new();
     let mut compiled = true;
     for (number, (name, step)) in STEPS.iter().enumerate() {
         let label = format!("[{}/{}] {name}", number + 1, STEPS.len());
         println!("\n{label}: {}", step.title());
         let (begun, mut tests) = (std::time::Instant::now(), TestResults::default());
-        let outcome = match step {
-            StepAction::Cargo(BuildRuntime::Bare, _) if quick => TaskOutcome::Skipped("--quick"),
+        let outcome = match (tier.skips(step), step) {
+            (Some(option), _) => TaskOutcome::Skipped(option),
             _ if !compiled => TaskOutcome::NotRun("the tests do not compile: mend that first".into()),
-            StepAction::Tidy => tidy::run(root),
-            StepAction::Programs => programs::run(root, programs::ProgramSelection::Tested),
-            StepAction::Cargo(runtime, args) => cargo(root, *runtime, args, &mut tests),
+            (_, StepAction::Tidy) => tidy::run(root),
+            (_, StepAction::Programs) => programs::run(root, programs::ProgramSelection::Tested),
+            (_, StepAction::Cargo(runtime, args)) => cargo(root, *runtime, &tier.arguments(args), &mut tests),
         };
         if matches!(step, StepAction::Cargo(BuildRuntime::Madsim, ["test", ..])) {
             compiled = tests.binaries > 0;
@@ -89,7 +90,7 @@ fn last_line(rows: &[StepResult]) -> String {
     let named = |word: &str| -> Vec<&str> {
         rows.iter().filter(|row| row.outcome.word() == word).map(|row| row.name).collect()
     };
-    let parts: Vec<String> = ["FAILED", "NOT RUN", "left out"]
+    let mut parts: Vec<String> = ["FAILED", "NOT RUN", "left out"]
         .into_iter()
         .filter(|word| !named(word).is_empty())
         .map(|word| format!("{word}: {}", named(word).join(", ")))
@@ -99,6 +100,8 @@ fn last_line(rows: &[StepResult]) -> String {
         TaskOutcome::NotRun(_) => "incomplete",
         TaskOutcome::Failed(_) => "failed",
     };
+    let filtered: u32 = rows.iter().map(|row| row.tests.filtered).sum();
+    parts.extend((filtered > 0).then(|| format!("{filtered} slow tests left out")));
     if parts.is_empty() { format!("gate: {word}") } else { format!("gate: {word} ({})", parts.join("; ")) }
 }
 
@@ -139,6 +142,15 @@ gate: failed (FAILED: lints; NOT RUN: format; left out: bare build)
         tests.read("test result: ok. 7 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out");
         let rows = [StepResult { tests, ..row("tests", TaskOutcome::Passed) }];
         assert!(summary(&rows).contains("\ntest result: ok. 7 passed; 0 failed; 0 ignored;"));
+    }
+
+    #[test]
+    fn filtered_tests_are_counted() {
+        let mut tests = TestResults::default();
+        tests.read("test result: ok. 7 passed; 0 failed; 0 ignored; 0 measured; 3 filtered out");
+        let text = summary(&[StepResult { tests, ..row("tests", TaskOutcome::Passed) }]);
+        assert!(text.contains("; 3 filtered out;"), "{text}");
+        assert!(text.ends_with("gate: passed (3 slow tests left out)\n"), "{text}");
     }
 
     #[test]

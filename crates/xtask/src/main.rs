@@ -15,12 +15,14 @@ mod slurm;
 mod steps;
 mod test_results;
 mod tidy;
+mod tier;
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use crate::outcome::TaskOutcome;
 use crate::programs::ProgramSelection;
+use crate::tier::Tier;
 
 use clap::{Parser, Subcommand};
 
@@ -38,6 +40,9 @@ enum Task {
         /// Skip the tests of `fencepost-copy`, which need a build of their own
         #[arg(long)]
         quick: bool,
+        /// Run only format, lints, project rules and the short tests, for everyday work
+        #[arg(long, conflicts_with = "quick")]
+        fast: bool,
     },
     /// Check the project's own rules
     Tidy,
@@ -81,7 +86,9 @@ enum Task {
 fn main() -> ExitCode {
     let root = root();
     let outcome = match Cli::parse().task {
-        Task::Test { quick } => gate::run(&root, quick),
+        Task::Test { fast: true, .. } => gate::run(&root, Tier::Fast),
+        Task::Test { quick: true, .. } => gate::run(&root, Tier::Quick),
+        Task::Test { .. } => gate::run(&root, Tier::Whole),
         Task::Tidy => tidy::run(&root),
         Task::Programs { all: false } => programs::run(&root, ProgramSelection::Tested),
         Task::Programs { all: true } => programs::run(&root, ProgramSelection::All),

@@ -7,7 +7,7 @@ pub enum StepAction {
     Tidy,
     /// Installs what the example programs need, because tests start them.
     Programs,
-    /// Runs cargo with these arguments. `cargo test` fails if no test ran. `--quick` skips steps without madsim.
+    /// Runs cargo with these arguments. `cargo test` fails if no test ran.
     Cargo(BuildRuntime, &'static [&'static str]),
 }
 

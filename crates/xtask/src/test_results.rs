@@ -10,6 +10,8 @@ pub struct TestResults {
     pub failed: u32,
     /// The number of tests that were skipped because of an `ignore` attribute.
     pub ignored: u32,
+    /// The number of tests that a filter on the command line left out.
+    pub filtered: u32,
     /// The lines that name failed tests.
     pub failures: Vec<String>,
 }
@@ -21,6 +23,7 @@ impl TestResults {
             self.passed += count(result, "passed");
             self.failed += count(result, "failed");
             self.ignored += count(result, "ignored");
+            self.filtered += count(result, "filtered");
         } else if line.starts_with("test ") && line.ends_with("FAILED") {
             self.failures.push(line.to_owned());
         }
@@ -31,6 +34,7 @@ impl TestResults {
         self.passed += other.passed;
         self.failed += other.failed;
         self.ignored += other.ignored;
+        self.filtered += other.filtered;
         self.failures.extend_from_slice(&other.failures);
     }
 
@@ -55,10 +59,10 @@ impl TestResults {
     /// The sum of all results, in the format that cargo uses for one binary.
     pub fn total(&self, seconds: f64) -> String {
         let word = if self.failed == 0 { "ok" } else { "FAILED" };
-        let TestResults { passed, failed, ignored, .. } = self;
+        let TestResults { passed, failed, ignored, filtered, .. } = self;
         format!(
             "test result: {word}. {passed} passed; {failed} failed; {ignored} ignored; 0 measured; \
-             0 filtered out; finished in {seconds:.2}s"
+             {filtered} filtered out; finished in {seconds:.2}s"
         )
     }
 }

@@ -1,0 +1,116 @@
+//! Selects the steps and tests that `cargo xtask test` runs.
+
+use crate::process::BuildRuntime::{Bare, Madsim};
+use crate::steps::StepAction;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tier {
+    /// Every step and every test.
+    Whole,
+    /// Everything but the tests of `fencepost-copy`.
+    Quick,
+    /// For everyday work: no installation, no second build, no real server and no long sweep.
+    Fast,
+}
+
+/// The integration test binaries of the fast tier. The others start real programs or servers.
+const FAST_BINARIES: [&str; 4] = ["main", "conformance", "history", "scenario"];
+
+/// The modules and tests in `tests/` that the fast tier leaves out.
+const SLOW_TESTS: &[&str] = &[
+    // They build a lock project.
+    "own_locks::the_project_of_the_template_works_without_madsim",
+    "released::released_lock_projects_compile",
+    // They run real programs.
+    "aborted_tries::",
+    "libraries::",
+    "monitoring::a_real_program_is_measured",
+    "workflows::",
+    // They make long sweeps or searches.
+    "advise::formula_and_search_agree_for_every_preset",
+    "agreement::advise_and_remedies_agree",
+    "between_faults::compare_finds_each_bug_and_nothing_else",
+    "claims::inside_its_claims_nothing_breaks",
+    "cli::the_output_is_the_same_on_any_number_of_threads",
+    "commands::the_commands_that_explain_suggests_work",
+    "detection::shipped_scenarios_violate_exactly_what_they_expect",
+    "detection::the_classics_blame_the_right_assumption",
+    "detection_cost::",
+    "determinism::a_seed_gives_the_same_run_after_another_one",
+    "determinism::a_stored_plan_is_the_same_run",
+    "determinism::both_runtimes_give_the_same_run",
+    "determinism::concurrent_runs_do_not_affect_each_other",
+    "determinism::listing_fault_places_does_not_change_a_run",
+    "determinism::recording_judging_and_measuring_do_not_change_a_run",
+    "determinism::reused_buffers_do_not_change_a_run",
+    "exported::a_run_is_judged_the_same_when_it_is_read_from_a_file",
+    "outside_provider::a_unique_key_stops_double_effects_under_every_plan",
+    "server_time::a_projection_that_knows_the_time_sees_when_a_lease_ends",
+    "world::faults::fault_outcomes_match_the_history_in_every_shipped_scenario",
+    // They wait for a time limit.
+    "crashing_locks::a_hang_is_reported",
+    "crashing_locks::a_plan_that_hangs_is_named",
+];
+
+impl Tier {
+    /// The option that leaves this step out; `None` if the step runs.
+    pub fn skips(self, step: &StepAction) -> Option<&'static str> {
+        match (self, step) {
+            (Tier::Quick, StepAction::Cargo(Bare, _)) => Some("--quick"),
+            (
+                Tier::Fast,
+                StepAction::Programs | StepAction::Cargo(Bare, _) | StepAction::Cargo(Madsim, ["doc", ..]),
+            ) => Some("--fast"),
+            _ => None,
+        }
+    }
+
+    /// Returns the arguments for cargo in this tier. Every tier selects the whole workspace, because other
+    /// packages would mean other features of the dependencies, and so another build.
+    pub fn arguments(self, args: &[&'static str]) -> Vec<&'static str> {
+        let mut args = args.to_vec();
+        if self == Tier::Fast && args.starts_with(&["test", "--workspace"]) {
+            args.extend(["--lib", "--bins"]);
+            args.extend(FAST_BINARIES.iter().flat_map(|binary| ["--test", binary]));
+            args.push("--");
+            args.extend(SLOW_TESTS.iter().flat_map(|test| ["--skip", test]));
+        }
+        args
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::steps::STEPS;
+
+    #[test]
+    fn each_tier_skips_its_own_steps() {
+        let skipped = |tier: Tier| -> Vec<&str> {
+            STEPS.iter().filter(|(_, step)| tier.skips(step).is_some()).map(|(name, _)| *name).collect()
+        };
+        assert_eq!(skipped(Tier::Whole), [""; 0]);
+        assert_eq!(skipped(Tier::Quick), ["object stores"]);
+        assert_eq!(skipped(Tier::Fast), ["programs", "object stores", "documentation"]);
+    }
+
+    #[test]
+    fn only_the_fast_tier_filters_tests() {
+        let tests = ["test", "--workspace"];
+        assert_eq!(Tier::Whole.arguments(&tests), tests);
+        assert_eq!(Tier::Quick.arguments(&tests), tests);
+        assert!(Tier::Fast.arguments(&tests).ends_with(&["--skip", SLOW_TESTS[SLOW_TESTS.len() - 1]]));
+        assert_eq!(Tier::Fast.arguments(&["clippy", "--workspace"]), ["clippy", "--workspace"]);
+    }
+
+    /// Without this test, renaming a slow test would move it into the fast tier unnoticed.
+    #[test]
+    fn each_slow_test_exists() {
+        for slow in SLOW_TESTS {
+            let (module, test) = slow.rsplit_once("::").expect("the name has a module");
+            let files = [".rs", "/mod.rs"].map(|end| format!("tests/{}{end}", module.replace("::", "/")));
+            let source = files.iter().find_map(|file| std::fs::read_to_string(crate::root().join(file)).ok());
+            assert!(source.is_some_and(|source| source.contains(&format!("fn {test}"))), "{slow}");
+        }
+    }
+}
