@@ -9,7 +9,7 @@ pub enum StepAction {
     Programs,
     /// Runs the linters and type checkers of the example services.
     ServiceLints,
-    /// Runs cargo with these arguments. `cargo test` fails if no test ran. `--quick` skips steps without madsim.
+    /// Runs cargo with these arguments. `cargo test` fails if no test ran.
     Cargo(BuildRuntime, &'static [&'static str]),
 }
 
