@@ -59,7 +59,8 @@ fn sandbox() -> TempProject {
 /// Runs a command, and returns an error if its exit code is unexpected.
 fn check(project: &TempProject, command: &str) -> Result<(), String> {
     let wanted = EXIT_CODES.iter().find(|(other, _)| *other == command).map_or(0, |(_, code)| *code);
-    match project.run(&command.replace('\'', "")) {
+    let words = shlex::split(command).ok_or_else(|| format!("`fencepost {command}` has an open quote"))?;
+    match CommandOutput::of(project.command("").args(words)) {
         CommandOutput { code, .. } if code == wanted => Ok(()),
         CommandOutput { code, stderr, .. } => {
             Err(format!("`fencepost {command}` ends with {code}, not {wanted}\n{stderr}"))

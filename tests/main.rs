@@ -40,6 +40,8 @@ mod shrink;
 mod sql;
 mod store;
 mod support;
+mod try_jobs;
+mod try_services;
 mod workflows;
 mod world;
 mod wrong_answers;

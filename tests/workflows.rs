@@ -37,10 +37,6 @@ fn a_workflow_runs_a_program_under_faults() {
     let project = TempProject::new();
     let release = release(&project);
     project.run(&format!("new workflow try --binary {release} -- fencepost worker --fenced")).expect(0, &[]);
-    let options = project.read("try.toml");
-    let brief = options.replace("for = \"60s\"", "for = \"2s\"");
-    assert_ne!(brief, options);
-    project.write("try.toml", brief);
     let output = run_workflow(project.folder.path(), ".github/workflows/fencepost-try.yml");
     assert!(output.contains("2 copies of") && output.contains("worker --fenced"), "{output}");
     assert!(output.contains("None of these faults did damage"), "{output}");

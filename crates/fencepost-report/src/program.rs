@@ -36,6 +36,8 @@ pub struct TryReport {
     pub is_complete: bool,
     /// The columns that were not compared, because they differ between repeats of the same work.
     pub masked: Vec<String>,
+    /// The number of orders and faults that were tried.
+    pub runs: usize,
 }
 
 /// One kind of failure that `fencepost try` found, with a run that shows it.

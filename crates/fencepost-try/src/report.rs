@@ -182,6 +182,7 @@ impl<'a> Results<'a> {
             unclear,
             is_complete,
             masked: Vec::new(),
+            runs: self.tried.len() + self.pairs,
         }
     }
 

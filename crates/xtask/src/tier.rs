@@ -25,6 +25,8 @@ const SLOW_TESTS: &[&str] = &[
     "aborted_tries::",
     "libraries::",
     "monitoring::a_real_program_is_measured",
+    "try_jobs::",
+    "try_services::",
     "workflows::",
     // They make long sweeps or searches.
     "advise::formula_and_search_agree_for_every_preset",
@@ -94,7 +96,7 @@ mod tests {
         };
         assert_eq!(skipped(Tier::Whole), [""; 0]);
         assert_eq!(skipped(Tier::Quick), ["object stores"]);
-        assert_eq!(skipped(Tier::Fast), ["programs", "object stores", "documentation"]);
+        assert_eq!(skipped(Tier::Fast), ["programs", "service lints", "object stores", "documentation"]);
     }
 
     #[test]

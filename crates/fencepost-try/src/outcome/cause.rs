@@ -168,7 +168,9 @@ fn misused_lock(run: &RunRecord, events: &[LockEvent], reference: &Reference) ->
         }
     }
     let takes_lock = |copy: usize| {
-        reference.led_by(copy).any(|run| reference.locks.events(run).iter().any(LockEvent::is_grant))
+        reference
+            .led_by(copy)
+            .any(|run| reference.locks.events(run).iter().any(|it| it.attempt == 0 && it.is_grant()))
     };
     for attempt in attempts.clone().filter(|attempt| takes_lock(run.attempts[*attempt].copy)) {
         if let Some(index) = stale_read(run, attempt, own(attempt).find(|event| event.is_grant()), reference)
@@ -203,7 +205,9 @@ fn stale_read(
         .filter(|(_, step)| reads(step).iter().any(|it| written.contains(it) && !again.contains(it)))
         .last();
     // An attempt that fails before its lock has acted on what it read there, even if that was the catalog.
-    let unlocked = early().filter(|(_, step)| grant.is_none() && !reads(step).is_empty()).last();
+    let unlocked = early()
+        .filter(|(_, step)| grant.is_none() && !run.attempts[attempt].is_success() && !reads(step).is_empty())
+        .last();
     stale.or(snapshot.filter(|_| grant.is_some() && !is_row_lock)).or(unlocked).map(|(index, _)| index)
 }
 

@@ -67,6 +67,14 @@ pub struct RunVerdict {
 }
 
 impl Symptom {
+    /// The part that is damaged; `None` if the symptom names none.
+    pub const fn difference(&self) -> Option<&Difference> {
+        match self {
+            Symptom::WrongData(difference) | Symptom::RepeatedCall(difference) => Some(difference),
+            _ => None,
+        }
+    }
+
     pub const fn is_damage(&self) -> bool {
         use Symptom::{CheckFailed, Failed, Hung, RepeatedCall, RepeatedJob, Stuck, WrongData};
         matches!(
@@ -146,9 +154,21 @@ fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> 
             return Err(missing);
         }
     }
-    // The parts may come from different orders, but only of the work that was accepted.
-    let same_work =
-        || known.iter().filter(|(serial, _)| work.is_done_by(serial)).map(|(_, expected)| expected);
+    // The parts may come from different orders, but only of the work that was accepted. A run in which a copy
+    // is refused does less, and so does one in which a lease that ended here has no time to end.
+    let gap = schedules.iter().map(|serial| serial.gap).max().unwrap_or_default();
+    let is_refused = |serial: &Serial| {
+        reference
+            .runs(serial)
+            .iter()
+            .any(|run| (0..run.attempts.len()).any(|it| was_refused(run, it, reference)))
+    };
+    let mut same: Vec<_> =
+        known.iter().filter(|(serial, _)| work.is_done_by(serial) && serial.gap == gap).collect();
+    if same.iter().any(|(serial, _)| !is_refused(serial)) {
+        same.retain(|(serial, _)| !is_refused(serial));
+    }
+    let same_work = || same.iter().map(|(_, expected)| expected);
     let Some(closest) = same_work().min_by_key(|expected| wrong(expected).len()) else { return Ok(()) };
     let is_unexplained = |name: &String| match work.side_parts.contains(name) {
         true => known.iter().all(|(_, expected)| wrong(expected).contains(name)),
@@ -345,11 +365,7 @@ fn progress(run: &RunRecord, reference: &Reference) -> Option<Symptom> {
             }
             LockKind::Row => false,
             // A table that the usual runs leave changed records progress, and a claim in it is meant to last.
-            LockKind::Table
-                if reference.usual().any(|run| run.changes.iter().any(|it| it.object == left.lock)) =>
-            {
-                false
-            }
+            LockKind::Table if !reference.locks.is_only_lock(&left.lock) => false,
             // The last attempt of such a run began after every lease had ended.
             LockKind::Table | LockKind::Named => {
                 let is_late = run.attempts[..last].iter().any(|it| it.copy == run.attempts[last].copy);

@@ -12,6 +12,8 @@ pub struct KnownLocks {
     pub keys: BTreeSet<String>,
     /// The tables that a program writes before and after its work.
     pub tables: BTreeSet<String>,
+    /// The tables that this work leaves changed. They are data, even if they serve as a lock too.
+    data_tables: BTreeSet<String>,
     /// Whether keys with an expiry count as data. They do if the program writes nothing else.
     pub counts_expiring: bool,
 }
@@ -62,6 +64,7 @@ impl KnownLocks {
         let mut locks =
             KnownLocks { keys: named.iter().map(|key| shape(key)).collect(), ..KnownLocks::default() };
         for run in runs {
+            locks.data_tables.extend(run.changes.iter().filter(|it| !it.is_key).map(|it| it.object.clone()));
             for attempt in 0..run.attempts.len() {
                 let steps: Vec<&Step> = run.steps(attempt).map(|(_, step)| step).collect();
                 locks.keys.extend(lock_keys(&steps));
@@ -73,6 +76,11 @@ impl KnownLocks {
 
     pub fn is_key(&self, name: &str) -> bool {
         self.keys.contains(&shape(name))
+    }
+
+    /// Whether this table is a lock and nothing else, so that it is no part of the outcome.
+    pub fn is_only_lock(&self, table: &str) -> bool {
+        self.tables.contains(table) && !self.data_tables.contains(table)
     }
 
     /// Whether a step does nothing but take, test or release a lock.

@@ -15,6 +15,7 @@ pub mod plan;
 mod pool;
 pub mod reference;
 pub mod report;
+pub mod saved;
 pub mod search;
 mod serial;
 pub mod story;

@@ -17,7 +17,7 @@ pub const KEY_COLUMN: &str = "(key)";
 /// The value that stands for any value of a masked column, except for NULL.
 pub const MASKED: &str = "*";
 /// The name under which a database reports new and altered tables.
-const SCHEMA: &str = "schema";
+pub const SCHEMA: &str = "schema";
 const NULL: &str = "NULL";
 
 /// The columns of a row with their values, sorted. Fields of nested JSON are columns of their own.
@@ -137,7 +137,9 @@ impl Noise {
             part.kind = if kind.is_data() { kind } else { part.kind };
             part.add(row, count);
         };
-        for change in run.changes.iter().filter(|change| !(change.is_key && locks.is_key(&change.object))) {
+        let is_lock =
+            |it: &Change| if it.is_key { locks.is_key(&it.object) } else { locks.is_only_lock(&it.object) };
+        for change in run.changes.iter().filter(|change| !is_lock(change)) {
             let (name, kind) = match change.is_key {
                 false => (change.object.clone(), PartKind::Table),
                 true if change.expires && !locks.counts_expiring => {

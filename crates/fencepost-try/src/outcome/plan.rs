@@ -231,7 +231,9 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
         all.push(site.overlap(Before, Some(Pause(lease)), Variant::Plain));
     }
     let lease = site.leases.last().copied();
-    let step = lease.unwrap_or_else(|| reference.table_lease()).0 as i64 + 1_000_000_000;
+    let step =
+        Span::from_secs(lease.unwrap_or_else(|| reference.table_lease()).as_millis().div_ceil(1000) + 1).0
+            as i64;
     let is_change = site.is_effect || site.changes_lock;
     let is_locked_effect = site.is_effect && site.holds_lock;
     let holds_key = site.is_effect && lease.is_some();

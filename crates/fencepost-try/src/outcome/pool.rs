@@ -68,19 +68,7 @@ impl Pool {
             scope.spawn(move || {
                 let mut worker = Worker { number, subject, prepared, testbed: None, may_be_hurt: false };
                 for (job, profile) in jobs {
-                    let t0 = std::time::Instant::now();
                     let result = (!(job.is_optional && is_over())).then(|| worker.run(&job, &profile));
-                    if std::env::var_os("FPDBG").is_some() {
-                        eprintln!(
-                            "DBG {number} {:?} {} {}",
-                            t0.elapsed(),
-                            job.schedule,
-                            match &job.schedule {
-                                Schedule::Serial(s) => format!("{s:?}"),
-                                _ => String::new(),
-                            }
-                        );
-                    }
                     if let Some(Err(_)) = result {
                         worker.testbed = None;
                     }

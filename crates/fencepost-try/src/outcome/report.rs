@@ -2,12 +2,12 @@
 
 use super::cause::Cause;
 use super::findings::{Findings, OutcomeFinding};
-use super::parts::{ANSWERS, KEY_COLUMN};
+use super::parts::{ANSWERS, KEY_COLUMN, PartKind};
 use super::plan::{MAX_REPEATS, keeps_data_in_redis};
 use super::story::story;
-use super::wording::{answers, headline, list, needs, why_and_cure};
+use super::wording::{answers, cure, headline, list, needs, why_and_cure};
 use crate::places::FaultType;
-use crate::record::RunRecord;
+use crate::record::{Answer, Attempt, RunRecord};
 use crate::report::wording::{in_words_of, kind_noun};
 use crate::schedule::Schedule;
 use crate::story::{shorten, time};
@@ -74,6 +74,7 @@ impl Findings {
                 .collect(),
             is_complete: self.is_complete(),
             masked: self.masked(),
+            runs: self.tried.len(),
         }
     }
 
@@ -90,12 +91,6 @@ impl Findings {
         let what = shorten(&headline(finding, &self.reference), MAX_SENTENCE_CHARS);
         let is_lost = what.ends_with("an update was lost") || what.contains("twice");
         let needs = needs(finding);
-        let advice = cause.map(why_and_cure);
-        let is_call = finding.name.contains(' ') || finding.name.ends_with(":mail");
-        let remedy = advice.map(|(_, cure)| match cause {
-            Some(Cause::LeaseRanOut | Cause::LockLost) if is_call => why_and_cure(Cause::NotIdempotent).1,
-            _ => cure,
-        });
         TryFinding {
             is_harm,
             is_notable: true,
@@ -115,19 +110,23 @@ impl Findings {
             cure: matches!(cause, Some(Cause::LeaseRanOut | Cause::LockLost)).then_some("fencing"),
             names: group.iter().map(|finding| finding.name.clone()).collect(),
             needs: Some(needs),
-            why: advice.map(|(why, _)| why.to_owned()),
-            remedy: remedy.map(str::to_owned),
+            why: cause.map(|cause| why_and_cure(cause).0.to_owned()),
+            remedy: cause.map(|cause| cure(cause, finding).to_owned()),
         }
     }
 
     fn without_overlap(&self, first: &RunRecord) -> String {
         let parts = self.reference.parts(first).into_iter().filter(|(_, part)| part.kind.is_data());
-        let changed: Vec<String> = parts.map(|(name, _)| name).collect();
-        let changed = if changed.is_empty() {
-            "leave no trace".to_owned()
-        } else {
-            format!("leave their work in {}", some_of(changed))
+        let (calls, data): (Vec<_>, Vec<_>) = parts.partition(|(_, part)| part.kind == PartKind::Calls);
+        let ends = match first.attempts.first().and_then(Attempt::answer) {
+            Some(Answer::Exit(_)) => format!("end with {}", answers(first).replace("exit ", "code ")),
+            _ => format!("answer {}", answers(first)),
         };
+        let work = [("change", data), ("send", calls)].into_iter().filter(|(_, parts)| !parts.is_empty());
+        let work = work.map(|(verb, parts)| {
+            format!("; they {verb} {}", some_of(parts.into_iter().map(|it| it.0).collect()))
+        });
+        let work: String = work.collect();
         let masked = match self.masked() {
             masked if masked.is_empty() => String::new(),
             masked => format!(" Not compared, because they vary: {}.", some_of(masked)),
@@ -137,7 +136,7 @@ impl Findings {
         } else {
             ""
         };
-        format!("One after the other, they end with {}, and {changed}.{masked}{cold}", answers(first))
+        format!("One after the other, they {ends}{work}.{masked}{cold}")
     }
 
     /// The columns of the outcome that are masked as noise.

@@ -2,7 +2,6 @@
 
 use super::cause::{objects, touched_by_others};
 use super::findings::OutcomeFinding;
-use super::judge::Symptom;
 use super::locks::{LockChange, LockEvent, LockKind};
 use super::reference::Reference;
 use super::wording::{answered, remark};
@@ -14,7 +13,7 @@ use crate::store::ServerKind;
 use crate::story::{copy_name, fault_line, shorten, time};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::StoryStep;
-use fencepost_wire::{Fact, Statement, StatementKind};
+use fencepost_wire::{Fact, Failure, Statement, StatementKind};
 use std::collections::BTreeSet;
 
 /// The most steps of a story. A few of them take two lines in a terminal.
@@ -49,10 +48,7 @@ struct Teller<'a> {
 
 /// Tells a run. `finding` decides which steps matter, and which are marked as wrong.
 pub fn story(run: &RunRecord, finding: Option<&OutcomeFinding>, reference: &Reference) -> Vec<StoryStep> {
-    let damaged = finding.and_then(|finding| match &finding.symptom {
-        Symptom::WrongData(difference) | Symptom::RepeatedCall(difference) => Some(difference.name.as_str()),
-        _ => None,
-    });
+    let damaged = finding.and_then(|finding| Some(finding.symptom.difference()?.name.as_str()));
     let teller = Teller { run, reference, locks: reference.locks.events(run), damaged };
     let explanation = finding.and_then(|finding| finding.explanation.as_ref());
     let blamed = explanation.and_then(|it| Some((it.index?, remark(it.cause)?)));
@@ -177,7 +173,25 @@ impl Teller<'_> {
 
     fn weight(&self, index: usize, attempt: usize, step: &Step) -> Weight {
         let used = objects(step);
-        let is_central = |fact: &Fact| matches!(fact, Fact::Committed | Fact::RolledBack | Fact::Called(_));
+        // The end of a transaction matters only if something was written or locked in it.
+        let earlier =
+            self.run.steps(attempt).filter(|(other, it)| *other < index && it.connection == step.connection);
+        let has_written = earlier
+            .last()
+            .is_some_and(|(_, it)| it.statement.kind != StatementKind::Read || it.facts.len() > 1)
+            || self.reference.effects(self.run, attempt).iter().any(|effect| effect.index == index);
+        let is_central = |fact: &Fact| {
+            matches!(fact, Fact::Called(_))
+                || has_written && matches!(fact, Fact::Committed | Fact::RolledBack)
+        };
+        // Without damaged data, the last thing that a copy reads before it writes is the best clue.
+        let next = self
+            .run
+            .steps(attempt)
+            .find(|(other, it)| *other > index && it.statement.kind != StatementKind::Rollback);
+        let is_clue = self.damaged.is_none()
+            && step.statement.kind == StatementKind::Read
+            && next.is_some_and(|(_, next)| next.statement.kind == StatementKind::Write);
         let is_write = |step: &Step| step.statement.kind != StatementKind::Read;
         let is_lock = self.locks.iter().any(|event| event.index == index && event.kind != LockKind::Row);
         let is_end = matches!(step.statement.kind, StatementKind::Commit | StatementKind::Rollback)
@@ -185,6 +199,7 @@ impl Teller<'_> {
         if step.facts.iter().any(|fact| matches!(fact, Fact::Failed { .. })) {
             Weight::Essential
         } else if is_lock
+            || is_clue
             || self.damaged.is_some_and(|name| used.contains(name))
             || is_end && step.facts.iter().any(is_central)
         {
@@ -221,7 +236,12 @@ impl Teller<'_> {
         let commits = step.facts.contains(&Fact::Committed);
         let is_locked = step.facts.iter().any(|fact| matches!(fact, Fact::Granted { is_row: true, .. }));
         let line = step.facts.iter().filter_map(|fact| match fact {
-            Fact::Failed { message, .. } => Some((0, format!("gets an error: {}", shorten(message, 44)))),
+            Fact::Failed { kind: Failure::Injected, .. } => {
+                Some((0, format!("gets an error for: {}", shorten(&text, 39))))
+            }
+            Fact::Failed { message, .. } => {
+                Some((0, format!("{} fails: {}", shorten(&text, 28), shorten(message, 22))))
+            }
             Fact::Committed if is_implied => Some((1, "commits".to_owned())),
             Fact::RolledBack if is_implied => Some((1, "rolls back".to_owned())),
             Fact::Called(call) if call.key.is_some() => Some((2, format!("sends {text}, with a key"))),

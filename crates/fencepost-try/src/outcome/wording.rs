@@ -3,7 +3,7 @@
 use super::cause::Cause;
 use super::findings::OutcomeFinding;
 use super::judge::{Difference, Symptom};
-use super::parts::{Cells, KEY_COLUMN, MASKED, PartKind};
+use super::parts::{Cells, KEY_COLUMN, MASKED, PartKind, SCHEMA};
 use super::reference::Reference;
 use crate::fault::InjectedFault;
 use crate::record::{Answer, RunRecord};
@@ -206,12 +206,42 @@ pub(super) fn needs(finding: &OutcomeFinding) -> String {
     }
 }
 
-/// The reason for the damage, and what prevents it.
+/// The cure for a cause, in the terms of the data that were damaged.
+pub(super) fn cure(cause: Cause, finding: &OutcomeFinding) -> &'static str {
+    let kind = finding.symptom.difference().map(|difference| difference.found.kind);
+    let is_inside = finding.run.schedule.overlap().is_some_and(|it| it.place.moment == Moment::Inside);
+    let changes_schema = finding.run.changes.iter().any(|change| change.object == SCHEMA);
+    match (cause, kind) {
+        (Cause::LeaseRanOut | Cause::LockLost, Some(PartKind::Calls)) => why_and_cure(Cause::NotIdempotent).1,
+        (Cause::LeaseRanOut | Cause::LockLost, Some(PartKind::Keys)) => {
+            "Let Redis refuse the late write: with WATCH, or with a script that compares a fencing token. Or change \
+             the value in one command, such as INCR. A longer or renewed lease only makes this rarer."
+        }
+        (Cause::NoLock, _) if changes_schema => {
+            "Take a lock of the database, such as `pg_advisory_lock` or `GET_LOCK`, before the program looks at the \
+             schema, and hold it until the changes are committed."
+        }
+        (Cause::NoLock, _) if is_inside => {
+            "Add a unique constraint, or take a lock first. One statement is not enough: it does not see what \
+             another has written and not committed yet."
+        }
+        (Cause::NoLock, Some(PartKind::Keys)) => {
+            "Let Redis decide in one step: a command such as INCR or `SET … NX`, a script, or a transaction with WATCH."
+        }
+        (Cause::NoLock, Some(PartKind::Calls)) => {
+            "Claim the work before the call, with FOR UPDATE or an UPDATE whose condition only one copy meets, and \
+             send an idempotency key that is the same in each attempt."
+        }
+        _ => why_and_cure(cause).1,
+    }
+}
+
+/// The reason for the damage, and what usually prevents it.
 pub(super) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
     match cause {
         Cause::NoLock => (
             "Nothing keeps the copies apart between reading and writing.",
-            "Let the database decide in one step: a unique constraint, `SET n = n + 1`, or a condition in the write \
+            "Let the database decide in one step: a unique constraint, an increment in SQL, or a condition in the write \
              whose result you check. Or read and write in one transaction, with FOR UPDATE or an advisory lock.",
         ),
         Cause::WrongKey => (

@@ -148,7 +148,10 @@ impl ServerRecipe {
             }
             ServerKind::Mysql => {
                 std::fs::create_dir_all(folder.join("test"))?;
-                words.extend(["--no-defaults".to_owned(), format!("--datadir={}", folder.display())]);
+                // A server that starts deletes the temporary files of all others in its `tmpdir`.
+                let folders = ["datadir", "tmpdir"].map(|option| format!("--{option}={}", folder.display()));
+                words.push("--no-defaults".to_owned());
+                words.extend(folders);
                 format!("--port={port} {MARIADB}")
             }
         };

@@ -8,6 +8,7 @@ mod obstacles;
 mod printed_lines;
 mod programs;
 mod real_time;
+mod saved_logs;
 mod stores;
 mod time;
 

@@ -44,6 +44,9 @@ pub(crate) struct TryArgs {
     /// Also write the report as JUnit
     #[arg(long, value_name = "FILE")]
     pub junit: Option<PathBuf>,
+    /// Also write the runs without overlap and the run of each finding, as JSON
+    #[arg(long, value_name = "FILE")]
+    pub log: Option<PathBuf>,
     #[command(flatten)]
     pub monitoring: crate::command::monitoring::MonitoringArgs,
     /// Output format

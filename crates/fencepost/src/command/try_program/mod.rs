@@ -35,7 +35,7 @@ pub(crate) fn try_program(
 /// Judges the outcome if that is possible, and otherwise follows the lock.
 fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit, Refused> {
     let args = &test.args;
-    check_writable(&[args.html.as_deref(), args.junit.as_deref()])?;
+    check_writable(&[args.html.as_deref(), args.junit.as_deref(), args.log.as_deref()])?;
     args.monitoring.check()?;
     args.options.preset.as_deref().map(advised::check_name).transpose()?;
     let outcome_option = outcome::outcome_option(args);

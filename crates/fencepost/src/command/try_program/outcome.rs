@@ -5,6 +5,7 @@ use super::args::{TryArgs, TryFormat};
 use super::test_setup::shell;
 use super::{TestSetup, request};
 use crate::output::{print, print_stderr};
+use crate::output_file::save_and_say;
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
@@ -14,6 +15,7 @@ use fencepost_try::outcome::findings::{Findings, Policy};
 use fencepost_try::outcome::learn::Unjudgeable;
 use fencepost_try::outcome::reference::Hints;
 use fencepost_try::outcome::report::ReportSetting;
+use fencepost_try::outcome::saved::SavedRuns;
 use fencepost_try::outcome::search::{OutcomeSearch, SearchHooks};
 use fencepost_try::places::FaultType;
 use fencepost_try::story::shorten;
@@ -24,7 +26,10 @@ use std::time::Duration;
 /// The first option that only this search understands; `None` if none is set.
 pub(super) fn outcome_option(args: &TryArgs) -> Option<&'static str> {
     let keys = ["request", "send", "header", "data", "stub", "mock", "cold", "accept", "forbid", "floor"];
-    args.options.first_set(&keys).or(args.replay.as_ref().map(|_| "replay"))
+    args.options
+        .first_set(&keys)
+        .or(args.replay.as_ref().map(|_| "replay"))
+        .or(args.log.as_ref().map(|_| "log"))
 }
 
 /// The reason why only the search that follows a lock will do, such as "with `--real-time`"; `None` if there
@@ -87,8 +92,6 @@ pub(super) fn search(
         Ok(Err(obstacle)) => return Ok(Err(obstacle)),
         Err(error) => return Err(test.explain_io_error(&error)),
     };
-    printer.progress(&findings);
-    printer.line.end();
     let mut program = findings.report(&printer.setting);
     if let Some((safe, harmful)) = findings.margin().filter(|_| program.tolerance.is_some()) {
         let preset = test.args.options.preset.as_deref();
@@ -104,6 +107,13 @@ pub(super) fn search(
         }
         print(&report::summary(&program, printer.shown.as_ref(), test.args.verbose));
         print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
+    }
+    if let Some(each) = printer.setting.time_per_run.filter(|_| test.args.verbose) {
+        let seconds = Duration::from_nanos(each.0).as_secs_f64() * program.runs as f64;
+        print_stderr(&format!("{} runs in {seconds:.3} s after the start\n", program.runs));
+    }
+    if let Some(path) = &test.args.log {
+        save_and_say("Wrote  ", path, &SavedRuns::of(&findings).to_json())?;
     }
     super::write(&test.args, &program, stop).map(Ok)
 }

@@ -1,0 +1,74 @@
+//! Tests the judge on saved runs of the example services, without a program or a server.
+//!
+//! `fencepost try --replay RUN --log FILE` writes such a file. The fixtures are named after their cases in
+//! `scenarios/services`.
+
+use fencepost_report::program::TryReport;
+use fencepost_try::outcome::report::ReportSetting;
+use fencepost_try::outcome::saved::SavedRuns;
+use std::path::Path;
+
+fn text(name: &str) -> String {
+    std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/it/logs/{name}.json")))
+        .unwrap()
+}
+
+fn report(saved: &SavedRuns) -> TryReport {
+    saved.judge().expect("the log has all runs that the judge needs").report(&ReportSetting::default())
+}
+
+fn damage(saved: &SavedRuns) -> Vec<String> {
+    report(saved).findings.into_iter().filter(|found| found.is_harm).flat_map(|found| found.names).collect()
+}
+
+fn saved(name: &str) -> SavedRuns {
+    SavedRuns::from_json(&text(name)).unwrap()
+}
+
+#[test]
+fn each_cause_is_told_from_the_others() {
+    for (name, expected) in [
+        ("go-unlock-before-commit", "release-before-commit:stock"),
+        ("go-lock-per-process", "wrong-key:parcels"),
+        ("go-exists-then-set", "lock-not-atomic:parcels"),
+        ("go-setnx-unchecked", "result-ignored:parcels"),
+        ("go-setnx-then-expire", "stuck-lock:lock:parcels"),
+        ("go-redsync-get-set", "lease-ran-out:parcels"),
+        ("go-unfenced-lock-table", "lease-ran-out:shelves"),
+        ("express-mail-then-mark", "not-idempotent:mail"),
+        ("express-opposite-gifts", "deadlock:failure"),
+    ] {
+        assert_eq!(damage(&saved(name)), [expected], "{name}");
+    }
+}
+
+#[test]
+fn the_same_pause_does_no_damage_to_the_correct_twin() {
+    for name in ["go-redsync-incr", "go-fenced-lock-table"] {
+        let saved = saved(name);
+        assert!(saved.runs[0].schedule.to_string().contains(":pause:"), "{name}");
+        assert_eq!(damage(&saved), [""; 0], "{name}");
+    }
+}
+
+#[test]
+fn a_wrong_value_that_is_planted_in_a_harmless_run_is_found() {
+    let mut saved = saved("go-redsync-incr");
+    let change = saved.runs[0].changes.iter_mut().find(|change| change.object == "parcels").unwrap();
+    change.added[0].insert("value".to_owned(), "7".into());
+    assert!(saved.judge().is_none_or(|findings| findings.has_damage()));
+}
+
+#[test]
+fn a_story_is_short_and_marks_the_cause() {
+    let report = report(&saved("go-unlock-before-commit"));
+    let story = &report.findings[0].story;
+    let marked = story.iter().find(|step| step.wrong.is_some()).unwrap();
+    assert!(marked.text.contains("back") && story.len() <= 20, "{story:?}");
+}
+
+#[test]
+fn a_log_of_a_newer_version_is_refused() {
+    let newer = text("go-redsync-incr").replacen(r#""version":1"#, r#""version":2"#, 1);
+    assert!(SavedRuns::from_json(&newer).unwrap_err().contains("newer fencepost"));
+}

@@ -1,0 +1,190 @@
+//! Tests the verdicts and options of `fencepost try` on small programs that need only bash and Python.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use crate::support::{CommandOutput, TempProject};
+
+/// Defines `ask`, which sends a command to Redis and prints the answer, or 0 if there is no such key.
+const ASK: &str = r#"
+exec 3<>/dev/tcp/cache.test/6379
+ask() {
+    printf "$1\r\n" >&3
+    read -r answer <&3
+    case $answer in '$-1'*) answer=0 ;; '$'*) read -r answer <&3 ;; esac
+    echo "${answer%$'\r'}"
+}
+"#;
+const ADD: &str = r#"n=$(ask "GET n"); sleep 0.01; ask "SET n $((n + 1))""#;
+const LOCK: &str = r#"until [ "$(ask "SET lock $RANDOM NX EX 10")" = +OK ]; do sleep 1; done"#;
+
+/// A service whose handler for any POST is the Python code in `handler.py`.
+const SERVICE: &str = r#"
+import http.server, json, socket, urllib.request
+
+def ask(command):
+    with socket.create_connection(("cache.test", 6379)) as redis, redis.makefile() as answer:
+        redis.sendall(command.encode() + b"\r\n")
+        line = answer.readline().strip()
+        return "0" if line == "$-1" else answer.readline().strip() if line[0] == "$" else line[1:]
+
+def call(url):
+    return json.load(urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url, b"{}"))
+
+seen = []
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.status, self.body = 200, self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
+        exec(open("handler.py").read())
+        self.send_response(self.status)
+        self.end_headers()
+
+http.server.HTTPServer(("", 80), Handler).serve_forever()
+"#;
+
+fn job(script: &str) -> TempProject {
+    let project = TempProject::new();
+    project.write("job.sh", format!("{ASK}{script}\n"));
+    project
+}
+
+fn service(handler: &str) -> TempProject {
+    let project = TempProject::new();
+    project.write("service.py", SERVICE);
+    project.write("handler.py", handler);
+    project
+}
+
+fn try_with(project: &TempProject, options: &[&str]) -> CommandOutput {
+    let is_service = project.path("service.py").exists();
+    let program = if is_service { ["python3", "service.py"] } else { ["bash", "job.sh"] };
+    let mut output = CommandOutput::of(project.command("try").args(options).arg("--").args(program));
+    // Sentences are wrapped at any word.
+    let join = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    (output.stdout, output.stderr) = (join(&output.stdout), join(&output.stderr));
+    output
+}
+
+#[test]
+fn a_program_without_a_lock_is_judged() {
+    try_with(&job(ADD), &[]).expect(1, &["n is 1 instead of 2", "Needs no fault", "no-lock:n"]);
+    try_with(&job(r#"ask "INCR n""#), &[]).expect(0, &["None of these faults did damage"]);
+}
+
+#[test]
+fn the_same_command_gives_the_same_bytes_and_its_finding_can_be_replayed() {
+    let project = job(&format!("{LOCK}; {ADD}; ask 'DEL lock'"));
+    let first = try_with(&project, &["--faults", "pause"]).stdout;
+    assert_eq!(first, try_with(&project, &["--faults", "pause"]).stdout);
+    assert!(first.contains("Safe up to a pause of 9.98"), "{first}");
+    let name = first.split("--replay ").nth(1).and_then(|rest| rest.split(' ').next()).unwrap();
+    try_with(&project, &["--replay", name]).expect(1, &["lease-ran-out:n", "Tried 1 pause"]);
+    try_with(&project, &["--replay", "w1-000000"]).expect(254, &["no run `w1-000000`"]);
+}
+
+#[test]
+fn known_findings_keep_a_check_green_until_something_new_breaks() {
+    let project = job(&format!("{LOCK}; {ADD}; ask 'DEL lock'"));
+    project.write("try.toml", "floor = '9s'\naccept = 'lock-lost:n'\n");
+    try_with(&project, &["try.toml"]).expect(0, &["known", "The floor is 9 s"]);
+    try_with(&project, &["try.toml", "--floor", "20s"]).expect(1, &["lease-ran-out:n"]);
+    try_with(&project, &["try.toml", "--forbid", "removed-lock"]).expect(1, &["removed lock while"]);
+    project
+        .write("job.sh", format!("{ASK}ask 'GET other'; {LOCK}; ask 'INCR visits'; {ADD}; ask 'DEL lock'"));
+    try_with(&project, &["try.toml"]).expect(0, &["known"]);
+    project.write("job.sh", format!("{ASK}{LOCK}; ask 'DEL lock'; {ADD}"));
+    try_with(&project, &["try.toml"]).expect(1, &["release-before-commit:n"]);
+}
+
+#[test]
+fn a_search_that_does_not_finish_is_unclear() {
+    try_with(&job(r#"ask "INCR n""#), &["--for", "1ms"]).expect(2, &["no damage in 0 of"]);
+}
+
+#[test]
+fn what_cannot_be_judged_is_never_ok() {
+    for (script, reason) in [
+        (
+            "ask 'SET a 1'; echo no such table; exit 3",
+            "ended with code 3 although it ran alone and without a fault: no such table",
+        ),
+        ("ask 'SET a 1'; sleep 100000", "did not end within 300 s"),
+        ("ask 'GET a'", "no work was seen"),
+        ("ask 'INCR a'; echo AMQP >/dev/tcp/queue.test/5672", "unknown protocol to queue.test:5672"),
+        ("ask 'INCR a'; dd if=job.sh of=data conv=fsync", "keeps data in the file"),
+        (
+            r#"echo >>count; for _ in $(seq $(wc -l <count)); do ask "RPUSH a 1"; done"#,
+            "gave different results, in a",
+        ),
+    ] {
+        try_with(&job(script), &["--jobs", "1"]).expect(2, &[reason]);
+    }
+}
+
+#[test]
+fn noise_is_masked_and_named_but_hides_no_damage() {
+    let stamp = r#"ask "SET seen $(date +%s)"; ask "SET job:$SRANDOM 1""#;
+    try_with(&job(stamp), &["--faults", "kill"]).expect(0, &["the name of job:?", "seen.value"]);
+    try_with(&job(&format!("{stamp}; {ADD}")), &["--faults", "kill"]).expect(1, &["no-lock:n"]);
+}
+
+#[test]
+fn the_data_are_prepared_once_and_checked_after_each_run() {
+    let project = job(r#"[ "$(ask 'GET stock')" -gt 0 ] && ask 'DECR stock'; true"#);
+    project.write("before.sh", format!("{ASK}echo >>prepared; ask 'SET stock 1'"));
+    project
+        .write("after.sh", format!(r#"{ASK}[ "$(ask 'GET stock')" -ge 0 ] || {{ echo oversold; exit 1; }}"#));
+    let output =
+        try_with(&project, &["--before", "bash before.sh", "--after", "bash after.sh", "--format", "json"]);
+    output.expect(1, &["your check failed: oversold", "no-lock:stock"]);
+    assert_eq!(project.read("prepared"), "\n");
+}
+
+#[test]
+fn a_value_of_the_program_stays_text() {
+    let project = job(r#"n=$(ask "STRLEN n"); ask "SET n <b>\e]0;x\a${n#:}""#);
+    let output = try_with(&project, &["--html", "page.html", "--faults", "kill"]);
+    assert!(!output.expect(1, &["no-lock:n"]).contains(['\x1b', '\x07']));
+    let page = project.read("page.html");
+    assert!(page.contains("&lt;b&gt;") && page.contains(r#"<th scope="col">w2</th>"#), "{page}");
+}
+
+#[test]
+fn a_service_gets_its_requests_with_headers_and_bodies() {
+    let project =
+        service("key = self.headers['Item'] + self.body\nask(f'SET {key} {int(ask(\"GET \" + key)) + 1}')");
+    let options = ["--faults", "clock", "-H", "Item: tea", "--request", "POST / -d cup"];
+    try_with(&project, &options).expect(1, &["teacup is 1 instead of 2"]);
+    try_with(&project, &[&options[..], &["--request", "POST / -d pot"]].concat()).expect(0, &["orders"]);
+    let send = r#"exec 3<>/dev/tcp/127.0.0.1/${FENCEPOST_URL##*:}; printf 'POST / HTTP/1.0\r\nItem: jam\r\n\r\n' >&3; cat <&3"#;
+    project.write("send.sh", send);
+    try_with(&project, &["--faults", "clock", "--send", "bash send.sh"])
+        .expect(1, &["jam is 1 instead of 2", "answers 200"]);
+    try_with(&project, &[]).expect(254, &["listens on port 80", "--request"]);
+    try_with(&project, &["--request", "/", "--real-time"])
+        .expect(254, &["`--request` does not work with `--real-time`"]);
+}
+
+#[test]
+fn calls_to_the_outside_are_answered_by_a_stub_or_a_mock() {
+    let project =
+        service("if ask('GET paid') == '0':\n    ask('SET paid ' + call('https://pay.test/charges')['id'])");
+    let options = ["--faults", "clock", "--request", "POST /"];
+    try_with(&project, &options).expect(2, &["KeyError", "--stub"]);
+    let twice = "POST pay.test/charges was sent twice instead of once";
+    let stub = ["--stub", r#"POST pay.test/charges -> 201 {"id": "c1"}"#];
+    try_with(&project, &[&options[..], &stub].concat()).expect(1, &[twice]);
+    let mock = SERVICE
+        .replace(r#"exec(open("handler.py").read())"#, "")
+        .replace("self.end_headers()", r#"self.end_headers(); self.wfile.write(b'{"id": "c2"}')"#);
+    project.write("mock.py", mock);
+    try_with(&project, &[&options[..], &["--mock", "python3 mock.py"]].concat())
+        .expect(1, &[twice, "paid = c2"]);
+}
+
+#[test]
+fn a_service_that_remembers_requests_is_started_anew_for_each_run() {
+    let project = service("if not seen:\n    ask(f'SET n {int(ask(\"GET n\")) + 1}')\nseen.append(1)");
+    try_with(&project, &["--faults", "clock", "--request", "POST /"])
+        .expect(1, &["starts the service anew", "no-lock:n"]);
+}

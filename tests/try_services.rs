@@ -1,0 +1,122 @@
+//! Runs `fencepost try` on the example services with known answers, with no hint but the request.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use crate::support::{BINARY, CommandOutput, ROOT, env_number};
+use serde::Deserialize;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Set this to 1 to run every case of every installed project, which takes about half an hour.
+const ALL: &str = "FENCEPOST_ALL_SERVICES";
+
+#[derive(Deserialize)]
+struct Project {
+    name: String,
+    folder: PathBuf,
+    path: Vec<PathBuf>,
+    problem: Option<String>,
+}
+
+#[derive(Deserialize)]
+struct Cases {
+    program: Vec<String>,
+    before: String,
+    case: Vec<Case>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Case {
+    name: String,
+    answer: String,
+    program: Option<Vec<String>>,
+    before: Option<String>,
+    request: Vec<String>,
+    header: Vec<String>,
+    data: Option<String>,
+}
+
+fn projects() -> Vec<Project> {
+    let list = std::fs::read_to_string(Path::new(ROOT).join("target/services.json"));
+    serde_json::from_str(&list.expect("run `cargo xtask programs` first")).unwrap()
+}
+
+/// Runs the cases with these names, or all cases if there are no names, and checks their answers.
+fn check(project: &str, names: &[&str]) {
+    let project = projects().into_iter().find(|it| it.name == project).expect("the project is in the list");
+    assert_eq!(project.problem, None, "{} is not installed", project.name);
+    let cases: Cases =
+        toml::from_str(&std::fs::read_to_string(project.folder.join("cases.toml")).unwrap()).unwrap();
+    assert!(names.iter().all(|name| cases.case.iter().any(|case| case.name == *name)), "{names:?}");
+    let is_wanted =
+        |case: &&Case| names.is_empty() || names.contains(&case.name.as_str()) || env_number(ALL).is_some();
+    let wrong: Vec<String> =
+        cases.case.iter().filter(is_wanted).filter_map(|case| mistake(&project, &cases, case)).collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
+
+/// Describes what is wrong with the result for a case; `None` if it is right.
+fn mistake(project: &Project, cases: &Cases, case: &Case) -> Option<String> {
+    let path = std::env::var_os("PATH").unwrap();
+    let path =
+        std::env::join_paths(project.path.iter().cloned().chain(std::env::split_paths(&path))).unwrap();
+    let mut command = Command::new(BINARY);
+    command.current_dir(&project.folder).env("PATH", path).args(["try", "--format", "json", "--for", "30m"]);
+    command.args(["--before", case.before.as_ref().unwrap_or(&cases.before)]);
+    command.args(case.request.iter().flat_map(|request| ["--request", request]));
+    command.args(case.header.iter().flat_map(|header| ["--header", header]));
+    command.args(case.data.iter().flat_map(|data| ["--data", data]));
+    let output = CommandOutput::of(command.arg("--").args(case.program.as_ref().unwrap_or(&cases.program)));
+    let report: serde_json::Value = serde_json::from_str(&output.stdout).unwrap_or_default();
+    let first = &report["findings"][0];
+    let has_answer =
+        first["names"][0].as_str().is_some_and(|name| name.starts_with(&format!("{}:", case.answer)));
+    let is_right = match case.answer.as_str() {
+        "ok" => output.code == 0 && report["is_complete"] == true && report["runs"].as_u64() > Some(3),
+        "removed-lock" => output.code == 0 && has_answer,
+        _ => {
+            output.code == 1
+                && has_answer
+                && first["story"].as_array().is_some_and(|it| (2..=20).contains(&it.len()))
+        }
+    };
+    let CommandOutput { code, stdout, stderr } = output;
+    (!is_right)
+        .then(|| format!("{}/{} is not `{}`: {code}\n{stdout}{stderr}", project.name, case.name, case.answer))
+}
+
+#[test]
+fn go_services_and_jobs_get_their_answers() {
+    check("go", &[]);
+}
+
+#[test]
+fn django_gets_its_answers() {
+    check("django", &["release-before-commit", "lock-and-for-update"]);
+}
+
+#[test]
+fn fastapi_gets_its_answers() {
+    check("fastapi", &["pay-without-key", "insert-where-not-exists"]);
+}
+
+#[test]
+fn express_gets_its_answers() {
+    check("express", &["mail-then-mark", "opposite-gifts", "refund-with-key"]);
+}
+
+/// The gate does not install Spring Boot, whose cases take minutes each.
+#[test]
+fn every_project_has_a_test() {
+    let projects = projects();
+    for project in
+        projects.iter().filter(|it| !["go", "django", "fastapi", "express"].contains(&it.name.as_str()))
+    {
+        assert_eq!(project.name, "spring");
+        if env_number(ALL).is_some() {
+            check(&project.name, &[]);
+        }
+    }
+    assert!(projects.len() >= 4);
+}
