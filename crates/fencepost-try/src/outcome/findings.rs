@@ -114,6 +114,7 @@ fn name_of(run: &RunRecord, symptom: &Symptom) -> (&'static str, String) {
         }
         Symptom::MixedOrders(names) => ("mixed-orders", names.join("+")),
         Symptom::SideWrite(name) => ("side-write", name.clone()),
+        Symptom::DroppedWrite(name) => ("dropped-write", name.clone()),
         Symptom::StaleKeys(name) => ("stale-key", name.clone()),
         Symptom::RemovedForeignLock(name) => ("removed-lock", lock(name)),
         Symptom::RepeatedWrite => ("repeated-write", "lost-reply".to_owned()),

@@ -5,7 +5,7 @@ use super::parts::{self, Part, PartKind, Parts, differing};
 use super::reference::Reference;
 use super::serial::{self, AcceptedWork};
 use crate::fault::InjectedFault;
-use crate::record::{Answer, Happening, RunRecord};
+use crate::record::{Answer, Happening, RunRecord, Step};
 use crate::schedule::{Moment, Schedule, Serial};
 use fencepost_model::Span;
 use fencepost_wire::{Fact, Failure, shape};
@@ -43,6 +43,8 @@ pub enum Symptom {
     /// These keys have an expiry, and match no run without overlap.
     StaleKeys(String),
     RemovedForeignLock(String),
+    /// A copy reported success, although its write to this table changed nothing.
+    DroppedWrite(String),
     /// A copy lost a reply, and did its write again.
     RepeatedWrite,
     /// The copy that met the fault never answered.
@@ -299,14 +301,39 @@ fn notes(run: &RunRecord, found: &Parts, known: &[(&Serial, Parts)], reference: 
     if has_more_successes || is_unusual && !has_reason && !has_waited {
         notes.push(Symptom::OtherAnswers);
     }
+    notes.extend(dropped_write(run, reference).map(Symptom::DroppedWrite));
     let stale =
         found.iter().filter(|(name, part)| part.kind == PartKind::ExpiringKeys && is_unexplained(name));
     notes.extend(stale.map(|(name, _)| Symptom::StaleKeys(name.clone())));
     notes
 }
 
+/// Whether the attempt found a lock taken. A table that holds data too is only a guess, and excuses nothing.
 fn was_refused(run: &RunRecord, attempt: usize, reference: &Reference) -> bool {
-    reference.locks.events(run).iter().any(|it| it.attempt == attempt && it.change == LockChange::Refused)
+    let mut own = reference.locks.events(run).into_iter().filter(|event| event.attempt == attempt);
+    own.any(|it| {
+        it.change == LockChange::Refused
+            && (it.kind != LockKind::Table || reference.locks.is_only_lock(&it.lock))
+    })
+}
+
+/// The table in which a successful attempt did not do a write that always takes effect without overlap.
+fn dropped_write(run: &RunRecord, reference: &Reference) -> Option<String> {
+    let writes = |run: &RunRecord, attempt: usize, name: &str| {
+        let mut own = run.steps(attempt).filter(|(_, step)| step.statement.name == name);
+        own.any(|(_, step)| step.facts.iter().any(|fact| matches!(fact, Fact::Wrote { .. })))
+    };
+    let always_writes =
+        |name: &str| reference.usual().all(|run| (0..run.attempts.len()).all(|it| writes(run, it, name)));
+    let mut steps = (0..run.attempts.len())
+        .filter(|attempt| run.attempts[*attempt].is_success() && !was_refused(run, *attempt, reference))
+        .flat_map(|attempt| run.steps(attempt).map(move |(_, step)| (attempt, step)));
+    steps.find_map(|(attempt, step)| match step.facts.first()? {
+        Fact::Unmatched { object } if always_writes(&step.statement.name) => {
+            (!writes(run, attempt, &step.statement.name)).then(|| object.clone())
+        }
+        _ => None,
+    })
 }
 
 /// Whether a lock, a condition or a constraint has turned the attempt away.
@@ -327,14 +354,14 @@ fn failures(run: &RunRecord, reference: &Reference) -> Option<Symptom> {
             .flat_map(RunRecord::facts)
             .any(|it| matches!(it, Fact::Failed { code: usual, .. } if usual == code))
     };
+    let is_on_lock =
+        |step: &Step| step.statement.objects.iter().any(|table| reference.locks.is_only_lock(table));
     let is_long = run.delay().is_some_and(|(_, length)| length > SHORT_HOLD);
     run.attempts.iter().enumerate().find_map(|(index, attempt)| {
         let answer = attempt
             .answer()
             .filter(|it| !it.is_success() && !reference.labels(attempt.copy).contains(&it.label()))?;
-        let steps = run
-            .steps(index)
-            .filter(|(_, step)| !reference.locks.is_lock_step(step) || has_deadlock(&step.facts));
+        let steps = run.steps(index).filter(|(_, step)| !is_on_lock(step) || has_deadlock(&step.facts));
         let error = steps.flat_map(|(_, step)| &step.facts).filter_map(|fact| match fact {
             Fact::Failed { code, message, .. } if !is_usual(code) => Some(message.clone()),
             _ => None,

@@ -173,20 +173,24 @@ fn lock_keys(steps: &[&Step]) -> Vec<String> {
     locks
 }
 
-/// The table that an attempt writes first and last, in transactions of their own, with other work between.
+/// The table whose rows an attempt writes first and last, in transactions of their own, with other work
+/// between. The last write has to change or delete a row, because a new row would be a record of the work.
 fn lock_table(steps: &[&Step]) -> Option<String> {
-    let mut work: Vec<Option<&str>> = Vec::new();
-    for fact in steps.iter().flat_map(|step| &step.facts) {
+    let (mut work, mut ends_with_insert): (Vec<Option<&str>>, _) = (Vec::new(), false);
+    for (step, fact) in steps.iter().flat_map(|step| step.facts.iter().map(move |fact| (step, fact))) {
         match fact {
-            Fact::Wrote { object, .. } => work.push(Some(object)),
-            Fact::Called(_) => work.push(Some("")),
+            Fact::Wrote { object, rows: 1.. } => {
+                work.push(Some(object));
+                ends_with_insert = step.statement.name.starts_with("insert");
+            }
+            Fact::Wrote { .. } | Fact::Called(_) => work.push(Some("")),
             Fact::Committed if work.last().is_some_and(Option::is_some) => work.push(None),
             _ => {}
         }
     }
     let [Some(first), None, between @ .., Some(last), None] = &work[..] else { return None };
     let has_work = between.iter().flatten().any(|object| object != first);
-    (first == last && has_work && !first.is_empty()).then(|| (*first).to_owned())
+    (first == last && has_work && !first.is_empty() && !ends_with_insert).then(|| (*first).to_owned())
 }
 
 #[derive(Default)]

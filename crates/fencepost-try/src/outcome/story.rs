@@ -274,7 +274,7 @@ fn position(moment: Moment, statement: &Statement) -> String {
 
 fn lock_line(event: &LockEvent, at: Instant) -> Option<String> {
     let lock = shorten(&event.lock, 36);
-    let lock = if event.kind == LockKind::Table { format!("its lock in {lock}") } else { lock };
+    let lock = if event.kind == LockKind::Table { format!("the lock in {lock}") } else { lock };
     Some(match event.change {
         LockChange::Granted { expires: Some(end) } => {
             format!("takes {lock} for {}", time(round_lease(end.since(at))))

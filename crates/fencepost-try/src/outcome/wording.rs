@@ -80,6 +80,9 @@ pub(super) fn headline(finding: &OutcomeFinding, reference: &Reference) -> Strin
         Symptom::StaleKeys(name) => {
             format!("{name} has a value that it never has without overlap, until it expires")
         }
+        Symptom::DroppedWrite(name) => {
+            format!("a copy reported success, although its write to {name} changed nothing")
+        }
         Symptom::RemovedForeignLock(lock) => format!("a copy removed {lock} while another copy held it"),
         Symptom::RepeatedWrite => {
             "a copy lost the reply to a write and sent it again, so the write was done twice".to_owned()

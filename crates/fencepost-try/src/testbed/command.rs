@@ -1,5 +1,6 @@
 //! Starts and resets a testbed, and runs the user's commands before and after the work.
 
+use super::connection::Connection;
 use super::{CopyState, PreparedData, Role, Subject, Testbed};
 use crate::obstacle::describe_trouble;
 use crate::record::{Attempt, RunRecord};
@@ -120,6 +121,12 @@ impl Testbed {
                 if let Some(port) = self.ports(copy).first().filter(|_| !self.subject.is_service()) {
                     let help = "name a request for it, as in `--request 'POST /buy'`";
                     self.trouble(Role::Copy(copy), &format!("listens on port {port}; {help}"));
+                }
+                let is_silent = |it: &&Connection| it.role == Role::Copy(copy) && it.session.is_none();
+                let silent = self.connections.values().find(is_silent).map(Connection::address);
+                if let Some(address) = silent.filter(|_| self.is_working(copy)) {
+                    let help = "if that is MySQL or MariaDB, name the port with `--mysql PORT`";
+                    self.trouble(Role::Copy(copy), &format!("waits for {address} to speak first; {help}"));
                 }
                 self.keep_last_line(copy);
                 self.remove(Role::Copy(copy))?;

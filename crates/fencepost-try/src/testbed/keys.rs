@@ -37,6 +37,11 @@ impl Testbed {
 
         let is_write = kind != StatementKind::Read;
         let (keys, condition) = (step.keys.clone(), condition(&step));
+        // Redis does not count it as a write if a score stays the same, but that is how a lost update looks.
+        let sets_scores = step.commands.iter().any(|words| {
+            frame::name(words) == b"ZADD"
+                && words.get(2).is_some_and(|score| score.iter().any(u8::is_ascii_digit))
+        });
         let only_keys = || AtomicStep { keys: keys.clone(), ..AtomicStep::default() };
         let before = self.with_keys(server, |reader| reader.read_changes(only_keys()))?;
         if step.is_checked {
@@ -45,11 +50,14 @@ impl Testbed {
         self.send_upstream(id, &std::mem::take(&mut output.to_server))?;
         let after =
             if is_write { self.with_keys(server, |reader| reader.read_changes(step))? } else { Vec::new() };
-        let uses: Vec<KeyUse> = before
+        let mut uses: Vec<KeyUse> = before
             .iter()
             .enumerate()
             .map(|(index, before)| self.key_use(before, after.get(index), condition))
             .collect();
+        if let [only] = &mut uses[..] {
+            only.is_written |= sets_scores && condition == Condition::None;
+        }
         let is_refused = condition == Condition::IfMissing && !uses.iter().any(|key| key.is_written);
         let is_hidden = is_write
             && !is_refused

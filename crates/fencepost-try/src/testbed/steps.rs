@@ -18,7 +18,12 @@ impl Testbed {
         request: &Request,
     ) -> Option<Step> {
         let (Role::Copy(copy), Some(statement)) = (role, &request.statement) else { return None };
-        if self.background.contains(&statement.name) {
+        let is_in_background = &mut self.connections.get_mut(&connection)?.is_in_background;
+        // The end of a transaction belongs to whoever sent the statement before it.
+        if !matches!(statement.kind, StatementKind::Commit | StatementKind::Rollback) {
+            *is_in_background = self.background.contains(&statement.name);
+        }
+        if *is_in_background {
             return None;
         }
         let (sent, state) = (self.now(), &mut self.copies[copy]);
