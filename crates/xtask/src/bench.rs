@@ -23,6 +23,8 @@ pub enum Measurement {
     Instructions,
     /// Peak memory of a run with 10,000 clients
     Memory,
+    /// Speed and memory of `fencepost try` on an example service
+    Try,
 }
 
 const PACKAGE: &str = "fencepost-catalogue";
@@ -36,11 +38,12 @@ const LIMITS: [(&str, f64); 2] = [("bare", 6.0), ("judged", 7.5)];
 const MEMORY_LIMIT: (&str, u64) = ("judged/10000", 64);
 
 pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
-    let wanted = |part: &Measurement| only.is_none_or(|only| only == *part);
+    let wanted = |part: &Measurement| only.map_or(*part != Measurement::Try, |only| only == *part);
     let run = |part: Measurement| match part {
         Measurement::Times => (part, times(root)),
         Measurement::Instructions => (part, instructions(root)),
         Measurement::Memory => (part, memory(root)),
+        Measurement::Try => (part, crate::bench_try::run(root)),
     };
     let outcomes: Vec<(Measurement, TaskOutcome)> =
         Measurement::value_variants().iter().copied().filter(wanted).map(run).collect();

@@ -4,6 +4,7 @@
 //! This crate depends on no other crate of the project, so it works even if they do not compile.
 
 mod bench;
+mod bench_try;
 mod dist;
 mod gallery;
 mod gate;
@@ -65,7 +66,7 @@ enum Task {
     Gallery,
     /// Measure times, instructions and memory; fail if instructions or memory exceed their limits
     Bench {
-        /// Measure only one of the three
+        /// Take only this measurement [default: all but `try`]
         #[arg(long, value_enum)]
         only: Option<bench::Measurement>,
     },

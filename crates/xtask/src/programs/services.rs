@@ -1,4 +1,4 @@
-//! Selects and lints the example services in `scenarios/services`.
+//! Selects, installs and lints the example services in `scenarios/services`.
 
 use std::io;
 use std::path::Path;
@@ -31,6 +31,18 @@ pub(super) fn selected(root: &Path, selection: ProgramSelection) -> io::Result<V
     let mut projects = ExampleProject::all(&root.join(FOLDER))?;
     projects.retain(|project| selection == ProgramSelection::All || !LARGE.contains(&project.name.as_str()));
     Ok(projects)
+}
+
+/// Installs one service and the tools of its language, if necessary.
+pub fn install(root: &Path, name: &str) -> io::Result<Service> {
+    let mut projects = ExampleProject::all(&root.join(FOLDER))?;
+    projects.retain(|project| project.name == name);
+    let project = projects.first().ok_or_else(|| io::Error::other(format!("{FOLDER}{name} is missing")))?;
+    let tools = Tools::find_or_install(project.language.tools.iter());
+    match super::install(&projects, &tools).remove(0) {
+        Some(problem) => Err(io::Error::other(format!("{name}: {problem}"))),
+        None => Ok(project.service(None)),
+    }
 }
 
 /// Runs the linters and type checkers of the selected services. Installs the services first if necessary.
