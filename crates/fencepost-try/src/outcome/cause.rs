@@ -105,7 +105,7 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
     match symptom {
         Symptom::RepeatedJob(_) if has_failure && !is_overlap => Cause::NotIdempotent.at(None),
         Symptom::CheckFailed(_) if has_failure && !is_overlap => Cause::NoOverlap.at(None),
-        _ => misused_lock(run, &events, reference),
+        _ => misused_lock(run, &events, symptom.difference().map(|it| &it.name), reference),
     }
 }
 
@@ -136,13 +136,20 @@ fn broken_lock(run: &RunRecord, events: &[LockEvent], reference: &Reference) -> 
     })
 }
 
-/// Finds the way in which the locks fail to cover the work.
-fn misused_lock(run: &RunRecord, events: &[LockEvent], reference: &Reference) -> Explanation {
+/// Finds the way in which the locks fail to cover the work. `damaged` names the part that is wrong, if any.
+fn misused_lock(
+    run: &RunRecord,
+    events: &[LockEvent],
+    damaged: Option<&String>,
+    reference: &Reference,
+) -> Explanation {
     let attempts = 0..run.attempts.len();
     let own = |attempt: usize| events.iter().filter(move |event| event.attempt == attempt);
     let is_proper = |event: &&LockEvent| event.is_grant() && event.kind != LockKind::Row;
     let writes_after = |attempt: usize, index: usize| {
-        let shared = touched_by_others(run, attempt, |_| true);
+        // A late write matters only if it is the damaged one, or if another copy decides by it.
+        let mut shared = touched_by_others(run, attempt, |step| damaged.is_none() || is_read(step));
+        shared.extend(damaged.cloned());
         let is_late = |it: &Effect| it.index > index && !it.parts.is_disjoint(&shared);
         reference.effects(run, attempt).iter().find(|effect| is_late(effect)).map(|effect| effect.index)
     };

@@ -46,10 +46,12 @@ pub(super) fn learn(
         (0..count).filter(|copy| *copy < 2 || !(0..*copy).any(|other| subject.are_alike(other, *copy)));
     let orders: Vec<Serial> =
         leaders.map(|first| Serial::whole((0..count).map(|it| (first + it) % count))).collect();
+    // Further testbeds would be cold when the first ones are warm.
+    let workers = pool.size().min(orders.len());
     let run = |orders: Vec<Serial>, is_cold: bool, limit: Span| -> io::Result<Vec<RunRecord>> {
         let job = |serial| Job { schedule: Schedule::Serial(serial), is_cold, is_optional: false };
         let jobs = orders.into_iter().map(job).collect();
-        pool.run(jobs, pool.size(), &Arc::new(Profile::unknown(limit))).into_iter().flatten().collect()
+        pool.run(jobs, workers, &Arc::new(Profile::unknown(limit))).into_iter().flatten().collect()
     };
     let mut limit = subject.setup.limit.min(ENDLESS);
     let mut first = run(orders.clone(), false, limit)?;

@@ -4,6 +4,7 @@
 //! is right if the same work gives it without overlap. Locks are only used to plan pauses and to explain.
 
 pub mod cause;
+mod difference;
 mod drive;
 pub mod effects;
 pub mod findings;

@@ -30,8 +30,10 @@ pub(super) struct Job {
 /// The result of a job; `None` if it was left out.
 pub(super) type JobResult = Option<io::Result<RunRecord>>;
 
+type Assignment = (Job, Arc<Profile>);
+
 pub(super) struct Pool {
-    workers: Vec<(Sender<(Job, Arc<Profile>)>, Receiver<JobResult>)>,
+    workers: Vec<(Sender<Assignment>, Receiver<JobResult>)>,
 }
 
 struct Worker<'a> {
@@ -64,7 +66,7 @@ impl Pool {
         is_over: &'scope (dyn Fn() -> bool + Sync),
     ) -> Pool {
         let start = |number| {
-            let ((to_worker, jobs), (results, from_worker)) = (channel::<(Job, Arc<Profile>)>(), channel());
+            let ((to_worker, jobs), (results, from_worker)) = (channel::<Assignment>(), channel());
             scope.spawn(move || {
                 let mut worker = Worker { number, subject, prepared, testbed: None, may_be_hurt: false };
                 for (job, profile) in jobs {
@@ -131,7 +133,8 @@ impl Worker<'_> {
             // A thread can trace for only one testbed at a time.
             self.testbed = None;
             let host = in_virtual_time(self.number)?;
-            self.testbed = Some(Testbed::start(self.subject.clone(), host, self.prepared, schedule)?);
+            self.testbed =
+                Some(Testbed::start(self.subject.clone(), host, self.prepared, schedule, self.number)?);
         }
         drive(self.testbed.as_mut().expect("it has just been started"), self.subject, profile)
     }

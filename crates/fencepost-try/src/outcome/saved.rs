@@ -1,6 +1,6 @@
 //! The runs of a search as a file, from which they can be judged again without the program.
 
-use super::findings::{Findings, OutcomeFinding};
+use super::findings::{Findings, OutcomeFinding, Policy};
 use super::judge::judge;
 use super::reference::{Hints, Reference};
 use crate::record::RunRecord;
@@ -52,7 +52,7 @@ impl SavedRuns {
     pub fn judge(&self) -> Option<Findings> {
         let mut findings = Findings::new(
             Reference::new(self.hints.clone(), self.without_overlap.clone()),
-            Default::default(),
+            Policy::default(),
         );
         for run in &self.runs {
             let verdict = judge(run, &findings.reference).ok()?;

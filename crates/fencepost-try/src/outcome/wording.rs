@@ -1,9 +1,10 @@
 //! The sentences for symptoms, causes and cures.
 
 use super::cause::Cause;
+use super::difference;
 use super::findings::OutcomeFinding;
-use super::judge::{Difference, Symptom};
-use super::parts::{Cells, KEY_COLUMN, MASKED, PartKind, SCHEMA};
+use super::judge::Symptom;
+use super::parts::{PartKind, SCHEMA};
 use super::reference::Reference;
 use crate::fault::InjectedFault;
 use crate::record::{Answer, RunRecord};
@@ -44,7 +45,11 @@ pub(super) fn headline(finding: &OutcomeFinding, reference: &Reference) -> Strin
     match &finding.symptom {
         Symptom::CheckFailed(line) => format!("your check failed: {line}"),
         Symptom::WrongData(difference) | Symptom::RepeatedCall(difference) => {
-            wrong_part(difference, finding, reference)
+            let run = &finding.run;
+            let writes = |attempt: &usize| {
+                reference.effects(run, *attempt).iter().any(|it| it.parts.contains(&difference.name))
+            };
+            difference::describe(difference, (0..run.attempts.len()).filter(writes).count())
         }
         Symptom::RepeatedJob(job) => format!("`{job}` was done twice"),
         Symptom::Failed { attempt, error } => {
@@ -89,90 +94,6 @@ pub(super) fn headline(finding: &OutcomeFinding, reference: &Reference) -> Strin
         }
         Symptom::HungAfterFault => "a copy never answered after a fault".to_owned(),
     }
-}
-
-fn times(count: i64) -> String {
-    match count {
-        1 => "once".to_owned(),
-        2 => "twice".to_owned(),
-        count => format!("{count} times"),
-    }
-}
-
-fn wrong_part(
-    Difference { name, found, expected }: &Difference,
-    finding: &OutcomeFinding,
-    reference: &Reference,
-) -> String {
-    let (total, usual) = (found.total(), expected.total());
-    let (extra, missing) = (found.surplus(expected), expected.surplus(found));
-    let shown = extra.first().or(missing.first()).map(|(row, _)| row.as_slice()).unwrap_or_default();
-    let cell = |wanted: &str| {
-        shown.iter().find(|(column, value)| column == wanted && value != MASKED).map(|it| it.1.as_str())
-    };
-    let name = match (found.kind, cell("target")) {
-        (PartKind::Calls, Some(target)) if name == "mail" => &format!("mail to {target}"),
-        (PartKind::Calls, Some(target)) => &format!("{}{target}", name.split('/').next().unwrap_or(name)),
-        _ => cell(KEY_COLUMN).unwrap_or(name),
-    };
-    if total != usual {
-        let (count, how) = (total.abs_diff(usual), if total > usual { "too many" } else { "too few" });
-        return match found.kind {
-            PartKind::Calls | PartKind::Lines if total == 0 => format!("{name} is missing"),
-            PartKind::Calls if usual == 0 => format!("{name} was sent, which it never is without overlap"),
-            PartKind::Calls => format!("{name} was sent {} instead of {}", times(total), times(usual)),
-            PartKind::Lines => format!("the work was done {} instead of {}", times(total), times(usual)),
-            PartKind::Table if count == 1 => format!("{name} has one row {how}: {}", row_text(shown)),
-            PartKind::Table => format!("{name} has {count} rows {how}, such as: {}", row_text(shown)),
-            _ => format!(
-                "{name} has {count} {} {how}: {}",
-                if count == 1 { "value" } else { "values" },
-                row_text(shown)
-            ),
-        };
-    }
-    let differences = |other: &Cells| shown.iter().filter(|cell| !other.contains(cell)).count();
-    let closest = missing.iter().map(|(row, _)| row).min_by_key(|row| differences(row));
-    let changed = closest.and_then(|closest| {
-        let (column, value) = shown.iter().find(|cell| !closest.contains(cell))?;
-        Some((column, value, &closest.iter().find(|(other, _)| other == column)?.1))
-    });
-    let Some((column, value, usual)) = changed else {
-        return format!("{name} has other values than without overlap: {}", row_text(shown));
-    };
-    let column =
-        if found.kind == PartKind::Keys && column == "value" { String::new() } else { format!(".{column}") };
-    let run = &finding.run;
-    let writers = (0..run.attempts.len()).filter(|it| {
-        reference
-            .effects(run, *it)
-            .iter()
-            .any(|effect| effect.parts.contains(&finding.name[finding.group().len() + 1..]))
-    });
-    // A number is too close to its old value if an update was lost, and too far from it after a stale check.
-    let old = found
-        .rows
-        .iter()
-        .filter(|(_, count)| **count < 0)
-        .flat_map(|(row, _)| row)
-        .find(|it| format!(".{}", it.0) == column || column.is_empty() && it.0 == "value");
-    let distance = |text: &str| {
-        Some((text.parse::<f64>().ok()? - old.map_or(Ok(0.0), |it| it.1.parse::<f64>()).ok()?).abs())
-    };
-    let is_overdone = distance(value).zip(distance(usual)).is_some_and(|(found, usual)| found > usual);
-    let is_lost = writers.count() > 1 && !is_overdone && found.kind != PartKind::Calls;
-    let lost = if is_lost { ": an update was lost" } else { "" };
-    format!("{name}{column} is {} instead of {}{lost}", shorten(value, 40), shorten(usual, 40))
-}
-
-fn row_text(row: &[(String, String)]) -> String {
-    let cells =
-        row.iter().filter(|(column, value)| value != MASKED && value != "NULL" && column != KEY_COLUMN);
-    let text = cells
-        .map(|(column, value)| format!("{column} = {}", shorten(value, 24)))
-        .collect::<Vec<_>>()
-        .join(", ");
-    if text.is_empty() { "all its values vary".to_owned() } else { shorten(&text, 70) }
 }
 
 /// The bad luck that a finding needs.

@@ -38,17 +38,20 @@ impl Testbed {
     }
 
     /// Starts the servers with the prepared data and the services one after the other, and prepares a run.
+    /// The services of testbeds with different numbers draw different random numbers.
     pub fn start(
         subject: Arc<Subject>,
         host: Box<dyn Host>,
         prepared: &PreparedData,
         schedule: &Schedule,
+        number: usize,
     ) -> io::Result<Testbed> {
         let mut testbed = Testbed::new(subject, host);
         testbed.variation = schedule.variation();
         testbed.host.advance(Instant::START + prepared.took);
         testbed.load(prepared)?;
         if testbed.subject.is_service() {
+            testbed.copies.iter_mut().for_each(|copy| copy.starts = number);
             testbed.start_mock()?;
             (0..testbed.copies.len()).try_for_each(|copy| testbed.start_service(copy))?;
             testbed.learn_background()?;

@@ -241,7 +241,7 @@ impl Testbed {
     /// Lets time pass without running anything, by setting all wall clocks forward.
     pub fn skip(&mut self, time: Span) {
         self.step_all_clocks(time.0 as i64);
-        self.skipped = self.skipped + time;
+        self.skipped += time;
     }
 
     fn step_all_clocks(&mut self, nanos: i64) {
