@@ -13,7 +13,7 @@ const EXCLUSION_VIOLATION = '23P01';
  * @param {(client: pg.PoolClient) => Promise<T>} work
  * @returns {Promise<T>}
  */
-async function transaction(work) {
+export async function transaction(work) {
   const client = await postgres.connect();
   try {
     await client.query('begin');

@@ -1,6 +1,6 @@
 // Warehouse keeps stock in PostgreSQL, MariaDB and Redis. cases.toml says which of its tasks are correct.
 //
-//	warehouse prepare STORE   creates the example data in postgres or mariadb
+//	warehouse prepare STORE   creates the example data: postgres, mariadb, orders or pallets
 //	warehouse serve           runs a task for each POST /TASK
 //	warehouse run TASK        runs one task and exits
 package main
@@ -47,14 +47,20 @@ func run(ctx context.Context, args []string) error {
 	tasks := maps.Clone(postgresTasks)
 	maps.Copy(tasks, mariadbTasks)
 	maps.Copy(tasks, redisTasks)
+	maps.Copy(tasks, workerTasks)
 
 	switch {
 	case len(args) == 1 && args[0] == "serve":
+		s.routeOrders()
 		return s.serve(tasks)
 	case len(args) == 2 && args[0] == "prepare" && args[1] == "postgres":
 		return s.preparePostgres(ctx)
 	case len(args) == 2 && args[0] == "prepare" && args[1] == "mariadb":
 		return s.prepareMariadb(ctx)
+	case len(args) == 2 && args[0] == "prepare" && args[1] == "orders":
+		return s.prepareOrders(ctx)
+	case len(args) == 2 && args[0] == "prepare" && args[1] == "pallets":
+		return s.preparePallets(ctx)
 	case len(args) == 2 && args[0] == "run" && tasks[args[1]] != nil:
 		err := tasks[args[1]](s, ctx)
 		if errors.Is(err, errBusy) {
@@ -63,7 +69,7 @@ func run(ctx context.Context, args []string) error {
 		}
 		return err
 	}
-	return errors.New("usage: warehouse prepare postgres|mariadb, warehouse serve, or warehouse run TASK")
+	return errors.New("usage: warehouse prepare postgres|mariadb|orders|pallets, warehouse serve, or warehouse run TASK")
 }
 
 func open(ctx context.Context) (*stores, error) {
