@@ -7,7 +7,7 @@ use serde::Deserialize;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// Set this to 1 to run every case of every installed project, which takes about half an hour.
+/// Set this to 1 to run every case of every installed project, which takes about an hour.
 const ALL: &str = "FENCEPOST_ALL_SERVICES";
 
 #[derive(Deserialize)]
@@ -42,15 +42,19 @@ fn projects() -> Vec<Project> {
     serde_json::from_str(&list.expect("run `cargo xtask programs` first")).unwrap()
 }
 
-/// Runs the cases with these names, or all cases if there are no names, and checks their answers.
+/// Runs the cases with these names, and checks their answers. No names stand for all cases but the
+/// long ones, whose names begin with `more-`.
 fn check(project: &str, names: &[&str]) {
     let project = projects().into_iter().find(|it| it.name == project).expect("the project is in the list");
     assert_eq!(project.problem, None, "{} is not installed", project.name);
     let cases: Cases =
         toml::from_str(&std::fs::read_to_string(project.folder.join("cases.toml")).unwrap()).unwrap();
     assert!(names.iter().all(|name| cases.case.iter().any(|case| case.name == *name)), "{names:?}");
-    let is_wanted =
-        |case: &&Case| names.is_empty() || names.contains(&case.name.as_str()) || env_number(ALL).is_some();
+    let is_wanted = |case: &&Case| {
+        names.is_empty() && !case.name.starts_with("more-")
+            || names.contains(&case.name.as_str())
+            || env_number(ALL).is_some()
+    };
     let wrong: Vec<String> =
         cases.case.iter().filter(is_wanted).filter_map(|case| mistake(&project, &cases, case)).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
