@@ -121,8 +121,10 @@ fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> 
     // Try the schedules without a gap first, because they explain most runs.
     let mut schedules: Vec<&Serial> = whole.iter().chain(&partial).collect();
     schedules.sort_by_key(|serial| (serial.wait, serial.gap));
-    let outcomes =
-        |serial: &Serial| reference.runs(serial).iter().map(|run| reference.parts(run)).collect::<Vec<_>>();
+    let outcomes = |serial: &Serial| {
+        let runs = reference.runs(serial).iter().filter(|run| !serial::is_locked_out(serial, run, reference));
+        runs.map(|run| reference.parts(run)).collect::<Vec<_>>()
+    };
     let known: Vec<(&Serial, Parts)> = schedules
         .iter()
         .flat_map(|serial| outcomes(serial).into_iter().map(move |parts| (*serial, parts)))
@@ -156,22 +158,15 @@ fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> 
             return Err(missing);
         }
     }
-    // The parts may come from different orders, but only of the work that was accepted. A run in which a copy
-    // is refused does less, and so does one in which a lease that ended here has no time to end.
+    // The parts may come from different orders, but only of the work that was accepted, and with time for the
+    // leases to end that ended here.
     let gap = schedules.iter().map(|serial| serial.gap).max().unwrap_or_default();
-    let is_refused = |serial: &Serial| {
-        reference
-            .runs(serial)
-            .iter()
-            .any(|run| (0..run.attempts.len()).any(|it| was_refused(run, it, reference)))
-    };
-    let mut same: Vec<_> =
-        known.iter().filter(|(serial, _)| work.is_done_by(serial) && serial.gap == gap).collect();
-    if same.iter().any(|(serial, _)| !is_refused(serial)) {
-        same.retain(|(serial, _)| !is_refused(serial));
-    }
-    let same_work = || same.iter().map(|(_, expected)| expected);
-    let Some(closest) = same_work().min_by_key(|expected| wrong(expected).len()) else { return Ok(()) };
+    let same_work =
+        || known.iter().filter(|(serial, _)| work.is_done_by(serial) && serial.gap == gap).map(|it| &it.1);
+    let distance = |expected: &&Parts| wrong(expected).len();
+    let closest =
+        same_work().min_by_key(distance).or_else(|| known.iter().map(|it| &it.1).min_by_key(distance));
+    let closest = closest.expect("the whole work has been run");
     let is_unexplained = |name: &String| match work.side_parts.contains(name) {
         true => known.iter().all(|(_, expected)| wrong(expected).contains(name)),
         false => same_work().all(|expected| wrong(expected).contains(name)),

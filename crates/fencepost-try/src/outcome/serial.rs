@@ -1,6 +1,7 @@
 //! Lists the ways to do the work of a run without overlap.
 
 use super::effects::Effect;
+use super::locks::{LockChange, LockKind};
 use super::reference::Reference;
 use crate::fault::InjectedFault;
 use crate::record::RunRecord;
@@ -108,6 +109,22 @@ pub fn partial(run: &RunRecord, work: &AcceptedWork, reference: &Reference) -> V
         all.extend(orders(&turns).into_iter().filter(|_| is_failure));
     }
     with_gaps(&all, run, reference)
+}
+
+/// Whether a lock that a cut-off copy left behind has kept another from its turn. Such a run has not done the
+/// work of its schedule, and would explain a lost update.
+pub fn is_locked_out(serial: &Serial, run: &RunRecord, reference: &Reference) -> bool {
+    let events = reference.locks.events(run);
+    let is_short = |(attempt, turn): (usize, &Turn)| {
+        let own = || events.iter().filter(move |event| event.attempt == attempt);
+        let has_done_its_turn = match turn.extent {
+            Extent::Whole => own().any(|event| event.is_grant() && event.kind != LockKind::Row),
+            Extent::Effects(count) => reference.effects(run, attempt).len() >= count,
+            Extent::Fault(..) => true,
+        };
+        !has_done_its_turn && own().any(|event| event.change == LockChange::Refused)
+    };
+    !serial.is_whole() && serial.turns.iter().enumerate().any(is_short)
 }
 
 /// Each order without a gap, and with one as well if leases had time to end in the run.
