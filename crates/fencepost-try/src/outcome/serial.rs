@@ -117,12 +117,15 @@ pub fn is_locked_out(serial: &Serial, run: &RunRecord, reference: &Reference) ->
     let events = reference.locks.events(run);
     let is_short = |(attempt, turn): (usize, &Turn)| {
         let own = || events.iter().filter(move |event| event.attempt == attempt);
+        let effects = reference.effects(run, attempt).len();
+        let fewest = reference.paths(turn.copy).iter().map(Vec::len).min().unwrap_or(0);
         let has_done_its_turn = match turn.extent {
             Extent::Whole => own().any(|event| event.is_grant() && event.kind != LockKind::Row),
-            Extent::Effects(count) => reference.effects(run, attempt).len() >= count,
+            Extent::Effects(count) => effects >= count,
             Extent::Fault(..) => true,
         };
-        !has_done_its_turn && own().any(|event| event.change == LockChange::Refused)
+        // A copy may also read a lock and leave, which shows only in how little it does.
+        !has_done_its_turn && (effects < fewest || own().any(|event| event.change == LockChange::Refused))
     };
     !serial.is_whole() && serial.turns.iter().enumerate().any(is_short)
 }
