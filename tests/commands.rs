@@ -138,6 +138,7 @@ fn cargo_target_exists(command: &str) -> bool {
         // `cargo test` is meant for the project that `fencepost new lock` creates, which tests/own_locks.rs
         // covers.
         ["cargo", "test"] => true,
+        ["cargo", "test", "-p", package] => file(format!("crates/{package}/Cargo.toml")),
         // `cargo build` and `cargo run` are meant for the projects in scenarios/programs, which
         // `cargo xtask programs` builds.
         ["cargo", "build" | "run"] => true,

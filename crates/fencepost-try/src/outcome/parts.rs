@@ -40,7 +40,7 @@ pub enum PartKind {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Part {
     pub kind: PartKind,
-    /// How many times each row was added, or removed if negative. No count is 0.
+    /// The number of times each row was added, or removed if negative. No count is 0.
     pub rows: BTreeMap<Cells, i64>,
 }
 
@@ -82,7 +82,7 @@ impl Part {
         difference.rows.into_iter().filter(|(_, count)| *count > 0).collect()
     }
 
-    /// How often each column has each value, counted with the sign of its row.
+    /// The count of each value in each column, with the sign of its row.
     fn values(&self) -> BTreeMap<(&str, &str), i64> {
         let mut values = BTreeMap::new();
         for (row, count) in &self.rows {

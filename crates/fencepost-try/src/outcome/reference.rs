@@ -42,7 +42,7 @@ pub struct Pace {
     pub linger: Span,
     /// The longest attempt.
     pub duration: Span,
-    /// How often an attempt sends each statement at most, by name.
+    /// The most times that an attempt sends each statement, by name.
     pub counts: BTreeMap<String, u32>,
 }
 

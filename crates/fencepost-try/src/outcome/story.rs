@@ -2,6 +2,7 @@
 
 use super::cause::{objects, touched_by_others};
 use super::findings::OutcomeFinding;
+use super::judge::has_deadlock;
 use super::locks::{LockChange, LockEvent, LockKind};
 use super::reference::Reference;
 use super::wording::{answered, remark};
@@ -44,12 +45,16 @@ struct Teller<'a> {
     locks: Vec<LockEvent>,
     /// The name of the damaged part; `None` if the finding names none.
     damaged: Option<&'a str>,
+    /// The statement that the database refused, if the finding names no damaged part.
+    failed: Option<&'a Step>,
 }
 
 /// Tells a run. `finding` decides which steps matter, and which are marked as wrong.
 pub fn story(run: &RunRecord, finding: Option<&OutcomeFinding>, reference: &Reference) -> Vec<StoryStep> {
     let damaged = finding.and_then(|finding| Some(finding.symptom.difference()?.name.as_str()));
-    let teller = Teller { run, reference, locks: reference.locks.events(run), damaged };
+    let has_failed = |step: &&Step| step.facts.iter().any(|fact| matches!(fact, Fact::Failed { .. }));
+    let failed = run.events.iter().filter_map(RunEvent::step).find(has_failed).filter(|_| damaged.is_none());
+    let teller = Teller { run, reference, locks: reference.locks.events(run), damaged, failed };
     let explanation = finding.and_then(|finding| finding.explanation.as_ref());
     let blamed = explanation.and_then(|it| Some((it.index?, remark(it.cause)?)));
     let effects = (0..run.attempts.len()).flat_map(|attempt| reference.effects(run, attempt));
@@ -184,14 +189,20 @@ impl Teller<'_> {
             matches!(fact, Fact::Called(_))
                 || has_written && matches!(fact, Fact::Committed | Fact::RolledBack)
         };
-        // Without damaged data, the last thing that a copy reads before it writes is the best clue.
+        // A failure is explained by the writes to its table, and by what a copy read just before such a write.
+        let is_rival = |step: &Step| {
+            step.statement.kind != StatementKind::Read
+                && self.failed.is_some_and(|it| !objects(it).is_disjoint(&objects(step)))
+        };
         let next = self
             .run
             .steps(attempt)
             .find(|(other, it)| *other > index && it.statement.kind != StatementKind::Rollback);
-        let is_clue = self.damaged.is_none()
-            && step.statement.kind == StatementKind::Read
-            && next.is_some_and(|(_, next)| next.statement.kind == StatementKind::Write);
+        let is_deadlock = self.failed.is_some_and(|failed| has_deadlock(&failed.facts));
+        let is_clue = is_rival(step) || !is_deadlock && next.is_some_and(|(_, next)| is_rival(next));
+        if is_deadlock && step.statement.kind == StatementKind::Read {
+            return Weight::Other;
+        }
         let is_write = |step: &Step| step.statement.kind != StatementKind::Read;
         let is_lock = self.locks.iter().any(|event| event.index == index && event.kind != LockKind::Row);
         let is_end = matches!(step.statement.kind, StatementKind::Commit | StatementKind::Rollback)

@@ -111,7 +111,7 @@ struct CopyState {
     attempt: Option<usize>,
     /// The request that the copy works on, if it is a service.
     request: Option<work::OpenRequest>,
-    /// How often the current attempt has sent each statement, by name.
+    /// The number of times the current attempt has sent each statement, by name.
     counts: BTreeMap<String, u32>,
     gate: Option<Gate>,
     hold: Option<Hold>,
