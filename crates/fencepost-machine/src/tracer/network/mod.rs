@@ -50,7 +50,7 @@ struct Call<'a> {
     refuses: bool,
 }
 
-/// What the tracer does with a system call.
+/// The tracer's handling of a system call.
 enum Action {
     /// Skips the call and returns this result.
     Return(i64),
