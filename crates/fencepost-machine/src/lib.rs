@@ -6,14 +6,14 @@
 pub mod host;
 pub mod real_time;
 pub mod runtimes;
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[cfg(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64")))]
 pub mod tracer;
 
 use host::Host;
 use std::io;
 
 /// Creates a host with virtual time. Hosts with different numbers `job` use different processors.
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[cfg(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64")))]
 pub fn in_virtual_time(job: usize) -> io::Result<Box<dyn Host>> {
     use nix::sched::{CpuSet, sched_getaffinity, sched_getcpu};
     use std::sync::OnceLock;
@@ -29,8 +29,8 @@ pub fn in_virtual_time(job: usize) -> io::Result<Box<dyn Host>> {
     Ok(Box::new(tracer::Tracer::new(processor)?))
 }
 
-/// Fails, because virtual time needs Linux on x86-64.
-#[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]
+/// Fails, because virtual time needs Linux on x86-64 or aarch64.
+#[cfg(not(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64"))))]
 pub fn in_virtual_time(_: usize) -> io::Result<Box<dyn Host>> {
     Err(io::ErrorKind::Unsupported.into())
 }

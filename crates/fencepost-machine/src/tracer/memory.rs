@@ -1,6 +1,7 @@
 //! Reads and writes the memory of a traced process.
 
-use libc::{pid_t, user_regs_struct};
+use super::registers::Registers;
+use libc::pid_t;
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 use nix::unistd::Pid;
 use std::io::{IoSlice, IoSliceMut};
@@ -83,12 +84,15 @@ pub(super) struct Message {
 
 impl Message {
     /// The first message of a call. It is empty if the data come from a file or a pipe.
-    pub fn of(thread: pid_t, call: &user_regs_struct) -> nix::Result<Message> {
-        let (name, buffers) = match call.orig_rax as i64 {
-            libc::SYS_sendmsg | libc::SYS_sendmmsg => return Message::at(thread, call.rsi),
-            libc::SYS_writev => (None, buffers(thread, call.rsi, call.rdx)?),
-            libc::SYS_sendto => ((call.r8 != 0).then_some((call.r8, call.r9)), vec![(call.rsi, call.rdx)]),
-            libc::SYS_write => (None, vec![(call.rsi, call.rdx)]),
+    pub fn of(thread: pid_t, call: &Registers) -> nix::Result<Message> {
+        let (name, buffers) = match call.number {
+            libc::SYS_sendmsg | libc::SYS_sendmmsg => return Message::at(thread, call.arguments[1]),
+            libc::SYS_writev => (None, buffers(thread, call.arguments[1], call.arguments[2])?),
+            libc::SYS_sendto => (
+                (call.arguments[4] != 0).then_some((call.arguments[4], call.arguments[5])),
+                vec![(call.arguments[1], call.arguments[2])],
+            ),
+            libc::SYS_write => (None, vec![(call.arguments[1], call.arguments[2])]),
             _ => (None, Vec::new()),
         };
         Ok(Message { name, buffers })

@@ -9,6 +9,7 @@
 
 mod clocks;
 mod descriptor;
+mod dispatch;
 mod filter;
 mod host;
 mod idle;
@@ -20,6 +21,7 @@ mod processor;
 mod program;
 mod readings;
 mod redirect;
+mod registers;
 mod send;
 mod start;
 mod sys;
@@ -28,17 +30,16 @@ mod timer;
 mod traffic;
 mod wait;
 
-use crate::host::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, UncontrolledAction, Woken};
+use crate::host::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Woken};
 use fencepost_model::{Instant, StopFlag};
-use libc::{pid_t, user_regs_struct};
+use libc::pid_t;
 use nix::errno::Errno;
 use program::Program;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use sys::Change;
-use thread::{State, Thread};
+use thread::Thread;
 use timer::Timers;
-use wait::Wait;
 
 /// The time for which programs may run without blocking. Both CPU time and real time must exceed it.
 const BUSY_LIMIT: Duration = Duration::from_secs(20);
@@ -195,151 +196,5 @@ impl Tracer {
             thread.interrupted = None;
         }
         sys::resume(id, signal).map(|()| true)
-    }
-
-    /// Handles a system call that the filter has stopped before it is made.
-    fn handle_call(&mut self, id: pid_t) -> nix::Result<bool> {
-        let call = sys::registers(id)?;
-        if self.hold_if_spinning(id, &call) || self.hold_if_yielding(id, &call) {
-            Ok(false)
-        } else {
-            self.execute(id, call)
-        }
-    }
-
-    /// Answers a system call, or lets the kernel execute it.
-    fn execute(&mut self, id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
-        let number = call.orig_rax as i64;
-        if let Some(result) = self.answer(id, &call)? {
-            return sys::skip_call(id, call, result).map(|()| true);
-        }
-        if let Some(handled) = self.handle_open_call(id, &call) {
-            return handled;
-        }
-        match number {
-            libc::SYS_connect => return self.handle_connect(id, call),
-            libc::SYS_write | libc::SYS_writev | libc::SYS_sendto | libc::SYS_sendmsg => {
-                return self.handle_send(id, &call);
-            }
-            libc::SYS_listen => self.handle_listen(id, call.rdi as i32),
-            _ => {}
-        }
-        self.handle_wait(id, &call)
-    }
-
-    /// The result of a call that the tracer answers itself; `None` if the kernel has to execute it.
-    fn answer(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<Option<i64>> {
-        let thread = &self.threads[&id];
-        let (program, process) = (thread.program, thread.process);
-        Ok(Some(match call.orig_rax as i64 {
-            libc::SYS_clock_gettime => {
-                let Some(clock) = clocks::Clock::of(call.rdi as i32) else { return Ok(None) };
-                let reading = self.read_clock(id, clock);
-                memory::write_time(id, call.rsi, reading, 1)?;
-                0
-            }
-            libc::SYS_gettimeofday => {
-                let reading = self.read_clock(id, clocks::Clock::Wall);
-                if call.rdi != 0 {
-                    memory::write_time(id, call.rdi, reading, 1_000)?;
-                }
-                0
-            }
-            libc::SYS_time => {
-                let seconds = self.read_clock(id, clocks::Clock::Wall) / 1_000_000_000;
-                if call.rdi != 0 {
-                    memory::write(id, call.rdi, &seconds.to_ne_bytes())?;
-                }
-                seconds
-            }
-            libc::SYS_getrandom => {
-                let length = call.rsi.min(4096) as usize;
-                memory::write(id, call.rdi, &self.programs[program].random_bytes(length))?;
-                length as i64
-            }
-            // Skip syncs by fencepost's own servers, whose files are deleted after the run.
-            libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].is_server() => 0,
-            libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].network.is_some() => {
-                let Some(path) = descriptor::regular_file(process, call.rdi as i32) else { return Ok(None) };
-                self.programs[program].troubles.insert(UncontrolledAction::WroteFile(path));
-                0
-            }
-            // Disable `io_uring`: its waits cannot be traced, and libraries that use it have a fallback.
-            libc::SYS_io_uring_setup => -i64::from(libc::ENOSYS),
-            libc::SYS_setsockopt => {
-                let is_receive = matches!(call.rdx as i32, libc::SO_RCVTIMEO | filter::SO_RCVTIMEO_NEW);
-                if is_receive && call.r10 != 0 {
-                    let receive_timeout = memory::timeval(id, call.r10)?;
-                    self.programs[program].set_receive_timeout(process, call.rdi as i32, receive_timeout);
-                }
-                0
-            }
-            libc::SYS_alarm | libc::SYS_setitimer | libc::SYS_timerfd_settime => {
-                return self.timers.set(id, process, call, &self.programs[program].clocks, self.now);
-            }
-            libc::SYS_timer_settime => {
-                self.programs[program].troubles.insert(UncontrolledAction::Call("timer_settime"));
-                return Ok(None);
-            }
-            _ => return Ok(None),
-        }))
-    }
-
-    fn read_clock(&self, id: pid_t, clock: clocks::Clock) -> i64 {
-        self.programs[self.threads[&id].program].clocks.read(clock, self.now)
-    }
-
-    /// Lets the kernel execute a blocking system call with its time-out removed. The tracer enforces the
-    /// time-out in virtual time.
-    fn handle_wait(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<bool> {
-        let now = self.now;
-        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
-        let program = &self.programs[thread.program];
-        let Some(mut wait) = Wait::of(id, call, &program.clocks, now)? else {
-            return sys::resume(id, 0).map(|()| true);
-        };
-        if wait.has_socket_timeout() {
-            let receive_timeout = program.receive_timeout(thread.process, call.rdi as i32);
-            wait.deadline = receive_timeout.map(|receive_timeout| Instant(now.0 + receive_timeout));
-        }
-        if program.network.is_some() {
-            wait.deadline = thread.polling.stretch(wait.deadline, now);
-        }
-        wait.keep_deadline(thread.interrupted.take().as_deref());
-        thread.readings.record_wait(wait.deadline, now);
-        thread.state = State::Waiting(Box::new(wait));
-        if wait.deadline.is_some() {
-            sys::set_registers(id, &wait.without_timeout())?;
-        }
-        self.busy = Some(id);
-        sys::resume_until_return(id)?;
-        Ok(false)
-    }
-
-    /// Handles the return of a system call.
-    fn handle_return(&mut self, id: pid_t) -> nix::Result<bool> {
-        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
-        match std::mem::replace(&mut thread.state, State::Running) {
-            State::Waiting(wait) => {
-                let returned = sys::registers(id)?;
-                let after = wait.finish(id, returned, self.now)?;
-                if let Some(network) = &self.programs[thread.program].network {
-                    network.rewrite_sources(id, &wait.entered, after.rax as i64)?;
-                }
-                if wait.deadline.is_some() {
-                    sys::set_registers(id, &after)?;
-                }
-                thread.interrupted = wait.is_interrupted(&after).then_some(wait);
-            }
-            State::Connecting(address) => {
-                address.restore(id)?;
-                let result = sys::registers(id)?.rax as i64;
-                if result == 0 || result == -i64::from(libc::EINPROGRESS) {
-                    self.programs[thread.program].connects += 1;
-                }
-            }
-            State::Running | State::Held(..) | State::Spinning { .. } => {}
-        }
-        sys::resume(id, 0).map(|()| true)
     }
 }

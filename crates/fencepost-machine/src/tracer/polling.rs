@@ -5,9 +5,10 @@
 //! This applies only to programs with an open network.
 
 use super::Tracer;
+use super::registers::Registers;
 use super::thread::{Activity, State};
 use fencepost_model::{Instant, Span};
-use libc::{pid_t, user_regs_struct};
+use libc::pid_t;
 
 /// A thread polls if all its waits are shorter than this.
 const SHORT_WAIT: Span = Span::from_millis(1);
@@ -51,8 +52,8 @@ impl Polling {
 
 impl Tracer {
     /// Whether this call is a `sched_yield` in a loop that only time can end. If so, the thread is held.
-    pub(super) fn hold_if_yielding(&mut self, id: pid_t, call: &user_regs_struct) -> bool {
-        if call.orig_rax as i64 != libc::SYS_sched_yield {
+    pub(super) fn hold_if_yielding(&mut self, id: pid_t, call: &Registers) -> bool {
+        if call.number != libc::SYS_sched_yield {
             return false;
         }
         // The loop may be waiting for a thread that is still at work.

@@ -3,11 +3,12 @@
 //! Virtual time stands still while a thread works, so such a loop would never end. Each of its
 //! readings becomes a short wait instead. Messages arrive meanwhile, and other programs go on.
 
+use super::Tracer;
 use super::clocks::Clock;
+use super::registers::Registers;
 use super::thread::{ProcessorTime, State};
-use super::{Tracer, sys};
 use fencepost_model::{Instant, Span};
-use libc::{pid_t, user_regs_struct};
+use libc::pid_t;
 use nix::errno::Errno;
 
 /// The thread's CPU time is checked once per this many clock readings.
@@ -48,10 +49,12 @@ impl Readings {
 }
 
 /// Whether the call reads a clock that shows virtual time.
-fn reads_clock(call: &user_regs_struct) -> bool {
-    match call.orig_rax as i64 {
-        libc::SYS_clock_gettime => Clock::of(call.rdi as i32).is_some(),
-        libc::SYS_gettimeofday | libc::SYS_time => true,
+fn reads_clock(call: &Registers) -> bool {
+    match call.number {
+        libc::SYS_clock_gettime => Clock::of(call.int(0)).is_some(),
+        libc::SYS_gettimeofday => true,
+        #[cfg(target_arch = "x86_64")]
+        libc::SYS_time => true,
         _ => false,
     }
 }
@@ -59,14 +62,14 @@ fn reads_clock(call: &user_regs_struct) -> bool {
 impl Tracer {
     /// Whether this call is a clock reading in a busy-wait loop. If so, the thread is held until virtual time
     /// advances.
-    pub(super) fn hold_if_spinning(&mut self, id: pid_t, call: &user_regs_struct) -> bool {
+    pub(super) fn hold_if_spinning(&mut self, id: pid_t, call: &Registers) -> bool {
         if !reads_clock(call) {
             return false;
         }
         let now = self.now;
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         thread.readings.count += 1;
-        thread.readings.depths |= 1 << (call.rsp / 16 % 64);
+        thread.readings.depths |= 1 << (call.stack_pointer() / 16 % 64);
         if thread.readings.count >= READINGS_PER_CHECK {
             let used = thread.processor_time();
             let before = thread.readings.used.replace(used);
@@ -95,7 +98,7 @@ impl Tracer {
     /// Completes the pending clock reading of a busy-waiting thread.
     pub(super) fn complete_clock_reading(&mut self, id: pid_t) -> nix::Result<()> {
         self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state = State::Running;
-        match sys::registers(id).and_then(|call| self.execute(id, call)) {
+        match Registers::read(id).and_then(|call| self.execute(id, call)) {
             // The thread was killed in the meantime. Its exit is reported separately.
             Err(Errno::ESRCH) => Ok(()),
             reading => reading.map(drop),

@@ -1,7 +1,9 @@
 //! Redirects the connections of a program to fencepost.
 
-use super::{Tracer, UncontrolledAction, memory, sys, thread::State};
-use libc::{pid_t, user_regs_struct};
+use super::registers::Registers;
+use super::{Tracer, memory, sys, thread::State};
+use crate::host::UncontrolledAction;
+use libc::pid_t;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 /// A socket address in the program's memory that is replaced during a call.
@@ -24,10 +26,10 @@ const MAX_ADDRESS_BYTES: usize = size_of::<libc::sockaddr_un>();
 pub(super) const UNIX_SOCKET: u16 = 0;
 
 impl Tracer {
-    pub(super) fn handle_connect(&mut self, id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
-        let mut bytes = vec![0; (call.rdx as usize).min(MAX_ADDRESS_BYTES)];
-        memory::read_into(id, call.rsi, &mut bytes)?;
-        let (process, socket) = (self.threads[&id].process, call.rdi as i32);
+    pub(super) fn handle_connect(&mut self, id: pid_t, call: Registers) -> nix::Result<bool> {
+        let mut bytes = vec![0; (call.arguments[2] as usize).min(MAX_ADDRESS_BYTES)];
+        memory::read_into(id, call.arguments[1], &mut bytes)?;
+        let (process, socket) = (self.threads[&id].process, call.int(0));
         let program = &mut self.programs[self.threads[&id].program];
         let Some(address) = parse(&bytes) else {
             let is_foreign = !program.listening.contains(&UNIX_SOCKET) && !is_datagram(process, socket);
@@ -41,9 +43,9 @@ impl Tracer {
         if let Some(to) = redirect.filter(|_| !program.refuses) {
             let original = bytes.clone();
             write_loopback(&mut bytes, to);
-            memory::write(id, call.rsi, &bytes)?;
+            memory::write(id, call.arguments[1], &bytes)?;
             program.redirected.insert(process, socket, address.port());
-            let rewritten = ReplacedAddress { address: call.rsi, original };
+            let rewritten = ReplacedAddress { address: call.arguments[1], original };
             self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state =
                 State::Connecting(rewritten);
             sys::resume_until_return(id)?;
@@ -59,8 +61,8 @@ impl Tracer {
     }
 }
 
-fn refuse(id: pid_t, call: user_regs_struct) -> nix::Result<bool> {
-    sys::skip_call(id, call, -i64::from(libc::ECONNREFUSED)).map(|()| true)
+fn refuse(id: pid_t, call: Registers) -> nix::Result<bool> {
+    call.skip_call(id, -i64::from(libc::ECONNREFUSED)).map(|()| true)
 }
 
 /// Extracts the path from the address of a Unix socket. `None` for other addresses, and for system services

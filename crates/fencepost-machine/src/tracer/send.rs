@@ -1,13 +1,14 @@
 //! Stops a program just before it sends something, which is where a pause does most harm.
 
+use super::registers::Registers;
 use super::thread::State;
 use super::{Tracer, memory, sys};
-use libc::{pid_t, user_regs_struct};
+use libc::pid_t;
 
 impl Tracer {
-    pub(super) fn handle_send(&mut self, id: pid_t, call: &user_regs_struct) -> nix::Result<bool> {
+    pub(super) fn handle_send(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
         let thread = &self.threads[&id];
-        let port = self.programs[thread.program].port_of(thread.process, call.rdi as i32);
+        let port = self.programs[thread.program].port_of(thread.process, call.int(0));
         self.send_or_hold(id, call, port)
     }
 
@@ -15,7 +16,7 @@ impl Tracer {
     pub(super) fn send_or_hold(
         &mut self,
         id: pid_t,
-        call: &user_regs_struct,
+        call: &Registers,
         port: Option<u16>,
     ) -> nix::Result<bool> {
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
@@ -42,7 +43,7 @@ impl Tracer {
 const MAX_INSPECTED_BYTES: u64 = 4096;
 
 /// The first bytes that a call is about to send; empty if they cannot be read.
-fn outgoing(thread: pid_t, call: &user_regs_struct) -> Vec<u8> {
+fn outgoing(thread: pid_t, call: &Registers) -> Vec<u8> {
     let message = memory::Message::of(thread, call).map(memory::Message::first_buffer);
     message.and_then(|it| it.bytes(thread, MAX_INSPECTED_BYTES)).unwrap_or_default()
 }

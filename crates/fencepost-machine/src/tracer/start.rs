@@ -3,11 +3,12 @@
 use super::launch::Launch;
 use super::network::Network;
 use super::program::Program;
+use super::registers::Registers;
 use super::sys::{self, Change};
 use super::thread::{State, Thread};
 use super::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Tracer, memory};
 use crate::host::{Host, output_pipe};
-use libc::{pid_t, user_regs_struct};
+use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, getpgid};
@@ -126,7 +127,7 @@ impl Tracer {
             self.add_thread(id, program, process);
         }
         self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state = State::Running;
-        let registers = sys::registers(id)?;
+        let registers = Registers::read(id)?;
         let random = self.programs[program].random_bytes(16);
         edit_auxiliary_vector(id, &registers, &random)?;
         sys::resume(id, 0).map(|()| true)
@@ -181,9 +182,9 @@ fn is_thread_of(id: pid_t, process: pid_t) -> bool {
 ///
 /// From the stack pointer upwards, the stack holds `argc`, the null-terminated `argv` and `envp`, and the
 /// type-value pairs of the auxiliary vector.
-fn edit_auxiliary_vector(id: pid_t, registers: &user_regs_struct, random: &[u8]) -> nix::Result<()> {
-    let arguments = memory::word(id, registers.rsp)?;
-    let mut place = registers.rsp + 8 * (arguments + 2);
+fn edit_auxiliary_vector(id: pid_t, registers: &Registers, random: &[u8]) -> nix::Result<()> {
+    let arguments = memory::word(id, registers.stack_pointer())?;
+    let mut place = registers.stack_pointer() + 8 * (arguments + 2);
     while memory::word(id, place)? != 0 {
         place += 8;
     }

@@ -128,18 +128,15 @@ pub(super) fn related_thread(thread: pid_t) -> nix::Result<pid_t> {
 pub(super) fn registers(thread: pid_t) -> nix::Result<user_regs_struct> {
     // SAFETY: the struct is plain integers, for which zero is a value.
     let mut registers: user_regs_struct = unsafe { std::mem::zeroed() };
-    request(libc::PTRACE_GETREGS, thread, 0, &raw mut registers as usize)?;
+    let mut place = libc::iovec { iov_base: (&raw mut registers).cast(), iov_len: size_of_val(&registers) };
+    request(libc::PTRACE_GETREGSET, thread, libc::NT_PRSTATUS as usize, &raw mut place as usize)?;
     Ok(registers)
 }
 
-pub(super) fn set_registers(thread: pid_t, registers: &user_regs_struct) -> nix::Result<()> {
-    request(libc::PTRACE_SETREGS, thread, 0, &raw const *registers as usize).map(drop)
-}
-
-/// Lets a thread continue as if its system call had returned `result`. The kernel does not execute the call.
-pub(super) fn skip_call(thread: pid_t, call: user_regs_struct, result: i64) -> nix::Result<()> {
-    set_registers(thread, &user_regs_struct { rax: result as u64, orig_rax: u64::MAX, ..call })?;
-    resume(thread, 0)
+/// Writes one of the kernel's register sets, such as `NT_PRSTATUS`.
+pub(super) fn set_register_set<T>(thread: pid_t, set: c_int, value: &T) -> nix::Result<()> {
+    let mut place = libc::iovec { iov_base: (&raw const *value).cast_mut().cast(), iov_len: size_of::<T>() };
+    request(libc::PTRACE_SETREGSET, thread, set as usize, &raw mut place as usize).map(drop)
 }
 
 /// Opens a `pidfd`, through which descriptors of the process can be copied.

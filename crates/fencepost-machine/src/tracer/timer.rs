@@ -3,9 +3,10 @@
 use super::clocks::{Clock, Clocks};
 use super::descriptor::inode;
 use super::program::Program;
+use super::registers::Registers;
 use super::{memory, sys};
 use fencepost_model::Instant;
-use libc::{pid_t, user_regs_struct};
+use libc::pid_t;
 use nix::sys::signal::{
     SaFlags, SigAction, SigEvent, SigHandler, SigSet, SigevNotify, Signal, kill, sigaction,
 };
@@ -39,7 +40,7 @@ impl Timers {
         &mut self,
         thread: pid_t,
         process: pid_t,
-        call: &user_regs_struct,
+        call: &Registers,
         clocks: &Clocks,
         now: Instant,
     ) -> nix::Result<Option<i64>> {
@@ -47,29 +48,32 @@ impl Timers {
             let due = Expiry { at: Instant(now.0.saturating_add(nanos as u64)), every: every.max(0) as u64 };
             (nanos > 0).then_some(due)
         };
-        match call.orig_rax as i64 {
+        match call.number {
+            #[cfg(target_arch = "x86_64")]
             libc::SYS_alarm => {
                 let left =
                     self.alarms.get(&process).map_or(0, |due| due.at.since(now).0.div_ceil(1_000_000_000));
-                self.set_alarm(process, after(i64::from(call.rdi as u32) * 1_000_000_000, 0));
+                self.set_alarm(process, after(i64::from(call.arguments[0] as u32) * 1_000_000_000, 0));
                 return Ok(Some(left as i64));
             }
-            libc::SYS_setitimer if call.rdi as i32 != libc::ITIMER_REAL => return Ok(None),
+            libc::SYS_setitimer if call.int(0) != libc::ITIMER_REAL => return Ok(None),
             libc::SYS_setitimer => {
-                if call.rdx != 0 {
-                    memory::write(thread, call.rdx, &[0; 32])?;
+                if call.arguments[2] != 0 {
+                    memory::write(thread, call.arguments[2], &[0; 32])?;
                 }
-                let due = match call.rsi {
+                let due = match call.arguments[1] {
                     0 => None,
                     new => after(memory::timeval(thread, new + 16)?, memory::timeval(thread, new)?),
                 };
                 self.set_alarm(process, due);
             }
             _ => {
-                let descriptor = call.rdi as i32;
-                let (every, first) =
-                    (memory::timespec(thread, call.rdx)?, memory::timespec(thread, call.rdx + 16)?);
-                let is_absolute = call.rsi as i32 & libc::TFD_TIMER_ABSTIME != 0;
+                let descriptor = call.int(0);
+                let (every, first) = (
+                    memory::timespec(thread, call.arguments[2])?,
+                    memory::timespec(thread, call.arguments[2] + 16)?,
+                );
+                let is_absolute = call.int(1) & libc::TFD_TIMER_ABSTIME != 0;
                 let due = match first {
                     0 => None,
                     first if is_absolute => {

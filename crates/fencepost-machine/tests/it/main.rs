@@ -1,6 +1,6 @@
 //! Runs bash and Python programs under the tracer.
 
-#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#![cfg(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64")))]
 
 mod lifecycle;
 mod network;

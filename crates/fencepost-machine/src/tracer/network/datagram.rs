@@ -3,7 +3,8 @@
 use super::socket::{Address, Kind};
 use super::{Action, Call, Network, dns, errno};
 use crate::tracer::memory::{self, Message};
-use libc::{pid_t, user_regs_struct};
+use crate::tracer::registers::Registers;
+use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::socket::{MsgFlags, sendto};
 use std::collections::btree_map::Entry;
@@ -19,12 +20,12 @@ const MAX_BATCH: u32 = 1024;
 impl Network {
     pub(super) fn send_datagrams(&mut self, call: &Call) -> nix::Result<Action> {
         let (thread, registers) = (call.thread, call.registers);
-        match registers.orig_rax as i64 {
+        match registers.number {
             // These calls have no address, and the socket's peer is on loopback.
             libc::SYS_sendfile | libc::SYS_splice => Ok(Action::Pass),
             libc::SYS_sendmmsg => {
-                let count = u64::from((registers.rdx as u32).min(MAX_BATCH));
-                for entry in (0..count).map(|index| registers.rsi + index * BATCH_ENTRY) {
+                let count = u64::from((registers.arguments[2] as u32).min(MAX_BATCH));
+                for entry in (0..count).map(|index| registers.arguments[1] + index * BATCH_ENTRY) {
                     let sent = self.send_datagram(call, &Message::at(thread, entry)?)?;
                     memory::write(thread, entry + BATCH_LENGTH, &(sent as u32).to_ne_bytes())?;
                 }
@@ -76,14 +77,16 @@ impl Network {
 
     /// Replaces the real source of received datagrams with the address that the program expects. Resolvers
     /// ignore a reply from any other address.
-    pub fn rewrite_sources(&self, thread: pid_t, call: &user_regs_struct, result: i64) -> nix::Result<()> {
+    pub fn rewrite_sources(&self, thread: pid_t, call: &Registers, result: i64) -> nix::Result<()> {
         // The first two fields of `msghdr` are the address and its length.
         let header = |at| self.rewrite_source(thread, memory::word(thread, at)?, at + 8);
-        match call.orig_rax as i64 {
+        match call.number {
             _ if result < 0 => Ok(()),
-            libc::SYS_recvfrom => self.rewrite_source(thread, call.r8, call.r9),
-            libc::SYS_recvmsg => header(call.rsi),
-            libc::SYS_recvmmsg => (0..result as u64).try_for_each(|it| header(call.rsi + it * BATCH_ENTRY)),
+            libc::SYS_recvfrom => self.rewrite_source(thread, call.arguments[4], call.arguments[5]),
+            libc::SYS_recvmsg => header(call.arguments[1]),
+            libc::SYS_recvmmsg => {
+                (0..result as u64).try_for_each(|it| header(call.arguments[1] + it * BATCH_ENTRY))
+            }
             _ => Ok(()),
         }
     }
@@ -104,10 +107,10 @@ impl Network {
 }
 
 /// The flags of a call that sends; 0 if it has none.
-pub(super) fn send_flags(call: &user_regs_struct) -> i32 {
-    match call.orig_rax as i64 {
-        libc::SYS_sendto | libc::SYS_sendmmsg => call.r10 as i32,
-        libc::SYS_sendmsg => call.rdx as i32,
+pub(super) fn send_flags(call: &Registers) -> i32 {
+    match call.number {
+        libc::SYS_sendto | libc::SYS_sendmmsg => call.int(3),
+        libc::SYS_sendmsg => call.int(2),
         _ => 0,
     }
 }

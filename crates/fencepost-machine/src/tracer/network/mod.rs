@@ -12,7 +12,8 @@ mod unix;
 use super::descriptor::Processes;
 use super::{Tracer, memory, sys};
 use crate::host::{IncomingConnection, UncontrolledAction};
-use libc::{pid_t, user_regs_struct};
+use crate::tracer::registers::Registers;
+use libc::pid_t;
 use nix::errno::Errno;
 use socket::{Address, Kind, OpenSocket};
 use std::collections::{BTreeMap, BTreeSet};
@@ -43,7 +44,7 @@ pub(super) struct Network {
 /// A system call on a socket, with the parts of the program that it needs.
 struct Call<'a> {
     thread: pid_t,
-    registers: &'a user_regs_struct,
+    registers: &'a Registers,
     socket: OpenSocket,
     processes: &'a Processes,
     troubles: &'a mut BTreeSet<UncontrolledAction>,
@@ -83,24 +84,28 @@ impl Network {
 
     fn handle(&mut self, call: &mut Call, files: &mut SocketFiles, program: usize) -> nix::Result<Action> {
         let (registers, is_unix) = (call.registers, call.socket.is_unix);
-        match registers.orig_rax as i64 {
-            libc::SYS_bind => match Address::read(call.thread, registers.rsi, registers.rdx)? {
-                Address::Unix(name) if is_unix => self.bind_unix(call, name, files, program),
-                Address::Inet(asked) if !is_unix => {
-                    self.bind(&call.socket, asked).map(|()| Action::Return(0))
+        match registers.number {
+            libc::SYS_bind => {
+                match Address::read(call.thread, registers.arguments[1], registers.arguments[2])? {
+                    Address::Unix(name) if is_unix => self.bind_unix(call, name, files, program),
+                    Address::Inet(asked) if !is_unix => {
+                        self.bind(&call.socket, asked).map(|()| Action::Return(0))
+                    }
+                    _ if is_unix => Ok(Action::Pass),
+                    _ => Err(Errno::EAFNOSUPPORT),
                 }
-                _ if is_unix => Ok(Action::Pass),
-                _ => Err(Errno::EAFNOSUPPORT),
-            },
-            libc::SYS_connect => match Address::read(call.thread, registers.rsi, registers.rdx)? {
-                Address::Unix(name) if is_unix => self.connect_unix(call, &name),
-                Address::Inet(to) if !is_unix => self.connect(call, to),
-                // The kernel disconnects the socket, or rejects the address.
-                _ => {
-                    self.dialled.remove(&call.socket.inode);
-                    Ok(Action::Pass)
+            }
+            libc::SYS_connect => {
+                match Address::read(call.thread, registers.arguments[1], registers.arguments[2])? {
+                    Address::Unix(name) if is_unix => self.connect_unix(call, &name),
+                    Address::Inet(to) if !is_unix => self.connect(call, to),
+                    // The kernel disconnects the socket, or rejects the address.
+                    _ => {
+                        self.dialled.remove(&call.socket.inode);
+                        Ok(Action::Pass)
+                    }
                 }
-            },
+            }
             libc::SYS_listen if is_unix => Ok(Action::Pass),
             libc::SYS_listen => self.listen(call),
             libc::SYS_getsockname if is_unix => call.show(self.unix_name(&call.socket, false)),
@@ -125,9 +130,9 @@ impl Call<'_> {
     fn show(&self, address: Option<Address>) -> nix::Result<Action> {
         let Some(address) = address else { return Ok(Action::Pass) };
         let bytes = address.encode(self.socket.is_v6);
-        let room = u32::from_ne_bytes(memory::read(self.thread, self.registers.rdx)?) as usize;
-        memory::write(self.thread, self.registers.rsi, &bytes[..room.min(bytes.len())])?;
-        memory::write(self.thread, self.registers.rdx, &(bytes.len() as u32).to_ne_bytes())?;
+        let room = u32::from_ne_bytes(memory::read(self.thread, self.registers.arguments[2])?) as usize;
+        memory::write(self.thread, self.registers.arguments[1], &bytes[..room.min(bytes.len())])?;
+        memory::write(self.thread, self.registers.arguments[2], &(bytes.len() as u32).to_ne_bytes())?;
         Ok(Action::Return(0))
     }
 }
@@ -135,16 +140,14 @@ impl Call<'_> {
 impl Tracer {
     /// Handles a system call that concerns the open network, and returns whether the thread is running now.
     /// `None` for other calls and other programs.
-    pub(super) fn handle_open_call(
-        &mut self,
-        id: pid_t,
-        call: &user_regs_struct,
-    ) -> Option<nix::Result<bool>> {
+    pub(super) fn handle_open_call(&mut self, id: pid_t, call: &Registers) -> Option<nix::Result<bool>> {
         let (number, process) = (self.threads[&id].program, self.threads[&id].process);
         let program = &mut self.programs[number];
         let network = program.network.as_mut()?;
-        let action = match call.orig_rax as i64 {
-            libc::SYS_unlink | libc::SYS_unlinkat => Ok(self.socket_files.unlink(id, call, number)),
+        let action = match call.number {
+            #[cfg(target_arch = "x86_64")]
+            libc::SYS_unlink => Ok(self.socket_files.unlink(id, call, number)),
+            libc::SYS_unlinkat => Ok(self.socket_files.unlink(id, call, number)),
             libc::SYS_bind
             | libc::SYS_connect
             | libc::SYS_listen
@@ -157,7 +160,8 @@ impl Tracer {
             | libc::SYS_sendmmsg
             | libc::SYS_sendfile
             | libc::SYS_splice => {
-                let descriptor = if call.orig_rax as i64 == libc::SYS_splice { call.rdx } else { call.rdi };
+                let descriptor =
+                    if call.number == libc::SYS_splice { call.arguments[2] } else { call.arguments[0] };
                 let (processes, troubles) = (&program.processes, &mut program.troubles);
                 match OpenSocket::of(processes, process, descriptor as i32) {
                     Ok(Some(socket)) => {
@@ -174,7 +178,7 @@ impl Tracer {
             _ => return None,
         };
         Some(match action.unwrap_or_else(|error| Action::Return(-(error as i64))) {
-            Action::Return(result) => sys::skip_call(id, *call, result).map(|()| true),
+            Action::Return(result) => call.skip_call(id, result).map(|()| true),
             Action::Pass => sys::resume(id, 0).map(|()| true),
             Action::Send(port) => self.send_or_hold(id, call, Some(port)),
         })
@@ -182,11 +186,8 @@ impl Tracer {
 }
 
 /// Whether the call may give a socket an address of its own or a destination.
-fn names_address(call: &user_regs_struct) -> bool {
-    !matches!(
-        call.orig_rax as i64,
-        libc::SYS_write | libc::SYS_writev | libc::SYS_sendfile | libc::SYS_splice
-    )
+fn names_address(call: &Registers) -> bool {
+    !matches!(call.number, libc::SYS_write | libc::SYS_writev | libc::SYS_sendfile | libc::SYS_splice)
 }
 
 fn errno(error: io::Error) -> Errno {

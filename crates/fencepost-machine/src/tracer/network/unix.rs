@@ -6,8 +6,9 @@
 use super::socket::{Address, Kind, OpenSocket};
 use super::{Action, Call, Network};
 use crate::host::{Socket, UncontrolledAction};
+use crate::tracer::registers::Registers;
 use crate::tracer::{memory, redirect};
-use libc::{pid_t, user_regs_struct};
+use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::socket::{UnixAddr, bind, connect, getpeername, getsockname};
 use nix::sys::stat::{Mode, SFlag, mknod};
@@ -43,10 +44,11 @@ impl SocketFiles {
     }
 
     /// Handles `unlink`. A socket file stays if another program or a real service may be using it.
-    pub(super) fn unlink(&mut self, thread: pid_t, call: &user_regs_struct, program: usize) -> Action {
-        let (folder, name) = match call.orig_rax as i64 {
-            libc::SYS_unlink => (libc::AT_FDCWD, call.rdi),
-            _ => (call.rdi as i32, call.rsi),
+    pub(super) fn unlink(&mut self, thread: pid_t, call: &Registers, program: usize) -> Action {
+        let (folder, name) = match call.number {
+            #[cfg(target_arch = "x86_64")]
+            libc::SYS_unlink => (libc::AT_FDCWD, call.arguments[0]),
+            _ => (call.int(0), call.arguments[1]),
         };
         let Ok(name) = memory::text(thread, name) else { return Action::Pass };
         let path = resolve(thread, folder, &name);
