@@ -1,9 +1,10 @@
 //! Handles the system calls at which the filter stops a program.
 
 use super::registers::Registers;
+use super::table::{self, Class};
 use super::thread::State;
 use super::wait::Wait;
-use super::{Tracer, clocks, descriptor, filter, memory, sys};
+use super::{Tracer, clocks, descriptor, memory, sys};
 use crate::host::UncontrolledAction;
 use fencepost_model::Instant;
 use libc::pid_t;
@@ -21,22 +22,41 @@ impl Tracer {
 
     /// Answers a system call, or lets the kernel execute it.
     pub(super) fn execute(&mut self, id: pid_t, call: Registers) -> nix::Result<bool> {
-        let number = call.number;
-        if let Some(result) = self.answer(id, &call)? {
-            return call.skip_call(id, result).map(|()| true);
+        match table::class_of(call.number) {
+            Class::Socket => self.handle_socket_call(id, &call),
+            Class::FileChange | Class::Unlink => self.handle_file_change(id, &call),
+            _ => match self.answer(id, &call)? {
+                Some(result) => call.skip_call(id, result).map(|()| true),
+                None => self.pass_call(id, &call),
+            },
         }
-        if let Some(handled) = self.handle_open_call(id, &call) {
+    }
+
+    /// Handles a call that creates a socket, names an address, or may send.
+    fn handle_socket_call(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        if let Some(handled) = self.handle_open_call(id, call) {
             return handled;
         }
-        match number {
-            libc::SYS_connect => return self.handle_connect(id, call),
+        match call.number {
+            libc::SYS_connect => return self.handle_connect(id, *call),
             libc::SYS_write | libc::SYS_writev | libc::SYS_sendto | libc::SYS_sendmsg => {
-                return self.handle_send(id, &call);
+                return self.handle_send(id, call);
             }
             libc::SYS_listen => self.handle_listen(id, call.int(0)),
             _ => {}
         }
-        self.handle_wait(id, &call)
+        self.pass_call(id, call)
+    }
+
+    /// Handles a call that changes a file by its path, or its attributes.
+    fn handle_file_change(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        self.handle_open_call(id, call).unwrap_or_else(|| self.pass_call(id, call))
+    }
+
+    /// Lets the kernel execute an intercepted call. Unlike [`sys::resume`], this keeps the call's time-out and
+    /// the times of files virtual.
+    pub(super) fn pass_call(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        self.handle_wait(id, call)
     }
 
     /// The result of a call that the tracer answers itself; `None` if the kernel has to execute it.
@@ -77,10 +97,8 @@ impl Tracer {
                 self.programs[program].troubles.insert(UncontrolledAction::WroteFile(path));
                 0
             }
-            // Disable `io_uring`: its waits cannot be traced, and libraries that use it have a fallback.
-            libc::SYS_io_uring_setup => -i64::from(libc::ENOSYS),
-            libc::SYS_setsockopt => {
-                let is_receive = matches!(call.int(2), libc::SO_RCVTIMEO | filter::SO_RCVTIMEO_NEW);
+            libc::SYS_setsockopt if call.int(1) == libc::SOL_SOCKET => {
+                let is_receive = matches!(call.int(2), libc::SO_RCVTIMEO | table::SO_RCVTIMEO_NEW);
                 if is_receive && call.arguments[3] != 0 {
                     let receive_timeout = memory::timeval(id, call.arguments[3])?;
                     self.programs[program].set_receive_timeout(process, call.int(0), receive_timeout);

@@ -1,99 +1,90 @@
-//! The seccomp filter, which intercepts system calls that read a clock, wait or communicate.
+//! Compiles the table of system calls to a seccomp filter.
 
-use seccompiler::{
-    BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter, SeccompRule,
-    TargetArch,
-};
-use std::collections::BTreeMap;
+use super::table::{CALLS, Class, UNKNOWN, When};
+use libc::{BPF_ABS, BPF_ALU, BPF_AND, BPF_JEQ, BPF_JGT, BPF_JMP, BPF_JSET, BPF_LD, BPF_RET, BPF_W};
+use libc::{SECCOMP_RET_ALLOW, SECCOMP_RET_ERRNO, SECCOMP_RET_TRACE};
+use seccompiler::{BpfProgram, sock_filter};
 
-const ALWAYS_INTERCEPTED: &[i64] = &[
-    libc::SYS_clock_gettime,
-    libc::SYS_gettimeofday,
-    libc::SYS_time,
-    libc::SYS_getrandom,
-    libc::SYS_nanosleep,
-    libc::SYS_clock_nanosleep,
-    libc::SYS_epoll_pwait2,
-    libc::SYS_ppoll,
-    libc::SYS_select,
-    libc::SYS_pselect6,
-    libc::SYS_rt_sigtimedwait,
-    libc::SYS_recvfrom,
-    libc::SYS_recvmsg,
-    libc::SYS_connect,
-    libc::SYS_listen,
-    libc::SYS_fsync,
-    libc::SYS_fdatasync,
-    libc::SYS_write,
-    libc::SYS_writev,
-    libc::SYS_sendto,
-    libc::SYS_sendmsg,
-    libc::SYS_setitimer,
-    libc::SYS_alarm,
-    libc::SYS_timerfd_settime,
-    libc::SYS_timer_settime,
-    libc::SYS_io_uring_setup,
-    libc::SYS_semtimedop,
-    libc::SYS_mq_timedreceive,
-    libc::SYS_mq_timedsend,
-    libc::SYS_futex_waitv,
-];
+/// The `AUDIT_ARCH` value of the only calling convention that programs may use.
+const ARCHITECTURE: u32 = if cfg!(target_arch = "x86_64") { 0xc000_003e } else { 0xc000_00b7 };
+/// The offsets of the fields of `struct seccomp_data`.
+const NUMBER_FIELD: u32 = 0;
+const ARCHITECTURE_FIELD: u32 = 4;
+const ARGUMENTS_FIELD: u32 = 16;
 
-/// The calls that are also intercepted in a program with an open network.
-const OPEN_NETWORK: &[i64] = &[
-    libc::SYS_sched_yield,
-    libc::SYS_accept,
-    libc::SYS_accept4,
-    libc::SYS_bind,
-    libc::SYS_getsockname,
-    libc::SYS_getpeername,
-    libc::SYS_sendmmsg,
-    libc::SYS_recvmmsg,
-    libc::SYS_sendfile,
-    libc::SYS_splice,
-    libc::SYS_unlink,
-    libc::SYS_unlinkat,
-];
-
-/// The options for socket time-outs in the newer format, which supports times after 2038.
-pub(super) const SO_RCVTIMEO_NEW: i32 = 66;
-pub(super) const SO_SNDTIMEO_NEW: i32 = 67;
-
-pub(super) fn filter(is_open: bool) -> BpfProgram {
-    let calls = ALWAYS_INTERCEPTED.iter().chain(if is_open { OPEN_NETWORK } else { &[] });
-    let mut rules: BTreeMap<i64, Vec<SeccompRule>> = calls.map(|call| (*call, Vec::new())).collect();
-    // Intercept only futex waits, not wake-ups. Mask off the flags in the upper bits of the operation.
-    let operation = |operation: i32| int(1, SeccompCmpOp::MaskedEq(0x7f), operation);
-    let waits = [libc::FUTEX_WAIT, libc::FUTEX_WAIT_BITSET].map(|wait| rule(vec![operation(wait)]));
-    let locks = [libc::FUTEX_LOCK_PI, libc::FUTEX_WAIT_REQUEUE_PI, libc::FUTEX_LOCK_PI2];
-    let locks = locks.map(|lock| rule(vec![operation(lock), pointer_is_set(3)]));
-    rules.insert(libc::SYS_futex, waits.into_iter().chain(locks).collect());
-    // Intercept polling calls only if their time-out is not 0, because otherwise they cannot block.
-    rules.insert(libc::SYS_epoll_wait, vec![rule(vec![int(3, SeccompCmpOp::Ne, 0)])]);
-    rules.insert(libc::SYS_epoll_pwait, vec![rule(vec![int(3, SeccompCmpOp::Ne, 0)])]);
-    rules.insert(libc::SYS_poll, vec![rule(vec![int(2, SeccompCmpOp::Ne, 0)])]);
-    let timeouts = [libc::SO_RCVTIMEO, libc::SO_SNDTIMEO, SO_RCVTIMEO_NEW, SO_SNDTIMEO_NEW];
-    let timeouts = timeouts.map(|option| {
-        rule(vec![int(1, SeccompCmpOp::Eq, libc::SOL_SOCKET), int(2, SeccompCmpOp::Eq, option)])
-    });
-    rules.insert(libc::SYS_setsockopt, timeouts.into());
-    let filter = SeccompFilter::new(rules, SeccompAction::Allow, SeccompAction::Trace(0), TargetArch::x86_64);
-    filter.and_then(BpfProgram::try_from).expect("the rules are constants and fit into a filter")
+/// Selects the calls that are not intercepted in every program.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct FilterOptions {
+    /// Whether the program is a server. Servers see the real times of files, and yield at full speed.
+    pub is_server: bool,
+    /// Whether every [`Class::FileChange`] has to reach the tracer, even in a server.
+    pub watches_files: bool,
 }
 
-/// A rule that matches if all conditions do.
-fn rule(conditions: Vec<SeccompCondition>) -> SeccompRule {
-    SeccompRule::new(conditions).expect("the conditions are constants")
+impl FilterOptions {
+    fn action(self, class: Class) -> u32 {
+        match class {
+            Class::Refuse(error) => SECCOMP_RET_ERRNO | error as u32,
+            Class::Pass | Class::Read => SECCOMP_RET_ALLOW,
+            Class::FileChange if self.watches_files => SECCOMP_RET_TRACE,
+            Class::FileChange | Class::FileWrite | Class::FileStatus | Class::Yield if self.is_server => {
+                SECCOMP_RET_ALLOW
+            }
+            _ => SECCOMP_RET_TRACE,
+        }
+    }
 }
 
-fn int(argument: u8, operator: SeccompCmpOp, value: i32) -> SeccompCondition {
-    condition(argument, SeccompCmpArgLen::Dword, operator, value as u64)
+pub(super) fn filter(options: FilterOptions) -> BpfProgram {
+    compile(|class| options.action(class))
 }
 
-fn pointer_is_set(argument: u8) -> SeccompCondition {
-    condition(argument, SeccompCmpArgLen::Qword, SeccompCmpOp::Ne, 0)
+/// Compiles a filter that compares the call's number with each range of numbers that have the same rule.
+fn compile(action: impl Fn(Class) -> u32) -> BpfProgram {
+    let unknown = statement(BPF_RET, action(UNKNOWN.0));
+    let mut program = vec![load(ARCHITECTURE_FIELD), jump(BPF_JEQ, ARCHITECTURE, 1, 0), unknown.clone()];
+    program.push(load(NUMBER_FIELD));
+    let rules: Vec<_> = CALLS.iter().map(|(class, when)| rule(action(*class), *when)).collect();
+    let mut end = 0;
+    for range in rules.chunk_by(PartialEq::eq) {
+        end += range.len() as u32;
+        program.push(jump(BPF_JGT, end - 1, range[0].len(), 0));
+        program.extend_from_slice(&range[0]);
+    }
+    // The numbers of the x32 convention are above all others.
+    program.push(unknown);
+    program
 }
 
-fn condition(argument: u8, length: SeccompCmpArgLen, operator: SeccompCmpOp, value: u64) -> SeccompCondition {
-    SeccompCondition::new(argument, length, operator, value).expect("system calls have six arguments")
+/// The instructions that return `action` if the condition holds, and otherwise allow the call.
+fn rule(action: u32, when: When) -> Vec<sock_filter> {
+    let load_argument = |argument: u32| load(ARGUMENTS_FIELD + 8 * argument);
+    let mut rule = match when {
+        _ if action == SECCOMP_RET_ALLOW => return vec![statement(BPF_RET, action)],
+        When::Always => return vec![statement(BPF_RET, action)],
+        When::AnyBit { argument, bits } => vec![load_argument(argument), jump(BPF_JSET, bits as u32, 1, 0)],
+        When::OneOf { argument, mask, values } => {
+            let tests = values.iter().enumerate();
+            let tests = tests.map(|(index, value)| jump(BPF_JEQ, *value as u32, values.len() - index, 0));
+            [load_argument(argument), statement(BPF_ALU | BPF_AND, mask as u32)]
+                .into_iter()
+                .chain(tests)
+                .collect()
+        }
+    };
+    rule.extend([statement(BPF_RET, SECCOMP_RET_ALLOW), statement(BPF_RET, action)]);
+    rule
+}
+
+fn load(field: u32) -> sock_filter {
+    statement(BPF_LD | BPF_W | BPF_ABS, field)
+}
+
+fn statement(code: u32, operand: u32) -> sock_filter {
+    sock_filter { code: code as u16, jt: 0, jf: 0, k: operand }
+}
+
+/// An instruction that skips a number of instructions, depending on a comparison with `operand`.
+fn jump(comparison: u32, operand: u32, if_true: usize, if_false: usize) -> sock_filter {
+    sock_filter { jt: if_true as u8, jf: if_false as u8, ..statement(BPF_JMP | comparison, operand) }
 }

@@ -1,5 +1,6 @@
 //! Prepares everything that a child process needs between `fork` and `exec`.
 
+use super::filter::FilterOptions;
 use crate::runtimes;
 use seccompiler::BpfProgram;
 use std::ffi::{CString, OsStr, OsString, c_char};
@@ -51,7 +52,7 @@ impl Launch {
         output: OwnedFd,
         errors: OwnedFd,
         processor: Option<usize>,
-        is_open: bool,
+        options: FilterOptions,
     ) -> io::Result<Launch> {
         let program = find(&command.program, command.folder.as_deref())?;
         let arguments = [&command.program].into_iter().chain(&command.arguments).cloned();
@@ -66,7 +67,7 @@ impl Launch {
             output,
             errors,
             processor,
-            filter: super::filter::filter(is_open),
+            filter: super::filter::filter(options),
             parent: std::process::id(),
         })
     }

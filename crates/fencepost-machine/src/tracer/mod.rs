@@ -25,6 +25,7 @@ mod registers;
 mod send;
 mod start;
 mod sys;
+mod table;
 mod thread;
 mod timer;
 mod traffic;

@@ -2,7 +2,7 @@
 
 use super::registers::Registers;
 use super::thread::State;
-use super::{Tracer, memory, sys};
+use super::{Tracer, memory};
 use libc::pid_t;
 
 impl Tracer {
@@ -28,7 +28,7 @@ impl Tracer {
                 return Ok(false);
             }
         }
-        sys::resume(id, 0).map(|()| true)
+        self.pass_call(id, call)
     }
 
     /// Remembers a port on which the program listens, because it may connect to that port itself.

@@ -1,5 +1,6 @@
 //! Starts programs, follows their new threads and processes, and handles their end.
 
+use super::filter::FilterOptions;
 use super::launch::Launch;
 use super::network::Network;
 use super::program::Program;
@@ -47,7 +48,9 @@ impl Tracer {
         network: Option<Box<Network>>,
     ) -> io::Result<StartedProgram> {
         let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
-        let launch = Launch::new(command, write_output, write_errors, self.processor, network.is_some())?;
+        let options =
+            FilterOptions { is_server: network.is_none() && redirects.is_empty(), watches_files: false };
+        let launch = Launch::new(command, write_output, write_errors, self.processor, options)?;
         let root = sys::start(&launch)?;
         let (number, mut program) = (self.programs.len(), Program::new(root, machine, redirects));
         program.network = network;

@@ -10,7 +10,7 @@ mod socket;
 mod unix;
 
 use super::descriptor::Processes;
-use super::{Tracer, memory, sys};
+use super::{Tracer, memory};
 use crate::host::{IncomingConnection, UncontrolledAction};
 use crate::tracer::registers::Registers;
 use libc::pid_t;
@@ -179,7 +179,7 @@ impl Tracer {
         };
         Some(match action.unwrap_or_else(|error| Action::Return(-(error as i64))) {
             Action::Return(result) => call.skip_call(id, result).map(|()| true),
-            Action::Pass => sys::resume(id, 0).map(|()| true),
+            Action::Pass => self.pass_call(id, call),
             Action::Send(port) => self.send_or_hold(id, call, Some(port)),
         })
     }
