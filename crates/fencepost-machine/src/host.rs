@@ -1,8 +1,10 @@
 //! The interface between a run and the host that executes its programs, in virtual or real time.
 
+use crate::files::Files;
 use fencepost_model::{Instant, Span, StopFlag};
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fmt;
 use std::fs::File;
@@ -73,8 +75,8 @@ impl fmt::Display for ProgramExit {
 pub struct Socket {
     pub(crate) process: i32,
     pub(crate) descriptor: i32,
-    /// The inode, which shows whether the descriptor has been reused; `None` if it was not recorded.
-    pub(crate) inode: Option<u64>,
+    /// The inode, which shows whether the descriptor has been reused.
+    pub(crate) inode: u64,
 }
 
 #[derive(Debug)]
@@ -83,8 +85,7 @@ pub struct IncomingConnection {
     pub client: TcpStream,
     /// The program's own end; `None` if it is not known.
     pub socket: Option<Socket>,
-    /// The name that the program resolved, or else the address that it dialled. Without an open network, it
-    /// is always `127.0.0.1`.
+    /// The name that the program resolved, or else the address that it dialled.
     pub host: String,
     /// The port to which the program meant to connect.
     pub port: u16,
@@ -137,8 +138,8 @@ pub(crate) fn output_pipe() -> io::Result<(File, OwnedFd)> {
 pub enum UncontrolledAction {
     /// The program uses a system call that cannot be run in virtual time.
     Call(&'static str),
-    /// The program tried to connect to a server that is not part of the run, and was refused.
-    Refused(SocketAddr),
+    /// The program tried to connect to this host and port, which are not part of the run, and was refused.
+    Refused(String, u16),
     /// The program tried to connect to an outside server through the Unix socket at this path.
     UnixSocket(String),
     /// The program encrypts its traffic with the store.
@@ -149,8 +150,25 @@ pub enum UncontrolledAction {
     UnknownProcess(String),
     /// The program sent a command that the Redis model does not support, although real Redis may.
     UnknownCommand(String),
-    /// The program synced the file at this path, so it may keep data there.
-    WroteFile(String),
+    /// Several copies of the program keep data or a lock in the file at this path.
+    SharedFile(String),
+}
+
+/// The things outside its memory that a program has used.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Footprint {
+    /// The addresses that it tried to reach, such as `db:5432` or `statsd:8125 (UDP)`.
+    pub contacts: BTreeSet<String>,
+    /// The files that it changed or locked, apart from caches.
+    pub files: BTreeSet<PathBuf>,
+    /// The files that may hold data or a lock. It replaced, locked or synced them after its first message to a
+    /// server, or had them open to read and write while it sent one.
+    pub data_files: BTreeSet<PathBuf>,
+}
+
+/// Writes a host and a port as in a URL.
+pub fn host_and_port(host: &str, port: u16) -> String {
+    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
 
 /// The programs that the latest event may have woken.
@@ -193,15 +211,19 @@ pub trait Host {
     /// Starts a program. Its connections to these ports are returned by [`Host::accept`].
     fn start(&mut self, command: &ProgramCommand, ports: &[u16]) -> io::Result<StartedProgram>;
 
-    /// Starts a server. Its outgoing connections are redirected from the first port of each given pair to the
-    /// second.
+    /// Starts a server, which really listens on `port`. Its outgoing connections are redirected from the first
+    /// port of each given pair to the second.
     fn start_server(
         &mut self,
         command: &ProgramCommand,
+        _port: u16,
         _peers: &[(u16, u16)],
     ) -> io::Result<StartedProgram> {
         self.start(command, &[])
     }
+
+    /// Gives these files to the programs that start from now on. Servers always get the real ones.
+    fn set_files(&mut self, files: Files);
 
     /// Starts a program with an open network. [`Host::accept`] returns its connections to all hosts and
     /// ports, and it listens on free loopback ports. Programs with the same `machine` get the same clock
@@ -276,6 +298,11 @@ pub trait Host {
     /// Returns the program's [`Host::troubles`] and clears them.
     fn take_troubles(&mut self, _: ProgramId) -> Vec<UncontrolledAction> {
         Vec::new()
+    }
+
+    /// Returns the program's footprint since the last call. It is empty if the host cannot see it.
+    fn take_footprint(&mut self, _: ProgramId) -> Footprint {
+        Footprint::default()
     }
 
     /// Makes [`Host::settle`] fail with [`io::ErrorKind::Interrupted`] once this flag is raised.

@@ -1,5 +1,6 @@
 //! Environment variables for the runtimes of programs. They do not change what a program does.
 
+use crate::files::Files;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 
@@ -11,7 +12,7 @@ pub const JAVA_NOTE: &str = "Picked up JAVA_TOOL_OPTIONS";
 const JAVA_OPTIONS: &str = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData";
 
 /// The environment of a program: that of fencepost, the settings for runtimes, and `own`.
-pub fn environment(own: &[(OsString, OsString)]) -> BTreeMap<OsString, OsString> {
+pub fn environment(own: &[(OsString, OsString)], files: &Files) -> BTreeMap<OsString, OsString> {
     let mut all: BTreeMap<OsString, OsString> = std::env::vars_os().collect();
     let java = all.entry("JAVA_TOOL_OPTIONS".into()).or_default();
     if !java.is_empty() {
@@ -21,5 +22,10 @@ pub fn environment(own: &[(OsString, OsString)]) -> BTreeMap<OsString, OsString>
     // Turn off Python's output buffering, so that lines are seen as soon as they are printed.
     all.insert("PYTHONUNBUFFERED".into(), "1".into());
     all.extend(own.iter().cloned());
+    if let Files::Guarded(folder) = files {
+        all.insert("TMPDIR".into(), folder.into());
+        let java = all.entry("JAVA_TOOL_OPTIONS".into()).or_default();
+        java.push(format!(" \"-Djava.io.tmpdir={}\"", folder.display()));
+    }
     all
 }

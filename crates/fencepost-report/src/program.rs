@@ -38,6 +38,10 @@ pub struct TryReport {
     pub masked: Vec<String>,
     /// The number of orders and faults that were tried.
     pub runs: usize,
+    /// The addresses that programs tried to reach, apart from local servers of the test.
+    pub contacts: Vec<String>,
+    /// The files that programs changed, apart from caches and temporary files. They are not compared.
+    pub files: Vec<String>,
 }
 
 /// One kind of failure that `fencepost try` found, with a run that shows it.
@@ -85,6 +89,20 @@ pub struct StoryStep {
 }
 
 impl TryReport {
+    /// The notes about addresses and files, each with its label.
+    fn touched(&self) -> impl Iterator<Item = (&'static str, String)> {
+        const MAX_NAMED: usize = 8;
+        let notes = [
+            ("Outside", &self.contacts, "answered or refused by the test"),
+            ("Files", &self.files, "changed, and not compared"),
+        ];
+        notes.into_iter().filter(|(_, names, _)| !names.is_empty()).map(|(label, names, fate)| {
+            let (named, others) = names.split_at(names.len().min(MAX_NAMED));
+            let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+            (label, format!("{}{more}: {fate}", named.join(", ")))
+        })
+    }
+
     /// Whether any finding damaged data.
     pub fn is_harmed(&self) -> bool {
         self.findings.iter().any(|found| found.is_harm)

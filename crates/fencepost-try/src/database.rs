@@ -2,9 +2,13 @@
 //!
 //! The database runs in real time while virtual time stands still, so queries take no time.
 
-use crate::protocol::postgres::{asks_for_encryption, expects_answer, is_complete};
+use crate::protocol::postgres::{
+    asks_for_encryption, expects_answer, is_complete, is_in_transaction, with_database,
+};
 use crate::store::read_available;
 use fencepost_machine::host::short_sleep;
+use fencepost_machine::seal::OutsideNetwork;
+use fencepost_model::StopFlag;
 use std::io::{self, Write};
 use std::net::TcpStream;
 
@@ -15,13 +19,21 @@ pub struct DatabaseRoute {
     pub port: u16,
     /// The host and port of the database.
     pub address: String,
+    /// The database that programs reach, whichever they name; `None` if the user has named the whole server.
+    pub name: Option<String>,
 }
 
 #[derive(Debug)]
 pub struct DatabaseSession {
     stream: TcpStream,
+    /// The name of the database and the bytes of the start-up message so far; `None` once that is sent.
+    start_up: Option<(String, Vec<u8>)>,
     /// Whether the database still has to answer the last request.
     owes_answer: bool,
+    /// The number of polls that are left for an answer that another session may be blocking.
+    patience: usize,
+    is_in_transaction: bool,
+    has_used_advisory_locks: bool,
 }
 
 /// The maximum number of polls for the database's answer, with a short sleep in between. The wait is bounded
@@ -29,45 +41,64 @@ pub struct DatabaseSession {
 const MAX_POLLS: usize = 500;
 
 impl DatabaseSession {
-    pub fn open(database: &DatabaseRoute) -> io::Result<DatabaseSession> {
-        let stream = TcpStream::connect(&database.address).map_err(|error| {
+    pub fn open(database: &DatabaseRoute, outside: &OutsideNetwork) -> io::Result<DatabaseSession> {
+        let stream = outside.connect(&database.address).map_err(|error| {
             io::Error::other(format!("the database at {} does not answer: {error}", database.address))
         })?;
         stream.set_nodelay(true)?;
         stream.set_nonblocking(true)?;
-        Ok(DatabaseSession { stream, owes_answer: false })
+        Ok(DatabaseSession {
+            stream,
+            start_up: database.name.clone().map(|name| (name, Vec::new())),
+            owes_answer: false,
+            patience: 0,
+            is_in_transaction: false,
+            has_used_advisory_locks: false,
+        })
     }
 
-    /// Sends a program's request and returns the answer, which is empty if there is none yet.
-    pub fn ask(&mut self, bytes: &[u8]) -> io::Result<Vec<u8>> {
+    /// Sends a program's request. Returns the answer if fencepost gives it itself.
+    pub fn send(&mut self, bytes: &[u8]) -> io::Result<Option<Vec<u8>>> {
         if asks_for_encryption(bytes) {
-            return Ok(b"N".to_vec());
+            return Ok(Some(b"N".to_vec()));
+        }
+        let mut bytes = bytes.to_vec();
+        if let Some((name, begun)) = &mut self.start_up {
+            begun.append(&mut bytes);
+            let Some(whole) = with_database(begun, name) else { return Ok(None) };
+            (bytes, self.start_up) = (whole, None);
         }
         self.stream.set_nonblocking(false)?;
-        self.stream.write_all(bytes)?;
+        self.stream.write_all(&bytes)?;
         self.stream.set_nonblocking(true)?;
-        self.owes_answer = expects_answer(bytes);
-        if !self.owes_answer {
-            return Ok(Vec::new());
-        }
-        Ok(self.answer(MAX_POLLS))
+        self.has_used_advisory_locks |= bytes.windows(8).any(|it| it.eq_ignore_ascii_case(b"advisory"));
+        (self.owes_answer, self.patience) = (self.owes_answer || expects_answer(&bytes), MAX_POLLS);
+        Ok(None)
     }
 
-    /// Returns the answer to a request that another client had blocked. Empty if there is none yet.
-    pub fn late_answer(&mut self) -> Vec<u8> {
-        if self.owes_answer { self.answer(MAX_POLLS / 10) } else { Vec::new() }
+    /// Waits a little longer for the answer, because another session may just have released a lock.
+    pub fn renew_patience(&mut self) {
+        self.patience = self.patience.max(MAX_POLLS / 10);
     }
 
-    fn answer(&mut self, max_polls: usize) -> Vec<u8> {
+    pub fn may_hold_locks(&self) -> bool {
+        self.is_in_transaction || self.has_used_advisory_locks
+    }
+
+    /// Returns the answer that the database owes. If it `may_be_blocked`, this may be only a part, or empty.
+    pub fn answer(&mut self, may_be_blocked: bool, stop: &StopFlag) -> Vec<u8> {
         let mut answer = Vec::new();
-        for _ in 0..max_polls {
+        while self.owes_answer && !stop.is_raised() {
             let (bytes, is_closed) = read_available(&mut self.stream);
             answer.extend(bytes);
             if is_closed || is_complete(&answer) {
-                self.owes_answer = false;
-                return answer;
+                (self.owes_answer, self.is_in_transaction) = (false, is_in_transaction(&answer));
+            } else if may_be_blocked && self.patience == 0 {
+                break;
+            } else {
+                self.patience = self.patience.saturating_sub(1);
+                short_sleep();
             }
-            short_sleep();
         }
         answer
     }

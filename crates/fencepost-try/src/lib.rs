@@ -6,6 +6,7 @@ pub mod database;
 pub mod fault;
 pub mod finding;
 
+pub mod footprint;
 pub mod history;
 pub mod library;
 pub mod locks;
@@ -24,6 +25,7 @@ pub mod record;
 pub mod report;
 pub mod run;
 pub mod schedule;
+pub mod seal;
 pub mod search;
 pub mod setup;
 pub mod store;

@@ -8,7 +8,7 @@ use crate::search::FaultFreeRun;
 use crate::setup::Setup;
 use crate::store::ServerKind;
 use crate::story::{copy_name, shorten, time};
-use fencepost_machine::host::{ProgramExit, UncontrolledAction};
+use fencepost_machine::host::{ProgramExit, UncontrolledAction, host_and_port};
 use fencepost_model::Span;
 use fencepost_wire::redis::frame;
 
@@ -41,9 +41,9 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
         UncontrolledAction::Call(call) => {
             format!("{who} uses `{call}`, whose time cannot be controlled; try `--real-time`")
         }
-        UncontrolledAction::Refused(address) => {
-            let port = address.port();
-            let (server, option) = usual_server(port).unwrap_or(("Redis", "redis"));
+        UncontrolledAction::Refused(host, port) => {
+            let address = host_and_port(host, *port);
+            let (server, option) = usual_server(*port).unwrap_or(("Redis", "redis"));
             format!(
                 "{who} wanted to connect to {address}, which is no part of this test, and was refused; if that is \
                  its {server}, type `--{option} {port}`"
@@ -59,9 +59,10 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
         UncontrolledAction::UnknownCommand(command) => format!(
             "{who} sent `{command}`, which the model of Redis does not know; install `redis-server` and try again"
         ),
-        UncontrolledAction::WroteFile(path) => {
-            format!("{who} keeps data in the file {path}, and files are neither compared nor restored")
-        }
+        UncontrolledAction::SharedFile(path) => format!(
+            "the copies share the file {path}, which is not compared, and which copies on different machines would not \
+             share; if it holds neither data nor a lock, type `--ignore-file {path}`"
+        ),
         UncontrolledAction::Tls => {
             format!("{who} speaks TLS to Redis; switch it off for the test (`redis://`, not `rediss://`)")
         }

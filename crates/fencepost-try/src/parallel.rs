@@ -1,4 +1,4 @@
-//! Runs tasks on a pool of threads. Each task gets its thread's index, so that it can pin itself to a CPU.
+//! Runs tasks on a pool of threads.
 
 use fencepost_model::StopFlag;
 use std::collections::BTreeMap;
@@ -6,24 +6,24 @@ use std::io;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
 
-/// Calls `work` with each task and the number of its thread, and passes the results to `on_result` in the
+/// Calls `work` with each task, and passes the results to `on_result` in the
 /// order of the tasks. No task begins once `stop` is raised. The first error raises it and is returned,
 /// unless it only says that the task was interrupted.
 pub fn in_parallel<T: Sync, R: Send>(
     tasks: &[T],
     jobs: usize,
     stop: &StopFlag,
-    work: impl Fn(&T, usize) -> io::Result<R> + Sync,
+    work: impl Fn(&T) -> io::Result<R> + Sync,
     on_result: &mut dyn FnMut(R),
 ) -> io::Result<()> {
     let (next, (sender, results)) = (AtomicUsize::new(0), mpsc::channel());
     std::thread::scope(|scope| {
-        for job in 0..jobs.min(tasks.len()) {
+        for _ in 0..jobs.min(tasks.len()) {
             let (sender, next, work) = (sender.clone(), &next, &work);
             scope.spawn(move || {
                 while !stop.is_raised() {
                     let index = next.fetch_add(1, Ordering::Relaxed);
-                    if tasks.get(index).is_none_or(|task| sender.send((index, work(task, job))).is_err()) {
+                    if tasks.get(index).is_none_or(|task| sender.send((index, work(task))).is_err()) {
                         return;
                     }
                 }

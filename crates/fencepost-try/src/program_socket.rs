@@ -4,7 +4,7 @@ use crate::store::read_available;
 use fencepost_machine::host::{
     Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramId, Socket, Traffic, short_sleep,
 };
-use std::io::{ErrorKind, Write};
+use std::io::{self, ErrorKind, Write};
 use std::net::{Shutdown, TcpStream};
 
 /// A socket whose bytes have always arrived before virtual time goes on.
@@ -20,6 +20,20 @@ pub struct ProgramSocket {
     places: u64,
     /// Bytes that did not fit into the kernel's buffer. They follow once the program has read the others.
     unsent: Vec<u8>,
+    /// The number of bytes that the program has sent since its latest reply.
+    unanswered: usize,
+}
+
+/// The size of the largest request or reply. Fencepost keeps several copies of each in memory.
+const MAX_MESSAGE_BYTES: usize = 64 << 20;
+
+/// Fails if a request or a reply of this size is too large.
+pub(crate) fn check_message_size(bytes: usize) -> io::Result<()> {
+    if bytes <= MAX_MESSAGE_BYTES {
+        return Ok(());
+    }
+    let message = format!("a request, a reply or a value is larger than {} MiB", MAX_MESSAGE_BYTES >> 20);
+    Err(io::Error::new(ErrorKind::QuotaExceeded, message))
 }
 
 impl ProgramSocket {
@@ -36,6 +50,10 @@ impl ProgramSocket {
         self.is_open() && !self.unsent.is_empty()
     }
 
+    pub fn check_size(&self) -> io::Result<()> {
+        check_message_size(self.unanswered)
+    }
+
     /// Returns everything that the program has sent, and whether it has closed the connection.
     pub fn read(&mut self, host: &mut dyn Host, program: ProgramId) -> (Vec<u8>, bool) {
         if self.has_unsent() {
@@ -48,6 +66,7 @@ impl ProgramSocket {
         for _ in 0..MAX_SHORT_SLEEPS {
             let (bytes, is_closed) = read_available(stream);
             self.seen.sent += bytes.len() as u64;
+            self.unanswered += bytes.len();
             all.extend(bytes);
             if is_closed || self.seen.sent >= traffic.sent {
                 return (all, is_closed);
@@ -61,6 +80,9 @@ impl ProgramSocket {
     pub fn deliver(&mut self, host: &dyn Host, bytes: &[u8]) {
         let Some(stream) = &mut self.stream else { return };
         self.unsent.extend(bytes);
+        if !bytes.is_empty() {
+            self.unanswered = 0;
+        }
         let before = self.seen.received;
         while !self.unsent.is_empty() {
             match stream.write(&self.unsent) {

@@ -1,6 +1,7 @@
 //! The record of one run on a testbed. It is plain data, so a judge can be tested on a saved one.
 
 use crate::fault::InjectedFault;
+use crate::footprint::Touched;
 use crate::schedule::{Moment, Schedule};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
@@ -25,6 +26,8 @@ pub struct RunRecord {
     pub servers: Vec<String>,
     /// The preset of the lock library whose scripts were sent; `None` if none is known.
     pub library: Option<String>,
+    #[serde(default)]
+    pub touched: Touched,
 }
 
 /// One piece of work: a request to a service, or a start of a program that ends.

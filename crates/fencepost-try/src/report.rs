@@ -4,6 +4,7 @@ pub(crate) mod wording;
 
 use crate::fault::PlacedFault;
 use crate::finding::{JudgedRun, ProgramFinding, gave_up};
+use crate::footprint::Touched;
 use crate::log::{LogEntry, Observation};
 use crate::obstacle::{crash_without_fault, describe_trouble, is_sent};
 use crate::output_lines::LineMeaning;
@@ -43,6 +44,7 @@ pub struct Results<'a> {
     /// Whether a copy of the program renewed its lock while its work took longer than usual.
     renews_if_slow: bool,
     unclear: BTreeSet<String>,
+    touched: Touched,
 }
 
 /// The longest harmless fault, as `fencepost advise` computes it from the lock's settings.
@@ -92,6 +94,7 @@ impl<'a> Results<'a> {
             harmful: Vec::new(),
             renews_if_slow: false,
             unclear: BTreeSet::new(),
+            touched: Touched::default(),
         };
         results.note_troubles(&baseline.outcome);
         results.unclear.extend(crash_without_fault(baseline));
@@ -183,6 +186,8 @@ impl<'a> Results<'a> {
             is_complete,
             masked: Vec::new(),
             runs: self.tried.len() + self.pairs,
+            contacts: self.touched.contacts.iter().cloned().collect(),
+            files: self.touched.files.iter().cloned().collect(),
         }
     }
 
@@ -291,6 +296,7 @@ impl<'a> Results<'a> {
     }
 
     fn note_troubles(&mut self, outcome: &RunOutcome) {
+        self.touched.merge(&outcome.touched);
         for (copy, trouble) in &outcome.troubles {
             self.unclear.insert(describe_trouble(&copy_name(*copy), trouble));
         }

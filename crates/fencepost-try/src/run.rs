@@ -8,6 +8,7 @@ mod injection;
 mod network;
 
 use crate::fault::PlacedFault;
+use crate::footprint::{DataFiles, Touched};
 use crate::log::{CommandIndex, LogEntry, LoggedValue, NextAction, Observation, StoreKey};
 use crate::majority;
 use crate::output_lines::LineMeaning;
@@ -50,6 +51,7 @@ pub struct RunOutcome {
     pub failed_check: Option<String>,
     /// The most connections that one copy of the program has opened.
     pub connections: usize,
+    pub touched: Touched,
 }
 
 enum Message {
@@ -108,6 +110,8 @@ struct Run<'a> {
 /// Fails if a program cannot be started or the store breaks down. Everything that the programs do
 /// is part of the outcome.
 pub fn run(setup: &Setup, mut host: Box<dyn Host>, faults: &[PlacedFault]) -> io::Result<RunOutcome> {
+    host.stop_on(setup.stop.clone());
+    host.set_files(setup.seal.files.fresh()?);
     let start =
         |server| Ok(Server { process: store::start(setup, server, &mut *host)?, keys: KeyWatch::default() });
     let servers = (0..setup.servers.len()).map(start).collect::<io::Result<_>>()?;
@@ -181,6 +185,7 @@ impl Run<'_> {
             if !self.settle()? {
                 return Ok(StopReason::Busy);
             }
+            self.collect_late_answers();
             if self.collect()? {
                 continue;
             }
@@ -335,7 +340,17 @@ impl Run<'_> {
             self.host.kill(copy.program);
         }
         let (mut data, mut failed_check) = (BTreeMap::new(), None);
-        let troubles = self.troubles();
+        let (mut troubles, mut touched, mut data_files) =
+            (self.troubles(), Touched::default(), DataFiles::default());
+        for (index, copy) in self.copies.iter().enumerate() {
+            let footprint = self.host.take_footprint(copy.program);
+            touched.add(&footprint);
+            data_files.add(index, footprint);
+        }
+        touched.drop_local(self.setup.ports());
+        // The user's own check sees the files of the run.
+        troubles
+            .extend(data_files.shared(self.setup).filter(|_| self.setup.after.is_none()).map(|it| (0, it)));
         if end != StopReason::Busy {
             self.settle()?;
             data = self.data()?;
@@ -347,7 +362,17 @@ impl Run<'_> {
         self.log.iter_mut().for_each(|entry| entry.rebase_times(start));
         majority::combine(&mut self.log);
         let copies = self.setup.copies.len();
-        Ok(RunOutcome { end, ended_at, copies, data, troubles, failed_check, connections, log: self.log })
+        Ok(RunOutcome {
+            end,
+            ended_at,
+            copies,
+            data,
+            troubles,
+            failed_check,
+            connections,
+            touched,
+            log: self.log,
+        })
     }
 
     /// Reads all keys of all Redis servers.

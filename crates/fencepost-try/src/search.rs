@@ -68,23 +68,23 @@ const POOL: usize = 8;
 const HEAD_START: Span = Span::from_millis(20);
 
 impl FaultSearch {
-    fn host(&self, job: usize) -> io::Result<Box<dyn Host>> {
+    fn host(&self) -> io::Result<Box<dyn Host>> {
         if self.real_time {
             Ok(Box::new(RealTimeHost::new(self.setup.stop.clone())))
         } else {
-            in_virtual_time(job)
+            in_virtual_time()
         }
     }
 
-    /// Runs the program without faults. `job` selects the CPU to run on.
-    pub fn baseline(&self, job: usize) -> io::Result<FaultFreeRun> {
+    /// Runs the program without faults.
+    pub fn baseline(&self) -> io::Result<FaultFreeRun> {
         let limit = if self.setup.limit == USUAL_LIMIT { ENDLESS_LIMIT } else { self.setup.limit };
-        let mut baseline = self.run_without_faults(Setup { limit, ..self.setup.clone() }, None, job)?;
+        let mut baseline = self.run_without_faults(Setup { limit, ..self.setup.clone() }, None)?;
         if baseline.outcome.end == StopReason::OutOfTime
             && !baseline.locks.was_taken_again
             && baseline.setup.limit < self.setup.limit
         {
-            baseline = self.run_without_faults(self.setup.clone(), None, job)?;
+            baseline = self.run_without_faults(self.setup.clone(), None)?;
         }
         if gave_up(&baseline.outcome, &baseline.locks)
             && let Some(staggered) =
@@ -92,7 +92,7 @@ impl FaultSearch {
         {
             // Reuse the known locks: a staggered run has no contention from which to learn them.
             let locks = Some(baseline.locks);
-            baseline = FaultFreeRun { is_staggered: true, ..self.run_without_faults(staggered, locks, job)? };
+            baseline = FaultFreeRun { is_staggered: true, ..self.run_without_faults(staggered, locks)? };
         }
         // Threads fill a connection pool in a different order in each run. Stagger the program copies to keep
         // their order stable.
@@ -101,23 +101,15 @@ impl FaultSearch {
             && !self.real_time
             && baseline.longest_hold() > Some(HEAD_START.saturating_mul(2))
         {
-            baseline = self.run_without_faults(
-                Setup { stagger: HEAD_START, ..baseline.setup },
-                Some(baseline.locks),
-                job,
-            )?;
+            baseline = self
+                .run_without_faults(Setup { stagger: HEAD_START, ..baseline.setup }, Some(baseline.locks))?;
         }
         Ok(FaultFreeRun { setup: Setup { limit: self.setup.limit, ..baseline.setup }, ..baseline })
     }
 
     /// Runs the program without a fault, and learns its locks if they are not known yet.
-    fn run_without_faults(
-        &self,
-        mut setup: Setup,
-        locks: Option<Locks>,
-        job: usize,
-    ) -> io::Result<FaultFreeRun> {
-        let outcome = run(&setup, self.host(job)?, &[])?;
+    fn run_without_faults(&self, mut setup: Setup, locks: Option<Locks>) -> io::Result<FaultFreeRun> {
+        let outcome = run(&setup, self.host()?, &[])?;
         let locks = locks.unwrap_or_else(|| {
             Locks::learn(&outcome.log, &self.locks).or_by_lines(&outcome.log, &setup, self.lease)
         });
@@ -169,13 +161,8 @@ impl FaultSearch {
         Span(baseline.outcome.ended_at.0) + long_pause(&baseline.locks)
     }
 
-    /// Runs the program with these faults. `job` selects the CPU to run on.
-    pub fn attempt(
-        &self,
-        baseline: &FaultFreeRun,
-        faults: &[PlacedFault],
-        job: usize,
-    ) -> io::Result<FaultRun> {
+    /// Runs the program with these faults.
+    pub fn attempt(&self, baseline: &FaultFreeRun, faults: &[PlacedFault]) -> io::Result<FaultRun> {
         let limit = match baseline.outcome.end {
             // Set the run's time limit high enough for several leases to expire in a row.
             StopReason::Complete => {
@@ -191,7 +178,7 @@ impl FaultSearch {
             .fold(limit, |sum, length| sum + length);
         let attempt = |setup: &Setup| {
             let setup = Setup { limit, ..setup.clone() };
-            let outcome = run(&setup, self.host(job)?, faults)?;
+            let outcome = run(&setup, self.host()?, faults)?;
             let judged = judge(&outcome, &baseline.locks, Some(&baseline.outcome));
             Ok::<_, io::Error>(FaultRun { faults: faults.to_vec(), outcome, judged })
         };
@@ -228,7 +215,7 @@ impl FaultSearch {
         stop: &StopFlag,
         on_result: &mut dyn FnMut(FaultRun),
     ) -> io::Result<()> {
-        in_parallel(plan, self.jobs, stop, |faults, job| self.attempt(baseline, faults, job), on_result)
+        in_parallel(plan, self.jobs, stop, |faults| self.attempt(baseline, faults), on_result)
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::database::DatabaseRoute;
 use crate::output_lines::LinePatterns;
+use crate::seal::Seal;
 use crate::store::{Replication, ServerKind};
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::Span;
@@ -36,6 +37,9 @@ pub struct Setup {
     pub lines: LinePatterns,
     /// The number of copies that may be in the critical section at once; `None` for a mutex.
     pub permits: Option<usize>,
+    pub seal: Seal,
+    /// Patterns for the files that copies may share without making the result unclear.
+    pub ignored_files: Vec<String>,
     /// Raising this flag aborts the run with [`std::io::ErrorKind::Interrupted`].
     pub stop: StopFlag,
 }
@@ -56,6 +60,8 @@ impl Setup {
             after: None,
             lines: LinePatterns::default(),
             permits: None,
+            seal: Seal::default(),
+            ignored_files: Vec::new(),
             stop: StopFlag::new(),
         }
     }

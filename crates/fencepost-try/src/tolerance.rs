@@ -61,7 +61,6 @@ impl FaultSearch {
         &self,
         baseline: &FaultFreeRun,
         harmful: &[HarmfulFault],
-        job: usize,
         should_continue: &dyn Fn(usize) -> bool,
     ) -> io::Result<Option<FaultTolerance>> {
         let mut tried = 0;
@@ -70,7 +69,7 @@ impl FaultSearch {
                 return Ok(None);
             }
             tried += 1;
-            match self.attempt(baseline, &[planned], job) {
+            match self.attempt(baseline, &[planned]) {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => Ok(None),
                 // A run that never reached the injection point is inconclusive.
                 run => run.map(|run| run.was_injected().then(|| run.judged.is_harmed())),

@@ -7,6 +7,7 @@ mod process_guard;
 mod processes;
 mod store_port;
 
+use crate::files::Files;
 use crate::host::{
     Host, IncomingConnection, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket, StartedProgram,
     Traffic, UncontrolledAction, output_pipe, short_sleep, sleep,
@@ -42,6 +43,7 @@ pub struct RealTimeHost {
     programs: Vec<Program>,
     store_port: Option<StorePort>,
     port: u16,
+    files: Files,
     stop: StopFlag,
 }
 
@@ -107,6 +109,7 @@ impl RealTimeHost {
             programs: Vec::new(),
             store_port: None,
             port: 0,
+            files: Files::Real,
             stop,
         }
     }
@@ -211,8 +214,7 @@ impl Host for RealTimeHost {
         Ok(self.now.since(since) < BROKEN_AFTER)
     }
 
-    /// Starts a program and intercepts only the first of `ports`. In real time, programs connect to all other
-    /// servers directly.
+    /// Starts a program and intercepts only the first of `ports`.
     fn start(&mut self, command: &ProgramCommand, ports: &[u16]) -> io::Result<StartedProgram> {
         if let Some(port) = ports.first().filter(|_| self.store_port.is_none()) {
             self.store_port = Some(StorePort::open(*port)?);
@@ -220,10 +222,9 @@ impl Host for RealTimeHost {
         }
         let marker = processes::marker(self.programs.len());
         let mut starting = std::process::Command::new(&command.program);
-        starting.args(&command.arguments).envs(runtimes::environment(&command.environment));
-        if let Some(folder) = &command.folder {
-            starting.current_dir(folder);
-        }
+        let files = if ports.is_empty() { &Files::Real } else { &self.files };
+        starting.args(&command.arguments).envs(runtimes::environment(&command.environment, files));
+        files.entrance(command.folder.as_deref())?.attach(&mut starting);
         // Give the program its own process group, so that Ctrl-C reaches only fencepost, which then kills the
         // program.
         starting.env(processes::MARKER_VARIABLE, &marker).process_group(0);
@@ -249,6 +250,10 @@ impl Host for RealTimeHost {
             troubles: Vec::new(),
         });
         Ok(StartedProgram { program: ProgramId(self.programs.len() - 1), output, errors })
+    }
+
+    fn set_files(&mut self, files: Files) {
+        self.files = files;
     }
 
     fn accept(&mut self, program: ProgramId) -> Vec<IncomingConnection> {

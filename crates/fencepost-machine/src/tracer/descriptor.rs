@@ -1,12 +1,22 @@
 //! Tracks open files and sockets by inode. `close` is not traced, because programs call it thousands of times
 //! at start-up, so a descriptor may have been reused.
 
-use super::sys;
+use super::registers::Registers;
+use super::{inject, sys};
 use libc::pid_t;
+use nix::errno::Errno;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::os::fd::OwnedFd;
 use std::os::unix::fs::MetadataExt;
+
+/// A descriptor of a thread.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Descriptor {
+    pub thread: pid_t,
+    pub process: pid_t,
+    pub number: i32,
+}
 
 /// The processes of a program, each with a `pidfd` that is opened at its first use.
 #[derive(Debug, Default)]
@@ -25,13 +35,18 @@ impl Processes {
         self.0.contains_key(&process)
     }
 
-    pub fn copy_descriptor(&self, process: pid_t, descriptor: i32) -> nix::Result<OwnedFd> {
-        let handle = self.0.get(&process).ok_or(nix::errno::Errno::ESRCH)?;
+    /// Copies a descriptor of a thread that is stopped before `call`.
+    pub fn copy_descriptor(&self, of: Descriptor, call: &Registers) -> nix::Result<OwnedFd> {
+        let handle = self.0.get(&of.process).ok_or(Errno::ESRCH)?;
         let handle = match handle.get() {
-            Some(open) => open,
-            None => sys::open_process(process).map(|new| handle.get_or_init(|| new))?,
+            Some(open) => Ok(open),
+            None => sys::open_process(of.process).map(|new| handle.get_or_init(|| new)),
         };
-        sys::copy_from(handle, descriptor)
+        match handle.and_then(|handle| sys::copy_from(handle, of.number)) {
+            // Docker's default profile denies the direct way, and kernels before 5.6 do not have it.
+            Err(Errno::EPERM | Errno::ENOSYS) => inject::copy_descriptor(of.thread, call, of.number),
+            copied => copied,
+        }
     }
 
     /// All open descriptors, each with its process.
@@ -76,21 +91,6 @@ impl<T> OpenFiles<T> {
         let (known_inode, data) = self.files.get(&(process, descriptor))?;
         (inode(process, descriptor) == Some(*known_inode)).then_some(data)
     }
-
-    /// Returns what is known about a descriptor's file, even if it was recorded under another descriptor.
-    /// Shells write to a duplicate of the descriptor that they connected.
-    pub fn get_by_file(&self, process: pid_t, descriptor: i32) -> Option<&T> {
-        if self.files.is_empty() {
-            return None;
-        }
-        let file = inode(process, descriptor)?;
-        self.files.values().find(|(known, _)| *known == file).map(|(_, data)| data)
-    }
-
-    /// All recorded file descriptors, each with its process. Some may have been closed since.
-    pub fn descriptors(&self) -> impl Iterator<Item = (pid_t, i32)> {
-        self.files.keys().copied()
-    }
 }
 
 impl<T: Copy> OpenFiles<T> {
@@ -105,11 +105,4 @@ impl<T: Copy> OpenFiles<T> {
 /// The inode of the file behind a process's descriptor; `None` if the descriptor is closed.
 pub(super) fn inode(process: pid_t, descriptor: i32) -> Option<u64> {
     std::fs::metadata(format!("/proc/{process}/fd/{descriptor}")).ok().map(|file| file.ino())
-}
-
-/// The path of the regular file behind a process's descriptor; `None` for everything else.
-pub(super) fn regular_file(process: pid_t, descriptor: i32) -> Option<String> {
-    let link = format!("/proc/{process}/fd/{descriptor}");
-    std::fs::metadata(&link).ok().filter(std::fs::Metadata::is_file)?;
-    Some(std::fs::read_link(link).ok()?.to_string_lossy().into_owned())
 }

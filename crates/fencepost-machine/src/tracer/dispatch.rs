@@ -4,7 +4,7 @@ use super::registers::Registers;
 use super::table::{self, Class};
 use super::thread::State;
 use super::wait::Wait;
-use super::{Tracer, clocks, descriptor, memory, sys};
+use super::{Tracer, clocks, memory, sys};
 use crate::host::UncontrolledAction;
 use fencepost_model::Instant;
 use libc::pid_t;
@@ -24,33 +24,14 @@ impl Tracer {
     pub(super) fn execute(&mut self, id: pid_t, call: Registers) -> nix::Result<bool> {
         match table::class_of(call.number) {
             Class::Socket => self.handle_socket_call(id, &call),
-            Class::FileChange | Class::Unlink => self.handle_file_change(id, &call),
+            Class::FileChange | Class::Unlink | Class::FileLock | Class::Sync => {
+                self.handle_file_change(id, &call)
+            }
             _ => match self.answer(id, &call)? {
                 Some(result) => call.skip_call(id, result).map(|()| true),
                 None => self.pass_call(id, &call),
             },
         }
-    }
-
-    /// Handles a call that creates a socket, names an address, or may send.
-    fn handle_socket_call(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
-        if let Some(handled) = self.handle_open_call(id, call) {
-            return handled;
-        }
-        match call.number {
-            libc::SYS_connect => return self.handle_connect(id, *call),
-            libc::SYS_write | libc::SYS_writev | libc::SYS_sendto | libc::SYS_sendmsg => {
-                return self.handle_send(id, call);
-            }
-            libc::SYS_listen => self.handle_listen(id, call.int(0)),
-            _ => {}
-        }
-        self.pass_call(id, call)
-    }
-
-    /// Handles a call that changes a file by its path, or its attributes.
-    fn handle_file_change(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
-        self.handle_open_call(id, call).unwrap_or_else(|| self.pass_call(id, call))
     }
 
     /// Lets the kernel execute an intercepted call. Unlike [`sys::resume`], this keeps the call's time-out and
@@ -89,13 +70,6 @@ impl Tracer {
                 let length = call.arguments[1].min(4096) as usize;
                 memory::write(id, call.arguments[0], &self.programs[program].random_bytes(length))?;
                 length as i64
-            }
-            // Skip syncs by fencepost's own servers, whose files are deleted after the run.
-            libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].is_server() => 0,
-            libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].network.is_some() => {
-                let Some(path) = descriptor::regular_file(process, call.int(0)) else { return Ok(None) };
-                self.programs[program].troubles.insert(UncontrolledAction::WroteFile(path));
-                0
             }
             libc::SYS_setsockopt if call.int(1) == libc::SOL_SOCKET => {
                 let is_receive = matches!(call.int(2), libc::SO_RCVTIMEO | table::SO_RCVTIMEO_NEW);
@@ -137,7 +111,7 @@ impl Tracer {
             let receive_timeout = program.receive_timeout(thread.process, call.int(0));
             wait.deadline = receive_timeout.map(|receive_timeout| Instant(now.0 + receive_timeout));
         }
-        if program.network.is_some() {
+        if program.is_open() {
             wait.deadline = thread.polling.stretch(wait.deadline, now);
         }
         wait.keep_deadline(thread.interrupted.take().as_deref());
@@ -164,13 +138,6 @@ impl Tracer {
                     wait.entered.finish_call(id, result)?;
                 }
                 thread.interrupted = Wait::is_restarted(result).then_some(wait);
-            }
-            State::Connecting(address) => {
-                address.restore(id)?;
-                let result = Registers::result(id)?;
-                if result == 0 || result == -i64::from(libc::EINPROGRESS) {
-                    self.programs[thread.program].connects += 1;
-                }
             }
             State::Running | State::Held(..) | State::Spinning { .. } => {}
         }

@@ -17,8 +17,6 @@ const ARGUMENTS_FIELD: u32 = 16;
 pub(super) struct FilterOptions {
     /// Whether the program is a server. Servers see the real times of files, and yield at full speed.
     pub is_server: bool,
-    /// Whether every [`Class::FileChange`] has to reach the tracer, even in a server.
-    pub watches_files: bool,
 }
 
 impl FilterOptions {
@@ -26,8 +24,9 @@ impl FilterOptions {
         match class {
             Class::Refuse(error) => SECCOMP_RET_ERRNO | error as u32,
             Class::Pass | Class::Read => SECCOMP_RET_ALLOW,
-            Class::FileChange if self.watches_files => SECCOMP_RET_TRACE,
-            Class::FileChange | Class::FileWrite | Class::FileStatus | Class::Yield if self.is_server => {
+            Class::FileChange | Class::FileLock | Class::FileWrite | Class::FileStatus | Class::Yield
+                if self.is_server =>
+            {
                 SECCOMP_RET_ALLOW
             }
             _ => SECCOMP_RET_TRACE,

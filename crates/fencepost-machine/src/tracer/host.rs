@@ -1,19 +1,19 @@
 //! Implements [`Host`] for the tracer, so that a run uses virtual time.
 
 use super::clocks::WALL_AT_START;
-use super::network::Network;
+use super::network::Reach;
 use super::thread::State;
 use super::{Tracer, sys, traffic};
+use crate::files::Files;
 use crate::host::{
-    Host, IncomingConnection, MAX_SHORT_SLEEPS, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket,
-    StartedProgram, Traffic, UncontrolledAction, Woken, short_sleep,
+    Footprint, Host, IncomingConnection, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket,
+    StartedProgram, Traffic, UncontrolledAction, Woken,
 };
 use fencepost_model::{Instant, Span, StopFlag};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use std::collections::BTreeMap;
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::SocketAddr;
 
 /// A busy-wait loop that takes longer than this probably never ends.
 const LONG_LOOP: Span = Span::from_secs(10);
@@ -32,7 +32,8 @@ impl Host for Tracer {
     }
 
     fn settle(&mut self, drain_pipes: &mut dyn FnMut()) -> io::Result<bool> {
-        Ok(self.run_until_blocked(drain_pipes)?)
+        let is_blocked = self.run_until_blocked(drain_pipes)?;
+        self.check_refused_files().map(|()| is_blocked)
     }
 
     fn restrict_to(&mut self, woken: Woken) {
@@ -56,24 +57,24 @@ impl Host for Tracer {
     }
 
     fn start(&mut self, command: &ProgramCommand, ports: &[u16]) -> io::Result<StartedProgram> {
-        let (mut listeners, mut redirects) = (Vec::new(), BTreeMap::new());
-        for from in ports {
-            let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
-            listener.set_nonblocking(true)?;
-            redirects.insert(*from, listener.local_addr()?.port());
-            listeners.push((*from, listener));
-        }
-        let started = self.spawn_closed(command, redirects)?;
-        self.programs[started.program.0].listeners = listeners;
-        Ok(started)
+        self.spawn_closed(command, Reach::Ports(ports.to_vec()))
     }
 
-    fn start_server(&mut self, command: &ProgramCommand, peers: &[(u16, u16)]) -> io::Result<StartedProgram> {
-        self.spawn_closed(command, peers.iter().copied().collect())
+    fn start_server(
+        &mut self,
+        command: &ProgramCommand,
+        port: u16,
+        peers: &[(u16, u16)],
+    ) -> io::Result<StartedProgram> {
+        self.spawn_closed(command, Reach::Server { port, peers: peers.iter().copied().collect() })
+    }
+
+    fn set_files(&mut self, files: Files) {
+        self.files = files;
     }
 
     fn start_open(&mut self, command: &ProgramCommand, machine: usize) -> io::Result<StartedProgram> {
-        self.spawn(command, machine, BTreeMap::new(), Some(Box::new(Network::new()?)))
+        self.spawn(command, machine, Reach::Anywhere)
     }
 
     fn listeners(&self, program: ProgramId) -> Vec<(u16, SocketAddr)> {
@@ -82,30 +83,8 @@ impl Host for Tracer {
     }
 
     fn accept(&mut self, program: ProgramId) -> Vec<IncomingConnection> {
-        if let Some(network) = &mut self.programs[program.0].network {
-            return std::mem::take(&mut network.incoming);
-        }
-        let mut accepted = Vec::new();
-        for _ in 0..MAX_SHORT_SLEEPS {
-            let it = &self.programs[program.0];
-            for (port, listener) in &it.listeners {
-                while let Ok((client, from)) = listener.accept() {
-                    let socket = traffic::socket_at(it, from.port());
-                    accepted.push(IncomingConnection {
-                        client,
-                        socket,
-                        host: "127.0.0.1".into(),
-                        port: *port,
-                    });
-                }
-            }
-            if it.accepted + accepted.len() >= it.connects {
-                break;
-            }
-            short_sleep();
-        }
-        self.programs[program.0].accepted += accepted.len();
-        accepted
+        let network = self.programs[program.0].network.as_mut();
+        network.map(|network| std::mem::take(&mut network.incoming)).unwrap_or_default()
     }
 
     fn traffic(&self, socket: Socket) -> Option<Traffic> {
@@ -213,6 +192,11 @@ impl Host for Tracer {
 
     fn take_troubles(&mut self, program: ProgramId) -> Vec<UncontrolledAction> {
         std::mem::take(&mut self.programs[program.0].troubles).into_iter().collect()
+    }
+
+    fn take_footprint(&mut self, program: ProgramId) -> Footprint {
+        self.programs[program.0].file_uses.renew();
+        std::mem::take(&mut self.programs[program.0].footprint)
     }
 
     fn troubles(&self, program: ProgramId) -> Vec<UncontrolledAction> {

@@ -1,6 +1,7 @@
 //! Prepares everything that a child process needs between `fork` and `exec`.
 
 use super::filter::FilterOptions;
+use crate::files::{Entrance, Files};
 use crate::runtimes;
 use seccompiler::BpfProgram;
 use std::ffi::{CString, OsStr, OsString, c_char};
@@ -19,11 +20,10 @@ pub(super) struct Launch {
     program: CString,
     arguments: CStringArray,
     environment: CStringArray,
-    folder: Option<CString>,
+    entrance: Entrance,
     input: OwnedFd,
     output: OwnedFd,
     errors: OwnedFd,
-    processor: Option<usize>,
     filter: BpfProgram,
     parent: u32,
 }
@@ -49,24 +49,22 @@ impl Launch {
     /// not executable.
     pub fn new(
         command: &super::ProgramCommand,
-        output: OwnedFd,
-        errors: OwnedFd,
-        processor: Option<usize>,
+        (output, errors): (OwnedFd, OwnedFd),
         options: FilterOptions,
+        files: &Files,
     ) -> io::Result<Launch> {
-        let program = find(&command.program, command.folder.as_deref())?;
+        let program = find(&command.program, command.folder.as_deref(), files)?;
         let arguments = [&command.program].into_iter().chain(&command.arguments).cloned();
-        let variables = runtimes::environment(&command.environment).into_iter();
+        let variables = runtimes::environment(&command.environment, files).into_iter();
         let environment = variables.map(|(name, value)| [name, value].join(OsStr::new("=")));
         Ok(Launch {
             program: text(program.as_os_str())?,
             arguments: CStringArray::new(arguments)?,
             environment: CStringArray::new(environment)?,
-            folder: command.folder.as_ref().map(|folder| text(folder.as_os_str())).transpose()?,
+            entrance: files.entrance(command.folder.as_deref())?,
             input: std::fs::File::open("/dev/null")?.into(),
             output,
             errors,
-            processor,
             filter: super::filter::filter(options),
             parent: std::process::id(),
         })
@@ -95,12 +93,9 @@ impl Launch {
             libc::signal(libc::SIGPIPE, libc::SIG_DFL);
             // Disable address space randomisation, because some programs print addresses or sort by them.
             libc::personality(libc::ADDR_NO_RANDOMIZE as libc::c_ulong);
-            if let Some(processor) = self.processor {
-                let mut set: libc::cpu_set_t = std::mem::zeroed();
-                libc::CPU_SET(processor, &mut set);
-                libc::sched_setaffinity(0, size_of::<libc::cpu_set_t>(), &raw const set);
-            }
-            let in_folder = self.folder.as_ref().is_none_or(|folder| libc::chdir(folder.as_ptr()) == 0);
+            // A descriptor that fencepost has inherited may lead outside the run.
+            libc::syscall(libc::SYS_close_range, 3, u32::MAX, libc::CLOSE_RANGE_CLOEXEC);
+            let in_folder = self.entrance.enter().is_ok();
             libc::raise(libc::SIGSTOP);
             if in_folder && seccompiler::apply_filter(&self.filter).is_ok() {
                 let (arguments, environment) = (self.arguments.list.as_ptr(), self.environment.list.as_ptr());
@@ -116,9 +111,9 @@ fn text(text: &OsStr) -> io::Result<CString> {
 }
 
 /// The file that a shell would run for this name.
-fn find(program: &OsStr, folder: Option<&Path>) -> io::Result<PathBuf> {
+fn find(program: &OsStr, folder: Option<&Path>, files: &Files) -> io::Result<PathBuf> {
     let is_program = |path: &PathBuf| {
-        path.metadata().is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0)
+        files.view(path).metadata().is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0)
     };
     let candidates: Vec<PathBuf> = if program.as_bytes().contains(&b'/') {
         vec![std::path::absolute(folder.unwrap_or(Path::new("")).join(program))?]
@@ -126,7 +121,7 @@ fn find(program: &OsStr, folder: Option<&Path>) -> io::Result<PathBuf> {
         let folders = std::env::var_os("PATH").unwrap_or_default();
         std::env::split_paths(&folders).map(|folder| folder.join(program)).collect()
     };
-    let exists = candidates.iter().any(|path| path.exists());
+    let exists = candidates.iter().any(|path| files.view(path).exists());
     candidates.into_iter().find(is_program).ok_or_else(|| {
         let kind = if exists { io::ErrorKind::PermissionDenied } else { io::ErrorKind::NotFound };
         io::Error::new(kind, program.to_string_lossy())

@@ -10,9 +10,11 @@
 mod clocks;
 mod descriptor;
 mod dispatch;
+mod file_changes;
 mod filter;
 mod host;
 mod idle;
+mod inject;
 mod launch;
 mod memory;
 mod network;
@@ -20,7 +22,6 @@ mod polling;
 mod processor;
 mod program;
 mod readings;
-mod redirect;
 mod registers;
 mod send;
 mod start;
@@ -31,12 +32,14 @@ mod timer;
 mod traffic;
 mod wait;
 
+use crate::files::Files;
 use crate::host::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Woken};
 use fencepost_model::{Instant, StopFlag};
 use libc::pid_t;
 use nix::errno::Errno;
 use program::Program;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 use std::time::Duration;
 use sys::Change;
 use thread::Thread;
@@ -59,6 +62,10 @@ pub struct Tracer {
     /// The sum of the steps of all wall clocks, in nanoseconds.
     wall_step: i64,
     socket_files: network::SocketFiles,
+    /// The files for the programs that start next.
+    files: Files,
+    /// The files that programs wanted to change, although they may not.
+    refused_files: BTreeSet<PathBuf>,
     stop: StopFlag,
     threads: BTreeMap<pid_t, Thread>,
     timers: Timers,
@@ -66,16 +73,15 @@ pub struct Tracer {
     unassigned_threads: Vec<pid_t>,
     /// The thread that was last known to run. The tracer checks it before all others.
     busy: Option<pid_t>,
-    processor: Option<usize>,
-    _pinned: Option<processor::PinnedThread>,
+    _pinned: processor::PinnedThread,
     tick: timer::Tick,
     woken: Woken,
 }
 
 impl Tracer {
-    /// With `processor`, pins all programs to that CPU, so that their threads run in a repeatable order. The
+    /// Pins all programs to one processor, so that their threads run in a repeatable order. The
     /// calling thread is pinned too, until the tracer is dropped.
-    pub fn new(processor: Option<usize>) -> nix::Result<Tracer> {
+    pub fn new() -> nix::Result<Tracer> {
         Ok(Tracer {
             now: Instant::START,
             programs: Vec::new(),
@@ -83,13 +89,14 @@ impl Tracer {
             next_machine: None,
             wall_step: 0,
             socket_files: network::SocketFiles::default(),
+            files: Files::Real,
+            refused_files: BTreeSet::new(),
             stop: StopFlag::new(),
             threads: BTreeMap::new(),
             timers: Timers::default(),
             unassigned_threads: Vec::new(),
             busy: None,
-            processor,
-            _pinned: processor.map(processor::PinnedThread::pin).transpose()?,
+            _pinned: processor::PinnedThread::pin()?,
             woken: Woken::Any,
             tick: timer::Tick::start()?,
         })
@@ -146,8 +153,8 @@ impl Tracer {
     }
 
     fn busy_limit(&self) -> Duration {
-        let mut networks =
-            self.watched().filter_map(|(_, thread)| self.programs[thread.program].network.as_ref());
+        let open = self.watched().map(|(_, thread)| &self.programs[thread.program]).filter(|it| it.is_open());
+        let mut networks = open.filter_map(|program| program.network.as_ref());
         if networks.any(|network| !network.has_listened()) { START_LIMIT } else { BUSY_LIMIT }
     }
 

@@ -2,28 +2,22 @@
 
 use super::clocks::Clocks;
 use super::descriptor::{OpenFiles, Processes};
-use super::network::Network;
-use crate::host::{PlaceCounter, ProgramExit, UncontrolledAction};
+use super::file_changes::FileUses;
+use super::network::{Network, Reach};
+use crate::files::Files;
+use crate::host::{Footprint, PlaceCounter, ProgramExit, UncontrolledAction};
 use libc::pid_t;
-use std::collections::{BTreeMap, BTreeSet};
-use std::net::TcpListener;
+use std::collections::BTreeSet;
 
 #[derive(Debug, Default)]
 pub(super) struct Program {
     pub root: pid_t,
     pub clocks: Clocks,
-    /// Maps each port that the program may connect to, on any host, to the port on 127.0.0.1 that it reaches.
-    pub redirects: BTreeMap<u16, u16>,
-    /// Listeners for the program's connections, by the port to which it connects.
-    pub listeners: Vec<(u16, TcpListener)>,
-    /// `None` if only the ports in `redirects` are reachable.
+    /// `None` once the program is forgotten.
     pub network: Option<Box<Network>>,
     pub ended: Option<ProgramExit>,
     pub threads: u32,
     pub places: PlaceCounter,
-    /// The number of connections that the program has opened to fencepost.
-    pub connects: usize,
-    pub accepted: usize,
     pub refuses: bool,
     /// Whether the tracer includes this program when it checks that all threads are blocked.
     pub is_watched: bool,
@@ -31,24 +25,24 @@ pub(super) struct Program {
     pub is_woken: bool,
     pub has_run: bool,
     pub troubles: BTreeSet<UncontrolledAction>,
-    /// Sockets that are connected to fencepost, with the port that the program named.
-    pub redirected: OpenFiles<u16>,
+    pub files: Files,
+    pub file_uses: FileUses,
+    pub footprint: Footprint,
     /// Receive time-outs of sockets, in nanoseconds.
     receive_timeout: OpenFiles<u64>,
-    /// The ports on which the program itself listens.
-    pub listening: BTreeSet<u16>,
     pub processes: Processes,
     random: u64,
 }
 
 impl Program {
-    pub fn new(root: pid_t, number: usize, redirects: BTreeMap<u16, u16>) -> Program {
+    pub fn new(root: pid_t, number: usize, network: Network, files: Files) -> Program {
         let mut processes = Processes::default();
         processes.insert(root);
         Program {
             root,
             clocks: Clocks::of_machine(number),
-            redirects,
+            network: Some(Box::new(network)),
+            files,
             is_watched: true,
             has_run: true,
             is_woken: true,
@@ -60,7 +54,12 @@ impl Program {
 
     /// Whether this is a server such as Redis, rather than a program under test.
     pub fn is_server(&self) -> bool {
-        self.listeners.is_empty() && self.network.is_none()
+        self.network.as_ref().is_some_and(|network| network.reach.is_server())
+    }
+
+    /// Whether the program may dial any port.
+    pub fn is_open(&self) -> bool {
+        self.network.as_ref().is_some_and(|network| network.reach == Reach::Anywhere)
     }
 
     pub fn watch(&mut self) {
@@ -71,14 +70,7 @@ impl Program {
         self.processes.contains(process)
     }
 
-    /// The port that the program dialled on this socket; `None` if the socket was not redirected to
-    /// fencepost.
-    pub fn port_of(&self, process: pid_t, socket: i32) -> Option<u16> {
-        self.redirected.get_by_file(process, socket).copied()
-    }
-
     pub fn add_child(&mut self, parent: pid_t, child: pid_t) {
-        self.redirected.inherit(parent, child);
         self.receive_timeout.inherit(parent, child);
         self.processes.insert(child);
     }

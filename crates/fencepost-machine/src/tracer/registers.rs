@@ -60,7 +60,6 @@ impl Registers {
     }
 
     /// Makes a thread that is returning from a call enter this call when it is resumed.
-    #[expect(dead_code, reason = "calls are not injected yet")]
     pub fn repeat_call(&self, thread: pid_t) -> nix::Result<()> {
         let mut raw = self.with_arguments();
         *arch::instruction_pointer(&mut raw) -= arch::CALL_INSTRUCTION_BYTES;

@@ -2,18 +2,18 @@
 
 use super::filter::FilterOptions;
 use super::launch::Launch;
-use super::network::Network;
+use super::network::{Network, Reach};
 use super::program::Program;
 use super::registers::Registers;
 use super::sys::{self, Change};
 use super::thread::{State, Thread};
 use super::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Tracer, memory};
+use crate::files::Files;
 use crate::host::{Host, output_pipe};
 use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, getpgid};
-use std::collections::BTreeMap;
 use std::io;
 
 /// Entries of the auxiliary vector that the kernel gives to a program (`linux/auxvec.h`).
@@ -23,16 +23,16 @@ const RANDOM: u64 = 25;
 const IGNORE: u64 = 1;
 
 impl Tracer {
-    /// Starts a program or a server that can reach only the ports in `redirects`.
+    /// Starts a server, or a program that can reach only some ports.
     pub(super) fn spawn_closed(
         &mut self,
         command: &ProgramCommand,
-        redirects: BTreeMap<u16, u16>,
+        reach: Reach,
     ) -> io::Result<StartedProgram> {
         // Reserve machine number 0 for Redis, so that programs get the same clocks and random numbers with
         // real Redis and with the model.
-        let machine = self.next_machine.unwrap_or(usize::from(!redirects.is_empty()));
-        let started = self.spawn(command, machine, redirects, None)?;
+        let machine = self.next_machine.unwrap_or(usize::from(!reach.is_server()));
+        let started = self.spawn(command, machine, reach)?;
         self.next_machine = Some(machine + 1);
         Ok(started)
     }
@@ -44,16 +44,14 @@ impl Tracer {
         &mut self,
         command: &ProgramCommand,
         machine: usize,
-        redirects: BTreeMap<u16, u16>,
-        network: Option<Box<Network>>,
+        reach: Reach,
     ) -> io::Result<StartedProgram> {
         let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
-        let options =
-            FilterOptions { is_server: network.is_none() && redirects.is_empty(), watches_files: false };
-        let launch = Launch::new(command, write_output, write_errors, self.processor, options)?;
-        let root = sys::start(&launch)?;
-        let (number, mut program) = (self.programs.len(), Program::new(root, machine, redirects));
-        program.network = network;
+        let options = FilterOptions { is_server: reach.is_server() };
+        let files = if reach.is_server() { Files::Real } else { self.files.clone() };
+        let (pipes, network) = ((write_output, write_errors), Network::new(reach)?);
+        let root = sys::start(&Launch::new(command, pipes, options, &files)?)?;
+        let (number, mut program) = (self.programs.len(), Program::new(root, machine, network, files));
         program.clocks.step(self.wall_step);
         self.programs.push(program);
         self.live.insert(number);
@@ -140,7 +138,7 @@ impl Tracer {
         self.unassigned_threads.retain(|thread| *thread != id);
         let Some(thread) = self.threads.remove(&id) else { return };
         let program = &mut self.programs[thread.program];
-        if id == thread.process && program.network.is_some() {
+        if id == thread.process {
             program.remove_process(id);
             self.timers.remove(|process| process == id);
         }

@@ -74,6 +74,41 @@ pub(super) fn next_change(block: bool) -> nix::Result<Option<(pid_t, Change)>> {
     }
 }
 
+/// Waits until this thread stops. Fails if it is killed instead, and leaves its end to [`next_change`].
+pub(super) fn next_stop(thread: pid_t) -> nix::Result<Change> {
+    // SAFETY: the struct is plain integers, and the kernel fills it in before its status is read.
+    unsafe {
+        let mut info: libc::siginfo_t = std::mem::zeroed();
+        let flags = libc::WSTOPPED | libc::__WALL;
+        loop {
+            match Errno::result(libc::waitid(libc::P_PID, thread as u32, &raw mut info, flags)) {
+                Ok(_) => return Ok(change(libc::W_STOPCODE(info.si_status()))),
+                Err(Errno::EINTR) => {}
+                Err(_) => return Err(Errno::ESRCH),
+            }
+        }
+    }
+}
+
+/// Sets the blocked signals of a stopped thread, and returns those that were blocked before.
+pub(super) fn swap_signal_mask(thread: pid_t, mask: u64) -> nix::Result<u64> {
+    let mut before = 0_u64;
+    request(libc::PTRACE_GETSIGMASK, thread, size_of::<u64>(), &raw mut before as usize)?;
+    request(libc::PTRACE_SETSIGMASK, thread, size_of::<u64>(), &raw const mask as usize)?;
+    Ok(before)
+}
+
+/// Takes the descriptor out of the next message on a Unix socket.
+pub(super) fn receive_descriptor(socket: &OwnedFd) -> nix::Result<OwnedFd> {
+    use nix::sys::socket::{ControlMessageOwned, MsgFlags, recvmsg};
+    let (mut space, flags) = (nix::cmsg_space!(c_int), MsgFlags::MSG_DONTWAIT | MsgFlags::MSG_CMSG_CLOEXEC);
+    match recvmsg::<()>(socket.as_raw_fd(), &mut [], Some(&mut space), flags)?.cmsgs()?.next() {
+        // SAFETY: the kernel has just created the descriptor, so nobody else owns it.
+        Some(ControlMessageOwned::ScmRights(all)) => Ok(unsafe { OwnedFd::from_raw_fd(all[0]) }),
+        _ => Err(Errno::EBADF),
+    }
+}
+
 fn change(status: c_int) -> Change {
     if !libc::WIFSTOPPED(status) {
         return Change::Ended(status);

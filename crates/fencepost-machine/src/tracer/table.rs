@@ -29,6 +29,8 @@ pub(super) enum Class {
     FileChange,
     /// A [`Class::FileChange`] that is always intercepted, because the file may be a socket.
     Unlink,
+    /// Takes an exclusive lock on a file.
+    FileLock,
     /// Changes the content of an open file.
     FileWrite,
     /// Reads the times of a file.
@@ -57,6 +59,7 @@ const FUTEX_WAITS: &[i32] = &[
     libc::FUTEX_LOCK_PI2,
 ];
 const SOCKET_TIMEOUTS: &[i32] = &[libc::SO_RCVTIMEO, libc::SO_SNDTIMEO, SO_RCVTIMEO_NEW, SO_SNDTIMEO_NEW];
+const RECORD_LOCKS: &[i32] = &[libc::F_SETLK, libc::F_SETLKW, libc::F_OFD_SETLK, libc::F_OFD_SETLKW];
 const OPEN_TO_WRITE: i32 = libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT | libc::O_TRUNC;
 const NAMESPACES: i32 = libc::CLONE_NEWNS
     | libc::CLONE_NEWCGROUP
@@ -108,6 +111,8 @@ const TABLE: &[(Class, When, &str)] = &[
          mknodat chmod fchmod fchmodat fchmodat2 chown fchown lchown fchownat utime utimes futimesat
          utimensat setxattr lsetxattr fsetxattr removexattr lremovexattr fremovexattr"),
     (Class::Unlink, When::Always, "unlink unlinkat"),
+    (Class::FileLock, any_bit(1, libc::LOCK_EX), "flock"),
+    (Class::FileLock, one_of(1, RECORD_LOCKS), "fcntl"),
     (Class::FileWrite, When::Always, "pwrite64 pwritev ftruncate fallocate copy_file_range"),
     (Class::FileStatus, When::Always, "stat lstat fstat newfstatat fstatat statx"),
 
@@ -167,7 +172,7 @@ const TABLE: &[(Class, When, &str)] = &[
          signalfd4 kill tkill tgkill rt_sigqueueinfo rt_tgsigqueueinfo pidfd_send_signal"),
     // Descriptors. None of these calls has a time-out or an address.
     (Class::Pass, When::Always,
-        "close close_range dup dup2 dup3 fcntl flock pipe pipe2 socketpair shutdown tee vmsplice eventfd
+        "close close_range dup dup2 dup3 pipe pipe2 socketpair shutdown tee vmsplice eventfd
          eventfd2 timerfd_create epoll_create epoll_create1 epoll_ctl inotify_init inotify_init1
          inotify_add_watch inotify_rm_watch"),
     // Files, which these calls do not change.

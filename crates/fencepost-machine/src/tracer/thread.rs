@@ -2,7 +2,6 @@
 
 use super::polling::Polling;
 use super::readings::Readings;
-use super::redirect::ReplacedAddress;
 use super::wait::Wait;
 use fencepost_model::Instant;
 use libc::pid_t;
@@ -37,8 +36,6 @@ pub(super) enum State {
     Running,
     /// The thread is in a call that may block, and whose return is traced.
     Waiting(Box<Wait>),
-    /// The thread is in `connect`, with its address redirected to fencepost.
-    Connecting(ReplacedAddress),
     /// The thread is stopped before a send. Holds the port and the first bytes of the message.
     Held(u16, Vec<u8>),
     /// The thread has been busy-waiting on the clock since `since`. Its next reading is held back until
@@ -108,9 +105,6 @@ impl Thread {
         match &self.state {
             State::Held(..) | State::Spinning { .. } => Activity::Waiting,
             State::Waiting(wait) if wait.expired => Activity::Running,
-            // A thread in `connect` counts as running, because a local connection is established almost at
-            // once.
-            State::Connecting(_) => Activity::Running,
             _ => match self.stat.as_ref().and_then(state_letter) {
                 Some(b'S') => Activity::Waiting,
                 Some(b'Z' | b'X') | None => Activity::Ended,

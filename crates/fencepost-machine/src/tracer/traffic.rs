@@ -1,8 +1,7 @@
 //! Counts the bytes that a program's socket has sent and received. The counts reveal messages in flight,
 //! which must arrive before virtual time advances.
 
-use super::program::Program;
-use super::{redirect, sys};
+use super::sys;
 use crate::host::{Socket, Traffic};
 use std::os::fd::AsRawFd;
 
@@ -10,17 +9,9 @@ use std::os::fd::AsRawFd;
 const RECEIVED: usize = 128;
 const SENT: usize = 200;
 
-/// The socket of the program that is connected to fencepost from this port.
-pub(super) fn socket_at(program: &Program, port: u16) -> Option<Socket> {
-    let mut redirected = program.redirected.descriptors();
-    let (process, descriptor) =
-        redirected.find(|(process, descriptor)| redirect::local_port(*process, *descriptor) == Some(port))?;
-    Some(Socket { process, descriptor, inode: None })
-}
-
 pub(super) fn of(socket: Socket) -> Option<Traffic> {
     let copy = sys::copy_descriptor(socket.process, socket.descriptor).ok()?;
-    if socket.inode.is_some_and(|inode| nix::sys::stat::fstat(&copy).map(|file| file.st_ino) != Ok(inode)) {
+    if nix::sys::stat::fstat(&copy).map(|file| file.st_ino) != Ok(socket.inode) {
         return None;
     }
     let info = sys::tcp_info(copy.as_raw_fd()).ok()?;

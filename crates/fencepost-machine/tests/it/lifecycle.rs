@@ -64,7 +64,7 @@ fn all_clocks_step_including_those_of_later_servers() {
     let host = &mut *tracer();
     let mut early = start(host, &bash("sleep 0.1; date +%s"));
     host.step_all_clocks(5_000_000_000);
-    let mut server = host.start_server(&bash("date +%s"), &[]).unwrap();
+    let mut server = host.start_server(&bash("date +%s"), 1, &[]).unwrap();
     host.restrict_to(Woken::Only(early.program));
     assert_eq!([finish(host, &mut server), finish(host, &mut early)], ["1800000005\n"; 2]);
     assert_eq!(host.wall_at_start(), 1_800_000_005_000_000_000);

@@ -9,7 +9,7 @@ use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, StartedProgram}
 use std::io::Read;
 
 fn tracer() -> Box<dyn Host> {
-    fencepost_machine::in_virtual_time(0).unwrap()
+    fencepost_machine::in_virtual_time().unwrap()
 }
 
 fn python(script: &str) -> ProgramCommand {

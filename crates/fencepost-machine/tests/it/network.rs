@@ -116,12 +116,3 @@ fn sends_are_held_and_connections_refused() {
     assert!(finish(host, &mut started).contains("refused"));
     assert_eq!(host.accept(started.program).len(), 2);
 }
-
-#[test]
-fn synced_files_are_reported_once() {
-    let (host, file) = (&mut *tracer(), tempfile::NamedTempFile::new().unwrap());
-    let path = file.path().canonicalize().unwrap().display().to_string();
-    let started = start(host, &python(&format!("os.fsync(os.open({path:?}, os.O_WRONLY))")));
-    assert_eq!(host.take_troubles(started.program), [UncontrolledAction::WroteFile(path)]);
-    assert_eq!(host.take_troubles(started.program), []);
-}

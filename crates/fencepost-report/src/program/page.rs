@@ -22,7 +22,9 @@ pub fn page(program: &TryReport) -> String {
             @if !others.is_empty() {
                 section #others { h2 { "Also seen" } @for found in others { (other(found)) } }
             }
-            section #tried { h2 { "What was tried" } (tried(program)) }
+            section #tried { h2 { "What was tried" } (tried(program))
+                @for (label, note) in program.touched() { p { strong { (label) } " " (note) "." } }
+            }
         }
     };
     document(&headline(program, worst), &html! { style { (PreEscaped(LANES_STYLE)) } (body) })

@@ -117,6 +117,7 @@ pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool
         let gap = if text.ends_with("\n\n") { "" } else { "\n" };
         text += &format!("{gap}{}", margin_note("Tried", &program.tried.join(", ")));
     }
+    text.extend(program.touched().map(|(label, note)| margin_note(label, &note)));
     if let Some(untried) = &program.untried {
         text += &margin_note("Missing", untried);
     }

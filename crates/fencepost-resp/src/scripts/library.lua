@@ -1,10 +1,11 @@
 -- The part of Redis' script library that is easier to write in Lua. `native` has the functions of the model.
 local native = ...
 local _G, globals = _G, {}
+local coroutine = coroutine
 local error, pcall, setmetatable, tostring, type, xpcall = error, pcall, setmetatable, tostring, type, xpcall
 
 for _, name in ipairs {
-  '_VERSION', 'assert', 'collectgarbage', 'coroutine', 'error', 'gcinfo', 'getmetatable', 'ipairs', 'load',
+  '_VERSION', 'assert', 'collectgarbage', 'error', 'gcinfo', 'getmetatable', 'ipairs', 'load',
   'loadstring', 'next', 'pairs', 'rawequal', 'rawget', 'rawset', 'select', 'setmetatable', 'tonumber', 'tostring',
   'type', 'unpack',
 } do
@@ -29,6 +30,12 @@ globals.math = read_only(math)
 globals.redis = read_only(native.redis)
 globals.table = read_only(table)
 
+-- A script cannot catch the error that ends it after too many instructions.
+local function unless_exhausted(...)
+  native.check_instructions()
+  return ...
+end
+
 -- Scripts get errors of commands as their text.
 function globals.pcall(...)
   local function unpacked(succeeded, result, ...)
@@ -40,14 +47,20 @@ function globals.pcall(...)
     end
     return succeeded, result, ...
   end
-  return unpacked(pcall(...))
+  return unpacked(unless_exhausted(pcall(...)))
 end
 
 function globals.xpcall(run, handle)
-  return xpcall(run, function(failure)
+  return unless_exhausted(xpcall(run, function(failure)
     return handle(native.caught(failure))
-  end)
+  end))
 end
+
+globals.coroutine = read_only(setmetatable({
+  resume = function(...)
+    return unless_exhausted(coroutine.resume(...))
+  end,
+}, { __index = coroutine }))
 
 for name in pairs(_G) do
   _G[name] = nil

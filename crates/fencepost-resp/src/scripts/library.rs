@@ -22,6 +22,7 @@ pub fn interpreter() -> mlua::Result<(Lua, Function)> {
     let lua = Lua::new_with(StdLib::TABLE | StdLib::STRING | StdLib::MATH, LuaOptions::default())?;
     let native = lua.create_table()?;
     native.set("caught", lua.create_function(caught)?)?;
+    native.set("check_instructions", lua.create_function(|lua, ()| check_instructions(&running(lua)))?)?;
     native.set("line", lua.create_function(line)?)?;
     native.set("missing", lua.create_function(note_missing)?)?;
     native.set("random", lua.create_function(random)?)?;
@@ -33,13 +34,17 @@ pub fn interpreter() -> mlua::Result<(Lua, Function)> {
     lua.set_hook(triggers, |lua, _| {
         let Some(mut running) = lua.app_data_mut::<ScriptContext>() else { return Ok(VmState::Continue) };
         running.instructions = running.instructions.saturating_add(HOOK_INTERVAL);
-        match running.instructions < MAX_INSTRUCTIONS {
-            true => Ok(VmState::Continue),
-            false => Err(mlua::Error::runtime("the script runs for too long")),
-        }
+        check_instructions(&running).map(|()| VmState::Continue)
     })?;
     let run = lua.load(include_str!("library.lua")).set_name("=library").call(native)?;
     Ok((lua, run))
+}
+
+fn check_instructions(script: &ScriptContext) -> mlua::Result<()> {
+    match script.instructions < MAX_INSTRUCTIONS {
+        true => Ok(()),
+        false => Err(mlua::Error::runtime("the script runs for too long")),
+    }
 }
 
 fn running(lua: &Lua) -> mlua::AppDataRefMut<'_, ScriptContext> {

@@ -4,6 +4,7 @@ use super::cause::{Cause, Explanation, explain};
 use super::judge::Symptom;
 use super::plan::{Need, need};
 use super::reference::Reference;
+use crate::footprint::Touched;
 use crate::record::RunRecord;
 use crate::schedule::Schedule;
 use fencepost_model::Span;
@@ -54,6 +55,7 @@ pub struct Findings {
     pub missed: usize,
     /// Whether each run starts the services anew, because they remember earlier runs.
     pub is_cold: bool,
+    pub touched: Touched,
     /// The run that `--replay` has named; `None` in a search.
     pub replayed: Option<RunRecord>,
 }

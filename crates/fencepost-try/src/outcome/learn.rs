@@ -7,7 +7,7 @@ use super::reference::{Hints, Reference};
 use crate::record::{Attempt, RunRecord};
 use crate::schedule::{Schedule, Serial};
 use crate::story::{copy_name, time};
-use crate::testbed::Subject;
+use crate::testbed::{MAX_EVENTS, Subject};
 use fencepost_model::Span;
 use std::collections::BTreeSet;
 use std::io;
@@ -91,6 +91,9 @@ fn fails_alone(subject: &Subject, run: &RunRecord, limit: Span) -> Option<Unjudg
     let attempt = run.attempts.first()?;
     let who = copy_name(attempt.copy);
     let (how, help) = match attempt.answer() {
+        None if run.events.len() > MAX_EVENTS => {
+            (format!("sent more than {MAX_EVENTS} statements"), "give it less to do for the test")
+        }
         None if subject.is_service() => {
             (format!("did not answer within {}", time(limit)), "try the request by hand")
         }

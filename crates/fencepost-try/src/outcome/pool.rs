@@ -132,7 +132,7 @@ impl Worker<'_> {
         if is_ready != Some(true) {
             // A thread can trace for only one testbed at a time.
             self.testbed = None;
-            let host = in_virtual_time(self.number)?;
+            let host = in_virtual_time()?;
             self.testbed =
                 Some(Testbed::start(self.subject.clone(), host, self.prepared, schedule, self.number)?);
         }

@@ -75,6 +75,8 @@ impl Findings {
             is_complete: self.is_complete(),
             masked: self.masked(),
             runs: self.tried.len(),
+            contacts: self.touched.contacts.iter().cloned().collect(),
+            files: self.touched.files.iter().cloned().collect(),
         }
     }
 

@@ -70,7 +70,7 @@ impl OutcomeSearch {
     }
 
     fn run_once(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {
-        let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time(0)?)?;
+        let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
         let is_over = hooks.is_over;
         std::thread::scope(|scope| {
             let pool = Pool::start(scope, self.jobs, (&self.subject, &prepared), is_over);
@@ -81,12 +81,19 @@ impl OutcomeSearch {
             let profile = Arc::new(Profile::of(&reference));
             let mut findings = Findings::new(reference, self.policy.clone());
             findings.is_cold = is_cold;
+            findings.reference.all().for_each(|run| findings.touched.merge(&run.touched));
+            findings.touched.merge(&prepared.touched);
             let mut search =
                 Search { options: self, hooks, pool: &pool, profile, findings, follow_ups: Vec::new() };
             match search.run() {
-                Err(error) if error.kind() != io::ErrorKind::Interrupted => Err(error),
-                _ => Ok(Ok(search.findings)),
+                Err(error) if error.kind() != io::ErrorKind::Interrupted => return Err(error),
+                Err(_) if search.findings.is_complete() => {
+                    let text = "the search ended before its last checks; `--for TIME` sets the limit";
+                    search.findings.unclear.insert(text.to_owned());
+                }
+                _ => {}
             }
+            Ok(Ok(search.findings))
         })
     }
 }
@@ -157,7 +164,12 @@ impl Search<'_, '_> {
     /// The record of a run that got to its place. A run that broke down makes the result unclear.
     fn record_of(&mut self, result: JobResult) -> io::Result<Option<RunRecord>> {
         match result.transpose() {
-            Err(error) if error.kind() != io::ErrorKind::Interrupted => {
+            Err(error)
+                if !matches!(
+                    error.kind(),
+                    io::ErrorKind::Interrupted | io::ErrorKind::ReadOnlyFilesystem
+                ) =>
+            {
                 self.findings.unclear.insert(format!("a run broke down: {error}"));
                 Ok(None)
             }
@@ -197,6 +209,7 @@ impl Search<'_, '_> {
             (shown, verdict) = confirmed;
         }
         self.findings.tried.push(run.schedule.clone());
+        self.findings.touched.merge(&run.touched);
         if !verdict.has_damage() && self.options.replay.is_none() {
             let mut more = plan::follow_ups(&shown, &self.findings.reference);
             more.retain(|it| it.fault().is_none_or(|fault| self.options.kinds.contains(&fault.kind())));

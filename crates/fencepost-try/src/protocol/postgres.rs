@@ -33,6 +33,27 @@ pub fn asks_for_encryption(bytes: &[u8]) -> bool {
     ENCRYPTION.into_iter().any(|it| bytes == code(it))
 }
 
+/// Makes the first message of a connection name this database. `None` if the message is not complete yet.
+pub fn with_database(bytes: &[u8], database: &str) -> Option<Vec<u8>> {
+    let length = u32::from_be_bytes(*bytes.first_chunk()?) as usize;
+    let (message, rest) = bytes.split_at_checked(length.max(8))?;
+    // Other first messages, such as a request to cancel, do not begin with the protocol's version.
+    if message[4..6] != [0, 3] {
+        return Some(bytes.to_vec());
+    }
+    let fields: Vec<&[u8]> = message[8..].split(|byte| *byte == 0).collect();
+    let others =
+        fields.chunks_exact(2).take_while(|pair| !pair[0].is_empty()).filter(|pair| pair[0] != b"database");
+    let own: [&[u8]; 4] = [b"database", database.as_bytes(), b"", b""];
+    let body = others.flatten().copied().chain(own).collect::<Vec<_>>().join(&0);
+    Some([&(body.len() as u32 + 8).to_be_bytes(), &message[4..8], &body, rest].concat())
+}
+
+/// Whether the session is still in a transaction after this complete answer.
+pub fn is_in_transaction(answer: &[u8]) -> bool {
+    messages(answer).last().is_some_and(|(kind, status)| *kind == b'Z' && *status != b"I")
+}
+
 /// Splits bytes into messages of the protocol, each with its type and its body.
 fn messages(bytes: &[u8]) -> Vec<(u8, &[u8])> {
     let (mut messages, mut rest) = (Vec::new(), bytes);
@@ -109,6 +130,17 @@ mod tests {
         assert!(is_complete(&[done, message(b'Z', b"I")].concat()));
         assert!(is_complete(&message(b'R', &10_u32.to_be_bytes())), "it asks for a password");
         assert!(!is_complete(&message(b'R', &0_u32.to_be_bytes())), "more follows");
+    }
+
+    #[test]
+    fn a_connection_reaches_only_the_named_database() {
+        let start =
+            |fields: &[u8]| [&(fields.len() as u32 + 8).to_be_bytes(), &[0, 3, 0, 0], fields].concat();
+        let wanted = start(b"user\0database\0database\0test\0\0");
+        for fields in [&b"database\0app\0user\0database\0\0"[..], b"user\0database\0\0"] {
+            assert_eq!(with_database(&start(fields), "test"), Some(wanted.clone()));
+            assert_eq!(with_database(&start(fields)[..12], "test"), None);
+        }
     }
 
     #[test]

@@ -58,6 +58,7 @@ impl Run<'_> {
             let connected = &mut self.copies[copy].connections[index];
             let (commands, is_closed) =
                 connected.receive(&mut *self.host, program, kind == ServerKind::Redis);
+            connected.socket.check_size()?;
             for bytes in commands {
                 let (command, place) = (self.commands, self.host.places(program).reached);
                 self.commands += 1;
@@ -137,20 +138,40 @@ impl Run<'_> {
 
     /// Executes a request in the user's database. This may unblock requests of other program copies.
     fn query(&mut self, via: CopyConnection, bytes: &[u8], database: &DatabaseRoute) -> io::Result<()> {
+        let outside = &self.setup.seal.outside;
         let connected = self.connection(via);
         let session = match &mut connected.session {
             Some(session) => session,
-            None => connected.session.insert(DatabaseSession::open(database)?),
+            None => connected.session.insert(DatabaseSession::open(database, outside)?),
         };
-        let mut answers = vec![(via, session.ask(bytes)?)];
+        if let Some(answer) = session.send(bytes)? {
+            self.reply(via, Some(answer));
+        }
         for via in self.connections() {
-            let session = self.connection(via).session.as_mut();
-            answers.extend(session.map(|session| (via, session.late_answer())));
+            self.connection(via).session.iter_mut().for_each(DatabaseSession::renew_patience);
         }
-        for (via, bytes) in answers.into_iter().filter(|(_, bytes)| !bytes.is_empty()) {
-            self.reply(via, Some(bytes));
-        }
+        self.collect_late_answers();
         Ok(())
+    }
+
+    /// Waits for the answers that the user's database owes, unless other sessions may be blocking them.
+    pub(super) fn collect_late_answers(&mut self) {
+        if self.setup.databases.is_empty() {
+            return;
+        }
+        let all = self.connections();
+        for (index, via) in all.iter().enumerate() {
+            let may_block = |via: &CopyConnection| {
+                let session = self.copies[via.copy].connections[via.index].session.as_ref();
+                session.is_some_and(DatabaseSession::may_hold_locks)
+            };
+            let may_be_blocked = all.iter().enumerate().any(|(other, via)| other != index && may_block(via));
+            let stop = &self.setup.stop;
+            let answer = self.connection(*via).session.as_mut().map(|it| it.answer(may_be_blocked, stop));
+            if let Some(answer) = answer.filter(|answer| !answer.is_empty()) {
+                self.reply(*via, Some(answer));
+            }
+        }
     }
 
     fn reply(&mut self, via: CopyConnection, bytes: Option<Vec<u8>>) {

@@ -20,7 +20,7 @@ pub use replicated::Replication;
 pub use session::{AtomicStep, RedisSession};
 
 use crate::setup::Setup;
-use fencepost_machine::host::Host;
+use fencepost_machine::host::{Host, Woken};
 use fencepost_model::Instant;
 use fencepost_wire::redis::frame;
 use std::io;
@@ -130,6 +130,11 @@ fn ask(
             }
         }
         answers.extend(frame::take(&mut buffer));
+        if answers.len() < replies {
+            // The server may have more to send than its socket took.
+            host.restrict_to(Woken::Servers);
+            host.settle(&mut || {})?;
+        }
     }
     Ok(answers)
 }

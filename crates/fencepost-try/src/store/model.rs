@@ -1,6 +1,7 @@
 //! Uses fencepost's model of Redis, for machines without a `redis-server`.
 
 use super::{Received, StoreLink, TestServer};
+use crate::program_socket::check_message_size;
 use fencepost_machine::host::Host;
 use fencepost_model::{Instant, Wall};
 use fencepost_resp::{ClientId, RespServer, ServerOutput};
@@ -45,6 +46,7 @@ impl TestServer for RedisModel {
     fn send(&mut self, host: &mut dyn Host, link: StoreLink, bytes: &[u8]) -> io::Result<()> {
         let client = ClientId(link as u64);
         let output = self.server.receive(client, bytes, self.now(host));
+        check_message_size(output.iter().map(|(_, bytes)| bytes.len()).sum())?;
         self.queue(output);
         if !self.server.is_open(client) {
             self.output.push((link, None));

@@ -2,6 +2,7 @@
 
 use super::recipe::{Ready, ServerRecipe, free_port};
 use super::{Received, ServerKind, StoreLink, TestServer, saved, scratch};
+use crate::program_socket::check_message_size;
 use fencepost_machine::host::{Host, ProgramCommand, ProgramId, StartedProgram, Woken};
 use fencepost_model::{Instant, Span};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
@@ -25,6 +26,8 @@ pub struct ServerProcess {
     running: StartedProgram,
     links: BTreeMap<StoreLink, TcpStream>,
     opened: StoreLink,
+    /// The number of bytes that the server has sent since it last got some.
+    replied: usize,
 }
 
 impl ServerProcess {
@@ -45,7 +48,7 @@ impl ServerProcess {
         };
         // Retry once, because another program may take the port before the server binds it.
         let (folder, port, running) = attempt().or_else(|_| attempt())?;
-        Ok(ServerProcess { recipe, port, folder, running, links: BTreeMap::new(), opened: 0 })
+        Ok(ServerProcess { recipe, port, folder, running, links: BTreeMap::new(), opened: 0, replied: 0 })
     }
 
     /// Kills the server, and starts it with the files that it has written, or with none.
@@ -75,7 +78,7 @@ fn launch(
         folder: Some(folder.to_owned()),
         ..ProgramCommand::new(&recipe.command(folder, port)?)
     };
-    let running = host.start_server(&command, &recipe.peers)?;
+    let running = host.start_server(&command, port, &recipe.peers)?;
     let (mut printed, mut probe_at, limit) = (String::new(), host.now(), host.now() + STARTUP);
     while host.settle(&mut || printed += &output(&running))? {
         printed += &output(&running);
@@ -139,6 +142,7 @@ impl TestServer for ServerProcess {
     fn send(&mut self, host: &mut dyn Host, link: StoreLink, bytes: &[u8]) -> io::Result<()> {
         let Some(stream) = self.links.get_mut(&link) else { return Ok(()) };
         let mut rest = bytes;
+        self.replied = 0;
         while !rest.is_empty() {
             match stream.write(rest) {
                 Ok(written) => rest = &rest[written..],
@@ -162,6 +166,8 @@ impl TestServer for ServerProcess {
         let ready = readable(self.links.values());
         for ((link, stream), _) in self.links.iter_mut().zip(ready).filter(|(_, is_ready)| *is_ready) {
             let (bytes, is_closed) = read_available(stream);
+            self.replied += bytes.len();
+            check_message_size(self.replied)?;
             if !bytes.is_empty() {
                 received.push((*link, Some(bytes)));
             }

@@ -65,7 +65,9 @@ impl ServerKind {
         folders.extend(["/usr/sbin", "/usr/share/java"].map(PathBuf::from));
         let versions = std::fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
         folders.extend(versions.map(|version| version.path().join("bin")).max());
-        let found = folders.into_iter().map(|folder| folder.join(file)).find(|path| path.is_file());
+        let names = [file].into_iter().chain((self == ServerKind::Redis).then_some("valkey-server"));
+        let found =
+            names.flat_map(|name| folders.iter().map(move |it| it.join(name))).find(|path| path.is_file());
         found.ok_or_else(|| io::Error::other(format!("`{file}` was not found; it comes with {package}")))
     }
 

@@ -48,7 +48,6 @@ pub(super) struct Experiment {
     pub prepared: PreparedSearch,
     pub baseline: FaultFreeRun,
     pub work: Span,
-    job: usize,
 }
 
 /// One run of a library's test program, with its outcome and the library defects that it revealed.
@@ -91,11 +90,11 @@ impl Experiment {
             words.extend([&[separator.to_owned()], command, &[seconds]].concat());
         }
         let prepared = (survey.prepare)(words)?;
-        let baseline = prepared.search.baseline(survey.job)?;
+        let baseline = prepared.search.baseline()?;
         if let Some((message, help)) = obstacle(&baseline, &command[0]) {
             return Err(io::Error::other(format!("{message}; {help}")));
         }
-        Ok(Rc::new(Experiment { prepared, baseline, work, job: survey.job }))
+        Ok(Rc::new(Experiment { prepared, baseline, work }))
     }
 
     /// Finds the injection point that `at` describes in the fault-free run. `None` if the program makes no
@@ -149,7 +148,7 @@ impl Experiment {
     }
 
     fn attempt(&self, faults: &[PlacedFault]) -> io::Result<FaultRun> {
-        self.prepared.search.attempt(&self.baseline, faults, self.job)
+        self.prepared.search.attempt(&self.baseline, faults)
     }
 
     fn to_report(&self, run: &FaultRun) -> TryFinding {
@@ -196,7 +195,7 @@ impl Trial {
     /// may differ.
     pub fn repeats(&self) -> io::Result<bool> {
         let again = match self.run.faults[..] {
-            [] => self.experiment.prepared.search.baseline(self.experiment.job)?.into(),
+            [] => self.experiment.prepared.search.baseline()?.into(),
             _ => self.experiment.attempt(&self.run.faults)?,
         };
         let step = |it: &StoryStep| {

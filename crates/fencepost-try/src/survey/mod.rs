@@ -21,8 +21,6 @@ pub struct LibrarySurvey<'a> {
     /// Builds a fault search from arguments of `fencepost try`. Using the same parser ensures that the
     /// command printed in the report reproduces the run.
     pub prepare: &'a dyn Fn(Vec<String>) -> io::Result<PreparedSearch>,
-    /// The index of the parallel job that runs this survey. It selects the CPU to run on.
-    pub job: usize,
     /// Whether to repeat the run behind each answer, to check that it is reproducible.
     pub repeats: bool,
 }

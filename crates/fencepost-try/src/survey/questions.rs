@@ -166,12 +166,7 @@ impl<'a> SurveyedLibrary<'a> {
                 Cell::worst([long])
             });
         };
-        let found = experiment.prepared.search.tolerance(
-            &experiment.baseline,
-            &[harmful],
-            self.survey.job,
-            &|_| true,
-        )?;
+        let found = experiment.prepared.search.tolerance(&experiment.baseline, &[harmful], &|_| true)?;
         let found =
             found.ok_or_else(|| io::Error::other("the search for the longest pause was cut short"))?;
         long.reported.summary += &format!(

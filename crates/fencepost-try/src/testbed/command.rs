@@ -26,15 +26,17 @@ const IDLE: Span = Span::from_secs(3);
 impl Testbed {
     /// Runs the user's `--before` command, and returns the data that it leaves.
     pub fn prepare(subject: Arc<Subject>, host: Box<dyn Host>) -> io::Result<PreparedData> {
-        let Some(before) = subject.setup.before.clone() else { return Ok(PreparedData::default()) };
-        let mut testbed = Testbed::new(subject, host);
+        let source = subject.setup.seal.files.clone();
+        let Some(before) = subject.setup.before.clone() else { return Ok(PreparedData::with_files(source)) };
+        let (mut testbed, files) = (Testbed::new(subject, host), source.fresh()?);
+        testbed.host.set_files(files.clone());
         testbed.start_mock()?;
         if let Some(failure) = testbed.run_command(&before, BEFORE_MACHINE)? {
             return Err(testbed.error(&format!("the command that prepares the data failed: {failure}")));
         }
         testbed.remove(Role::Mock)?;
         testbed.wait(Span::from_millis(1))?;
-        testbed.into_prepared()
+        testbed.into_prepared(files)
     }
 
     /// Starts the servers with the prepared data and the services one after the other, and prepares a run.
@@ -50,7 +52,9 @@ impl Testbed {
         testbed.variation = schedule.variation();
         testbed.host.advance(Instant::START + prepared.took);
         testbed.load(prepared)?;
+        testbed.files = prepared.files.clone();
         if testbed.subject.is_service() {
+            testbed.host.set_files(testbed.files.fresh()?);
             testbed.copies.iter_mut().for_each(|copy| copy.starts = number);
             testbed.start_mock()?;
             (0..testbed.copies.len()).try_for_each(|copy| testbed.start_service(copy))?;
@@ -59,13 +63,13 @@ impl Testbed {
         testbed.save()?;
         testbed.step_all_clocks(testbed.clock_shift().0 as i64);
         testbed.began = testbed.host.now();
-        let troubles = std::mem::take(&mut testbed.record.troubles);
+        let RunRecord { troubles, touched, .. } = std::mem::take(&mut testbed.record);
         if !testbed.reset(schedule)? {
             return Err(testbed.error(
                 "the data cannot be restored between runs, because the idle service locks or changes tables",
             ));
         }
-        testbed.record.troubles = troubles;
+        (testbed.record.troubles, testbed.record.touched) = (troubles, touched);
         Ok(testbed)
     }
 
@@ -94,6 +98,9 @@ impl Testbed {
         }
         self.step_all_clocks(-(self.skipped.0 as i64));
         self.skipped = Span::ZERO;
+        if !self.subject.is_service() {
+            self.host.set_files(self.files.fresh()?);
+        }
         self.start_mock()?;
         let earlier_shift = self.clock_shift();
         self.variation = variation;
@@ -147,6 +154,10 @@ impl Testbed {
             self.record.failed_check = self.run_command(&after, AFTER_MACHINE)?;
         }
         self.record.library = self.library.map(|library| library.preset.to_owned());
+        if let Some(shared) = self.data_files.shared(&self.subject.setup) {
+            self.report(Role::Copy(0), &shared);
+        }
+        self.record.touched = self.take_touched();
         self.record.troubles.sort();
         self.record.troubles.dedup();
         Ok(std::mem::take(&mut self.record))
@@ -177,13 +188,17 @@ impl Testbed {
     }
 
     pub(super) fn collect_troubles(&mut self, role: Role) {
-        let Some(program) = self.programs.get(&role) else { return };
-        for trouble in self.host.take_troubles(program.id) {
+        let Some(id) = self.programs.get(&role).map(|program| program.id) else { return };
+        for trouble in self.host.take_troubles(id) {
+            self.report(role, &trouble);
+        }
+        let footprint = self.host.take_footprint(id);
+        self.record.touched.add(&footprint);
+        match role {
             // Only the files of a copy that is at work can hold the data of a run.
-            let is_at_work = self.copy_of(role).is_some_and(|copy| copy.attempt.is_some());
-            if is_at_work || !matches!(trouble, UncontrolledAction::WroteFile(_)) {
-                self.report(role, &trouble);
-            }
+            Role::Copy(copy) if self.copies[copy].attempt.is_some() => self.data_files.add(copy, footprint),
+            Role::Sender(copy) => self.record.touched.drop_local(self.ports(copy)),
+            _ => {}
         }
     }
 

@@ -16,12 +16,14 @@ mod work;
 pub use servers::PreparedData;
 pub use subject::{Certificates, Subject, Work};
 
+use crate::footprint::DataFiles;
 use crate::library::LockLibrary;
 use crate::output_lines::{LineMeaning, is_message};
 use crate::program_output::{self, ProgramOutput};
 use crate::record::{Happening, RunEvent, RunRecord};
 use crate::schedule::Place;
 use connection::Connection;
+use fencepost_machine::files::FileSource;
 use fencepost_machine::host::{Host, ProgramCommand, ProgramId, Woken};
 use fencepost_machine::runtimes;
 use fencepost_model::{Instant, Span};
@@ -32,7 +34,7 @@ use std::io;
 use std::sync::Arc;
 
 /// A run with more events than this does not end, as far as a search is concerned.
-const MAX_EVENTS: usize = 20_000;
+pub const MAX_EVENTS: usize = 20_000;
 
 /// The longest time by which a timer fires late in [`Testbed::doze`].
 const NAP: Span = Span::from_secs(3);
@@ -67,6 +69,9 @@ pub struct Testbed {
     redis_clock_error: i64,
     /// The lock library that was recognised by its scripts, which a program may send only once.
     library: Option<LockLibrary>,
+    /// Gives each run of a job its files. Services keep theirs as long as they keep their memory.
+    files: FileSource,
+    data_files: DataFiles,
 }
 
 /// The job of a program on the testbed.
@@ -164,6 +169,8 @@ impl Testbed {
             is_saved: false,
             redis_clock_error: 0,
             library: None,
+            files: FileSource::default(),
+            data_files: DataFiles::default(),
         }
     }
 
@@ -191,7 +198,7 @@ impl Testbed {
             let outputs = self.programs.values_mut().map(|program| &mut program.output);
             if !program_output::settle(&mut *self.host, outputs)? {
                 return Err(io::Error::new(
-                    io::ErrorKind::TimedOut,
+                    io::ErrorKind::QuotaExceeded,
                     "a program works or prints without a break",
                 ));
             }

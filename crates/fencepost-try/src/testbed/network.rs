@@ -9,7 +9,7 @@ use fencepost_model::{Instant, Span};
 use fencepost_wire::protocol::{self, HTTP, OPAQUE, REDIS};
 use fencepost_wire::{Output, Peer, Protocol, Session};
 use std::io::{self, Write};
-use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+use std::net::TcpStream;
 use std::sync::atomic::Ordering;
 
 /// The time that a message takes between a program and a server.
@@ -48,6 +48,9 @@ impl Testbed {
             can_continue |= connection.socket.has_unsent()
                 && self.copies.iter().all(|it| it.paused_until <= self.host.now());
             let (bytes, is_closed) = connection.socket.read(&mut *self.host, program);
+            if role != Role::Command {
+                connection.socket.check_size()?;
+            }
             if !bytes.is_empty() {
                 can_continue |= self.receive(id, &bytes)?;
             }
@@ -80,10 +83,8 @@ impl Testbed {
         if connection.session.is_none() && !connection.is_in_handshake() {
             let by_port = self.protocol_at(role, port);
             if by_port.is_none() && usual_server(port).is_some() {
-                self.report(
-                    role,
-                    &UncontrolledAction::Refused(SocketAddr::from((Ipv4Addr::LOCALHOST, port))),
-                );
+                let host = self.connections[&id].host.clone();
+                self.report(role, &UncontrolledAction::Refused(host, port));
                 self.hang_up(id);
             } else if let Some(protocol) = by_port.or_else(|| protocol::recognise(&plain)) {
                 self.open(id, protocol)?;

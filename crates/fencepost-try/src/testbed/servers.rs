@@ -1,7 +1,9 @@
 //! Starts servers when programs connect to them, and saves, compares and restores their data.
 
 use super::{Role, Testbed};
+use crate::footprint::Touched;
 use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, StoreLink, TestServer};
+use fencepost_machine::files::{FileSource, Files};
 use fencepost_machine::host::{Host, Woken};
 use fencepost_model::{Instant, Span};
 use fencepost_wire::{Change, Contents, Fact, Statement, StatementKind, Transport, protocol};
@@ -37,6 +39,9 @@ pub struct PreparedData {
     servers: Vec<(ServerKind, u16, SavedData)>,
     /// The virtual time that the preparation took.
     pub(super) took: Span,
+    pub(super) files: FileSource,
+    /// The addresses that the preparation tried to reach, and the files that it changed.
+    pub touched: Touched,
 }
 
 #[derive(Debug)]
@@ -44,6 +49,12 @@ enum SavedData {
     /// The commands that rebuild the data. Unlike a dump, they work for the model of Redis and for replicas.
     Commands(Vec<(StoreLink, Vec<u8>)>),
     Files(TempDir),
+}
+
+impl PreparedData {
+    pub(super) fn with_files(files: FileSource) -> PreparedData {
+        PreparedData { files, ..PreparedData::default() }
+    }
 }
 
 impl Server {
@@ -199,8 +210,8 @@ impl Testbed {
     }
 
     /// Ends the servers, and returns their data.
-    pub(super) fn into_prepared(mut self) -> io::Result<PreparedData> {
-        let mut servers = Vec::new();
+    pub(super) fn into_prepared(mut self, files: Files) -> io::Result<PreparedData> {
+        let (mut servers, touched) = (Vec::new(), self.take_touched());
         for mut server in std::mem::take(&mut self.servers) {
             let data = match server.commands {
                 Some(commands) => SavedData::Commands(commands),
@@ -208,7 +219,12 @@ impl Testbed {
             };
             servers.push((server.kind, server.port, data));
         }
-        Ok(PreparedData { servers, took: self.host.now().since(Instant::START) })
+        Ok(PreparedData {
+            servers,
+            took: self.host.now().since(Instant::START),
+            files: files.into_source(),
+            touched,
+        })
     }
 
     /// Starts the servers of the preparation with their data, and all others that the user has named.
@@ -283,6 +299,13 @@ impl Testbed {
             }
         }
         Ok(all)
+    }
+
+    /// Takes the addresses and files that were used since the last call, without the usual local addresses.
+    pub(super) fn take_touched(&mut self) -> Touched {
+        let mut touched = std::mem::take(&mut self.record.touched);
+        touched.drop_local(self.servers.iter().map(|server| server.port).chain(self.subject.setup.ports()));
+        touched
     }
 
     /// Lists the servers that run, such as `PostgreSQL behind port 5432`.

@@ -15,11 +15,11 @@ until [ "$(ask "SET lock $$ NX EX {lease}")" = "+OK" ]; do sleep $(({lease} / 4)
 [ "$(ask "GET lock")" = $$ ] && ask "DEL lock"
 "#
     )));
-    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    let baseline = search.baseline().expect("the run without faults succeeds");
     assert_eq!(baseline.judged.findings, [], "without faults");
     let mut results = Results::new(String::new(), String::new(), String::new(), &baseline);
     for planned in search.plan(&baseline).into_iter().filter(|planned| planned.place.copy == 0) {
-        results.add(search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds"));
+        results.add(search.attempt(&baseline, &[planned]).expect("the run with faults succeeds"));
     }
     results.program(None, true)
 }

@@ -30,14 +30,14 @@ fn sent(log: &[LogEntry]) -> Vec<(u64, String)> {
 }
 
 fn run_with(search: &FaultSearch, number: u64, fault: InjectedFault) -> FaultRun {
-    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    let baseline = search.baseline().expect("the run without faults succeeds");
     let planned = PlacedFault { place: FaultMoment { copy: 0, number }, fault };
-    search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds")
+    search.attempt(&baseline, &[planned]).expect("the run with faults succeeds")
 }
 
 /// The number of the injection point just before this command, in a fault-free run.
 fn place_of(search: &FaultSearch, command: &str) -> u64 {
-    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    let baseline = search.baseline().expect("the run without faults succeeds");
     sent(&baseline.outcome.log)
         .iter()
         .find(|(_, sent)| sent == command)
@@ -62,7 +62,7 @@ fn slow_work_lets_the_rest_of_a_program_renew_its_lock() {
 #[test]
 fn an_answer_that_is_seen_after_a_pause_is_one_place() {
     let search = pause_search(shell(RENEWED));
-    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    let baseline = search.baseline().expect("the run without faults succeeds");
     let answer = place_of(&search, "INCR stock") + 1;
     let paused = run_with(&search, answer, InjectedFault::Pause(Span::from_secs(1)));
     assert!(paused.was_injected());
@@ -105,10 +105,10 @@ ask "DEL lock:stock"
 fn a_pause_does_harm_to_programs_that_wait_for_a_short_time_only() {
     for tries in ["1", "10"] {
         let search = pause_search(shell(&WITHOUT_WAITING.replace("$1", tries)));
-        let baseline = search.baseline(0).expect("the run without faults succeeds");
+        let baseline = search.baseline().expect("the run without faults succeeds");
         assert_eq!((baseline.is_staggered, baseline.judged.findings.len()), (tries == "1", 0));
         let paused =
-            search.attempt(&baseline, &[search.plan(&baseline)[0]], 0).expect("the run with faults succeeds");
+            search.attempt(&baseline, &[search.plan(&baseline)[0]]).expect("the run with faults succeeds");
         assert!(loses_update(&paused), "{tries}: {:?}", paused.judged.findings);
     }
 }

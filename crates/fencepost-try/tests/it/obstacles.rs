@@ -6,7 +6,7 @@ use fencepost_try::obstacle::obstacle;
 /// Returns the error message and the hint that explain why this shell script cannot be tested.
 fn describe(script: &str) -> (String, String) {
     let search = pause_search(command(&["bash", "-c", script], None));
-    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    let baseline = search.baseline().expect("the run without faults succeeds");
     obstacle(&baseline, "bash").expect("the script cannot be tested")
 }
 

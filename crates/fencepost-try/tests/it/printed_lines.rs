@@ -28,7 +28,7 @@ fn mailer(prints: &str, effect: &str) -> FaultSearch {
 
 /// Pauses the first program copy just before it learns that the invoice has not been sent.
 fn paused(search: &FaultSearch) -> FaultRun {
-    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    let baseline = search.baseline().expect("the run without faults succeeds");
     assert_eq!(baseline.judged.findings, [], "without faults");
     assert!(baseline.locks.has_inside_lines);
     let plan = search.plan(&baseline);
@@ -37,7 +37,7 @@ fn paused(search: &FaultSearch) -> FaultRun {
     };
     let asked = baseline.candidates.iter().find(is_asked).expect("the script reads the flag").place;
     let planned = plan.into_iter().find(|planned| planned.place == asked).expect("a pause is planned there");
-    search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds")
+    search.attempt(&baseline, &[planned]).expect("the run with faults succeeds")
 }
 
 #[test]
@@ -75,7 +75,7 @@ ask "DEL permit:$((n % 2))"
     let too_many = ProgramFinding::OverCapacity { holders: 2, permits: 1 };
     for (permits, findings) in [(2, vec![]), (1, vec![too_many])] {
         search.setup.permits = Some(permits);
-        let baseline = search.baseline(0).expect("the run without faults succeeds");
+        let baseline = search.baseline().expect("the run without faults succeeds");
         assert_eq!(baseline.judged.findings, findings);
         let waits =
             fencepost_try::contention::measure(&baseline.outcome, &baseline.judged.history, &baseline.locks)

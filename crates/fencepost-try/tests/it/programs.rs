@@ -45,7 +45,7 @@ fn a_pause_before_the_write_loses_an_update_and_a_fencing_token_prevents_it() {
             let name = format!("{language}/{kind}");
             let Some(program) = program(&name) else { continue };
             let search = on_real_redis(program);
-            let baseline = search.baseline(0).unwrap_or_else(|error| panic!("{name}: {error}"));
+            let baseline = search.baseline().unwrap_or_else(|error| panic!("{name}: {error}"));
             assert_eq!(baseline.judged.findings, [], "{name} without faults");
             // Each copy's first planned fault is a pause just before its write, and only pausing the first
             // holder does harm. With a JVM, the first holder varies between runs, so try every copy.
@@ -56,7 +56,7 @@ fn a_pause_before_the_write_loses_an_update_and_a_fencing_token_prevents_it() {
                 plan.truncate(1);
             }
             let is_lost = plan.into_iter().any(|planned| {
-                let paused = search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds");
+                let paused = search.attempt(&baseline, &[planned]).expect("the run with faults succeeds");
                 assert!(is_harmed || !paused.judged.is_harmed(), "{name}: {:?}", paused.judged.findings);
                 loses_update(&paused)
             });
@@ -70,9 +70,9 @@ fn a_fenced_program_comes_out_clean_under_every_kind_of_fault() {
     let Some(program) = program("go/fenced") else { return };
     let mut search = on_real_redis(program);
     search.kinds = FaultType::ALL.into_iter().filter(|kind| *kind != FaultType::Failover).collect();
-    let baseline = search.baseline(0).expect("the run succeeds");
+    let baseline = search.baseline().expect("the run succeeds");
     for planned in search.plan(&baseline).into_iter().filter(|planned| planned.place.copy == 0) {
-        let run = search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds");
+        let run = search.attempt(&baseline, &[planned]).expect("the run with faults succeeds");
         assert!(!run.judged.is_harmed(), "{planned:?}: {:?}", run.judged.findings);
     }
 }
@@ -84,9 +84,9 @@ fn a_run_repeats() {
     for language in ["go", "node", "python", "rust"] {
         let Some(program) = program(&format!("{language}/unfenced")) else { continue };
         let search = on_real_redis(program);
-        let first = transcript(&search.baseline(0).expect("the run succeeds").outcome.log);
+        let first = transcript(&search.baseline().expect("the run succeeds").outcome.log);
         for _ in 1..10 {
-            let second = transcript(&search.baseline(0).expect("the run succeeds").outcome.log);
+            let second = transcript(&search.baseline().expect("the run succeeds").outcome.log);
             let difference = first.iter().zip(&second).find(|(first, second)| first != second);
             assert_eq!(difference, None, "{language} took another course");
             assert_eq!(first.len(), second.len(), "{language}");
@@ -100,7 +100,7 @@ fn an_error_during_a_renewal_loses_an_update() {
     let Some(mut program) = program("python-redis-lock/unfenced") else { return };
     program.arguments.push("45".into());
     let search = on_real_redis(program);
-    let baseline = search.baseline(0).expect("the run succeeds");
+    let baseline = search.baseline().expect("the run succeeds");
     assert_eq!(baseline.judged.findings, [], "without faults");
     let renewal = baseline.outcome.log.iter().find_map(|entry| match &entry.what {
         Observation::Sent { copy: 0, place, .. } if entry.at.0 > Span::from_secs(10).0 => Some(*place),
@@ -108,6 +108,6 @@ fn an_error_during_a_renewal_loses_an_update() {
     });
     let place = FaultMoment { copy: 0, number: renewal.expect("the program renews its lock") };
     let planned = PlacedFault { place, fault: InjectedFault::Error };
-    let run = search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds");
+    let run = search.attempt(&baseline, &[planned]).expect("the run with faults succeeds");
     assert!(loses_update(&run), "{:?}", run.judged.findings);
 }

@@ -32,14 +32,14 @@ fn listener() -> (TcpListener, u16) {
 /// update.
 fn finds_the_lost_update() -> bool {
     let search = in_real_time(listener().1);
-    let baseline = search.baseline(0).expect("the run without faults succeeds");
+    let baseline = search.baseline().expect("the run without faults succeeds");
     if !baseline.judged.findings.is_empty() || baseline.locks.longest_lease() != Some(Span::from_secs(1)) {
         return false;
     }
     // Pause the holder long enough for the waiter to take the lock and finish, even on a busy machine.
     let planned =
         PlacedFault { fault: InjectedFault::Pause(Span::from_secs(6)), ..search.plan(&baseline)[0] };
-    let paused = search.attempt(&baseline, &[planned], 0).expect("the run with faults succeeds");
+    let paused = search.attempt(&baseline, &[planned]).expect("the run with faults succeeds");
     loses_update(&paused)
 }
 
@@ -52,7 +52,7 @@ fn a_pause_loses_an_update_in_real_time() {
 #[test]
 fn whoever_has_the_port_is_named() {
     let (_listener, port) = listener();
-    let error = in_real_time(port).baseline(0).expect_err("the port is taken");
+    let error = in_real_time(port).baseline().expect_err("the port is taken");
     assert_eq!(error.kind(), io::ErrorKind::AddrInUse);
     let own = format!("(process {}) listens on port {port}", std::process::id());
     assert!(error.to_string().ends_with(&own), "{error}");

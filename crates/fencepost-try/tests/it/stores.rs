@@ -19,11 +19,11 @@ fn is_missing(kind: ServerKind) -> bool {
 /// Runs the program with the fault of this kind that the search would try first.
 fn first_fault(mut search: FaultSearch, kind: FaultType) -> FaultRun {
     search.kinds = vec![kind];
-    let baseline = search.baseline(0).expect("the run succeeds");
+    let baseline = search.baseline().expect("the run succeeds");
     assert_eq!(baseline.judged.findings, [], "without faults");
     let mut plan = search.plan(&baseline);
     plan.sort_by_key(|planned| planned.place.copy);
-    search.attempt(&baseline, &plan[..1], 0).expect("the run with faults succeeds")
+    search.attempt(&baseline, &plan[..1]).expect("the run with faults succeeds")
 }
 
 #[test]
@@ -83,7 +83,7 @@ fn a_failover_loses_the_lock_only_if_the_replica_is_behind() {
     let mut after_grant = behind.faults[0];
     after_grant.place.number += 1;
     let up_to_date = search
-        .attempt(&search.baseline(0).expect("the run succeeds"), &[after_grant], 0)
+        .attempt(&search.baseline().expect("the run succeeds"), &[after_grant])
         .expect("the run succeeds");
     assert!(up_to_date.was_injected());
     assert_eq!(up_to_date.judged.findings, []);
@@ -95,8 +95,8 @@ fn a_failover_loses_the_lock_only_if_the_replica_is_behind() {
 fn a_majority_survives_a_lost_request_or_a_restart_but_not_both() {
     let mut search = with_lock_on(&[6380, 6381, 6382]);
     (search.setup.uses_model, search.kinds) = (true, vec![FaultType::Cut, FaultType::Restart]);
-    let baseline = search.baseline(0).expect("the run without faults succeeds");
-    let run = |faults: &[_]| search.attempt(&baseline, faults, 0).expect("the run with faults succeeds");
+    let baseline = search.baseline().expect("the run without faults succeeds");
+    let run = |faults: &[_]| search.attempt(&baseline, faults).expect("the run with faults succeeds");
     let (plan, forgets) = (search.plan(&baseline), InjectedFault::Restart { keeps_data: false });
     assert!(plan.iter().filter(|it| it.fault == forgets).all(|it| !run(&[*it]).judged.is_harmed()));
     let second_request =

@@ -7,7 +7,7 @@ use std::io::Read;
 
 /// Runs a shell script to its end, one deadline after the other. Returns the tracer and the output.
 fn run(script: &str) -> (Tracer, StartedProgram, String) {
-    let mut tracer = Tracer::new(None).expect("this machine allows tracing");
+    let mut tracer = Tracer::new().expect("this machine allows tracing");
     let mut started = tracer.start(&command(&["sh", "-c", script], None), &[]).expect("`sh` can be started");
     let mut printed = String::new();
     while tracer.exit_of(started.program).is_none() {
@@ -63,7 +63,7 @@ fn a_timer_that_cannot_be_controlled_is_reported() {
 /// No process outlives the tracer, even one that ignores signals or starts its own session.
 #[test]
 fn nothing_is_left_running() {
-    let mut tracer = Tracer::new(None).expect("this machine allows tracing");
+    let mut tracer = Tracer::new().expect("this machine allows tracing");
     let script = "trap '' TERM INT HUP; setsid sleep 987654 & echo $!; sleep 987654";
     let mut started = tracer.start(&command(&["sh", "-c", script], None), &[]).expect("`sh` can be started");
     assert!(tracer.settle(&mut || {}).expect("the script can be traced"));

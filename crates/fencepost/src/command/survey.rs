@@ -84,9 +84,9 @@ impl SurveyArgs {
         if self.check.is_empty() {
             fs::create_dir_all(self.out.join("results")).map_err(|error| unusable(&self.out, error))?;
         }
-        let work = |project: &&WorkerProject, job| {
+        let work = |project: &&WorkerProject| {
             let (id, watch) = (&project.worker.id, Stopwatch::start());
-            let result = self.measure(project, date, job, stop);
+            let result = self.measure(project, date, stop);
             if stop.is_raised() {
                 return Ok(Exit::Stopped);
             }
@@ -128,7 +128,6 @@ impl SurveyArgs {
         &self,
         WorkerProject { folder, worker }: &WorkerProject,
         date: &str,
-        job: usize,
         stop: &StopFlag,
     ) -> io::Result<LibraryResult> {
         let server = servers_of(worker.store).0.version()?;
@@ -136,7 +135,6 @@ impl SurveyArgs {
         let survey = LibrarySurvey {
             worker,
             prepare: &|words| prepare(words, folder, stop),
-            job,
             repeats: self.check.is_empty(),
         };
         let all = SurveyQuestion::ALL.map(|(question, ..)| question);

@@ -1,7 +1,8 @@
-//! Delivers a program's datagrams to its own sockets, answers those to name servers, and drops all others.
+//! Delivers a program's datagrams to its own sockets, answers DNS queries, and drops all others.
 
 use super::socket::{Address, Kind};
-use super::{Action, Call, Network, dns, errno};
+use super::{Action, Call, Network, errno, unix};
+use crate::host::host_and_port;
 use crate::tracer::memory::{self, Message};
 use crate::tracer::registers::Registers;
 use libc::pid_t;
@@ -18,11 +19,11 @@ const BATCH_LENGTH: u64 = 56;
 const MAX_BATCH: u32 = 1024;
 
 impl Network {
-    pub(super) fn send_datagrams(&mut self, call: &Call) -> nix::Result<Action> {
+    pub(super) fn send_datagrams(&mut self, call: &mut Call) -> nix::Result<Action> {
         let (thread, registers) = (call.thread, call.registers);
         match registers.number {
             // These calls have no address, and the socket's peer is on loopback.
-            libc::SYS_sendfile | libc::SYS_splice => Ok(Action::Pass),
+            libc::SYS_sendfile | libc::SYS_splice | libc::SYS_pwritev2 => Ok(Action::Pass),
             libc::SYS_sendmmsg => {
                 let count = u64::from((registers.arguments[2] as u32).min(MAX_BATCH));
                 for entry in (0..count).map(|index| registers.arguments[1] + index * BATCH_ENTRY) {
@@ -39,7 +40,7 @@ impl Network {
         }
     }
 
-    fn send_datagram(&mut self, call: &Call, message: &Message) -> nix::Result<usize> {
+    fn send_datagram(&mut self, call: &mut Call, message: &Message) -> nix::Result<usize> {
         let (socket, flags) = (&call.socket, MsgFlags::MSG_DONTWAIT | MsgFlags::MSG_NOSIGNAL);
         let bytes = message.bytes(call.thread, MAX_DATAGRAM_BYTES)?;
         let to = match message.name {
@@ -53,23 +54,26 @@ impl Network {
                 if let Some(port) = self.own_port(call, to) {
                     return sendto(socket.raw(), &bytes, &socket.loopback(port), flags);
                 }
-                if let Some(reply) = (to.port() == dns::PORT).then(|| self.names.answer(&bytes)).flatten() {
-                    self.name_server(to)?.send_to(&reply, (Ipv4Addr::LOCALHOST, from)).map_err(errno)?;
+                if let Some(reply) = self.names.answer(&bytes) {
+                    self.stand_in(to)?.send_to(&reply, (Ipv4Addr::LOCALHOST, from)).map_err(errno)?;
+                } else {
+                    call.contacts.insert(host_and_port(&self.names.host(to.ip()), to.port()) + " (UDP)");
                 }
             }
             Address::Unix(name) if socket.is_unix => {
                 if let Some(real) = self.own_unix_socket(call, &name) {
                     return sendto(socket.raw(), &bytes, &real, flags);
                 }
+                call.contacts.extend(unix::foreign_name(&name).map(unix::contact));
             }
             _ => return Err(Errno::EAFNOSUPPORT),
         }
         Ok(bytes.len())
     }
 
-    /// The socket that sends the replies of the name server at this address.
-    pub(super) fn name_server(&mut self, address: SocketAddr) -> nix::Result<&UdpSocket> {
-        Ok(match self.name_servers.entry(address) {
+    /// The socket that stands in for this address. It sends the replies to DNS queries.
+    pub(super) fn stand_in(&mut self, address: SocketAddr) -> nix::Result<&UdpSocket> {
+        Ok(match self.stand_ins.entry(address) {
             Entry::Occupied(known) => known.into_mut(),
             Entry::Vacant(new) => new.insert(UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).map_err(errno)?),
         })
@@ -97,8 +101,7 @@ impl Network {
         }
         let length = u32::from_ne_bytes(memory::read(thread, length_at)?);
         let Ok(Address::Inet(real)) = Address::read(thread, at, length.into()) else { return Ok(()) };
-        let server =
-            self.name_servers.iter().find(|(_, socket)| socket.local_addr().is_ok_and(|it| it == real));
+        let server = self.stand_ins.iter().find(|(_, socket)| socket.local_addr().is_ok_and(|it| it == real));
         let own = || self.bound.values().find(|it| (it.kind, it.real_port) == (Kind::Datagram, real.port()));
         let shown = server.map(|it| *it.0).or_else(|| Some(SocketAddr::new(real.ip(), own()?.asked.port())));
         let is_v6 = length as usize == size_of::<libc::sockaddr_in6>();

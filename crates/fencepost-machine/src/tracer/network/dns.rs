@@ -5,7 +5,6 @@ use simple_dns::{CLASS, Packet, PacketFlag, QTYPE, ResourceRecord, TYPE};
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
 
-pub(super) const PORT: u16 = 53;
 /// The addresses for names are those of 127.64.0.0/10.
 const FIRST_ADDRESS: u32 = Ipv4Addr::new(127, 64, 0, 0).to_bits();
 const ADDRESSES: u32 = 1 << 22;
@@ -32,7 +31,9 @@ impl Names {
 
     /// The reply to a query, which has only A records. `None` if the bytes are no query.
     pub fn answer(&mut self, query: &[u8]) -> Option<Vec<u8>> {
-        let query = Packet::parse(query).ok().filter(|it| !it.has_flags(PacketFlag::RESPONSE))?;
+        let query = Packet::parse(query)
+            .ok()
+            .filter(|it| !it.has_flags(PacketFlag::RESPONSE) && it.questions.len() == 1)?;
         let mut reply = Packet::new_reply(query.id());
         reply.set_flags(
             PacketFlag::AUTHORITATIVE_ANSWER

@@ -1,12 +1,12 @@
 //! Binds and connects the internet sockets of a program, always on loopback.
 
-use super::socket::{Kind, OpenSocket};
-use super::{Action, Call, Network, dns, errno};
-use crate::host::{IncomingConnection, Socket, short_sleep};
+use super::socket::{self, Kind, OpenSocket};
+use super::{Action, Call, Network, Reach, errno};
+use crate::host::{IncomingConnection, Socket, UncontrolledAction, host_and_port, short_sleep};
 use crate::tracer::descriptor::Processes;
 use crate::tracer::sys;
 use nix::errno::Errno;
-use nix::sys::socket::{SockaddrStorage, bind, connect, getpeername, getsockopt, setsockopt, sockopt};
+use nix::sys::socket::{SockaddrStorage, bind, connect, getpeername, setsockopt, sockopt};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 /// The state of a TCP socket that is neither connected nor connecting (`TCP_CLOSE`).
@@ -17,8 +17,8 @@ const MAX_HANDSHAKE_SLEEPS: usize = 20_000;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dialled {
     pub address: SocketAddr,
-    /// Whether the connection goes to a listener of the same program.
-    pub is_own: bool,
+    /// Whether the connection goes to the caller, and not to the same program or to another server.
+    pub goes_to_caller: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -31,22 +31,22 @@ pub(super) struct Bound {
 }
 
 impl Bound {
-    /// Whether the socket is still open and, for TCP, listens.
     fn receives(&self, processes: &Processes) -> bool {
-        OpenSocket::find(processes, self.origin).is_some_and(|socket| {
-            self.kind == Kind::Datagram || getsockopt(&socket.copy, sockopt::AcceptConn) == Ok(true)
-        })
+        socket::is_open(processes, self.origin)
     }
 }
 
 impl Network {
-    /// Binds the socket to a free port on 127.0.0.1.
+    /// Binds the socket to 127.0.0.1, on a free port unless it is the port of a server.
     pub(super) fn bind(&mut self, socket: &OpenSocket, mut asked: SocketAddr) -> nix::Result<()> {
-        // With these options, the kernel may choose a port that another socket has.
-        setsockopt(&socket.copy, sockopt::ReusePort, &false)?;
-        setsockopt(&socket.copy, sockopt::ReuseAddr, &false)?;
+        let is_real = matches!(self.reach, Reach::Server { port, .. } if port == asked.port());
+        if !is_real {
+            // With these options, the kernel may choose a port that another socket has.
+            setsockopt(&socket.copy, sockopt::ReusePort, &false)?;
+            setsockopt(&socket.copy, sockopt::ReuseAddr, &false)?;
+        }
         allow_ipv4(socket);
-        bind(socket.raw(), &socket.loopback(0))?;
+        bind(socket.raw(), &socket.loopback(if is_real { asked.port() } else { 0 }))?;
         let real_port = socket.real_port()?;
         if asked.port() == 0 {
             asked.set_port(real_port);
@@ -97,7 +97,7 @@ impl Network {
         candidates.into_iter().find(|it| it.receives(call.processes)).map(|it| it.real_port)
     }
 
-    pub(super) fn connect(&mut self, call: &Call, to: SocketAddr) -> nix::Result<Action> {
+    pub(super) fn connect(&mut self, call: &mut Call, to: SocketAddr) -> nix::Result<Action> {
         let socket = &call.socket;
         if to.is_ipv6() && !socket.is_v6 {
             return Err(Errno::EAFNOSUPPORT);
@@ -111,16 +111,14 @@ impl Network {
             // A repeated call only asks how the first one went, and the kernel ignores its address.
             return connect(socket.raw(), &socket.loopback(gateway)).map(|()| Action::Return(0));
         }
-        let own = self.own_port(call, to);
-        if own.is_none() && call.refuses {
-            return Err(Errno::ECONNREFUSED);
-        }
+        let inner = self.route(call, to)?;
+        let socket = &call.socket;
         // Fast Open would put off the handshake until the first send. Not all kernels have it.
         let _ = setsockopt(&socket.copy, sockopt::TcpFastOpenConnect, &false);
-        let result = connect(socket.raw(), &socket.loopback(own.unwrap_or(gateway)));
+        let result = connect(socket.raw(), &socket.loopback(inner.unwrap_or(gateway)));
         if matches!(result, Ok(()) | Err(Errno::EINPROGRESS | Errno::EINTR)) {
-            self.dialled.insert(socket.inode, Dialled { address: to, is_own: own.is_some() });
-            if own.is_none() {
+            self.dialled.insert(socket.inode, Dialled { address: to, goes_to_caller: inner.is_none() });
+            if inner.is_none() {
                 self.accept(socket, to)?;
             }
         }
@@ -130,6 +128,22 @@ impl Network {
             Err(Errno::EINTR) => Ok(Action::Pass),
             result => result.map(|()| Action::Return(0)),
         }
+    }
+
+    /// The real port of the own listener or the other server at this address; `None` if the connection goes to
+    /// the caller. Fails if it is refused.
+    fn route(&self, call: &mut Call, to: SocketAddr) -> nix::Result<Option<u16>> {
+        let (host, port) = (self.names.host(to.ip()), to.port());
+        let route = match (&self.reach, self.own_port(call, to)) {
+            (Reach::Ports(ports), _) if ports.contains(&port) => Some(None),
+            (_, Some(own)) => return Ok(Some(own)),
+            (Reach::Anywhere, None) => Some(None),
+            (Reach::Server { peers, .. }, None) => peers.get(&port).map(|peer| Some(*peer)),
+            (Reach::Ports(_), None) => None,
+        };
+        call.contacts.insert(host_and_port(&host, port));
+        call.troubles.extend(route.is_none().then_some(UncontrolledAction::Refused(host, port)));
+        route.filter(|_| !call.refuses).ok_or(Errno::ECONNREFUSED)
     }
 
     /// Takes the other end of a new connection from the gateway, whose backlog therefore never fills.
@@ -154,12 +168,11 @@ impl Network {
     fn connect_datagram(&mut self, call: &Call, to: SocketAddr) -> nix::Result<Action> {
         let port = match self.own_port(call, to) {
             Some(port) => port,
-            None if to.port() == dns::PORT => self.name_server(to)?.local_addr().map_err(errno)?.port(),
-            None => self.sink.local_addr().map_err(errno)?.port(),
+            None => self.stand_in(to)?.local_addr().map_err(errno)?.port(),
         };
         self.ensure_bound(&call.socket)?;
         connect(call.socket.raw(), &call.socket.loopback(port))?;
-        self.dialled.insert(call.socket.inode, Dialled { address: to, is_own: false });
+        self.dialled.insert(call.socket.inode, Dialled { address: to, goes_to_caller: false });
         Ok(Action::Return(0))
     }
 

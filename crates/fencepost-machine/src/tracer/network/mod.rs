@@ -1,4 +1,4 @@
-//! The open network, in which a program may dial any host and bind any port without reaching anything real.
+//! The network of a program, in which it may dial any host and bind any port without reaching anything real.
 //!
 //! The tracer makes `bind`, `connect` and datagram sends itself, on a copy of the program's descriptor and
 //! with a loopback address. The kernel never acts on an internet address that the program has named.
@@ -9,8 +9,10 @@ mod inet;
 mod socket;
 mod unix;
 
-use super::descriptor::Processes;
+use super::descriptor::{Descriptor, Processes};
+use super::program::Program;
 use super::{Tracer, memory};
+use crate::files::Files;
 use crate::host::{IncomingConnection, UncontrolledAction};
 use crate::tracer::registers::Registers;
 use libc::pid_t;
@@ -19,12 +21,31 @@ use socket::{Address, Kind, OpenSocket};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
+use std::os::unix::fs::{FileTypeExt, MetadataExt};
 
 pub(super) use unix::SocketFiles;
+
+/// The TCP ports that a program reaches, on any host.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Reach {
+    /// All connections go to the caller.
+    Anywhere,
+    /// Connections to these ports go to the caller.
+    Ports(Vec<u16>),
+    /// A server really listens on `port`. `peers` maps each port that it may dial to that of another server.
+    Server { port: u16, peers: BTreeMap<u16, u16> },
+}
+
+impl Reach {
+    pub fn is_server(&self) -> bool {
+        matches!(self, Reach::Server { .. })
+    }
+}
 
 /// The sockets of one program. They are identified by inode, which survives `dup` and `fork`.
 #[derive(Debug)]
 pub(super) struct Network {
+    pub reach: Reach,
     /// Receives all connections that leave the program.
     gateway: TcpListener,
     /// The connections that the caller has not accepted yet.
@@ -33,10 +54,10 @@ pub(super) struct Network {
     bound: BTreeMap<u64, inet::Bound>,
     /// The TCP sockets on which the program has called `listen`, in that order.
     listening: Vec<u64>,
-    /// The sockets that play the name servers, by the address that the program uses.
-    name_servers: BTreeMap<SocketAddr, UdpSocket>,
-    /// The peer of other connected datagram sockets. Nothing is ever sent to it.
-    sink: UdpSocket,
+    /// The sockets that stand in for the destinations of datagrams, by the address that the program uses.
+    stand_ins: BTreeMap<SocketAddr, UdpSocket>,
+    /// The stream sockets that were seen. A send on one of them needs no inspection.
+    streams: BTreeSet<u64>,
     names: dns::Names,
     unix: Vec<unix::Bound>,
 }
@@ -47,6 +68,8 @@ struct Call<'a> {
     registers: &'a Registers,
     socket: OpenSocket,
     processes: &'a Processes,
+    files: &'a Files,
+    contacts: &'a mut BTreeSet<String>,
     troubles: &'a mut BTreeSet<UncontrolledAction>,
     refuses: bool,
 }
@@ -62,17 +85,18 @@ enum Action {
 }
 
 impl Network {
-    pub fn new() -> io::Result<Network> {
+    pub fn new(reach: Reach) -> io::Result<Network> {
         let gateway = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         gateway.set_nonblocking(true)?;
         Ok(Network {
+            reach,
             gateway,
             incoming: Vec::new(),
             dialled: BTreeMap::new(),
             bound: BTreeMap::new(),
             listening: Vec::new(),
-            name_servers: BTreeMap::new(),
-            sink: UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?,
+            stand_ins: BTreeMap::new(),
+            streams: BTreeSet::new(),
             names: dns::Names::new(),
             unix: Vec::new(),
         })
@@ -84,6 +108,9 @@ impl Network {
 
     fn handle(&mut self, call: &mut Call, files: &mut SocketFiles, program: usize) -> nix::Result<Action> {
         let (registers, is_unix) = (call.registers, call.socket.is_unix);
+        if call.socket.kind == Kind::Stream {
+            self.streams.insert(call.socket.inode);
+        }
         match registers.number {
             libc::SYS_bind => {
                 match Address::read(call.thread, registers.arguments[1], registers.arguments[2])? {
@@ -117,11 +144,27 @@ impl Network {
             _ if !is_unix && datagram::send_flags(registers) & libc::MSG_FASTOPEN != 0 => {
                 Err(Errno::EOPNOTSUPP)
             }
-            _ => match self.dialled.get(&call.socket.inode) {
-                Some(dialled) if !dialled.is_own => Ok(Action::Send(dialled.address.port())),
-                _ => Ok(Action::Pass),
-            },
+            _ => Ok(self.send_on_stream(call.socket.inode)),
         }
+    }
+
+    fn send_on_stream(&self, inode: u64) -> Action {
+        match self.dialled.get(&inode) {
+            Some(dialled) if dialled.goes_to_caller => Action::Send(dialled.address.port()),
+            _ => Action::Pass,
+        }
+    }
+
+    /// Decides about a send without a copy of its descriptor; `None` if that is not possible.
+    fn quick_send(&self, call: &Registers, of: Descriptor) -> Option<Action> {
+        if NAMING_CALLS.contains(&call.number) || datagram::send_flags(call) & libc::MSG_FASTOPEN != 0 {
+            return None;
+        }
+        let file = std::fs::metadata(format!("/proc/{}/fd/{}", of.thread, of.number)).ok()?;
+        if !file.file_type().is_socket() {
+            return Some(Action::Pass);
+        }
+        self.streams.contains(&file.ino()).then(|| self.send_on_stream(file.ino()))
     }
 }
 
@@ -138,57 +181,50 @@ impl Call<'_> {
 }
 
 impl Tracer {
-    /// Handles a system call that concerns the open network, and returns whether the thread is running now.
-    /// `None` for other calls and other programs.
-    pub(super) fn handle_open_call(&mut self, id: pid_t, call: &Registers) -> Option<nix::Result<bool>> {
-        let (number, process) = (self.threads[&id].program, self.threads[&id].process);
-        let program = &mut self.programs[number];
-        let network = program.network.as_mut()?;
-        let action = match call.number {
-            #[cfg(target_arch = "x86_64")]
-            libc::SYS_unlink => Ok(self.socket_files.unlink(id, call, number)),
-            libc::SYS_unlinkat => Ok(self.socket_files.unlink(id, call, number)),
-            libc::SYS_bind
-            | libc::SYS_connect
-            | libc::SYS_listen
-            | libc::SYS_getsockname
-            | libc::SYS_getpeername
-            | libc::SYS_write
-            | libc::SYS_writev
-            | libc::SYS_sendto
-            | libc::SYS_sendmsg
-            | libc::SYS_sendmmsg
-            | libc::SYS_sendfile
-            | libc::SYS_splice => {
-                let descriptor =
-                    if call.number == libc::SYS_splice { call.arguments[2] } else { call.arguments[0] };
-                let (processes, troubles) = (&program.processes, &mut program.troubles);
-                match OpenSocket::of(processes, process, descriptor as i32) {
-                    Ok(Some(socket)) => {
-                        let refuses = program.refuses;
-                        let mut call =
-                            Call { thread: id, registers: call, socket, processes, troubles, refuses };
-                        network.handle(&mut call, &mut self.socket_files, number)
-                    }
-                    // A socket that the tracer cannot inspect must not get an address.
-                    Err(error) if names_address(call) => Err(error),
-                    _ => Ok(Action::Pass),
-                }
-            }
-            _ => return None,
-        };
-        Some(match action.unwrap_or_else(|error| Action::Return(-(error as i64))) {
+    /// Handles a call that creates a socket, names an address, or may send.
+    pub(super) fn handle_socket_call(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        let action = self.socket_action(id, call);
+        match action.unwrap_or_else(|error| Action::Return(-(error as i64))) {
             Action::Return(result) => call.skip_call(id, result).map(|()| true),
             Action::Pass => self.pass_call(id, call),
-            Action::Send(port) => self.send_or_hold(id, call, Some(port)),
-        })
+            Action::Send(port) => self.send_or_hold(id, call, port),
+        }
+    }
+
+    fn socket_action(&mut self, thread: pid_t, registers: &Registers) -> nix::Result<Action> {
+        if registers.number == libc::SYS_socket {
+            return socket::check_kind(registers.int(0), registers.int(1), registers.int(2))
+                .map(|()| Action::Pass);
+        }
+        let (index, process) = (self.threads[&thread].program, self.threads[&thread].process);
+        let Program { network, processes, files, footprint, troubles, refuses, .. } =
+            &mut self.programs[index];
+        let network = network.as_mut().ok_or(Errno::ESRCH)?;
+        let number = registers.int(if registers.number == libc::SYS_splice { 2 } else { 0 });
+        let descriptor = Descriptor { thread, process, number };
+        if let Some(action) = network.quick_send(registers, descriptor) {
+            return Ok(action);
+        }
+        match OpenSocket::of(processes, descriptor, registers) {
+            Ok(Some(socket)) => {
+                let (contacts, refuses) = (&mut footprint.contacts, *refuses);
+                let mut call =
+                    Call { thread, registers, socket, processes, files, contacts, troubles, refuses };
+                network.handle(&mut call, &mut self.socket_files, index)
+            }
+            // A socket that the tracer cannot inspect must not get an address.
+            Err(error) if !PLAIN_SENDS.contains(&registers.number) => Err(error),
+            _ => Ok(Action::Pass),
+        }
     }
 }
 
-/// Whether the call may give a socket an address of its own or a destination.
-fn names_address(call: &Registers) -> bool {
-    !matches!(call.number, libc::SYS_write | libc::SYS_writev | libc::SYS_sendfile | libc::SYS_splice)
-}
+/// The calls that set or read the addresses of a socket.
+const NAMING_CALLS: [i64; 5] =
+    [libc::SYS_bind, libc::SYS_connect, libc::SYS_listen, libc::SYS_getsockname, libc::SYS_getpeername];
+/// The calls that send without naming a destination.
+const PLAIN_SENDS: [i64; 5] =
+    [libc::SYS_write, libc::SYS_writev, libc::SYS_pwritev2, libc::SYS_sendfile, libc::SYS_splice];
 
 fn errno(error: io::Error) -> Errno {
     Errno::from_raw(error.raw_os_error().unwrap_or(libc::EIO))

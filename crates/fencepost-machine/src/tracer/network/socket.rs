@@ -1,8 +1,9 @@
 //! Gives the tracer access to a program's sockets and to the addresses in its memory.
 
 use crate::host::Socket;
-use crate::tracer::descriptor::Processes;
+use crate::tracer::descriptor::{Descriptor, Processes, inode};
 use crate::tracer::memory;
+use crate::tracer::registers::Registers;
 use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::socket::{
@@ -26,14 +27,18 @@ pub(super) struct OpenSocket {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Stream,
-    /// UDP, raw sockets and Unix datagram sockets.
+    /// UDP and Unix datagram sockets.
     Datagram,
 }
 
 impl OpenSocket {
     /// Copies a descriptor. `None` if it is no socket, or one of another family such as netlink.
-    pub fn of(processes: &Processes, process: pid_t, descriptor: i32) -> nix::Result<Option<OpenSocket>> {
-        let copy = processes.copy_descriptor(process, descriptor)?;
+    pub fn of(
+        processes: &Processes,
+        descriptor: Descriptor,
+        call: &Registers,
+    ) -> nix::Result<Option<OpenSocket>> {
+        let copy = processes.copy_descriptor(descriptor, call)?;
         let file = fstat(&copy)?;
         if file.st_mode & libc::S_IFMT != libc::S_IFSOCK {
             return Ok(None);
@@ -47,17 +52,9 @@ impl OpenSocket {
             SockType::Stream | SockType::SeqPacket => Kind::Stream,
             _ => Kind::Datagram,
         };
-        let origin = Socket { process, descriptor, inode: Some(file.st_ino) };
+        let origin =
+            Socket { process: descriptor.process, descriptor: descriptor.number, inode: file.st_ino };
         Ok(Some(OpenSocket { copy, origin, inode: file.st_ino, kind, is_unix, is_v6 }))
-    }
-
-    /// Finds a socket again, under any descriptor of any process. `None` if the program has closed it.
-    pub fn find(processes: &Processes, origin: Socket) -> Option<OpenSocket> {
-        let open = |(process, descriptor)| {
-            let socket = OpenSocket::of(processes, process, descriptor).ok()??;
-            (Some(socket.inode) == origin.inode).then_some(socket)
-        };
-        open((origin.process, origin.descriptor)).or_else(|| processes.descriptors().find_map(open))
     }
 
     pub fn raw(&self) -> RawFd {
@@ -78,6 +75,24 @@ impl OpenSocket {
     }
 }
 
+/// Whether the program still has the socket, under any descriptor of any process.
+pub(super) fn is_open(processes: &Processes, origin: Socket) -> bool {
+    let is_same = |(process, descriptor)| inode(process, descriptor) == Some(origin.inode);
+    is_same((origin.process, origin.descriptor)) || processes.descriptors().any(is_same)
+}
+
+/// Allows only the sockets whose traffic the tracer controls, and those that ask the kernel for its interfaces.
+pub(super) fn check_kind(family: i32, kind: i32, protocol: i32) -> nix::Result<()> {
+    match (family, kind & !(libc::SOCK_NONBLOCK | libc::SOCK_CLOEXEC), protocol) {
+        (libc::AF_UNIX, ..)
+        | (libc::AF_NETLINK, _, libc::NETLINK_ROUTE)
+        | (libc::AF_INET | libc::AF_INET6, libc::SOCK_STREAM, 0 | libc::IPPROTO_TCP)
+        | (libc::AF_INET | libc::AF_INET6, libc::SOCK_DGRAM, 0 | libc::IPPROTO_UDP) => Ok(()),
+        (libc::AF_INET | libc::AF_INET6 | libc::AF_NETLINK, ..) => Err(Errno::EPROTONOSUPPORT),
+        _ => Err(Errno::EAFNOSUPPORT),
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Address {
     /// An internet address. IPv4 addresses are never in their IPv6 form.
@@ -92,7 +107,7 @@ impl Address {
     pub fn read(thread: pid_t, at: u64, length: u64) -> nix::Result<Address> {
         let mut bytes = vec![0; (length as u32 as usize).min(size_of::<libc::sockaddr_un>())];
         memory::read_into(thread, at, &mut bytes)?;
-        if let Some(address) = crate::tracer::redirect::parse(&bytes) {
+        if let Some(address) = parse_inet(&bytes) {
             return Ok(Address::Inet(SocketAddr::new(address.ip().to_canonical(), address.port())));
         }
         Ok(match bytes.strip_prefix(&(libc::AF_UNIX as u16).to_ne_bytes()) {
@@ -122,4 +137,15 @@ impl Address {
             Address::Other => Vec::new(),
         }
     }
+}
+
+fn parse_inet(bytes: &[u8]) -> Option<SocketAddr> {
+    let family = i32::from(u16::from_ne_bytes(bytes.get(..2)?.try_into().ok()?));
+    let port = u16::from_be_bytes(bytes.get(2..4)?.try_into().ok()?);
+    let host: IpAddr = match family {
+        libc::AF_INET => Ipv4Addr::from(<[u8; 4]>::try_from(bytes.get(4..8)?).ok()?).into(),
+        libc::AF_INET6 => Ipv6Addr::from(<[u8; 16]>::try_from(bytes.get(8..24)?).ok()?).into(),
+        _ => return None,
+    };
+    Some(SocketAddr::new(host, port))
 }

@@ -3,11 +3,10 @@
 //! A socket really gets an abstract name that the kernel chooses. Its path gets a file without a socket
 //! behind it, because programs go on to `stat` or `chmod` that path.
 
-use super::socket::{Address, Kind, OpenSocket};
+use super::socket::{self, Address, Kind, OpenSocket};
 use super::{Action, Call, Network};
 use crate::host::{Socket, UncontrolledAction};
-use crate::tracer::registers::Registers;
-use crate::tracer::{memory, redirect};
+use crate::tracer::file_changes::absolute;
 use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::socket::{UnixAddr, bind, connect, getpeername, getsockname};
@@ -43,21 +42,15 @@ impl SocketFiles {
         Ok(())
     }
 
-    /// Handles `unlink`. A socket file stays if another program or a real service may be using it.
-    pub(super) fn unlink(&mut self, thread: pid_t, call: &Registers, program: usize) -> Action {
-        let (folder, name) = match call.number {
-            #[cfg(target_arch = "x86_64")]
-            libc::SYS_unlink => (libc::AT_FDCWD, call.arguments[0]),
-            _ => (call.int(0), call.arguments[1]),
-        };
-        let Ok(name) = memory::text(thread, name) else { return Action::Pass };
-        let path = resolve(thread, folder, &name);
-        if !is_socket(&path) {
-            return Action::Pass;
+    /// Handles `unlink` if the file is a socket, and returns whether it is one. The file stays if another
+    /// program or a real service may be using it.
+    pub fn unlink(&mut self, path: PathBuf, program: usize) -> bool {
+        let was_socket = is_socket(&path);
+        if was_socket {
+            self.0.entry(path).and_modify(|users| _ = users.remove(&program));
+            self.remove_unused();
         }
-        self.0.entry(path).and_modify(|users| _ = users.remove(&program));
-        self.remove_unused();
-        Action::Return(0)
+        was_socket
     }
 
     pub fn forget(&mut self, program: usize) {
@@ -84,9 +77,9 @@ impl Network {
         files: &mut SocketFiles,
         program: usize,
     ) -> nix::Result<Action> {
-        let key = resolve(call.thread, libc::AT_FDCWD, &asked);
+        let key = resolve(call.thread, &asked);
         if key.is_absolute() {
-            files.create(&key, program)?;
+            files.create(&call.files.view(&key), program)?;
         }
         bind(call.socket.raw(), &UnixAddr::new_unnamed())?;
         let real = getsockname(call.socket.raw())?;
@@ -99,18 +92,20 @@ impl Network {
         if let Some(real) = self.own_unix_socket(call, name) {
             return connect(call.socket.raw(), &real).map(|()| Action::Return(0));
         }
-        let key = resolve(call.thread, libc::AT_FDCWD, name);
-        let is_foreign = call.socket.kind == Kind::Stream && self.unix.iter().all(|it| it.key != key);
-        let path = redirect::unix_server(&Address::Unix(name.to_vec()).encode(false));
-        call.troubles.extend(path.filter(|_| is_foreign).map(UncontrolledAction::UnixSocket));
+        let key = resolve(call.thread, name);
+        if let Some(name) = foreign_name(name).filter(|_| self.unix.iter().all(|it| it.key != key)) {
+            call.contacts.insert(contact(name.clone()));
+            let is_stream = call.socket.kind == Kind::Stream;
+            call.troubles.extend(is_stream.then_some(UncontrolledAction::UnixSocket(name)));
+        }
         Err(Errno::ECONNREFUSED)
     }
 
     /// The real address of the program's open socket with this name.
     pub(super) fn own_unix_socket(&self, call: &Call, name: &[u8]) -> Option<UnixAddr> {
-        let key = resolve(call.thread, libc::AT_FDCWD, name);
+        let key = resolve(call.thread, name);
         let bound = self.unix.iter().find(|it| it.key == key)?;
-        OpenSocket::find(call.processes, bound.origin).map(|_| bound.real)
+        socket::is_open(call.processes, bound.origin).then_some(bound.real)
     }
 
     /// The name that the program gave to this socket or to its peer.
@@ -121,18 +116,24 @@ impl Network {
     }
 }
 
-/// Makes a path absolute, starting from a thread's descriptor for a folder. Abstract names stay as they are.
-fn resolve(thread: pid_t, folder: i32, name: &[u8]) -> PathBuf {
-    let path = Path::new(OsStr::from_bytes(name));
+/// Makes a path absolute. Abstract names stay as they are.
+fn resolve(thread: pid_t, name: &[u8]) -> PathBuf {
     if name.starts_with(&[0]) {
-        return path.to_owned();
+        OsStr::from_bytes(name).into()
+    } else {
+        absolute(thread, libc::AT_FDCWD, name)
     }
-    let path = match folder {
-        libc::AT_FDCWD => Path::new(&format!("/proc/{thread}/cwd")).join(path),
-        _ => Path::new(&format!("/proc/{thread}/fd/{folder}")).join(path),
-    };
-    let real = || Some(path.parent()?.canonicalize().ok()?.join(path.file_name()?));
-    real().unwrap_or(path)
+}
+
+/// The name of a socket as text; `None` for system services such as nscd, D-Bus and syslog.
+pub(super) fn foreign_name(name: &[u8]) -> Option<String> {
+    let name = String::from_utf8_lossy(name).replace('\0', "@");
+    let system = ["/nscd/", "/systemd/", "/dbus/", "/sss/", "/avahi-daemon/", "/uuidd/", "/dev/log"];
+    (!system.iter().any(|part| name.contains(part))).then_some(name)
+}
+
+pub(super) fn contact(name: String) -> String {
+    name + " (Unix socket)"
 }
 
 fn is_socket(path: &Path) -> bool {

@@ -27,7 +27,7 @@ pub(super) fn try_cure(command: &TryCommand<'_>) -> Result<Option<CureResult>, R
     let search = &test.search;
     let explain_io_error = |error| test.explain_io_error(&error);
     command.line.show("trying the same with a fencing token");
-    let calm = search.baseline(0);
+    let calm = search.baseline();
     if command.stop.is_raised() {
         return Ok(None);
     }

@@ -40,7 +40,7 @@ impl<'a> TryCommand<'a> {
     ) -> Result<Result<Exit, Obstacle>, Refused> {
         let (watch, line) = (Stopwatch::start(), ProgressLine::new());
         line.show("running without faults");
-        let calm = test.search.baseline(0);
+        let calm = test.search.baseline();
         line.end();
         if stop.is_raised() {
             return Ok(Ok(Exit::Stopped));
@@ -83,11 +83,8 @@ impl<'a> TryCommand<'a> {
     /// Runs once with these faults, and prints every step of the run.
     fn run_once(&mut self, faults: &[PlacedFault]) -> Result<Exit, Refused> {
         let search = &self.test.search;
-        let attempt = if faults.is_empty() {
-            Ok(self.calm.clone().into())
-        } else {
-            search.attempt(self.calm, faults, 0)
-        };
+        let attempt =
+            if faults.is_empty() { Ok(self.calm.clone().into()) } else { search.attempt(self.calm, faults) };
         if self.stop.is_raised() {
             return Ok(Exit::Stopped);
         }
@@ -243,8 +240,8 @@ impl<'a> TryCommand<'a> {
         // estimate of the longest harmless fault.
         let longest = self.test.budget + self.test.budget / 4;
         let should_continue =
-            |tried: usize| !self.stop.is_raised() && (tried < 3 || self.watch.elapsed() < longest);
-        let found = search.tolerance(self.calm, &results.harmful, 0, &should_continue);
+            |tried: usize| !search.setup.stop.is_raised() && (tried < 3 || self.watch.elapsed() < longest);
+        let found = search.tolerance(self.calm, &results.harmful, &should_continue);
         let found = found.map_err(|error| self.test.explain_io_error(&error))?;
         let preset = self.test.args.options.preset.as_deref();
         results.advised = found

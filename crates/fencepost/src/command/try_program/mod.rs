@@ -2,6 +2,7 @@
 
 mod advised;
 mod args;
+mod consent;
 mod example;
 mod lock_search;
 mod options;
@@ -9,6 +10,7 @@ mod outcome;
 mod request;
 mod servers;
 mod test_setup;
+mod time_limit;
 
 pub(crate) use args::TryArgs;
 pub(super) use options::Options;
@@ -19,8 +21,11 @@ use crate::output_file::{check_writable, save_and_say};
 use crate::supervisor::Supervision;
 use args::TryFormat;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
+use fencepost_machine::files::FileSource;
+use fencepost_machine::probe::check_tracing;
 use fencepost_report::program::{self as report, TryReport};
 use lock_search::TryCommand;
+use options::Exposure;
 use std::path::Path;
 
 pub(crate) fn try_program(
@@ -28,8 +33,39 @@ pub(crate) fn try_program(
     args: &TryArgs,
     supervision: &Supervision,
 ) -> Result<Exit, Refused> {
+    // This has to come before the first thread, which is the one that waits for Ctrl-C.
+    fencepost_machine::seal::gain_rights();
     let stop = supervision.stop_on_ctrl_c();
-    TestSetup::of(args, &stop).and_then(|test| run(catalogue, &test, &stop)).map_err(wrap_message)
+    let result = TestSetup::of(args, &stop).and_then(|mut test| {
+        check_machine(&test)?;
+        consent::seal(&mut test)?;
+        match run_in_time(catalogue, &mut test, &stop) {
+            Err(refused) if consent::allows_files(&refused) => {
+                test.search.setup.seal.files = FileSource::default();
+                test.args.options.allow.push(Exposure::Files);
+                run_in_time(catalogue, &mut test, &stop)
+            }
+            result => result,
+        }
+    });
+    result.map_err(wrap_message)
+}
+
+fn check_machine(test: &TestSetup) -> Result<(), Refused> {
+    let help = "`fencepost try --real-time` works without tracing, but is slower and tries less";
+    if test.args.options.real_time { Ok(()) } else { check_tracing().map_err(|why| Refused::bad(why, help)) }
+}
+
+/// Runs the test, and ends it when its time is over.
+fn run_in_time(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFlag) -> Result<Exit, Refused> {
+    let runs = StopFlag::new();
+    test.search.setup.stop = runs.clone();
+    time_limit::watch(stop, &runs, test.time_limit());
+    let result = run(catalogue, test, stop);
+    match (result, runs.raise()) {
+        (Err(_), true) => outcome::explain(test, outcome::out_of_time(test), stop),
+        (result, _) => result,
+    }
 }
 
 /// Judges the outcome if that is possible, and otherwise follows the lock.

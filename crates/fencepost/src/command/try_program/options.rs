@@ -149,13 +149,29 @@ pub(crate) struct Options {
     #[arg(long = "for", value_name = "TIME")]
     #[serde(rename = "for")]
     pub budget: Option<Span>,
-    /// Run in real time, if programs cannot be traced: on macOS, on ARM, and in some containers.
+    /// Run in real time, if programs cannot be traced: on macOS and in some containers.
     /// Pauses take their full time, so fewer faults are tried
     #[arg(long)]
     pub real_time: bool,
+    /// Let the program change your real files or, with `--real-time`, use your real network
+    #[arg(long, value_enum, value_name = "WHAT", value_delimiter = ',', help_heading = "Files and network")]
+    #[serde(deserialize_with = "one_or_several")]
+    pub allow: Vec<Exposure>,
+    /// File that the copies share, and that holds neither data nor a lock. `*` stands for any text
+    #[arg(long, value_name = "PATTERN", help_heading = "Files and network")]
+    #[serde(deserialize_with = "one_or_several")]
+    pub ignore_file: Vec<String>,
     /// Number of runs at the same time [default: one per processor, at most 8]
     #[arg(long, short, value_name = "N")]
     pub jobs: Option<usize>,
+}
+
+/// Something real that a program may use only if the user allows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Exposure {
+    Files,
+    Network,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]

@@ -18,7 +18,7 @@ use fencepost_try::outcome::report::ReportSetting;
 use fencepost_try::outcome::saved::SavedRuns;
 use fencepost_try::outcome::search::{OutcomeSearch, SearchHooks};
 use fencepost_try::places::FaultType;
-use fencepost_try::story::shorten;
+use fencepost_try::story::{shorten, time};
 use fencepost_try::testbed::{Certificates, Subject, Work};
 use std::sync::Arc;
 use std::time::Duration;
@@ -136,6 +136,17 @@ pub(super) fn explain(test: &TestSetup, obstacle: Unjudgeable, stop: &StopFlag) 
         print(report::summary(&program, None, false).trim_start());
     }
     super::write(&test.args, &program, stop)
+}
+
+/// Explains that the time ended before the first runs did.
+pub(super) fn out_of_time(test: &TestSetup) -> Unjudgeable {
+    let limit = time(Span(test.budget.as_nanos() as u64));
+    Unjudgeable {
+        message: format!("the time limit of {limit} ended before the program had run without faults"),
+        help: "give it less to do, or more time with `--for TIME`".to_owned(),
+        has_begun: true,
+        suits_lock_search: false,
+    }
 }
 
 fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {

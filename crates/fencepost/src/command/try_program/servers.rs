@@ -5,6 +5,7 @@ use fencepost_explore::Refused;
 use fencepost_try::database::DatabaseRoute;
 use fencepost_try::setup::Setup;
 use fencepost_try::store::{Replication, ServerKind};
+use percent_encoding::percent_decode_str;
 
 /// Adds the servers to a setup. Fails if one is not installed, or if the options contradict each other.
 pub(super) fn choose(setup: &mut Setup, options: &Options, is_example: bool) -> Result<(), Refused> {
@@ -48,7 +49,8 @@ fn check(setup: &Setup, options: &Options) -> Result<(), Refused> {
         return Err(Refused::bad("the model of Redis has no replica", "leave out `--server model`"));
     }
     if options.real_time && (ports.len() > 1 || options.replica) {
-        let help = "leave out the other servers; the program connects to its database by itself";
+        let help =
+            "leave out the other servers; with `--allow network`, the program reaches its database by itself";
         return Err(Refused::bad("in real time, a test has a single Redis server", help));
     }
     for (kind, _) in setup.servers.iter().filter(|(kind, _)| *kind != ServerKind::Redis || !setup.uses_model)
@@ -76,8 +78,8 @@ fn sentinel(text: &str) -> Result<Replication, Refused> {
     Ok(Replication::Sentinel { port: port.ok_or_else(wrong)?, name: name.to_owned() })
 }
 
-/// Parses `5432=postgres://user@localhost:5433/test`. Only port and address are used, because the
-/// program logs in with its own user and password.
+/// Parses `5432=postgres://user@localhost:5433/test`. The user is not used, because the program logs in
+/// with its own user and password.
 fn database(text: &str) -> Result<DatabaseRoute, Refused> {
     let wrong = || {
         Refused::bad(
@@ -94,5 +96,10 @@ fn database(text: &str) -> Result<DatabaseRoute, Refused> {
     if address.starts_with(':') {
         return Err(wrong());
     }
-    Ok(DatabaseRoute { port: port.parse().map_err(|_| wrong())?, address })
+    let (path, query) = rest.split_once('?').unwrap_or((rest, ""));
+    let name =
+        query.split('&').find_map(|it| it.strip_prefix("dbname=")).or(path.split_once('/').map(|it| it.1));
+    let name =
+        name.filter(|name| !name.is_empty()).map(|name| percent_decode_str(name).decode_utf8_lossy().into());
+    Ok(DatabaseRoute { port: port.parse().map_err(|_| wrong())?, address, name })
 }

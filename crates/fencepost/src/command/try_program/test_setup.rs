@@ -63,6 +63,7 @@ impl TestSetup {
             after: options.after.as_deref().map(shell),
             lines: line_patterns(options)?,
             permits: options.permits,
+            ignored_files: options.ignore_file.clone(),
             stop: stop.clone(),
             ..Setup::new(copies(&args)?)
         };
@@ -90,6 +91,11 @@ impl TestSetup {
         let partition = args.partition.map(PartitionArg::resolve).transpose()?;
         let use_case = options.workload.as_deref().map(use_case).transpose()?;
         Ok(TestSetup { search, use_case, budget, partition, args })
+    }
+
+    /// The real time after which runs are ended; `None` for the built-in example, which a slow machine may finish.
+    pub fn time_limit(&self) -> Option<Duration> {
+        (!self.args.program.is_empty() || self.args.options.budget.is_some()).then_some(self.budget)
     }
 
     /// Whether this is the built-in example, with brief output.
@@ -129,21 +135,20 @@ impl TestSetup {
                 error.to_string(),
                 "`fencepost try --help` lists the options; each command has to work by hand first",
             ),
-            io::ErrorKind::TimedOut if error.raw_os_error().is_none() => {
+            io::ErrorKind::ReadOnlyFilesystem if error.raw_os_error().is_none() => {
+                super::consent::refused_files(&error.to_string())
+            }
+            io::ErrorKind::QuotaExceeded if error.raw_os_error().is_none() => {
                 Refused::bad(error.to_string(), "give it less to do")
             }
             io::ErrorKind::AddrInUse => Refused::bad(
                 error.to_string(),
                 "stop it for the test, or let the program use another port and name that with `--redis PORT`",
             ),
-            io::ErrorKind::Unsupported => Refused::bad(
-                "virtual time needs Linux on x86-64",
-                "type `fencepost try --real-time`, which is slower and works on every Unix",
-            ),
-            // An OS error code means that ptrace was denied. The error for a non-executable program has none.
+            // An OS error code means that the tracer was denied. The error for a non-executable program has none.
             io::ErrorKind::PermissionDenied if error.raw_os_error().is_some() => Refused::bad(
-                "this machine does not allow `fencepost` to trace programs",
-                "type `fencepost try --real-time`, which is slower; or allow ptrace: `docker run --cap-add SYS_PTRACE`",
+                "this machine does not let root trace a process of another user, such as PostgreSQL",
+                "add `--cap-add SYS_PTRACE` to the container, or run fencepost as an ordinary user",
             ),
             io::ErrorKind::PermissionDenied => {
                 Refused::bad(format!("`{error}` is not executable"), missing_program(&error.to_string()))
