@@ -106,8 +106,9 @@ fn commands(page: &str) -> Vec<String> {
 
 /// The arguments for `fencepost`, with placeholders filled in; `None` for other commands.
 fn fencepost_arguments(command: &str) -> Option<String> {
-    let words =
-        command.strip_prefix("fencepost ").or_else(|| command.strip_prefix("cargo run --release -- "))?;
+    let words = ["fencepost ", "cargo run --release -- ", "cargo run --profile quick -- "]
+        .iter()
+        .find_map(|it| command.strip_prefix(it))?;
     let fill = |word: &str| {
         let known = PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == word);
         known.map_or(word, |(_, value)| *value).to_owned()

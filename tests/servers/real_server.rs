@@ -18,7 +18,7 @@ pub struct RealServer {
 impl RealServer {
     /// Starts the server. Panics with the name of its package if it is not installed.
     pub fn start(kind: ServerKind) -> RealServer {
-        let mut tracer = Tracer::new(None).expect("this machine allows tracing");
+        let mut tracer = Tracer::new().expect("this machine allows tracing");
         let process =
             ServerProcess::start(&mut tracer, kind.into()).unwrap_or_else(|error| panic!("{error}"));
         RealServer { tracer, process, unread: BTreeMap::new(), open: BTreeSet::new() }
