@@ -3,7 +3,7 @@
 use simple_dns::rdata::RData;
 use simple_dns::{CLASS, Packet, PacketFlag, QTYPE, ResourceRecord, TYPE};
 use std::collections::BTreeMap;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 /// The addresses for names are those of 127.64.0.0/10.
 const FIRST_ADDRESS: u32 = Ipv4Addr::new(127, 64, 0, 0).to_bits();
@@ -70,11 +70,19 @@ impl Names {
         self.by_address.get(&address).cloned().unwrap_or_else(|| address.to_string())
     }
 
+    /// Whether the address stands for `localhost`, or for the machine's own name.
+    pub fn is_localhost(&self, address: IpAddr) -> bool {
+        let Some(name) = self.by_address.get(&address) else {
+            return address.is_unspecified() || address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST;
+        };
+        let own_name = nix::unistd::gethostname().unwrap_or_default();
+        name.rsplit('.').next() == Some("localhost") || own_name.eq_ignore_ascii_case(name)
+    }
+
     /// Whether the program means its own machine by this address.
     pub fn is_this_machine(&self, address: IpAddr) -> bool {
-        if let Some(name) = self.by_address.get(&address) {
-            let own_name = nix::unistd::gethostname().unwrap_or_default();
-            return name.rsplit('.').next() == Some("localhost") || own_name.eq_ignore_ascii_case(name);
+        if self.by_address.contains_key(&address) {
+            return self.is_localhost(address);
         }
         let interfaces = || nix::ifaddrs::getifaddrs().into_iter().flatten().filter_map(|it| it.address);
         address.is_loopback()

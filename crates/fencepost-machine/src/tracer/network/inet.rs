@@ -92,7 +92,11 @@ impl Network {
             Kind::Stream => self.listening_sockets().filter(same_port).collect(),
             Kind::Datagram => self.bound.values().filter(same_port).collect(),
         };
-        candidates.retain(|it| it.asked.ip() == to.ip() || self.names.is_this_machine(to.ip()));
+        candidates.retain(|it| match it.asked.ip() {
+            own if own == to.ip() => true,
+            own if own.is_unspecified() => self.names.is_this_machine(to.ip()),
+            _ => self.names.is_localhost(to.ip()),
+        });
         candidates.sort_by_key(|it| (it.asked.ip() != to.ip(), it.asked.is_ipv4() != to.is_ipv4()));
         candidates.into_iter().find(|it| it.receives(call.processes)).map(|it| it.real_port)
     }
