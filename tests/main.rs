@@ -41,6 +41,8 @@ mod sql;
 mod store;
 mod support;
 mod try_jobs;
+mod try_limits;
+mod try_seal;
 mod try_services;
 mod workflows;
 mod world;

@@ -5,7 +5,7 @@
 use crate::support::{CommandOutput, TempProject};
 
 /// Defines `ask`, which sends a command to Redis and prints the answer, or 0 if there is no such key.
-const ASK: &str = r#"
+pub const ASK: &str = r#"
 exec 3<>/dev/tcp/cache.test/6379
 ask() {
     printf "$1\r\n" >&3
@@ -14,8 +14,8 @@ ask() {
     echo "${answer%$'\r'}"
 }
 "#;
-const ADD: &str = r#"n=$(ask "GET n"); sleep 0.01; ask "SET n $((n + 1))""#;
-const LOCK: &str = r#"until [ "$(ask "SET lock $RANDOM NX EX 10")" = +OK ]; do sleep 1; done"#;
+pub const ADD: &str = r#"n=$(ask "GET n"); sleep 0.01; ask "SET n $((n + 1))""#;
+pub const LOCK: &str = r#"until [ "$(ask "SET lock $RANDOM NX EX 10")" = +OK ]; do sleep 1; done"#;
 
 /// A service whose handler for any POST is the Python code in `handler.py`.
 const SERVICE: &str = r#"
@@ -42,7 +42,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 http.server.HTTPServer(("", 80), Handler).serve_forever()
 "#;
 
-fn job(script: &str) -> TempProject {
+pub fn job(script: &str) -> TempProject {
     let project = TempProject::new();
     project.write("job.sh", format!("{ASK}{script}\n"));
     project
@@ -58,8 +58,12 @@ fn service(handler: &str) -> TempProject {
 fn try_with(project: &TempProject, options: &[&str]) -> CommandOutput {
     let is_service = project.path("service.py").exists();
     let program = if is_service { ["python3", "service.py"] } else { ["bash", "job.sh"] };
-    let mut output = CommandOutput::of(project.command("try").args(options).arg("--").args(program));
-    // Sentences are wrapped at any word.
+    unwrapped(project.command("try").args(options).arg("--").args(program))
+}
+
+/// Runs a command, and joins the lines of its output, because sentences are wrapped at any word.
+pub fn unwrapped(command: &mut std::process::Command) -> CommandOutput {
+    let mut output = CommandOutput::of(command);
     let join = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     (output.stdout, output.stderr) = (join(&output.stdout), join(&output.stderr));
     output
@@ -111,14 +115,21 @@ fn what_cannot_be_judged_is_never_ok() {
         ("ask 'SET a 1'; sleep 100000", "did not end within 300 s"),
         ("ask 'GET a'", "no work was seen"),
         ("ask 'INCR a'; echo AMQP >/dev/tcp/queue.test/5672", "unknown protocol to queue.test:5672"),
-        ("ask 'INCR a'; dd if=job.sh of=data conv=fsync", "keeps data in the file"),
-        (
-            r#"echo >>count; for _ in $(seq $(wc -l <count)); do ask "RPUSH a 1"; done"#,
-            "gave different results, in a",
-        ),
     ] {
         try_with(&job(script), &["--jobs", "1"]).expect(2, &[reason]);
     }
+    let remembers = job(r#"echo >>count; for _ in $(seq $(wc -l <count)); do ask "RPUSH a 1"; done"#);
+    try_with(&remembers, &["--jobs", "1", "--allow", "files"]).expect(2, &["gave different results, in a"]);
+}
+
+#[test]
+fn a_late_entry_that_repeats_another_is_damage() {
+    let append = |number: &str| {
+        let work = format!(r#"n=$(ask "{number}"); sleep 0.01; ask "XADD invoices * number ${{n#:}}""#);
+        try_with(&job(&format!("{LOCK}; {work}; ask 'DEL lock'")), &["--pause", "w1:5:11s"])
+    };
+    append("XLEN invoices").expect(1, &["invoices is"]);
+    append("INCR number").expect(2, &["wrote to invoices after"]);
 }
 
 #[test]
@@ -134,8 +145,10 @@ fn the_data_are_prepared_once_and_checked_after_each_run() {
     project.write("before.sh", format!("{ASK}echo >>prepared; ask 'SET stock 1'"));
     project
         .write("after.sh", format!(r#"{ASK}[ "$(ask 'GET stock')" -ge 0 ] || {{ echo oversold; exit 1; }}"#));
-    let output =
-        try_with(&project, &["--before", "bash before.sh", "--after", "bash after.sh", "--format", "json"]);
+    let output = try_with(
+        &project,
+        &["--before", "bash before.sh", "--after", "bash after.sh", "--format", "json", "--allow", "files"],
+    );
     output.expect(1, &["your check failed: oversold", "no-lock:stock"]);
     assert_eq!(project.read("prepared"), "\n");
 }

@@ -26,6 +26,8 @@ const SLOW_TESTS: &[&str] = &[
     "libraries::",
     "monitoring::a_real_program_is_measured",
     "try_jobs::",
+    "try_limits::",
+    "try_seal::",
     "try_services::",
     "workflows::",
     // They make long sweeps or searches.

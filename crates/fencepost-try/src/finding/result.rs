@@ -54,9 +54,18 @@ pub(super) fn differing_keys(
             && expected.is_some_and(|it| counts_before.contains(it));
         let is_higher = number(value) > number(expected) && !by_program.contains(key);
         let is_overdrawn = late.contains(key) && number(value) < number(expected);
-        is_overdrawn || value != expected && !is_token && !is_higher
+        let is_doubled =
+            late.contains(key) && value.zip(expected).is_some_and(|(it, right)| repeats(it, right));
+        is_overdrawn || is_doubled || value != expected && !is_token && !is_higher
     };
     keys.into_iter().filter(differs).cloned().collect()
+}
+
+/// Whether a list or a stream is as long as expected, but has the same entry where different ones are expected.
+fn repeats(value: &str, expected: &str) -> bool {
+    let count = |text: &str| (text.split(' ').count(), text.split(' ').collect::<BTreeSet<_>>().len());
+    let ((length, different), (expected_length, expected_different)) = (count(value), count(expected));
+    length == expected_length && different < expected_different
 }
 
 fn texts(data: &BTreeMap<StoreKey, LoggedValue>, locks: &Locks) -> BTreeMap<StoreKey, String> {

@@ -77,7 +77,11 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
     let step_where =
         |is_wanted: &dyn Fn(&Step) -> bool| run.events.iter().position(|it| it.step().is_some_and(is_wanted));
     let deadlock = step_where(&|step| has_deadlock(&step.facts));
-    let events = reference.locks.events(run);
+    let mut events = reference.locks.events(run);
+    if run.schedule.fault().is_none() {
+        // If an order is enough for two copies to use one row up, its first update was never a lock.
+        events.retain(|event| !reference.locks.consumed.contains(&event.lock));
+    }
     match symptom {
         Symptom::RepeatedCall(_) => return Cause::NotIdempotent.at(None),
         Symptom::Stuck(_) => return Cause::StuckLock.at(None),
@@ -177,7 +181,8 @@ fn misused_lock(
     let takes_lock = |copy: usize| {
         reference
             .led_by(copy)
-            .any(|run| reference.locks.events(run).iter().any(|it| it.attempt == 0 && it.is_grant()))
+            .flat_map(|run| reference.locks.events(run))
+            .any(|it| it.attempt == 0 && it.is_grant() && !reference.locks.consumed.contains(&it.lock))
     };
     for attempt in attempts.clone().filter(|attempt| takes_lock(run.attempts[*attempt].copy)) {
         if let Some(index) = stale_read(run, attempt, own(attempt).find(|event| event.is_grant()), reference)

@@ -14,6 +14,8 @@ pub struct KnownLocks {
     pub tables: BTreeSet<String>,
     /// The tables that this work leaves changed. They are data, even if they serve as a lock too.
     data_tables: BTreeSet<String>,
+    /// The lock tables in which the work updates a row and then deletes it, as with a job or a single-use token.
+    pub consumed: BTreeSet<String>,
     /// Whether keys with an expiry count as data. They do if the program writes nothing else.
     pub counts_expiring: bool,
 }
@@ -68,6 +70,7 @@ impl KnownLocks {
             for attempt in 0..run.attempts.len() {
                 let steps: Vec<&Step> = run.steps(attempt).map(|(_, step)| step).collect();
                 locks.keys.extend(lock_keys(&steps));
+                locks.consumed.extend(lock_table(&steps).filter(|table| is_consumed(&steps, table)));
                 locks.tables.extend(lock_table(&steps));
             }
         }
@@ -191,6 +194,14 @@ fn lock_table(steps: &[&Step]) -> Option<String> {
     let [Some(first), None, between @ .., Some(last), None] = &work[..] else { return None };
     let has_work = between.iter().flatten().any(|object| object != first);
     (first == last && has_work && !first.is_empty() && !ends_with_insert).then(|| (*first).to_owned())
+}
+
+fn is_consumed(steps: &[&Step], table: &str) -> bool {
+    let writes = |step: &&&Step| {
+        step.facts.iter().any(|it| matches!(it, Fact::Wrote { object, .. } if object == table))
+    };
+    let names: Vec<&str> = steps.iter().filter(writes).map(|step| step.statement.name.as_str()).collect();
+    matches!(names[..], [first, .., last] if first.starts_with("update") && last.starts_with("delete"))
 }
 
 #[derive(Default)]

@@ -73,7 +73,9 @@ impl Names {
     /// Whether the address stands for `localhost`, or for the machine's own name.
     pub fn is_localhost(&self, address: IpAddr) -> bool {
         let Some(name) = self.by_address.get(&address) else {
-            return address.is_unspecified() || address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST;
+            return address.is_unspecified()
+                || address == Ipv4Addr::LOCALHOST
+                || address == Ipv6Addr::LOCALHOST;
         };
         let own_name = nix::unistd::gethostname().unwrap_or_default();
         name.rsplit('.').next() == Some("localhost") || own_name.eq_ignore_ascii_case(name)
