@@ -62,21 +62,6 @@ impl<T> OpenFiles<T> {
         }
     }
 
-    pub fn remove(&mut self, process: pid_t, descriptor: i32) {
-        self.files.remove(&(process, descriptor));
-    }
-
-    pub fn remove_process(&mut self, process: pid_t) {
-        self.files.retain(|(owner, _), _| *owner != process);
-    }
-
-    /// Returns the data recorded for this descriptor; `None` if there is none, or if the descriptor now
-    /// refers to another file.
-    pub fn get(&self, process: pid_t, descriptor: i32) -> Option<&T> {
-        let (known_inode, data) = self.files.get(&(process, descriptor))?;
-        (inode(process, descriptor) == Some(*known_inode)).then_some(data)
-    }
-
     /// Returns what is known about a descriptor's file, even if it was recorded under another descriptor.
     /// Shells write to a duplicate of the descriptor that they connected.
     pub fn get_by_file(&self, process: pid_t, descriptor: i32) -> Option<&T> {

@@ -1,13 +1,32 @@
 //! Handles the system calls at which the filter stops a program.
 
+use super::clocks::Clock;
+use super::file_times::FileChange;
 use super::registers::Registers;
 use super::table::{self, Class};
 use super::thread::State;
 use super::wait::Wait;
-use super::{Tracer, clocks, descriptor, memory, sys};
+use super::{Tracer, descriptor, memory, sys};
 use crate::host::UncontrolledAction;
-use fencepost_model::Instant;
 use libc::pid_t;
+use nix::errno::Errno;
+
+const SECOND: i64 = 1_000_000_000;
+/// The unit of `times` in nanoseconds.
+const CLOCK_TICK: i64 = 10_000_000;
+/// The most bytes that one `getrandom` returns, as in older kernels.
+const MAX_RANDOM_BYTES: u64 = (32 << 20) - 1;
+
+/// What the tracer has to do when a call returns.
+#[derive(Debug)]
+pub(super) enum Sequel {
+    ChangeFiles(Vec<FileChange>),
+    ShowFileTimes,
+    ShowUptime,
+    AddTimer,
+    /// The call stands in for a `setsockopt`, and has added the filter for `read`.
+    ReadsIntercepted,
+}
 
 impl Tracer {
     /// Handles a system call that the filter has stopped before it is made.
@@ -22,13 +41,24 @@ impl Tracer {
 
     /// Answers a system call, or lets the kernel execute it.
     pub(super) fn execute(&mut self, id: pid_t, call: Registers) -> nix::Result<bool> {
-        match table::class_of(call.number) {
-            Class::Socket => self.handle_socket_call(id, &call),
+        let handled = match table::class_of(call.number) {
+            Class::Socket => {
+                self.note_network_use(id, &call);
+                self.handle_socket_call(id, &call)
+            }
             Class::FileChange | Class::Unlink => self.handle_file_change(id, &call),
-            _ => match self.answer(id, &call)? {
+            Class::SocketTimeout => self.handle_socket_timeout(id, &call),
+            class => self.answer(id, &call, class).and_then(|answer| match answer {
                 Some(result) => call.skip_call(id, result).map(|()| true),
                 None => self.pass_call(id, &call),
-            },
+            }),
+        };
+        match handled {
+            // The program has passed a bad argument.
+            Err(error @ (Errno::EFAULT | Errno::EINVAL | Errno::EDOM | Errno::EBADF | Errno::ENOTSOCK)) => {
+                call.skip_call(id, -(error as i64)).map(|()| true)
+            }
+            handled => handled,
         }
     }
 
@@ -56,96 +86,105 @@ impl Tracer {
     /// Lets the kernel execute an intercepted call. Unlike [`sys::resume`], this keeps the call's time-out and
     /// the times of files virtual.
     pub(super) fn pass_call(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
-        self.handle_wait(id, call)
+        let program = &self.programs[self.threads[&id].program];
+        let socket_timeout = program.socket_timeouts.of_call(id, call);
+        if let Some(wait) = Wait::of(id, call, socket_timeout, &program.clocks, self.now)? {
+            return self.begin_wait(id, wait);
+        }
+        let sequel = match table::class_of(call.number) {
+            Class::FileStatus => Some(Sequel::ShowFileTimes),
+            Class::Clock if matches!(call.number, libc::SYS_times | libc::SYS_sysinfo) => {
+                Some(Sequel::ShowUptime)
+            }
+            Class::Timer if call.number == libc::SYS_timer_create => Some(Sequel::AddTimer),
+            Class::Socket | Class::FileChange | Class::Unlink | Class::FileWrite if !program.is_server() => {
+                let changes = self.begin_file_changes(id, call);
+                (!changes.is_empty()).then_some(Sequel::ChangeFiles(changes))
+            }
+            _ => None,
+        };
+        match sequel {
+            Some(sequel) => self.pass_with_sequel(id, call, sequel),
+            None => sys::resume(id, 0).map(|()| true),
+        }
+    }
+
+    pub(super) fn pass_with_sequel(
+        &mut self,
+        id: pid_t,
+        call: &Registers,
+        sequel: Sequel,
+    ) -> nix::Result<bool> {
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
+        thread.state = State::Calling(Box::new((*call, sequel)));
+        sys::resume_until_return(id).map(|()| true)
     }
 
     /// The result of a call that the tracer answers itself; `None` if the kernel has to execute it.
-    fn answer(&mut self, id: pid_t, call: &Registers) -> nix::Result<Option<i64>> {
+    fn answer(&mut self, id: pid_t, call: &Registers, class: Class) -> nix::Result<Option<i64>> {
         let thread = &self.threads[&id];
-        let (program, process) = (thread.program, thread.process);
-        Ok(Some(match call.number {
+        let program = &mut self.programs[thread.program];
+        match class {
+            Class::Clock => self.answer_clock(id, call),
+            Class::Timer => self.answer_timer(id, call),
+            Class::Random => {
+                let length = call.arguments[1].min(MAX_RANDOM_BYTES) as usize;
+                memory::write(id, call.arguments[0], &program.random_bytes(length))?;
+                Ok(Some(length as i64))
+            }
+            // Skip syncs by fencepost's own servers, whose files are deleted after the run.
+            Class::Sync if program.is_server() => Ok(Some(0)),
+            Class::Sync if program.network.is_some() => {
+                let Some(path) = descriptor::regular_file(thread.process, call.int(0)) else {
+                    return Ok(None);
+                };
+                program.troubles.insert(UncontrolledAction::WroteFile(path));
+                Ok(Some(0))
+            }
+            _ => Ok(None),
+        }
+    }
+
+    fn answer_clock(&self, id: pid_t, call: &Registers) -> nix::Result<Option<i64>> {
+        let [first, second, ..] = call.arguments;
+        let write_if_set =
+            |address, bytes: &[u8]| if address == 0 { Ok(()) } else { memory::write(id, address, bytes) };
+        match call.number {
             libc::SYS_clock_gettime => {
-                let Some(clock) = clocks::Clock::of(call.int(0)) else { return Ok(None) };
-                let reading = self.read_clock(id, clock);
-                memory::write_time(id, call.arguments[1], reading, 1)?;
-                0
+                let Some(clock) = Clock::of(call.int(0)) else { return Ok(None) };
+                memory::write_time(id, second, self.read_clock(id, clock), 1)?;
             }
             libc::SYS_gettimeofday => {
-                let reading = self.read_clock(id, clocks::Clock::Wall);
-                if call.arguments[0] != 0 {
-                    memory::write_time(id, call.arguments[0], reading, 1_000)?;
-                }
-                0
+                write_if_set(first, &memory::time_bytes(self.read_clock(id, Clock::Wall), 1_000))?;
+                // The time zone is UTC.
+                write_if_set(second, &[0; 8])?;
             }
             #[cfg(target_arch = "x86_64")]
             libc::SYS_time => {
-                let seconds = self.read_clock(id, clocks::Clock::Wall) / 1_000_000_000;
-                if call.arguments[0] != 0 {
-                    memory::write(id, call.arguments[0], &seconds.to_ne_bytes())?;
-                }
-                seconds
-            }
-            libc::SYS_getrandom => {
-                let length = call.arguments[1].min(4096) as usize;
-                memory::write(id, call.arguments[0], &self.programs[program].random_bytes(length))?;
-                length as i64
-            }
-            // Skip syncs by fencepost's own servers, whose files are deleted after the run.
-            libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].is_server() => 0,
-            libc::SYS_fsync | libc::SYS_fdatasync if self.programs[program].network.is_some() => {
-                let Some(path) = descriptor::regular_file(process, call.int(0)) else { return Ok(None) };
-                self.programs[program].troubles.insert(UncontrolledAction::WroteFile(path));
-                0
-            }
-            libc::SYS_setsockopt if call.int(1) == libc::SOL_SOCKET => {
-                let is_receive = matches!(call.int(2), libc::SO_RCVTIMEO | table::SO_RCVTIMEO_NEW);
-                if is_receive && call.arguments[3] != 0 {
-                    let receive_timeout = memory::timeval(id, call.arguments[3])?;
-                    self.programs[program].set_receive_timeout(process, call.int(0), receive_timeout);
-                }
-                0
-            }
-            #[cfg(target_arch = "x86_64")]
-            libc::SYS_alarm => {
-                return self.timers.set(id, process, call, &self.programs[program].clocks, self.now);
-            }
-            libc::SYS_setitimer | libc::SYS_timerfd_settime => {
-                return self.timers.set(id, process, call, &self.programs[program].clocks, self.now);
-            }
-            libc::SYS_timer_settime => {
-                self.programs[program].troubles.insert(UncontrolledAction::Call("timer_settime"));
-                return Ok(None);
+                let seconds = self.read_clock(id, Clock::Wall) / SECOND;
+                return write_if_set(first, &seconds.to_ne_bytes()).map(|()| Some(seconds));
             }
             _ => return Ok(None),
-        }))
+        }
+        Ok(Some(0))
     }
 
-    fn read_clock(&self, id: pid_t, clock: clocks::Clock) -> i64 {
+    pub(super) fn read_clock(&self, id: pid_t, clock: Clock) -> i64 {
         self.programs[self.threads[&id].program].clocks.read(clock, self.now)
     }
 
     /// Lets the kernel execute a blocking system call with its time-out removed. The tracer enforces the
     /// time-out in virtual time.
-    fn handle_wait(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+    fn begin_wait(&mut self, id: pid_t, mut wait: Wait) -> nix::Result<bool> {
         let now = self.now;
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
-        let program = &self.programs[thread.program];
-        let Some(mut wait) = Wait::of(id, call, &program.clocks, now)? else {
-            return sys::resume(id, 0).map(|()| true);
-        };
-        if wait.has_socket_timeout() {
-            let receive_timeout = program.receive_timeout(thread.process, call.int(0));
-            wait.deadline = receive_timeout.map(|receive_timeout| Instant(now.0 + receive_timeout));
-        }
-        if program.network.is_some() {
+        if self.programs[thread.program].network.is_some() {
             wait.deadline = thread.polling.stretch(wait.deadline, now);
         }
-        wait.keep_deadline(thread.interrupted.take().as_deref());
+        wait.keep_deadline(thread.interrupted.take().as_deref(), now);
         thread.readings.record_wait(wait.deadline, now);
+        wait.remove_timeout(id)?;
         thread.state = State::Waiting(Box::new(wait));
-        if wait.deadline.is_some() {
-            wait.without_timeout().replace_call(id)?;
-        }
         self.busy = Some(id);
         sys::resume_until_return(id)?;
         Ok(false)
@@ -156,15 +195,19 @@ impl Tracer {
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         match std::mem::replace(&mut thread.state, State::Running) {
             State::Waiting(wait) => {
-                let result = wait.finish(id, Registers::result(id)?, self.now)?;
-                if let Some(network) = &self.programs[thread.program].network {
+                let result = wait.finish(id, self.now)?;
+                let program = &mut self.programs[thread.program];
+                if let Some(network) = &program.network {
                     network.rewrite_sources(id, &wait.entered, result)?;
                 }
-                if wait.deadline.is_some() {
-                    wait.entered.finish_call(id, result)?;
-                }
+                program.socket_timeouts.inherit_from_listener(id, &wait.entered, result);
                 thread.interrupted = Wait::is_restarted(result).then_some(wait);
             }
+            State::Calling(calling) => match self.finish_call(id, &calling.0, calling.1) {
+                // Another thread has unmapped the call's result.
+                Err(Errno::EFAULT) => {}
+                finished => finished?,
+            },
             State::Connecting(address) => {
                 address.restore(id)?;
                 let result = Registers::result(id)?;
@@ -172,8 +215,31 @@ impl Tracer {
                     self.programs[thread.program].connects += 1;
                 }
             }
-            State::Running | State::Held(..) | State::Spinning { .. } => {}
+            State::Running | State::Held(..) | State::Spinning { .. } | State::Stopped => {}
         }
         sys::resume(id, 0).map(|()| true)
+    }
+
+    fn finish_call(&mut self, id: pid_t, call: &Registers, sequel: Sequel) -> nix::Result<()> {
+        let (result, thread) = (Registers::result(id)?, &self.threads[&id]);
+        let uptime = self.read_clock(id, Clock::Monotonic);
+        match sequel {
+            Sequel::ReadsIntercepted => {
+                if result != 0 {
+                    self.programs[thread.program].troubles.insert(UncontrolledAction::Call("SO_RCVTIMEO"));
+                }
+                call.finish_call(id, 0)
+            }
+            _ if result < 0 => Ok(()),
+            Sequel::ChangeFiles(changes) => {
+                self.finish_file_changes(id, call, changes);
+                Ok(())
+            }
+            Sequel::ShowFileTimes => self.show_file_times(id, call),
+            Sequel::ShowUptime if call.number == libc::SYS_times => call.finish_call(id, uptime / CLOCK_TICK),
+            // The uptime is the first field of `struct sysinfo`.
+            Sequel::ShowUptime => memory::write(id, call.arguments[0], &(uptime / SECOND).to_ne_bytes()),
+            Sequel::AddTimer => self.timers.add_posix_timer(id, thread.process, call),
+        }
     }
 }

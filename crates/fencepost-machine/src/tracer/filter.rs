@@ -35,12 +35,9 @@ impl FilterOptions {
     }
 }
 
-pub(super) fn filter(options: FilterOptions) -> BpfProgram {
-    compile(|class| options.action(class))
-}
-
 /// Compiles a filter that compares the call's number with each range of numbers that have the same rule.
-fn compile(action: impl Fn(Class) -> u32) -> BpfProgram {
+pub(super) fn filter(options: FilterOptions) -> BpfProgram {
+    let action = |class| options.action(class);
     let unknown = statement(BPF_RET, action(UNKNOWN.0));
     let mut program = vec![load(ARCHITECTURE_FIELD), jump(BPF_JEQ, ARCHITECTURE, 1, 0), unknown.clone()];
     program.push(load(NUMBER_FIELD));
@@ -56,24 +53,36 @@ fn compile(action: impl Fn(Class) -> u32) -> BpfProgram {
     program
 }
 
+/// An additional filter that intercepts [`Class::Read`].
+pub(super) fn reads() -> BpfProgram {
+    let reads = CALLS.iter().enumerate().filter(|(_, (class, _))| *class == Class::Read);
+    let numbers: Vec<i32> = reads.map(|(number, _)| number as i32).collect();
+    [load(NUMBER_FIELD)].into_iter().chain(any_equals(&numbers)).chain(verdicts(SECCOMP_RET_TRACE)).collect()
+}
+
 /// The instructions that return `action` if the condition holds, and otherwise allow the call.
 fn rule(action: u32, when: When) -> Vec<sock_filter> {
     let load_argument = |argument: u32| load(ARGUMENTS_FIELD + 8 * argument);
-    let mut rule = match when {
+    let test = match when {
         _ if action == SECCOMP_RET_ALLOW => return vec![statement(BPF_RET, action)],
         When::Always => return vec![statement(BPF_RET, action)],
         When::AnyBit { argument, bits } => vec![load_argument(argument), jump(BPF_JSET, bits as u32, 1, 0)],
         When::OneOf { argument, mask, values } => {
-            let tests = values.iter().enumerate();
-            let tests = tests.map(|(index, value)| jump(BPF_JEQ, *value as u32, values.len() - index, 0));
-            [load_argument(argument), statement(BPF_ALU | BPF_AND, mask as u32)]
-                .into_iter()
-                .chain(tests)
-                .collect()
+            let masked = [load_argument(argument), statement(BPF_ALU | BPF_AND, mask as u32)];
+            masked.into_iter().chain(any_equals(values)).collect()
         }
     };
-    rule.extend([statement(BPF_RET, SECCOMP_RET_ALLOW), statement(BPF_RET, action)]);
-    rule
+    test.into_iter().chain(verdicts(action)).collect()
+}
+
+/// Comparisons that skip the instruction after them if the loaded value is one of `values`.
+fn any_equals(values: &[i32]) -> impl Iterator<Item = sock_filter> {
+    values.iter().enumerate().map(|(index, value)| jump(BPF_JEQ, *value as u32, values.len() - index, 0))
+}
+
+/// The instructions for a test that has failed, and for one that has succeeded.
+fn verdicts(action: u32) -> [sock_filter; 2] {
+    [statement(BPF_RET, SECCOMP_RET_ALLOW), statement(BPF_RET, action)]
 }
 
 fn load(field: u32) -> sock_filter {

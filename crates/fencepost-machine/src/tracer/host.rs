@@ -119,7 +119,7 @@ impl Host for Tracer {
 
     fn expire(&mut self, program: ProgramId) -> io::Result<()> {
         let Some(next) = self.next_deadline(program) else { return Ok(()) };
-        if self.timers.expire(&self.programs[program.0], next)? {
+        if self.timers.expire(&self.programs[program.0], next, self.now)? {
             return Ok(());
         }
         let threads = self.threads.iter_mut().filter(|(_, thread)| thread.program == program.0);
@@ -152,10 +152,10 @@ impl Host for Tracer {
 
     fn terminate(&mut self, program: ProgramId) {
         let program = &mut self.programs[program.0];
-        if program.ended.is_none() && program.contains(program.root) {
+        if program.ended.is_none() && program.contains(program.main_process()) {
             program.is_woken = true;
             // Ignore errors: the process may already have exited.
-            let _ = kill(Pid::from_raw(program.root), Signal::SIGTERM);
+            let _ = kill(Pid::from_raw(program.main_process()), Signal::SIGTERM);
         }
     }
 

@@ -30,7 +30,12 @@ impl Tracer {
             }
             short_sleep();
         }
-        self.find_busy(true).or_else(|| self.find_busy(false)).is_none() && times_scheduled() == before
+        let is_idle =
+            self.find_busy(true).or_else(|| self.find_busy(false)).is_none() && times_scheduled() == before;
+        if is_idle {
+            self.end_finished_programs();
+        }
+        is_idle
     }
 
     /// A thread that runs or has an exit to report, among those in their own code or among the others.

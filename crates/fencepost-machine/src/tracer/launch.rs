@@ -102,6 +102,9 @@ impl Launch {
             }
             let in_folder = self.folder.as_ref().is_none_or(|folder| libc::chdir(folder.as_ptr()) == 0);
             libc::raise(libc::SIGSTOP);
+            // Make reading the time-stamp counter a fault, so that the tracer can answer it.
+            #[cfg(target_arch = "x86_64")]
+            libc::prctl(libc::PR_SET_TSC, libc::PR_TSC_SIGSEGV);
             if in_folder && seccompiler::apply_filter(&self.filter).is_ok() {
                 let (arguments, environment) = (self.arguments.list.as_ptr(), self.environment.list.as_ptr());
                 libc::execve(self.program.as_ptr(), arguments, environment);

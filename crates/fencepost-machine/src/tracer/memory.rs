@@ -28,7 +28,8 @@ pub(super) fn read_into(thread: pid_t, address: u64, buffer: &mut [u8]) -> nix::
 /// Writes bytes to an address at which the process itself can write.
 pub(super) fn write(thread: pid_t, address: u64, bytes: &[u8]) -> nix::Result<()> {
     let remote = RemoteIoVec { base: address as usize, len: bytes.len() };
-    process_vm_writev(Pid::from_raw(thread), &[IoSlice::new(bytes)], &[remote]).map(drop)
+    let written = process_vm_writev(Pid::from_raw(thread), &[IoSlice::new(bytes)], &[remote])?;
+    if written == bytes.len() { Ok(()) } else { Err(nix::errno::Errno::EFAULT) }
 }
 
 pub(super) fn word(thread: pid_t, address: u64) -> nix::Result<u64> {
@@ -44,18 +45,33 @@ pub(super) fn timeval(thread: pid_t, address: u64) -> nix::Result<i64> {
     read_time(thread, address, 1000)
 }
 
-fn read_time(thread: pid_t, address: u64, unit: i64) -> nix::Result<i64> {
-    let both: [u8; 16] = read(thread, address)?;
-    let [seconds, fraction] = [0, 1].map(|word| i64::from_ne_bytes(both.as_chunks::<8>().0[word]));
-    Ok(seconds.saturating_mul(SECOND).saturating_add(fraction.saturating_mul(unit)))
+/// Reads a `timeval` whose microseconds may exceed a second.
+pub(super) fn unnormalised_timeval(thread: pid_t, address: u64) -> nix::Result<i64> {
+    let (seconds, micros) = (word(thread, address)? as i64, word(thread, address + 8)? as i64);
+    let nanos = seconds.saturating_mul(SECOND).saturating_add(micros.saturating_mul(1_000));
+    if seconds < 0 || micros < 0 { Err(nix::errno::Errno::EINVAL) } else { Ok(nanos) }
 }
 
-/// Writes a time as seconds and a fraction. `unit` is the unit of the fraction, in nanoseconds.
-pub(super) fn write_time(thread: pid_t, address: u64, nanos: i64, unit: i64) -> nix::Result<()> {
+/// Reads seconds and a fraction with this unit in nanoseconds. Fails, as the kernel does, if either is out of range.
+pub(super) fn read_time(thread: pid_t, address: u64, unit: i64) -> nix::Result<i64> {
+    let both: [u8; 16] = read(thread, address)?;
+    let [seconds, fraction] = [0, 1].map(|word| i64::from_ne_bytes(both.as_chunks::<8>().0[word]));
+    if seconds < 0 || !(0..SECOND / unit).contains(&fraction) {
+        return Err(nix::errno::Errno::EINVAL);
+    }
+    Ok(seconds.saturating_mul(SECOND).saturating_add(fraction * unit))
+}
+
+/// Encodes a time as seconds and a fraction. `unit` is the unit of the fraction, in nanoseconds.
+pub(super) fn time_bytes(nanos: i64, unit: i64) -> [u8; 16] {
     let mut bytes = [0; 16];
     bytes[..8].copy_from_slice(&nanos.div_euclid(SECOND).to_ne_bytes());
     bytes[8..].copy_from_slice(&(nanos.rem_euclid(SECOND) / unit).to_ne_bytes());
-    write(thread, address, &bytes)
+    bytes
+}
+
+pub(super) fn write_time(thread: pid_t, address: u64, nanos: i64, unit: i64) -> nix::Result<()> {
+    write(thread, address, &time_bytes(nanos, unit))
 }
 
 /// Reads a null-terminated path.

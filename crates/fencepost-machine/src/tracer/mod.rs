@@ -8,8 +8,12 @@
 //! returns when all of them wait. Then the caller has to deliver a message or let the next deadline expire.
 
 mod clocks;
+#[cfg(target_arch = "x86_64")]
+mod counter;
 mod descriptor;
 mod dispatch;
+mod ending;
+mod file_times;
 mod filter;
 mod host;
 mod idle;
@@ -23,15 +27,18 @@ mod readings;
 mod redirect;
 mod registers;
 mod send;
+mod socket_timeouts;
 mod start;
 mod sys;
 mod table;
 mod thread;
+mod tick;
 mod timer;
+mod timer_file;
 mod traffic;
 mod wait;
 
-use crate::host::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Woken};
+use crate::host::{ProgramCommand, ProgramId, StartedProgram, Woken};
 use fencepost_model::{Instant, StopFlag};
 use libc::pid_t;
 use nix::errno::Errno;
@@ -39,7 +46,7 @@ use program::Program;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use sys::Change;
-use thread::Thread;
+use thread::{State, Thread};
 use timer::Timers;
 
 /// The time for which programs may run without blocking. Both CPU time and real time must exceed it.
@@ -62,13 +69,14 @@ pub struct Tracer {
     stop: StopFlag,
     threads: BTreeMap<pid_t, Thread>,
     timers: Timers,
+    file_times: file_times::FileTimes,
     /// New threads that stopped before the clone event that identifies their program.
     unassigned_threads: Vec<pid_t>,
     /// The thread that was last known to run. The tracer checks it before all others.
     busy: Option<pid_t>,
     processor: Option<usize>,
     _pinned: Option<processor::PinnedThread>,
-    tick: timer::Tick,
+    tick: tick::Tick,
     woken: Woken,
 }
 
@@ -86,12 +94,13 @@ impl Tracer {
             stop: StopFlag::new(),
             threads: BTreeMap::new(),
             timers: Timers::default(),
+            file_times: file_times::FileTimes::new()?,
             unassigned_threads: Vec::new(),
             busy: None,
             processor,
             _pinned: processor.map(processor::PinnedThread::pin).transpose()?,
             woken: Woken::Any,
-            tick: timer::Tick::start()?,
+            tick: tick::Tick::start()?,
         })
     }
 
@@ -180,7 +189,12 @@ impl Tracer {
             Change::CallReturned => self.handle_return(id),
             Change::Cloned => self.handle_clone(id),
             Change::Executed => self.handle_exec(id),
-            Change::Trap => sys::resume(id, 0).map(|()| self.threads[&id].is_in_user_code()),
+            Change::Trap => self.handle_trap(id),
+            Change::Stopped => self.handle_stop(id),
+            #[cfg(target_arch = "x86_64")]
+            Change::Signal(libc::SIGSEGV) if Tracer::reads_counter(id) == Ok(true) => {
+                if self.hold_counter_if_spinning(id) { Ok(false) } else { self.answer_counter(id) }
+            }
             Change::Signal(signal) => self.handle_signal(id, signal),
         };
         match answered {
@@ -188,6 +202,20 @@ impl Tracer {
             Err(Errno::ESRCH) => Ok(false),
             answered => answered,
         }
+    }
+
+    /// Leaves a thread stopped until its process gets SIGCONT.
+    fn handle_stop(&mut self, id: pid_t) -> nix::Result<bool> {
+        self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state = State::Stopped;
+        sys::listen(id).map(|()| false)
+    }
+
+    fn handle_trap(&mut self, id: pid_t) -> nix::Result<bool> {
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
+        if matches!(thread.state, State::Stopped) {
+            thread.state = State::Running;
+        }
+        sys::resume(id, 0).map(|()| thread.is_in_user_code())
     }
 
     /// Delivers a signal. A handler ends the interrupted wait, so the next wait gets its own deadline.

@@ -2,7 +2,9 @@
 
 use super::clocks::Clocks;
 use super::descriptor::{OpenFiles, Processes};
+use super::ending::Ending;
 use super::network::Network;
+use super::socket_timeouts::SocketTimeouts;
 use crate::host::{PlaceCounter, ProgramExit, UncontrolledAction};
 use libc::pid_t;
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,8 +35,11 @@ pub(super) struct Program {
     pub troubles: BTreeSet<UncontrolledAction>,
     /// Sockets that are connected to fencepost, with the port that the program named.
     pub redirected: OpenFiles<u16>,
-    /// Receive time-outs of sockets, in nanoseconds.
-    receive_timeout: OpenFiles<u64>,
+    pub socket_timeouts: SocketTimeouts,
+    pub ending: Ending,
+    /// The latest reading of the time-stamp counter.
+    #[cfg(target_arch = "x86_64")]
+    pub counter: u64,
     /// The ports on which the program itself listens.
     pub listening: BTreeSet<u16>,
     pub processes: Processes,
@@ -79,24 +84,22 @@ impl Program {
 
     pub fn add_child(&mut self, parent: pid_t, child: pid_t) {
         self.redirected.inherit(parent, child);
-        self.receive_timeout.inherit(parent, child);
+        self.socket_timeouts.add_child(parent, child);
+        if self.ending.networked.contains(&parent) {
+            self.ending.networked.insert(child);
+        }
         self.processes.insert(child);
     }
 
     pub fn remove_process(&mut self, process: pid_t) {
-        self.receive_timeout.remove_process(process);
+        self.socket_timeouts.remove_process(process);
+        self.ending.networked.remove(&process);
         self.processes.remove(process);
     }
 
-    pub fn set_receive_timeout(&mut self, process: pid_t, socket: i32, nanos: i64) {
-        match u64::try_from(nanos) {
-            Ok(nanos) if nanos > 0 => self.receive_timeout.insert(process, socket, nanos),
-            _ => self.receive_timeout.remove(process, socket),
-        }
-    }
-
-    pub fn receive_timeout(&self, process: pid_t, socket: i32) -> Option<u64> {
-        self.receive_timeout.get(process, socket).copied()
+    /// The first process, or the one that has taken its place.
+    pub fn main_process(&self) -> pid_t {
+        self.ending.successor.unwrap_or(self.root)
     }
 
     /// The next random bytes: the same in each run, different for each program (`SplitMix64`).

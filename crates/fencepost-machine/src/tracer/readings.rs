@@ -52,7 +52,7 @@ impl Readings {
 fn reads_clock(call: &Registers) -> bool {
     match call.number {
         libc::SYS_clock_gettime => Clock::of(call.int(0)).is_some(),
-        libc::SYS_gettimeofday => true,
+        libc::SYS_gettimeofday | libc::SYS_times => true,
         #[cfg(target_arch = "x86_64")]
         libc::SYS_time => true,
         _ => false,
@@ -63,13 +63,21 @@ impl Tracer {
     /// Whether this call is a clock reading in a busy-wait loop. If so, the thread is held until virtual time
     /// advances.
     pub(super) fn hold_if_spinning(&mut self, id: pid_t, call: &Registers) -> bool {
-        if !reads_clock(call) {
-            return false;
-        }
+        reads_clock(call) && self.count_reading(id, call.stack_pointer())
+    }
+
+    /// The same as [`Tracer::hold_if_spinning`], for a thread that reads the time-stamp counter.
+    #[cfg(target_arch = "x86_64")]
+    pub(super) fn hold_counter_if_spinning(&mut self, id: pid_t) -> bool {
+        Registers::read(id).is_ok_and(|registers| self.count_reading(id, registers.stack_pointer()))
+    }
+
+    /// Counts a clock reading, and returns whether the thread is held.
+    fn count_reading(&mut self, id: pid_t, stack_pointer: u64) -> bool {
         let now = self.now;
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         thread.readings.count += 1;
-        thread.readings.depths |= 1 << (call.stack_pointer() / 16 % 64);
+        thread.readings.depths |= 1 << (stack_pointer / 16 % 64);
         if thread.readings.count >= READINGS_PER_CHECK {
             let used = thread.processor_time();
             let before = thread.readings.used.replace(used);
@@ -98,7 +106,12 @@ impl Tracer {
     /// Completes the pending clock reading of a busy-waiting thread.
     pub(super) fn complete_clock_reading(&mut self, id: pid_t) -> nix::Result<()> {
         self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state = State::Running;
-        match Registers::read(id).and_then(|call| self.execute(id, call)) {
+        let reading = match Registers::read(id) {
+            #[cfg(target_arch = "x86_64")]
+            Ok(_) if Tracer::reads_counter(id) == Ok(true) => self.answer_counter(id),
+            call => call.and_then(|call| self.execute(id, call)),
+        };
+        match reading {
             // The thread was killed in the meantime. Its exit is reported separately.
             Err(Errno::ESRCH) => Ok(()),
             reading => reading.map(drop),

@@ -77,6 +77,22 @@ impl Registers {
     }
 }
 
+/// Moves a thread past an instruction that reads the time-stamp counter, and gives it the result.
+#[cfg(target_arch = "x86_64")]
+pub(super) fn finish_counter_reading(
+    thread: pid_t,
+    counter: u64,
+    length: u64,
+    names_processor: bool,
+) -> nix::Result<()> {
+    let mut raw = sys::registers(thread)?;
+    (raw.rax, raw.rdx, raw.rip) = (counter & 0xffff_ffff, counter >> 32, raw.rip + length);
+    if names_processor {
+        raw.rcx = 0;
+    }
+    arch::write(thread, raw, None)
+}
+
 /// The call number with which the kernel executes and restarts nothing.
 const NO_CALL: i64 = -1;
 

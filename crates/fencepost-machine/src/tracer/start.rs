@@ -7,7 +7,7 @@ use super::program::Program;
 use super::registers::Registers;
 use super::sys::{self, Change};
 use super::thread::{State, Thread};
-use super::{ProgramCommand, ProgramExit, ProgramId, StartedProgram, Tracer, memory};
+use super::{ProgramCommand, ProgramId, StartedProgram, Tracer, memory};
 use crate::host::{Host, output_pipe};
 use libc::pid_t;
 use nix::errno::Errno;
@@ -130,28 +130,12 @@ impl Tracer {
             self.add_thread(id, program, process);
         }
         self.threads.get_mut(&id).expect("a stopped thread is known to the tracer").state = State::Running;
+        self.timers.handle_exec(process);
+        self.programs[program].ending.networked.remove(&process);
         let registers = Registers::read(id)?;
         let random = self.programs[program].random_bytes(16);
         edit_auxiliary_vector(id, &registers, &random)?;
         sys::resume(id, 0).map(|()| true)
-    }
-
-    pub(super) fn handle_exit(&mut self, id: pid_t, status: i32) {
-        self.unassigned_threads.retain(|thread| *thread != id);
-        let Some(thread) = self.threads.remove(&id) else { return };
-        let program = &mut self.programs[thread.program];
-        if id == thread.process && program.network.is_some() {
-            program.remove_process(id);
-            self.timers.remove(|process| process == id);
-        }
-        if id != program.root {
-            return;
-        }
-        program.ended = Some(if libc::WIFSIGNALED(status) {
-            ProgramExit::Signal(libc::WTERMSIG(status))
-        } else {
-            ProgramExit::Code(libc::WEXITSTATUS(status))
-        });
     }
 }
 

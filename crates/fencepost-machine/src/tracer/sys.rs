@@ -24,8 +24,10 @@ pub(super) enum Change {
     Cloned,
     /// The process now executes another program.
     Executed,
-    /// The first stop of a new thread, or the end of an interruption.
+    /// The first stop of a new thread, or the end of an interruption or of [`Change::Stopped`].
     Trap,
+    /// A signal such as SIGSTOP has stopped the thread's process.
+    Stopped,
     /// A signal is about to be delivered.
     Signal(c_int),
 }
@@ -84,7 +86,8 @@ fn change(status: c_int) -> Change {
         (libc::PTRACE_EVENT_EXEC, _) => Change::Executed,
         (0, signal) if signal == libc::SIGTRAP | 0x80 => Change::CallReturned,
         (0, signal) => Change::Signal(signal),
-        _ => Change::Trap,
+        (_, libc::SIGTRAP) => Change::Trap,
+        _ => Change::Stopped,
     }
 }
 
@@ -110,6 +113,45 @@ pub(super) fn resume(thread: pid_t, signal: c_int) -> nix::Result<()> {
 /// Lets a stopped thread run until its current system call returns.
 pub(super) fn resume_until_return(thread: pid_t) -> nix::Result<()> {
     resume_with(libc::PTRACE_SYSCALL, thread, 0)
+}
+
+/// Lets a thread wait for SIGCONT after [`Change::Stopped`].
+pub(super) fn listen(thread: pid_t) -> nix::Result<()> {
+    resume_with(libc::PTRACE_LISTEN, thread, 0)
+}
+
+/// Whether [`next_change`] has a change of this thread to report.
+pub(super) fn has_change(thread: pid_t) -> bool {
+    let flags = libc::WEXITED | libc::WSTOPPED | libc::WNOHANG | libc::WNOWAIT | libc::__WALL;
+    // SAFETY: zero is a value of `info`, which outlives the call.
+    unsafe {
+        let mut info: libc::siginfo_t = std::mem::zeroed();
+        libc::waitid(libc::P_PID, thread as libc::id_t, &raw mut info, flags) == 0 && info.si_pid() != 0
+    }
+}
+
+/// The `si_code` of the signal that is about to be delivered.
+#[cfg(target_arch = "x86_64")]
+pub(super) fn signal_code(thread: pid_t) -> nix::Result<c_int> {
+    let mut info: SignalInfo = [0; 32];
+    request(libc::PTRACE_GETSIGINFO, thread, 0, &raw mut info as usize).map(|_| info[2])
+}
+
+/// A `siginfo_t`, which begins with the signal, an error number and a code.
+pub(super) type SignalInfo = [c_int; 32];
+
+/// Sends a signal to a process, or to one of its threads.
+pub(super) fn queue_signal(process: pid_t, thread: Option<pid_t>, info: &SignalInfo) -> nix::Result<()> {
+    // SAFETY: `info` has the size that the kernel reads.
+    let result = unsafe {
+        match thread {
+            Some(thread) => {
+                libc::syscall(libc::SYS_rt_tgsigqueueinfo, process, thread, info[0], info.as_ptr())
+            }
+            None => libc::syscall(libc::SYS_rt_sigqueueinfo, process, info[0], info.as_ptr()),
+        }
+    };
+    Errno::result(result).map(drop)
 }
 
 /// Interrupts the system call in which a thread waits.
@@ -161,14 +203,20 @@ pub(super) fn copy_descriptor(process: pid_t, descriptor: c_int) -> nix::Result<
     copy_from(&open_process(process)?, descriptor)
 }
 
-/// Fires a traced program's `timerfd` immediately, through a duplicate of its descriptor.
-pub(super) fn expire_timer(timer: &OwnedFd) -> nix::Result<()> {
-    let soon = libc::timespec { tv_sec: 0, tv_nsec: 1 };
-    let never = libc::timespec { tv_sec: 0, tv_nsec: 0 };
-    let at = libc::itimerspec { it_interval: never, it_value: soon };
+/// Sets the period of a `timerfd` in seconds, and either disarms it or makes it fire at once.
+pub(super) fn set_timer(timer: &OwnedFd, fires: bool, period: u64) -> nix::Result<()> {
+    let it_value = libc::timespec { tv_sec: 0, tv_nsec: fires.into() };
+    let at = libc::itimerspec { it_interval: libc::timespec { tv_sec: period as i64, tv_nsec: 0 }, it_value };
     // SAFETY: the argument outlives the call.
     let result = unsafe { libc::timerfd_settime(timer.as_raw_fd(), 0, &raw const at, std::ptr::null_mut()) };
     Errno::result(result).map(drop)
+}
+
+/// Sets the number of unread expirations of a `timerfd`, and wakes its readers.
+pub(super) fn set_timer_expirations(timer: &OwnedFd, count: u64) -> nix::Result<()> {
+    const TFD_IOC_SET_TICKS: libc::Ioctl = 0x4008_5400;
+    // SAFETY: the request reads eight bytes.
+    Errno::result(unsafe { libc::ioctl(timer.as_raw_fd(), TFD_IOC_SET_TICKS, &raw const count) }).map(drop)
 }
 
 /// The kernel's information about a TCP connection, as `struct tcp_info`.

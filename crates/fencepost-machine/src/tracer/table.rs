@@ -200,6 +200,11 @@ pub(super) fn class_of(number: i64) -> Class {
     usize::try_from(number).ok().and_then(|number| CALLS.get(number)).unwrap_or(&UNKNOWN).0
 }
 
+/// The name of a call; empty if it is unknown. Matching names spares code a condition for each architecture.
+pub(super) fn name_of(number: i64) -> &'static str {
+    Sysno::new(number as usize).map_or("", |call| call.name())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

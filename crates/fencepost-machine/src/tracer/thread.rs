@@ -1,8 +1,11 @@
 //! One thread of a traced program.
 
+use super::dispatch::Sequel;
 use super::polling::Polling;
 use super::readings::Readings;
 use super::redirect::ReplacedAddress;
+use super::registers::Registers;
+use super::sys;
 use super::wait::Wait;
 use fencepost_model::Instant;
 use libc::pid_t;
@@ -37,6 +40,10 @@ pub(super) enum State {
     Running,
     /// The thread is in a call that may block, and whose return is traced.
     Waiting(Box<Wait>),
+    /// The thread is in a call that has no time-out, and whose return is traced.
+    Calling(Box<(Registers, Sequel)>),
+    /// A signal such as SIGSTOP has stopped the thread.
+    Stopped,
     /// The thread is in `connect`, with its address redirected to fencepost.
     Connecting(ReplacedAddress),
     /// The thread is stopped before a send. Holds the port and the first bytes of the message.
@@ -101,7 +108,7 @@ impl Thread {
     /// Whether the thread is in its own code or an untraced system call, rather than in a call that the
     /// tracer controls.
     pub fn is_in_user_code(&self) -> bool {
-        matches!(self.state, State::Running)
+        matches!(self.state, State::Running | State::Calling(_))
     }
 
     pub fn activity(&self) -> Activity {
@@ -113,6 +120,9 @@ impl Thread {
             State::Connecting(_) => Activity::Running,
             _ => match self.stat.as_ref().and_then(state_letter) {
                 Some(b'S') => Activity::Waiting,
+                Some(b't') if matches!(self.state, State::Stopped) && !sys::has_change(self.id) => {
+                    Activity::Waiting
+                }
                 Some(b'Z' | b'X') | None => Activity::Ended,
                 _ => Activity::Running,
             },
@@ -135,10 +145,15 @@ impl Thread {
 
     /// Whether the thread's process has a handler for this signal.
     pub fn catches(&self, signal: i32) -> bool {
-        let status = std::fs::read_to_string(format!("/proc/{}/status", self.process)).unwrap_or_default();
-        let caught = status.lines().find_map(|line| line.strip_prefix("SigCgt:"));
-        let caught = caught.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
-        caught.is_some_and(|mask| mask >> (signal - 1) & 1 == 1)
+        has_signal(self.id, "SigCgt:", signal)
+    }
+
+    /// The descriptor from which the thread is reading in an untraced call; `None` if it is not.
+    pub fn blocked_read(&self) -> Option<i32> {
+        let call = std::fs::read_to_string(format!("/proc/{}/syscall", self.id)).ok()?;
+        let (number, arguments) = call.split_once(" 0x")?;
+        let descriptor = i32::from_str_radix(arguments.split(' ').next()?, 16).ok();
+        descriptor.filter(|_| matches!(number.parse(), Ok(libc::SYS_read | libc::SYS_readv)))
     }
 
     /// The number of times the thread has been scheduled.
@@ -162,6 +177,15 @@ impl Thread {
         let line = read(self.stat.as_ref()?)?;
         line.rsplit_once(") ").map(|(_, fields)| fields.to_owned())
     }
+}
+
+/// Whether a signal is in one of the sets in a thread's `status` file, such as `SigCgt:`.
+pub(super) fn has_signal(thread: pid_t, set: &str, signal: i32) -> bool {
+    let status = std::fs::read(format!("/proc/{thread}/status")).unwrap_or_default();
+    let status = String::from_utf8_lossy(&status);
+    let mask = status.lines().find_map(|line| line.strip_prefix(set));
+    let mask = mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
+    mask.is_some_and(|mask| mask >> (signal - 1) & 1 == 1)
 }
 
 /// The letter for the state of a thread, from its `stat` file; `None` if the thread is gone.

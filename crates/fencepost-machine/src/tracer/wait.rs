@@ -3,6 +3,7 @@
 use super::clocks::{Clock, Clocks};
 use super::memory;
 use super::registers::Registers;
+use super::table::{FUTEX_OPERATION, name_of};
 use fencepost_model::Instant;
 use libc::pid_t;
 
@@ -14,11 +15,24 @@ pub(super) struct Wait {
     pub deadline: Option<Instant>,
     /// Whether the thread was interrupted because the deadline had come.
     pub expired: bool,
+    timeout: Timeout,
+    /// The error of the call after a time-out; 0 if it succeeds.
+    error: i32,
 }
 
-/// The calls whose time-out is the `SO_RCVTIMEO` of their socket.
-const RECEIVES: [i64; 5] =
-    [libc::SYS_recvfrom, libc::SYS_recvmsg, libc::SYS_recvmmsg, libc::SYS_accept, libc::SYS_accept4];
+/// Where a call has its time-out. Numbers are the positions of arguments.
+#[derive(Clone, Copy, Debug)]
+enum Timeout {
+    Millis(usize),
+    /// A pointer to a duration.
+    After(usize),
+    /// A pointer to a duration, in which the kernel stores the time that is left. Also holds the unit of its
+    /// fraction in nanoseconds.
+    Countdown(usize, i64),
+    /// A pointer to a reading of this clock.
+    At(usize, Clock),
+    OfSocket,
+}
 
 /// Codes for an interrupted call, from `ERESTARTSYS` to `ERESTART_RESTARTBLOCK`.
 const RESTARTS: std::ops::RangeInclusive<i64> = -516..=-512;
@@ -28,178 +42,165 @@ const RESTART: i64 = -512;
 const RESTART_WITHOUT_HANDLER: i64 = -514;
 /// The kernel's `ERESTART_RESTARTBLOCK`: restart the system call with the remainder of its time-out.
 const RESTART_BY_RECORD: i64 = -516;
+const INTERRUPTED: i64 = -(libc::EINTR as i64);
+
+/// The time-out of a call and its error after a time-out; `None` if the tracer does not treat it as a wait.
+fn describe(call: &Registers, has_socket_timeout: bool) -> Option<(Timeout, i32)> {
+    use Timeout::{After, At, Countdown, Millis, OfSocket};
+    use libc::{EAGAIN, ETIMEDOUT};
+    Some(match name_of(call.number) {
+        "futex" => match call.int(1) & FUTEX_OPERATION {
+            libc::FUTEX_WAIT => (After(3), ETIMEDOUT),
+            libc::FUTEX_LOCK_PI => (At(3, Clock::Wall), ETIMEDOUT),
+            _ if call.int(1) & libc::FUTEX_CLOCK_REALTIME != 0 => (At(3, Clock::Wall), ETIMEDOUT),
+            _ => (At(3, Clock::Monotonic), ETIMEDOUT),
+        },
+        "epoll_wait" | "epoll_pwait" => (Millis(3), 0),
+        "poll" => (Millis(2), 0),
+        "nanosleep" => (After(0), 0),
+        "clock_nanosleep" => match Clock::of(call.int(0))? {
+            _ if call.int(1) & libc::TIMER_ABSTIME == 0 => (After(2), 0),
+            clock => (At(2, clock), 0),
+        },
+        "select" => (Countdown(4, 1_000), 0),
+        "pselect6" => (Countdown(4, 1), 0),
+        "ppoll" => (Countdown(2, 1), 0),
+        "epoll_pwait2" => (After(3), 0),
+        "futex_wait" => (At(4, Clock::of(call.int(5)).unwrap_or(Clock::Monotonic)), ETIMEDOUT),
+        "futex_waitv" => (At(3, Clock::of(call.int(4)).unwrap_or(Clock::Monotonic)), ETIMEDOUT),
+        "rt_sigtimedwait" => (After(2), EAGAIN),
+        "semtimedop" => (After(3), EAGAIN),
+        "mq_timedreceive" | "mq_timedsend" => (At(4, Clock::Wall), ETIMEDOUT),
+        "recvfrom" | "recvmsg" | "recvmmsg" | "accept" | "accept4" => (OfSocket, EAGAIN),
+        "connect" if has_socket_timeout => (OfSocket, libc::EINPROGRESS),
+        _ if has_socket_timeout => (OfSocket, EAGAIN),
+        _ => return None,
+    })
+}
 
 impl Wait {
     /// Decodes the system call that a thread is about to make. Returns `None` if the call does not block.
-    pub fn of(thread: pid_t, call: &Registers, clocks: &Clocks, now: Instant) -> nix::Result<Option<Wait>> {
-        let deadline = match timeout(thread, call, clocks)? {
-            None => return Ok(None),
-            Some(Timeout::Never) => None,
-            // With a time-out of zero the system call only polls or yields, so it needs no deadline.
-            Some(Timeout::After(..=0)) => return Ok(None),
-            Some(Timeout::After(nanos)) => Some(Instant(now.0.saturating_add(nanos as u64))),
-            Some(Timeout::At(at)) => Some(at.max(now)),
+    pub fn of(
+        thread: pid_t,
+        call: &Registers,
+        socket_timeout: Option<i64>,
+        clocks: &Clocks,
+        now: Instant,
+    ) -> nix::Result<Option<Wait>> {
+        let Some((timeout, error)) = describe(call, socket_timeout.is_some()) else { return Ok(None) };
+        let wait = |deadline| Some(Wait { entered: *call, deadline, expired: false, timeout, error });
+        let read = |argument: usize, unit| match call.arguments[argument] {
+            0 => Ok(None),
+            address => memory::read_time(thread, address, unit).map(Some),
         };
-        Ok(Some(Wait { entered: *call, deadline, expired: false }))
-    }
-
-    pub fn has_socket_timeout(&self) -> bool {
-        RECEIVES.contains(&(self.entered.number))
-    }
-
-    /// The registers for the same call without a time-out.
-    pub fn without_timeout(&self) -> Registers {
-        let mut call = self.entered;
-        match call.number {
-            libc::SYS_futex | libc::SYS_futex_waitv | libc::SYS_epoll_pwait2 | libc::SYS_semtimedop => {
-                call.arguments[3] = 0
+        let duration = match timeout {
+            Timeout::Millis(argument) => {
+                Some(i64::from(call.int(argument)) * 1_000_000).filter(|it| *it >= 0)
             }
-            #[cfg(target_arch = "x86_64")]
-            libc::SYS_epoll_wait => call.arguments[3] = u64::MAX,
-            libc::SYS_epoll_pwait => call.arguments[3] = u64::MAX,
-            #[cfg(target_arch = "x86_64")]
-            libc::SYS_poll => call.arguments[2] = u64::MAX,
-            libc::SYS_ppoll | libc::SYS_rt_sigtimedwait => call.arguments[2] = 0,
-            #[cfg(target_arch = "x86_64")]
-            libc::SYS_select => call.arguments[4] = 0,
-            libc::SYS_pselect6 | libc::SYS_mq_timedreceive | libc::SYS_mq_timedsend => call.arguments[4] = 0,
-            libc::SYS_nanosleep | libc::SYS_clock_nanosleep => {
+            Timeout::After(argument) => read(argument, 1)?,
+            // Only `select` accepts a fraction of more than a second.
+            Timeout::Countdown(argument, 1_000) if call.arguments[argument] != 0 => {
+                Some(memory::unnormalised_timeval(thread, call.arguments[argument])?)
+            }
+            Timeout::Countdown(argument, unit) => read(argument, unit)?,
+            Timeout::At(argument, clock) => {
+                return Ok(wait(read(argument, 1)?.map(|it| clocks.instant_of(clock, it).max(now))));
+            }
+            Timeout::OfSocket => socket_timeout,
+        };
+        // With a time-out of zero the system call only polls or yields, so it needs no deadline.
+        let deadline = duration.map(|nanos| Instant(now.0.saturating_add(nanos as u64)));
+        Ok(wait(deadline).filter(|_| duration != Some(0)))
+    }
+
+    fn is_sleep(&self) -> bool {
+        matches!(self.entered.number, libc::SYS_nanosleep | libc::SYS_clock_nanosleep)
+    }
+
+    /// Changes the call before which the thread is stopped, so that it has no time-out.
+    pub fn remove_timeout(&self, thread: pid_t) -> nix::Result<()> {
+        let mut call = self.entered;
+        match self.timeout {
+            _ if self.deadline.is_none() => return Ok(()),
+            _ if self.is_sleep() => {
                 // Replace the sleep with a `ppoll` without descriptors, which blocks until it is interrupted.
                 call.number = libc::SYS_ppoll;
                 call.arguments[1..4].fill(0);
             }
-            // Socket calls have no time-out argument to remove.
-            _ => {}
+            Timeout::Millis(argument) => call.arguments[argument] = u64::MAX,
+            Timeout::After(argument) | Timeout::Countdown(argument, _) | Timeout::At(argument, _) => {
+                call.arguments[argument] = 0;
+            }
+            Timeout::OfSocket => return Ok(()),
         }
-        call
+        call.replace_call(thread)
     }
 
-    /// Computes the result that the program sees from the one that the kernel has returned.
-    pub fn finish(&self, thread: pid_t, result: i64, now: Instant) -> nix::Result<i64> {
-        if !RESTARTS.contains(&result) && result != -i64::from(libc::EINTR) {
-            return Ok(result);
-        }
-        if self.expired {
-            self.clear_descriptor_sets(thread)?;
-            return Ok(self.timed_out());
-        }
-        self.write_time_left(thread, now)?;
-        // The kernel never restarts a call with a time-out after a signal handler.
-        let has_timeout = result == RESTART_BY_RECORD || (result == RESTART && self.deadline.is_some());
-        Ok(if has_timeout { RESTART_WITHOUT_HANDLER } else { result })
-    }
-
-    /// Tells an interrupted sleep or `select` how much of its time-out is left, as the kernel does.
-    fn write_time_left(&self, thread: pid_t, now: Instant) -> nix::Result<()> {
-        let call = &self.entered;
-        let (address, unit) = match call.number {
-            libc::SYS_nanosleep => (call.arguments[1], 1),
-            libc::SYS_clock_nanosleep if call.int(1) & libc::TIMER_ABSTIME == 0 => (call.arguments[3], 1),
-            #[cfg(target_arch = "x86_64")]
-            libc::SYS_select => (call.arguments[4], 1_000),
-            libc::SYS_pselect6 => (call.arguments[4], 1),
-            _ => return Ok(()),
+    /// Gives a thread whose call has returned the result that the original call would have had. Returns it.
+    pub fn finish(&self, thread: pid_t, now: Instant) -> nix::Result<i64> {
+        let returned = Registers::result(thread)?;
+        let is_interrupted = RESTARTS.contains(&returned) || returned == INTERRUPTED;
+        let result = match returned {
+            _ if is_interrupted && self.expired => {
+                self.clear_descriptor_sets(thread);
+                -i64::from(self.error)
+            }
+            // The kernel never restarts a call with a time-out after a signal handler.
+            RESTART if self.deadline.is_some() => RESTART_WITHOUT_HANDLER,
+            // A traced thread is woken even by signals that it ignores. These must not end the call.
+            INTERRUPTED | RESTART_BY_RECORD => RESTART_WITHOUT_HANDLER,
+            _ => returned,
         };
-        let Some(deadline) = self.deadline.filter(|_| address != 0) else { return Ok(()) };
-        memory::write_time(
-            thread,
-            address,
-            deadline.0.saturating_sub(now.0).min(i64::MAX as u64) as i64,
-            unit,
-        )
+        self.write_time_left(thread, result, now);
+        if result != returned || self.deadline.is_some() {
+            self.entered.finish_call(thread, result)?;
+        }
+        Ok(result)
     }
 
-    /// Whether a signal has interrupted the call and the kernel starts it again.
+    /// Tells the program how much of its time-out is left, where the kernel does so.
+    fn write_time_left(&self, thread: pid_t, result: i64, now: Instant) {
+        let (argument, unit) = match self.timeout {
+            Timeout::Countdown(argument, unit) => (argument, unit),
+            Timeout::After(argument) if self.is_sleep() && result != 0 => (argument + 1, 1),
+            _ => return,
+        };
+        let address = self.entered.arguments[argument];
+        if let Some(deadline) = self.deadline.filter(|_| address != 0) {
+            let left = deadline.0.saturating_sub(now.0).min(i64::MAX as u64) as i64;
+            // The time-out may be in read-only memory.
+            let _ = memory::write_time(thread, address, left, unit);
+        }
+    }
+
+    /// Whether a call with this result was interrupted by a signal, and the kernel may start it again.
     pub fn is_restarted(result: i64) -> bool {
         RESTARTS.contains(&result)
     }
 
     /// Keeps the former deadline if this is an interrupted call that the kernel has started again.
-    pub fn keep_deadline(&mut self, interrupted: Option<&Wait>) {
-        let is_same = |before: &Wait| {
-            let (before, now) = (&before.entered, &self.entered);
-            (before.number, before.instruction_pointer(), before.stack_pointer())
-                == (now.number, now.instruction_pointer(), now.stack_pointer())
+    pub fn keep_deadline(&mut self, interrupted: Option<&Wait>, now: Instant) {
+        let identity = |call: &Registers| {
+            (call.number, call.arguments, call.instruction_pointer(), call.stack_pointer())
         };
-        if let Some(before) = interrupted.filter(|before| is_same(before)) {
-            self.deadline = before.deadline;
+        if let Some(before) =
+            interrupted.filter(|before| identity(&before.entered) == identity(&self.entered))
+        {
+            self.deadline = self.deadline.map(|new| before.deadline.unwrap_or(new).max(now));
         }
-    }
-
-    fn timed_out(&self) -> i64 {
-        let error = match self.entered.number {
-            libc::SYS_futex | libc::SYS_futex_waitv | libc::SYS_mq_timedreceive | libc::SYS_mq_timedsend => {
-                libc::ETIMEDOUT
-            }
-            libc::SYS_rt_sigtimedwait | libc::SYS_semtimedop => libc::EAGAIN,
-            _ if self.has_socket_timeout() => libc::EAGAIN,
-            _ => 0,
-        };
-        -i64::from(error)
     }
 
     /// Clears the descriptor sets of a `select` call, as the kernel does after a time-out.
-    fn clear_descriptor_sets(&self, thread: pid_t) -> nix::Result<()> {
+    fn clear_descriptor_sets(&self, thread: pid_t) {
+        /// The kernel's limit for the number of descriptors of a process, unless it has been raised.
+        const MAX_DESCRIPTORS: u32 = 1 << 20;
         let call = &self.entered;
-        if !matches!(call.number, libc::SYS_select | libc::SYS_pselect6) {
-            return Ok(());
+        if matches!(name_of(call.number), "select" | "pselect6") {
+            let empty = vec![0; (call.int(0) as u32).min(MAX_DESCRIPTORS).div_ceil(64) as usize * 8];
+            for set in call.arguments[1..4].iter().filter(|set| **set != 0) {
+                // The kernel has already read the sets, so they exist.
+                let _ = memory::write(thread, *set, &empty);
+            }
         }
-        let words = call.arguments[0].div_ceil(64) as usize;
-        let empty = vec![0; words * size_of::<u64>()];
-        let mut sets =
-            [call.arguments[1], call.arguments[2], call.arguments[3]].into_iter().filter(|set| *set != 0);
-        sets.try_for_each(|set| memory::write(thread, set, &empty))
     }
-}
-
-enum Timeout {
-    Never,
-    /// A relative time-out, in nanoseconds from now.
-    After(i64),
-    At(Instant),
-}
-
-/// The time-out of a call that waits; `None` for every other call.
-fn timeout(thread: pid_t, call: &Registers, clocks: &Clocks) -> nix::Result<Option<Timeout>> {
-    let after = |pointer: u64| match pointer {
-        0 => Ok(Timeout::Never),
-        _ => memory::timespec(thread, pointer).map(Timeout::After),
-    };
-    let at = |clock, pointer| match pointer {
-        0 => Ok(Timeout::Never),
-        _ => memory::timespec(thread, pointer).map(|reading| Timeout::At(clocks.instant_of(clock, reading))),
-    };
-    let millis = |argument: u64| match argument as i32 {
-        millis if millis < 0 => Timeout::Never,
-        millis => Timeout::After(i64::from(millis) * 1_000_000),
-    };
-    let timeout = match call.number {
-        libc::SYS_nanosleep => after(call.arguments[0])?,
-        libc::SYS_clock_nanosleep if call.int(1) & libc::TIMER_ABSTIME == 0 => after(call.arguments[2])?,
-        libc::SYS_clock_nanosleep => {
-            at(Clock::of(call.int(0)).unwrap_or(Clock::Monotonic), call.arguments[2])?
-        }
-        libc::SYS_futex => match call.int(1) & 0x7f {
-            libc::FUTEX_WAIT => after(call.arguments[3])?,
-            _ if call.int(1) & libc::FUTEX_CLOCK_REALTIME == 0 => at(Clock::Monotonic, call.arguments[3])?,
-            _ => at(Clock::Wall, call.arguments[3])?,
-        },
-        libc::SYS_futex_waitv => at(Clock::of(call.int(4)).unwrap_or(Clock::Monotonic), call.arguments[3])?,
-        #[cfg(target_arch = "x86_64")]
-        libc::SYS_epoll_wait => millis(call.arguments[3]),
-        libc::SYS_epoll_pwait => millis(call.arguments[3]),
-        #[cfg(target_arch = "x86_64")]
-        libc::SYS_poll => millis(call.arguments[2]),
-        libc::SYS_epoll_pwait2 | libc::SYS_semtimedop => after(call.arguments[3])?,
-        libc::SYS_ppoll | libc::SYS_rt_sigtimedwait => after(call.arguments[2])?,
-        libc::SYS_pselect6 => after(call.arguments[4])?,
-        #[cfg(target_arch = "x86_64")]
-        libc::SYS_select if call.arguments[4] == 0 => Timeout::Never,
-        #[cfg(target_arch = "x86_64")]
-        libc::SYS_select => Timeout::After(memory::timeval(thread, call.arguments[4])?),
-        libc::SYS_mq_timedreceive | libc::SYS_mq_timedsend => at(Clock::Wall, call.arguments[4])?,
-        number if RECEIVES.contains(&number) => Timeout::Never,
-        _ => return Ok(None),
-    };
-    Ok(Some(timeout))
 }

@@ -2,8 +2,11 @@
 
 #![cfg(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64")))]
 
+mod daemons;
+mod faithful;
 mod lifecycle;
 mod network;
+mod refused;
 
 use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, StartedProgram};
 use std::io::Read;

@@ -1,7 +1,7 @@
 //! Tests virtual time, as a program sees it.
 
 use crate::command;
-use fencepost_machine::host::{Host, ProgramExit, StartedProgram, UncontrolledAction};
+use fencepost_machine::host::{Host, ProgramExit, StartedProgram};
 use fencepost_machine::tracer::Tracer;
 use std::io::Read;
 
@@ -51,12 +51,10 @@ fn time_passes_for_a_program_that_waits_by_reading_the_clock() {
     assert!((29..=31).contains(&seconds), "{seconds} s");
 }
 
-/// A timer that cannot run in virtual time is reported, because it could silently distort the result.
 #[test]
-fn a_timer_that_cannot_be_controlled_is_reported() {
-    let (tracer, started, _) = run("timeout 1000 true");
-    assert_eq!(tracer.troubles(started.program), [UncontrolledAction::Call("timer_settime")]);
-    let (tracer, started, _) = run("true");
+fn a_posix_timer_fires_in_virtual_time() {
+    let (tracer, started, printed) = run("timeout 1000 sleep 2000; echo $?");
+    assert_eq!((printed.as_str(), tracer.now().0 / 1_000_000_000), ("124\n", 1000));
     assert_eq!(tracer.troubles(started.program), []);
 }
 
