@@ -1,10 +1,12 @@
 //! The project's own tasks: `cargo xtask test`, `tidy`, `programs`, `libraries`, `gallery`,
-//! `bench`, `slurm` and `dist`.
+//! `bench`, `slurm`, `conformance`, `arm` and `dist`.
 //!
 //! This crate depends on no other crate of the project, so it works even if they do not compile.
 
+mod arm;
 mod bench;
 mod bench_try;
+mod conformance;
 mod dist;
 mod gallery;
 mod gate;
@@ -79,6 +81,10 @@ enum Task {
         #[arg(long)]
         binary: Option<PathBuf>,
     },
+    /// Run tests of CPython and Go natively and in virtual time, and compare their results
+    Conformance(conformance::Options),
+    /// Run the tracer's tests and the first example on an emulated aarch64 machine
+    Arm(arm::Options),
     /// Build a release archive for this kind of machine
     Dist {
         /// The cargo profile to build with
@@ -102,6 +108,8 @@ fn main() -> ExitCode {
         Task::Gallery => gallery::run(&root).into(),
         Task::Bench { only } => bench::run(&root, only),
         Task::Slurm { runs, binary } => slurm::run(&root, runs, binary),
+        Task::Conformance(options) => conformance::run(&root, &options),
+        Task::Arm(options) => arm::run(&root, &options),
         Task::Dist { profile } => dist::run(&root, &profile).into(),
     };
     if let TaskOutcome::Failed(why) = &outcome
