@@ -2,25 +2,30 @@
 //!
 //! The command can reach only its own listeners. The exit code is that of the command.
 
-use fencepost_machine::host::{ProgramCommand, ProgramExit, StartedProgram, short_sleep};
+use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, StartedProgram, short_sleep};
+use fencepost_model::StopFlag;
 use std::io;
 use std::process::ExitCode;
+use std::time::Duration;
 
 /// The number of short sleeps for which a program without a deadline may wait for the kernel's own timers, such
 /// as those of TCP.
 const PATIENCE: u32 = 20_000;
+
+/// The real time for which a program may compute without waiting or printing.
+const MAX_SILENCE: Duration = Duration::from_secs(30);
 
 fn main() -> io::Result<ExitCode> {
     let words: Vec<_> = std::env::args_os().skip(1).collect();
     if words.is_empty() {
         return Err(io::Error::other("usage: virtual_time COMMAND [ARGUMENT...]"));
     }
-    let mut host = fencepost_machine::in_virtual_time(0)?;
+    let mut host = fencepost_machine::in_virtual_time()?;
     let mut started = host.start_open(&ProgramCommand::new(&words), 1)?;
     let (program, mut idle) = (started.program, 0);
     host.refuse(program, true)?;
     while idle < PATIENCE {
-        if !host.settle(&mut || _ = forward(&mut started))? {
+        if !settle(&mut *host, &mut started)? {
             return Err(io::Error::other("the program computes for too long without waiting"));
         }
         // A program that has filled its pipe goes on without any time passing.
@@ -42,6 +47,21 @@ fn main() -> io::Result<ExitCode> {
         }
     }
     Err(io::Error::other("the program waits forever"))
+}
+
+/// Lets the program run until it waits. Returns false if it does not.
+#[expect(clippy::disallowed_types, reason = "it only bounds the real time of the run")]
+fn settle(host: &mut dyn Host, started: &mut StartedProgram) -> io::Result<bool> {
+    let (stop, mut since) = (StopFlag::new(), std::time::Instant::now());
+    host.stop_on(stop.clone());
+    let settled = host.settle(&mut || {
+        if forward(started) {
+            since = std::time::Instant::now();
+        } else if since.elapsed() > MAX_SILENCE {
+            stop.raise();
+        }
+    });
+    if stop.is_raised() { Ok(false) } else { settled }
 }
 
 /// Prints the program's output, and returns whether there was any.

@@ -6,7 +6,7 @@ use super::registers::Registers;
 use super::table::{self, Class};
 use super::thread::State;
 use super::wait::Wait;
-use super::{Tracer, descriptor, memory, sys};
+use super::{Tracer, memory, sys};
 use crate::host::UncontrolledAction;
 use libc::pid_t;
 use nix::errno::Errno;
@@ -46,7 +46,9 @@ impl Tracer {
                 self.note_network_use(id, &call);
                 self.handle_socket_call(id, &call)
             }
-            Class::FileChange | Class::Unlink => self.handle_file_change(id, &call),
+            Class::FileChange | Class::Unlink | Class::FileLock | Class::Sync => {
+                self.handle_file_change(id, &call)
+            }
             Class::SocketTimeout => self.handle_socket_timeout(id, &call),
             class => self.answer(id, &call, class).and_then(|answer| match answer {
                 Some(result) => call.skip_call(id, result).map(|()| true),
@@ -60,27 +62,6 @@ impl Tracer {
             }
             handled => handled,
         }
-    }
-
-    /// Handles a call that creates a socket, names an address, or may send.
-    fn handle_socket_call(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
-        if let Some(handled) = self.handle_open_call(id, call) {
-            return handled;
-        }
-        match call.number {
-            libc::SYS_connect => return self.handle_connect(id, *call),
-            libc::SYS_write | libc::SYS_writev | libc::SYS_sendto | libc::SYS_sendmsg => {
-                return self.handle_send(id, call);
-            }
-            libc::SYS_listen => self.handle_listen(id, call.int(0)),
-            _ => {}
-        }
-        self.pass_call(id, call)
-    }
-
-    /// Handles a call that changes a file by its path, or its attributes.
-    fn handle_file_change(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
-        self.handle_open_call(id, call).unwrap_or_else(|| self.pass_call(id, call))
     }
 
     /// Lets the kernel execute an intercepted call. Unlike [`sys::resume`], this keeps the call's time-out and
@@ -132,15 +113,6 @@ impl Tracer {
                 memory::write(id, call.arguments[0], &program.random_bytes(length))?;
                 Ok(Some(length as i64))
             }
-            // Skip syncs by fencepost's own servers, whose files are deleted after the run.
-            Class::Sync if program.is_server() => Ok(Some(0)),
-            Class::Sync if program.network.is_some() => {
-                let Some(path) = descriptor::regular_file(thread.process, call.int(0)) else {
-                    return Ok(None);
-                };
-                program.troubles.insert(UncontrolledAction::WroteFile(path));
-                Ok(Some(0))
-            }
             _ => Ok(None),
         }
     }
@@ -178,7 +150,7 @@ impl Tracer {
     fn begin_wait(&mut self, id: pid_t, mut wait: Wait) -> nix::Result<bool> {
         let now = self.now;
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
-        if self.programs[thread.program].network.is_some() {
+        if self.programs[thread.program].is_open() {
             wait.deadline = thread.polling.stretch(wait.deadline, now);
         }
         wait.keep_deadline(thread.interrupted.take().as_deref(), now);
@@ -208,13 +180,6 @@ impl Tracer {
                 Err(Errno::EFAULT) => {}
                 finished => finished?,
             },
-            State::Connecting(address) => {
-                address.restore(id)?;
-                let result = Registers::result(id)?;
-                if result == 0 || result == -i64::from(libc::EINPROGRESS) {
-                    self.programs[thread.program].connects += 1;
-                }
-            }
             State::Running | State::Held(..) | State::Spinning { .. } | State::Stopped => {}
         }
         sys::resume(id, 0).map(|()| true)

@@ -3,7 +3,6 @@
 use super::dispatch::Sequel;
 use super::polling::Polling;
 use super::readings::Readings;
-use super::redirect::ReplacedAddress;
 use super::registers::Registers;
 use super::sys;
 use super::wait::Wait;
@@ -44,8 +43,6 @@ pub(super) enum State {
     Calling(Box<(Registers, Sequel)>),
     /// A signal such as SIGSTOP has stopped the thread.
     Stopped,
-    /// The thread is in `connect`, with its address redirected to fencepost.
-    Connecting(ReplacedAddress),
     /// The thread is stopped before a send. Holds the port and the first bytes of the message.
     Held(u16, Vec<u8>),
     /// The thread has been busy-waiting on the clock since `since`. Its next reading is held back until
@@ -115,9 +112,6 @@ impl Thread {
         match &self.state {
             State::Held(..) | State::Spinning { .. } => Activity::Waiting,
             State::Waiting(wait) if wait.expired => Activity::Running,
-            // A thread in `connect` counts as running, because a local connection is established almost at
-            // once.
-            State::Connecting(_) => Activity::Running,
             _ => match self.stat.as_ref().and_then(state_letter) {
                 Some(b'S') => Activity::Waiting,
                 Some(b't') if matches!(self.state, State::Stopped) && !sys::has_change(self.id) => {

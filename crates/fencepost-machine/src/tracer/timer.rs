@@ -2,6 +2,7 @@
 //! that count processor time are left to the kernel.
 
 use super::clocks::Clock;
+use super::descriptor::Descriptor;
 use super::program::Program;
 use super::registers::Registers;
 use super::thread::has_signal;
@@ -250,7 +251,8 @@ impl Tracer {
         }
         let key = known.unwrap_or(Key::File(self.timers.marks));
         if known.is_none() {
-            let copy = sys::copy_descriptor(process, call.int(0))?;
+            let descriptor = Descriptor { thread: id, process, number: call.int(0) };
+            let copy = self.programs[program].processes.copy_descriptor(descriptor, call)?;
             let file = TimerFile::new(copy, self.timers.marks, process, call.int(0));
             self.timers.timers.insert(key, Timer::new(process, clock, Action::File(file)));
             self.timers.marks += 1;
