@@ -2,7 +2,7 @@
 
 use super::descriptor::Processes;
 use super::registers::Registers;
-use super::{Tracer, memory};
+use super::{Tracer, memory, table};
 use crate::files::{self, Files};
 use crate::host::Footprint;
 use libc::{AT_FDCWD, pid_t};
@@ -11,7 +11,6 @@ use std::ffi::OsStr;
 use std::io;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
-use syscalls::Sysno;
 
 /// The most files that are remembered for one program, and that an error names.
 const MAX_FILES: usize = 10_000;
@@ -57,7 +56,7 @@ impl FileUses {
 impl Tracer {
     /// Handles a call that changes, locks or syncs a file.
     pub(super) fn handle_file_change(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
-        let name = Sysno::new(call.number as usize).map_or("", |call| call.name());
+        let name = table::name_of(call.number);
         let (index, how) = (self.threads[&id].program, use_of(id, name, call));
         let program = &mut self.programs[index];
         for path in paths(id, name, call).into_iter().filter(|path| !is_device(path)) {

@@ -1,9 +1,11 @@
 //! A traced program with all its processes.
 
 use super::clocks::Clocks;
-use super::descriptor::{OpenFiles, Processes};
+use super::descriptor::Processes;
+use super::ending::Ending;
 use super::file_changes::FileUses;
 use super::network::{Network, Reach};
+use super::socket_timeouts::SocketTimeouts;
 use crate::files::Files;
 use crate::host::{Footprint, PlaceCounter, ProgramExit, UncontrolledAction};
 use libc::pid_t;
@@ -25,11 +27,14 @@ pub(super) struct Program {
     pub is_woken: bool,
     pub has_run: bool,
     pub troubles: BTreeSet<UncontrolledAction>,
+    pub socket_timeouts: SocketTimeouts,
+    pub ending: Ending,
+    /// The latest reading of the time-stamp counter.
+    #[cfg(target_arch = "x86_64")]
+    pub counter: u64,
     pub files: Files,
     pub file_uses: FileUses,
     pub footprint: Footprint,
-    /// Receive time-outs of sockets, in nanoseconds.
-    receive_timeout: OpenFiles<u64>,
     pub processes: Processes,
     random: u64,
 }
@@ -71,24 +76,22 @@ impl Program {
     }
 
     pub fn add_child(&mut self, parent: pid_t, child: pid_t) {
-        self.receive_timeout.inherit(parent, child);
+        self.socket_timeouts.add_child(parent, child);
+        if self.ending.networked.contains(&parent) {
+            self.ending.networked.insert(child);
+        }
         self.processes.insert(child);
     }
 
     pub fn remove_process(&mut self, process: pid_t) {
-        self.receive_timeout.remove_process(process);
+        self.socket_timeouts.remove_process(process);
+        self.ending.networked.remove(&process);
         self.processes.remove(process);
     }
 
-    pub fn set_receive_timeout(&mut self, process: pid_t, socket: i32, nanos: i64) {
-        match u64::try_from(nanos) {
-            Ok(nanos) if nanos > 0 => self.receive_timeout.insert(process, socket, nanos),
-            _ => self.receive_timeout.remove(process, socket),
-        }
-    }
-
-    pub fn receive_timeout(&self, process: pid_t, socket: i32) -> Option<u64> {
-        self.receive_timeout.get(process, socket).copied()
+    /// The first process, or the one that has taken its place.
+    pub fn main_process(&self) -> pid_t {
+        self.ending.successor.unwrap_or(self.root)
     }
 
     /// The next random bytes: the same in each run, different for each program (`SplitMix64`).
