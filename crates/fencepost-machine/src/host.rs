@@ -306,5 +306,8 @@ pub trait Host {
     }
 
     /// Makes [`Host::settle`] fail with [`io::ErrorKind::Interrupted`] once this flag is raised.
-    fn stop_on(&mut self, _: StopFlag) {}
+    fn stop_on(&mut self, stop: StopFlag);
+
+    /// The flag of [`Host::stop_on`].
+    fn stop_flag(&self) -> StopFlag;
 }

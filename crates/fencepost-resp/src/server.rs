@@ -9,7 +9,7 @@ use super::session::{ClientSession, ReplyMode};
 use super::subscriptions::SubscriptionKind;
 use super::table::{self, CommandSpec, Handler};
 use super::waiting::{Blocked, BlockingCommand};
-use fencepost_model::Wall;
+use fencepost_model::{StopFlag, Wall};
 use std::collections::BTreeMap;
 
 /// The number of a connection, as `CLIENT ID` returns it.
@@ -28,6 +28,8 @@ pub struct RespServer {
     pub(super) sessions: BTreeMap<ClientId, ClientSession>,
     pub(super) scripts: Scripts,
     pub(super) started: Wall,
+    /// Raising this flag ends a running script with an error.
+    pub stop: StopFlag,
     last_connection: u64,
     /// Connections with a blocked command, the longest wait first.
     waiting: Vec<ClientId>,

@@ -1,6 +1,6 @@
 //! Fencepost's end of a connection that a program has opened.
 
-use crate::store::read_available;
+use crate::store::{FULL_SOCKET_BYTES, read_available};
 use fencepost_machine::host::{
     Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramId, Socket, Traffic, short_sleep,
 };
@@ -22,6 +22,7 @@ pub struct ProgramSocket {
     unsent: Vec<u8>,
     /// The number of bytes that the program has sent since its latest reply.
     unanswered: usize,
+    was_full: bool,
 }
 
 /// The size of the largest request or reply. Fencepost keeps several copies of each in memory.
@@ -46,8 +47,9 @@ impl ProgramSocket {
         self.stream.is_some()
     }
 
-    pub fn has_unsent(&self) -> bool {
-        self.is_open() && !self.unsent.is_empty()
+    /// Whether the latest [`ProgramSocket::read`] has moved so much that the program may be able to go on.
+    pub fn was_full(&self) -> bool {
+        self.was_full
     }
 
     pub fn check_size(&self) -> io::Result<()> {
@@ -56,9 +58,11 @@ impl ProgramSocket {
 
     /// Returns everything that the program has sent, and whether it has closed the connection.
     pub fn read(&mut self, host: &mut dyn Host, program: ProgramId) -> (Vec<u8>, bool) {
-        if self.has_unsent() {
+        let unsent = self.unsent.len();
+        if unsent > 0 {
             self.deliver(host, &[]);
         }
+        self.was_full = self.unsent.len() < unsent;
         let Some(stream) = &mut self.stream else { return (Vec::new(), false) };
         let has_sent = std::mem::replace(&mut self.places, host.places(program).reached) != self.places;
         let traffic = self.peer.filter(|_| has_sent).and_then(|peer| host.traffic(peer)).unwrap_or_default();
@@ -68,6 +72,7 @@ impl ProgramSocket {
             self.seen.sent += bytes.len() as u64;
             self.unanswered += bytes.len();
             all.extend(bytes);
+            self.was_full |= all.len() >= FULL_SOCKET_BYTES;
             if is_closed || self.seen.sent >= traffic.sent {
                 return (all, is_closed);
             }

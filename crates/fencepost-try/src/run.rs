@@ -15,7 +15,7 @@ use crate::output_lines::LineMeaning;
 use crate::program_copy::{CopyConnection, ProgramConnection, ProgramCopy};
 use crate::program_output::{self, MAX_OUTPUT_BYTES};
 use crate::setup::Setup;
-use crate::store::{self, KeyReader, KeyWatch, ServerKind, TestServer};
+use crate::store::{self, KeyReader, KeyWatch, ServerKind, TestServer, has_large_reply};
 use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction, Woken};
 use fencepost_machine::runtimes;
 use fencepost_model::{Instant, Span};
@@ -267,7 +267,7 @@ impl Run<'_> {
             if !self.host.has_run(program) {
                 continue;
             }
-            self.collect_requests(copy)?;
+            can_continue |= self.collect_requests(copy)?;
             for line in self.copies[copy].output.take() {
                 self.printed(copy, line);
             }
@@ -283,6 +283,7 @@ impl Run<'_> {
         }
         for server in 0..self.servers.len() {
             let received = self.servers[server].process.receive(&mut *self.host)?;
+            can_continue |= has_large_reply(&received);
             self.schedule_replies(server, received);
         }
         Ok(can_continue)

@@ -352,6 +352,14 @@ impl Host for RealTimeHost {
     /// Does nothing: in real time all programs share the machine's clock, so no search plans this fault.
     fn step_clock(&mut self, _: ProgramId, _: i64) {}
 
+    fn stop_on(&mut self, stop: StopFlag) {
+        self.stop = stop;
+    }
+
+    fn stop_flag(&self) -> StopFlag {
+        self.stop.clone()
+    }
+
     fn troubles(&self, program: ProgramId) -> Vec<UncontrolledAction> {
         self.programs[program.0].troubles.clone()
     }

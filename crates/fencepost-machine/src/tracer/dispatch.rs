@@ -49,7 +49,10 @@ impl Tracer {
             Class::FileChange | Class::Unlink | Class::FileLock | Class::Sync => {
                 self.handle_file_change(id, &call)
             }
-            Class::SocketTimeout => self.handle_socket_timeout(id, &call),
+            // The kernel would announce a new member of a multicast group on the real network.
+            Class::SocketOption if joins_group(&call) => call.skip_call(id, 0).map(|()| true),
+            Class::SocketOption if is_timeout(&call) => self.handle_socket_timeout(id, &call),
+            Class::SocketOption => self.pass_call(id, &call),
             class => self.answer(id, &call, class).and_then(|answer| match answer {
                 Some(result) => call.skip_call(id, result).map(|()| true),
                 None => self.pass_call(id, &call),
@@ -207,4 +210,24 @@ impl Tracer {
             Sequel::AddTimer => self.timers.add_posix_timer(id, thread.process, call),
         }
     }
+}
+
+fn joins_group(call: &Registers) -> bool {
+    call.number == libc::SYS_setsockopt
+        && matches!(
+            (call.int(1), call.int(2)),
+            (libc::IPPROTO_IP, libc::IP_ADD_MEMBERSHIP | libc::IP_ADD_SOURCE_MEMBERSHIP)
+                | (libc::IPPROTO_IPV6, libc::IPV6_ADD_MEMBERSHIP)
+                | (
+                    libc::IPPROTO_IP | libc::IPPROTO_IPV6,
+                    libc::MCAST_JOIN_GROUP | libc::MCAST_JOIN_SOURCE_GROUP
+                )
+        )
+}
+
+fn is_timeout(call: &Registers) -> bool {
+    matches!(
+        call.int(2),
+        libc::SO_RCVTIMEO | libc::SO_SNDTIMEO | table::SO_RCVTIMEO_NEW | table::SO_SNDTIMEO_NEW
+    )
 }

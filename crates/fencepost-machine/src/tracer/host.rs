@@ -190,6 +190,10 @@ impl Host for Tracer {
         self.stop = stop;
     }
 
+    fn stop_flag(&self) -> StopFlag {
+        self.stop.clone()
+    }
+
     fn take_troubles(&mut self, program: ProgramId) -> Vec<UncontrolledAction> {
         std::mem::take(&mut self.programs[program.0].troubles).into_iter().collect()
     }

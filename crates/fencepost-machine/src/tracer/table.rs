@@ -20,8 +20,8 @@ pub(super) enum Class {
     Read,
     Yield,
     Timer,
-    /// Sets or reads the time-out of a socket.
-    SocketTimeout,
+    /// Sets or reads the time-out of a socket, or joins a multicast group.
+    SocketOption,
     /// Creates a socket, names an address, or may send.
     Socket,
     Sync,
@@ -58,7 +58,17 @@ const FUTEX_WAITS: &[i32] = &[
     libc::FUTEX_LOCK_PI,
     libc::FUTEX_LOCK_PI2,
 ];
-const SOCKET_TIMEOUTS: &[i32] = &[libc::SO_RCVTIMEO, libc::SO_SNDTIMEO, SO_RCVTIMEO_NEW, SO_SNDTIMEO_NEW];
+const SOCKET_OPTIONS: &[i32] = &[
+    libc::SO_RCVTIMEO,
+    libc::SO_SNDTIMEO,
+    SO_RCVTIMEO_NEW,
+    SO_SNDTIMEO_NEW,
+    libc::IP_ADD_MEMBERSHIP,
+    libc::IP_ADD_SOURCE_MEMBERSHIP,
+    libc::IPV6_ADD_MEMBERSHIP,
+    libc::MCAST_JOIN_GROUP,
+    libc::MCAST_JOIN_SOURCE_GROUP,
+];
 const RECORD_LOCKS: &[i32] = &[libc::F_SETLK, libc::F_SETLKW, libc::F_OFD_SETLK, libc::F_OFD_SETLKW];
 const OPEN_TO_WRITE: i32 = libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT | libc::O_TRUNC;
 const NAMESPACES: i32 = libc::CLONE_NEWNS
@@ -99,7 +109,7 @@ const TABLE: &[(Class, When, &str)] = &[
     (Class::Timer, When::Always,
         "alarm getitimer setitimer timerfd_gettime timerfd_settime timer_create timer_delete timer_gettime
          timer_settime timer_getoverrun"),
-    (Class::SocketTimeout, one_of(2, SOCKET_TIMEOUTS), "getsockopt setsockopt"),
+    (Class::SocketOption, one_of(2, SOCKET_OPTIONS), "getsockopt setsockopt"),
     (Class::Socket, When::Always,
         "socket bind connect listen getsockname getpeername write writev pwritev2 sendto sendmsg sendmmsg
          sendfile splice"),

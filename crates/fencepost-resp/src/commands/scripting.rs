@@ -29,6 +29,7 @@ pub fn eval(
         caller: Caller { connection, database, protocol: Protocol::Resp2 },
         is_read_only,
         instructions: 0,
+        stop: server.stop.clone(),
         missing: Vec::new(),
     };
     let (outcome, running) = server.scripts.run(&digest, running, keys, others);

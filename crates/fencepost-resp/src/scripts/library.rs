@@ -14,12 +14,14 @@ use std::fmt;
 /// time stands still during a script.
 const MAX_INSTRUCTIONS: u32 = 100_000_000;
 const HOOK_INTERVAL: u32 = 1_000_000;
+const MAX_MEMORY_BYTES: usize = 256 << 20;
 
 const WRONG_ARGUMENTS: &[u8] = b"ERR wrong number or type of arguments";
 
 /// Creates a Lua interpreter. Also returns the Lua function through which scripts are run.
 pub fn interpreter() -> mlua::Result<(Lua, Function)> {
     let lua = Lua::new_with(StdLib::TABLE | StdLib::STRING | StdLib::MATH, LuaOptions::default())?;
+    lua.set_memory_limit(MAX_MEMORY_BYTES)?;
     let native = lua.create_table()?;
     native.set("caught", lua.create_function(caught)?)?;
     native.set("check_instructions", lua.create_function(|lua, ()| check_instructions(&running(lua)))?)?;
@@ -41,7 +43,7 @@ pub fn interpreter() -> mlua::Result<(Lua, Function)> {
 }
 
 fn check_instructions(script: &ScriptContext) -> mlua::Result<()> {
-    match script.instructions < MAX_INSTRUCTIONS {
+    match script.instructions < MAX_INSTRUCTIONS && !script.stop.is_raised() {
         true => Ok(()),
         false => Err(mlua::Error::runtime("the script runs for too long")),
     }
@@ -95,6 +97,7 @@ fn caught(lua: &Lua, error: Value) -> mlua::Result<Value> {
 /// `redis.pcall`, which returns errors, and `redis.call`, which raises them.
 fn call(lua: &Lua, arguments: &[Value], raises: bool) -> mlua::Result<Value> {
     let mut running = running(lua);
+    check_instructions(&running)?;
     let reply = match run_command(&mut running, arguments) {
         Err(failure) if raises => return Err(mlua::Error::external(Raised(failure))),
         outcome => outcome.unwrap_or_else(RespReply::Error),

@@ -8,6 +8,7 @@ mod library;
 use super::dataset::{Caller, Dataset};
 use super::reply::{Bytes, CommandResult, Failure, Protocol};
 use convert::to_reply;
+use fencepost_model::StopFlag;
 use mlua::chunk::ChunkMode;
 use mlua::{Error, Function, Lua, Value};
 use sha1::{Digest, Sha1};
@@ -39,6 +40,7 @@ pub struct ScriptContext {
     pub is_read_only: bool,
     /// Number of Lua instructions that the script has run, updated periodically.
     pub instructions: u32,
+    pub stop: StopFlag,
     /// Parts of Redis that the script has asked for and the model lacks.
     pub missing: Vec<String>,
 }

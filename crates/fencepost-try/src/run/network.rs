@@ -7,7 +7,7 @@ use crate::program_copy::{CopyConnection, ProgramConnection};
 use crate::protocol;
 use crate::store::{Received, ServerKind, cluster_answer};
 use fencepost_model::{Instant, Span};
-use fencepost_wire::redis::frame;
+use fencepost_wire::redis::{as_default_user, frame};
 use std::io;
 
 /// The time that a message takes between a program and its store.
@@ -40,8 +40,10 @@ impl Run<'_> {
         self.send(travel, message);
     }
 
-    /// Accepts a program copy's new connections, and schedules the delivery of its requests.
-    pub(super) fn collect_requests(&mut self, copy: usize) -> io::Result<()> {
+    /// Accepts a program copy's new connections, and schedules the delivery of its requests. Returns whether
+    /// a full socket may have blocked the copy.
+    pub(super) fn collect_requests(&mut self, copy: usize) -> io::Result<bool> {
+        let mut was_full = false;
         let (program, known) = (self.copies[copy].program, self.copies[copy].connections.len());
         self.copies[copy].accept(&mut *self.host);
         for index in 0..self.copies[copy].connections.len() {
@@ -59,6 +61,7 @@ impl Run<'_> {
             let (commands, is_closed) =
                 connected.receive(&mut *self.host, program, kind == ServerKind::Redis);
             connected.socket.check_size()?;
+            was_full |= connected.socket.was_full();
             for bytes in commands {
                 let (command, place) = (self.commands, self.host.places(program).reached);
                 self.commands += 1;
@@ -70,7 +73,7 @@ impl Run<'_> {
                 self.transmit(via, Message::Hangup { via });
             }
         }
-        Ok(())
+        Ok(was_full)
     }
 
     /// Closes both ends of a connection.
@@ -122,12 +125,13 @@ impl Run<'_> {
             self.reply(via, Some(answer));
             return Ok(());
         }
+        let login = as_default_user(&words);
         let step = connected.redis.step(words);
         self.databases.insert(connected.redis.database);
         if step.is_checked {
             reader.watch(&step.keys)?;
         }
-        reader.store.send(reader.host, link, bytes)?;
+        reader.store.send(reader.host, link, login.as_deref().unwrap_or(bytes))?;
         let at = reader.host.now();
         reader.others = reader.store.receive(reader.host)?;
         let (keys, received) = (reader.read_changes(step)?, reader.others);

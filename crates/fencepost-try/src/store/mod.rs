@@ -31,6 +31,14 @@ pub type StoreLink = usize;
 /// Data that a server has sent, by connection; `None` if it has closed the connection.
 pub type Received = Vec<(StoreLink, Option<Vec<u8>>)>;
 
+/// After sending this much at once, the sender may be blocked with more to send.
+pub(crate) const FULL_SOCKET_BYTES: usize = 32 * 1024;
+
+/// Whether the server may be blocked with more to send.
+pub(crate) fn has_large_reply(received: &Received) -> bool {
+    received.iter().flat_map(|(_, bytes)| bytes).any(|bytes| bytes.len() >= FULL_SOCKET_BYTES)
+}
+
 /// Starts the server with this index. Fails if it is not installed or does not become ready.
 pub fn start(setup: &Setup, server: usize, host: &mut dyn Host) -> io::Result<Box<dyn TestServer>> {
     match setup.replication.as_ref().filter(|_| server == 0) {

@@ -45,6 +45,7 @@ impl TestServer for RedisModel {
 
     fn send(&mut self, host: &mut dyn Host, link: StoreLink, bytes: &[u8]) -> io::Result<()> {
         let client = ClientId(link as u64);
+        self.server.stop = host.stop_flag();
         let output = self.server.receive(client, bytes, self.now(host));
         check_message_size(output.iter().map(|(_, bytes)| bytes.len()).sum())?;
         self.queue(output);

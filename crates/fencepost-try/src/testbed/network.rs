@@ -3,7 +3,7 @@
 use super::connection::{Connection, Queued, Reply, Upstream};
 use super::{Hold, Message, Role, Testbed};
 use crate::obstacle::usual_server;
-use crate::store::{Received, ServerKind, read_available};
+use crate::store::{Received, ServerKind, has_large_reply, read_available};
 use fencepost_machine::host::{Host, MAX_SHORT_SLEEPS, ProgramId, UncontrolledAction, Woken};
 use fencepost_model::{Instant, Span};
 use fencepost_wire::protocol::{self, HTTP, OPAQUE, REDIS};
@@ -14,8 +14,6 @@ use std::sync::atomic::Ordering;
 
 /// The time that a message takes between a program and a server.
 pub(super) const LATENCY: Span = Span::from_micros(200);
-/// After a reply of this size, the server may be blocked with more to send.
-const LARGE_REPLY_BYTES: usize = 32 * 1024;
 
 impl Testbed {
     pub(super) fn transmit(&mut self, connection: usize, message: Message) {
@@ -45,9 +43,8 @@ impl Testbed {
         let own = self.connections.iter().filter(|(_, it)| it.role == role && it.socket.is_open());
         for id in own.map(|(id, _)| *id).collect::<Vec<_>>() {
             let Some(connection) = self.connections.get_mut(&id) else { continue };
-            can_continue |= connection.socket.has_unsent()
-                && self.copies.iter().all(|it| it.paused_until <= self.host.now());
             let (bytes, is_closed) = connection.socket.read(&mut *self.host, program);
+            can_continue |= connection.socket.was_full();
             if role != Role::Command {
                 connection.socket.check_size()?;
             }
@@ -222,8 +219,7 @@ impl Testbed {
         for server in 0..self.servers.len() {
             let received = self.servers[server].process.receive(&mut *self.host)?;
             let received = [std::mem::take(&mut self.servers[server].unread), received].concat();
-            let is_large =
-                received.iter().flat_map(|(_, bytes)| bytes).any(|it| it.len() >= LARGE_REPLY_BYTES);
+            let is_large = has_large_reply(&received);
             self.servers[server].was_spoken_to = false;
             self.dispatch(server, received)?;
             can_continue |= is_large || self.servers[server].was_spoken_to;

@@ -8,7 +8,7 @@ mod session;
 mod statement;
 
 pub use contents::RedisContents;
-pub use session::RedisSession;
+pub use session::{RedisSession, as_default_user};
 
 /// Whether the first bytes of a connection are a Redis command.
 pub fn is_command(first_bytes: &[u8]) -> bool {

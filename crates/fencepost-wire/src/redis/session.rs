@@ -209,7 +209,7 @@ impl Session for RedisSession {
 }
 
 /// Rewrites a login for the user `default`, who accepts any password; `None` if the command is no login.
-fn as_default_user(words: &[Vec<u8>]) -> Option<Vec<u8>> {
+pub fn as_default_user(words: &[Vec<u8>]) -> Option<Vec<u8>> {
     match frame::name(words).as_slice() {
         b"AUTH" => Some(frame::command(&[b"AUTH", b"default", b"any"])),
         b"HELLO" => {
