@@ -136,6 +136,8 @@ fn boot(folder: &Path) -> io::Result<String> {
     run_command(pack)?;
     let mut qemu = Command::new("timeout");
     qemu.args("3600 qemu-system-aarch64 -machine virt -cpu cortex-a72 -m 2G -nic none -nographic".split(' '));
+    // The machine's clock counts instructions, so time limits inside it do not depend on the emulator's speed.
+    qemu.args(["-icount", "shift=0,sleep=off"]);
     qemu.args("-no-reboot -kernel kernel -initrd initramfs -append".split(' '));
     qemu.arg("console=ttyAMA0 quiet panic=-1").current_dir(folder);
     let mut console = String::new();

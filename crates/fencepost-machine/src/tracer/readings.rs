@@ -21,6 +21,8 @@ const EMPTY_WAIT: u32 = 20;
 const MAX_LOOP_DEPTHS: u32 = 16;
 /// The minimum virtual time that passes per clock reading in a loop.
 const MIN_STEP: Span = Span::from_micros(1);
+/// The maximum for that time. It bounds the error for a loop that ends after a number of turns.
+const MAX_STEP: Span = Span::from_millis(10);
 /// A busy-wait loop overshoots by at most `1 / PRECISION` of its duration.
 const PRECISION: u64 = 100;
 
@@ -32,6 +34,8 @@ pub(super) struct Readings {
     /// A bit set of the stack depths, modulo 64, at which the thread has read the clock. A busy-wait loop
     /// sets only a few bits.
     depths: u64,
+    /// The value of `depths` at the last check.
+    loop_depths: u64,
     /// The thread's CPU time at the last check; `None` before the first.
     used: Option<ProcessorTime>,
     /// When the thread began to busy-wait on the clock; `None` if it is not busy-waiting.
@@ -77,13 +81,19 @@ impl Tracer {
         let now = self.now;
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         thread.readings.count += 1;
-        thread.readings.depths |= 1 << (stack_pointer / 16 % 64);
+        let depth = 1 << (stack_pointer / 16 % 64);
+        thread.readings.depths |= depth;
+        if thread.readings.loop_depths & depth == 0 {
+            // The thread has left its loop.
+            thread.readings.spins_since = None;
+        }
         if thread.readings.count >= READINGS_PER_CHECK {
             let used = thread.processor_time();
             let before = thread.readings.used.replace(used);
             // A busy-wait loop reads the clock at few stack depths and, unlike real work, spends most of its
             // time in the kernel.
-            let is_loop = std::mem::take(&mut thread.readings.depths).count_ones() <= MAX_LOOP_DEPTHS;
+            thread.readings.loop_depths = std::mem::take(&mut thread.readings.depths);
+            let is_loop = thread.readings.loop_depths.count_ones() <= MAX_LOOP_DEPTHS;
             let is_idle = is_loop
                 && before.is_some_and(|before| {
                     used.user.saturating_sub(before.user) <= used.kernel.saturating_sub(before.kernel)
@@ -98,8 +108,10 @@ impl Tracer {
             }
             return false;
         };
-        thread.state =
-            State::Spinning { since, until: now + Span(now.since(since).0 / PRECISION).max(MIN_STEP) };
+        thread.state = State::Spinning {
+            since,
+            until: now + Span(now.since(since).0 / PRECISION).clamp(MIN_STEP, MAX_STEP),
+        };
         true
     }
 

@@ -53,8 +53,7 @@ fn compare_all(root: &Path, options: &Options) -> io::Result<()> {
     output_of(&mut cargo(root, BuildRuntime::Madsim, &build))?;
     let cache = target(root).join("conformance");
     fs::create_dir_all(&cache)?;
-    let tracer = cache.join("virtual_time");
-    fs::copy(target(root).join("debug/examples/virtual_time"), &tracer)?;
+    let tracer = target(root).join("debug/examples/virtual_time");
     let limits = fs::read_to_string(root.join(LIMITS))?;
     let (mut compared, mut differing, mut unexplained) = (0, 0, 0);
     for suite in Suite::all().filter(|suite| suite.name().contains(&options.only)) {
