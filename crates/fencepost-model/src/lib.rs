@@ -29,6 +29,7 @@ mod descriptor;
 mod digest;
 mod distribution;
 mod draw;
+mod duration_text;
 mod event;
 mod fault;
 mod finding;

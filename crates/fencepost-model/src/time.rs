@@ -138,10 +138,10 @@ impl fmt::Display for Instant {
 impl FromStr for Span {
     type Err = String;
 
-    /// Parses text such as `150ms` or `1s 500ms`. The error says what to write instead.
+    /// Parses text such as `150ms`, `1s 500ms`, `PT30S` or `00:00:30`. The error says what to write instead.
     fn from_str(text: &str) -> Result<Span, String> {
         let advice = "write a number with a unit, such as `150ms`, `2s` or `1m 30s`";
-        let parsed = humantime::parse_duration(text).map_err(|error| format!("{error}; {advice}"))?;
+        let parsed = crate::duration_text::parse(text).map_err(|error| format!("{error}; {advice}"))?;
         let nanos = u64::try_from(parsed.as_nanos()).ok().filter(|nanos| *nanos <= Span::LONGEST.0);
         nanos.map(Span).ok_or_else(|| format!("longer than {}; {advice}", Span::LONGEST))
     }
