@@ -5,8 +5,8 @@ use super::option::{FLAG, TIME, millis, seconds};
 use fencepost_model::{Preset, PresetOption, Settings, Span};
 
 const IDLE_IN_TRANSACTION: PresetOption = option! {
-    /// setting of PostgreSQL: time after which it ends a session that is idle in a transaction; `0s` for
-    /// never
+    /// setting of PostgreSQL: time after which it ends a session that is idle in a transaction, in
+    /// milliseconds; `0s` for never
     "idle_in_transaction_session_timeout" = Span::ZERO, TIME
         => "idle-timeout, if the lock belongs to a transaction"
 };
@@ -21,7 +21,7 @@ pub(super) const ADVISORY: Preset = Preset {
         POOLER;
         /// whether the lock is taken with `pg_advisory_xact_lock`
         "xact" = false, FLAG => "scope = transaction, or else session";
-        /// setting of PostgreSQL: time after which it ends an idle session; `0s` for never
+        /// setting of PostgreSQL: time after which it ends an idle session, in milliseconds; `0s` for never
         "idle_session_timeout" = Span::ZERO, TIME => "idle-timeout, if the lock belongs to the session";
         IDLE_IN_TRANSACTION;
         REPLICATION;
@@ -57,9 +57,9 @@ pub(super) const PYMYSQLLOCK: Preset = Preset {
     about: "MySQL's `GET_LOCK` as PyMySQLLock calls it; by default with a ping every 10 s",
     follows: "PyMySQLLock 0.2: lock.py (github.com/sanketplus/PyMySQLLock); the defaults of MariaDB 10.11",
     options: options! {
-        /// interval between pings on the lock's connection; `0s` for code that sends none
+        /// interval between pings on the lock's connection, in seconds; `0s` for code that sends none
         "refresh_interval_secs" = Span::from_secs(10), TIME => "renew = refresh_interval_secs";
-        /// setting of MySQL: time after which it ends an idle session
+        /// setting of MySQL: time after which it ends an idle session, in seconds
         "wait_timeout" = Span::from_secs(8 * 3600), TIME => "idle-timeout = wait_timeout";
         REPLICATION;
     },

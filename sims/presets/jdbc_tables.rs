@@ -13,9 +13,9 @@ pub(super) const SHEDLOCK: Preset = Preset {
               The maintainer confirms that a client whose clock is ahead takes a held lock (#231), and that \
               `usingDbTime` prevents it (#263)",
     options: options! {
-        /// length of the lease; the library has no default, and this is the example in its README
+        /// length of the lease, in milliseconds if it has no unit; the library has no default, and this is the example in its README
         "lockAtMostFor" = Span::from_secs(600), TIME => "ttl = lockAtMostFor";
-        /// shortest time for which the lock is kept
+        /// shortest time for which the lock is kept, in milliseconds if it has no unit
         "lockAtLeastFor" = Span::ZERO, TIME => "nothing, because it only delays the next holder";
         /// whether the database's clock decides the expiry
         "usingDbTime" = false, FLAG => "clock = server, or else client";
@@ -55,7 +55,7 @@ pub(super) const SPRING: Preset = Preset {
     follows: "Spring Integration 7: JdbcLockRegistry.java and DefaultLockRepository.java \
               (github.com/spring-projects/spring-integration)",
     options: options! {
-        /// length of the lease
+        /// length of the lease, in milliseconds
         "timeToLive" = Span::from_secs(10), TIME => "ttl = timeToLive";
         /// pause between two attempts to get the lock
         "idleBetweenTries" = Span::from_millis(100), TIME => "retry-min and retry-max";

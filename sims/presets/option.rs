@@ -15,7 +15,8 @@ pub(super) const FLAG: SettingKind = SettingKind::Flag;
 pub(super) const FACTOR: SettingKind = SettingKind::Number { min: 0, max: 500_000 };
 
 /// Declares an option as `"name" = default, accepted values => "its effect on the lock's settings"`.
-/// Users read the comment above it as its description.
+/// Users read the comment above it as its description. If it says "in seconds" or "in milliseconds", a file may
+/// give the option as a bare number in that unit.
 macro_rules! option {
     ($(#[doc = $line:literal])+ $name:literal = $default:expr, $kind:expr => $mapped_to:literal) => {
         fencepost_model::PresetOption {

@@ -20,7 +20,7 @@
 //! An [`ExternalLock`] adds a lock to a scenario whose file does not name it.
 //!
 //! An advice file describes one lock and the environment in which it runs. [`parse_advice`] reads
-//! it, and [`parse_gc_log`] reads the garbage collection logs that it names.
+//! it. [`parse_gc_log`] and [`parse_pause_list`] read the logs and lists of pauses that it names.
 //!
 //! This crate reads no files, clocks or environment variables, and it knows no particular lock.
 
@@ -40,6 +40,7 @@ mod fixed_values;
 mod gc_log;
 pub mod keys;
 mod limits;
+mod pause_list;
 mod preset;
 mod quantiles;
 mod read;
@@ -71,6 +72,7 @@ pub use expect::Expectations;
 pub use external_lock::ExternalLock;
 pub use fault_text::write_fault;
 pub use gc_log::{GcLog, parse_gc_log};
+pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use preset::ChosenPreset;
 pub use scenario::{Scenario, Variant, parse};
 pub use schema::{advice_schema, schema};

@@ -2,11 +2,11 @@
 //! `lock = { preset = "redisson-rlock", lockWatchdogTimeout = "30s" }`.
 
 use crate::section::{Value, in_file_order, table_of};
-use crate::setting::setting_value;
-use crate::{Diagnostics, Variant, Vocabulary, read};
+use crate::setting::{clamp, setting_value};
+use crate::{Diagnostics, Variant, Vocabulary, read, times};
 use fencepost_model::{
     Descriptor, MappedSettings, OptionConflict, Preset, SettingKind, SettingSpec, SettingValue, Settings,
-    VERSION,
+    Span, VERSION,
 };
 use std::ops::Range;
 use toml::de::DeValue;
@@ -128,6 +128,18 @@ fn option_value(spec: &SettingSpec, value: &Value<'_>, errors: &mut Diagnostics)
     {
         return Some(SettingValue::Word(version.to_owned()));
     }
+    if let (SettingKind::Span { min, max }, Some(number)) = (spec.kind, bare_number(value.get_ref())) {
+        let Some(unit) = library_unit(spec).or((number == "0").then_some("s")) else {
+            let message = format!("`{}` needs a unit, because it has no fixed one in the library", spec.name);
+            let help = "write a number with a unit, such as \"150ms\" or \"2s\"";
+            errors.add("no-unit", value.span(), message, "a bare number", help);
+            return None;
+        };
+        let bounds = clamp(min.0)..=clamp(max.0);
+        let nanos =
+            times::time_of_text(spec.name, &format!("{number}{unit}"), value.span(), &bounds, errors)?;
+        return Some(SettingValue::Span(Span(nanos.unsigned_abs())));
+    }
     let SettingKind::Number { .. } = spec.kind else { return setting_value(spec, value, errors) };
     let millionths = match value.get_ref() {
         DeValue::Float(number) => factor(number.as_str()),
@@ -140,6 +152,23 @@ fn option_value(spec: &SettingSpec, value: &Value<'_>, errors: &mut Diagnostics)
         errors.add_out_of_range(value.span(), spec.name, "not a value of it", &spec.kind.to_string());
     }
     fitting
+}
+
+/// The unit in which the library takes a duration as a bare number. The option's description says it, so that
+/// users read the same unit that is applied.
+pub(crate) fn library_unit(spec: &SettingSpec) -> Option<&'static str> {
+    let about = spec.about.split_whitespace().collect::<Vec<_>>().join(" ").replace("in whole ", "in ");
+    ["seconds", "milliseconds"].into_iter().find(|unit| about.contains(&format!(" in {unit}")))
+}
+
+/// The digits of a decimal number, which may be in quotes.
+pub(crate) fn bare_number<'a>(value: &'a DeValue<'_>) -> Option<&'a str> {
+    match value {
+        DeValue::Integer(number) if number.radix() == 10 => Some(number.as_str()),
+        DeValue::Float(number) => Some(number.as_str()),
+        DeValue::String(text) => Some(text.trim()).filter(|text| text.parse::<f64>().is_ok()),
+        _ => None,
+    }
 }
 
 /// Finds the newest of the `listed` library versions that is not newer than `text`, such as `5.0.8` or `v5`.

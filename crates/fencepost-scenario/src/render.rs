@@ -23,10 +23,11 @@ impl Diagnostics {
 
     fn paragraph(&self, renderer: &Renderer, diagnostic: &Diagnostic) -> String {
         let title = Level::ERROR.primary_title(diagnostic.message.as_str()).id(diagnostic.code);
+        let path = words::truncate(&self.path, usize::MAX);
         let help = Level::HELP.message(diagnostic.help.as_str());
         if self.text.is_empty() {
             // The file is empty, so show the error without a source snippet.
-            return renderer.render(&[title.element(Origin::path(self.path.as_str())).element(help)]);
+            return renderer.render(&[title.element(Origin::path(path.as_str())).element(help)]);
         }
         let (line, span) = self.line_around(&diagnostic.span);
         let mark = AnnotationKind::Primary.span(span).label(diagnostic.label.as_str());
@@ -34,7 +35,7 @@ impl Diagnostics {
         // long lines.
         let snippet = Snippet::source(line)
             .line_start(words::line_at(&self.text, diagnostic.span.start))
-            .path(self.path.as_str())
+            .path(path.as_str())
             .annotation(mark);
         renderer.render(&[title.element(snippet).element(help)])
     }

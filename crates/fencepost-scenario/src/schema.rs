@@ -9,14 +9,14 @@ use crate::keys::{
     ADVICE, ADVICE_TABLES, DISTRIBUTION, HazardUnit, KeySpec, KeyType, MAX_PPM, QUANTILES, TOP, TableSpec,
     WordKind, fault_kinds, tables,
 };
-use crate::preset::PRESET;
+use crate::preset::{PRESET, library_unit};
 use fencepost_model::{PresetOption, SettingKind, SettingSpec, VERSION};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
-/// The units of time, as alternatives of a regular expression.
-const UNITS: &str = "nsec|nanos|ns|usec|micros|us|µs|msec|millis|ms|seconds|second|secs|sec|s|minutes|minute|mins|\
-                     min|m|hours|hour|hrs|hr|h|days|day|d|weeks|week|w|months|month|M|years|year|y";
+/// Matches the three notations of a time. The parser checks the names of units, in any case but for a lone `M`.
+const TIME: &str = "0|([0-9]+(\\.[0-9]+)? *([mM][a-zA-Z]+|m|[nuµμshdwyNUSHDWY][a-zA-Z]*) *)+|\
+                    [pP]([0-9.,]+[ywdYWD])*([tT]([0-9.,]+[hmsHMS])+)?|([0-9]+\\.)?[0-9]+:[0-5][0-9]:[0-5][0-9](\\.[0-9]+)?";
 
 /// Returns the JSON schema of scenario files that use this vocabulary, as a draft-07 document.
 pub fn schema(vocabulary: &Vocabulary) -> Value {
@@ -161,7 +161,7 @@ fn values() -> Vec<(String, Value)> {
     let time = |sign: &str| {
         json!({
             "type": "string",
-            "pattern": format!("^ *{sign}(0|([0-9]+(\\.[0-9]+)? *({UNITS}) *)+)$"),
+            "pattern": format!("^ *{sign}({TIME})$"),
             "description": "a number with a unit, such as 150ms, 2s or 1m 30s",
         })
     };
@@ -231,6 +231,9 @@ fn option_of(option: &PresetOption) -> Value {
             { "type": "string", "pattern": "^[0-9]+(\\.[0-9]{1,4})? *(ppm|%)$" },
         ] }),
         _ if spec.name == VERSION => json!({ "type": "string", "pattern": "^v?[0-9]+(\\.[0-9]+)*" }),
+        SettingKind::Span { .. } if library_unit(spec).is_some() => {
+            json!({ "anyOf": [reference("time"), { "type": "number", "minimum": 0 }] })
+        }
         _ => setting(spec, ""),
     };
     value["description"] = json!(format!("{} (default: {default}; here: {becomes})", spec.about));

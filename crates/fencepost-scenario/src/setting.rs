@@ -34,6 +34,6 @@ pub(crate) fn setting_value(
     }
 }
 
-fn clamp(bound: u64) -> i64 {
+pub(crate) fn clamp(bound: u64) -> i64 {
     i64::try_from(bound).unwrap_or(i64::MAX)
 }

@@ -34,6 +34,17 @@ pub(crate) fn time(
     let DeValue::String(text) = value.get_ref() else {
         return wrong_type(name, "a time", &TIME_HELP["write ".len()..], value, errors);
     };
+    time_of_text(name, text, value.span(), bounds, errors)
+}
+
+/// Like [`time`], for the text of the value at `position`.
+pub(crate) fn time_of_text(
+    name: &str,
+    text: &str,
+    position: Range<usize>,
+    bounds: &RangeInclusive<i64>,
+    errors: &mut Diagnostics,
+) -> Option<i64> {
     let (sign, digits) = match text.trim().strip_prefix(['-', '+']) {
         Some(digits) if text.trim().starts_with('-') => (-1, digits),
         Some(digits) => (1, digits),
@@ -41,10 +52,10 @@ pub(crate) fn time(
     };
     match digits.parse::<Span>() {
         // A `Span` is at most ten years, so the cast and the sign are safe.
-        Ok(span) => bounded(name, sign * span.0 as i64, bounds, value.span(), errors),
+        Ok(span) => bounded(name, sign * span.0 as i64, bounds, position, errors),
         Err(error) => {
             let label = words::truncate(error.split(';').next().unwrap_or_default(), 100);
-            errors.add("bad-time", value.span(), format!("`{name}` is not a time"), label, TIME_HELP);
+            errors.add("bad-time", position, format!("`{name}` is not a time"), label, TIME_HELP);
             None
         }
     }

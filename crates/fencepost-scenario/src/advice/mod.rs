@@ -12,11 +12,13 @@ pub use environment::{ClockFigures, Environment, FailoverFigures, HoldFigures};
 pub use floor::{LeastTolerance, RequiredTolerance};
 pub use sample::{LogSource, TimeSample};
 
+use crate::preset::{bare_number, library_unit};
 use crate::section::Section;
 use crate::{Diagnostics, Variant, Vocabulary, keys, toml_text, variants, words};
 use fencepost_model::{Settings, Span, UseCase};
 use std::collections::BTreeMap;
-use toml::de::DeTable;
+use std::ops::Range;
+use toml::de::{DeTable, DeValue};
 
 /// The content of an advice file. Read one with [`parse_advice`].
 #[derive(Clone)]
@@ -51,6 +53,18 @@ impl Advice {
     /// Whether the file gives this setting under `settings`, rather than by a preset or a default.
     pub fn overrides(&self, setting: &str) -> bool {
         self.line_of(&format!("settings.{setting}")).is_some()
+    }
+
+    /// Says for each option that the file gives as a bare number in which unit it was read.
+    pub fn assumed_units(&self) -> Vec<String> {
+        let Some(chosen) = &self.variant.preset else { return Vec::new() };
+        let sentence = |(name, position): &(String, Range<usize>)| {
+            let spec = &chosen.preset.options.iter().find(|option| option.spec.name == name)?.spec;
+            let (unit, written) = (library_unit(spec)?, self.text.get(position.clone())?);
+            bare_number(DeValue::parse(written.split_once('=')?.1.trim()).ok()?.get_ref())?;
+            Some(format!("`{written}` is in {unit}, as in the library: {}", chosen.options.get(name)?))
+        };
+        chosen.written.iter().filter_map(sentence).collect()
     }
 
     /// A copy of this advice file with another lock configuration.

@@ -1,10 +1,11 @@
-//! Reads measured times: quantiles, or the pauses in a garbage collection log.
+//! Reads measured times: quantiles, or the pauses in a garbage collection log or a list.
 
+use crate::gc_log::is_gc_log;
 use crate::keys::{LONGEST, QUANTILES};
 use crate::quantiles::{Point, WHOLE, points};
 use crate::read::{self, Word};
 use crate::section::{Section, Value};
-use crate::{Diagnostics, GcLog, parse_gc_log, words};
+use crate::{Diagnostics, GcLog, PauseListError, PauseListOptions, parse_gc_log, parse_pause_list, words};
 use fencepost_model::{Distribution, Span};
 
 /// Returns the content of a log, given its name in the advice file.
@@ -64,8 +65,16 @@ pub(super) fn pauses(
     logs: &Logs<'_>,
     errors: &mut Diagnostics,
 ) -> Option<TimeSample> {
-    let Some(from) = section.get("from") else { return sample(name, section, errors) };
-    let others = section.kind.keys.iter().filter(|key| !matches!(key.name, "from" | "over"));
+    let Some(from) = section.get("from") else {
+        for key in ["unit", "column"].into_iter().filter(|key| section.get(key).is_some()) {
+            let (message, help) =
+                (format!("`{key}` needs `from`"), "name a list of pauses, or take this away");
+            errors.add("missing-key", section.key_span(key), message, "describes a list", help);
+        }
+        return sample(name, section, errors);
+    };
+    let others =
+        section.kind.keys.iter().filter(|key| !matches!(key.name, "from" | "over" | "unit" | "column"));
     for key in others.filter(|key| section.get(key.name).is_some()) {
         let message = format!("`from` and `{}` say the same", key.name);
         let help = "keep one of them: a log says what its quantiles are";
@@ -73,11 +82,20 @@ pub(super) fn pauses(
     }
     let over = section.span("over", errors);
     let files = files(from, errors)?;
-    let (log, names) = read_all(&files, logs, errors)?;
+    let names = files.iter().map(|file| file.text).collect::<Vec<_>>().join(", ");
+    let sources = read_all(&files, list_options(section, errors)?, logs, errors)?;
+    let mut log = parse_gc_log(&sources.log);
     if let (Some(covers), true) = (log.covered_time, over.is_some()) {
         let message = format!("`over` is not needed: the log covers {covers} by its stamps");
         errors.add("exclusive-keys", section.key_span("over"), message, "beside `from`", "take it away");
     }
+    // A list has only the times of pauses, so `over` may be longer than they cover.
+    let listed = sources.lists.iter().filter_map(|list| list.covered_time).max();
+    for list in sources.lists {
+        log.other_lines += list.other_lines;
+        log.pauses.extend(list.pauses);
+    }
+    log.pauses.sort();
     if log.pauses.is_empty() {
         let message = format!("the log {} reports no stop", words::quote(&names));
         let label = match log.examples.first() {
@@ -85,13 +103,13 @@ pub(super) fn pauses(
             None => format!("lines read: {}", log.lines()),
         };
         let help = "log with `-Xlog:gc,safepoint`; before JDK 9 with `-XX:+PrintGCDetails \
-                    -XX:+PrintGCApplicationStoppedTime`";
+                    -XX:+PrintGCApplicationStoppedTime`; or list one pause on each line, such as `12ms`";
         errors.add("no-pauses", from.span(), message, label, help);
         return None;
     }
     let from =
         LogSource { file: names, unreadable_lines: log.unreadable_lines, examples: log.examples.clone() };
-    Some(TimeSample { over: log.covered_time.or(over), from: Some(from), ..of_log(&log) })
+    Some(TimeSample { over: log.covered_time.or(over).or(listed), from: Some(from), ..of_log(&log) })
 }
 
 fn files<'a>(from: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
@@ -106,26 +124,68 @@ fn files<'a>(from: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Vec<Word<'
     (!files.is_empty()).then_some(files)
 }
 
-/// Concatenates the files and parses them as one log. Also returns their names.
-fn read_all(files: &[Word<'_>], logs: &Logs<'_>, errors: &mut Diagnostics) -> Option<(GcLog, String)> {
-    let mut whole: Vec<u8> = Vec::new();
+/// Reads `unit` and `column`.
+fn list_options<'a>(section: &Section<'a>, errors: &mut Diagnostics) -> Option<PauseListOptions<'a>> {
+    const UNITS: [(Span, &str, &str); 4] = [
+        (Span(1), "ns", ""),
+        (Span::from_micros(1), "us", ""),
+        (Span::from_millis(1), "ms", ""),
+        (Span::from_secs(1), "s", ""),
+    ];
+    let unit = match section.word("unit", errors) {
+        Some(word) => Some(word.one_of(&UNITS, "unknown-unit", "the units are", errors)?),
+        None => None,
+    };
+    Some(PauseListOptions { unit, column: section.word("column", errors).map(|word| word.text) })
+}
+
+/// The contents of the files that `from` names.
+#[derive(Default)]
+struct Sources {
+    /// The parts of a log, joined, because an entry may continue in the next part.
+    log: Vec<u8>,
+    lists: Vec<GcLog>,
+}
+
+fn read_all(
+    files: &[Word<'_>],
+    options: PauseListOptions<'_>,
+    logs: &Logs<'_>,
+    errors: &mut Diagnostics,
+) -> Option<Sources> {
+    let mut sources = Sources::default();
     let before = errors.len();
     for file in files {
-        match logs(file.text) {
-            Ok(part) => {
-                let is_torn = whole.last().is_some_and(|last| *last != b'\n');
-                whole.extend(is_torn.then_some(b'\n'));
-                whole.extend(part);
-            }
+        let (name, span) = (words::quote(file.text), file.span.clone());
+        let part = match logs(file.text) {
+            Ok(part) => part,
             Err(why) => {
-                let message = format!("the log {} cannot be read", words::quote(file.text));
-                let help = "write its path as seen from the advice file";
-                errors.add("unreadable-log", file.span.clone(), message, words::truncate(&why, 100), help);
+                let (message, help) =
+                    (format!("the log {name} cannot be read"), "write its path as seen from the advice file");
+                errors.add("unreadable-log", span, message, words::truncate(&why, 100), help);
+                continue;
+            }
+        };
+        let list = if is_gc_log(&part) { Ok(None) } else { parse_pause_list(&part, options) };
+        match list {
+            Ok(Some(list)) => sources.lists.push(list),
+            Ok(None) => {
+                let is_torn = sources.log.last().is_some_and(|last| *last != b'\n');
+                sources.log.extend(is_torn.then_some(b'\n'));
+                sources.log.extend(part);
+            }
+            Err(PauseListError { line, cause, help }) => {
+                errors.add(
+                    "bad-pause-list",
+                    span,
+                    format!("line {line} of {name}: {cause}"),
+                    "this list",
+                    help,
+                );
             }
         }
     }
-    let names: Vec<&str> = files.iter().map(|file| file.text).collect();
-    (errors.len() == before).then(|| (parse_gc_log(&whole), names.join(", ")))
+    (errors.len() == before).then_some(sources)
 }
 
 /// Computes the exact quantiles of the pauses in a log; each is one of the measured pauses. A

@@ -11,10 +11,14 @@
 
 mod classic;
 mod decimal;
+mod lines;
 mod other;
 mod prefix;
 mod stamp;
 mod unified;
+
+pub(crate) use lines::lines;
+pub(crate) use stamp::date_in;
 
 use crate::keys::DAY;
 use crate::words;
@@ -75,10 +79,18 @@ enum Line {
 /// Reads a log. This never fails: lines that look like a stop but cannot be read are counted.
 pub fn parse_gc_log(log: &[u8]) -> GcLog {
     let mut reader = Reader::default();
-    for line in log.split_inclusive(|byte| *byte == b'\n') {
-        reader.line(&String::from_utf8_lossy(line.strip_suffix(b"\n").unwrap_or(line)));
-    }
+    lines(log).for_each(|line| reader.wrapped_line(&line));
     reader.end()
+}
+
+/// Whether any line reports a pause in the format of a log.
+pub(crate) fn is_gc_log(log: &[u8]) -> bool {
+    let mut reader = Reader::default();
+    let has_pause = lines(log).any(|line| {
+        reader.wrapped_line(&line);
+        reader.log.pause_lines > 0
+    });
+    has_pause || reader.end().pause_lines > 0
 }
 
 #[derive(Default)]
@@ -99,29 +111,36 @@ struct Reader {
 }
 
 impl Reader {
-    fn line(&mut self, raw: &str) {
+    fn wrapped_line(&mut self, raw: &str) {
         self.number += 1;
-        let text = prefix::message(raw);
-        if let Some(line) = other::line(&text) {
-            self.stamp(stamp::uptime(&text, LogFormat::Go), raw);
+        // A log shipper may put several lines into one message.
+        for text in prefix::message(raw).split(['\n', '\r']) {
+            unified::entries(text).for_each(|text| self.line(text, raw));
+        }
+    }
+
+    /// Reads `text`, which is the message in the line `raw`.
+    fn line(&mut self, text: &str, raw: &str) {
+        if let Some(line) = other::line(text) {
+            self.stamp(stamp::uptime(text, LogFormat::Go), raw);
             return self.take(line, self.number, raw);
         }
-        if let Some(line) = unified::line(&text) {
+        if let Some(line) = unified::line(text) {
             // Try both timestamp formats, because "threads were stopped" lines also occur in logs from before
             // JDK 9.
             let uptime =
-                stamp::uptime(&text, LogFormat::Unified).or_else(|| stamp::uptime(&text, LogFormat::Classic));
+                stamp::uptime(text, LogFormat::Unified).or_else(|| stamp::uptime(text, LogFormat::Classic));
             self.stamp(uptime, raw);
             return self.take(line, self.number, raw);
         }
-        self.stamp(stamp::uptime(&text, LogFormat::Classic), raw);
+        self.stamp(stamp::uptime(text, LogFormat::Classic), raw);
         let is_part = self.entry.as_ref().is_some_and(Entry::contains_next);
-        let begins = classic::begins(&text).filter(|_| !is_part);
+        let begins = classic::begins(text).filter(|_| !is_part);
         if let Some(entry) = &mut self.entry {
             entry.add(&text[..begins.unwrap_or(text.len())]);
         }
         let Some(at) = begins else {
-            return self.take(classic::detail(&text), self.number, raw);
+            return self.take(classic::detail(text), self.number, raw);
         };
         self.end_of_entry();
         self.entry = Some(Entry::new(self.number, words::truncate(raw, SHOWN), &text[at..]));
@@ -205,6 +224,6 @@ fn stop(nanos: Option<u64>, line: impl FnOnce(Span) -> Line) -> Line {
     nanos.filter(|nanos| *nanos <= DAY.0).map_or(Line::Unknown, |nanos| line(Span(nanos)))
 }
 
-fn pattern(text: &str) -> Regex {
+pub(crate) fn pattern(text: &str) -> Regex {
     Regex::new(text).unwrap_or_else(|error| unreachable!("a fixed pattern: {error}"))
 }

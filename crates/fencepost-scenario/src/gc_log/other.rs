@@ -52,6 +52,9 @@ static LOOKS_LIKE_STOP: LazyLock<Regex> = LazyLock::new(|| {
     )
 });
 
+/// Matches a line of a list of pauses. In a log it is not read, but it must not go unnoticed.
+static ONLY_A_TIME: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\d+(?:[.,]\d+)? ?m?s$"));
+
 /// Matches lines that mention pauses but report none: pause time goals, and totals over many pauses.
 static NO_STOP: LazyLock<Regex> = LazyLock::new(|| pattern(r"\[G1Ergonomics|Pauses? .*\([GN]\)|\(pause "));
 
@@ -77,5 +80,6 @@ pub(super) fn line(text: &str) -> Option<Line> {
 
 /// Classifies a line that has no known format.
 pub(super) fn unknown(line: &str) -> Line {
-    if LOOKS_LIKE_STOP.is_match(line) && !NO_STOP.is_match(line) { Line::Unknown } else { Line::Quiet }
+    let may_be_stop = LOOKS_LIKE_STOP.is_match(line) || ONLY_A_TIME.is_match(line);
+    if may_be_stop && !NO_STOP.is_match(line) { Line::Unknown } else { Line::Quiet }
 }

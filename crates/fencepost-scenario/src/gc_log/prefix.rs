@@ -4,6 +4,7 @@
 //! `app-1  | `, `2025-03-01T10:00:00.123Z stdout F ` and `Mar  1 10:00:00 host java[7]: `.
 //! Others write a JSON object.
 
+use super::lines::cleaned;
 use serde_json::Value;
 use std::borrow::Cow;
 
@@ -16,7 +17,7 @@ pub(super) fn message(line: &str) -> Cow<'_, str> {
     let mut text = Cow::Borrowed(line.trim_end());
     for _ in 0..MAX_DEPTH {
         let Some(inner) = text.find('{').and_then(|at| in_object(&text[at..])) else { break };
-        text = Cow::Owned(inner.trim_end().to_owned());
+        text = Cow::Owned(cleaned(inner.into()).trim_end().to_owned());
     }
     text
 }

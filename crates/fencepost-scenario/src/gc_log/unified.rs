@@ -26,6 +26,16 @@ static TAGS: LazyLock<Regex> = LazyLock::new(|| pattern(r"\[(?:\w+,)*(?:gc|safep
 static PACED: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"(?P<held>\d+) of +(?P<all>\d+) ms \( *\d+\.\d%\): [^<]"));
 
+static LENGTH: LazyLock<Regex> = LazyLock::new(|| pattern(r"(?:^|\s)(?P<ms>[0-9][0-9.,]*) ?ms\b"));
+/// Matches the end of one entry and the decoration that begins the next.
+static JOINT: LazyLock<Regex> = LazyLock::new(|| pattern(r"[0-9](?:ms| ns)(?:\s|\\n)*\[[0-9]"));
+
+/// Splits a line in which entries follow each other, because the line breaks between them were lost.
+pub(super) fn entries(line: &str) -> impl Iterator<Item = &str> {
+    let ends = JOINT.find_iter(line).map(|joint| joint.end() - "[0".len()).chain([line.len()]);
+    ends.scan(0, |start, end| Some(&line[std::mem::replace(start, end)..end]))
+}
+
 /// Parses a line in the JDK 9+ log format; `None` if it has another format.
 pub(super) fn line(text: &str) -> Option<Line> {
     if let Some((_, stopped)) = text.split_once(STOPPED) {
@@ -70,10 +80,9 @@ fn paused(what: &str, length: Option<u64>) -> Line {
     if length.is_none() && !is_cut_off { Line::PauseBegins } else { stop(length, Line::Pause) }
 }
 
-/// The milliseconds at the end of a message.
+/// The milliseconds in a message. An export may have added quotes or further columns after them.
 fn millis(message: &str) -> Option<u64> {
-    let number = message.rsplit(' ').next()?.strip_suffix("ms")?;
-    nanos(number, MILLIS)
+    nanos(&LENGTH.captures(message)?["ms"], MILLIS)
 }
 
 /// Reports a stall if the Shenandoah collector delayed a thread (`held`) for more than half of the reporting

@@ -84,14 +84,16 @@ pub const SAMPLE: TableSpec = TableSpec {
 
 pub const PAUSES: TableSpec = TableSpec {
     name: "pause = { … }",
-    about: "How long a client is paused: as quantiles, or from a garbage collection log.",
+    about: "How long a client is paused: as quantiles, or from a garbage collection log or a list.",
     keys: &[
         key(
             "from",
             Files,
             ABSENT,
-            "a log file, or a list of its parts, relative to the advice file; replaces all other keys except `over`",
+            "a log or a list of pauses, or its parts, relative to the advice file; replaces the quantiles and `count`",
         ),
+        key("unit", Text, "from the heading", "the unit of bare numbers in a list of pauses, such as `ms`"),
+        key("column", Text, "from the headings", "the heading of the column with the pauses"),
         MIN,
         P50,
         P75,

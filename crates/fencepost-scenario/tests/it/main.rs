@@ -6,6 +6,7 @@ mod external_locks;
 mod gc_logs;
 mod mistakes;
 mod never_panics;
+mod pause_lists;
 mod plans;
 mod presets;
 mod reading;

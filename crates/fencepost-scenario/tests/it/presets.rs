@@ -51,7 +51,7 @@ fn invalid_presets_and_options_are_reported() {
     assert!(text.contains("a lock that is a table needs `preset`"), "{text}");
     let text = wrong("\"library\"");
     assert!(text.contains("`library` is a preset, and not a lock"), "{text}");
-    let text = wrong("{ preset = \"library\", expireAfter = 5 }");
+    let text = wrong("{ preset = \"library\", expireAfter = true }");
     assert!(text.contains("`expireAfter` takes a time"), "{text}");
     let text = wrong("{ preset = \"library\", driftFactor = 0.9 }");
     assert!(text.contains("`driftFactor` is out of range"), "{text}");

@@ -91,9 +91,29 @@ fn what_is_wrong_does_not_fit() {
 #[test]
 fn whatever_can_be_read_as_a_time_fits() {
     let validator = of_vocabulary();
-    for time in
-        ["0s", "0", "1ns", "2us", "2µs", "150ms", "2s", "1m 30s", "1m30s", " 5sec", "+5s", "1hour", "1day"]
-    {
+    for time in [
+        "0s",
+        "0",
+        "1ns",
+        "2us",
+        "2µs",
+        "150ms",
+        "2s",
+        "1m 30s",
+        "1m30s",
+        " 5sec",
+        "+5s",
+        "1hour",
+        "1day",
+        "30S",
+        "PT30S",
+        "PT1M0.5S",
+        "00:00:30",
+        "5 Milliseconds",
+        "1M",
+        "P1M",
+        "01:30",
+    ] {
         let text = format!("title = \"t\"\nlocks = [\"redis\"]\n[network]\nlatency = \"{time}\"\n");
         let reads = fencepost_scenario::parse("test", "test.toml", &text, &vocabulary()).is_ok();
         assert_eq!(error_text(&validator, &text).is_empty(), reads, "{time}");
@@ -122,6 +142,7 @@ fn advice_has_a_schema_of_its_own() {
         file(""),
         environment("pause = { from = \"gc.log\" }"),
         "lock = { preset = \"library\", expireAfter = \"5s\" }\n".to_owned(),
+        "lock = { preset = \"library\", expireAfter = 5000 }\n".to_owned(),
         file("[floor]\ndrift = 20\npause = \"hold\""),
     ] {
         assert_eq!(error_text(&validator, &right), "", "{right}");

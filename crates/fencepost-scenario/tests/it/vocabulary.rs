@@ -28,7 +28,10 @@ const LIBRARY: Preset = Preset {
     follows: "nothing: it does not exist",
     options: &[
         PresetOption {
-            spec: span("expireAfter", || SettingValue::Span(Span::from_secs(30))),
+            spec: SettingSpec {
+                about: "a time, in milliseconds",
+                ..span("expireAfter", || SettingValue::Span(Span::from_secs(30)))
+            },
             mapped_to: "ttl",
         },
         PresetOption {

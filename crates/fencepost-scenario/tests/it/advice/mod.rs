@@ -40,6 +40,10 @@ fn logs(name: &str) -> Result<Vec<u8>, String> {
             b"[0.050s][info][gc] GC(0) Pause Remark 24M->4M(256M) 1.000ms\n[0.060s][info][gc] GC(0) Pause Re"
                 .to_vec(),
         ),
+        "pauses.csv" => {
+            Ok(b"time,young,full\n2026-01-01 10:00:00,5,0\n2026-01-01 10:10:00,7,12346\n".to_vec())
+        }
+        "pauses.txt" => Ok(b"20ms\n1.5s\n".to_vec()),
         "calm.log" => Ok(b"[0.100s][info][gc] Using G1\n".to_vec()),
         _ => Err("No such file or directory (os error 2)".to_owned()),
     }

@@ -136,3 +136,52 @@ fn a_log_may_have_several_parts() {
     let from = pause.from.expect("a log");
     assert_eq!((from.file.as_str(), from.unreadable_lines), ("gc.log.0, gc.log", 0));
 }
+
+#[test]
+fn pauses_may_come_from_lists() {
+    let file = |keys: &str| format!("lock = 'redis'\n[environment]\npause = {{ {keys} }}\n");
+    let read = |keys| {
+        let pause = advice(&file(keys)).environment.pause.expect("pauses");
+        (pause.count.expect("a count"), pause.max.as_millis(), pause.over.map(Span::as_millis))
+    };
+    assert_eq!(read("from = 'pauses.txt'"), (2, 1_500, None));
+    assert_eq!(read("from = ['pauses.txt', 'gc.log']"), (4, 1_500, Some(9_000)));
+    assert_eq!(read("from = 'pauses.csv', column = 'full', unit = 'ms'"), (2, 12_346, Some(600_000)));
+    assert_eq!(
+        read("from = 'pauses.csv', column = 'young', unit = 's', over = '1h'"),
+        (2, 7_000, Some(3_600_000))
+    );
+    for (keys, cause) in [
+        ("from = 'pauses.csv'", "line 1 of `pauses.csv`: it is not clear which column"),
+        ("from = 'pauses.csv', column = 'full'", "line 2 of `pauses.csv`: `0` has no unit"),
+        ("from = 'pauses.txt', unit = 'kg'", "unknown unit `kg`"),
+        ("max = '1s', unit = 'ms'", "`unit` needs `from`"),
+    ] {
+        let text = super::error_text(&file(keys));
+        assert!(text.contains(cause), "{text}");
+    }
+}
+
+#[test]
+fn a_bare_number_has_the_unit_of_its_library() {
+    let file = |value: &str| format!("lock = {{ preset = 'library', expireAfter = {value} }}\n");
+    for (value, millis) in [("30000", 30_000), ("1_500", 1_500), ("2500.0", 2_500), ("'30000'", 30_000)] {
+        let advice = advice(&file(value));
+        assert_eq!(advice.variant.settings.span("ttl"), Span::from_millis(millis));
+        let read = format!(
+            "`expireAfter = {value}` is in milliseconds, as in the library: {}",
+            Span::from_millis(millis)
+        );
+        assert_eq!(advice.assumed_units(), [read]);
+    }
+    assert_eq!(advice(&file("'PT30S'")).assumed_units(), [""; 0]);
+    for (value, cause) in [
+        ("-1", "negative"),
+        ("99999999999", "too long"),
+        ("nan", "not a time"),
+        ("'1M'", "minutes or months"),
+    ] {
+        let text = super::error_text(&file(value));
+        assert!(text.contains(cause), "{text}");
+    }
+}

@@ -1,0 +1,25 @@
+//! Splits a log into lines, and removes what terminals and editors have added to them.
+
+use super::pattern;
+use regex::Regex;
+use std::borrow::Cow;
+use std::sync::LazyLock;
+
+/// Matches escape sequences, also as syslog and `cat -v` spell them. It also matches byte-order marks of joined
+/// files, and the zero bytes that `copytruncate` leaves.
+static NOISE: LazyLock<Regex> = LazyLock::new(|| {
+    pattern(r"(?:\x1b|#033|\^\[|\\x1[bB]|\\033)\[[0-9;?]*[A-Za-z]|\x1b\([A-Z]|[\x00\x1a\u{feff}]+")
+});
+
+/// Returns the lines of a log. A line ends with LF, CR LF or CR.
+pub(crate) fn lines(log: &[u8]) -> impl Iterator<Item = Cow<'_, str>> {
+    let lines = log.split_inclusive(|byte| *byte == b'\n').flat_map(|line| {
+        let end = line.iter().rposition(|byte| !b"\r\n".contains(byte)).map_or(0, |last| last + 1);
+        line[..end].split(|byte| *byte == b'\r')
+    });
+    lines.map(|line| cleaned(String::from_utf8_lossy(line)))
+}
+
+pub(super) fn cleaned(line: Cow<'_, str>) -> Cow<'_, str> {
+    if NOISE.is_match(&line) { Cow::Owned(NOISE.replace_all(&line, "").into_owned()) } else { line }
+}
