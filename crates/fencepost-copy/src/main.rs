@@ -1,6 +1,8 @@
 //! `fencepost-copy FROM TO` copies a folder to or from an object store. `fencepost merge` uses it to download
 //! the results of a sweep that was split between machines.
 
+mod settings;
+
 use futures_util::{StreamExt, TryStreamExt};
 use object_store::path::Path as Key;
 use object_store::{ObjectStore, ObjectStoreExt, WriteMultipart};
@@ -17,7 +19,8 @@ Usage: fencepost-copy FROM TO
 
 Copies a folder to or from an object store. One of both is a folder, the other one a URL such as
 s3://bucket/folder, gs://bucket/folder or az://container/folder. Credentials, region and endpoint
-come from the usual variables, such as AWS_ACCESS_KEY_ID, AWS_REGION and AWS_ENDPOINT_URL.
+come from variables that begin with AWS_, GOOGLE_ or AZURE_, such as AWS_ACCESS_KEY_ID, AWS_REGION
+and AWS_ENDPOINT_URL.
 ";
 /// The exit code of `fencepost` for wrong arguments.
 const WRONG: u8 = 254;
@@ -56,7 +59,7 @@ async fn copy(from: &str, to: &str) -> Result<usize, Box<dyn Error>> {
 }
 
 fn open(url: &str) -> Result<(Box<dyn ObjectStore>, Key), Box<dyn Error>> {
-    let options = std::env::vars().map(|(name, value)| (name.to_ascii_lowercase(), value));
+    let options = settings::settings(std::env::vars_os());
     Ok(object_store::parse_url_opts(&Url::parse(url)?, options)?)
 }
 
