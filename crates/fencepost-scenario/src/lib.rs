@@ -77,7 +77,7 @@ pub use preset::ChosenPreset;
 pub use scenario::{Scenario, Variant, parse};
 pub use schema::{advice_schema, schema};
 pub use search::ClaimLimits;
-pub use toml_text::MAX_FILE_BYTES;
+pub use toml_text::{MAX_FILE_BYTES, pasted_character};
 pub use words::{MESSAGE_KINDS, SOMETIMES_EVENTS, TRANSPORTS, nearest};
 
 use fencepost_model::{Descriptor, Preset, WorkloadSpec};

@@ -62,11 +62,30 @@ fn syntax(path: &str, text: &str, errors: &[toml::de::Error], kind: &FileKind) -
         let line = words::line_at(text, span.start);
         if line != last_line {
             let (code, message) = describe(error.message());
-            diagnostics.add(code, span, message, "here", kind.page);
+            let help = pasted_character(text, span.start).unwrap_or(kind.page);
+            diagnostics.add(code, span, message, "here", help);
         }
         last_line = line;
     }
     diagnostics
+}
+
+/// Names a character that word processors and web pages add and that is hard to see, if there is one in the line
+/// of a syntax error at `offset`.
+pub fn pasted_character(text: &str, offset: usize) -> Option<&'static str> {
+    let line = text.split('\n').nth(words::line_at(text, offset) - 1)?;
+    line.chars().find_map(|letter| match letter {
+        '“' | '”' | '„' | '‘' | '’' => {
+            Some("this line has curly quotes: replace them with straight ones")
+        }
+        '\u{200b}'..='\u{200f}' | '\u{feff}' => {
+            Some("this line has an invisible character: type the line again")
+        }
+        _ if letter.is_whitespace() && !letter.is_ascii() => {
+            Some("this line has a no-break space: replace it with a plain one")
+        }
+        _ => None,
+    })
 }
 
 fn describe(message: &str) -> (&'static str, String) {

@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 /// Matches escape sequences, also as syslog and `cat -v` spell them. It also matches byte-order marks of joined
 /// files, and the zero bytes that `copytruncate` leaves.
 static NOISE: LazyLock<Regex> = LazyLock::new(|| {
-    pattern(r"(?:\x1b|#033|\^\[|\\x1[bB]|\\033)\[[0-9;?]*[A-Za-z]|\x1b\([A-Z]|[\x00\x1a\u{feff}]+")
+    pattern(r"(?:\x1b|#033|\^\[|\\x1[bB]|\\033)\[[0-9;?]*[A-Za-z]|\x1b\([A-Z]|[\x00\x1a\u{200b}\u{feff}]+")
 });
 
 /// Returns the lines of a log. A line ends with LF, CR LF or CR.
@@ -21,5 +21,9 @@ pub(crate) fn lines(log: &[u8]) -> impl Iterator<Item = Cow<'_, str>> {
 }
 
 pub(super) fn cleaned(line: Cow<'_, str>) -> Cow<'_, str> {
-    if NOISE.is_match(&line) { Cow::Owned(NOISE.replace_all(&line, "").into_owned()) } else { line }
+    let line =
+        if NOISE.is_match(&line) { Cow::Owned(NOISE.replace_all(&line, "").into_owned()) } else { line };
+    // Text that was copied from a web page has no-break spaces.
+    let is_odd_space = |letter: char| !letter.is_ascii() && letter.is_whitespace();
+    if line.contains(is_odd_space) { Cow::Owned(line.replace(is_odd_space, " ")) } else { line }
 }

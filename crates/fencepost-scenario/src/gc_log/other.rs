@@ -52,8 +52,9 @@ static LOOKS_LIKE_STOP: LazyLock<Regex> = LazyLock::new(|| {
     )
 });
 
-/// Matches a line of a list of pauses. In a log it is not read, but it must not go unnoticed.
-static ONLY_A_TIME: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\d+(?:[.,]\d+)? ?m?s$"));
+/// Matches a line of a list of pauses, or the end of a wrapped entry. It is not read, but must not go unnoticed.
+static ONLY_A_TIME: LazyLock<Regex> =
+    LazyLock::new(|| pattern(r"^\s*(?:.*\d[KMG]\) )?\d+(?:[.,]\d+)? ?m?s$"));
 
 /// Matches lines that mention pauses but report none: pause time goals, and totals over many pauses.
 static NO_STOP: LazyLock<Regex> = LazyLock::new(|| pattern(r"\[G1Ergonomics|Pauses? .*\([GN]\)|\(pause "));

@@ -65,6 +65,7 @@ fn of_collection(what: &str) -> Line {
         length @ Some(_) if is_dump && what.contains("(before full gc)") => stop(length, dump(false)),
         length @ Some(_) if is_dump => stop(length, dump(true)),
         length if what.starts_with("Pause ") => paused(what, length),
+        Some(_) if what.contains("Pause") => Line::Unknown,
         // Other GC messages, such as concurrent phases, heap sizes and tables, report no pause.
         _ => Line::Quiet,
     }

@@ -4,6 +4,7 @@ use super::value::{Value, is_absent, unit_of};
 use super::{PauseListError, column};
 use crate::gc_log::{lines, pattern};
 use regex::Regex;
+use std::borrow::Cow;
 use std::sync::LazyLock;
 
 /// The most lines that may stand above the first row: a title, notes and the header.
@@ -22,6 +23,9 @@ static MOMENT: LazyLock<Regex> =
     LazyLock::new(|| pattern(r"^\[?(?:\d{1,4}[-/.]\d\d?[-/.]\d{1,4}|\d\d?:\d\d)[\d\sT:.,+Z\]-]*$"));
 /// Matches a line that may be one number with a decimal comma, or two columns.
 static COMMA_NUMBER: LazyLock<Regex> = LazyLock::new(|| pattern(r"^\d[\d.]*,\d[\d.,]*\s?\p{L}*$"));
+
+static OPENS_CELL: LazyLock<Regex> = LazyLock::new(|| pattern(r#"(?:^|[,;\t])"(?:[^"]|"")*$"#));
+static CLOSES_CELL: LazyLock<Regex> = LazyLock::new(|| pattern(r#"^(?:[^"]|"")*"(?:$|[,;\t])"#));
 
 pub(super) struct Row {
     /// The 1-based number of its line.
@@ -60,7 +64,8 @@ pub(super) struct Table {
 impl Table {
     /// Returns `None` if the text does not begin like a list.
     pub(super) fn of(list: &[u8]) -> Result<Option<Table>, PauseListError> {
-        let all: Vec<_> = lines(list).collect();
+        let mut all: Vec<_> = lines(list).collect();
+        join_quoted(&mut all);
         let numbered =
             (1..).zip(all.iter().map(|line| line.trim_matches(|it: char| it != '\t' && it.is_whitespace())));
         let (comments, texts): (Vec<_>, Vec<_>) =
@@ -133,6 +138,21 @@ impl Table {
     }
 }
 
+/// Moves the rest of a quoted cell with line breaks into its first line. The other lines become empty.
+fn join_quoted(lines: &mut [Cow<'_, str>]) {
+    let is_odd = |line: &Cow<'_, str>| line.matches('"').count() % 2 == 1;
+    let mut start = 0;
+    while let Some(first) = (start..lines.len()).find(|index| is_odd(&lines[*index])) {
+        let Some(last) = (first + 1..lines.len()).find(|index| is_odd(&lines[*index])) else { return };
+        start = last;
+        if OPENS_CELL.is_match(&lines[first]) && CLOSES_CELL.is_match(&lines[last]) {
+            let joined = lines[first..=last].join(" ");
+            lines[first..=last].fill(Cow::Borrowed(""));
+            lines[first] = Cow::Owned(joined);
+        }
+    }
+}
+
 /// Whether a line is a comment. `#` alone is the heading of a column of row numbers.
 fn is_comment(text: &str) -> bool {
     text.starts_with("//") || text.strip_prefix('#').is_some_and(|rest| !rest.starts_with([',', ';', '\t']))
@@ -169,9 +189,10 @@ fn cells(text: &str, separator: Option<char>) -> Vec<String> {
         None => vec![text.trim().trim_end_matches([',', ';']).trim_matches('"').trim().to_owned()],
         Some(BLANKS) => words(text),
         Some(separator) => {
-            let mut is_quoted = false;
+            // A quote that is never closed is a part of the text.
+            let (has_quoting, mut is_quoted) = (text.matches('"').count().is_multiple_of(2), false);
             let cells = text.split(|letter| {
-                is_quoted ^= letter == '"';
+                is_quoted ^= has_quoting && letter == '"';
                 letter == separator && !is_quoted
             });
             cells.map(|cell| cell.trim().trim_matches('"').trim().to_owned()).collect()

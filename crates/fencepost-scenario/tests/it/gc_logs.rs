@@ -438,6 +438,7 @@ fn a_pause_is_found_wherever_an_export_has_put_it() {
     for log in [
         format!("{long}\r{short}\r"),
         format!("{long}{short}"),
+        format!("{long}\n{short}").replace(' ', "\u{a0}"),
         format!("{long} {short}"),
         format!("time,message,host\n1,\"{long}\",a\n2,\"{short}\",a\n"),
         format!("{{\"message\":\"{long}\\n\\u001b[32m{short}\\u001b[0m\"}}"),
@@ -450,6 +451,9 @@ fn a_pause_is_found_wherever_an_export_has_put_it() {
         );
     }
     assert_eq!(read(&format!("{short}\n12.3s\n")).unreadable_lines, 1, "a list was appended");
+    for damaged in [long.replace(" 24M", "\n24M"), long.replace("Pause ", "Pause\t")] {
+        assert_eq!(read(&damaged).unreadable_lines, 1, "{damaged}");
+    }
 }
 
 /// Applies random character edits to a log line.

@@ -30,6 +30,7 @@ const LISTS: &[&str] = &[
     "Timestamp(unix/#), Used(K), Pause(sec), GC-Type\n1, 90, 0.0035, GC\n2, 80, 12.346, Full GC\n3, 70, 0.02, GC\n",
     "\"Time\",\"Value\"\n2026-01-01 10:00:00,3.5 ms\n2026-01-01 10:00:01,\n2026-01-01 10:00:02,12.346 s\n2026-01-01 10:00:03,20 ms\n",
     "pause_start_ms\tcause\tduration_us\n100\ta, b\t3500\n200\t\t12 346 000\n300\tc\t20000\n",
+    "cause,pause_ms\n\"a\nb,7\n\",3.5\n5\" disk,12346\n6\" disk,20\n",
     "pause,unit\n3.5,ms\n12.346,s\n20,ms\n",
     "2026-01-01 10:00:00 3.5 ms\n2026-01-01 10:00:01 12346 ms\n2026-01-01 10:00:02 20 ms\n",
     "id pause_ms\n1 3.5\n2 12346\n3 20\n",
