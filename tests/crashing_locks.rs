@@ -64,6 +64,18 @@ fn a_crash_of_the_process_is_reported() {
 }
 
 #[test]
+fn running_out_of_memory_is_no_finding() {
+    let project = project_with(&["allocates"]);
+    let (seed, _) = finding(&project_with(&["exits"]).run("run planted.toml").stdout, "exits");
+    for args in ["run planted.toml", "explore planted.toml --runs 40", &format!("replay planted.toml@{seed}")]
+    {
+        let text = CommandOutput::of(project.command(args).env_remove("RUST_BACKTRACE"))
+            .expect(254, &["error: out of memory"]);
+        assert!(!text.contains("UNEXPECTED") && !text.contains("lock's code"), "{text}");
+    }
+}
+
+#[test]
 fn a_hang_is_reported() {
     assert_reported(&[("hangs", "did not return for 10 s")]);
 }

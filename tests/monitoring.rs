@@ -100,3 +100,12 @@ fn the_page_goes_up_to_ten_thousand_clients() {
     assert!(page.contains("<td>9\u{202f}999</td>"), "all others wait when the last one asks: {page}");
     project.run("run classics --contention page").expect(254, &["needs one scenario"]);
 }
+
+#[test]
+fn control_characters_in_a_name_leave_the_rules_valid() {
+    let project = TempProject::new();
+    let name = "a\x1b[31m\x7f'\u{9b}.toml";
+    project.write(name, "title = 't'\nlength = '1s'\nseeds = 1\nlocks = ['redis']");
+    succeed(project.command("run --alerts rules").arg(name));
+    Exported(project).promtool("check rules rules", "");
+}

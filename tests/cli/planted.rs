@@ -28,6 +28,8 @@ enum Planted {
     Overflows,
     /// Ends the process with exit code 0, as if all were well.
     Exits,
+    /// Asks for more memory than any machine has.
+    Allocates,
 }
 
 impl SimSystem for Planted {
@@ -78,6 +80,7 @@ impl Lock for PlantedLock {
                 },
                 Planted::Overflows => drop(black_box(deeper(1)).to_string()),
                 Planted::Exits => std::process::exit(0),
+                Planted::Allocates => drop(black_box(Vec::<u8>::with_capacity(1 << 60))),
             }
         }
         Acquired::Granted(Grant::new((), Lease::default(), None))
@@ -114,6 +117,7 @@ fn main() -> ExitCode {
         ("hangs", Planted::Hangs),
         ("overflows", Planted::Overflows),
         ("exits", Planted::Exits),
+        ("allocates", Planted::Allocates),
     ];
     let locks = planted
         .into_iter()

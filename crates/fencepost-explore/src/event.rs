@@ -159,6 +159,12 @@ impl Row {
         self.tally.properties.iter().zip(self.opinions.iter().copied())
     }
 
+    /// The number of runs that were not made, because the sweep was stopped.
+    pub fn missing(&self) -> u64 {
+        let RunCounts { runs, crashes, lost, .. } = self.tally;
+        if lost.is_some() { 0 } else { self.here.saturating_sub(runs + crashes) }
+    }
+
     /// The case id for a seed, as users type it: `scenario/variant@seed`.
     pub fn typed(&self, seed: u64) -> String {
         format!("{}/{}@{seed}", self.called, self.variant)

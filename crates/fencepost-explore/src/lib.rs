@@ -21,6 +21,7 @@ mod lock_comparison;
 pub mod margin;
 pub mod necessary;
 mod partition;
+mod plan_check;
 mod plan_monitor;
 mod refused;
 pub mod remedies;
@@ -31,6 +32,7 @@ mod scenario_index;
 pub mod search;
 mod seeds;
 mod selection;
+mod shell;
 mod shrink;
 pub mod store;
 mod sweep;
@@ -38,6 +40,7 @@ mod sweep_work;
 mod tally;
 #[cfg(test)]
 mod testing;
+mod text_file;
 mod threads;
 
 pub use catalogue::{COMPARISON, Catalogue, EmbeddedScenario};
@@ -57,9 +60,11 @@ pub use run_monitor::{ActiveCall, FatalRun, RunMonitor};
 pub use scenario_index::{SCENARIO_FOLDER, ScenarioIndex, ScenarioSource};
 pub use seeds::Seeds;
 pub use selection::{REGRESSIONS, RunRequest, SUITES, SelectedScenario, Selection};
+pub use shell::is_unprintable;
 pub use shrink::{RunSize, ScenarioDraft, Shrunk, ViolationSignature, shrink, shrink_found};
 pub use sweep::{SweepOptions, find_fatal_run, sweep, sweep_and_store};
 pub use tally::{Crash, FaultTally, PropertyTally, RunCounts, StandingKind, StandingTally, ViolationExample};
+pub use text_file::TextFile;
 pub use threads::threads;
 
 pub use fencepost_scenario::{LockList, nearest};

@@ -3,7 +3,7 @@
 use crate::guarded_run::run_guarded;
 use crate::selection::{read, source_of, variant_index};
 use crate::{
-    Catalogue, Exit, Refused, Row, RowStatus, RunCounts, ScenarioIndex, ScenarioSource, Seeds,
+    Catalogue, Exit, Refused, Row, RowStatus, RunCounts, ScenarioIndex, ScenarioSource, Seeds, TextFile,
     external_locks, store,
 };
 use fencepost_model::{GENERATOR, PLAN_FORMAT, Plan};
@@ -165,7 +165,7 @@ pub fn stored_digest(what: &str) -> Option<u64> {
 }
 
 fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
-    let text = std::fs::read_to_string(path);
+    let text = TextFile::PLAN.read(path);
     let text = text.map_err(|error| Refused::unreadable(path, error, "look at the file"))?;
     let plan: Plan = serde_json::from_str(&text).map_err(|error| {
         Refused::bad(format!("`{path}` holds no plan: {error}"), "`fencepost replay CASE --plan` prints one")
@@ -183,6 +183,13 @@ fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
             (catalogue.workloads().map(|it| it.name), "`fencepost list workloads` shows them");
         return Err(Refused::no_such("workload", &plan.workload.name, names, help));
     }
+    let lock = catalogue.system(&plan.variant.lock).expect("the lock was checked").descriptor();
+    crate::plan_check::check(&plan, &lock).map_err(|slip| {
+        Refused::bad(
+            format!("`{path}` is no valid plan: {slip}"),
+            "`fencepost replay CASE --plan` prints one",
+        )
+    })?;
     Ok(plan)
 }
 

@@ -1,8 +1,8 @@
 //! Finds scenario files, both on disk and built in.
 
 use crate::store::cannot_read;
-use crate::{Catalogue, Refused};
-use fencepost_scenario::{MAX_FILE_BYTES, Scenario, Vocabulary, parse};
+use crate::{Catalogue, Refused, TextFile};
+use fencepost_scenario::{Scenario, Vocabulary, parse};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fs;
@@ -114,23 +114,18 @@ impl ScenarioSource {
         Ok(parse(&self.id, &self.path, &self.read()?, vocabulary)?)
     }
 
-    /// Reads the file. Invalid UTF-8 is replaced, so that the parser can point at it.
+    /// Reads the file, in any encoding that [`TextFile`] knows.
     ///
     /// Fails if the file cannot be read or is too large for a scenario.
     pub fn read(&self) -> Result<Cow<'static, str>, Refused> {
         match &self.location {
             Location::BuiltIn(text) => Ok(Cow::Borrowed(text)),
             Location::Disk(path) => {
-                let length = fs::metadata(path).map_err(|error| cannot_read(path, &error))?.len();
-                if length > MAX_FILE_BYTES as u64 {
-                    let why = format!(
-                        "{length} bytes are too many for a scenario, which has at most {MAX_FILE_BYTES}"
-                    );
-                    let help = "name a scenario: `fencepost new NAME` writes one to start from";
-                    return Err(Refused::unreadable(path, why, help));
-                }
-                let bytes = fs::read(path).map_err(|error| cannot_read(path, &error))?;
-                Ok(String::from_utf8_lossy(&bytes).into_owned().into())
+                let help = "name a scenario: `fencepost new NAME` writes one to start from";
+                Ok(TextFile::SCENARIO
+                    .read(path)
+                    .map_err(|error| Refused::unreadable(path, error, help))?
+                    .into())
             }
         }
     }

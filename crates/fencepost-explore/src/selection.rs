@@ -2,6 +2,7 @@
 
 use crate::catalogue::{COMPARISON, PATTERNS};
 use crate::scenario_index::{SCENARIO_FOLDER, is_in_folder, scenario_files_in};
+use crate::shell::quoted;
 use crate::{Catalogue, FatalRun, Refused, ScenarioIndex, ScenarioSource, external_locks};
 use fencepost_scenario::{Scenario, Variant, Vocabulary};
 use std::path::Path;
@@ -145,8 +146,11 @@ fn find(index: &ScenarioIndex, word: &str) -> Result<Vec<Pick>, Refused> {
         return Ok(found);
     }
     if let Some((case, _)) = word.split_once('@') {
-        let help =
-            format!("`fencepost replay {word}` shows this one run, `fencepost run {case}` runs all of them");
+        let help = format!(
+            "`fencepost replay {}` shows this one run, `fencepost run {}` runs all of them",
+            quoted(word),
+            quoted(case)
+        );
         return Err(Refused::bad(format!("`{word}` is one run"), help));
     }
     if let Some((id, variant)) = word.rsplit_once('/')

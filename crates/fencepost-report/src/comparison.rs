@@ -2,7 +2,7 @@
 
 use crate::formatting::{counted, thousands};
 use crate::paint::{BAD, GOOD, HEAD, MUTED, next_commands, paint};
-use fencepost_explore::store::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety};
+use fencepost_explore::store::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety, quoted};
 
 /// The maximum number of `fencepost replay` commands to suggest.
 const MAX_SUGGESTIONS: usize = 3;
@@ -31,7 +31,7 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
         text += &format!("  {}\n", paint(BAD, format!("{} {noun} got worse", thousands(worse))));
     }
     let cases = comparison.worse().filter_map(|change| change.case.as_ref()).take(MAX_SUGGESTIONS);
-    text + &next_commands(5, cases.map(|case| format!("fencepost replay {case}")))
+    text + &next_commands(5, cases.map(|case| format!("fencepost replay {}", quoted(case))))
 }
 
 /// Describes a change: `held before, broke now inside the claims (0 of 9 runs before, …)`.

@@ -80,6 +80,13 @@ pub(crate) fn escape_markdown(text: &str) -> String {
     plain
 }
 
+/// Formats text as code in Markdown. The backticks around it outnumber those inside, so that it stays as it is.
+pub(crate) fn inline_code(text: &str) -> String {
+    let longest = text.split(|letter| letter != '`').map(str::len).max().unwrap_or(0);
+    let (fence, gap) = ("`".repeat(longest + 1), if longest > 0 { " " } else { "" });
+    format!("{fence}{gap}{}{gap}{fence}", text.replace(['\n', '\r'], " "))
+}
+
 /// A long duration, rounded down to one unit: `42s`, `12min`, `30h`, `12d`.
 pub(crate) fn roughly(span: Span) -> String {
     let seconds = span.as_nanos() / 1_000_000_000;

@@ -15,8 +15,11 @@ pub fn line(event: &RunEvent) -> Option<String> {
 }
 
 /// Adds a case id and a description to each example violation, because the raw evidence refers to owners and
-/// locks only by number.
+/// locks only by number. Also adds the number of missing runs, if there are any.
 fn with_descriptions(row: &Row, mut value: Value) -> Value {
+    if row.missing() > 0 {
+        value["missing"] = json!(row.missing());
+    }
     for (index, property) in row.tally.properties.iter().enumerate() {
         for (number, standing) in property.standings.iter().enumerate() {
             let example = &mut value["tally"]["properties"][index]["standings"][number]["example"];

@@ -10,6 +10,7 @@ pub mod ci;
 mod comparison;
 pub mod detection;
 pub mod formatting;
+pub mod inert;
 pub mod json;
 pub mod libraries;
 pub mod lock_comparison;

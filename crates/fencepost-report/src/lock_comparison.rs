@@ -5,6 +5,7 @@ use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, paint};
 use crate::replay::fault_in_words;
 use crate::sentence;
 use crate::width::hanging;
+use fencepost_explore::store::quoted;
 use fencepost_explore::{ComparedLocks, DifferentRow, LockComparison, LockDifference};
 use fencepost_model::property_name::plain_description;
 
@@ -81,7 +82,7 @@ fn describe(locks: &ComparedLocks, difference: &LockDifference, is_verbose: bool
         let count = counted(others.len() as u64, "other test");
         line("also in", &format!("{count}, which `-v` lists"));
     }
-    let replay = format!("fencepost replay {}", first.case);
+    let replay = format!("fencepost replay {}", quoted(&first.case));
     text + &format!("  {:<LABEL_WIDTH$}{}\n\n", "see it", paint(COMMAND, replay))
 }
 

@@ -6,6 +6,14 @@ use crate::paint::{BAD, COMMAND, HEAD, MUTED, UNCLEAR, paint};
 use fencepost_explore::store::{CountedSweep, StoredRow, StoredSweep};
 use fencepost_explore::{Exit, NotRepeated, RowStatus, Summary};
 
+/// Says how many of the requested runs these rows lack; `None` if they lack none.
+pub fn missing_runs(rows: &[StoredRow]) -> Option<String> {
+    let missing: u64 = rows.iter().map(|row| row.missing).sum();
+    let all = missing + rows.iter().map(|row| row.runs + row.crashes).sum::<u64>();
+    let verb = if missing == 1 { "is" } else { "are" };
+    (missing > 0).then(|| format!("{} of {} {verb} missing", thousands(missing), counted(all, "run")))
+}
+
 /// Summarises a stored run in one line.
 pub fn in_short(stored: &StoredSweep, sweep: &CountedSweep) -> String {
     let head = &stored.head;

@@ -3,8 +3,8 @@
 
 use crate::args::{RunArgs, RunFormat, RuntimeArg};
 use clap::ValueEnum;
-use fencepost_explore::{Refused, Seeds};
-use fencepost_scenario::{Diagnostic, Diagnostics};
+use fencepost_explore::{Refused, Seeds, TextFile};
+use fencepost_scenario::{Diagnostic, Diagnostics, pasted_character};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
@@ -45,7 +45,7 @@ struct Profile {
 /// Fills in the options missing from the command line with those of the profile.
 pub(crate) fn with_profile(args: &RunArgs) -> Result<RunArgs, Refused> {
     let help = "create it with a table `[profile.NAME]`, or leave out `--profile`";
-    let text = match std::fs::read_to_string(CONFIG) {
+    let text = match TextFile::CONFIG.read(CONFIG) {
         Err(error) if error.kind() == ErrorKind::NotFound && args.profile.is_none() => String::new(),
         text => text.map_err(|error| Refused::unreadable(CONFIG, error, help))?,
     };
@@ -78,12 +78,13 @@ fn mistake(path: &str, text: &str, error: &toml::de::Error) -> Refused {
         Some((message, expected)) => (message, format!("expected {expected}")),
         None => (message, "a profile contains long options of `fencepost run`".to_owned()),
     };
+    let pasted = error.span().and_then(|span| pasted_character(text, span.start));
     let mistake = Diagnostic {
         code: "config",
         span: error.span().unwrap_or(0..0),
         message: message.to_owned(),
         label: "here".to_owned(),
-        help,
+        help: pasted.map_or(help, str::to_owned),
     };
     Refused::Diagnostics(vec![Diagnostics::one(path, text, mistake)])
 }

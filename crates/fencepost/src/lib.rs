@@ -102,7 +102,11 @@ pub fn run_cli(catalogue: Catalogue) -> ExitCode {
     match typed {
         Ok(cli) => run_supervised(catalogue, &cli.command),
         Err(error) => {
-            let text = error.render().ansi().to_string();
+            // The message repeats what was typed, and its colours cannot be told from those in an argument.
+            let text = match std::env::args_os().any(|word| word.as_encoded_bytes().contains(&0x1b)) {
+                true => error.render().to_string(),
+                false => report::inert::trusting_colours(&error.render().ansi().to_string()),
+            };
             if error.use_stderr() {
                 print_stderr(&text);
                 return Exit::Usage.into();
@@ -136,8 +140,15 @@ fn run_supervised(catalogue: Catalogue, command: &Command) -> ExitCode {
         }
         (Ok(WorkOutcome::Unexplained(how)), _) => {
             print_stderr(&format!("error: the process that did the work ended: {how}\n"));
-            print_stderr("  help: no single run causes this; did somebody stop the process?\n");
+            print_stderr("  help: no single run causes this; if memory ran out, lower `--jobs`\n");
             Exit::Internal.into()
+        }
+        (Ok(WorkOutcome::OutOfMemory(how)), _) => {
+            print_stderr(&format!("error: {how}\n"));
+            print_stderr(
+                "  help: use fewer clients and owners, a shorter run, a lower `--jobs`, or more memory\n",
+            );
+            Exit::Usage.into()
         }
         // If no child process can be started, run the command in this one.
         (Err(_), _) => dispatch(catalogue, command, &Supervision::default()).into(),

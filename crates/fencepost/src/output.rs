@@ -1,7 +1,9 @@
-//! Writes to standard output and standard error, in colour if they are terminals.
+//! Writes to standard output and standard error, in colour if they are terminals. Everything is escaped
+//! here, because almost any output may contain text of the user's.
 
 use crate::typed_command::as_typed;
 use fencepost_explore::Exit;
+use fencepost_report::inert::{for_programs, for_terminal};
 use std::io::{ErrorKind, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -10,12 +12,16 @@ static IS_CLOSED: AtomicBool = AtomicBool::new(false);
 
 /// Prints text for people. Suggested commands are adapted to how the user started fencepost.
 pub(crate) fn print(text: &str) {
-    print_data(&as_typed(text));
+    write_stdout(&for_terminal(&as_typed(text)));
 }
 
-/// Prints text for other programs, unchanged. Exits if writing fails, for example on a full disk. A closed
-/// pipe (`| head`) is not an error.
+/// Prints a document for other programs, or GitHub annotations.
 pub(crate) fn print_data(text: &str) {
+    write_stdout(&for_programs(text));
+}
+
+/// Exits if writing fails, for example on a full disk. A closed pipe (`| head`) is not an error.
+fn write_stdout(text: &str) {
     if is_stdout_closed() || text.is_empty() {
         return;
     }
@@ -49,5 +55,5 @@ pub(crate) fn colours_on_stderr() -> bool {
 
 /// Prints a message for people to standard error. Errors are ignored.
 pub(crate) fn print_stderr(text: &str) {
-    let _ = anstream::stderr().write_all(as_typed(text).as_bytes());
+    let _ = anstream::stderr().write_all(for_terminal(&as_typed(text)).as_bytes());
 }

@@ -48,7 +48,7 @@ impl ProgressLine {
     }
 
     pub fn show(&self, text: &str) {
-        self.bar.set_message(text.to_owned());
+        self.bar.set_message(fencepost_report::inert::for_terminal(text));
         self.bar.tick();
     }
 

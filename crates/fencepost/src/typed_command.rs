@@ -6,6 +6,7 @@
 
 use crate::args::Cli;
 use clap::CommandFactory;
+use fencepost_explore::store::quoted;
 use std::borrow::Cow;
 use std::env;
 use std::path::{Path, PathBuf};
@@ -73,13 +74,19 @@ fn cargo_run() -> Option<String> {
     })
 }
 
-/// Returns the executable's name from the first command-line argument, quoted if it contains a space.
+/// Returns the executable's name from the first command-line argument, quoted if necessary.
 fn typed_name(first: Option<&str>) -> String {
     match first {
         None | Some("") => NAME.to_owned(),
-        Some(path) if path.contains(' ') => format!("'{path}'"),
-        Some(path) => path.to_owned(),
+        Some(path) if cfg!(windows) && !path.contains(' ') => path.to_owned(),
+        Some(path) => quoted(path),
     }
+}
+
+/// Quotes a path for a command that the user may paste into a shell.
+pub(crate) fn quoted_path(path: &Path) -> String {
+    let text = path.to_string_lossy();
+    quoted(&if text.starts_with('-') { format!("./{text}") } else { text.into_owned() })
 }
 
 #[cfg(test)]

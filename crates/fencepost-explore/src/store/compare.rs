@@ -2,11 +2,13 @@
 //!
 //! In each scenario variant, a property has one of three levels: it held, it broke outside the claims, or it
 //! broke inside them. It got worse if the level rose on a seed that both sweeps ran. A violation that only
-//! additional seeds reveal is reported, but does not count as worse. The number of broken runs is reported
+//! additional seeds reveal is reported, but does not count as worse. Likewise, it got better only if the
+//! seed that broke it was run again. A variant without runs is not compared. The number of broken runs is reported
 //! but not judged, because any small change to the simulation shifts it.
 
 use super::count::{StoredProperty, StoredRow};
-use crate::StandingKind;
+use super::row_digest;
+use crate::{Partition, StandingKind};
 use fencepost_model::property_name;
 
 /// Properties that require something to happen in time. All others are safety properties.
@@ -54,7 +56,7 @@ pub enum ChangeKind {
     /// The result looks worse, but only on a seed that the older sweep did not run.
     Uncovered(BreakLevel, BreakLevel),
     Better(BreakLevel, BreakLevel),
-    /// The severity is unchanged, but a different number of runs broke the property.
+    /// The severity is not known to have changed, but a different number of runs broke the property.
     Moved,
 }
 
@@ -73,9 +75,18 @@ pub struct Comparison {
 
 impl Comparison {
     pub fn of(before: &[StoredRow], now: &[StoredRow]) -> Comparison {
+        Comparison::of_parts((before, None), (now, None))
+    }
+
+    /// Like [`of`](Comparison::of), for rows that may come from one part of a split sweep.
+    pub fn of_parts(
+        before: (&[StoredRow], Option<Partition>),
+        now: (&[StoredRow], Option<Partition>),
+    ) -> Comparison {
+        let (parts, before, now) = ([before.1, now.1], before.0, now.0);
         let mut comparison = Comparison::default();
         let name = |row: &StoredRow| format!("{}/{}", row.head.scenario, row.head.variant);
-        for row in now {
+        for row in now.iter().filter(|row| has_runs(row)) {
             let Some(older) = same_variant(before, row) else {
                 comparison.new.push(name(row));
                 continue;
@@ -84,10 +95,10 @@ impl Comparison {
             if older.of.digest != row.of.digest && !comparison.edited.contains(id) {
                 comparison.edited.push(id.clone());
             }
-            let changes = row.properties.iter().filter_map(|property| change(older, row, property));
+            let changes = row.properties.iter().filter_map(|property| change(older, row, property, parts));
             comparison.changes.extend(changes);
         }
-        let gone = before.iter().filter(|row| same_variant(now, row).is_none());
+        let gone = before.iter().filter(|row| has_runs(row) && same_variant(now, row).is_none());
         comparison.gone = gone.map(name).collect();
         comparison
     }
@@ -103,22 +114,47 @@ impl PropertyChange {
     }
 }
 
-/// Finds the row of another sweep that has the same scenario and variant.
+/// Finds the row of another sweep that has runs of the same scenario and variant.
 fn same_variant<'a>(rows: &'a [StoredRow], row: &StoredRow) -> Option<&'a StoredRow> {
     rows.iter()
+        .filter(|other| has_runs(other))
         .find(|other| other.head.scenario == row.head.scenario && other.head.variant == row.head.variant)
 }
 
-fn change(before: &StoredRow, now: &StoredRow, property: &StoredProperty) -> Option<PropertyChange> {
+fn has_runs(row: &StoredRow) -> bool {
+    row.runs + row.crashes > 0 || row.lost.is_some()
+}
+
+/// Whether a sweep ran this seed. Seeds are run in order, so a sweep that ended early has the first ones.
+fn has_run(row: &StoredRow, part: Option<Partition>, seed: u64) -> bool {
+    let digest = row_digest(&row.head.scenario, &row.head.variant);
+    let is_taken = |seed: &u64| part.is_none_or(|part| part.takes(digest, *seed));
+    let is_reached = || match row.lost {
+        Some(lost) => seed <= lost,
+        None if row.missing == 0 => true,
+        None => (row.head.seeds.from..seed)
+            .filter(is_taken)
+            .nth((row.runs + row.crashes).saturating_sub(1) as usize)
+            .is_none(),
+    };
+    row.head.seeds.contains(seed) && is_taken(&seed) && is_reached()
+}
+
+fn change(
+    before: &StoredRow,
+    now: &StoredRow,
+    property: &StoredProperty,
+    [old_part, new_part]: [Option<Partition>; 2],
+) -> Option<PropertyChange> {
     let empty = StoredProperty::empty(&property.property);
     let older = before.property(&property.property).unwrap_or(&empty);
-    let (was, (is, seed)) = (break_level(older).0, break_level(property));
+    let ((was, old_seed), (is, seed)) = (break_level(older), break_level(property));
     let kind = if is > was {
-        let both_ran = seed.is_some_and(|seed| before.head.seeds.contains(seed));
+        let both_ran = seed.is_some_and(|seed| has_run(before, old_part, seed));
         if both_ran { ChangeKind::Worse(was, is) } else { ChangeKind::Uncovered(was, is) }
-    } else if is < was {
+    } else if is < was && old_seed.is_some_and(|seed| has_run(now, new_part, seed)) {
         ChangeKind::Better(was, is)
-    } else if (older.broken, before.runs) != (property.broken, now.runs) && is > BreakLevel::Held {
+    } else if (older.broken, before.runs) != (property.broken, now.runs) && was > BreakLevel::Held {
         ChangeKind::Moved
     } else {
         return None;

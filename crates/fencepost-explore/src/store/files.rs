@@ -255,14 +255,7 @@ impl StoredRequest {
     }
 }
 
-/// Quotes a word for a shell, if it needs quotes.
-pub fn quoted(word: &str) -> String {
-    let is_plain = |letter: char| letter.is_alphanumeric() || "-_./:@+,=".contains(letter);
-    match word.chars().all(is_plain) && !word.is_empty() {
-        true => word.to_owned(),
-        false => format!("'{}'", word.replace('\'', "'\\''")),
-    }
-}
+pub use crate::shell::quoted;
 
 fn is_zero(number: &u64) -> bool {
     *number == 0

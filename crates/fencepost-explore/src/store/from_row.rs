@@ -23,7 +23,6 @@ impl StoredRow {
             Some((tally, opinion)) => property(tally, opinion, renderer),
             None => StoredProperty::empty(name),
         };
-        let asked = tally.runs + tally.crashes + u64::from(tally.lost.is_some());
         StoredRow {
             head: row_head.clone(),
             of: of.expect("the header lists every row of its sweep").clone(),
@@ -42,7 +41,7 @@ impl StoredRow {
             first_crash: tally.first_crash.clone(),
             lost: tally.lost,
             partial: row.partition.is_some(),
-            missing: if tally.lost.is_some() { 0 } else { row.here.saturating_sub(asked) },
+            missing: row.missing(),
         }
     }
 }

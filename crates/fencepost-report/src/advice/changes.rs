@@ -5,6 +5,7 @@ use super::{AdviceResult, HazardResult, Headroom, words};
 use crate::formatting::{either, list};
 use crate::width::hanging;
 use fencepost_explore::advise::SuggestedChange;
+use fencepost_explore::store::quoted;
 use fencepost_model::{Commit, Gate, SettingValue, Span};
 use fencepost_scenario::{Advice, HoldFigures};
 use std::fmt::Write;
@@ -129,7 +130,7 @@ pub(super) fn remarks(advice: &Advice, advised: &AdviceResult) -> Vec<String> {
         let of = preset.map_or_else(|| "this lock".to_owned(), |chosen| chosen.preset.name.to_owned());
         remarks.push(format!(
             "no single option of {of} makes it safe against {unremedied}. To see what does, run `fencepost remedies {}`",
-            advice.path
+            quoted(&advice.path)
         ));
     }
     remarks

@@ -2,7 +2,7 @@
 
 use super::words::{exact, hazard_amount, tolerance, value};
 use super::{AdviceResult, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance};
-use crate::formatting::{either, list};
+use crate::formatting::{counted, either, list};
 use fencepost_explore::advise::{LongWork, MissingFigure, deployment, environment_key};
 use fencepost_model::{Commit, Quantity, Span, ToleratedAmount, UseCase, property_name};
 use fencepost_scenario::Advice;
@@ -80,7 +80,17 @@ fn answer(advice: &Advice, advised: &AdviceResult) -> String {
             "Not known: nothing in the file breaks this lock, but it gives no figure for {without_amount}."
         );
     }
+    if let unread @ 1.. = unread_lines(advice) {
+        let lines = counted(unread, "line");
+        return format!("Not known: the log may report a longer pause in {lines} that could not be read.");
+    }
     "Yes: this lock tolerates everything that the file gives.".to_owned()
+}
+
+/// The number of lines in the log of pauses that may report one, but could not be read.
+pub(super) fn unread_lines(advice: &Advice) -> u64 {
+    let log = advice.environment.pause.as_ref().and_then(|pause| pause.from.as_ref());
+    log.map_or(0, |log| log.unreadable_lines as u64)
 }
 
 fn long_work_reason(work: &LongWork) -> String {

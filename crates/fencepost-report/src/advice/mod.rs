@@ -101,6 +101,7 @@ fn missing_keys_text(advice: &Advice, advised: &AdviceResult) -> String {
 fn assumptions(advice: &Advice, advised: &AdviceResult) -> String {
     let mut text = "What this answer assumes\n".to_owned();
     let mut lines = vec![lock_description(advice), usage(advice, advised)];
+    lines.extend(advice.assumed_units());
     lines.extend(advised.calm.assumed.iter().cloned());
     lines.extend(data_during_outage(advised).filter(|_| !advice.variant.is_semaphore()));
     for line in lines.into_iter().chain(log_summaries(advice)) {
@@ -253,13 +254,13 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
         "file": advice.path,
         "lock": advice.variant.descriptor.name,
         "preset": advice.variant.preset.as_ref().map(|chosen| chosen.preset.name),
-        "safe": advised.is_safe(),
+        "safe": advised.is_safe().filter(|is_safe| !is_safe || headline::unread_lines(advice) == 0),
         "answer": headline(advice, advised),
         "say-first": headline::missing_keys(advice, advised).iter().map(|question| question.key).collect::<Vec<_>>(),
         "changes": suggested.collect::<Vec<_>>(),
         "hold": advised.calm.hold,
         "round-trip": advised.calm.round_trip,
-        "assumed": advised.calm.assumed,
+        "assumed": ([advised.calm.assumed.clone(), advice.assumed_units()].concat()),
         "hazards": rows.collect::<Vec<_>>(),
         "worst": advised.worst().map(|row| row.hazard),
         "runs": advised.runs,

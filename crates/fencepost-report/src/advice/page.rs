@@ -7,6 +7,7 @@ use fencepost_explore::Replayed;
 use fencepost_explore::advise::{
     AdviceResult, HazardResult, Headroom, HeadroomLoss, MeasuredTolerance, ToleranceMap,
 };
+use fencepost_explore::store::quoted;
 use fencepost_scenario::Advice;
 use maud::{Markup, html};
 
@@ -131,7 +132,7 @@ fn story(advised: &AdviceResult, replayed: &Replayed, path: &str) -> Markup {
         }
         (first_screen(replayed).0)
         ol.events { @for sentence in narrative_of(replayed) { li { (format::sentence(&sentence)) } } }
-        pre { "fencepost replay " (path) }
+        pre { "fencepost replay " (quoted(path)) }
     }
 }
 
@@ -184,7 +185,7 @@ fn modelled(advice: &Advice, advised: &AdviceResult) -> Markup {
         p {
             "The lock and its servers are models, with your settings. This page is about these settings, not about "
             "bugs in the code of a library. The lock is " (usage(advice, advised)) "."
-            @for assumed in advised.calm.assumed.iter().chain(&log_summaries(advice)) { " " (format::capitalised(assumed)) "." }
+            @for assumed in advised.calm.assumed.iter().chain(&advice.assumed_units()).chain(&log_summaries(advice)) { " " (format::capitalised(assumed)) "." }
         }
         dl.words {
             dt { (descriptor.name) } dd { (format::sentence(descriptor.about)) " Left out: " (descriptor.not_modelled) "." }

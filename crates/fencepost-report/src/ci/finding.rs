@@ -1,7 +1,7 @@
 //! Lists the results of a sweep that are not as expected.
 
 use crate::formatting::counted;
-use fencepost_explore::store::{StoredProperty, StoredRow};
+use fencepost_explore::store::{StoredProperty, StoredRow, quoted};
 use fencepost_explore::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 
 /// A result that is not as expected.
@@ -102,8 +102,8 @@ fn finding(
     seed: Option<u64>,
 ) -> CiFinding {
     let next = match seed {
-        Some(seed) => format!("fencepost replay {}", row.typed(seed)),
-        None => format!("fencepost run {}/{} -v", row.of.called, row.head.variant),
+        Some(seed) => format!("fencepost replay {}", quoted(&row.typed(seed))),
+        None => format!("fencepost run {} -v", quoted(&format!("{}/{}", row.of.called, row.head.variant))),
     };
     CiFinding {
         scenario: row.head.scenario.clone(),

@@ -6,8 +6,14 @@
 
 use super::finding::CiFinding;
 use crate::change_in_words;
+use crate::inert::visible;
+use crate::stored::missing_runs;
 use fencepost_explore::RowStatus;
-use fencepost_explore::store::{Comparison, PropertyChange, StoredRow};
+use fencepost_explore::store::{Comparison, PropertyChange, StoredRow, quoted};
+
+/// The lengths at which GitHub cuts off the message and the title of an annotation.
+const MAX_MESSAGE: usize = 4096;
+const MAX_TITLE: usize = 255;
 
 /// Returns one annotation per finding. `file` maps the path of a scenario to its path relative to
 /// the root of the repository. If it returns `None`, the annotation applies to the job as a whole.
@@ -30,8 +36,44 @@ pub(crate) fn annotation_at(
     title: &str,
     message: &str,
 ) -> String {
+    let title: String = visible(title).chars().take(MAX_TITLE).collect();
     let place = file.map(|file| format!("file={},line={line},", escape_parameter(file))).unwrap_or_default();
-    format!("::{level} {place}title={}::{}\n", escape_parameter(title), escape_message(message))
+    format!(
+        "::{level} {place}title={}::{}\n",
+        escape_parameter(&title),
+        escape_message(&shortened(&visible(message)))
+    )
+}
+
+/// Leaves out the middle of a message that GitHub would cut off, because the command to repeat it comes last.
+fn shortened(message: &str) -> String {
+    const GAP: &str = "\n… the log of this step has the rest …\n";
+    let size = |text: &str| escape_message(text).len();
+    if size(message) <= MAX_MESSAGE {
+        return message.to_owned();
+    }
+    let room = MAX_MESSAGE - size(GAP);
+    let start = ["\nRepeat: ", "\nNext  "].iter().filter_map(|label| message.rfind(label)).max();
+    let (story, command) = message.split_at(start.unwrap_or(message.len()));
+    // A part of a command would do something else than the whole.
+    let command = if size(command) <= room { command } else { "" };
+    let half = (room - size(command)) / 2;
+    let fitting = |letters: &mut dyn Iterator<Item = char>| -> usize {
+        let mut used = 0;
+        let fits = |letter: &char| {
+            used += size(letter.encode_utf8(&mut [0; 4]));
+            used <= half
+        };
+        letters.take_while(fits).map(char::len_utf8).sum()
+    };
+    let (head, tail) = (fitting(&mut story.chars()), fitting(&mut story.chars().rev()));
+    format!("{}{GAP}{}{command}", &story[..head], &story[head.max(story.len() - tail)..])
+}
+
+/// Returns a warning if `rows` lack runs, and else nothing. `whose` names them, such as `this run`.
+pub fn missing_runs_annotation(rows: &[StoredRow], whose: &str) -> String {
+    let warning = |missing| annotation_at("warning", None, 1, &format!("{whose} is incomplete"), missing);
+    missing_runs(rows).as_deref().map(warning).unwrap_or_default()
 }
 
 /// Returns one annotation for each safety property that got worse. `file` makes a scenario's path
@@ -45,7 +87,7 @@ pub fn regression_annotations(
         let is_it =
             |row: &&StoredRow| row.head.scenario == change.scenario && row.head.variant == change.variant;
         let row = rows.iter().find(is_it)?;
-        let case = change.case.clone().unwrap_or_default();
+        let case = quoted(change.case.as_deref().unwrap_or_default());
         let title = format!("{}/{}: {} got worse", change.scenario, change.variant, change.property);
         let text = format!("{}\nNext  fencepost replay {case}", change_in_words(change));
         Some(annotation_at(
@@ -72,6 +114,19 @@ fn escape_parameter(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_long_annotation_keeps_its_command() {
+        let story = format!("first\n{}last\n", "a step at 100 %, größer\n".repeat(500));
+        let text = annotation_at("error", None, 1, "t", &format!("{story}Repeat: fencepost try -- worker"));
+        let message = text.strip_prefix("::error title=t::first%0A").expect(&text);
+        assert!(
+            message.len() <= 4096 && message.ends_with("last%0ARepeat: fencepost try -- worker\n"),
+            "{text}"
+        );
+        let text = annotation_at("error", None, 1, "t", &format!("first\nRepeat: {}", "a ".repeat(3000)));
+        assert!(text.contains("first") && !text.contains("Repeat"), "{text}");
+    }
 
     #[test]
     fn an_annotation_points_at_its_line_and_nothing_in_it_ends_it_early() {

@@ -1,7 +1,8 @@
 //! The summary of a job on GitHub, as Markdown. Unexpected results come first.
 
 use super::finding::{CiFinding, findings};
-use crate::formatting::{counted, escape_markdown, roughly, short_name, thousands};
+use crate::formatting::{counted, escape_markdown, inline_code, roughly, short_name, thousands};
+use crate::stored::missing_runs;
 use fencepost_explore::store::StoredRow;
 use fencepost_explore::{NotRepeated, PropertyResult, RowStatus, Summary};
 
@@ -19,13 +20,14 @@ pub fn job_summary(
     let found = findings(rows, not_repeated);
     let mut text = format!("## fencepost: {}\n\n", verdict(summary, &found));
     text += &format!(
-        "{} · {} simulated · {} of {} as expected · `{}`\n",
+        "{} · {} simulated · {} of {} as expected · {}\n",
         counted(summary.runs, "run"),
         roughly(summary.virtual_time),
         thousands(summary.as_expected),
         counted(rows.len() as u64, "row"),
         inline_code(command)
     );
+    text.extend(missing_runs(rows).map(|missing| format!("\n**{missing}.**\n")));
     for finding in found.iter().take(MAX_FINDINGS) {
         text += &describe(finding);
     }
@@ -54,12 +56,12 @@ fn describe(finding: &CiFinding) -> String {
     let CiFinding { scenario, variant, title, text, next, path, line, .. } = finding;
     let lines: Vec<String> = text.lines().map(escape_markdown).collect();
     format!(
-        "\n### {}/{}: {}\n\n{}  \nat `{}:{line}` · `{}`\n",
+        "\n### {}/{}: {}\n\n{}  \nat {} · {}\n",
         escape_markdown(scenario),
         escape_markdown(variant),
         escape_markdown(title),
         lines.join("  \n"),
-        inline_code(path),
+        inline_code(&format!("{path}:{line}")),
         inline_code(next)
     )
 }
@@ -103,11 +105,6 @@ fn broken(row: &StoredRow) -> String {
     text.collect::<Vec<_>>().join(", ")
 }
 
-/// Makes text safe to put between backticks.
-fn inline_code(text: &str) -> String {
-    text.replace('`', "'").replace(['\n', '\r'], " ")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -115,6 +112,6 @@ mod tests {
     #[test]
     fn markup_in_names_is_shown_and_does_nothing() {
         assert_eq!(escape_markdown("a|b <i>@x</i>\n"), r"a\|b &lt;i&gt;&#64;x&lt;/i&gt; ");
-        assert_eq!(inline_code("a`b"), "a'b");
+        assert_eq!(inline_code("a`b\n"), "`` a`b  ``");
     }
 }

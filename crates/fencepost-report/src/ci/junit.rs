@@ -4,7 +4,8 @@
 
 use super::finding::{CiFinding, of_row};
 use crate::formatting::counted;
-use fencepost_explore::store::{StoredProperty, StoredRow};
+use crate::stored::missing_runs;
+use fencepost_explore::store::{StoredProperty, StoredRow, quoted};
 use fencepost_explore::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
@@ -39,6 +40,11 @@ fn cases(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<TestCase> {
     let mut cases = Vec::new();
     if let Some(finding) = finding("run") {
         cases.push(case(row, "run", failed(finding)));
+    }
+    if let Some(missing) = missing_runs(std::slice::from_ref(row)) {
+        let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
+        status.set_type("incomplete").set_message(missing);
+        cases.push(case(row, "all runs", status));
     }
     for property in &row.properties {
         let status = match (finding(&property.property), property.opinion) {
@@ -106,6 +112,6 @@ fn expected(row: &StoredRow, property: &StoredProperty) -> Option<String> {
         counted(row.runs, "run"),
         violation.sentence,
         violation.excuse,
-        row.typed(worst.example.seed)
+        quoted(&row.typed(worst.example.seed))
     ))
 }

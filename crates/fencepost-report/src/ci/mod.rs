@@ -8,6 +8,6 @@ mod junit;
 
 pub use finding::{CiFinding, findings};
 pub(crate) use github::annotation_at;
-pub use github::{annotations, regression_annotations};
+pub use github::{annotations, missing_runs_annotation, regression_annotations};
 pub use job_summary::job_summary;
 pub use junit::{junit, xml};

@@ -1,6 +1,7 @@
 //! Derives alert rules for Prometheus from what a lock promises and assumes.
 
 use super::MonitoredLock;
+use crate::inert::visible;
 use fencepost_model::{Assumption, Bound, Quantity, ServiceLevel, Span, property_name};
 
 const HEADER: &str = "\
@@ -19,7 +20,7 @@ struct Alert {
 /// Returns a rule file with one group for each lock.
 pub fn alert_rules(locks: &[MonitoredLock]) -> String {
     // Quote as JSON, because a JSON string is also a valid YAML string.
-    let quoted = |text: &str| serde_json::Value::from(text).to_string();
+    let quoted = |text: &str| serde_json::Value::from(visible(text)).to_string();
     let mut text = HEADER.to_owned();
     for lock in locks {
         let name = lock.labels.iter().map(|(_, value)| value.as_str()).collect::<Vec<_>>().join("/");

@@ -7,6 +7,7 @@ mod open_metrics;
 pub use alerts::alert_rules;
 pub use open_metrics::open_metrics;
 
+use crate::inert::visible;
 use fencepost_check::Rules;
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_model::Span;
@@ -28,7 +29,10 @@ impl MonitoredLock {
     /// Formats the labels as `name="value"` pairs without braces, for both metrics and queries.
     fn label_text(&self) -> String {
         let label = |(name, value): &(&str, String)| {
-            format!("{name}=\"{}\"", value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n"))
+            format!(
+                "{name}=\"{}\"",
+                visible(value).replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
+            )
         };
         self.labels.iter().map(label).collect::<Vec<_>>().join(",")
     }

@@ -3,27 +3,24 @@
 
 use super::format::{list, thousands};
 use super::recommendation::{LockResults, Requirement};
-use super::summary::{EXTERNAL_WORK, IDEMPOTENCY_ADVICE, costs, failure_shares, names};
+use super::summary::{EXTERNAL_WORK, IDEMPOTENCY_ADVICE, costs, failure_shares, names, status};
 use super::{DataSheets, LoadedRun, ReportContext};
-use crate::formatting::escape_markdown;
+use crate::formatting::{escape_markdown, inline_code};
 use std::collections::BTreeSet;
 
 /// Writes a draft decision record with the measurements filled in. The choice is left to the reader.
 pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
     let report = ReportContext::of(loaded, sheets, None);
     let (command, runs, version) =
-        (loaded.head.asked.command(), thousands(loaded.runs()), &loaded.head.version);
-    let status = match loaded.unexpected().len() {
-        0 => "In the runs below nothing happened that their scenarios do not expect.".to_owned(),
-        bad => format!("{bad} rows of the runs below are not as their scenarios expect: look at them first."),
-    };
+        (inline_code(&loaded.head.asked.command()), thousands(loaded.runs()), &loaded.head.version);
+    let status = status(loaded);
     let mut text = format!(
         "# Which distributed lock\n\n\
          - Status: proposed\n\
-         - Evidence: `{command}`, {runs} stress runs, fencepost {version}\n\n\
+         - Evidence: {command}, {runs} stress runs, fencepost {version}\n\n\
          ## Context and problem\n\n\
          Several processes must not do the same work at once. Which lock, and what may go wrong with it?\n\
-         {status}\n\n\
+         {status}.\n\n\
          ## Decision drivers\n\n\
          - What does the work touch: somebody outside, your own data, or nothing that lasts?\n\
          - Can the resource check tokens?\n\
@@ -61,7 +58,7 @@ pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
         "- The assumptions above are now ours to keep: pauses, clocks, what survives a restart, and a resource \
          that checks.\n\n\
          ### Confirmation\n\n\
-         `{command}` gives the same runs again. Counts are of stress runs, not a probability, and servers are \
+         {command} gives the same runs again. Counts are of stress runs, not a probability, and servers are \
          models: what they leave out is in the report.\n"
     )
 }

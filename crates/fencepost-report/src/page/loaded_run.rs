@@ -1,7 +1,8 @@
 //! A stored run, reduced to the data that a page needs.
 
+use crate::stored::missing_runs;
 use fencepost_check::measure::Measures;
-use fencepost_explore::store::{CaseHead, Head, MissingRuns, StoredRow, StoredRun, StoredSweep};
+use fencepost_explore::store::{CaseHead, Comparison, Head, MissingRuns, StoredRow, StoredRun, StoredSweep};
 use fencepost_explore::{Refused, RowStatus};
 use std::fs;
 use std::path::PathBuf;
@@ -77,6 +78,24 @@ impl LoadedRun {
     /// The results that crashed, or are not as their scenario expects.
     pub(super) fn unexpected(&self) -> Vec<&StoredRow> {
         self.rows.iter().filter(|row| row.status >= RowStatus::Unexpected).collect()
+    }
+
+    /// Says why these are not the results of a whole run; `None` if they are.
+    pub(super) fn incomplete(&self) -> Option<String> {
+        let is_finished = self.head.finished.as_ref().is_some_and(|finished| !finished.stopped);
+        let unfinished = (!is_finished || self.torn).then(|| "it has not finished".to_owned());
+        let part = self.head.partition.map(|part| format!("it is only part {part}"));
+        missing_runs(&self.rows).or(unfinished).or(part)
+    }
+
+    /// Compares these results with those of an earlier run.
+    pub(super) fn since(&self, baseline: &LoadedRun) -> Comparison {
+        Comparison::of_parts((&baseline.rows, baseline.head.partition), (&self.rows, self.head.partition))
+    }
+
+    /// The number of runs that gave other events when they were repeated.
+    pub(super) fn not_repeated(&self) -> u64 {
+        self.head.finished.as_ref().map_or(0, |finished| finished.not_repeated.len() as u64)
     }
 
     /// The number of completed runs over all scenarios and variants.

@@ -33,12 +33,10 @@ impl Safety {
             return Safety { word: "No", why };
         }
         let runs = rows().map(|row| row.runs).sum::<u64>();
-
-        let is_finished = loaded.head.finished.as_ref().is_some_and(|finished| !finished.stopped);
-        let is_whole = is_finished && loaded.missing.is_empty() && !loaded.torn;
-        let (word, why) = if runs == 0 {
+        let is_whole = loaded.incomplete().is_none();
+        let (word, why) = if rows().next().is_none() {
             ("Not known", "every lock in this run has a bug on purpose".to_owned())
-        } else if !is_whole || rows().any(|row| row.crashes > 0 || row.lost.is_some()) {
+        } else if !is_whole || runs == 0 || rows().any(|row| row.crashes > 0 || row.lost.is_some()) {
             ("Not known", format!("{} did no harm, but others are missing", counted(runs, "run")))
         } else {
             ("Yes", format!("none of {} runs with these faults did harm", thousands(runs)))

@@ -5,9 +5,9 @@ use super::recommendation::{LockResults, Requirement, libraries_to_install};
 use super::safety::Safety;
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::comparison::change_in_words;
-use crate::formatting::{escape_markdown, short_name};
+use crate::formatting::{escape_markdown, inline_code, short_name};
 use fencepost_explore::RowStatus;
-use fencepost_explore::store::Comparison;
+use fencepost_explore::store::quoted;
 use std::fmt::Write;
 
 /// The maximum number of results to list individually.
@@ -19,10 +19,7 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
     let report = ReportContext::of(loaded, sheets, against);
     let bad = loaded.unexpected();
     let rows = counted(loaded.rows.len() as u64, "row");
-    let expected = match bad.len() {
-        0 => "Everything is as the scenarios expect".to_owned(),
-        some => format!("{} not as expected", counted(some as u64, "row")),
-    };
+    let expected = status(loaded);
     let runs = thousands(loaded.runs());
     let title = if report.contest.is_empty() {
         let safety = Safety::of(loaded);
@@ -42,7 +39,10 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
                 words.push(format!("{short} ({} of {})", property.broken, row.runs));
                 seed = seed.or(property.first);
             }
-            let repeat = seed.map(|seed| format!("`fencepost replay {name}@{seed}`")).unwrap_or_default();
+            let repeat = seed
+                .map(|seed| inline_code(&format!("fencepost replay {}", quoted(&row.typed(seed)))))
+                .unwrap_or_default()
+                .replace('|', "\\|");
             let _ = writeln!(text, "| {name} | {} | {repeat} |", escape_markdown(&list(&words)));
         }
         if bad.len() > ROWS {
@@ -51,10 +51,11 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
         text.push('\n');
     }
     if let Some(baseline) = against {
-        let comparison = Comparison::of(&baseline.rows, &loaded.rows);
+        let comparison = loaded.since(baseline);
         let (changed, worse) = (comparison.changes.len() as u64, comparison.worse().count());
         let _ =
             writeln!(text, "Against the baseline: {}, {worse} for the worse.\n", counted(changed, "change"));
+        text.extend(baseline.incomplete().map(|why| format!("**The baseline is incomplete: {why}.**\n\n")));
         for change in comparison.worse().take(ROWS) {
             let row = escape_markdown(&format!("{}/{}", change.scenario, change.variant));
             let _ = writeln!(
@@ -83,6 +84,27 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
         let _ = writeln!(text, "\nOf stress runs, not a probability; servers are models.");
     }
     text
+}
+
+/// Says whether the results are complete and as expected.
+pub(super) fn status(loaded: &LoadedRun) -> String {
+    let rows = |status| loaded.rows.iter().filter(|row| row.status == status).count() as u64;
+    let incomplete = loaded.incomplete();
+    let deferred = if incomplete.is_some() { 0 } else { rows(RowStatus::Deferred) };
+    let counts = [
+        (loaded.unexpected().len() as u64, "row", "not as expected"),
+        (rows(RowStatus::Unclear), "row", "unclear"),
+        (deferred, "row", "not known without more runs"),
+        (loaded.not_repeated(), "run", "did not repeat exactly"),
+    ];
+    let counts = counts.iter().filter(|(count, ..)| *count > 0);
+    let found = list(counts.map(|(count, noun, state)| format!("{} {state}", counted(*count, noun))));
+    match (incomplete, found.is_empty()) {
+        (None, true) => "Everything is as the scenarios expect".to_owned(),
+        (None, false) => found,
+        (Some(why), true) => format!("**This run is incomplete: {why}.** Nothing was unexpected so far"),
+        (Some(why), false) => format!("**This run is incomplete: {why}.** {found}"),
+    }
 }
 
 /// The report's label for work with external side effects, which no lock can protect.

@@ -5,6 +5,7 @@ use super::{fault_text, figure, headline, narrative_of, recorded_run};
 use crate::page::{document, format};
 use crate::sentence;
 use fencepost_explore::Replayed;
+use fencepost_explore::store::quoted;
 use fencepost_model::{Verdict, Violation, property_name};
 use maud::{Markup, PreEscaped, html};
 
@@ -28,7 +29,7 @@ pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
                     figure.lanes { (PreEscaped(messages(replayed, &PictureOptions::new("messages", every_event, MAX_ROWS)).svg)) }
                 }
             }
-            section #repeat { h2 { "Run it again" } pre { "fencepost replay " (replayed.called) } }
+            section #repeat { h2 { "Run it again" } pre { "fencepost replay " (quoted(&replayed.called)) } }
         }
     };
     let headline = headline::headline(&replayed.result.judgement, replayed.result.roster.use_case);

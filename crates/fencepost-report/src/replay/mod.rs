@@ -19,6 +19,7 @@ mod verdicts;
 use crate::paint::{BAD, HEAD, next_commands, paint};
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::Replayed;
+use fencepost_explore::store::quoted;
 use fencepost_model::EndOfRun;
 
 pub(crate) use fault_text::{described, what as fault_in_words};
@@ -84,7 +85,7 @@ fn header(replayed: &Replayed) -> String {
 }
 
 fn next(replayed: &Replayed) -> String {
-    let case = &replayed.called;
+    let case = quoted(&replayed.called);
     let mut commands = vec![format!("fencepost replay {case} --html story.html")];
     let broken = replayed.result.judgement.properties.iter().find(|report| report.verdict.is_violated());
     // Do not suggest shrinking a single-seed scenario, which has usually been shrunk already.

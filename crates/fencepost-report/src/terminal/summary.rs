@@ -4,6 +4,7 @@ use super::Verbosity;
 use crate::formatting::{counted, roughly, thousands};
 use crate::paint::{BAD, HEAD, UNCLEAR, next_commands, paint};
 use anstyle::Style;
+use fencepost_explore::store::quoted;
 use fencepost_explore::{
     ConditionResult, NotRepeated, PropertyResult, PropertyTally, Row, RowStatus, StandingKind, StandingTally,
     Summary,
@@ -44,7 +45,7 @@ pub(super) fn summary(
     }
     text.push('\n');
     let cases = cases_to_replay(rows, not_repeated);
-    text + &next_commands(5, cases.iter().map(|case| format!("fencepost replay {case}")))
+    text + &next_commands(5, cases.iter().map(|case| format!("fencepost replay {}", quoted(case))))
 }
 
 /// The cases to look at next: unexpected or unclear ones, or else an expected violation.

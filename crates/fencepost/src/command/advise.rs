@@ -8,21 +8,22 @@ use crate::output_file::{check_writable, is_stdout, save, save_and_say};
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
-use crate::text_source::text_source;
+use crate::typed_command::quoted_path;
 use clap::{Args, ValueEnum};
 use fencepost_explore::advise::{
     AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, ToleranceMap,
     advise as compute_advice, headroom_losses, sweep,
 };
 use fencepost_explore::{
-    Catalogue, Exit, Refused, ReplayError, StopFlag, ViolationSignature, replay, shrink_found,
+    Catalogue, Exit, Refused, ReplayError, StopFlag, TextFile, ViolationSignature, replay, shrink_found,
 };
 use fencepost_model::Hazard;
 use fencepost_report::advice::{self as report, PageExtras};
 use fencepost_report::shrunk;
 use fencepost_scenario::{Advice, parse_advice};
+use flate2::bufread::MultiGzDecoder;
 use std::fs::{self, File};
-use std::io::Read;
+use std::io::{self, BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
@@ -136,7 +137,7 @@ impl<'a> AdviseCommand<'a> {
                     print(&report::verdict(advice, old, &shortfalls));
                 }
                 if let Some(path) = &path {
-                    print(&format!("\nNext   fencepost replay {}\n", path.display()));
+                    print(&format!("\nNext   fencepost replay {}\n", quoted_path(path)));
                 }
             }
         }
@@ -217,7 +218,7 @@ impl<'a> AdviseCommand<'a> {
         let called = story.map(|path| path.display().to_string());
         let replay = |called| replay(self.catalogue, &index(self.catalogue)?, called, self.options.runtime);
         let run = called.as_deref().map(replay).transpose()?;
-        let command = format!("fencepost advise {}", self.args.file.display());
+        let command = format!("fencepost advise {}", quoted_path(&self.args.file));
         let extras = PageExtras { story: run.as_ref().zip(called), map, shortfalls, command };
         Ok(report::page(&self.advice, advised, &extras))
     }
@@ -231,12 +232,21 @@ fn hazard_of(word: &str) -> Result<Hazard, Refused> {
 /// Reads an advice file, and the log files that it names relative to its folder.
 pub(super) fn read(catalogue: &Catalogue, path: &Path) -> Result<Advice, Refused> {
     let help = "name an advice file; `fencepost new advice` writes one to start from";
-    let text = fs::read_to_string(path).map_err(|error| Refused::unreadable(path, error, help))?;
+    let text = TextFile::ADVICE.read(path).map_err(|error| Refused::unreadable(path, error, help))?;
     let folder = path.parent().map(Path::to_path_buf).unwrap_or_default();
     let log = |name: &str| {
-        let mut log = Vec::new();
-        let read = File::open(folder.join(name)).and_then(|file| text_source(file)?.read_to_end(&mut log));
-        read.map(|_| log).map_err(|error| error.to_string())
+        let log = TextFile::LOG.read_through(&folder.join(name), unpacked);
+        log.map(String::into_bytes).map_err(|error| error.to_string())
     };
     parse_advice(&path.display().to_string(), &text, &catalogue.vocabulary(), &log).map_err(Refused::from)
+}
+
+/// Decompresses a log if it begins like a gzip file, as rotated logs do.
+fn unpacked(file: File) -> io::Result<Box<dyn Read>> {
+    let mut file = BufReader::new(file);
+    Ok(if file.fill_buf()?.starts_with(&[0x1f, 0x8b]) {
+        Box::new(MultiGzDecoder::new(file))
+    } else {
+        Box::new(file)
+    })
 }

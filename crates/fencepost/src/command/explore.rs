@@ -7,6 +7,7 @@ use crate::progress::ProgressLine;
 use crate::scheduler::PartitionArg;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
+use crate::typed_command::quoted_path;
 use clap::{Args, ValueEnum};
 use fencepost_explore::search::{
     Deviation, FoundViolation, PartialStrategy, PlaceScope, RandomStrategy, SearchEnd, SearchOptions,
@@ -303,7 +304,7 @@ impl VariantSearch<'_> {
         }
         let path = save_run(&folder, &name, smaller.as_ref().map(shrunk::scenario_file), &found.plan);
         if let Some(path) = path.filter(|_| pretty) {
-            print(&format!("  Next  fencepost replay {}\n", path.display()));
+            print(&format!("  Next  fencepost replay {}\n", quoted_path(&path)));
         }
     }
 }

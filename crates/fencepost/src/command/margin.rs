@@ -6,6 +6,7 @@ use crate::output::{print, print_data, print_stderr};
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
+use crate::typed_command::quoted_path;
 use clap::Args;
 use fencepost_explore::margin::{
     Axis, MarginOptions, MarginProgress, PropertyThreshold, margin as measure, rates,
@@ -102,7 +103,7 @@ impl MarginCommand<'_> {
             let written: Vec<PathBuf> =
                 measured.thresholds.iter().filter_map(|threshold| self.write(target, threshold)).collect();
             if let Some(path) = written.last() {
-                print(&format!("Next  fencepost replay {}\n", path.display()));
+                print(&format!("Next  fencepost replay {}\n", quoted_path(path)));
             }
         }
         if let Some(seeds) = self.args.rates {

@@ -33,6 +33,7 @@ use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Selection,
 };
 use fencepost_model::Plan;
+use fencepost_report::inert::trusting_colours;
 use fencepost_scenario::Scenario;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -75,7 +76,9 @@ pub(crate) fn execute(catalogue: &Catalogue, command: &Command, supervision: &Su
 
 /// Explains why a command was refused, and returns the exit code.
 fn report_refusal(refused: &Refused) -> Exit {
-    print_stderr(&refused.render(colours_on_stderr()));
+    let text = refused.render(colours_on_stderr());
+    // Only diagnostics have colours, and they show control characters of the user's text as symbols.
+    print_stderr(&if matches!(refused, Refused::Diagnostics(_)) { trusting_colours(&text) } else { text });
     refused.exit()
 }
 

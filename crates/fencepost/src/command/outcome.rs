@@ -4,7 +4,8 @@
 use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, save};
 use fencepost_explore::store::{Comparison, StoredRow, find};
-use fencepost_explore::{Exit, NotRepeated, Refused, Summary};
+use fencepost_explore::{Exit, NotRepeated, Partition, Refused, Summary};
+use fencepost_report::stored::missing_runs;
 use fencepost_report::{ci, comparison};
 use std::fs::OpenOptions;
 use std::io::Write;
@@ -24,11 +25,13 @@ pub(super) struct RequestedReports {
 struct Baseline {
     name: String,
     rows: Vec<StoredRow>,
+    partition: Option<Partition>,
 }
 
 /// The results of a sweep, as input for the JUnit, GitHub and comparison reports.
 pub(super) struct ResultsToReport<'a> {
     pub rows: &'a [StoredRow],
+    pub partition: Option<Partition>,
     pub not_repeated: &'a [NotRepeated],
     pub summary: &'a Summary,
     /// The command line with which a reader of the report can reproduce these results.
@@ -55,20 +58,27 @@ impl RequestedReports {
 
     /// Writes the reports. Returns [`Exit::Unexpected`] if a safety property got worse.
     pub fn write(&self, results: &ResultsToReport<'_>) -> Result<Exit, Refused> {
-        let ResultsToReport { rows, not_repeated, summary, command } = results;
+        let ResultsToReport { rows, partition, not_repeated, summary, command } = results;
         let mut exit = Exit::AsExpected;
         if let Some(baseline) = &self.against {
-            let compared = Comparison::of(&baseline.rows, rows);
+            let compared = Comparison::of_parts((&baseline.rows, baseline.partition), (rows, *partition));
             print(&comparison(&compared, &baseline.name));
+            for (whose, rows) in [("that", &baseline.rows[..]), ("this", rows)] {
+                missing_runs(rows).iter().for_each(|missing| {
+                    print(&format!("Note     in {whose} run, {missing}; they are not compared\n"))
+                });
+            }
             if compared.worse().next().is_some() {
                 exit = Exit::Unexpected;
             }
             if self.github {
                 print_data(&ci::regression_annotations(&compared, rows, &file_in_repository));
+                print_data(&ci::missing_runs_annotation(&baseline.rows, &baseline.name));
             }
         }
         if self.github {
             print_data(&ci::annotations(&ci::findings(rows, not_repeated), &file_in_repository));
+            print_data(&ci::missing_runs_annotation(rows, "this run"));
             append_to_job_summary(&ci::job_summary(rows, not_repeated, summary, command));
         }
         if let Some(path) = &self.junit {
@@ -85,7 +95,7 @@ fn baseline(run: &str) -> Result<Baseline, Refused> {
     if stored.head.finished.is_none() {
         print_stderr(&format!("note: `{name}` is incomplete, so only a part of it is compared\n"));
     }
-    Ok(Baseline { name, rows: whole.rows })
+    Ok(Baseline { name, rows: whole.rows, partition: stored.head.partition })
 }
 
 /// Returns a file's path relative to the root of the repository. `None` if there is no such file.

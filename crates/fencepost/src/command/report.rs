@@ -4,10 +4,9 @@ use super::index;
 use crate::args::ReportArgs;
 use crate::output_file::{save, save_and_say};
 use fencepost_explore::store::find;
-use fencepost_explore::{Catalogue, Refused};
+use fencepost_explore::{Catalogue, Refused, TextFile};
 use fencepost_report::detection::DetectionResults;
 use fencepost_report::page::{DataSheets, LoadedRun, decision, page, summary};
-use std::fs;
 use std::path::Path;
 
 pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Refused> {
@@ -35,6 +34,6 @@ fn detection(path: &Path) -> Result<DetectionResults, Refused> {
             "write one with `fencepost detection --format json > FILE`",
         )
     };
-    let text = fs::read_to_string(path).map_err(|error| bad(error.to_string()))?;
+    let text = TextFile::RESULTS.read(path).map_err(|error| bad(error.to_string()))?;
     DetectionResults::read(&text).map_err(bad)
 }

@@ -6,6 +6,7 @@ use crate::args::{ShrinkArgs, runtime};
 use crate::output::{print, print_data};
 use crate::output_file::{is_stdout, save};
 use crate::supervisor::Supervision;
+use crate::typed_command::quoted_path;
 use fencepost_explore::{
     Catalogue, Exit, REGRESSIONS, Refused, SCENARIO_FOLDER, Shrunk, shrink as shrink_case,
 };
@@ -23,8 +24,7 @@ pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Sup
         let path = args.out.clone().unwrap_or_else(|| default_path(&smaller));
         write(&path, &format!("{}\n{}", schema_line(&path), shrunk::scenario_file(&smaller)))?;
         print(&shrunk::to_text(&smaller));
-        let path = path.display();
-        print(&format!("Wrote  {path}\nNext   fencepost replay {path}\n"));
+        print(&format!("Wrote  {}\nNext   fencepost replay {}\n", path.display(), quoted_path(&path)));
     }
     Ok(if smaller.stopped { Exit::Stopped } else { Exit::AsExpected })
 }

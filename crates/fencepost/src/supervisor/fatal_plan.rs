@@ -2,6 +2,7 @@
 //! file.
 
 use crate::output::print_stderr;
+use crate::typed_command::quoted_path;
 use fencepost_model::{Finding, Plan, property_name};
 use fencepost_report::sentence;
 use std::path::{Path, PathBuf};
@@ -20,7 +21,7 @@ pub(crate) fn describe(case: &str, cause: &str, finding: &Finding) -> String {
 pub(super) fn report(plan: &Plan, finding: &Finding) {
     print_stderr(&describe(&plan.case.to_string(), "with the faults of its plan, ", finding));
     match store(plan) {
-        Ok(path) => print_stderr(&format!("  Next  fencepost replay {}\n", path.display())),
+        Ok(path) => print_stderr(&format!("  Next  fencepost replay {}\n", quoted_path(&path))),
         Err(error) => print_stderr(&format!("note: its plan cannot be written under `{FOUND}`: {error}\n")),
     }
 }

@@ -3,7 +3,8 @@
 //!
 //! The child records in a small file which runs it is about to start. If it dies, the supervisor repeats
 //! these runs one by one to find the culprit, and then restarts the command. The new child reports that run
-//! as a finding about the lock instead of executing it.
+//! as a finding about the lock instead of executing it. Running out of memory is no such finding, because it
+//! depends on the machine.
 
 pub(crate) mod fatal_plan;
 mod progress_file;
@@ -18,9 +19,9 @@ use crate::typed_command;
 use fencepost_explore::Exit;
 use fencepost_model::Finding;
 use progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
-use std::io::{self, ErrorKind, IsTerminal, Read, Write};
+use std::io::{self, BufRead, BufReader, ErrorKind, IsTerminal, Read, Write};
 use std::path::PathBuf;
-use std::process::{ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
+use std::process::{ChildStderr, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex};
 
 /// The variable that gives a child the path of its [`ProgressFile`].
@@ -46,6 +47,8 @@ pub(crate) enum WorkOutcome {
     /// The child process died, but no single run reproduces the crash. Holds a description of its exit
     /// status.
     Unexplained(String),
+    /// The child process ran out of memory, or was killed as the kernel does then. Holds a sentence that says which.
+    OutOfMemory(&'static str),
 }
 
 /// Runs this process's command line in a child process, and restarts it if a lock crashes or hangs. Fails if
@@ -58,11 +61,20 @@ pub(crate) fn supervise(kind: WorkKind) -> io::Result<WorkOutcome> {
         if progress.is_done {
             return Ok(WorkOutcome::Done(exit_code(status, &instructions)));
         }
-        if kind == WorkKind::OneRun {
-            return Ok(WorkOutcome::Fatal(finding(status, &progress)));
+        if let Some(how) = supervisor.lack_of_memory {
+            return Ok(WorkOutcome::OutOfMemory(how));
         }
-        print_stderr("the lock's code ended the process: looking for the run that does it\n");
+        if kind != WorkKind::OneRun {
+            print_stderr("the process ended early: looking for the run that causes this\n");
+        }
+        let first = finding(status, &progress);
         let found = supervisor.find_fatal_run(progress, &instructions)?;
+        if let Some(how) = supervisor.lack_of_memory {
+            return Ok(WorkOutcome::OutOfMemory(how));
+        }
+        if kind == WorkKind::OneRun {
+            return Ok(WorkOutcome::Fatal(first));
+        }
         let Some(found) = found.filter(|found| !instructions.fatal.contains(found)) else {
             return Ok(WorkOutcome::Unexplained(describe_exit(status)));
         };
@@ -87,6 +99,8 @@ struct Supervisor {
     /// The child's standard input. Writing a byte asks the child to stop; end of file tells it that the
     /// supervisor has died.
     child_input: Arc<Mutex<Option<ChildStdin>>>,
+    /// How the last child showed that it had too little memory; `None` if it did not.
+    lack_of_memory: Option<&'static str>,
 }
 
 impl Supervisor {
@@ -102,7 +116,7 @@ impl Supervisor {
                 let _ = child.write_all(b"s").and_then(|()| child.flush());
             }
         });
-        Supervisor { kind, progress_file, printed: 0, child_input }
+        Supervisor { kind, progress_file, printed: 0, child_input, lack_of_memory: None }
     }
 
     fn run_child(&mut self, instructions: &Instructions) -> io::Result<(ExitStatus, WorkProgress)> {
@@ -110,10 +124,10 @@ impl Supervisor {
         let mut command = Command::new(std::env::current_exe()?);
         command.args(std::env::args_os().skip(1)).env(PROGRESS_FILE, &self.progress_file);
         command.env(typed_command::COMMAND, typed_command::program()).stdin(Stdio::piped());
-        // Discard the output of a child that was started only to find which run crashes. Let other children
+        // Hide the output of a child that was started only to find which run crashes. Let other children
         // write directly to a terminal, because a pipe would break their progress bar.
         if instructions.suspects.is_some() {
-            command.stdout(Stdio::null()).stderr(Stdio::null());
+            command.stdout(Stdio::null()).stderr(Stdio::piped());
         } else if self.kind != WorkKind::EditedPlans && !io::stdout().is_terminal() {
             command.stdout(Stdio::piped());
         }
@@ -122,7 +136,9 @@ impl Supervisor {
             *input = child.stdin.take();
         }
         let passed = child.stdout.take().map_or(Ok(()), |output| forward_output(output, &mut self.printed));
+        let has_failed_allocation = child.stderr.take().is_some_and(reports_failed_allocation);
         let status = child.wait()?;
+        self.lack_of_memory = lack_of_memory(status, has_failed_allocation);
         passed?;
         Ok((status, ProgressFile::read(&self.progress_file)?))
     }
@@ -178,6 +194,22 @@ fn forward_output(mut output: ChildStdout, printed: &mut u64) -> io::Result<()> 
     }
 }
 
+/// Reads a child's standard error to its end, and looks for the message with which Rust aborts without memory.
+fn reports_failed_allocation(errors: ChildStderr) -> bool {
+    let lines = BufReader::new(errors).split(b'\n').map_while(Result::ok);
+    lines.filter(|line| line.starts_with(b"memory allocation of ")).count() > 0
+}
+
+fn lack_of_memory(status: ExitStatus, has_failed_allocation: bool) -> Option<&'static str> {
+    if has_failed_allocation {
+        return Some("out of memory");
+    }
+    status
+        .to_string()
+        .contains("SIGKILL")
+        .then_some("the process was killed, as happens when it is out of memory")
+}
+
 fn finding(status: ExitStatus, progress: &WorkProgress) -> Finding {
     if progress.hung.is_some() { Finding::Hung } else { Finding::EndedProcess(describe_exit(status)) }
 }
@@ -200,4 +232,17 @@ fn describe_exit(status: ExitStatus) -> String {
         return format!("{text}, as when the stack overflows");
     }
     text
+}
+
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+    use std::os::unix::process::ExitStatusExt;
+
+    #[test]
+    fn the_kill_of_the_kernel_is_no_crash_of_the_lock() {
+        let [killed, aborted] = [9, 6].map(ExitStatus::from_raw);
+        assert!(lack_of_memory(killed, false).is_some_and(|how| how.contains("killed")));
+        assert_eq!(lack_of_memory(aborted, false), None);
+    }
 }

@@ -5,15 +5,15 @@ use crate::page::ReportContext;
 use crate::page::contest::Contest;
 use crate::page::cost::GrantCost;
 use crate::page::format::{headings, rounded};
-use fencepost_explore::store::Comparison;
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let baseline = report.against?;
-    let changes = Comparison::of(&baseline.rows, &report.loaded.rows).changes;
+    let changes = report.loaded.since(baseline).changes;
     let moves = cost_changes(&report.contest, &Contest::of(baseline));
     Some(html! {
         p { "Compared with the run of " (baseline.head.started) ", version " (baseline.head.version) "." }
+        @if let Some(why) = baseline.incomplete() { p { strong.open { "That run is incomplete: " (why) "." } } }
         @if changes.is_empty() { p { "No verdict changed." } }
         @else {
             div.scroll { table.stack {

@@ -2,7 +2,7 @@
 
 use crate::page::ReportContext;
 use crate::page::format::{counted, list, sentence};
-use fencepost_explore::store::{StoredExample, StoredRow};
+use fencepost_explore::store::{StoredExample, StoredRow, quoted};
 use fencepost_explore::{PropertyResult, StandingKind};
 use fencepost_model::{Assumption, property_name};
 use maud::{Markup, PreEscaped, html};
@@ -43,7 +43,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
                 @if let Some(picture) = picture {
                     details { summary { "The run" } figure.lanes { (PreEscaped(picture)) } }
                 }
-                pre { "fencepost replay " (group.row.typed(group.example.seed)) }
+                pre { "fencepost replay " (quoted(&group.row.typed(group.example.seed))) }
                 p.note { "Seen in " (counted(group.runs, "run")) ": " (scenario_list(group)) "." }
             }
         }

@@ -78,6 +78,9 @@ fn warnings(report: &ReportContext<'_>) -> Markup {
                 ", the first of them " code { (one.scenario) "/" (one.variant) "@" (one.first) } "."
             }
         }
+        @if let Some(part) = report.loaded.head.partition {
+            p.verdict { strong.open { "This is only part " (part) " of a run." } }
+        }
         @if report.loaded.torn {
             p.verdict { strong.open { "The last result is incomplete: " } "its line was cut off while it was written." }
         }

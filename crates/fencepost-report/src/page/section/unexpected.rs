@@ -2,7 +2,7 @@
 
 use crate::page::ReportContext;
 use crate::page::format::{counted, sentence};
-use fencepost_explore::store::{StoredProperty, StoredRow};
+use fencepost_explore::store::{StoredProperty, StoredRow, quoted};
 use fencepost_explore::{PropertyResult, RowStatus};
 use maud::{Markup, PreEscaped, html};
 
@@ -47,7 +47,7 @@ fn finding(report: &ReportContext<'_>, row: &StoredRow, with_picture: bool) -> M
             }
             @if let Some(picture) = picture { figure.lanes { (PreEscaped(picture)) } }
             @if let Some(example) = example {
-                @let case = row.typed(example.seed);
+                @let case = quoted(&row.typed(example.seed));
                 pre { "fencepost replay " (case) "\nfencepost shrink " (case) }
             }
             (crashed(row))
@@ -75,7 +75,7 @@ fn crashed(row: &StoredRow) -> Markup {
     html! {
         @if let Some(crash) = &row.first_crash {
             p { strong.bad { "A bug in fencepost ended a run: " } (crash.message) }
-            pre { "fencepost replay " (row.typed(crash.seed)) }
+            pre { "fencepost replay " (quoted(&row.typed(crash.seed))) }
         }
     }
 }

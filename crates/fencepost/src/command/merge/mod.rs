@@ -35,6 +35,7 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     print(&stored::merged(rows, not_repeated, &summary, parts.len() as u64));
     let exit = reports.write(&ResultsToReport {
         rows,
+        partition: None,
         not_repeated,
         summary: &summary,
         command: run.head.asked.command(),

@@ -4,6 +4,7 @@
 //! needs, and it talks to the network, while madsim replaces the clock and the random numbers of
 //! this process.
 
+use crate::typed_command::quoted_path;
 use fencepost_explore::Refused;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -18,7 +19,8 @@ pub(super) fn copy_beside(url: &str, out: &Path) -> Result<PathBuf, Refused> {
     let folder = out.with_file_name(name);
     let shown = folder.display();
     if folder.exists() {
-        let help = format!("merge them: `fencepost merge {shown} --out {}`; or delete them", out.display());
+        let (parts, out) = (quoted_path(&folder), quoted_path(out));
+        let help = format!("merge them: `fencepost merge {parts} --out {out}`; or delete them");
         return Err(Refused::bad(format!("`{shown}` has parts from an earlier merge"), help));
     }
     match run(url, &folder) {

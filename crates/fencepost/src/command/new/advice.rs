@@ -1,6 +1,7 @@
 //! `fencepost new advice`: a commented advice file to start from.
 
 use super::write;
+use crate::typed_command::quoted_path;
 use fencepost_explore::Refused;
 use std::path::{Path, PathBuf};
 
@@ -11,7 +12,7 @@ pub(super) const TEMPLATE: &str = include_str!("advice.toml");
 pub(super) fn new(out: Option<&Path>) -> Result<String, Refused> {
     let path = out.map_or(PathBuf::from(FILE), Path::to_owned);
     write(&path, TEMPLATE)?;
-    Ok(format!("Wrote  {0}\nNext   fencepost advise {0}\n", path.display()))
+    Ok(format!("Wrote  {}\nNext   fencepost advise {}\n", path.display(), quoted_path(&path)))
 }
 
 #[cfg(test)]

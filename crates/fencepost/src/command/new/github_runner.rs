@@ -17,7 +17,7 @@ const EMBEDDED: &str = ".github/fencepost.gz";
 /// from a copy of this program, which is written into the repository.
 pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> Result<String, Refused> {
     let unpack = match binary {
-        Some(url) => format!("curl -fsSL {} | tar -xz -C ~/fencepost --strip-components=1", quoted(url)),
+        Some(url) => format!("curl -fsSL {} | tar -xz -C ~/fencepost --strip-components=1", job_word(url)?),
         None => {
             embed(Path::new(EMBEDDED), created)?;
             format!("gzip -dc {EMBEDDED} > ~/fencepost/fencepost")
@@ -32,6 +32,17 @@ pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> 
           echo ~/fencepost >> \"$GITHUB_PATH\"
 "
     ))
+}
+
+/// Quotes a word for a script in a job file. Fails if it has a line break, which would end the script's block.
+pub(super) fn job_word(word: &str) -> Result<String, Refused> {
+    if word.contains('\n') {
+        return Err(Refused::bad(
+            format!("{word:?} contains a line break"),
+            "a job file needs it in one line",
+        ));
+    }
+    Ok(quoted(word))
 }
 
 fn embed(path: &Path, created: &mut CreatedFiles) -> Result<(), Refused> {

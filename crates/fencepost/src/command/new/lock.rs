@@ -2,6 +2,7 @@
 //! includes it.
 
 use super::{check_free, unwritable, write};
+use crate::typed_command::quoted_path;
 use fencepost_explore::{Catalogue, Refused};
 use std::fs;
 use std::path::{Component, Path, PathBuf};
@@ -53,10 +54,10 @@ pub(super) fn new(
 }
 
 fn describe(folder: &Path) -> String {
-    let folder = folder.display();
+    let (typed, folder) = (quoted_path(folder), folder.display());
     format!(
         "Wrote  {folder}: a lock that works, in src/lib.rs, and its tests\n\
-         Next   cd {folder}\n\
+         Next   cd {typed}\n\
          \x20      cargo run --release -- compare\n\n\
          Then change the lock, and compare again: only what got worse is listed.\n"
     )

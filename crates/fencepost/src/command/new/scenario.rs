@@ -1,6 +1,7 @@
 //! `fencepost new NAME`: writes a commented scenario to start from.
 
 use super::write;
+use crate::typed_command::quoted_path;
 use fencepost_explore::{Refused, SCENARIO_FOLDER};
 use std::path::{Path, PathBuf};
 
@@ -11,8 +12,7 @@ const TEMPLATE: &str = include_str!("scenario.toml");
 pub(super) fn new(name: &str, out: Option<&Path>) -> Result<String, Refused> {
     let path = path(name, out)?;
     write(&path, &text(&path))?;
-    let path = path.display();
-    Ok(format!("Wrote  {path}\nNext   fencepost run {path}\n"))
+    Ok(format!("Wrote  {}\nNext   fencepost run {}\n", path.display(), quoted_path(&path)))
 }
 
 /// Returns the path of the new scenario file. Fails if `name` is not a valid scenario id.

@@ -1,6 +1,7 @@
 //! `fencepost new try`: writes a commented file with options for `fencepost try`.
 
 use super::write;
+use crate::typed_command::quoted_path;
 use fencepost_explore::Refused;
 use std::path::{Path, PathBuf};
 
@@ -14,7 +15,7 @@ pub(super) fn new(out: Option<&Path>, program: &[String]) -> Result<String, Refu
     let path = out.map_or(PathBuf::from(FILE), Path::to_owned);
     write(&path, &text(program))?;
     let before = if program.is_empty() { "name your program in it, then: " } else { "" };
-    Ok(format!("Wrote  {0}\nNext   {before}fencepost try {0}\n", path.display()))
+    Ok(format!("Wrote  {}\nNext   {before}fencepost try {}\n", path.display(), quoted_path(&path)))
 }
 
 /// The text of the options file for `program`, or for an example program if that is empty.

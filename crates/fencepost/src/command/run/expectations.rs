@@ -6,7 +6,7 @@
 use crate::output::print_stderr;
 use crate::output_file::save;
 use fencepost_explore::store::{StoredProperty, StoredRow, is_safety};
-use fencepost_explore::{Catalogue, PropertyResult, Refused};
+use fencepost_explore::{Catalogue, PropertyResult, Refused, TextFile};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept, parse};
 use std::path::Path;
 
@@ -72,7 +72,7 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
 /// Writes changes into a scenario file. Fails if the file has changed since it was run.
 fn write(catalogue: &Catalogue, row: &StoredRow, changes: &[ExpectationChange]) -> Result<(), Refused> {
     let (id, path, digest) = (&row.head.scenario, &row.of.path, row.of.digest);
-    let text = std::fs::read_to_string(path).map_err(|error| {
+    let text = TextFile::SCENARIO.read(path).map_err(|error| {
         let help = "only scenario files can be changed, not built-in scenarios";
         Refused::unreadable(path, error, help)
     })?;

@@ -140,8 +140,13 @@ impl PreparedRun {
             exit = accepted.exit;
         }
         let command = self.head.asked.command();
-        let outcome =
-            ResultsToReport { rows: &rows, not_repeated: &not_repeated, summary: &summary, command };
+        let outcome = ResultsToReport {
+            rows: &rows,
+            partition: self.head.partition,
+            not_repeated: &not_repeated,
+            summary: &summary,
+            command,
+        };
         Ok(exit.worst(self.reports.write(&outcome)?))
     }
 }

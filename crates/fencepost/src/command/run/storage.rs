@@ -4,6 +4,7 @@ use crate::args::RunArgs;
 use crate::config;
 use crate::output::print_stderr;
 use crate::supervisor::CommandStart;
+use crate::typed_command::quoted_path;
 use fencepost_explore::store::{Head, MeasurementScope, REPORTS, Store, folder_name, point_latest};
 use fencepost_explore::{NotRepeated, Refused, Summary};
 use fencepost_report::StoredTextRenderer;
@@ -66,7 +67,7 @@ pub(super) fn close(
     // Print the `fencepost report` hint only if the user asked to store the results, and they are not just
     // one partition. The summary above already suggests a next command.
     if (args.store || args.out.is_some()) && args.partition.is_none() {
-        print_stderr(&format!("Report   fencepost report {dir}\n"));
+        print_stderr(&format!("Report   fencepost report {}\n", quoted_path(&store.dir)));
     }
     Ok(())
 }

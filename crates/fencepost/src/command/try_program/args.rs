@@ -3,7 +3,7 @@
 use super::options::Options;
 use crate::scheduler::PartitionArg;
 use clap::{Args, ValueEnum};
-use fencepost_explore::Refused;
+use fencepost_explore::{Refused, TextFile};
 use fencepost_model::Span;
 use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
 use std::path::{Path, PathBuf};
@@ -78,17 +78,22 @@ impl TryArgs {
     pub fn with_file(&self) -> Result<TryArgs, Refused> {
         let Some(path) = &self.file else { return Ok(self.clone()) };
         let help = "a program of yours comes after `--`: `fencepost try -- python worker.py`";
-        let text = std::fs::read_to_string(path).map_err(|error| Refused::unreadable(path, error, help))?;
-        let file: Options = toml::from_str(&text).map_err(|error| invalid_file(path, &error))?;
+        let text = TextFile::TRY.read(path).map_err(|error| Refused::unreadable(path, error, help))?;
+        let file: Options = toml::from_str(&text).map_err(|error| invalid_file(path, &text, &error))?;
         let program = if self.program.is_empty() { file.program.clone() } else { self.program.clone() };
+        if program.is_empty() {
+            let help = "add `program = [\"python3\", \"worker.py\"]` to it, or type the program after `--`";
+            return Err(Refused::bad(format!("`{}` names no program", path.display()), help));
+        }
         Ok(TryArgs { program, options: self.options.or(&file), ..self.clone() })
     }
 }
 
-fn invalid_file(path: &Path, error: &toml::de::Error) -> Refused {
+fn invalid_file(path: &Path, text: &str, error: &toml::de::Error) -> Refused {
+    let pasted = error.span().and_then(|span| fencepost_scenario::pasted_character(text, span.start));
     Refused::bad(
         format!("`{}` is no file for `fencepost try`\n{}", path.display(), error.to_string().trim_end()),
-        "`fencepost new try` writes one to start from",
+        pasted.unwrap_or("`fencepost new try` writes one to start from"),
     )
 }
 

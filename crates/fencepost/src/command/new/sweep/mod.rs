@@ -1,8 +1,9 @@
 //! `fencepost new sweep`: writes a file that splits a run between the machines of a scheduler.
 
-use super::github_runner::install_step;
+use super::github_runner::{install_step, job_word};
 use super::{CreatedFiles, check_free};
 use crate::args::{Cli, Command};
+use crate::typed_command::quoted_path;
 use clap::Parser;
 use fencepost_explore::store::quoted;
 use fencepost_explore::{Partition, Refused};
@@ -12,6 +13,7 @@ use std::path::{Path, PathBuf};
 const SCHEDULERS: [&str; 3] = ["slurm", "kubernetes", "github"];
 /// The default number of parts into which a sweep is split.
 const PARTS: u64 = 8;
+const MAX_GITHUB_PARTS: u64 = 256;
 /// The default arguments for `fencepost run` in the generated job file.
 const RUN: [&str; 3] = ["comparison", "--seeds", "10000"];
 
@@ -26,8 +28,18 @@ pub(super) fn new(
 ) -> Result<String, Refused> {
     let parts = parts.unwrap_or(PARTS);
     let is_valid: Result<Partition, String> = format!("1/{parts}").parse();
-    is_valid.map_err(|_| Refused::bad(format!("{parts} is no number of parts"), "type `--parts 8`"))?;
-    let arguments = arguments(run)?;
+    is_valid.map_err(|_| {
+        Refused::bad(format!("{parts} is no number of parts"), "type a number from 1 to 10000")
+    })?;
+    if scheduler == Some("github") && parts > MAX_GITHUB_PARTS {
+        let message = format!("GitHub allows at most {MAX_GITHUB_PARTS} jobs in a matrix, not {parts}");
+        return Err(Refused::bad(message, format!("type `--parts {MAX_GITHUB_PARTS}`")));
+    }
+    let mut arguments = arguments(run)?;
+    if scheduler == Some("kubernetes") {
+        // Kubernetes expands `$(NAME)` in the arguments of a container, and reads `$$` as `$`.
+        arguments = arguments.replace('$', "$$");
+    }
     let mut created = CreatedFiles::default();
     let (file, template, next) = match scheduler {
         Some("slurm") => ("sweep.sh", include_str!("slurm.sh"), "sbatch sweep.sh"),
@@ -68,7 +80,7 @@ pub(super) fn new(
         .replace("{{parts}}", &parts.to_string())
         .replace("{{numbers}}", &numbers.join(", "));
     created.write(&path, &text)?;
-    Ok(created.describe(&next.replace(file, &path.to_string_lossy())))
+    Ok(created.describe(&next.replace(file, &quoted_path(&path))))
 }
 
 /// Checks the arguments of `fencepost run`, and quotes them for a shell.
@@ -82,7 +94,7 @@ fn arguments(run: &[String]) -> Result<String, Refused> {
         Err(error) => Some(error.to_string().lines().next().unwrap_or_default().replace("error: ", "")),
     };
     match mistake {
-        None => Ok(words.iter().map(|word| quoted(word)).collect::<Vec<_>>().join(" ")),
+        None => Ok(words.iter().map(|word| job_word(word)).collect::<Result<Vec<_>, _>>()?.join(" ")),
         Some(mistake) => Err(Refused::bad(
             mistake,
             "after `--` come the arguments of `fencepost run`: `-- comparison --seeds 10000`",
