@@ -133,6 +133,15 @@ fn a_late_entry_that_repeats_another_is_damage() {
 }
 
 #[test]
+fn a_test_with_its_own_threads_runs_as_one_copy() {
+    let worker = |work: &str| format!("({ASK}{LOCK}; {work}; ask 'DEL lock') &\n");
+    let test = |work: &str| job(&format!("ask FLUSHDB\n{}wait", worker(work).repeat(2)));
+    try_with(&test(ADD), &["--faults", "slow-work"]).expect(1, &["1 copy of", "lease-ran-out:n"]);
+    try_with(&test("ask 'INCR n'"), &["--faults", "slow-work"]).expect(0, &["1 copy of"]);
+    try_with(&test(ADD), &["--copies", "2"]).expect(2, &["each copy empties Redis"]);
+}
+
+#[test]
 fn noise_is_masked_and_named_but_hides_no_damage() {
     let stamp = r#"ask "SET seen $(date +%s)"; ask "SET job:$SRANDOM 1""#;
     try_with(&job(stamp), &["--faults", "kill"]).expect(0, &["the name of job:?", "seen.value"]);

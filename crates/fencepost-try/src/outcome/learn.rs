@@ -1,10 +1,11 @@
 //! Runs the work without overlap, and checks that a search can build on these runs.
 
 use super::drive::Profile;
+use super::locks::{KnownLocks, LockKind};
 use super::parts::differing;
 use super::pool::{Job, Pool};
 use super::reference::{Hints, Reference};
-use crate::record::{Attempt, RunRecord};
+use crate::record::{Attempt, RunRecord, Step};
 use crate::schedule::{Schedule, Serial};
 use crate::story::{copy_name, time};
 use crate::testbed::{MAX_EVENTS, Subject};
@@ -25,8 +26,16 @@ pub struct Unjudgeable {
     pub help: String,
     /// Whether the program has sent a statement. If not, it is not set up for a test.
     pub has_begun: bool,
-    /// Whether the search that follows a lock in Redis may still work, as for a program that never ends.
-    pub suits_lock_search: bool,
+    /// Another way of testing that may still work.
+    pub fallback: Option<Fallback>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fallback {
+    /// The search that follows a lock in Redis, as for a program that never ends.
+    LockSearch,
+    /// A single copy, whose threads race with each other.
+    OneCopy,
 }
 
 /// The reference of a program, and the way in which it has to be run.
@@ -63,6 +72,15 @@ pub(super) fn learn(
     }
     if let Some(obstacle) = first.iter().find_map(|run| fails_alone(subject, run, limit)) {
         return Ok(Err(obstacle));
+    }
+    if count > 1 && !subject.is_service() && is_whole_test(&first[0], hints) {
+        return Ok(Err(Unjudgeable {
+            message: "each copy empties Redis before its work, so two of them destroy each other's data"
+                .to_owned(),
+            help: "`--copies 1` lets the threads of one copy race".to_owned(),
+            has_begun: true,
+            fallback: Some(Fallback::OneCopy),
+        }));
     }
     // The repeats go to other testbeds, so that process ids count as noise too.
     let varied: Vec<Serial> = orders.iter().rev().map(|it| Serial { variation: 1, ..it.clone() }).collect();
@@ -121,8 +139,18 @@ fn fails_alone(subject: &Subject, run: &RunRecord, limit: Span) -> Option<Unjudg
         message: format!("{who} {how} although it ran alone and without a fault{reason}"),
         help: run.troubles.first().cloned().unwrap_or_else(|| format!("{help}{stub}")),
         has_begun: run.steps(0).next().is_some(),
-        suits_lock_search: attempt.answer.is_none() && !subject.is_service(),
+        fallback: (attempt.answer.is_none() && !subject.is_service()).then_some(Fallback::LockSearch),
     })
+}
+
+/// Whether the first attempt is a test by itself: it empties Redis, and then takes one lock several times.
+fn is_whole_test(run: &RunRecord, hints: &Hints) -> bool {
+    let empties = |step: &Step| step.statement.name.to_ascii_lowercase().starts_with("flush");
+    let Some((emptied, _)) = run.steps(0).find(|(_, step)| empties(step)) else { return false };
+    let events = KnownLocks::learn([run].into_iter(), &hints.keys).events(run);
+    let grants = events.iter().filter(|it| it.attempt == 0 && it.kind == LockKind::Key && it.is_grant());
+    let mut taken = BTreeSet::new();
+    grants.clone().all(|it| it.index > emptied) && !grants.into_iter().all(|it| taken.insert(&it.lock))
 }
 
 /// Explains why these runs are no basis for a verdict.
@@ -150,7 +178,7 @@ fn without_basis(subject: &Subject, reference: &Reference) -> Option<Unjudgeable
         message,
         help: run.troubles.first().cloned().unwrap_or_else(|| help.to_owned()),
         has_begun: run.steps(0).next().is_some() || subject.is_service(),
-        suits_lock_search: !subject.is_service(),
+        fallback: (!subject.is_service()).then_some(Fallback::LockSearch),
     })
 }
 

@@ -97,7 +97,7 @@ impl KnownLocks {
 
     /// The changes of all locks in a run, in their order.
     pub fn events(&self, run: &RunRecord) -> Vec<LockEvent> {
-        let mut tracker = Tracker::default();
+        let mut tracker = Tracker { has_one_attempt: run.attempts.len() == 1, ..Tracker::default() };
         for (index, event) in run.events.iter().enumerate() {
             let Some(step) = event.step() else { continue };
             (tracker.index, tracker.attempt, tracker.server) = (index, event.attempt, step.server);
@@ -206,6 +206,8 @@ fn is_consumed(steps: &[&Step], table: &str) -> bool {
 
 #[derive(Default)]
 struct Tracker {
+    /// Whether the rivals for a key are threads of the same attempt.
+    has_one_attempt: bool,
     index: usize,
     attempt: usize,
     server: Option<usize>,
@@ -237,7 +239,9 @@ impl Tracker {
 
     fn grant(&mut self, lock: &str, kind: LockKind, expires: Option<Instant>) {
         let former = self.holders.insert((self.server, lock.to_owned()), (self.attempt, expires));
-        if let Some((attempt, expired)) = former.filter(|(holder, _)| *holder != self.attempt) {
+        let is_rival =
+            |holder: usize| holder != self.attempt || self.has_one_attempt && kind == LockKind::Key;
+        if let Some((attempt, expired)) = former.filter(|(holder, _)| is_rival(*holder)) {
             let change = LockChange::Lost { expired };
             self.events.push(LockEvent { index: self.index, attempt, lock: lock.to_owned(), kind, change });
         }

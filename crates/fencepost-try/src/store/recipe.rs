@@ -191,7 +191,7 @@ const ZOOKEEPER: &str = "tickTime=2000\ndataDir=./data\nadmin.enableServer=false
 const POSTGRES: &str = "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off \
     -c shared_buffers=16MB -c dynamic_shared_memory_type=mmap -c autovacuum=off";
 const MARIADB: &str = "--user=root --bind-address=127.0.0.1 --socket=socket --skip-grant-tables \
-    --skip-name-resolve --innodb-buffer-pool-size=16M --innodb-log-file-size=4M --innodb-use-native-aio=0 \
+    --skip-name-resolve --skip-ssl --innodb-buffer-pool-size=16M --innodb-log-file-size=4M --innodb-use-native-aio=0 \
     --innodb-flush-method=nosync --innodb-stats-persistent=0";
 
 /// The command prefix that drops root privileges, because PostgreSQL refuses to run as root.

@@ -24,6 +24,7 @@ use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
 use fencepost_machine::files::FileSource;
 use fencepost_machine::probe::check_tracing;
 use fencepost_report::program::{self as report, TryReport};
+use fencepost_try::outcome::learn::Fallback;
 use lock_search::TryCommand;
 use options::Exposure;
 use std::path::Path;
@@ -90,7 +91,12 @@ fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit,
         Ok(exit) => return Ok(exit),
         Err(obstacle) => obstacle,
     };
-    if obstacle.suits_lock_search
+    if obstacle.fallback == Some(Fallback::OneCopy)
+        && let Some(alone) = test.with_one_copy()
+    {
+        return run(catalogue, &alone, stop);
+    }
+    if obstacle.fallback == Some(Fallback::LockSearch)
         && outcome_option.is_none()
         && let Ok(Ok(exit)) = TryCommand::run(catalogue, test, stop)
     {

@@ -145,7 +145,7 @@ pub(super) fn out_of_time(test: &TestSetup) -> Unjudgeable {
         message: format!("the time limit of {limit} ended before the program had run without faults"),
         help: "give it less to do, or more time with `--for TIME`".to_owned(),
         has_begun: true,
-        suits_lock_search: false,
+        fallback: None,
     }
 }
 

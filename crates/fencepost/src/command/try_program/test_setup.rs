@@ -32,6 +32,7 @@ const SHORTEST_LIMIT: Duration = Duration::from_secs(60);
 /// The default limit on parallel runs. Each has its own servers and copies of the program.
 const MAX_JOBS: usize = 8;
 
+#[derive(Clone)]
 pub(crate) struct TestSetup {
     pub args: TryArgs,
     pub search: FaultSearch,
@@ -91,6 +92,16 @@ impl TestSetup {
         let partition = args.partition.map(PartitionArg::resolve).transpose()?;
         let use_case = options.workload.as_deref().map(use_case).transpose()?;
         Ok(TestSetup { search, use_case, budget, partition, args })
+    }
+
+    /// The same test with a single copy; `None` if the user has chosen the copies.
+    pub fn with_one_copy(&self) -> Option<TestSetup> {
+        let is_chosen =
+            self.args.options.copies.is_some() || self.args.program.iter().any(|it| it == SEPARATOR);
+        let mut test = (!is_chosen).then(|| self.clone())?;
+        test.args.options.copies = Some(1);
+        test.search.setup.copies.truncate(1);
+        Some(test)
     }
 
     /// The real time after which runs are ended; `None` for the built-in example, which a slow machine may finish.
