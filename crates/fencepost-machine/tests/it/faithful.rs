@@ -174,3 +174,26 @@ def during(seconds): start = rdtsc(); time.sleep(seconds); return rdtscp() - sta
     both_print(&format!("{counter}print(rdtsc() < rdtscp(), during(0.03) > 10 * MS)"), "True True\n");
     assert_eq!(crate::output_of(&format!("{counter}print(round(during(900) / during(1)))")), "900\n");
 }
+
+#[test]
+fn a_port_can_be_bound_twice_only_with_the_option_for_it() {
+    let script = r#"
+for shares in False, True:
+    first = create_server(('127.0.0.1', 0), reuse_port=shares)
+    print(outcome(lambda: create_server(first.getsockname(), reuse_port=shares).close()))"#;
+    both_print(script, "EADDRINUSE\nNone\n");
+}
+
+#[test]
+fn a_datagram_can_be_answered() {
+    let script = r#"
+def talk(family, server_name, client_name):
+    server, client = socket(family, SOCK_DGRAM), socket(family, SOCK_DGRAM); server.bind(server_name)
+    if client_name is not None: client.bind(client_name)
+    client.sendto(b'ping', server.getsockname()); text, sender = server.recvfrom(9); server.sendto(b'pong', sender)
+    reply, sender = client.recvfrom(9); return text, reply, family == AF_UNIX or sender == server.getsockname()
+has_ipv6 = outcome(lambda: socket(AF_INET6, SOCK_DGRAM).bind(('::1', 0))) is None
+inet, host = (AF_INET6, '::1') if has_ipv6 else (AF_INET, '127.0.0.1')
+print({talk(AF_UNIX, 'server', 'client'), talk(AF_UNIX, '', ''), talk(inet, (host, 0), (host, 0)), talk(inet, (host, 0), None)})"#;
+    both_print(script, "{(b'ping', b'pong', True)}\n");
+}

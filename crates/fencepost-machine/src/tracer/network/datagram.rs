@@ -9,7 +9,7 @@ use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::socket::{MsgFlags, sendto};
 use std::collections::btree_map::Entry;
-use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 
 const MAX_DATAGRAM_BYTES: u64 = 1 << 18;
 /// The size of `struct mmsghdr`, and the offset of its field for the number of bytes sent.
@@ -50,12 +50,24 @@ impl Network {
         };
         match to {
             Address::Inet(to) if !socket.is_unix => {
-                let from = self.ensure_bound(socket)?;
-                if let Some(port) = self.own_port(call, to) {
-                    return sendto(socket.raw(), &bytes, &socket.loopback(port), flags);
-                }
-                if let Some(reply) = self.names.answer(&bytes) {
-                    self.stand_in(to)?.send_to(&reply, (Ipv4Addr::LOCALHOST, from)).map_err(errno)?;
+                let (from, is_on_ipv6) = (self.ensure_bound(call)?, self.is_on_ipv6(socket));
+                if let Some(own) = self.own_socket(call, to) {
+                    if own.is_on_ipv6 == is_on_ipv6 {
+                        return sendto(
+                            socket.raw(),
+                            &bytes,
+                            &socket.loopback_of(is_on_ipv6, own.real_port),
+                            flags,
+                        );
+                    }
+                    // One socket is really on `::1` and the other on 127.0.0.1, so the tracer relays the datagram.
+                    let port = self.bound.get(&socket.inode).map_or(from, |sender| sender.asked.port());
+                    let relay = self.stand_in(SocketAddr::new(to.ip(), port), own.is_on_ipv6)?;
+                    relay.send_to(&bytes, (loopback(own.is_on_ipv6), own.real_port)).map_err(errno)?;
+                } else if let Some(reply) = self.names.answer(&bytes) {
+                    self.stand_in(to, is_on_ipv6)?
+                        .send_to(&reply, (loopback(is_on_ipv6), from))
+                        .map_err(errno)?;
                 } else {
                     call.contacts.insert(host_and_port(&self.names.host(to.ip()), to.port()) + " (UDP)");
                 }
@@ -72,10 +84,10 @@ impl Network {
     }
 
     /// The socket that stands in for this address. It sends the replies to DNS queries.
-    pub(super) fn stand_in(&mut self, address: SocketAddr) -> nix::Result<&UdpSocket> {
-        Ok(match self.stand_ins.entry(address) {
+    pub(super) fn stand_in(&mut self, address: SocketAddr, is_on_ipv6: bool) -> nix::Result<&UdpSocket> {
+        Ok(match self.stand_ins.entry((address, is_on_ipv6)) {
             Entry::Occupied(known) => known.into_mut(),
-            Entry::Vacant(new) => new.insert(UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).map_err(errno)?),
+            Entry::Vacant(new) => new.insert(UdpSocket::bind((loopback(is_on_ipv6), 0)).map_err(errno)?),
         })
     }
 
@@ -102,11 +114,21 @@ impl Network {
         let length = u32::from_ne_bytes(memory::read(thread, length_at)?);
         let Ok(Address::Inet(real)) = Address::read(thread, at, length.into()) else { return Ok(()) };
         let server = self.stand_ins.iter().find(|(_, socket)| socket.local_addr().is_ok_and(|it| it == real));
-        let own = || self.bound.values().find(|it| (it.kind, it.real_port) == (Kind::Datagram, real.port()));
-        let shown = server.map(|it| *it.0).or_else(|| Some(SocketAddr::new(real.ip(), own()?.asked.port())));
+        let own = || {
+            self.bound.values().find(|it| {
+                (it.kind, it.real_port, it.is_on_ipv6) == (Kind::Datagram, real.port(), real.is_ipv6())
+            })
+        };
+        let shown = server
+            .map(|((address, _), _)| *address)
+            .or_else(|| Some(SocketAddr::new(real.ip(), own()?.asked.port())));
         let is_v6 = length as usize == size_of::<libc::sockaddr_in6>();
         shown.map_or(Ok(()), |shown| memory::write(thread, at, &Address::Inet(shown).encode(is_v6)))
     }
+}
+
+fn loopback(is_ipv6: bool) -> IpAddr {
+    if is_ipv6 { Ipv6Addr::LOCALHOST.into() } else { Ipv4Addr::LOCALHOST.into() }
 }
 
 /// The flags of a call that sends; 0 if it has none.

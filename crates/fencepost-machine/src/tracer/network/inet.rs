@@ -6,7 +6,7 @@ use crate::host::{IncomingConnection, Socket, UncontrolledAction, host_and_port,
 use crate::tracer::descriptor::Processes;
 use crate::tracer::sys;
 use nix::errno::Errno;
-use nix::sys::socket::{SockaddrStorage, bind, connect, getpeername, setsockopt, sockopt};
+use nix::sys::socket::{SockaddrStorage, bind, connect, getpeername, getsockopt, setsockopt, sockopt};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 /// The state of a TCP socket that is neither connected nor connecting (`TCP_CLOSE`).
@@ -28,46 +28,101 @@ pub(super) struct Bound {
     /// The address that the program asked for, with the real port if it asked for any free one.
     pub asked: SocketAddr,
     pub real_port: u16,
+    /// Whether the socket is really bound to `::1`, and not to 127.0.0.1. Only UDP sockets are.
+    pub is_on_ipv6: bool,
+    sharing: Sharing,
+}
+
+/// The options that the program had set when it bound a socket.
+#[derive(Clone, Copy, Debug)]
+struct Sharing {
+    reuses_port: bool,
+    reuses_address: bool,
+    /// Whether the socket is for IPv6, and also takes IPv4.
+    is_dual: bool,
 }
 
 impl Bound {
+    /// Whether the socket also gets what is sent to this address.
+    fn covers(&self, address: IpAddr) -> bool {
+        let own = self.asked.ip();
+        own == address
+            || (own.is_unspecified() && (own.is_ipv4() == address.is_ipv4() || self.sharing.is_dual))
+    }
+
     fn receives(&self, processes: &Processes) -> bool {
         socket::is_open(processes, self.origin)
     }
 }
 
 impl Network {
-    /// Binds the socket to 127.0.0.1, on a free port unless it is the port of a server.
-    pub(super) fn bind(&mut self, socket: &OpenSocket, mut asked: SocketAddr) -> nix::Result<()> {
+    /// Binds the socket to loopback, on a free port unless it is the port of a server.
+    pub(super) fn bind(&mut self, call: &Call, asked: SocketAddr) -> nix::Result<()> {
+        let socket = &call.socket;
+        let sharing = Sharing {
+            reuses_port: getsockopt(&socket.copy, sockopt::ReusePort)?,
+            reuses_address: getsockopt(&socket.copy, sockopt::ReuseAddr)?,
+            is_dual: socket.is_v6 && !getsockopt(&socket.copy, sockopt::Ipv6V6Only)?,
+        };
+        let mut new = Bound {
+            origin: socket.origin,
+            kind: socket.kind,
+            asked,
+            real_port: 0,
+            is_on_ipv6: false,
+            sharing,
+        };
+        if self.bound.values().any(|old| self.conflict(old, &new) && old.receives(call.processes)) {
+            return Err(Errno::EADDRINUSE);
+        }
         let is_real = matches!(self.reach, Reach::Server { port, .. } if port == asked.port());
         if !is_real {
             // With these options, the kernel may choose a port that another socket has.
             setsockopt(&socket.copy, sockopt::ReusePort, &false)?;
             setsockopt(&socket.copy, sockopt::ReuseAddr, &false)?;
         }
-        allow_ipv4(socket);
-        bind(socket.raw(), &socket.loopback(if is_real { asked.port() } else { 0 }))?;
-        let real_port = socket.real_port()?;
-        if asked.port() == 0 {
-            asked.set_port(real_port);
+        let port = if is_real { asked.port() } else { 0 };
+        new.is_on_ipv6 = socket.kind == Kind::Datagram
+            && asked.ip() == Ipv6Addr::LOCALHOST
+            && bind(socket.raw(), &socket.loopback_of(true, port)).is_ok();
+        if !new.is_on_ipv6 {
+            allow_ipv4(socket);
+            bind(socket.raw(), &socket.loopback(port))?;
         }
-        self.bound.retain(|_, old| (old.kind, old.real_port) != (socket.kind, real_port));
-        self.bound.insert(socket.inode, Bound { origin: socket.origin, kind: socket.kind, asked, real_port });
+        new.real_port = socket.real_port()?;
+        if asked.port() == 0 {
+            new.asked.set_port(new.real_port);
+        }
+        let real = |it: &Bound| (it.kind, it.real_port, it.is_on_ipv6);
+        self.bound.retain(|_, old| real(old) != real(&new));
+        self.bound.insert(socket.inode, new);
         Ok(())
     }
 
+    /// Whether the kernel would refuse to bind `new` while `old` is open.
+    fn conflict(&self, old: &Bound, new: &Bound) -> bool {
+        let may_share = (old.sharing.reuses_port && new.sharing.reuses_port)
+            || (old.sharing.reuses_address
+                && new.sharing.reuses_address
+                && !self.listening.contains(&old.origin.inode));
+        (old.kind, old.asked.port()) == (new.kind, new.asked.port())
+            && (old.covers(new.asked.ip()) || new.covers(old.asked.ip()))
+            && !may_share
+    }
+
     /// Binds a socket that has no port yet, before the kernel binds it to all interfaces. Returns its port.
-    pub(super) fn ensure_bound(&mut self, socket: &OpenSocket) -> nix::Result<u16> {
+    pub(super) fn ensure_bound(&mut self, call: &Call) -> nix::Result<u16> {
+        let socket = &call.socket;
         if socket.real_port()? == 0 {
             let any: IpAddr =
                 if socket.is_v6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() };
-            self.bind(socket, SocketAddr::new(any, 0))?;
+            self.bind(call, SocketAddr::new(any, 0))?;
         }
         socket.real_port()
     }
 
     pub(super) fn listen(&mut self, call: &Call) -> nix::Result<Action> {
-        self.ensure_bound(&call.socket)?;
+        self.ensure_bound(call)?;
         self.listening.retain(|inode| self.bound.get(inode).is_some_and(|it| it.receives(call.processes)));
         if !self.listening.contains(&call.socket.inode) {
             self.listening.push(call.socket.inode);
@@ -85,8 +140,8 @@ impl Network {
         self.listening.iter().filter_map(|inode| self.bound.get(inode))
     }
 
-    /// The real port of the program's own socket at this address; `None` if it has none there.
-    pub(super) fn own_port(&self, call: &Call, to: SocketAddr) -> Option<u16> {
+    /// The program's own socket at this address; `None` if it has none there.
+    pub(super) fn own_socket(&self, call: &Call, to: SocketAddr) -> Option<Bound> {
         let same_port = |it: &&Bound| it.kind == call.socket.kind && it.asked.port() == to.port();
         let mut candidates: Vec<&Bound> = match call.socket.kind {
             Kind::Stream => self.listening_sockets().filter(same_port).collect(),
@@ -98,7 +153,7 @@ impl Network {
             _ => self.names.is_localhost(to.ip()),
         });
         candidates.sort_by_key(|it| (it.asked.ip() != to.ip(), it.asked.is_ipv4() != to.is_ipv4()));
-        candidates.into_iter().find(|it| it.receives(call.processes)).map(|it| it.real_port)
+        candidates.into_iter().find(|it| it.receives(call.processes)).copied()
     }
 
     pub(super) fn connect(&mut self, call: &mut Call, to: SocketAddr) -> nix::Result<Action> {
@@ -138,7 +193,7 @@ impl Network {
     /// the caller. Fails if it is refused.
     fn route(&self, call: &mut Call, to: SocketAddr) -> nix::Result<Option<u16>> {
         let (host, port) = (self.names.host(to.ip()), to.port());
-        let route = match (&self.reach, self.own_port(call, to)) {
+        let route = match (&self.reach, self.own_socket(call, to).map(|own| own.real_port)) {
             (Reach::Ports(ports), _) if ports.contains(&port) => Some(None),
             (_, Some(own)) => return Ok(Some(own)),
             (Reach::Anywhere, None) => Some(None),
@@ -170,14 +225,23 @@ impl Network {
     }
 
     fn connect_datagram(&mut self, call: &Call, to: SocketAddr) -> nix::Result<Action> {
-        let port = match self.own_port(call, to) {
-            Some(port) => port,
-            None => self.stand_in(to)?.local_addr().map_err(errno)?.port(),
+        let own = self.own_socket(call, to);
+        if own.is_some_and(|own| own.is_on_ipv6) && call.socket.real_port()? == 0 {
+            self.bind(call, (Ipv6Addr::LOCALHOST, 0).into())?;
+        }
+        self.ensure_bound(call)?;
+        let is_on_ipv6 = self.is_on_ipv6(&call.socket);
+        let port = match own.filter(|own| own.is_on_ipv6 == is_on_ipv6) {
+            Some(own) => own.real_port,
+            None => self.stand_in(to, is_on_ipv6)?.local_addr().map_err(errno)?.port(),
         };
-        self.ensure_bound(&call.socket)?;
-        connect(call.socket.raw(), &call.socket.loopback(port))?;
+        connect(call.socket.raw(), &call.socket.loopback_of(is_on_ipv6, port))?;
         self.dialled.insert(call.socket.inode, Dialled { address: to, goes_to_caller: false });
         Ok(Action::Return(0))
+    }
+
+    pub(super) fn is_on_ipv6(&self, socket: &OpenSocket) -> bool {
+        self.bound.get(&socket.inode).is_some_and(|bound| bound.is_on_ipv6)
     }
 
     /// The result of `getsockname`; `None` if it is the real address.

@@ -55,7 +55,8 @@ pub(super) struct Network {
     /// The TCP sockets on which the program has called `listen`, in that order.
     listening: Vec<u64>,
     /// The sockets that stand in for the destinations of datagrams, by the address that the program uses.
-    stand_ins: BTreeMap<SocketAddr, UdpSocket>,
+    /// The flag says whether the socket is on `::1`.
+    stand_ins: BTreeMap<(SocketAddr, bool), UdpSocket>,
     /// The stream sockets that were seen. A send on one of them needs no inspection.
     streams: BTreeSet<u64>,
     names: dns::Names,
@@ -115,9 +116,9 @@ impl Network {
             libc::SYS_bind => {
                 match Address::read(call.thread, registers.arguments[1], registers.arguments[2])? {
                     Address::Unix(name) if is_unix => self.bind_unix(call, name, files, program),
-                    Address::Inet(asked) if !is_unix => {
-                        self.bind(&call.socket, asked).map(|()| Action::Return(0))
-                    }
+                    Address::Inet(asked) if !is_unix => self.bind(call, asked).map(|()| Action::Return(0)),
+                    // With nothing but a family, the program asks for any free abstract name.
+                    _ if is_unix && registers.int(2) == 2 => self.bind_unix(call, Vec::new(), files, program),
                     _ if is_unix => Ok(Action::Pass),
                     _ => Err(Errno::EAFNOSUPPORT),
                 }

@@ -68,6 +68,11 @@ impl OpenSocket {
         port.or(name.as_sockaddr_in6().map(|it| it.port())).ok_or(Errno::EAFNOSUPPORT)
     }
 
+    /// This port on `::1` or on 127.0.0.1.
+    pub fn loopback_of(&self, is_ipv6: bool, port: u16) -> SockaddrStorage {
+        if is_ipv6 { SocketAddr::from((Ipv6Addr::LOCALHOST, port)).into() } else { self.loopback(port) }
+    }
+
     /// This port on 127.0.0.1, in the address format of the socket.
     pub fn loopback(&self, port: u16) -> SockaddrStorage {
         let host = Ipv4Addr::LOCALHOST;

@@ -77,12 +77,13 @@ impl Network {
         files: &mut SocketFiles,
         program: usize,
     ) -> nix::Result<Action> {
-        let key = resolve(call.thread, &asked);
-        if key.is_absolute() {
-            files.create(&call.files.view(&key), program)?;
+        if asked.first().is_some_and(|first| *first != 0) {
+            files.create(&call.files.view(&resolve(call.thread, &asked)), program)?;
         }
         bind(call.socket.raw(), &UnixAddr::new_unnamed())?;
         let real = getsockname(call.socket.raw())?;
+        let asked = if asked.is_empty() { abstract_name(&real) } else { asked };
+        let key = resolve(call.thread, &asked);
         self.unix.retain(|old| old.key != key);
         self.unix.push(Bound { origin: call.socket.origin, asked, key, real });
         Ok(Action::Return(0))
@@ -104,7 +105,8 @@ impl Network {
     /// The real address of the program's open socket with this name.
     pub(super) fn own_unix_socket(&self, call: &Call, name: &[u8]) -> Option<UnixAddr> {
         let key = resolve(call.thread, name);
-        let bound = self.unix.iter().find(|it| it.key == key)?;
+        // The receiver of a datagram sees the real name of its sender, and may reply to that.
+        let bound = self.unix.iter().rfind(|it| it.key == key || abstract_name(&it.real) == name)?;
         socket::is_open(call.processes, bound.origin).then_some(bound.real)
     }
 
@@ -114,6 +116,10 @@ impl Network {
             if of_peer { getpeername(socket.raw()) } else { getsockname(socket.raw()) }.ok()?;
         self.unix.iter().find(|it| it.real == real).map(|it| Address::Unix(it.asked.clone()))
     }
+}
+
+fn abstract_name(address: &UnixAddr) -> Vec<u8> {
+    [&[0], address.as_abstract().unwrap_or_default()].concat()
 }
 
 /// Makes a path absolute. Abstract names stay as they are.
