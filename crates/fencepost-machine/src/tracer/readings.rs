@@ -7,6 +7,7 @@ use super::Tracer;
 use super::clocks::Clock;
 use super::registers::Registers;
 use super::thread::{ProcessorTime, State};
+use crate::host::{Host, ProgramId};
 use fencepost_model::{Instant, Span};
 use libc::pid_t;
 use nix::errno::Errno;
@@ -103,16 +104,26 @@ impl Tracer {
             thread.readings.count = 0;
         }
         let Some(since) = thread.readings.spins_since else {
-            if thread.readings.used.is_some() {
-                self.now = now + MIN_STEP;
-            }
-            return false;
+            return thread.readings.used.is_some() && self.take_step(id);
         };
         thread.state = State::Spinning {
             since,
             until: now + Span(now.since(since).0 / PRECISION).clamp(MIN_STEP, MAX_STEP),
         };
         true
+    }
+
+    /// Lets a little time pass for a thread that works and reads the clock without ever waiting. Holds the thread
+    /// if a deadline of its program has come, because it may be waiting for that. Returns whether it is held.
+    fn take_step(&mut self, id: pid_t) -> bool {
+        self.now = self.now + MIN_STEP;
+        let (now, program) = (self.now, ProgramId(self.threads[&id].program));
+        let is_due = self.next_deadline(program).is_some_and(|deadline| deadline < now);
+        if is_due {
+            let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
+            thread.state = State::Spinning { since: now, until: now };
+        }
+        is_due
     }
 
     /// Completes the pending clock reading of a busy-waiting thread.

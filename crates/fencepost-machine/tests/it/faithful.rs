@@ -197,3 +197,12 @@ inet, host = (AF_INET6, '::1') if has_ipv6 else (AF_INET, '127.0.0.1')
 print({talk(AF_UNIX, 'server', 'client'), talk(AF_UNIX, '', ''), talk(inet, (host, 0), (host, 0)), talk(inet, (host, 0), None)})"#;
     both_print(script, "{(b'ping', b'pong', True)}\n");
 }
+
+#[test]
+fn a_timer_fires_on_time_while_the_program_keeps_reading_the_clock() {
+    let script = r#"
+fired = []; signal.signal(signal.SIGALRM, lambda *_: fired.append(True)); signal.setitimer(signal.ITIMER_REAL, 0.001)
+while not fired: time.monotonic()
+print(fired)"#;
+    assert_eq!(both_print(script, "[True]\n"), 1);
+}
