@@ -13,7 +13,7 @@ use std::time::Duration;
 const PATIENCE: u32 = 20_000;
 
 /// The real time for which a program may compute without waiting or printing.
-const MAX_SILENCE: Duration = Duration::from_secs(30);
+const MAX_SILENCE: Duration = Duration::from_secs(120);
 
 fn main() -> io::Result<ExitCode> {
     let words: Vec<_> = std::env::args_os().skip(1).collect();

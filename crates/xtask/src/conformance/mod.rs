@@ -115,7 +115,7 @@ fn complete(
         return Ok(results);
     }
     let mut log = File::create(file.with_extension("log"))?;
-    let mut run = |tests: &[String]| -> io::Result<Results> {
+    let mut run = |tests: &[String]| -> io::Result<String> {
         // Output goes to a file, because a stray process would keep a pipe open.
         let output = tempfile::NamedTempFile::new()?;
         let mut command = Command::new("unshare");
@@ -127,17 +127,16 @@ fn complete(
         command.status()?;
         let output = fs::read(output)?;
         log.write_all(&output)?;
-        let mut results = runner.results(&String::from_utf8_lossy(&output));
-        results.retain(|test, _| tests.contains(test));
-        Ok(results)
+        Ok(String::from_utf8_lossy(&output).into_owned())
     };
     while let batch @ [_, ..] = &pending(&results)[..] {
-        results.extend(run(batch)?);
-        // If the batch has ended early, its first test without a result runs alone.
-        if let Some(first) = pending(&results).into_iter().next() {
-            let alone = if batch.len() > 1 { run(std::slice::from_ref(&first))? } else { Results::new() };
-            let result = alone.get(&first).copied().unwrap_or(TestResult::Missing);
-            results.insert(first, result);
+        let output = run(batch)?;
+        results.extend(runner.results(&output).into_iter().filter(|(test, _)| batch.contains(test)));
+        // If the batch has ended early, the unfinished test that it has named last is to blame.
+        if let Some(last) = pending(&results).into_iter().max_by_key(|test| output.rfind(test.as_str())) {
+            let alone = if batch.len() > 1 { run(std::slice::from_ref(&last))? } else { output };
+            let result = runner.results(&alone).remove(&last).unwrap_or(TestResult::Missing);
+            results.insert(last, result);
         }
     }
     fs::write(file, serde_json::to_vec_pretty(&results)?)?;

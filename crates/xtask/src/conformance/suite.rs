@@ -126,7 +126,11 @@ fn go_result(line: &str) -> Option<(String, TestResult)> {
 /// Reads lines such as `test_a (test.Class.test_a) ... ok`. A test's own output may precede its result.
 fn python_results(output: &str) -> Results {
     let (mut results, mut current) = (Results::new(), None);
-    for line in output.lines().take_while(|line| !line.starts_with("======")) {
+    for line in output.lines() {
+        if line.starts_with("======") {
+            // The details of failures follow.
+            current = None;
+        }
         if let Some((_, rest)) = line.split_once(" (test.").filter(|_| line.starts_with("test")) {
             current = rest.split_once(')').map(|(name, _)| format!("test.{name}"));
         }

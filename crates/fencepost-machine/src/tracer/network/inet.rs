@@ -89,6 +89,8 @@ impl Network {
             allow_ipv4(socket);
             bind(socket.raw(), &socket.loopback(port))?;
         }
+        setsockopt(&socket.copy, sockopt::ReusePort, &sharing.reuses_port)?;
+        setsockopt(&socket.copy, sockopt::ReuseAddr, &sharing.reuses_address)?;
         new.real_port = socket.real_port()?;
         if asked.port() == 0 {
             new.asked.set_port(new.real_port);
