@@ -33,6 +33,6 @@ fn large_values_work_up_to_a_stated_limit() {
     try_script(&format!("{}; ask 'DEL lock'", set(6_000_000)), "--no-fault --copies 1")
         .expect(0, &["they change big"]);
     for script in [set(600_000_000), "ask 'SETRANGE big 100000000 x'".to_owned()] {
-        try_script(&script, "--no-fault --copies 1").expect(254, &["is larger than 64 MiB"]);
+        try_script(&script, "--no-fault --copies 1").expect(254, &["is larger than 32 MiB"]);
     }
 }

@@ -26,7 +26,7 @@ pub struct ProgramSocket {
 }
 
 /// The size of the largest request or reply. Fencepost keeps several copies of each in memory.
-const MAX_MESSAGE_BYTES: usize = 64 << 20;
+const MAX_MESSAGE_BYTES: usize = 32 << 20;
 
 /// Fails if a request or a reply of this size is too large.
 pub(crate) fn check_message_size(bytes: usize) -> io::Result<()> {

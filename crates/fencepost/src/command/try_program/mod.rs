@@ -4,13 +4,13 @@ mod advised;
 mod args;
 mod consent;
 mod example;
+mod limits;
 mod lock_search;
 mod options;
 mod outcome;
 mod request;
 mod servers;
 mod test_setup;
-mod time_limit;
 
 pub(crate) use args::TryArgs;
 pub(super) use options::Options;
@@ -25,6 +25,7 @@ use fencepost_machine::files::FileSource;
 use fencepost_machine::probe::check_tracing;
 use fencepost_report::program::{self as report, TryReport};
 use fencepost_try::outcome::learn::Fallback;
+use limits::Limit;
 use lock_search::TryCommand;
 use options::Exposure;
 use std::path::Path;
@@ -40,11 +41,11 @@ pub(crate) fn try_program(
     let result = TestSetup::of(args, &stop).and_then(|mut test| {
         check_machine(&test)?;
         consent::seal(&mut test)?;
-        match run_in_time(catalogue, &mut test, &stop) {
+        match run_within_limits(catalogue, &mut test, &stop) {
             Err(refused) if consent::allows_files(&refused) => {
                 test.search.setup.seal.files = FileSource::default();
                 test.args.options.allow.push(Exposure::Files);
-                run_in_time(catalogue, &mut test, &stop)
+                run_within_limits(catalogue, &mut test, &stop)
             }
             result => result,
         }
@@ -57,14 +58,19 @@ fn check_machine(test: &TestSetup) -> Result<(), Refused> {
     if test.args.options.real_time { Ok(()) } else { check_tracing().map_err(|why| Refused::bad(why, help)) }
 }
 
-/// Runs the test, and ends it when its time is over.
-fn run_in_time(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFlag) -> Result<Exit, Refused> {
+/// Runs the test, and ends it at its limits.
+fn run_within_limits(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFlag) -> Result<Exit, Refused> {
     let runs = StopFlag::new();
     test.search.setup.stop = runs.clone();
-    time_limit::watch(stop, &runs, test.time_limit());
+    let watch = limits::watch(stop, &runs, test.time_limit(), test.search.jobs);
     let result = run(catalogue, test, stop);
-    match (result, runs.raise()) {
-        (Err(_), true) => outcome::explain(test, outcome::out_of_time(test), stop),
+    runs.raise();
+    match (result, watch.join().expect("the watch only reads a clock and a file")) {
+        (Err(_), Some(Limit::Time)) => outcome::explain(test, outcome::out_of_time(test), stop),
+        (Err(_) | Ok(Exit::Unclear), Some(Limit::Megabytes(limit))) => Err(Refused::bad(
+            format!("the record of the runs needs more than {limit} MB of memory"),
+            "give the program less to do, or smaller values",
+        )),
         (result, _) => result,
     }
 }
