@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
+use crate::head_start;
 use crate::outcome::TaskOutcome;
 use crate::process::{self, BuildRuntime};
 use crate::programs;
@@ -20,8 +21,17 @@ struct StepResult {
 
 /// Runs the steps of this tier. After a failed step the others still run, unless the workspace does
 /// not compile.
-#[expect(clippy::disallowed_types, reason = "tasks report wall time and simulate nothing")]
 pub fn run(root: &Path, tier: Tier) -> TaskOutcome {
+    std::thread::scope(|scope| {
+        for runtime in [BuildRuntime::Madsim, BuildRuntime::Bare].into_iter().filter(|_| tier != Tier::Fast) {
+            scope.spawn(move || head_start::compile(root, tier, runtime));
+        }
+        run_steps(root, tier)
+    })
+}
+
+#[expect(clippy::disallowed_types, reason = "tasks report wall time and simulate nothing")]
+fn run_steps(root: &Path, tier: Tier) -> TaskOutcome {
     let mut rows: Vec<StepResult> = Vec::new();
     let mut compiled = true;
     for (number, (name, step)) in STEPS.iter().enumerate() {

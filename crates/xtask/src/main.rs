@@ -10,6 +10,7 @@ mod conformance;
 mod dist;
 mod gallery;
 mod gate;
+mod head_start;
 mod libraries;
 mod outcome;
 mod process;

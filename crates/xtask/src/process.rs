@@ -42,6 +42,10 @@ pub fn cargo(root: &Path, runtime: BuildRuntime, args: &[&str]) -> Command {
         // Use a separate target folder, so that builds with and without madsim do not invalidate each other.
         command.env("CARGO_TARGET_DIR", target(root).join("bare"));
     }
+    if std::env::var_os("CI").is_some() {
+        // No later build would use the data for incremental compilation.
+        command.env("CARGO_INCREMENTAL", "0");
+    }
     if io::stdout().is_terminal() {
         command.env("CARGO_TERM_COLOR", "always");
     }

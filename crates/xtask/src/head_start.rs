@@ -1,0 +1,33 @@
+//! Compiles for later steps of the gate whenever a processor is idle, as during downloads and waiting tests.
+//!
+//! The steps themselves then find the work done, and cargo shows them its warnings and errors again.
+
+use crate::process::{self, BuildRuntime};
+use crate::steps::{STEPS, StepAction};
+use crate::tier::Tier;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+/// Runs the builds of this tier's steps for one runtime, quietly and with the lowest priority.
+pub fn compile(root: &Path, tier: Tier, runtime: BuildRuntime) {
+    for (_, step) in STEPS.iter().filter(|(_, step)| tier.skips(step).is_none()) {
+        let args = match step {
+            StepAction::Cargo(of, args @ ["test", ..]) if *of == runtime => {
+                [args, &["--no-run"][..]].concat()
+            }
+            StepAction::Cargo(of, args @ ["clippy" | "doc", ..]) if *of == runtime => args.to_vec(),
+            _ => continue,
+        };
+        let cargo = process::cargo(root, runtime, &args);
+        let mut command = Command::new("nice");
+        command.args(["-n", "19"]).arg(cargo.get_program()).args(cargo.get_args()).current_dir(root);
+        for (name, value) in cargo.get_envs() {
+            match value {
+                Some(value) => command.env(name, value),
+                None => command.env_remove(name),
+            };
+        }
+        // The step itself reports a failure.
+        let _ = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).status();
+    }
+}
