@@ -21,6 +21,7 @@
 #[macro_use]
 mod declare;
 mod background_renewal;
+mod compat;
 mod contender_queue;
 mod enabled_defects;
 mod external;

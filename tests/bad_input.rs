@@ -32,7 +32,6 @@ fn the_error_points_at_the_bad_line() {
         ("seeds = nan", "`seeds` takes"),
         ("clients.count = 0", "`count` is out of range"),
         ("locks = ['redos']", "did you mean `redis`?"),
-        ("locks = ['quorum']", "is now called `paxos`"),
         ("variant.a = { lock = 'redos' }", "did you mean `redis`?"),
         ("variant.a = { lock = 'redis', gate = 'token' }", "hands out none"),
         ("variant.a = { lock = 'redis', settings = { tll = '1s' } }", "`tll`"),

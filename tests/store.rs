@@ -190,7 +190,7 @@ fn another_format_is_refused_in_a_line() {
     project.write("run.json", r#"{"format":77,"what":"ever"}"#);
     let refused = StoredSweep::open(project.folder.path()).expect_err("format 77 is unknown").to_string();
     let first = refused.lines().next().unwrap_or_default();
-    assert!(first.ends_with("run.json` has format 77, and this build reads format 1"), "{refused}");
+    assert!(first.contains("run.json` has format 77, which is newer than this fencepost"), "{refused}");
 }
 
 /// A sweep killed at any moment leaves readable results, in which stored and missing runs add up to the

@@ -1,7 +1,7 @@
 //! Runs the commands in the `checks.toml` of a release on its files.
 
+use super::Break;
 use super::fields;
-use super::known_breaks::Break;
 use super::release::Release;
 use crate::support::{BINARY, CommandOutput};
 use serde::Deserialize;
@@ -26,6 +26,9 @@ struct Check {
     /// Texts that the output has to contain.
     #[serde(default)]
     prints: Vec<String>,
+    /// Texts that the output must not contain.
+    #[serde(default)]
+    omits: Vec<String>,
     /// The file in `json` with the release's own output, whose fields have to be kept.
     fields: Option<String>,
 }
@@ -54,7 +57,18 @@ impl Check {
         if let Some(missing) = self.prints.iter().find(|part| !text.contains(*part)) {
             return vec![Break::new(&self.run, format!("`{missing}` is not in:\n{text}"))];
         }
+        if let Some(found) = self.omits.iter().find(|part| text.contains(*part)) {
+            return vec![Break::new(&self.run, format!("`{found}` is in:\n{text}"))];
+        }
         let Some(file) = &self.fields else { return Vec::new() };
+        let head: serde_json::Value =
+            match serde_json::Deserializer::from_str(&output.stdout).into_iter().next() {
+                Some(Ok(head)) => head,
+                _ => serde_json::Value::Null,
+            };
+        if !head["format"].is_u64() && !head["version"].is_u64() {
+            return vec![Break::new(&self.run, "the output does not begin with its format number")];
+        }
         let lost = fields::lost(&release.read(&format!("json/{file}")), &output.stdout);
         lost.into_iter().map(|(path, message)| Break::new(format!("{file} {path}"), message)).collect()
     }

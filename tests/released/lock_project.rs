@@ -1,6 +1,6 @@
 //! Compiles the project that `new lock` wrote in a release against today's library.
 
-use super::known_breaks::Break;
+use super::Break;
 use super::release::{Release, files_in};
 use crate::support::{CommandOutput, ROOT, TempProject, cargo_without_madsim};
 

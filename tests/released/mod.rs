@@ -1,39 +1,64 @@
 //! Tests that today's build accepts what each release wrote, and what users wrote for it. `README.md` in this
 //! folder describes the corpus.
 
+#[macro_use]
+mod api_macros;
 mod checks;
 mod fields;
-mod known_breaks;
+mod formats;
 mod lock_project;
+mod old_files;
+mod old_rust_names;
 mod release;
 
+// These fail to compile if something that a release exported is gone.
+#[rustfmt::skip]
+#[allow(deprecated, unused_imports, reason = "it only names things")]
+#[path = "a7ac828d/api.rs"]
+mod api_a7ac828d;
+#[rustfmt::skip]
+#[allow(deprecated, unused_imports, reason = "it only names things")]
+#[path = "db900f8/api.rs"]
+mod api_db900f8;
+
 use crate::support::TempProject;
-use known_breaks::Break;
 use release::Release;
 use std::collections::BTreeSet;
 
-/// Runs one part of the guard on every release. Fails unless the breaks are exactly the known ones.
-fn guard(part: &str, find_breaks: impl Fn(&Release) -> Vec<Break>) {
-    let problems: Vec<String> = Release::all()
-        .iter()
-        .flat_map(|release| {
-            let problems = known_breaks::compare(&release.known_breaks(part), &find_breaks(release));
-            problems.into_iter().map(move |problem| format!("{} [{part}] {problem}", release.name))
-        })
-        .collect();
+/// Something that worked in a release and fails today.
+struct Break {
+    /// The command, file or field.
+    what: String,
+    message: String,
+}
+
+impl Break {
+    fn new(what: impl Into<String>, message: impl Into<String>) -> Break {
+        Break { what: what.into(), message: message.into() }
+    }
+}
+
+/// Runs one part of the guard on every release. Fails if it finds a break.
+fn guard(find_breaks: impl Fn(&Release) -> Vec<Break>) {
+    let mut problems = Vec::new();
+    for release in Release::all() {
+        for Break { what, message } in find_breaks(&release) {
+            problems.push(format!("{}: `{what}` no longer works: {message}", release.name));
+        }
+    }
     assert!(problems.is_empty(), "{}", problems.join("\n\n"));
 }
 
 #[test]
 fn released_files_and_json_fields_still_work() {
-    guard("checks", checks::breaks);
+    guard(checks::breaks);
 }
 
 /// The parser rejects a wrong command, flag or value before it reaches `--help`. So nothing has to run, and
 /// a hidden alias passes.
 #[test]
 fn released_commands_and_flags_are_accepted() {
-    guard("command-line", |release| {
+    guard(|release| {
         let lines = release.read("command-line.txt");
         assert!(lines.lines().count() > 100, "{} has too few commands and flags", release.name);
         refused_lines(lines.lines(), "{} --help")
@@ -46,7 +71,7 @@ fn released_terms_are_explained() {
     let index = TempProject::new().run("explain").expect(0, &[]);
     let listed: Vec<&str> = index.lines().filter(|line| line.starts_with("  ")).collect();
     let listed: BTreeSet<&str> = listed.iter().flat_map(|line| line.split(',')).map(str::trim).collect();
-    guard("terms", |release| {
+    guard(|release| {
         let terms = release.read("terms.txt");
         assert!(terms.lines().count() > 100, "{} has too few terms", release.name);
         refused_lines(terms.lines().filter(|term| !listed.contains(term)), "explain {}")
@@ -75,7 +100,7 @@ fn removed_commands_flags_and_values_are_noticed() {
 /// file that loads gives exit code 4.
 #[test]
 fn released_scenarios_load() {
-    guard("scenarios", |release| {
+    guard(|release| {
         let project = TempProject::new();
         release::unpack(&release.path("scenarios.tar.gz"), &project);
         let files = release::files_in(project.folder.path());
@@ -90,5 +115,5 @@ fn released_scenarios_load() {
 
 #[test]
 fn released_lock_projects_compile() {
-    guard("lock-project", lock_project::breaks);
+    guard(lock_project::breaks);
 }

@@ -1,6 +1,5 @@
 //! Finds the releases in the corpus, and reads their files.
 
-use super::known_breaks::{self, KnownBreak};
 use crate::support::{ROOT, TempProject, command_in, succeed};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -27,15 +26,6 @@ impl Release {
 
     pub fn read(&self, file: &str) -> String {
         fs::read_to_string(self.path(file)).unwrap_or_else(|error| panic!("{}/{file}: {error}", self.name))
-    }
-
-    /// The known breaks in one part of the guard. Only the first release may have any.
-    pub fn known_breaks(&self, part: &str) -> Vec<KnownBreak> {
-        if self.name == RELEASES[0] {
-            known_breaks::parse(&self.read("known-breaks.txt"), part)
-        } else {
-            vec![]
-        }
     }
 
     /// Creates a temporary folder with a copy of `files`, in which the archives are unpacked.

@@ -21,6 +21,8 @@
 //! a short one.
 
 mod assumptions;
+#[doc(hidden)]
+pub mod compat;
 pub mod export;
 mod findings;
 #[cfg(test)]

@@ -2,8 +2,8 @@
 
 use crate::{PlanMonitor, Refused};
 use fencepost_lock::Workload;
-use fencepost_model::{Descriptor, Preset, WorkloadSpec, property_name};
-use fencepost_scenario::{LockList, Vocabulary};
+use fencepost_model::{Descriptor, Preset, WorkloadSpec, compat, property_name};
+use fencepost_scenario::{LockList, Scenario, Vocabulary};
 use fencepost_sim::{SimEnv, SimSystem};
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
@@ -30,6 +30,8 @@ pub struct Catalogue {
     systems: Vec<NamedSystem>,
     /// The number of built-in locks. Entries after them were added by the user.
     shipped: usize,
+    /// The number of scenarios that ship. Entries after them were added by the user.
+    shipped_scenarios: usize,
     workloads: Vec<Box<dyn Workload<SimEnv>>>,
     presets: Vec<Preset>,
     lock_lists: Vec<LockList>,
@@ -68,7 +70,7 @@ impl Catalogue {
     ///
     /// Panics if the name is taken.
     pub fn with(mut self, name: &str, system: impl SimSystem + 'static) -> Catalogue {
-        assert!(self.system(name).is_none(), "two locks are called `{name}`");
+        assert!(self.systems.iter().all(|entry| entry.name != name), "two locks are called `{name}`");
         let own = system.descriptor().name;
         // Leak the name to make it `'static`. This is harmless: a process builds one catalogue with few
         // names.
@@ -87,12 +89,23 @@ impl Catalogue {
     #[must_use]
     pub fn mark_as_shipped(mut self) -> Catalogue {
         self.shipped = self.systems.len();
+        self.shipped_scenarios = self.scenarios.len();
         self
     }
 
     /// Whether the lock is built in, that is, was added before `mark_as_shipped`.
     pub(crate) fn is_shipped(&self, name: &str) -> bool {
         self.systems.iter().take(self.shipped).any(|entry| entry.name == name)
+    }
+
+    /// Whether the scenario has the text of one that was added before `mark_as_shipped`.
+    pub(crate) fn is_shipped_scenario(&self, scenario: &Scenario) -> bool {
+        self.scenarios[..self.shipped_scenarios].iter().any(|shipped| shipped.text == scenario.text())
+    }
+
+    /// Returns the current name of a renamed lock, unless another lock has taken the old name.
+    pub fn lock_name<'a>(&self, name: &'a str) -> &'a str {
+        if self.systems.iter().any(|entry| entry.name == name) { name } else { compat::LOCKS.current(name) }
     }
 
     pub fn external_locks(&self) -> impl Iterator<Item = &'static str> + '_ {
@@ -151,6 +164,7 @@ impl Catalogue {
     }
 
     pub fn system(&self, name: &str) -> Option<&dyn SimSystem> {
+        let name = self.lock_name(name);
         self.systems.iter().find(|entry| entry.name == name).map(|entry| &*entry.system)
     }
 

@@ -35,6 +35,7 @@ pub struct Started {
     /// The value of [`EVENT_FORMAT`].
     pub format: u32,
     pub version: &'static str,
+    #[serde(flatten, with = "fencepost_model::compat::json::runtime")]
     pub runtime: Runtime,
     pub scenarios: u64,
     /// The number of variants in all scenarios together.
@@ -127,9 +128,10 @@ impl Row {
         let opinion = |property: &PropertyTally| {
             let may = expect.may_violate(&variant.name, property.property);
             let must = expect.must_violate(&variant.name, property.property);
+            let unasked = expect.unasked().contains(&property.property);
             PropertyResult::of(
                 property.counts(tally.runs),
-                PropertyExpectation { may, must, planted: variant.is_planted(), complete },
+                PropertyExpectation { may, must, unasked, planted: variant.is_planted(), complete },
             )
         };
         let opinions: Vec<PropertyResult> = tally.properties.iter().map(opinion).collect();

@@ -9,6 +9,8 @@
 //! 3. a run without a clear verdict makes the result unclear;
 //! 4. a property in `broken` that never broke is unexpected. If not all declared seeds were run, it
 //!    is deferred instead, which alone never changes the exit code.
+//!
+//! Rules 1 and 2 do not apply to a property that is newer than the file.
 
 use crate::{Exit, PropertyTally, RunCounts, StandingKind};
 use serde::{Deserialize, Serialize};
@@ -128,6 +130,8 @@ pub(crate) struct PropertyExpectation {
     pub may: bool,
     /// The property must break in some run.
     pub must: bool,
+    /// The property is newer than the file, so no violation of it is unexpected.
+    pub unasked: bool,
     pub planted: bool,
     /// Whether all seeds that the scenario declares were run.
     pub complete: bool,
@@ -138,10 +142,10 @@ impl PropertyResult {
         if counts.panicked {
             return PropertyResult::CheckerPanicked;
         }
-        if counts.inside && !wanted.planted {
+        if counts.inside && !wanted.planted && !wanted.unasked {
             return PropertyResult::BrokeInsideClaims;
         }
-        if counts.broken > 0 && !wanted.may {
+        if counts.broken > 0 && !wanted.may && !wanted.unasked {
             return PropertyResult::Broke;
         }
         if counts.unclear > 0 {
@@ -226,6 +230,7 @@ mod tests {
         let wanted = PropertyExpectation {
             may: listed_under != "always",
             must: listed_under == "broken",
+            unasked: false,
             planted,
             complete,
         };

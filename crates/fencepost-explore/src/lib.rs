@@ -9,6 +9,7 @@
 
 pub mod advise;
 mod catalogue;
+mod compat;
 mod crowds;
 pub mod detection;
 mod event;

@@ -3,10 +3,10 @@
 use crate::guarded_run::run_guarded;
 use crate::selection::{read, source_of, variant_index};
 use crate::{
-    Catalogue, Exit, Refused, Row, RowStatus, RunCounts, ScenarioIndex, ScenarioSource, Seeds,
+    Catalogue, Exit, Refused, Row, RowStatus, RunCounts, ScenarioIndex, ScenarioSource, Seeds, compat,
     external_locks, store,
 };
-use fencepost_model::{GENERATOR, PLAN_FORMAT, Plan};
+use fencepost_model::{GENERATOR, PLAN_FORMAT, Plan, format_number};
 use fencepost_scenario::{Scenario, parse};
 use fencepost_sim::{RunResult, Runtime};
 use std::path::Path;
@@ -153,6 +153,7 @@ fn stored_case(catalogue: &Catalogue, folder: &Path) -> Result<(Plan, Option<Sce
     let text = std::fs::read_to_string(folder.join(store::SCENARIO_FILE)).unwrap_or_default();
     let vocabulary = catalogue.vocabulary();
     let scenario = parse(&head.scenario, &head.path, &text, &vocabulary).ok();
+    let scenario = scenario.map(|scenario| compat::excuse_newer_properties(catalogue, scenario));
     let scenario =
         scenario.map(|scenario| external_locks::add_external_locks(catalogue, scenario, &vocabulary));
     let scenario = scenario.filter(|scenario| scenario.variant(&plan.case.variant).is_some());
@@ -167,7 +168,11 @@ pub fn stored_digest(what: &str) -> Option<u64> {
 fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
     let text = std::fs::read_to_string(path);
     let text = text.map_err(|error| Refused::unreadable(path, error, "look at the file"))?;
-    let plan: Plan = serde_json::from_str(&text).map_err(|error| {
+    let format = serde_json::from_str(&text).ok().and_then(|plan: serde_json::Value| plan["format"].as_u64());
+    if let Some(message) = format.and_then(|it| format_number::newer(&format!("`{path}`"), it, PLAN_FORMAT)) {
+        return Err(Refused::bad(message, format_number::UPGRADE_HELP));
+    }
+    let mut plan: Plan = serde_json::from_str(&text).map_err(|error| {
         Refused::bad(format!("`{path}` holds no plan: {error}"), "`fencepost replay CASE --plan` prints one")
     })?;
     if (plan.format, plan.generator) != (PLAN_FORMAT, GENERATOR) {
@@ -177,6 +182,7 @@ fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
             format!("this build reads format {PLAN_FORMAT} and generator {GENERATOR}"),
         ));
     }
+    plan.variant.lock = catalogue.lock_name(&plan.variant.lock).to_owned();
     catalogue.check_lock(&plan.variant.lock)?;
     if catalogue.workload(&plan.workload.name).is_none() {
         let (names, help) =

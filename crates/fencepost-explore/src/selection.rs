@@ -2,7 +2,8 @@
 
 use crate::catalogue::{COMPARISON, PATTERNS};
 use crate::scenario_index::{SCENARIO_FOLDER, is_in_folder, scenario_files_in};
-use crate::{Catalogue, FatalRun, Refused, ScenarioIndex, ScenarioSource, external_locks};
+use crate::{Catalogue, FatalRun, Refused, ScenarioIndex, ScenarioSource, compat, external_locks};
+use fencepost_model::compat::{LOCKS, SCENARIOS};
 use fencepost_scenario::{Scenario, Variant, Vocabulary};
 use std::path::Path;
 use wildmatch::WildMatch;
@@ -68,13 +69,22 @@ impl Selection {
         index: &ScenarioIndex,
         request: &RunRequest,
     ) -> Result<Selection, Refused> {
+        let is_id = |id: &str| index.sources().iter().any(|source| source.id == id);
+        let request = &RunRequest {
+            what: request.what.clone(),
+            lock: request.lock.as_deref().map(|lock| catalogue.lock_name(lock).to_owned()),
+            scenario: request
+                .scenario
+                .as_deref()
+                .map(|id| if is_id(id) { id } else { SCENARIOS.current(id) }.to_owned()),
+        };
         if let Some(lock) = request.lock.as_ref().filter(|lock| !is_glob(lock)) {
             catalogue.check_lock(lock)?;
         }
         let mut picks = picks(index, request)?;
         picks.sort_by_key(|pick| !is_in_folder(&pick.source.path, REGRESSIONS));
         if let Some(glob) = &request.scenario {
-            if !is_glob(glob) && index.sources().iter().all(|source| source.id != *glob) {
+            if !is_glob(glob) && !is_id(glob) {
                 return Err(index.unknown(glob, LIST_HELP));
             }
             picks.retain(|pick| matches_glob(glob, &pick.source.id));
@@ -157,6 +167,9 @@ fn find(index: &ScenarioIndex, word: &str) -> Result<Vec<Pick>, Refused> {
     if !is_path && let Some(found) = on_disk(Path::new(word))? {
         return Ok(found);
     }
+    if let Some(source) = source_of(index, word) {
+        return Ok(vec![Pick { source, variants: None }]);
+    }
     let ids = index.sources().iter().map(|source| source.id.as_str());
     let names: Vec<&str> = index.folders().into_iter().chain(ids).collect();
     let noun = if is_path { "scenario, file or folder" } else { "scenario" };
@@ -207,7 +220,10 @@ pub(crate) fn source_of(index: &ScenarioIndex, word: &str) -> Option<ScenarioSou
     if word.ends_with(".toml") && path.is_file() {
         return Some(ScenarioSource::file(path));
     }
-    index.sources().iter().find(|source| is_called(source, word)).cloned()
+    let found = index.sources().iter().find(|source| is_called(source, word));
+    found
+        .or_else(|| index.sources().iter().find(|source| compat::was_called(source, without_root(word))))
+        .cloned()
 }
 
 fn matching(index: &ScenarioIndex, glob: &str) -> Vec<Pick> {
@@ -267,7 +283,8 @@ pub(crate) fn read(
     source: &ScenarioSource,
     vocabulary: &Vocabulary,
 ) -> Result<Scenario, Refused> {
-    Ok(external_locks::add_external_locks(catalogue, source.parse(vocabulary)?, vocabulary))
+    let scenario = compat::excuse_newer_properties(catalogue, source.parse(vocabulary)?);
+    Ok(external_locks::add_external_locks(catalogue, scenario, vocabulary))
 }
 
 fn variants_of(
@@ -293,8 +310,8 @@ fn variants_of(
 
 /// The index of a variant in [`Scenario::variants`].
 pub(crate) fn variant_index(scenario: &Scenario, name: &str) -> Result<usize, Refused> {
-    let index = scenario.variants.iter().position(|variant| variant.name == name);
-    index.ok_or_else(|| {
+    let position = |name: &str| scenario.variants.iter().position(|variant| variant.name == name);
+    position(name).or_else(|| position(LOCKS.current(name))).ok_or_else(|| {
         let names: Vec<&str> = scenario.variants.iter().map(|variant| variant.name.as_str()).collect();
         let otherwise = format!("the variants of `{}` are: {}", scenario.id, names.join(", "));
         Refused::no_such("variant", name, names, &otherwise)

@@ -44,6 +44,7 @@
 
 mod channel;
 mod combinators;
+mod compat;
 mod env;
 mod guard;
 mod lease;

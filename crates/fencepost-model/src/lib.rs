@@ -25,6 +25,8 @@ mod named;
 mod access;
 mod claim;
 mod commit;
+#[doc(hidden)]
+pub mod compat;
 mod descriptor;
 mod digest;
 mod distribution;
@@ -32,6 +34,7 @@ mod draw;
 mod event;
 mod fault;
 mod finding;
+pub mod format_number;
 mod hazard;
 mod id;
 mod log_change;

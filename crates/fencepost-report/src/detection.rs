@@ -2,6 +2,7 @@
 //! prints it as text or as JSON Lines.
 
 use crate::formatting::thousands;
+use crate::json;
 use fencepost_explore::detection::{DetectionMethod, DetectionResult};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -82,7 +83,7 @@ impl DetectionResults {
     pub fn read(text: &str) -> Result<DetectionResults, String> {
         let mut results = DetectionResults::default();
         for (number, line) in text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()) {
-            match serde_json::from_str(line).map_err(|error| format!("line {}: {error}", number + 1))? {
+            match json::read_numbered(line).map_err(|error| format!("line {}: {error}", number + 1))? {
                 Line::Detection(head) => results.head = head,
                 Line::Defect(bug) => results.defects.push(bug),
             }
@@ -123,7 +124,7 @@ impl DefectResult {
 }
 
 fn line(line: &Line) -> String {
-    serde_json::to_string(line).expect("plain data can be written as JSON") + "\n"
+    serde_json::to_string(&json::Numbered::new(line)).expect("plain data can be written as JSON") + "\n"
 }
 
 impl StrategyResult {

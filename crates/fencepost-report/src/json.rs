@@ -4,6 +4,34 @@ use crate::sentence;
 use fencepost_explore::{Replayed, Row, RunEvent};
 use serde_json::{Value, json};
 
+/// The field `format` of the JSON that `advise`, `remedies`, `explore`, `margin`, `necessary`, `detection`, `try`
+/// and `survey` write.
+pub const RESULT_FORMAT: u32 = 1;
+
+/// Adds the field `format` to a result.
+#[derive(serde::Serialize)]
+pub struct Numbered<T> {
+    format: u32,
+    #[serde(flatten)]
+    result: T,
+}
+
+impl<T> Numbered<T> {
+    pub const fn new(result: T) -> Numbered<T> {
+        Numbered { format: RESULT_FORMAT, result }
+    }
+}
+
+/// Reads a result, unless its format is newer than [`RESULT_FORMAT`]. One without the field has format 1.
+pub fn read_numbered<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
+    let value: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+    let format = value["format"].as_u64().unwrap_or(1);
+    match fencepost_model::format_number::newer("it", format, RESULT_FORMAT) {
+        Some(refusal) => Err(refusal),
+        None => serde_json::from_value(value).map_err(|error| error.to_string()),
+    }
+}
+
 /// Formats an event with its line break. `None` for progress events, which differ between machines.
 pub fn line(event: &RunEvent) -> Option<String> {
     let value = match event {

@@ -8,6 +8,7 @@ pub mod advice;
 mod assumption_text;
 pub mod ci;
 mod comparison;
+mod compat;
 pub mod detection;
 pub mod formatting;
 pub mod json;

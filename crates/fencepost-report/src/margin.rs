@@ -158,6 +158,7 @@ pub fn to_json(name: &str, margin: &Margin) -> Value {
     };
     json!({
         "event": "margin",
+        "format": crate::json::RESULT_FORMAT,
         "case": name,
         "axis": margin.axis.word(),
         "from": margin.options.from,

@@ -86,6 +86,7 @@ pub fn to_json(name: &str, matrix: &Matrix) -> Value {
     });
     json!({
         "event": "necessary",
+        "format": crate::json::RESULT_FORMAT,
         "case": name,
         "runs": matrix.findings.runs,
         "stopped": matrix.stopped,

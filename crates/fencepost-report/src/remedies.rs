@@ -257,12 +257,17 @@ pub fn to_json(advice: &Advice, remedies: &Remedies) -> Value {
     let hazards: Vec<Value> =
         hazards.map(|(hazard, amount)| json!({ "hazard": hazard, "amount": amount })).collect();
     let cost = |cost: &WorkCost| json!({ "pieces": cost.pieces, "messages": cost.messages, "syncs": cost.syncs, "in-vain": cost.in_vain });
+    let unchanged = remedies.rows.first().map_or(&[][..], |row| &row.cells);
     let rows = remedies.rows.iter().map(|row| {
-        let cells = row.cells.iter().zip(&remedies.hazards).map(|(cell, (hazard, _))| {
+        let keeps_lock = !matches!(row.change, RemedyChange::AsItIs | RemedyChange::Lock { .. } | RemedyChange::NoLock(_));
+        let cells = row.cells.iter().zip(&remedies.hazards).zip(unchanged).map(|((cell, (hazard, _)), before)| {
+            let again = if keeps_lock && cell.placements > 0 { before.failing_runs } else { 0 };
             json!({
                 "hazard": hazard,
                 "placements": cell.placements,
                 "broken": cell.broken,
+                "again": again,
+                "still": cell.failing_runs.min(again),
                 "doubt": cell.doubt.map(|doubt| match doubt {
                     ToleranceDoubt::NotKnown(_) => "not-known",
                     ToleranceDoubt::NotPromised => "not-promised",
@@ -282,8 +287,10 @@ pub fn to_json(advice: &Advice, remedies: &Remedies) -> Value {
     });
     json!({
         "event": "remedies",
+        "format": crate::json::RESULT_FORMAT,
         "file": advice.path,
         "hazards": hazards,
+        "failing": unchanged.iter().map(|cell| cell.failing_runs).sum::<usize>(),
         "changes": rows.collect::<Vec<_>>(),
         "stopped": remedies.stopped,
     })

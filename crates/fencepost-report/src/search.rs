@@ -143,6 +143,7 @@ pub fn to_json(
     };
     json!({
         "event": "searched",
+        "format": crate::json::RESULT_FORMAT,
         "scenario": target.scenario.id,
         "variant": target.variant.name,
         "strategy": strategy.word(),

@@ -23,6 +23,8 @@ pub struct Expectations {
     lines: BTreeMap<(String, String), usize>,
     /// The line of `[expect]`, or 1 if the file has none.
     line: usize,
+    /// The properties that are newer than the file.
+    pub(crate) unasked: &'static [&'static str],
 }
 
 impl Expectations {
@@ -32,6 +34,16 @@ impl Expectations {
             map.get(variant).is_some_and(|properties| properties.contains(&property))
         };
         names(&self.broken) || names(&self.may_break)
+    }
+
+    /// The properties that are newer than the file. Their violations are shown, but do not fail it.
+    pub fn unasked(&self) -> &'static [&'static str] {
+        self.unasked
+    }
+
+    /// Whether any list in `[expect]` has this word.
+    pub(crate) fn names(&self, word: &str) -> bool {
+        self.lines.keys().any(|(_, named)| named == word)
     }
 
     /// Whether the variant must violate the property in at least one run.

@@ -27,6 +27,7 @@
 mod accept;
 mod advice;
 mod clients;
+mod compat;
 mod diagnostic;
 mod draft;
 mod draw;
@@ -80,6 +81,11 @@ pub use words::{MESSAGE_KINDS, SOMETIMES_EVENTS, TRANSPORTS, nearest};
 
 use fencepost_model::{Descriptor, Preset, WorkloadSpec};
 
+/// The newest value of the key `format` in a scenario file.
+pub const SCENARIO_FORMAT: u32 = 2;
+/// The newest value of the key `format` in an advice file.
+pub const ADVICE_FORMAT: u32 = 1;
+
 /// The locks, workloads, presets and properties that a scenario file may name.
 #[derive(Clone, Default)]
 pub struct Vocabulary {
@@ -108,6 +114,7 @@ impl Vocabulary {
     }
 
     pub fn system(&self, name: &str) -> Option<&Descriptor> {
-        self.systems.iter().find(|system| system.name == name)
+        let find = |name: &str| self.systems.iter().find(|system| system.name == name);
+        find(name).or_else(|| find(fencepost_model::compat::LOCKS.current(name)))
     }
 }

@@ -42,6 +42,8 @@ pub struct Scenario {
     pub(crate) draft: Draft,
     /// The number of variants that the file names; the remaining ones are external locks.
     pub(crate) own_variant_count: usize,
+    /// The value of the key `format`; 1 if the file has none.
+    pub(crate) format: u64,
     text: String,
 }
 
@@ -154,6 +156,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let mut errors = Diagnostics::none(path, text);
     let found = &mut errors;
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
+    let format = top.count("format", found).unwrap_or(1);
     let header = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
     let clients = Clients::read(top.section("clients", found), found);
@@ -202,6 +205,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
             faults,
             drawn_as: header.drawn_as,
         },
+        format,
         text: text.to_owned(),
     })
 }

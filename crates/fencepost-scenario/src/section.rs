@@ -3,12 +3,10 @@
 use crate::keys::{KeyType, TableSpec};
 use crate::read::Word;
 use crate::{Diagnostics, words};
+use fencepost_model::compat;
 use std::ops::Range;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
-
-/// Renamed keys, each with its old name, which files may still use.
-const RENAMED_KEYS: &[(&str, &str)] = &[("headroom", "room")];
 
 /// A value of the document and its position.
 pub(crate) type Value<'a> = Spanned<DeValue<'a>>;
@@ -31,9 +29,8 @@ impl<'a> Section<'a> {
     ) -> Section<'a> {
         let valid = kind.names();
         let is_known = |key: &str| {
-            let is_old_name =
-                |&(new, old): &(&str, &str)| key == old && valid.contains(&new) && !table.contains_key(new);
-            valid.contains(&key) || RENAMED_KEYS.iter().any(is_old_name)
+            let current = compat::KEYS.current(key);
+            valid.contains(&key) || valid.contains(&current) && !table.contains_key(current)
         };
         for key in table.keys().filter(|key| !is_known(key.get_ref())) {
             let intro = format!("the keys of {} are", kind.name);
@@ -56,7 +53,7 @@ impl<'a> Section<'a> {
         // Every key that the parser reads must be in the table's definition, or files that use it would be
         // rejected.
         debug_assert!(self.kind.names().contains(&key), "`{key}` is no key of {}", self.kind.name);
-        self.table.get(key).or_else(|| self.table.get(RENAMED_KEYS.iter().find(|(new, _)| *new == key)?.1))
+        self.table.get(key).or_else(|| self.table.get(compat::KEYS.old(key)))
     }
 
     /// The kind of value that a key takes. Panics if the table does not list the key.

@@ -1,6 +1,7 @@
 //! Parses TOML, and rejects text that is too large, empty or nested too deeply.
 
 use crate::{Diagnostics, words};
+use fencepost_model::format_number;
 use toml::Spanned;
 use toml::de::DeTable;
 
@@ -17,18 +18,22 @@ pub(crate) struct FileKind {
     pub(crate) begin: &'static str,
     /// The page that documents the format.
     pub(crate) page: &'static str,
+    /// The newest value of the key `format`.
+    pub(crate) format: u32,
 }
 
 pub(crate) const SCENARIO: FileKind = FileKind {
     noun: "a scenario",
     begin: "a title and one lock are enough; `fencepost new NAME` writes a scenario to start from",
     page: "a scenario is a TOML file: see scenarios/README.md",
+    format: crate::SCENARIO_FORMAT,
 };
 
 pub(crate) const ADVICE: FileKind = FileKind {
     noun: "an advice file",
     begin: "one lock is enough, such as `lock = \"redis\"`; `fencepost new advice` writes one to start from",
     page: "an advice file is a TOML file: see scenarios/advice.md",
+    format: crate::ADVICE_FORMAT,
 };
 
 /// Parses a TOML document. The parser stops at 80 nested brackets, so deep nesting cannot overflow the stack.
@@ -46,6 +51,11 @@ pub(crate) fn document<'a>(
         return Err(Diagnostics::of_file(path, "empty-file", "the file is empty".to_owned(), kind.begin));
     }
     let (document, errors) = DeTable::parse_recoverable(text);
+    let format = document.get_ref().get("format").and_then(|value| value.get_ref().as_integer());
+    let format = format.and_then(|number| u64::from_str_radix(number.as_str(), number.radix()).ok());
+    if let Some(message) = format.and_then(|format| format_number::newer("the file", format, kind.format)) {
+        return Err(Diagnostics::of_file(path, "newer-format", message, format_number::UPGRADE_HELP));
+    }
     if errors.is_empty() { Ok(document) } else { Err(syntax(path, text, &errors, kind)) }
 }
 

@@ -99,9 +99,6 @@ fn lock<'v>(word: &Word<'_>, vocabulary: &'v Vocabulary, errors: &mut Diagnostic
             word.text
         );
         errors.add("preset-as-lock", word.span.clone(), message, "no lock", help);
-    } else if system.is_none() && word.text == "quorum" {
-        let message = "the lock `quorum` is now called `paxos`";
-        errors.add("unknown-lock", word.span.clone(), message, "the old name", "write `paxos` instead");
     } else if system.is_none() {
         let valid: Vec<&str> = vocabulary.systems.iter().map(|system| system.name).collect();
         errors.add_unknown("unknown-lock", word.span.clone(), word.text, &valid, "the locks are");
@@ -127,7 +124,9 @@ fn variant<'a>(
         (None, Inherited::Invalid, _) => return None,
         (None, Inherited::Absent, Some(system)) => Variant::with_defaults(name.text, system),
         (None, Inherited::Absent, None) => return section.require("lock", errors).and(None),
-        (None, Inherited::Lock(top), Some(named)) if named.name != top.descriptor.name => {
+        (None, Inherited::Lock(top), Some(named))
+            if named.name == name.text && named.name != top.descriptor.name =>
+        {
             let message = format!("this variant could mean `{}` or `{}`", named.name, top.descriptor.name);
             let help = "give it a `lock` of its own, or another name";
             errors.add("missing-key", name.span.clone(), message, "the name of another lock", help);

@@ -17,6 +17,7 @@
 mod branches;
 mod buffers;
 mod client;
+mod compat;
 mod described;
 mod draws;
 mod exchange;

@@ -48,8 +48,10 @@ pub(crate) enum Command {
     /// Find which faults a failure needs
     Necessary(necessary::NecessaryArgs),
     /// Check that the searches find known bugs
-    #[command(alias = "teeth")]
     Detection(detection::DetectionArgs),
+    /// The old name of `detection`, with the old event names in its JSON
+    #[command(hide = true)]
+    Teeth(detection::DetectionArgs),
     /// Run one case again and show what happened
     Replay(ReplayArgs),
     /// Write the smallest scenario that still fails
@@ -239,7 +241,7 @@ pub(crate) struct ShrinkArgs {
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum)]
+    #[arg(long, value_enum, alias = fencepost_model::compat::RUNTIME_FLAG)]
     pub runtime: Option<RuntimeArg>,
 }
 
@@ -249,7 +251,7 @@ pub(crate) struct ExecutionArgs {
     #[arg(long, short, value_name = "N")]
     pub jobs: Option<NonZero<usize>>,
     /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum)]
+    #[arg(long, value_enum, alias = fencepost_model::compat::RUNTIME_FLAG)]
     pub runtime: Option<RuntimeArg>,
 }
 
@@ -259,7 +261,7 @@ pub(crate) struct Common {
     #[arg(long, value_enum, default_value_t = Format::Pretty)]
     pub format: Format,
     /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum)]
+    #[arg(long, value_enum, alias = fencepost_model::compat::RUNTIME_FLAG)]
     pub runtime: Option<RuntimeArg>,
 }
 

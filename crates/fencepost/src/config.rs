@@ -2,6 +2,7 @@
 //! and the profile overrides the scenarios.
 
 use crate::args::{RunArgs, RunFormat, RuntimeArg};
+use crate::toml_format;
 use clap::ValueEnum;
 use fencepost_explore::{Refused, Seeds};
 use fencepost_scenario::{Diagnostic, Diagnostics};
@@ -13,6 +14,8 @@ use std::num::NonZero;
 use std::path::{Path, PathBuf};
 
 pub(crate) const CONFIG: &str = ".config/fencepost.toml";
+/// The newest value of the key `format` at the top of the file.
+const FORMAT: u32 = 1;
 /// The profile to use if none is named.
 const DEFAULT: &str = "default";
 
@@ -32,7 +35,7 @@ struct Profile {
     jobs: Option<NonZero<usize>>,
     #[serde(default, deserialize_with = "word")]
     format: Option<RunFormat>,
-    #[serde(default, deserialize_with = "word")]
+    #[serde(default, deserialize_with = "word", alias = "ground")]
     runtime: Option<RuntimeArg>,
     junit: Option<PathBuf>,
     store: Option<bool>,
@@ -55,6 +58,7 @@ pub(crate) fn with_profile(args: &RunArgs) -> Result<RunArgs, Refused> {
 
 /// Reads a profile from `text`. `path` appears in error messages.
 fn profile_of(path: &str, text: &str, name: Option<&str>) -> Result<Profile, Refused> {
+    let text = &*toml_format::check(path, text, FORMAT)?;
     let config: Config = toml::from_str(text).map_err(|error| mistake(path, text, &error))?;
     let wanted = name.unwrap_or(DEFAULT);
     match (config.profile.get(wanted), name) {

@@ -57,6 +57,7 @@ extern crate self as fencepost;
 
 mod args;
 mod command;
+mod compat;
 mod config;
 mod help;
 mod output;
@@ -66,23 +67,20 @@ mod scheduler;
 mod stopwatch;
 mod supervisor;
 mod text_source;
+mod toml_format;
 mod trial;
 mod typed_command;
 
-pub use fencepost_catalogue::{
-    catalogue, naive, paxos, raft, redis, redis_failover, redlock, stores, workloads,
-};
-pub use fencepost_explore::store;
+// These are the modules of the other crates, each with its old names added.
+pub use compat::*;
+pub use fencepost_catalogue::{catalogue, paxos};
 pub use fencepost_explore::{
     Catalogue, ComparedLocks, Exit, LockComparison, LockDifference, PropertyResult, Refused, ReplayError,
     Replayed, Row, RunEvent, RunRequest, ScenarioIndex, Seeds, Selection, Shrunk, StandingKind, StopFlag,
     Summary, SweepOptions, ViolationSignature, replay, shrink, shrink_found, sweep, sweep_and_store,
 };
-pub use fencepost_explore::{advise, detection, exact_interval, margin, necessary, remedies, search};
-pub use {
-    fencepost_check as check, fencepost_history as history, fencepost_lock as lock, fencepost_model as model,
-};
-pub use {fencepost_report as report, fencepost_scenario as scenario, fencepost_sim as sim};
+pub use fencepost_explore::{detection, exact_interval};
+pub use fencepost_history as history;
 
 pub use trial::{ComparisonResult, ComparisonTrial, Trial, TrialResult, compare, scenario};
 
@@ -153,6 +151,7 @@ const fn edits_plans(command: &Command) -> bool {
             | Command::Margin(_)
             | Command::Necessary(_)
             | Command::Detection(_)
+            | Command::Teeth(_)
             | Command::Shrink(_)
             | Command::Advise(_)
             | Command::Remedies(_)

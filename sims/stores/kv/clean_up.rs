@@ -49,6 +49,13 @@ impl<E: Env, P: KeyValue> CleanUp<E, P> {
         }
     }
 
+    /// Records that the acquire was sent again just now, so the clean-up has to outlast that attempt too.
+    pub fn sent_again(&mut self) {
+        if let Some(undo) = &mut self.undo {
+            undo.sent_at = Some(undo.env.mono());
+        }
+    }
+
     /// Cancels the clean-up. Call this if the acquire has not set the key and never will.
     pub fn forget(&mut self) {
         self.undo = None;

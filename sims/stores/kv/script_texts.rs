@@ -68,6 +68,10 @@ fn in_lua(script: &Script) -> Command {
         Command::script(text, &keys, &arguments)
     };
     match script {
+        #[allow(deprecated, reason = "the old names still run")]
+        Script::TakeOrTell { .. } | Script::TakeOnceMore { .. } | Script::GiveBack { .. } => {
+            in_lua(&script.with_current_name())
+        }
         Script::SetIfAbsentAndCount { key, value: new, lives, counter } => {
             eval(SET_AND_COUNT, &[Some(key), Some(counter)], &[Some(value(new)), lives.as_ref().map(millis)])
         }

@@ -112,7 +112,15 @@ pub trait Property {
     }
 
     /// Whether the property needs events of this source. Most events matter to few properties.
-    fn subscribes_to(&self, _source: EventSource, _roster: &Roster) -> bool {
+    #[allow(deprecated, reason = "older properties override `hears`")]
+    fn subscribes_to(&self, source: EventSource, roster: &Roster) -> bool {
+        self.hears(crate::compat::Teller::of_source(source), roster)
+    }
+
+    #[doc(hidden)]
+    #[deprecated = "use `subscribes_to`"]
+    #[allow(deprecated, reason = "it has the old signature")]
+    fn hears(&self, _teller: crate::compat::Teller, _roster: &Roster) -> bool {
         true
     }
 
@@ -192,6 +200,12 @@ macro_rules! built_in {
         }
 
         impl Properties {
+            /// Returns the built-in properties as trait objects.
+            #[doc(hidden)]
+            pub fn built_in_boxed() -> Vec<Box<dyn Property>> {
+                vec![$(Box::new(<$property>::default()),)*]
+            }
+
             /// Calls `visit` with each property and its index.
             #[inline(always)]
             pub(crate) fn for_each(&mut self, mut visit: impl FnMut(usize, &mut dyn Property)) {

@@ -8,7 +8,6 @@ use crate::search::SearchTarget;
 use crate::threads::in_parallel;
 use fencepost_model::{ClientEvent, EventKind, Plan, PlannedFault};
 use fencepost_sim::RunResult;
-use std::collections::BTreeSet;
 use std::slice;
 use std::sync::Arc;
 
@@ -96,17 +95,16 @@ impl<'a> HazardSearch<'a> {
         Ok(is_tried.then_some(true))
     }
 
-    /// Injects a fault of each of these sizes at every injection point, and returns all properties that
-    /// broke.
-    pub fn broken(&mut self, amounts: &[u64]) -> Result<BTreeSet<&'static str>, String> {
-        let mut all = BTreeSet::new();
+    /// Tries every placement with each of these amounts. Returns the properties that broke in each failing run.
+    pub fn failures(&mut self, amounts: &[u64]) -> Result<Vec<Vec<&'static str>>, String> {
+        let mut all = Vec::new();
         for amount in amounts {
             let placements = self.placements(*amount);
             let parts = in_parallel(&placements, self.threads, |part| {
                 try_all(&self.target, &self.baseline, part, &[], self.stop)
             })?;
             self.runs += placements.len() as u64;
-            all.extend(parts.into_iter().flat_map(|part| part.broken.into_keys()));
+            all.extend(parts.into_iter().flat_map(|part| part.failures));
         }
         Ok(all)
     }

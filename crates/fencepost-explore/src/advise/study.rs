@@ -48,6 +48,8 @@ pub struct HazardOutcome {
     pub broken: BTreeSet<&'static str>,
     /// Why the lock may not tolerate the hazard, even if nothing broke.
     pub doubt: Option<ToleranceDoubt>,
+    /// The number of runs in which something broke.
+    pub failing_runs: usize,
 }
 
 impl HazardOutcome {
@@ -56,7 +58,12 @@ impl HazardOutcome {
     pub(crate) fn of_death(killed: &TakeOver) -> HazardOutcome {
         let mut broken: BTreeSet<&str> = killed.harm.keys().copied().collect();
         broken.extend(killed.longest.is_none().then_some(property_name::PROGRESS));
-        HazardOutcome { placements: killed.placements, broken, doubt: None }
+        HazardOutcome {
+            placements: killed.placements,
+            broken,
+            doubt: None,
+            failing_runs: killed.failing_runs,
+        }
     }
 }
 
@@ -331,9 +338,11 @@ impl<'a> Study<'a> {
             // If the lock has no tolerance formula, also try the smaller fault size that did harm with other
             // settings.
             amounts.extend(harmful.filter(|harmful| limit.is_none() && *harmful < user_amount));
-            let broken = search.broken(&amounts)?;
+            let failures = search.failures(&amounts)?;
+            let is_blamed = |property: &&str| blamed.contains(property);
+            outcome.failing_runs += failures.iter().filter(|run| run.iter().any(is_blamed)).count();
             outcome.placements += search.placements;
-            outcome.broken.extend(broken.into_iter().filter(|property| blamed.contains(property)));
+            outcome.broken.extend(failures.into_iter().flatten().filter(is_blamed));
         }
         let is_promised = match limit {
             Some(ToleratedAmount::Nothing) => false,
@@ -403,7 +412,7 @@ impl<'a> Study<'a> {
     }
 
     fn kill(&self, row: &mut HazardResult, harm: &'static [&'static str]) -> Result<u64, String> {
-        let TakeOver { placements, longest, failing_run, harm } = self.killed(harm)?;
+        let TakeOver { placements, longest, failing_run, harm, .. } = self.killed(harm)?;
         row.placements = placements;
         row.failing_run =
             harm.into_iter().next().or(failing_run.map(|failing_run| (property_name::PROGRESS, failing_run)));

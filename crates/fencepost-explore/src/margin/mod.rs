@@ -218,6 +218,8 @@ pub(crate) fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunRe
 pub(crate) struct TriedPlacements {
     pub runs: usize,
     pub broken: Broken,
+    /// The properties that broke, for each run in which any did.
+    pub failures: Vec<Vec<&'static str>>,
 }
 
 /// Runs the fault-free plan with each of these sets of faults in turn, up to the first run that
@@ -231,6 +233,7 @@ pub(crate) fn try_all(
 ) -> Result<TriedPlacements, String> {
     let (mut plan, mut broken, mut runs) = (baseline.clone(), Broken::new(), 0);
     let (topology, mut buffers) = (target.topology(&Arc::new(baseline.clone())), RunBuffers::default());
+    let mut failures = Vec::new();
     for faults in placements {
         if stop.is_raised() || stop_at.iter().any(|property| broken.contains_key(property)) {
             break;
@@ -238,12 +241,16 @@ pub(crate) fn try_all(
         runs += 1;
         plan.faults = faults.clone();
         let shared = Arc::new(plan);
-        for (property, run) in broken_in(target, &shared, &target.run_on(&topology, &mut buffers, &shared)?) {
+        let found = broken_in(target, &shared, &target.run_on(&topology, &mut buffers, &shared)?);
+        if !found.is_empty() {
+            failures.push(found.keys().copied().collect());
+        }
+        for (property, run) in found {
             broken.entry(property).or_insert(run);
         }
         plan = Arc::unwrap_or_clone(shared);
     }
-    Ok(TriedPlacements { runs, broken })
+    Ok(TriedPlacements { runs, broken, failures })
 }
 
 /// The fault size up to which the lock claims to keep a property.

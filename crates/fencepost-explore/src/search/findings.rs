@@ -172,6 +172,9 @@ impl FoundViolation {
     }
 
     pub fn is_unexpected(&self, target: &SearchTarget<'_>) -> bool {
+        if target.scenario.expect.unasked().contains(&self.property) {
+            return false;
+        }
         let excused = target.variant.is_planted()
             || (self.standing != StandingKind::Inside && !target.scenario.within_claims);
         !excused || !target.scenario.expect.may_violate(&target.variant.name, self.property)

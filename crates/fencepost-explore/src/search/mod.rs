@@ -6,6 +6,7 @@
 
 mod deviation_limits;
 mod findings;
+mod identity;
 mod menu;
 mod named_places;
 mod part;
@@ -21,7 +22,7 @@ pub use named_places::{NamedPlace, NamedPlaces};
 pub use part::PartialStrategy;
 pub use random::RandomStrategy;
 pub(crate) use random::names_any_client;
-pub use state::{SearchState, StateError};
+pub use state::{ResumedSearch, SearchState, StateError};
 pub use strategy::Strategy;
 pub use systematic::{PlaceScope, SystematicOptions, SystematicStrategy};
 pub use target::SearchTarget;

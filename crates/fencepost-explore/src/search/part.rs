@@ -20,6 +20,14 @@ impl Strategy for PartialStrategy {
         lines
     }
 
+    fn options(&self) -> Vec<(&'static str, String)> {
+        [self.whole.options(), vec![("partition", self.partition.to_string())]].concat()
+    }
+
+    fn layout(&self) -> Vec<u64> {
+        self.whole.layout()
+    }
+
     fn units(&self) -> Option<u64> {
         let Partition { part, of } = self.partition;
         self.whole.units().map(|units| (units + of - part) / of)

@@ -33,6 +33,14 @@ impl Strategy for RandomStrategy {
         vec![format!("plans from seed {} on, {drawn}", self.from)]
     }
 
+    fn options(&self) -> Vec<(&'static str, String)> {
+        vec![("from", self.from.to_string()), ("as-written", self.as_written.to_string())]
+    }
+
+    fn layout(&self) -> Vec<u64> {
+        vec![RUNS_PER_UNIT]
+    }
+
     fn units(&self) -> Option<u64> {
         None
     }

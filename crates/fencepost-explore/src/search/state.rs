@@ -1,23 +1,27 @@
 //! Saves the progress of a search for violations in a small file, so that the search can resume later.
 
+use super::identity::SearchIdentity;
 use super::{SearchFindings, SearchProgress, SearchTarget, Strategy};
-use crate::tally::Crash;
-use fencepost_model::{Plan, Span};
+use crate::tally::{Crash, StandingKind};
+use fencepost_model::{Plan, Span, format_number};
 use serde::{Deserialize, Serialize};
 use std::fs;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
 
-const FORMAT: u32 = 2;
+/// Formats 1 and 2 have `what` instead of `search`. Format 1 also lacks `first-crash` and `unclear`.
+const FORMAT: u32 = 3;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct SearchState {
     format: u32,
-    version: String,
     /// Identifies the search, so that a different search cannot resume from this file.
-    what: String,
+    #[serde(default)]
+    search: SearchIdentity,
+    #[serde(default, skip_serializing)]
+    what: Option<String>,
     unit: u64,
     runs: u64,
     virtual_time: Span,
@@ -38,16 +42,27 @@ pub struct SearchState {
 #[serde(rename_all = "kebab-case")]
 struct StoredBreak {
     property: String,
-    standing: String,
+    /// `inside`, `not-claimed`, or `outside` with the exceeded assumptions.
+    standing: serde_json::Value,
     runs: u64,
     run: u64,
     plan: Plan,
 }
 
+/// A saved search, and what had to change so that it can continue.
+#[non_exhaustive]
+pub struct ResumedSearch {
+    pub progress: SearchProgress,
+    /// Whether the search starts again at its first plan, because this build numbers the plans differently.
+    pub is_rewound: bool,
+    /// The properties whose saved violations no longer occur.
+    pub not_reproduced: Vec<String>,
+}
+
 #[derive(Debug)]
 pub enum StateError {
     Io(io::Error),
-    /// The file is damaged, or comes from another version of fencepost.
+    /// The file is damaged, or has a newer format. The text is a sentence that says which.
     Unreadable(String),
     /// The file belongs to a different search.
     Another,
@@ -56,24 +71,22 @@ pub enum StateError {
 impl SearchState {
     /// Identifies a search in its file: by scenario, variant, strategy and limits.
     pub fn name(target: &SearchTarget<'_>, strategy: &dyn Strategy) -> String {
-        let (scenario, variant) = (target.scenario, &target.variant.name);
-        let bounds = strategy.bounds().join("; ");
-        format!("{:016x}/{variant} {} {bounds}", scenario.digest, strategy.word())
+        serde_json::json!(SearchIdentity::of(target, strategy)).to_string()
     }
 
     pub fn of(target: &SearchTarget<'_>, strategy: &dyn Strategy, progress: &SearchProgress) -> SearchState {
         let findings = &progress.findings;
         let stored = |found: &super::FoundViolation| StoredBreak {
             property: found.property.to_owned(),
-            standing: format!("{:?}", found.standing),
+            standing: serde_json::json!(found.standing),
             runs: found.runs,
             run: found.run,
             plan: (*found.plan).clone(),
         };
         SearchState {
             format: FORMAT,
-            version: env!("CARGO_PKG_VERSION").to_owned(),
-            what: SearchState::name(target, strategy),
+            search: SearchIdentity::of(target, strategy),
+            what: None,
             unit: progress.unit,
             runs: findings.runs,
             virtual_time: findings.virtual_time,
@@ -104,26 +117,37 @@ impl SearchState {
         target: &SearchTarget<'_>,
         strategy: &dyn Strategy,
     ) -> Result<Option<SearchProgress>, StateError> {
+        Ok(SearchState::resume(path, target, strategy)?.map(|resumed| resumed.progress))
+    }
+
+    /// Like [`read`](SearchState::read), but also says what could not be continued.
+    pub fn resume(
+        path: &Path,
+        target: &SearchTarget<'_>,
+        strategy: &dyn Strategy,
+    ) -> Result<Option<ResumedSearch>, StateError> {
         let text = match fs::read(path) {
             Ok(text) => text,
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(StateError::Io(error)),
         };
-        let state: SearchState =
-            serde_json::from_slice(&text).map_err(|error| StateError::Unreadable(error.to_string()))?;
-        if (state.format, state.version.as_str()) != (FORMAT, env!("CARGO_PKG_VERSION")) {
-            return Err(StateError::Unreadable(format!(
-                "format {}, version {}",
-                state.format, state.version
-            )));
+        let damaged = |error| StateError::Unreadable(format!("`{}` is damaged: {error}", path.display()));
+        let value: serde_json::Value = serde_json::from_slice(&text).map_err(damaged)?;
+        let format = value["format"].as_u64().unwrap_or(0);
+        if let Some(refusal) = format_number::newer(&format!("`{}`", path.display()), format, FORMAT) {
+            return Err(StateError::Unreadable(refusal));
         }
-        if state.what != SearchState::name(target, strategy) {
-            return Err(StateError::Another);
-        }
-        Ok(Some(state.progress(target)))
+        let state: SearchState = serde_json::from_value(value).map_err(damaged)?;
+        let asked = SearchIdentity::of(target, strategy);
+        let saved = match &state.what {
+            Some(what) => SearchIdentity::migrate(what, target, &asked),
+            None => Some(state.search.clone()),
+        };
+        let saved = saved.filter(|saved| saved.is_same_search(&asked)).ok_or(StateError::Another)?;
+        Ok(Some(state.resumed(target, saved.layout != asked.layout)))
     }
 
-    fn progress(self, target: &SearchTarget<'_>) -> SearchProgress {
+    fn resumed(self, target: &SearchTarget<'_>, is_rewound: bool) -> ResumedSearch {
         let run_again = |plan: Plan| {
             let (plan, mut alone) = (Arc::new(plan), SearchFindings::default());
             alone.count(&plan, target.run(&plan, false), target);
@@ -136,17 +160,38 @@ impl SearchState {
             nearest: self.nearest.map(|(gap, plan)| (gap, Arc::new(plan))),
             ..SearchFindings::default()
         };
+        let mut not_reproduced = Vec::new();
         for stored in self.breaks {
-            let alone = run_again(stored.plan);
-            let is_same = |found: &super::FoundViolation| {
-                found.property == stored.property && format!("{:?}", found.standing) == stored.standing
+            let mut found = run_again(stored.plan).breaks;
+            found.retain(|found| found.property == stored.property);
+            // Prefer the saved standing. Another release may judge it differently, and then that one counts.
+            found.sort_by_key(|found| !is_standing(&stored.standing, &found.standing));
+            let Some(found) = found.into_iter().next() else {
+                not_reproduced.push(stored.property);
+                continue;
             };
-            if let Some(found) = alone.breaks.into_iter().find(is_same) {
-                findings.breaks.push(super::FoundViolation { runs: stored.runs, run: stored.run, ..found });
+            let mut known = findings.breaks.iter_mut();
+            match known.find(|known| (known.property, &known.standing) == (found.property, &found.standing)) {
+                Some(known) => known.runs += stored.runs,
+                None => findings.breaks.push(super::FoundViolation {
+                    runs: stored.runs,
+                    run: stored.run,
+                    ..found
+                }),
             }
         }
         (findings.runs, findings.virtual_time) = (self.runs, self.virtual_time);
         (findings.crashes, findings.merged, findings.outside) = (self.crashes, self.merged, self.outside);
-        SearchProgress { unit: self.unit, findings, recent: (0, 0) }
+        let progress =
+            SearchProgress { unit: if is_rewound { 0 } else { self.unit }, findings, recent: (0, 0) };
+        ResumedSearch { progress, is_rewound, not_reproduced }
     }
+}
+
+/// Formats 1 and 2 write `Outside([BoundedPause])` for `{"outside":["bounded-pause"]}`, so only letters count.
+fn is_standing(saved: &serde_json::Value, standing: &StandingKind) -> bool {
+    let letters = |value: &serde_json::Value| -> String {
+        value.to_string().to_lowercase().chars().filter(char::is_ascii_alphabetic).collect()
+    };
+    letters(saved) == letters(&serde_json::json!(standing))
 }

@@ -12,6 +12,18 @@ pub trait Strategy: Sync {
     /// Lines of text that tell the user which plans this strategy tries.
     fn bounds(&self) -> Vec<String>;
 
+    /// The options that select this search, by name. A saved search continues only with equal options, so they
+    /// must not contain text that may be reworded.
+    fn options(&self) -> Vec<(&'static str, String)> {
+        vec![("bounds", self.bounds().join("; "))]
+    }
+
+    /// The sizes that decide which plans a work unit contains. If they change, a saved search keeps its findings
+    /// and starts again at the first unit.
+    fn layout(&self) -> Vec<u64> {
+        Vec::new()
+    }
+
     /// The number of work units; `None` if the search is unbounded.
     fn units(&self) -> Option<u64>;
 

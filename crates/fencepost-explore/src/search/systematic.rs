@@ -302,6 +302,29 @@ impl Strategy for SystematicStrategy {
         lines
     }
 
+    fn options(&self) -> Vec<(&'static str, String)> {
+        let SystematicOptions { deviations, reach, kinds, seed, merge } = &self.options;
+        let kinds = Deviation::ALL.iter().filter(|(kind, ..)| kinds.contains(kind));
+        let mut kinds: Vec<&str> = kinds.map(|(_, word, _)| *word).collect();
+        kinds.sort_unstable();
+        let points = match reach {
+            PlaceScope::All => "all",
+            PlaceScope::Clients => "clients",
+        };
+        vec![
+            ("deviations", deviations.to_string()),
+            ("points", points.to_owned()),
+            ("kinds", kinds.join(",")),
+            ("from", seed.to_string()),
+            ("merge", merge.to_string()),
+        ]
+    }
+
+    fn layout(&self) -> Vec<u64> {
+        let (places, choices) = self.size();
+        vec![RUNS_PER_UNIT as u64, places as u64, choices as u64, self.horizon.0]
+    }
+
     fn units(&self) -> Option<u64> {
         let deeper = self.options.deviations.saturating_sub(1) * self.first.steps.len();
         let one = if self.options.deviations > 0 { self.chunks() } else { 0 };

@@ -30,6 +30,7 @@ pub struct SearchTarget<'a> {
     /// Whether the lock is built in. A user's lock may keep state outside the simulation, so each of its
     /// plans must be run from the start.
     is_shipped: bool,
+    pub(super) is_shipped_scenario: bool,
 }
 
 impl<'a> SearchTarget<'a> {
@@ -58,6 +59,7 @@ impl<'a> SearchTarget<'a> {
             workload,
             rules,
             monitor: catalogue.plan_monitor(),
+            is_shipped_scenario: catalogue.is_shipped_scenario(scenario),
             is_shipped: catalogue.is_shipped(&plan.variant.lock),
         })
     }

@@ -94,6 +94,7 @@ impl ScenarioDraft {
     pub(super) fn text(&self, broken: &[&str]) -> String {
         let mut text = String::new();
         let quoted = |text: &str| Value::String(text.to_owned()).to_string();
+        let _ = writeln!(text, "format = {}", fencepost_scenario::SCENARIO_FORMAT);
         let _ = writeln!(text, "title = {}", quoted(&self.title));
         if !self.about.is_empty() {
             let _ = writeln!(text, "about = {}", quoted(&self.about));

@@ -7,6 +7,7 @@
 
 use super::count::{StoredProperty, StoredRow};
 use crate::StandingKind;
+use fencepost_model::compat::{LOCKS, NEWER_PROPERTIES, SCENARIOS};
 use fencepost_model::property_name;
 
 /// Properties that require something to happen in time. All others are safety properties.
@@ -105,11 +106,21 @@ impl PropertyChange {
 
 /// Finds the row of another sweep that has the same scenario and variant.
 fn same_variant<'a>(rows: &'a [StoredRow], row: &StoredRow) -> Option<&'a StoredRow> {
-    rows.iter()
-        .find(|other| other.head.scenario == row.head.scenario && other.head.variant == row.head.variant)
+    let (scenario, variant) = (row.head.scenario.as_str(), row.head.variant.as_str());
+    let is_renamed = |other: &&StoredRow| {
+        SCENARIOS.current(&other.head.scenario) == SCENARIOS.current(scenario)
+            && LOCKS.current(&other.head.variant) == LOCKS.current(variant)
+    };
+    let same = rows.iter().find(|other| other.head.scenario == scenario && other.head.variant == variant);
+    same.or_else(|| rows.iter().find(is_renamed))
 }
 
 fn change(before: &StoredRow, now: &StoredRow, property: &StoredProperty) -> Option<PropertyChange> {
+    // A property that the older sweep could not judge has not got worse.
+    let name = &property.property;
+    if NEWER_PROPERTIES.contains(&name.as_str()) && !before.head.properties.contains(name) {
+        return None;
+    }
     let empty = StoredProperty::empty(&property.property);
     let older = before.property(&property.property).unwrap_or(&empty);
     let (was, (is, seed)) = (break_level(older).0, break_level(property));

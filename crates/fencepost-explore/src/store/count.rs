@@ -171,9 +171,10 @@ impl StoredRow {
         for property in &mut self.properties {
             let must = expect.broken.contains(&property.property);
             let may = must || expect.may_break.contains(&property.property);
+            let unasked = expect.unasked.contains(&property.property);
             property.opinion = PropertyResult::of(
                 property.counts(self.runs),
-                PropertyExpectation { may, must, planted, complete },
+                PropertyExpectation { may, must, unasked, planted, complete },
             );
         }
         let seen = |word: &str| self.seen.iter().any(|(known, _)| known == word);

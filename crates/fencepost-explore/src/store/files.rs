@@ -11,8 +11,8 @@
 //! Aggregated results are not stored; readers compute them from the runs. So parts from several machines can
 //! be merged by combining their runs.
 //!
-//! The format number changes only if an old reader would misread a new folder. It stays the same
-//! for a new field that old readers can ignore and new readers can do without.
+//! The format number changes if an old reader would misread or fail on a new folder. It stays the same
+//! for a new field that old readers can ignore and new readers can do without. Every older format is read.
 
 use crate::{Exit, NotRepeated, Partition, RunRequest, Seeds};
 use fencepost_check::measure::Measures;
@@ -20,8 +20,9 @@ use fencepost_model::{Commit, Finding, Gate, Instant, Settings, Span, Standing};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
 
-/// The version of all files in a folder of the store.
-pub const STORE_FORMAT: u32 = 1;
+/// The version of all files in a folder of the store. Format 1 has only one of the keys `ground` and
+/// `runtime`, and no `unasked`.
+pub const STORE_FORMAT: u32 = 2;
 
 /// The file `run.json`, which says what was run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -31,6 +32,7 @@ pub struct Head {
     pub format: u32,
     pub version: String,
     /// The runtime under the simulator: `madsim` or `bare`.
+    #[serde(flatten, with = "fencepost_model::compat::json::runtime")]
     pub runtime: String,
     /// The start time as in RFC 3339. It is the only wall-clock time in the folder.
     pub started: String,
@@ -115,6 +117,9 @@ pub struct StoredExpect {
     /// Properties that must break in some run.
     pub broken: Vec<String>,
     pub may_break: Vec<String>,
+    /// Properties that are newer than the scenario file, and so do not fail it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unasked: Vec<String>,
     /// Conditions that must occur in at least one run.
     pub sometimes: Vec<String>,
     /// The 1-based line of the scenario file that names each property or `sometimes` condition.

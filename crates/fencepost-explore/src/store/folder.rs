@@ -1,6 +1,5 @@
 //! Finds stored runs in the folder `reports`, where the link `latest` points to the newest one.
 
-use super::files::STORE_FORMAT;
 use super::read::{RUN_FILE, StoredSweep, entries};
 use super::write::cannot_write;
 use crate::{REGRESSIONS, Refused, SUITES};
@@ -114,7 +113,7 @@ pub fn find(what: Option<&str>) -> Result<StoredSweep, Refused> {
         return StoredSweep::open(&name.map_or(latest, |name| reports.join(name)));
     }
     let newest = list_stored_runs(reports)?.into_iter().rfind(|one| is_folder_name(&one.name));
-    let message = format!("nothing is stored in `{REPORTS}` (stored runs have format {STORE_FORMAT})");
+    let message = format!("nothing is stored in `{REPORTS}`");
     newest.ok_or_else(|| Refused::bad(message, "`fencepost run … --store` stores one"))?.stored
 }
 

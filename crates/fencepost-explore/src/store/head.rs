@@ -100,6 +100,7 @@ fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) 
     StoredExpect {
         broken: words(expect.broken.get(name)),
         may_break: words(expect.may_break.get(name)),
+        unasked: expect.unasked().iter().map(|word| (*word).to_owned()).collect(),
         sometimes: expect.sometimes.clone(),
         lines: judged.iter().map(line).chain(expect.sometimes.iter().map(sight)).collect(),
     }

@@ -3,7 +3,7 @@
 use super::count::{MissingRuns, RowCounter, StoredRow};
 use super::files::{CaseHead, Head, RowHead, STORE_FORMAT, StoredRun};
 use crate::{Partition, Refused};
-use fencepost_model::Digest;
+use fencepost_model::{Digest, format_number};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::fs::{self, File};
@@ -219,7 +219,7 @@ impl Iterator for StoredRuns {
 
 #[derive(Deserialize)]
 struct Versioned {
-    format: u32,
+    format: u64,
 }
 
 /// Parses a file, but checks its format number first.
@@ -229,10 +229,8 @@ fn versioned<T: DeserializeOwned>(path: &Path, text: &str) -> Result<T, Refused>
         Refused::bad(message, "run it again, or take another run: `fencepost list runs`")
     };
     let Versioned { format } = serde_json::from_str(text).map_err(malformed)?;
-    if format != STORE_FORMAT {
-        let message =
-            format!("`{}` has format {format}, and this build reads format {STORE_FORMAT}", path.display());
-        return Err(Refused::bad(message, "take the version of fencepost that wrote it, or run it again"));
+    if let Some(message) = format_number::newer(&format!("`{}`", path.display()), format, STORE_FORMAT) {
+        return Err(Refused::bad(message, format_number::UPGRADE_HELP));
     }
     serde_json::from_str(text).map_err(malformed)
 }

@@ -5,6 +5,7 @@ use super::ReadError;
 use super::limits::{KEYS, OWNERS};
 use super::lines::Lines;
 use crate::{Action, CallValue, HistoryEvent, HistoryOwnerId, NameTable, ObjectId, Phase, Stamp};
+use fencepost_model::format_number;
 use serde::Deserialize;
 use std::borrow::Cow;
 use std::collections::btree_map::{BTreeMap, Entry};
@@ -148,6 +149,9 @@ fn meaning(number: u64, op: &str, line: &Line<'_>) -> Result<LineMeaning, ReadEr
 fn header(number: u64, history: &str, version: Option<u64>) -> Result<(), ReadError> {
     if history == "fencepost" && version == Some(VERSION) {
         return Ok(());
+    }
+    if let Some(message) = version.and_then(|it| format_number::newer("the history", it, VERSION as u32)) {
+        return Err(ReadError::new(number, message, format_number::UPGRADE_HELP));
     }
     let message = format!("the header names `{}` in version {version:?}", shortened(history));
     Err(ReadError::new(number, message, r#"this reads {"history": "fencepost", "version": 1}"#))

@@ -86,7 +86,7 @@ faults! {
         kind: MessageKind,
         nth: Nth,
         client: ClientName,
-        #[serde(alias = "upset")]
+        #[serde(flatten, with = "crate::compat::json::effect")]
         effect: PacketFault<Time> as "delay",
     }
     noun: "message", hits: OneMessage, ends: AtOnce, impact: Lateness, size: Some("delay"), shown_as: Text;

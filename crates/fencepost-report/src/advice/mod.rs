@@ -238,6 +238,7 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
             },
             "yours": row.user_amount,
             "headroom": headroom(row),
+            "room": headroom(row),
             "agrees": !matches!(row.agreement, Agreement::TooStrong | Agreement::TooWeak),
             "breaks": row.failing_run.as_ref().map(|(property, _)| property),
             "placements": row.placements,
@@ -248,8 +249,14 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
         let (now, then) = (change.now.to_string(), change.then.to_string());
         json!({ "option": change.option, "now": now, "then": then, "code": suggestion.code })
     });
+    // Scripts take `null` in `worst` to mean that no hazard breaks the lock.
+    let is_in_doubt = |row: &&fencepost_explore::advise::HazardResult| {
+        use fencepost_explore::advise::Headroom::{NotKnown, NotPromised};
+        matches!(row.headroom, NotKnown(_) | NotPromised)
+    };
     json!({
         "event": "advice",
+        "format": crate::json::RESULT_FORMAT,
         "file": advice.path,
         "lock": advice.variant.descriptor.name,
         "preset": advice.variant.preset.as_ref().map(|chosen| chosen.preset.name),
@@ -261,7 +268,7 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
         "round-trip": advised.calm.round_trip,
         "assumed": advised.calm.assumed,
         "hazards": rows.collect::<Vec<_>>(),
-        "worst": advised.worst().map(|row| row.hazard),
+        "worst": advised.worst().or_else(|| advised.rows.iter().find(is_in_doubt)).map(|row| row.hazard),
         "runs": advised.runs,
         "stopped": advised.stopped,
     })

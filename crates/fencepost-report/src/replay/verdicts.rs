@@ -39,6 +39,9 @@ fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Strin
 /// Says whether the scenario expects the violation.
 fn expected(replayed: &Replayed, property: &str, violation: &Violation) -> &'static str {
     let Some(scenario) = &replayed.scenario else { return "in a plan without expectations" };
+    if scenario.expect.unasked().contains(&property) {
+        return "allowed, because the property is newer than the file";
+    }
     let variant = &replayed.plan.case.variant;
     let tested = &replayed.plan.variant;
     let planted = !tested.defects.is_empty() || tested.gate.is_flawed();

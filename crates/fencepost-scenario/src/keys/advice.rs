@@ -13,6 +13,12 @@ pub const ADVICE: TableSpec = TableSpec {
     name: "the top of the advice file",
     about: "Your lock, and the headroom that it should have.",
     keys: &[
+        key(
+            "format",
+            Count { min: 1, max: crate::ADVICE_FORMAT as u64 },
+            "1",
+            "the version of the file format",
+        ),
         key("title", Text, ABSENT, "the purpose of the lock, in a few words"),
         key("lock", Lock, REQUIRED, "the lock, or the preset of a library with its options"),
         key("settings", Settings, "the lock's defaults", "settings of the lock"),

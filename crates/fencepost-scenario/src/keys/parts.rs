@@ -13,6 +13,12 @@ pub const TOP: TableSpec = TableSpec {
     name: "the top of the file",
     about: "What the scenario is, and how long it lasts.",
     keys: &[
+        key(
+            "format",
+            Count { min: 1, max: crate::SCENARIO_FORMAT as u64 },
+            "1",
+            "the version of the file format; with 2, every property must hold, also the newer ones",
+        ),
         key("title", Text, REQUIRED, "what happens, in a few words"),
         key("about", Text, "empty", "what happens and why it matters, in a few sentences"),
         key("cure", Text, "empty", "what prevents the failure, in a few words"),

@@ -17,6 +17,7 @@ use fencepost_explore::{
     Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag, ViolationSignature, shrink_found,
 };
 use fencepost_model::Span;
+use fencepost_model::compat::{LOCKS, SCENARIOS};
 use fencepost_report::{search as report, shrunk};
 use fencepost_sim::Runtime;
 use std::fs;
@@ -253,10 +254,17 @@ impl VariantSearch<'_> {
         (end, seconds)
     }
 
+    /// The file with the saved search. One that was saved before the scenario or lock was renamed stays in use.
     fn state_file(&self, strategy: &dyn Strategy) -> PathBuf {
-        let (scenario, variant) = (&self.target.scenario.id, &self.target.variant.name);
-        let name = format!("{scenario}.{variant}.{}{}.json", strategy.word(), self.part_name());
-        self.args.folder.join("explore").join(name)
+        let file = |scenario: &str, variant: &str| {
+            let name = format!("{scenario}.{variant}.{}{}.json", strategy.word(), self.part_name());
+            self.args.folder.join("explore").join(name)
+        };
+        let (scenario, variant) = (self.target.scenario, &self.target.variant.name);
+        let old_variant = Some(LOCKS.old(variant)).filter(|old| scenario.variant(old).is_none());
+        let current = file(&scenario.id, variant);
+        let old = file(SCENARIOS.old(&scenario.id), old_variant.unwrap_or(variant));
+        if !current.exists() && old.exists() { old } else { current }
     }
 
     fn resume(&self, state: &Path, strategy: &dyn Strategy) -> Result<SearchProgress, Refused> {
@@ -267,18 +275,31 @@ impl VariantSearch<'_> {
         }
         let path = state.display();
         let help = "add `--anew` to start over";
-        match SearchState::read(state, self.target, strategy) {
+        match SearchState::resume(state, self.target, strategy) {
             Ok(None) => Ok(SearchProgress::default()),
-            Ok(Some(progress)) => {
-                print_stderr(&format!("continuing after {} runs, from `{path}`\n", progress.findings.runs));
-                Ok(progress)
+            Ok(Some(resumed)) => {
+                print_stderr(&format!(
+                    "continuing after {} runs, from `{path}`\n",
+                    resumed.progress.findings.runs
+                ));
+                if resumed.is_rewound {
+                    print_stderr(
+                        "  the plans have changed: the findings are kept, and every plan is run again\n",
+                    );
+                }
+                for property in &resumed.not_reproduced {
+                    print_stderr(&format!("  a saved violation of `{property}` no longer occurs\n"));
+                }
+                Ok(resumed.progress)
             }
-            // The saved state belongs to a search with different options, so ignore it and start over.
-            Err(StateError::Another) => Ok(SearchProgress::default()),
+            Err(StateError::Another) => {
+                print_stderr(&format!(
+                    "starting over: `{path}` is about other options or another scenario\n"
+                ));
+                Ok(SearchProgress::default())
+            }
             Err(StateError::Io(error)) => Err(Refused::unreadable(state, error, help)),
-            Err(StateError::Unreadable(why)) => {
-                Err(Refused::bad(format!("`{path}` is not a search of this version: {why}"), help))
-            }
+            Err(StateError::Unreadable(message)) => Err(Refused::bad(message, help)),
         }
     }
 

@@ -55,7 +55,10 @@ pub(crate) fn execute(catalogue: &Catalogue, command: &Command, supervision: &Su
         Command::Advise(args) => advise::advise(catalogue, args, supervision)?,
         Command::Remedies(args) => remedies::remedies(catalogue, args, supervision)?,
         Command::Necessary(args) => necessary::necessary(catalogue, args, supervision)?,
-        Command::Detection(args) => detection::detection(catalogue, args, supervision)?,
+        Command::Detection(args) => detection::detection(catalogue, args, supervision, print_data)?,
+        Command::Teeth(args) => {
+            detection::detection(catalogue, args, supervision, detection::print_old_event)?
+        }
         Command::Replay(args) => replay::replay(catalogue, args, supervision)?,
         Command::Shrink(args) => shrink::shrink(catalogue, args, supervision)?,
         Command::Check(args) => check::check(args)?,

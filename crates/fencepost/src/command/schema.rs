@@ -9,7 +9,12 @@ pub(crate) fn schema(catalogue: &Catalogue, args: &SchemaArgs) -> String {
     let schema = match args.of {
         SchemaOf::Scenario => schema_of(&vocabulary),
         SchemaOf::Advice => advice_schema(&vocabulary),
-        SchemaOf::Try => super::try_program::Options::schema(),
+        SchemaOf::Try => {
+            let mut schema = super::try_program::Options::schema();
+            schema["properties"]["format"] =
+                serde_json::json!({ "description": "The version of the file format", "type": "integer" });
+            schema
+        }
     };
     format!("{schema:#}\n")
 }

@@ -8,6 +8,7 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::{Args, FromArgMatches};
 use fencepost_explore::{Exit, Refused, StopFlag, threads};
+use fencepost_report::json;
 use fencepost_report::libraries::{
     LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyQuestion, index_page, library_page,
 };
@@ -152,13 +153,14 @@ impl SurveyArgs {
 
     fn recorded(&self, worker: &LibraryWorker) -> Result<LibraryResult, Refused> {
         let path = self.result_file(worker);
-        serde_json::from_slice(&fs::read(&path).map_err(|error| unusable(&path, error))?)
+        json::read_numbered(&fs::read_to_string(&path).map_err(|error| unusable(&path, error))?)
             .map_err(|error| unusable(&path, error))
     }
 
     fn keep_or_compare(&self, result: &LibraryResult) -> Result<Exit, Refused> {
         if self.check.is_empty() {
-            let text = serde_json::to_string(result).expect("plain data can be written as JSON");
+            let text = serde_json::to_string(&json::Numbered::new(result))
+                .expect("plain data can be written as JSON");
             return save(&self.result_file(&result.worker), &text).map(|()| Exit::AsExpected);
         }
         let (recorded, mut exit) = (self.recorded(&result.worker)?, Exit::AsExpected);

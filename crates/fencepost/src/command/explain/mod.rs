@@ -11,13 +11,13 @@ mod words;
 use super::index;
 use crate::args::ExplainArgs;
 use fencepost_explore::{Catalogue, Refused};
+use fencepost_model::compat;
 use fencepost_report::formatting::distinct;
 use fencepost_report::width::{TEXT, wrapped};
 use page::{Category, Page};
 
 /// Terms that people know from elsewhere, and the names of their pages.
-const SYNONYMS: [(&str, &str); 3] =
-    [("quorum", "paxos"), ("fencing-token", "token"), ("idempotency-key", "once-per-key")];
+const SYNONYMS: [(&str, &str); 2] = [("fencing-token", "token"), ("idempotency-key", "once-per-key")];
 
 pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Result<String, Refused> {
     let pages = words::pages(catalogue, &index(catalogue)?);
@@ -44,12 +44,15 @@ fn explain_term(pages: &[Page], word: &str) -> Result<String, Refused> {
     // Accept spaces in place of hyphens, because reports print some terms that way.
     let name = word.trim().replace(' ', "-").to_lowercase();
     let name = SYNONYMS.iter().find(|(other, _)| *other == name).map_or(name, |(_, ours)| (*ours).to_owned());
+    let is_known = pages.iter().any(|page| page.name == name);
+    let renames = if is_known { &[][..] } else { &[compat::TERMS, compat::LOCKS, compat::SCENARIOS] };
+    let name = renames.iter().fold(name.as_str(), |name, renames| renames.current(name));
     let meant: Vec<String> = pages.iter().filter(|page| page.name == name).map(Page::render).collect();
     if !meant.is_empty() {
         return Ok(meant.join("\n"));
     }
     let names = pages.iter().map(|page| page.name.as_str());
-    Err(Refused::no_such("term", &name, names, "`fencepost explain` lists all terms"))
+    Err(Refused::no_such("term", name, names, "`fencepost explain` lists all terms"))
 }
 
 fn list_terms(pages: &[Page]) -> String {

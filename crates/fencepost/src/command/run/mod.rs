@@ -86,12 +86,14 @@ impl PreparedRun {
     fn sweep(&self, catalogue: &Catalogue, stop: &StopFlag, store: Option<&Store>) -> SweepResults {
         let mut table = SweepReport::new(verbosity(&self.args)).with_titles(&self.selection);
         let (mut rows, mut not_repeated, mut taken) = (Vec::new(), Vec::new(), TimeTaken::default());
+        let mut notes = std::collections::BTreeSet::new();
         let progress = Progress::start(!self.args.quiet);
         let summary = sweep_and_store(catalogue, &self.selection, self.options, stop, store, &mut |event| {
             match event {
                 RunEvent::Progress { done, of } => progress.set_position(*done, *of),
                 RunEvent::Row(row) => {
                     taken.add(row, &self.selection);
+                    notes.extend(self.unasked_notes(row));
                     if self.wants_rows() || self.options.measure {
                         rows.push((**row).clone());
                     }
@@ -110,10 +112,27 @@ impl PreparedRun {
             }
         });
         let took = progress.finish();
+        notes.iter().for_each(|note| print_stderr(note));
         if !self.args.quiet {
             print_stderr(&taken.describe(&self.args, self.options.threads(), &summary, took));
         }
         SweepResults { rows, not_repeated, summary }
+    }
+
+    /// A note for each property that broke, but is newer than the scenario file and so does not fail it.
+    fn unasked_notes(&self, row: &Row) -> Vec<String> {
+        let chosen = self.selection.scenarios.iter().find(|chosen| chosen.scenario.id == row.scenario);
+        let unasked = chosen.map_or(&[][..], |chosen| chosen.scenario.expect.unasked());
+        let broken = row.tally.properties.iter().filter(|it| it.broken > 0 && unasked.contains(&it.property));
+        let note = |property: &str| {
+            format!(
+                "note: `{property}` broke, but it is newer than `{}` and does not fail it\n  \
+                 help: add `format = {}` at the top of the file to require it\n",
+                row.path,
+                fencepost_scenario::SCENARIO_FORMAT
+            )
+        };
+        broken.map(|it| note(it.property)).collect()
     }
 
     fn wants_rows(&self) -> bool {

@@ -79,11 +79,15 @@ impl TryArgs {
         let Some(path) = &self.file else { return Ok(self.clone()) };
         let help = "a program of yours comes after `--`: `fencepost try -- python worker.py`";
         let text = std::fs::read_to_string(path).map_err(|error| Refused::unreadable(path, error, help))?;
+        let text = crate::toml_format::check(&path.to_string_lossy(), &text, FILE_FORMAT)?;
         let file: Options = toml::from_str(&text).map_err(|error| invalid_file(path, &error))?;
         let program = if self.program.is_empty() { file.program.clone() } else { self.program.clone() };
         Ok(TryArgs { program, options: self.options.or(&file), ..self.clone() })
     }
 }
+
+/// The newest value of the key `format` in a try file.
+const FILE_FORMAT: u32 = 1;
 
 fn invalid_file(path: &Path, error: &toml::de::Error) -> Refused {
     Refused::bad(

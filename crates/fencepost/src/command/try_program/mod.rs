@@ -78,7 +78,8 @@ fn write(args: &TryArgs, program: &TryReport, stop: &StopFlag) -> Result<Exit, R
     match args.format {
         TryFormat::Pretty => {}
         TryFormat::Json => {
-            let text = serde_json::to_string_pretty(program).expect("plain data can be written as JSON");
+            let text = serde_json::to_string_pretty(&fencepost_report::json::Numbered::new(program))
+                .expect("plain data can be written as JSON");
             print_data(&format!("{text}\n"));
         }
         TryFormat::Github => {

@@ -38,6 +38,12 @@ pub(super) fn step(created: &mut CreatedFiles) -> Result<String, Refused> {
     ))
 }
 
+/// Whether the current folder has a Cargo package that depends on fencepost.
+pub(super) fn is_lock_project() -> bool {
+    let manifest = fs::read_to_string("Cargo.toml").ok().and_then(|text| text.parse::<toml::Table>().ok());
+    manifest.is_some_and(|it| it.get("dependencies").is_some_and(|all| all.get("fencepost").is_some()))
+}
+
 /// Returns the local fencepost checkout that the user's `Cargo.toml` depends on by a `../` path, if any.
 fn checkout(manifest: &Path) -> Result<Option<PathBuf>, Refused> {
     let text = fs::read_to_string(manifest).map_err(|_| {

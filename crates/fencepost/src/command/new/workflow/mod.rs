@@ -10,14 +10,15 @@ use std::path::{Path, PathBuf};
 const KINDS: [&str; 3] = ["advice", "try", "lock"];
 
 /// Writes a GitHub Actions workflow and returns the message for the user. `kind` is `advice`, `try` or
-/// `lock`. Only `try` uses `program`, the command line of the program under test.
+/// `lock`; by default `lock` in a lock project, and `advice` elsewhere.
+/// Only `try` uses `program`, the command line of the program under test.
 pub(super) fn new(
     kind: Option<&str>,
     out: Option<&Path>,
     binary: Option<&str>,
     program: &[String],
 ) -> Result<String, Refused> {
-    let kind = kind.unwrap_or(KINDS[0]);
+    let kind = kind.unwrap_or(if fencepost_checkout::is_lock_project() { "lock" } else { "advice" });
     let path = out.map_or(PathBuf::from(format!(".github/workflows/fencepost-{kind}.yml")), Path::to_owned);
     if kind != "try" && !program.is_empty() {
         return Err(Refused::bad(

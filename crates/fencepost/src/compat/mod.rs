@@ -1,0 +1,28 @@
+//! The names that release db900f8 exported. `docs/compatibility.md` has the promises, and the few upgrade steps.
+//!
+//! | old names of | are in |
+//! |---|---|
+//! | modules, types, functions and constants | this module |
+//! | methods and enum variants | the module `compat` of the crate that defines the type, as Rust requires |
+//! | trait methods, and variants with named fields | the trait or enum itself, marked `#[deprecated]` |
+//! | locks, scenarios, keys, flags, terms and JSON fields | `fencepost_model::compat` |
+//!
+//! Each module here re-exports all of the real one, adds the old names, and is exported in its place.
+
+#![allow(deprecated, reason = "the old names refer to each other")]
+
+/// Declares deprecated type aliases, as `Old => New;`.
+macro_rules! renamed {
+    ($($Old:ident $(<$($parameter:tt),+>)? => $New:ident;)+) => {$(
+        #[doc(hidden)]
+        #[deprecated = concat!("use `", stringify!($New), "`")]
+        pub type $Old $(<$($parameter),+>)? = $New $(<$($parameter),+>)?;
+    )+};
+}
+
+mod locks;
+mod results;
+mod root;
+mod simulation;
+
+pub use {locks::*, results::*, root::*, simulation::*};
