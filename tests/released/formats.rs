@@ -81,7 +81,7 @@ fn a_search_whose_plans_are_numbered_differently_keeps_its_findings_and_starts_a
     state["breaks"][0]["property"] = "fair".into();
     project.write(file, state.to_string());
     let said = ["every plan is run again", "violation of `fair` no longer occurs", "no-lost-update"];
-    project.run("explore own.toml/redis --runs 1 --no-shrink").expect(0, &said);
+    project.run("explore own.toml/redis --runs 12 --no-shrink").expect(0, &said);
     let state: Value = serde_json::from_str(&project.read(file)).unwrap();
-    assert_eq!(state["unit"], 1);
+    assert_eq!(state["unit"], 1, "the four further runs are the first unit, not the third");
 }

@@ -109,6 +109,12 @@ impl Menu {
         }
     }
 
+    /// The names of the kinds of fault on the menu.
+    pub(super) fn words(&self) -> Vec<&'static str> {
+        let on = Deviation::ALL.iter().filter(|(deviation, ..)| self.kinds.contains(deviation));
+        on.map(|(_, word, _)| *word).collect()
+    }
+
     pub fn lines(&self) -> Vec<String> {
         let on = Deviation::ALL.iter().filter(|(deviation, ..)| self.kinds.contains(deviation));
         let mut lines: Vec<String> = on.map(|(_, word, choices)| format!("{word} {{{choices}}}")).collect();

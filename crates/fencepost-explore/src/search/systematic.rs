@@ -303,9 +303,8 @@ impl Strategy for SystematicStrategy {
     }
 
     fn options(&self) -> Vec<(&'static str, String)> {
-        let SystematicOptions { deviations, reach, kinds, seed, merge } = &self.options;
-        let kinds = Deviation::ALL.iter().filter(|(kind, ..)| kinds.contains(kind));
-        let mut kinds: Vec<&str> = kinds.map(|(_, word, _)| *word).collect();
+        let SystematicOptions { deviations, reach, seed, merge, .. } = &self.options;
+        let mut kinds = self.menu.words();
         kinds.sort_unstable();
         let points = match reach {
             PlaceScope::All => "all",

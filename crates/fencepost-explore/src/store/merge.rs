@@ -32,7 +32,13 @@ pub fn merge(parts: &[StoredSweep], out: &Path, token: &str) -> Result<StoredSwe
 
 fn write_whole(parts: &[&StoredSweep], out: &Path) -> Result<(), Refused> {
     let started = parts.iter().map(|part| part.head.started.clone()).min().unwrap_or_default();
-    let head = Head { partition: None, started, finished: None, ..parts[0].head.clone() };
+    let head = Head {
+        format: super::STORE_FORMAT,
+        partition: None,
+        started,
+        finished: None,
+        ..parts[0].head.clone()
+    };
     // Write `run.json` last, so that an incomplete folder is not mistaken for a stored run.
     let joined = join(parts, &head, out)?;
     write_atomically(&out.join(RUN_FILE), &json(&Head { finished: Some(joined), ..head }))?;
