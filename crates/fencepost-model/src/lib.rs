@@ -25,6 +25,8 @@ mod named;
 mod access;
 mod claim;
 mod commit;
+#[doc(hidden)]
+pub mod compat;
 mod descriptor;
 mod digest;
 mod distribution;
@@ -33,6 +35,7 @@ mod duration_text;
 mod event;
 mod fault;
 mod finding;
+pub mod format_number;
 mod hazard;
 mod id;
 mod log_change;

@@ -9,6 +9,7 @@
 use super::count::{StoredProperty, StoredRow};
 use super::row_digest;
 use crate::{Partition, StandingKind};
+use fencepost_model::compat::{LOCKS, NEWER_PROPERTIES, SCENARIOS};
 use fencepost_model::property_name;
 
 /// Properties that require something to happen in time. All others are safety properties.
@@ -116,9 +117,14 @@ impl PropertyChange {
 
 /// Finds the row of another sweep that has runs of the same scenario and variant.
 fn same_variant<'a>(rows: &'a [StoredRow], row: &StoredRow) -> Option<&'a StoredRow> {
-    rows.iter()
-        .filter(|other| has_runs(other))
-        .find(|other| other.head.scenario == row.head.scenario && other.head.variant == row.head.variant)
+    let (scenario, variant) = (row.head.scenario.as_str(), row.head.variant.as_str());
+    let is_renamed = |other: &&StoredRow| {
+        SCENARIOS.current(&other.head.scenario) == SCENARIOS.current(scenario)
+            && LOCKS.current(&other.head.variant) == LOCKS.current(variant)
+    };
+    let with_runs = || rows.iter().filter(|other| has_runs(other));
+    let same = with_runs().find(|other| other.head.scenario == scenario && other.head.variant == variant);
+    same.or_else(|| with_runs().find(is_renamed))
 }
 
 fn has_runs(row: &StoredRow) -> bool {
@@ -146,6 +152,11 @@ fn change(
     property: &StoredProperty,
     [old_part, new_part]: [Option<Partition>; 2],
 ) -> Option<PropertyChange> {
+    // A property that the older sweep could not judge has not got worse.
+    let name = &property.property;
+    if NEWER_PROPERTIES.contains(&name.as_str()) && !before.head.properties.contains(name) {
+        return None;
+    }
     let empty = StoredProperty::empty(&property.property);
     let older = before.property(&property.property).unwrap_or(&empty);
     let ((was, old_seed), (is, seed)) = (break_level(older), break_level(property));
