@@ -44,11 +44,11 @@ pub use verdict::{
 use read::{ReadError, Reader, TimeRequirements};
 
 /// Judges all events of a reader. Fails if a record cannot be read, lacks a time that the rules
-/// need, or is not a call of the model.
+/// need, is not a call of the model, or has a time that contradicts the order of the lines by more than the
+/// clock error. [`read::ReadOptions::sort`] mends that.
 pub fn judge_all(reader: &mut Reader<'_>, rules: HistoryRules) -> Result<Report, ReadError> {
-    let disorder = rules.clock_error.map(|_| rules.error());
     let needed = matches!(rules.lease, LeaseTerm::Of(_)) || rules.clock_error.is_some();
-    reader.require_times(TimeRequirements { needed, max_disorder: disorder });
+    reader.require_times(TimeRequirements { needed, max_disorder: Some(rules.error()) });
     let mut judge = HistoryJudge::new(rules);
     while let Some(event) = reader.next_event()? {
         if !rules.model.has_call(event.action) {

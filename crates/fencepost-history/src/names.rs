@@ -42,6 +42,14 @@ impl NameTable {
         Some(number)
     }
 
+    pub(crate) fn contains(&self, name: &str) -> bool {
+        self.numbers.contains_key(name)
+    }
+
+    pub(crate) fn has_prefix(&self, prefix: &str) -> bool {
+        self.names.iter().any(|name| name.starts_with(prefix))
+    }
+
     /// The name with this number; `?` if there is none.
     pub fn name(&self, number: u32) -> &str {
         self.names.get(number as usize).map_or("?", |name| name)

@@ -14,6 +14,7 @@
 //! Takes one pass; memory grows with the number of owners.
 
 use super::flaw::{Flaw, FlawChoice};
+use super::idle::{IdleLock, is_long_ago};
 use super::tenure_state::{
     Intruder, LeaseState, cited_end, is_surely_between, is_within_clock_error, lease_state, may_be_reversed,
     renewal, span,
@@ -29,7 +30,7 @@ use std::marker::PhantomData;
 pub(super) struct Beliefs<F> {
     kind: TenureRules,
     rules: HistoryRules,
-    believers: BTreeMap<HistoryOwnerId, Belief>,
+    believers: BTreeMap<HistoryOwnerId, Box<Belief>>,
     /// Owners that think they hold the lock, and have not yet overlapped with another holder.
     live: Vec<HistoryOwnerId>,
     /// Holders that gave up the lock so recently that clock error may hide an overlap with the next one.
@@ -78,6 +79,21 @@ impl<F: FlawChoice> Beliefs<F> {
             verdict: HistoryVerdict::Holds,
             flaw: PhantomData,
         }
+    }
+
+    pub fn is_idle(&self, now: Stamp) -> bool {
+        let is_over =
+            |belief: &Belief| belief.ended.is_none_or(|it| is_long_ago(it.stamp, now, self.rules.error()));
+        self.believers.is_empty() && self.recent.iter().all(is_over)
+    }
+
+    pub fn save(self, idle: &mut IdleLock) {
+        idle.is_complete = self.is_complete;
+        idle.keep_verdict(3, self.verdict);
+    }
+
+    pub fn restored(kind: TenureRules, rules: HistoryRules, idle: &mut IdleLock) -> Beliefs<F> {
+        Beliefs { is_complete: idle.is_complete, verdict: idle.take_verdict(3), ..Beliefs::new(kind, rules) }
     }
 
     pub fn take(&mut self, event: &HistoryEvent) {
@@ -162,7 +178,7 @@ impl<F: FlawChoice> Beliefs<F> {
             belief.intruder = None;
             self.recent.push(belief);
         }
-        self.believers.insert(event.who, new);
+        self.believers.insert(event.who, Box::new(new));
         self.live.push(event.who);
     }
 
@@ -195,7 +211,7 @@ impl<F: FlawChoice> Beliefs<F> {
         self.live.retain(|live| *live != event.who);
         self.judge_ended(&belief, event.key, how);
         if self.rules.error() > 0 && belief.ended.is_some() {
-            self.recent.push(belief);
+            self.recent.push(*belief);
         }
     }
 

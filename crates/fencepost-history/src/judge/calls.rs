@@ -44,6 +44,14 @@ impl Calls {
         }
     }
 
+    pub fn shrink(&mut self) {
+        // A long list is likely to grow again.
+        if self.open.is_empty() && self.calls.len() < 16 {
+            self.open = BTreeMap::new();
+            self.calls.shrink_to_fit();
+        }
+    }
+
     /// The calls, ordered by their invocations.
     pub fn finish(self) -> Vec<Call> {
         self.calls.into_iter().flatten().collect()

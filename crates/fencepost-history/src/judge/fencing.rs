@@ -17,9 +17,9 @@ use crate::{
 
 pub(super) struct Fencing {
     /// The acquire with the largest token so far.
-    largest: Option<CitedEvent>,
+    pub largest: Option<CitedEvent>,
     error: i64,
-    verdict: HistoryVerdict,
+    pub verdict: HistoryVerdict,
 }
 
 /// Two acquires of which the second did not get a larger fencing token. This is a violation only if the

@@ -16,6 +16,7 @@ mod belief;
 mod calls;
 mod fencing;
 pub mod flaw;
+mod idle;
 mod owner_table;
 mod ownerless;
 mod resource;
@@ -30,12 +31,13 @@ mod tokens;
 
 use crate::{
     Action, HistoryEvent, HistoryRules, HistoryVerdict, LeaseTerm, Model, ObjectId, Phase, PropertyVerdict,
-    Report, Uncertainty,
+    Report, Stamp, Uncertainty,
 };
 use belief::Beliefs;
 use calls::Calls;
 use fencepost_model::property_name;
 use flaw::{Flaw, FlawChoice, NoFlaw};
+use idle::IdleLock;
 use resource::Resource;
 use semaphore::Semaphore;
 use service::ServiceGrants;
@@ -47,10 +49,17 @@ use tokens::Tokens;
 /// The property name for models that get a single linearizability verdict.
 const LINEARIZABLE: &str = "linearizable";
 
+/// The number of locks in use at which idle ones are first looked for.
+const FIRST_SHRINK: usize = 256;
+
 /// Judges a history, event by event. The type parameter is for tests only: see [`flaw`].
 pub struct HistoryJudge<F: FlawChoice = NoFlaw> {
     rules: HistoryRules,
     keys: BTreeMap<ObjectId, LockJudge<F>>,
+    /// The locks that were used since they were last shrunk.
+    active: Vec<ObjectId>,
+    /// The length of `active` at which locks are shrunk next.
+    next_shrink: usize,
     report: Report,
 }
 
@@ -58,20 +67,23 @@ struct LockJudge<F> {
     judge: Algorithm<F>,
     /// Checks whether two owners thought they held the lock at once; `None` if the history cannot show that.
     beliefs: Option<Box<Beliefs<F>>>,
-    service: Option<ServiceGrants>,
-    tokens: Tokens,
-    resource: Option<Resource>,
-    provider: Option<Resource>,
+    is_active: bool,
+    service: Option<Box<ServiceGrants>>,
+    tokens: Option<Box<Tokens>>,
+    resource: Option<Box<Resource>>,
+    provider: Option<Box<Resource>>,
     /// All calls of the history, kept so that a linearization search can settle unclear verdicts. `None` if
     /// that search is not enabled.
-    all_calls: Option<Calls>,
+    all_calls: Option<Box<Calls>>,
 }
 
 enum Algorithm<F> {
     Tenures(Box<Tenures<F>>),
     Semaphore(Box<Semaphore<F>>),
-    Whole(Calls),
-    Set(SetFull),
+    Whole(Box<Calls>),
+    Set(Box<SetFull>),
+    /// The remains of `Tenures` and of the beliefs, while nobody uses the lock.
+    Idle(Box<IdleLock>),
 }
 
 impl HistoryJudge<NoFlaw> {
@@ -84,14 +96,36 @@ impl<F: FlawChoice> HistoryJudge<F> {
     pub fn flawed(rules: HistoryRules) -> HistoryJudge<F> {
         let clock_error = rules.clock_error.filter(|_| !F::has(Flaw::TrustsClocks));
         let rules = HistoryRules { clock_error, ..rules };
-        HistoryJudge { rules, keys: BTreeMap::new(), report: Report::default() }
+        HistoryJudge {
+            rules,
+            keys: BTreeMap::new(),
+            active: Vec::new(),
+            next_shrink: FIRST_SHRINK,
+            report: Report::default(),
+        }
     }
 
     /// Processes the next event. Events must be passed in the order in which they happened.
     pub fn take(&mut self, event: &HistoryEvent) {
         self.count(event);
         let lock = self.keys.entry(event.key).or_insert_with(|| LockJudge::new(&self.rules));
+        if !std::mem::replace(&mut lock.is_active, true) {
+            lock.wake(&self.rules);
+            self.active.push(event.key);
+        }
         lock.take(event, &self.rules);
+        if self.active.len() >= self.next_shrink {
+            self.shrink(event.stamp);
+        }
+    }
+
+    fn shrink(&mut self, now: Stamp) {
+        self.active.retain(|key| {
+            let lock = self.keys.get_mut(key).expect("an active lock is known");
+            lock.is_active = !lock.shrink(now);
+            lock.is_active
+        });
+        self.next_shrink = FIRST_SHRINK.max(2 * self.active.len());
     }
 
     /// Judges a history that is already in memory.
@@ -116,7 +150,7 @@ impl<F: FlawChoice> HistoryJudge<F> {
     }
 
     pub fn finish(self) -> Report {
-        let HistoryJudge { rules, keys, mut report } = self;
+        let HistoryJudge { rules, keys, mut report, .. } = self;
         for (key, lock) in keys {
             for row in lock.finish(&rules, key) {
                 match report.rows.iter_mut().find(|known| known.property == row.property) {
@@ -135,8 +169,8 @@ impl<F: FlawChoice> LockJudge<F> {
         let judge = match (rules.model, kind) {
             (_, Some(kind)) => Algorithm::Tenures(Box::new(Tenures::new(kind, *rules))),
             (Model::Semaphore(permits), _) => Algorithm::Semaphore(Box::new(Semaphore::new(permits.get()))),
-            (Model::SetFull, _) => Algorithm::Set(SetFull::default()),
-            _ => Algorithm::Whole(Calls::default()),
+            (Model::SetFull, _) => Algorithm::Set(Box::default()),
+            _ => Algorithm::Whole(Box::default()),
         };
         let is_one_pass = matches!(judge, Algorithm::Tenures(_) | Algorithm::Semaphore(_));
         let belief_rules = kind.filter(|_| rules.order_shows_beliefs);
@@ -144,16 +178,17 @@ impl<F: FlawChoice> LockJudge<F> {
             judge,
             beliefs: belief_rules.map(|kind| Box::new(Beliefs::new(kind, *rules))),
             service: None,
-            tokens: Tokens::default(),
+            is_active: false,
+            tokens: None,
             resource: None,
             provider: None,
-            all_calls: (rules.search && is_one_pass).then(Calls::default),
+            all_calls: (rules.search && is_one_pass).then(Box::default),
         }
     }
 
     fn take(&mut self, event: &HistoryEvent, rules: &HistoryRules) {
         if event.tenure.is_some() {
-            self.tokens.take::<F>(event);
+            self.tokens.get_or_insert_default().take::<F>(event);
         }
         if let Some(beliefs) = &mut self.beliefs {
             beliefs.take(event);
@@ -164,7 +199,7 @@ impl<F: FlawChoice> LockJudge<F> {
             }
             Action::Charge => return self.provider.get_or_insert_default().take::<F>(event),
             Action::Granted | Action::GrantedShared | Action::Ended => {
-                return self.service.get_or_insert_with(|| ServiceGrants::new(rules)).take(event);
+                return self.service.get_or_insert_with(|| Box::new(ServiceGrants::new(rules))).take(event);
             }
             _ => {}
         }
@@ -173,13 +208,15 @@ impl<F: FlawChoice> LockJudge<F> {
             Algorithm::Semaphore(semaphore) => semaphore.take(event),
             Algorithm::Whole(calls) => calls.take(event),
             Algorithm::Set(set) => set.take::<F>(event),
+            Algorithm::Idle(_) => unreachable!("the lock was woken"),
         }
         if let Some(all_calls) = &mut self.all_calls {
             all_calls.take(event);
         }
     }
 
-    fn finish(self, rules: &HistoryRules, key: ObjectId) -> Vec<PropertyVerdict> {
+    fn finish(mut self, rules: &HistoryRules, key: ObjectId) -> Vec<PropertyVerdict> {
+        self.wake(rules);
         let mut rows = match self.judge {
             Algorithm::Tenures(tenures) => tenures.finish(key),
             Algorithm::Semaphore(semaphore) => semaphore.finish(),
@@ -188,6 +225,7 @@ impl<F: FlawChoice> LockJudge<F> {
                 opinion: linearize::<F>(rules, key, &calls.finish()),
             }],
             Algorithm::Set(set) => set.finish(key),
+            Algorithm::Idle(_) => unreachable!("the lock was woken"),
         };
         let service = self.service.filter(|_| rules.model.is_exclusive());
         set_verdict(&mut rows, 0, property_name::EXCLUSIVE_GRANT, service.map(|service| service.finish(key)));
@@ -195,15 +233,17 @@ impl<F: FlawChoice> LockJudge<F> {
             let belief = self.beliefs.map_or(HistoryVerdict::NotOffered, |beliefs| beliefs.finish(key));
             set_verdict(&mut rows, 1, property_name::EXCLUSIVE_BELIEF, Some(belief));
         }
-        let fencing =
-            self.tokens.finish().filter(|_| tenure_rules(rules.model).is_some_and(|kind| kind.fenced));
+        let fencing = self
+            .tokens
+            .and_then(|tokens| tokens.finish())
+            .filter(|_| tenure_rules(rules.model).is_some_and(|kind| kind.fenced));
         set_verdict(&mut rows, 2, property_name::FENCING, fencing);
         if let Some(all_calls) = self.all_calls {
-            decide_by_search(rules, key, &mut rows, all_calls);
+            decide_by_search(rules, key, &mut rows, *all_calls);
         }
         // This may add two verdicts for one property, from the resource and from the provider. The caller
         // keeps the worse verdict.
-        rows.extend([self.resource, self.provider].into_iter().flatten().map(Resource::finish));
+        rows.extend([self.resource, self.provider].into_iter().flatten().map(|it| it.finish()));
         rows
     }
 }

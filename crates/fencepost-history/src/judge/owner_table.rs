@@ -22,6 +22,10 @@ impl<T: Default> OwnerTable<T> {
         self.pages.get(&(who.0 / PAGE)).map(|page| &page[(who.0 % PAGE) as usize])
     }
 
+    pub fn values(&self) -> impl Iterator<Item = &T> {
+        self.pages.values().flat_map(|page| page.iter())
+    }
+
     /// Iterates over the entries, ordered by owner. Entries are allocated a page at a time, so this includes
     /// default entries for owners that were never used.
     pub fn values_mut(&mut self) -> impl Iterator<Item = &mut T> {

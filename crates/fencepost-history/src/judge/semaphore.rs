@@ -75,6 +75,16 @@ impl<F: FlawChoice> Semaphore<F> {
         }
     }
 
+    pub fn shrink(&mut self) {
+        let is_new = |it: &Owner| it.permits == 0 && it.open == 0 && !it.unknown && !it.has_overlapping_calls;
+        if self.holders.is_empty() && self.releasing.is_empty() {
+            (self.holders, self.releasing) = Default::default();
+            if self.owners.values().all(is_new) {
+                self.owners = OwnerTable::default();
+            }
+        }
+    }
+
     pub fn take(&mut self, event: &HistoryEvent) {
         let owner = self.owners.of(event.who);
         match (event.phase, event.invoked) {

@@ -49,6 +49,12 @@ impl ServiceGrants {
         }
     }
 
+    pub fn shrink(&mut self) {
+        if self.open_grants.is_empty() {
+            (self.open_grants, self.alone) = Default::default();
+        }
+    }
+
     fn granted(&mut self, event: &HistoryEvent) {
         let shared = event.action == Action::GrantedShared;
         let (granted, holding) = (CitedEvent::of(event), (event.who, event.tenure));

@@ -20,7 +20,7 @@ const MAX_REMEMBERED_TENURES: usize = 1024;
 
 #[derive(Debug, Default)]
 pub(super) struct Tokens {
-    known: BTreeMap<u64, CitedEvent>,
+    known: BTreeMap<u64, Box<CitedEvent>>,
     verdict: Option<HistoryVerdict>,
 }
 
@@ -36,20 +36,20 @@ impl Tokens {
         let new = CitedEvent::of(event);
         if let Some(before) = self.known.get(&tenure) {
             if before.token != Some(token) && !F::has(Flaw::IgnoresSecondToken) {
-                self.record(event.key, ViolationKind::TwoTokens, [*before, new]);
+                self.record(event.key, ViolationKind::TwoTokens, [**before, new]);
             }
             return;
         }
         let story = ViolationKind::TokenNotLarger { certainty: Certainty::Certain };
-        let older = self.known.range(..tenure).next_back().map(|(_, older)| *older);
+        let older = self.known.range(..tenure).next_back().map(|(_, older)| **older);
         if let Some(older) = older.filter(|older| older.token >= Some(token)) {
             self.record(event.key, story, [older, new]);
         }
-        let newer = self.known.range(tenure..).next().map(|(_, newer)| *newer);
+        let newer = self.known.range(tenure..).next().map(|(_, newer)| **newer);
         if let Some(newer) = newer.filter(|newer| newer.token <= Some(token)) {
             self.record(event.key, story, [new, newer]);
         }
-        self.known.insert(tenure, new);
+        self.known.insert(tenure, Box::new(new));
         if self.known.len() > MAX_REMEMBERED_TENURES {
             self.known.pop_first();
         }

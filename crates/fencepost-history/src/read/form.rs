@@ -30,38 +30,57 @@ impl Form {
     }
 }
 
-/// Reads records: the maps inside an outer vector or list, or one after another without it.
+/// A part of a file, outside any map.
+pub(super) enum Item {
+    Record(Form),
+    /// A line that does not begin with a map.
+    Text(String),
+    /// The file ends inside this record, or inside the list around all records.
+    Cut,
+}
+
+/// Reads records: the maps inside outer vectors or lists, or one after another without them.
 pub(super) struct Forms<R> {
     pub lexer: Lexer<R>,
-    /// Whether the list that encloses all records has been closed; `None` if no such list has been opened.
-    outer: Option<bool>,
+    is_in_list: bool,
+    /// The line in which the last record ended.
+    last_line: u64,
 }
 
 impl<R: BufRead> Forms<R> {
     pub fn new(lexer: Lexer<R>) -> Forms<R> {
-        Forms { lexer, outer: None }
+        Forms { lexer, is_in_list: false, last_line: 0 }
     }
 
-    /// The next record, with the line in which it begins; `None` at the end.
-    pub fn next_form(&mut self) -> Result<Option<(u64, Form)>, ReadError> {
+    /// The next item, with the line in which it begins; `None` at the end.
+    pub fn next_item(&mut self) -> Result<Option<(u64, Item)>, ReadError> {
+        let mut opened_in = None;
         loop {
-            let Some(token) = self.lexer.next_token()? else {
-                return match self.outer {
-                    Some(false) => Err(self.lexer.refuse("the file ends before its outer bracket is closed")),
-                    _ => Ok(None),
-                };
+            let Some(byte) = self.lexer.next_byte()? else {
+                return Ok(std::mem::take(&mut self.is_in_list).then_some((self.lexer.token_line, Item::Cut)));
             };
             let line = self.lexer.line;
+            if !b"{[(#])".contains(&byte) && line != self.last_line {
+                // A log line may begin with a bracket too.
+                self.is_in_list =
+                    opened_in.filter(|(at, _)| *at == line).map_or(self.is_in_list, |(_, was)| was);
+                return Ok(Some((line, Item::Text(self.lexer.rest_of_line()?))));
+            }
             self.lexer.bytes = 0;
-            let mut values = 0;
-            match token {
-                Token::OpenMap => return Ok(Some((line, map(&mut self.lexer, 1, &mut values)?))),
-                Token::Open if self.outer.is_none() => self.outer = Some(false),
-                Token::Close if self.outer == Some(false) => self.outer = Some(true),
-                Token::Tag => {}
-                Token::Discard => {
-                    form(&mut self.lexer, 1, &mut values)?;
+            match self.lexer.next_token()? {
+                Some(Token::OpenMap) => {
+                    let record = map(&mut self.lexer, 1, &mut 0);
+                    self.last_line = self.lexer.line;
+                    if record.is_err() && self.lexer.is_at_end && self.lexer.token_line == line {
+                        self.is_in_list = false;
+                        return Ok(Some((line, Item::Cut)));
+                    }
+                    return Ok(Some((line, Item::Record(record?))));
                 }
+                Some(Token::Open) => opened_in = Some((line, std::mem::replace(&mut self.is_in_list, true))),
+                Some(Token::Close) if self.is_in_list => self.is_in_list = false,
+                Some(Token::Tag) => {}
+                Some(Token::Discard) => drop(form(&mut self.lexer, 1, &mut 0)?),
                 _ => return Err(self.lexer.refuse("here a map was expected, one for each event")),
             }
         }
@@ -130,8 +149,8 @@ fn scalar(mut word: String, syntax: Syntax) -> Form {
 }
 
 /// Parses the first value in a text, such as the end of a log line. An empty text is nil.
-pub(super) fn of_text(text: &str, line: u64) -> Result<Form, ReadError> {
-    let mut lexer = Lexer::new(text.as_bytes(), Syntax::Edn);
+pub(super) fn of_text(text: &str, line: u64, syntax: Syntax) -> Result<Form, ReadError> {
+    let mut lexer = Lexer::new(text.as_bytes(), syntax);
     lexer.line = line;
     if text.trim().is_empty() {
         return Ok(Form::Nil);

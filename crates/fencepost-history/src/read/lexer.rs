@@ -1,6 +1,6 @@
 //! Splits EDN and JSON into tokens. JSON is read like EDN, with other white space.
 
-use super::limits::{RECORD_BYTES, TEXT_BYTES};
+use super::limits::{LINE_BYTES, RECORD_BYTES, TEXT_BYTES};
 use super::{ReadError, unreadable};
 use std::io::BufRead;
 
@@ -33,13 +33,17 @@ pub(super) struct Lexer<R> {
     source: R,
     pub syntax: Syntax,
     pub line: u64,
+    /// The line of the last token, or of the last text inside a string.
+    pub token_line: u64,
     /// Bytes of text read since the record began.
     pub bytes: usize,
+    /// Whether the end of the source has been reached.
+    pub is_at_end: bool,
 }
 
 impl<R: BufRead> Lexer<R> {
     pub fn new(source: R, syntax: Syntax) -> Lexer<R> {
-        Lexer { source, syntax, line: 1, bytes: 0 }
+        Lexer { source, syntax, line: 1, token_line: 1, bytes: 0, is_at_end: false }
     }
 
     pub fn refuse(&self, message: impl Into<String>) -> ReadError {
@@ -49,7 +53,10 @@ impl<R: BufRead> Lexer<R> {
     fn peek(&mut self) -> Result<Option<u8>, ReadError> {
         loop {
             match self.source.fill_buf() {
-                Ok(buffer) => return Ok(buffer.first().copied()),
+                Ok(buffer) => {
+                    self.is_at_end = buffer.is_empty();
+                    return Ok(buffer.first().copied());
+                }
                 Err(error) if error.kind() == std::io::ErrorKind::Interrupted => {}
                 Err(error) => return Err(unreadable(self.line, &error)),
             }
@@ -62,6 +69,11 @@ impl<R: BufRead> Lexer<R> {
     }
 
     pub fn next_token(&mut self) -> Result<Option<Token>, ReadError> {
+        self.next_byte()?.map(|byte| self.word_from(byte)).transpose()
+    }
+
+    /// Skips white space and comments, and returns the first byte of the next token without consuming it.
+    pub fn next_byte(&mut self) -> Result<Option<u8>, ReadError> {
         loop {
             let Some(byte) = self.peek()? else { return Ok(None) };
             match byte {
@@ -69,9 +81,22 @@ impl<R: BufRead> Lexer<R> {
                 b',' => self.skip(byte),
                 b':' if self.syntax == Syntax::Json => self.skip(byte),
                 byte if byte.is_ascii_whitespace() => self.skip(byte),
-                _ => return self.word_from(byte).map(Some),
+                _ => {
+                    self.token_line = self.line;
+                    return Ok(Some(byte));
+                }
             }
         }
+    }
+
+    pub fn rest_of_line(&mut self) -> Result<String, ReadError> {
+        let (mut bytes, mut text) = (Vec::new(), String::new());
+        while let Some(byte) = self.peek()?.filter(|byte| *byte != b'\n' && bytes.len() <= LINE_BYTES) {
+            bytes.push(byte);
+            self.skip(byte);
+        }
+        super::lines::decode(self.line, &bytes, &mut text)?;
+        Ok(text)
     }
 
     fn comment(&mut self) -> Result<(), ReadError> {
@@ -136,7 +161,7 @@ impl<R: BufRead> Lexer<R> {
         if word.is_empty() {
             return Err(self.refuse("there is a letter that begins no value"));
         }
-        self.utf8(word)
+        Ok(Self::decode(word))
     }
 
     fn grow(&mut self, text: &mut Vec<u8>, byte: u8) -> Result<(), ReadError> {
@@ -150,8 +175,10 @@ impl<R: BufRead> Lexer<R> {
         Ok(())
     }
 
-    fn utf8(&self, text: Vec<u8>) -> Result<String, ReadError> {
-        String::from_utf8(text).map_err(|_| self.refuse("a text is not UTF-8"))
+    /// Decodes UTF-8, or else Latin-1.
+    fn decode(text: Vec<u8>) -> String {
+        String::from_utf8(text)
+            .unwrap_or_else(|latin| latin.as_bytes().iter().map(|byte| char::from(*byte)).collect())
     }
 
     fn text(&mut self) -> Result<Token, ReadError> {
@@ -161,9 +188,10 @@ impl<R: BufRead> Lexer<R> {
             let Some(byte) = self.peek()? else {
                 return Err(self.refuse(format!("the string that begins in line {begun} never ends")));
             };
+            self.token_line = self.line;
             self.skip(byte);
             match byte {
-                b'"' => return Ok(Token::Text(self.utf8(text)?)),
+                b'"' => return Ok(Token::Text(Self::decode(text))),
                 b'\\' => self.escape(&mut text)?,
                 byte => self.grow(&mut text, byte)?,
             }

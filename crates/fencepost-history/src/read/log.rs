@@ -2,8 +2,21 @@
 
 use super::ReadError;
 use super::form::{self, Form};
+use super::lexer::Syntax;
 
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
+
+pub(super) fn is_operation(text: &str) -> bool {
+    text.contains(" :") | text.contains("\t:")
+        && matches!(record(1, text), Ok(Some(record)) if matches!(record.get("process"), Some(Form::Int(_))) && !text.contains(":process"))
+}
+
+/// Whether a line has the keys of a Jepsen record, in EDN or JSON.
+pub(super) fn mentions_record(text: &str) -> bool {
+    [[":process ", ":type ", ":f "], ["\"process\"", "\"type\"", "\"f\""]]
+        .iter()
+        .any(|keys| keys.iter().all(|key| text.contains(key)))
+}
 
 /// Parses a log line; `None` if it does not describe an operation.
 pub(super) fn record(line: u64, text: &str) -> Result<Option<Form>, ReadError> {
@@ -20,7 +33,8 @@ pub(super) fn record(line: u64, text: &str) -> Result<Option<Form>, ReadError> {
     let word = |text: &str| Form::Word(text.trim_start_matches(':').to_owned());
     // Skip values logged by the nemesis (Jepsen's fault injector): they are not needed and may not be valid
     // EDN.
-    let value = if matches!(process, Form::Int(_)) { form::of_text(value, line)? } else { Form::Nil };
+    let value =
+        if matches!(process, Form::Int(_)) { form::of_text(value, line, Syntax::Edn)? } else { Form::Nil };
     let pair = |key: &str, value| (Form::Word(key.to_owned()), value);
     Ok(Some(Form::Map(vec![
         pair("process", process),

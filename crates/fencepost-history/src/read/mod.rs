@@ -1,33 +1,41 @@
-//! Reads histories in our own JSON Lines, and in the formats of the Jepsen family.
+//! Reads histories that programs log themselves, and those in the formats of the Jepsen family.
 //!
 //! | format | looks like |
 //! | --- | --- |
-//! | [`Format::Lines`] | `{"t": 1, "who": "pod-3", "lock": "orders", "op": "acquired", "token": 33}` |
+//! | [`Format::Lines`] | `{"t": 1, "who": "pod-3", "lock": "orders", "op": "acquired", "token": 33}`, or the same fields in logfmt or CSV |
 //! | [`Format::Edn`] | `{:process 0, :type :invoke, :f :acquire, :value nil}`, in a vector, a list, or bare |
 //! | [`Format::Json`] | `{"process": 0, "type": "invoke", "f": "acquire", "value": null}`, in an array, or bare |
 //! | [`Format::Log`] | `INFO jepsen.util - 0 :invoke :acquire nil` |
 //!
-//! A reader keeps one record at a time, the open calls, and the names that it has met. If it cannot
-//! read a record, it fails and names the line. No file can make it panic, or keep more than
-//! [`limits`] allow.
+//! A reader keeps one record at a time, the open calls, and the names that it has met, unless it is asked to
+//! sort. If it cannot read a record, it fails and names the line. No file can make it panic, or keep more
+//! than [`limits`] allow. [`Reader::notes`] says what it inferred and left out.
 
+mod calendar;
+mod clock;
+mod detect;
 mod form;
 mod jepsen;
-mod json_lines;
 mod lexer;
 pub mod limits;
 mod lines;
 mod log;
+mod notes;
+mod number;
+mod options;
+mod own;
+mod sorting;
+
+pub use notes::{ReadNote, printable};
+pub use options::{DateOrder, EventOrder, FieldName, OpName, ReadOptions, TimeUnit, UtcOffset};
 
 use super::{Action, HistoryEvent, Model, NameTable};
-use form::Forms;
-use jepsen::{JepsenReader, Records};
-use json_lines::JsonLinesReader;
-use lexer::{Lexer, Syntax};
-use lines::Lines;
+use jepsen::JepsenReader;
+use notes::Notes;
+use own::OwnReader;
 use std::collections::VecDeque;
 use std::fmt;
-use std::io::{BufReader, Cursor, Read};
+use std::io::{BufReader, Read};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
@@ -41,7 +49,7 @@ pub enum Format {
 /// The error for a history that cannot be read, with advice on how to fix it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadError {
-    /// Line in the file, from 1.
+    /// Line in the file, from 1. For several files, see [`place`].
     pub line: u64,
     /// The problem, as a fragment that begins in lower case.
     pub message: String,
@@ -84,9 +92,17 @@ pub struct Skipped {
 /// crate's optimisation level.
 type Source<'a> = BufReader<Box<dyn Read + 'a>>;
 
+struct File<'a> {
+    source: Source<'a>,
+    first_line: u64,
+    /// Whether it is a JSON array, or has objects that are spread over several lines.
+    is_document: bool,
+    is_empty: bool,
+}
+
 enum FormatReader<'a> {
-    Own(Box<JsonLinesReader<Source<'a>>>),
-    Jepsen(Box<JepsenReader<Source<'a>>>),
+    Own(Box<OwnReader<'a>>),
+    Jepsen(Box<JepsenReader<'a>>),
 }
 
 pub struct Reader<'a> {
@@ -94,35 +110,97 @@ pub struct Reader<'a> {
     inner: FormatReader<'a>,
     clocks: TimeRequirements,
     newest: Option<i64>,
-    /// Events that were read in advance to guess the model.
+    /// Whether the user said that the lines are in their true order, whatever their times are.
+    trusts_lines: bool,
+    is_out_of_order: bool,
+    /// Events that were read in advance, to guess the model or to sort them.
     ahead: VecDeque<HistoryEvent>,
 }
 
-/// Number of bytes that are looked at to detect the format.
-const PEEK_BYTES: u64 = 4096;
-/// Number of events that are looked at to guess the model.
+/// Number of events that are looked at to guess the model and the unit of time.
 const LOOKAHEAD_EVENTS: usize = 1024;
+/// The bits of a line number above these hold the index of its file.
+const LINE_BITS: u32 = 40;
+
+/// Splits a line number of [`Reader::open_all`] into the index of the file and the line in that file.
+pub fn place(line: u64) -> (usize, u64) {
+    ((line >> LINE_BITS) as usize, line & ((1 << LINE_BITS) - 1))
+}
 
 impl<'a> Reader<'a> {
     /// Starts reading a history. If `format` is `None`, it is detected from the first bytes, which may fail.
-    pub fn open(mut source: impl Read + 'a, format: Option<Format>) -> Result<Reader<'a>, ReadError> {
-        let mut head = Vec::new();
-        let peeked = source.by_ref().take(PEEK_BYTES).read_to_end(&mut head);
-        peeked.map_err(|error| unreadable(1, &error))?;
-        let format = match format {
-            Some(format) => format,
-            None => detect_format(&head)?,
-        };
-        let source: Source<'a> = BufReader::with_capacity(1 << 16, Box::new(Cursor::new(head).chain(source)));
-        let jepsen = |records| FormatReader::Jepsen(Box::new(JepsenReader::new(records)));
+    pub fn open(source: impl Read + 'a, format: Option<Format>) -> Result<Reader<'a>, ReadError> {
+        Reader::open_all(vec![Box::new(source)], &ReadOptions { format, ..ReadOptions::default() })
+    }
+
+    /// Starts reading one history from several files, which are in UTF-8. They are read one after the other,
+    /// unless the options say to sort them. [`place`] finds the file of a line number.
+    pub fn open_all(
+        sources: Vec<Box<dyn Read + 'a>>,
+        options: &ReadOptions,
+    ) -> Result<Reader<'a>, ReadError> {
+        let (mut files, mut format) = (Vec::new(), None);
+        for (index, source) in sources.into_iter().enumerate() {
+            let (file, found) = detect::open(source, index, options)?;
+            if let Some(found) = found
+                && *format.get_or_insert(found) != found
+            {
+                let message = "its format is not that of the files before it";
+                return Err(ReadError::new(file.first_line, message, "check each format by itself"));
+            }
+            files.push(file);
+        }
+        if options.format.is_none() && files.iter().all(|file| file.is_empty) {
+            return Err(ReadError::new(
+                1,
+                "there is nothing in it",
+                "give a history with at least one event",
+            ));
+        }
+        let format = format.unwrap_or(Format::Lines);
         let inner = match format {
-            Format::Lines => FormatReader::Own(Box::new(JsonLinesReader::new(Lines::new(source)))),
-            Format::Edn => jepsen(Records::Forms(Forms::new(Lexer::new(source, Syntax::Edn)))),
-            Format::Json => jepsen(Records::Forms(Forms::new(Lexer::new(source, Syntax::Json)))),
-            Format::Log => jepsen(Records::Log(Lines::new(source))),
+            Format::Lines => FormatReader::Own(Box::new(OwnReader::new(files, options))),
+            _ => FormatReader::Jepsen(Box::new(JepsenReader::new(files, format, options))),
         };
-        let clocks = TimeRequirements::default();
-        Ok(Reader { format, inner, clocks, newest: None, ahead: VecDeque::new() })
+        let mut reader = Reader {
+            format,
+            inner,
+            clocks: TimeRequirements::default(),
+            newest: None,
+            trusts_lines: options.order == Some(EventOrder::Lines),
+            is_out_of_order: false,
+            ahead: VecDeque::new(),
+        };
+        if options.sort {
+            reader.sort(options)?;
+        }
+        Ok(reader)
+    }
+
+    fn sort(&mut self, options: &ReadOptions) -> Result<(), ReadError> {
+        if let FormatReader::Own(own) = &mut self.inner {
+            return own.sort(options.order, options.time_zone.is_some());
+        }
+        while let Some(event) = self.read()? {
+            check_sortable(event.stamp.line, event.stamp.at)?;
+            if self.ahead.len() == limits::SORTED_EVENTS {
+                return Err(notes::too_many(event.stamp.line, "events to sort", limits::SORTED_EVENTS));
+            }
+            self.ahead.push_back(event);
+        }
+        sorting::sort(self.ahead.make_contiguous())
+    }
+
+    /// Whether the lines so far are not in the order of their times. The history then has to be read again
+    /// with [`ReadOptions::sort`].
+    pub fn needs_sorting(&self) -> bool {
+        let misses_start = matches!(&self.inner, FormatReader::Own(own) if own.misses_start);
+        !self.trusts_lines && (self.is_out_of_order || misses_start)
+    }
+
+    /// Whether a lock changes hands between sorted lines with equal times, whose order is unknown.
+    pub fn has_tied_handover(&self) -> bool {
+        matches!(&self.inner, FormatReader::Own(own) if own.has_tied_handover)
     }
 
     pub fn require_times(&mut self, clocks: TimeRequirements) {
@@ -139,7 +217,7 @@ impl<'a> Reader<'a> {
     pub fn is_one_clock(&mut self) -> Result<bool, ReadError> {
         self.look_ahead(|_| Some(()))?;
         Ok(match &self.inner {
-            FormatReader::Own(own) => own.is_one_clock,
+            FormatReader::Own(own) => own.is_one_clock(),
             FormatReader::Jepsen(_) => true,
         })
     }
@@ -170,12 +248,13 @@ impl<'a> Reader<'a> {
                 return Ok(());
             }
             let help =
-                "leases and clock errors need a time in each line: `t` in nanoseconds (`:time` in EDN)";
+                "leases and clock errors need a time in each line: `t` (`:time` in EDN), or --field t=NAME";
             return Err(ReadError::new(event.stamp.line, "there is no time", help));
         };
         let newest = self.newest.map_or(at, |newest| newest.max(at));
         self.newest = Some(newest);
-        match self.clocks.max_disorder {
+        self.is_out_of_order |= at < newest;
+        match self.clocks.max_disorder.filter(|_| !self.trusts_lines) {
             Some(disorder) if newest.saturating_sub(at) > disorder => {
                 let message =
                     format!("its time is {} ns before that of an earlier line", newest.saturating_sub(at));
@@ -223,26 +302,67 @@ impl<'a> Reader<'a> {
         Ok(None)
     }
 
-    pub fn owners(&self) -> &NameTable {
+    fn names(&self) -> [&NameTable; 2] {
         match &self.inner {
-            FormatReader::Own(own) => &own.owners,
-            FormatReader::Jepsen(jepsen) => &jepsen.owners,
+            FormatReader::Own(own) => own.names(),
+            FormatReader::Jepsen(jepsen) => [&jepsen.owners, &jepsen.keys],
         }
+    }
+
+    pub fn owners(&self) -> &NameTable {
+        self.names()[0]
     }
 
     /// The names of locks, registers or sets.
     pub fn keys(&self) -> &NameTable {
-        match &self.inner {
-            FormatReader::Own(own) => &own.keys,
-            FormatReader::Jepsen(jepsen) => &jepsen.keys,
+        self.names()[1]
+    }
+
+    /// Returns the owners and the keys without copying them.
+    pub fn into_names(self) -> [NameTable; 2] {
+        match self.inner {
+            FormatReader::Own(own) => own.into_names(),
+            FormatReader::Jepsen(jepsen) => [jepsen.owners, jepsen.keys],
         }
     }
 
     pub fn skipped(&self) -> Skipped {
+        let not_calls = match &self.inner {
+            FormatReader::Own(_) => 0,
+            FormatReader::Jepsen(jepsen) => jepsen.not_calls,
+        };
+        Skipped { not_calls, other_lines: self.all_notes().other_lines }
+    }
+
+    /// The name of the syntax that the events so far were in.
+    pub fn syntax(&self) -> &'static str {
         match &self.inner {
-            FormatReader::Own(_) => Skipped::default(),
-            FormatReader::Jepsen(jepsen) => jepsen.skipped,
+            FormatReader::Own(own) => own.syntax().unwrap_or(self.format.word()),
+            FormatReader::Jepsen(_) => self.format.word(),
         }
+    }
+
+    fn all_notes(&self) -> &Notes {
+        match &self.inner {
+            FormatReader::Own(own) => own.notes(),
+            FormatReader::Jepsen(jepsen) => &jepsen.notes,
+        }
+    }
+
+    /// The things that the reader has inferred or left out so far.
+    pub fn notes(&self) -> &[ReadNote] {
+        &self.all_notes().all
+    }
+
+    /// The reason why a history without a violation is not known to hold, such as a line that may be an
+    /// event; `None` if there is none.
+    pub fn doubt(&self) -> Option<&ReadError> {
+        self.all_notes().doubt.as_ref()
+    }
+
+    /// The question to ask before a lease or a clock error is applied; `None` if the unit of time is certain.
+    pub fn unit_doubt(&self) -> Option<&ReadError> {
+        self.all_notes().unit_doubt.as_ref()
     }
 }
 
@@ -267,45 +387,10 @@ impl Format {
     }
 }
 
-fn detect_format(head: &[u8]) -> Result<Format, ReadError> {
-    let mut rest = head;
-    let mut is_list = false;
-    loop {
-        rest = rest.trim_ascii_start();
-        match rest.first() {
-            Some(b',') => rest = &rest[1..],
-            Some(b';') => {
-                let end = rest.iter().position(|byte| *byte == b'\n').unwrap_or(rest.len());
-                rest = &rest[end..];
-            }
-            Some(b'(' | b'#' | b']') => return Ok(Format::Edn),
-            Some(b'[') if !is_list => {
-                is_list = true;
-                rest = &rest[1..];
-            }
-            Some(b'{') => break,
-            None if head.len() as u64 == PEEK_BYTES => {
-                let message = format!("its first {PEEK_BYTES} bytes are white space and comments");
-                return Err(ReadError::new(1, message, "begin with an event, or with the header"));
-            }
-            None => {
-                let help = "give a history with at least one event";
-                return Err(ReadError::new(1, "there is nothing in it", help));
-            }
-            Some(_) => return Ok(Format::Log),
-        }
-    }
-    let inside = rest[1..].trim_ascii_start();
-    if inside.first() == Some(&b':') {
-        return Ok(Format::Edn);
-    }
-    let record = &rest[..rest.iter().position(|byte| *byte == b'}').unwrap_or(rest.len())];
-    let has = |key: &[u8]| record.windows(key.len()).any(|window| window == key);
-    if is_list && !has(b"\"process\"") && has(b"\"who\"") {
-        let help = "write one event in each line: `jq -c '.[]' FILE` does";
-        return Err(ReadError::new(1, "its events are in an array", help));
-    }
-    Ok(if is_list || has(b"\"process\"") { Format::Json } else { Format::Lines })
+fn check_sortable(line: u64, at: Option<i64>) -> Result<(), ReadError> {
+    let message = "there is no time, and the lines have to be sorted by their times";
+    let help = "give each event a time, name its field with --field t=NAME, or add --order lines";
+    at.map(drop).ok_or_else(|| ReadError::new(line, message, help))
 }
 
 fn unreadable(line: u64, error: &std::io::Error) -> ReadError {

@@ -34,6 +34,7 @@ mod token;
 
 use super::fencing::Fencing;
 use super::flaw::{Flaw, FlawChoice};
+use super::idle::{IdleLock, is_long_ago};
 use super::owner_table::OwnerTable;
 use super::tenure_state::{End, LeaseState, Owner, Tenure, lease_state, renewal};
 use crate::{
@@ -79,6 +80,40 @@ impl<F: FlawChoice> Tenures<F> {
             ownership: HistoryVerdict::Holds,
             flaw: PhantomData,
         }
+    }
+
+    /// Whether nobody holds the lock or has a call in flight, and no recent holder matters any more.
+    pub fn is_idle(&self, now: Stamp) -> bool {
+        self.live.is_empty()
+            && self.recent.iter().all(|(ended, _)| is_long_ago(ended.stamp, now, self.rules.error()))
+            && self.owners.values().all(|owner| owner.tenure.is_none() && owner.open == 0)
+    }
+
+    /// Moves the state of an idle lock into `idle`.
+    pub fn save(&mut self, idle: &mut IdleLock) {
+        idle.largest = self.fencing.largest;
+        if self.owners.values().any(|it| it.unknown || it.has_overlapping_calls || it.was_told_of_loss) {
+            idle.unusual().owners = std::mem::take(&mut self.owners);
+        }
+        for (index, verdict) in self.verdicts().into_iter().enumerate() {
+            idle.keep_verdict(index, std::mem::take(verdict));
+        }
+    }
+
+    pub fn restored(kind: TenureRules, rules: HistoryRules, idle: &mut IdleLock) -> Tenures<F> {
+        let mut tenures = Tenures::new(kind, rules);
+        tenures.fencing.largest = idle.largest;
+        if let Some(unusual) = &mut idle.unusual {
+            tenures.owners = std::mem::take(&mut unusual.owners);
+        }
+        for (index, verdict) in tenures.verdicts().into_iter().enumerate() {
+            *verdict = idle.take_verdict(index);
+        }
+        tenures
+    }
+
+    fn verdicts(&mut self) -> [&mut HistoryVerdict; 3] {
+        [&mut self.grant, &mut self.ownership, &mut self.fencing.verdict]
     }
 
     pub fn take(&mut self, event: &HistoryEvent) {

@@ -43,7 +43,7 @@ pub(super) fn svg(checked: &Checked) -> Option<String> {
     let unclear = rows.iter().filter(|row| matches!(row.opinion, HistoryVerdict::Unclear(_)));
     let (row, run) = broken.chain(unclear).find_map(|row| Some((row, convert_example(checked, row)?)))?;
     let captions = [format!("{} {}: {}", row.property, story::word(&row.opinion), story::why(checked, row))];
-    let title = super::display_name(&checked.file);
+    let title = &checked.title();
     let subtitle = format!("model {}", checked.rules.model);
     Some(HistoryDiagram { title, subtitle: &subtitle, captions: &captions, ..run.diagram() }.svg("lanes"))
 }
@@ -62,7 +62,7 @@ fn convert_example(checked: &Checked, row: &PropertyVerdict) -> Option<Converted
     is_relevant.then_some(())?;
     let owners = distinct(example.events.iter().map(|event| event.who));
     let tenures = tenures(example, &owners);
-    let positions = example.events.iter().map(|event| format!("line {}", event.stamp.line)).collect();
+    let positions = example.events.iter().map(|event| checked.position(event.stamp.line)).collect();
     let convert = |(n, (event, tenure)): (u64, (&CitedEvent, &TenureId))| {
         Some(Event { n, at: time_of(example, n as usize), kind: event_kind(event, *tenure, &owners)? })
     };
@@ -187,11 +187,12 @@ fn violation(example: &CounterExample, tenures: &[TenureId], owners: &[HistoryOw
 }
 
 fn roster(checked: &Checked, example: &CounterExample, owners: &[HistoryOwnerId]) -> Roster {
-    let clients = owners.iter().map(|who| (checked.owners.name(who.0), ProcessRole::Client));
+    let names: Vec<String> = owners.iter().map(|who| checked.owner(*who)).collect();
+    let clients = names.iter().map(|name| (name.as_str(), ProcessRole::Client));
     let has_provider = example.events.iter().any(|event| event.action == Action::Charge);
     let sites = [Site::Resource, Site::Provider].into_iter();
     let sites = sites.filter(|site| site.is_resource() || has_provider);
     let sites = sites.map(|site| (site.name(), ProcessRole::Resource));
     let all: Vec<_> = [("service", ProcessRole::Server)].into_iter().chain(clients).chain(sites).collect();
-    Roster::of_processes(&all, &[checked.keys.name(example.key.0)])
+    Roster::of_processes(&all, &[checked.key(example.key).as_str()])
 }

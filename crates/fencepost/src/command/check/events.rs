@@ -7,17 +7,17 @@ use fencepost_history::{CitedEvent, CounterExample};
 pub(super) fn list(checked: &Checked, example: &CounterExample) -> String {
     let events = &example.events;
     let widest = |wide: &dyn Fn(&CitedEvent) -> usize| events.iter().map(wide).max().unwrap_or(0);
-    let who = |event: &CitedEvent| checked.owners.name(event.who.0);
-    let places = widest(&|event| place(event).chars().count());
+    let who = |event: &CitedEvent| checked.owner(event.who);
+    let places = widest(&|event| place(checked, event).chars().count());
     let names = widest(&|event| who(event).chars().count().min(40));
     let line = |event: &CitedEvent| {
-        let (place, what) = (place(event), story::event(event));
+        let (place, what) = (place(checked, event), story::event(event));
         format!("  {place:<places$}  {:<names$}  {what}\n", who(event))
     };
     events.iter().map(line).collect()
 }
 
-fn place(event: &CitedEvent) -> String {
+fn place(checked: &Checked, event: &CitedEvent) -> String {
     let at = event.stamp.at.map(|at| format!("  t {at}")).unwrap_or_default();
-    format!("line {}{at}", event.stamp.line)
+    checked.position(event.stamp.line) + &at
 }

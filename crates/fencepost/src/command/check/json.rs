@@ -5,7 +5,7 @@ use fencepost_history::{CitedEvent, LeaseTerm, PropertyVerdict};
 use serde_json::{Value, json};
 
 pub(super) fn line(checked: &Checked) -> String {
-    let Checked { file, format, report, owners, keys, rules, .. } = checked;
+    let Checked { files, format, report, owners, keys, rules, .. } = checked;
     let rows: Vec<Value> = report.rows.iter().map(|row| property(checked, row)).collect();
     let lease = match rules.lease {
         LeaseTerm::Unknown => json!("unknown"),
@@ -14,9 +14,13 @@ pub(super) fn line(checked: &Checked) -> String {
     };
     let object = json!({
         "format": 1,
-        "file": file,
-        "read-as": format.word(),
+        "file": files[0],
+        "files": files,
+        "read-as": checked.syntax,
         "reading": format.outcome_note(),
+        "notes": checked.reading_notes(),
+        "sorted": checked.is_sorted,
+        "other-lines": checked.skipped.other_lines,
         "model": rules.model.to_string(),
         "model-guessed": checked.guessed,
         "lease": lease,
@@ -49,8 +53,10 @@ fn property(checked: &Checked, row: &PropertyVerdict) -> Value {
 }
 
 fn cited(checked: &Checked, event: &CitedEvent) -> Value {
+    let (file, line) = fencepost_history::read::place(event.stamp.line);
     json!({
-        "line": event.stamp.line,
+        "file": checked.files[file],
+        "line": line,
         "event": event.stamp.n,
         "t": event.stamp.at,
         "who": checked.owners.name(event.who.0),

@@ -5,7 +5,11 @@ use fencepost_history::HistoryVerdict;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 pub(super) fn document(checked: &Checked) -> String {
-    let mut suite = TestSuite::new(checked.file.as_str());
+    let mut suite = TestSuite::new(checked.files.join(", "));
+    let notes = checked.reading_notes();
+    if !notes.is_empty() {
+        suite.set_system_out(notes.join("\n"));
+    }
     for row in &checked.report.rows {
         let why = story::why(checked, row);
         let (mut status, message) = match row.opinion {

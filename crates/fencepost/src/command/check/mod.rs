@@ -2,6 +2,7 @@
 
 mod diagram;
 mod events;
+mod input;
 mod json;
 mod junit;
 mod story;
@@ -9,20 +10,25 @@ mod text;
 
 use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save_and_say};
-use crate::text_source::text_source;
 use clap::{Args, ValueEnum};
 use fencepost_explore::{Exit, Refused};
-use fencepost_history::read::{Format, ReadError, Reader, Skipped};
-use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, Report, judge_all};
+use fencepost_history::read::{
+    DateOrder, EventOrder, FieldName, Format, OpName, ReadError, ReadNote, ReadOptions, Reader, Skipped,
+    TimeUnit, UtcOffset, place, printable,
+};
+use fencepost_history::{
+    HistoryOwnerId, HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, ObjectId, Report, judge_all,
+};
 use fencepost_model::Span;
-use std::fs::File;
-use std::io::{BufRead, Read, stdin};
+use input::Input;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct CheckArgs {
-    /// History as JSON Lines, Jepsen EDN or JSON, or Jepsen log lines; `-` reads standard input
-    pub file: String,
+    /// History as JSON, logfmt, CSV or Jepsen EDN; `-` reads standard input. Several files are merged by
+    /// their times
+    #[arg(required = true, value_name = "FILE")]
+    pub files: Vec<String>,
     /// Kind of lock or object: mutex, owned-mutex, fenced, reentrant[:DEPTH],
     /// reentrant-fenced[:DEPTH], semaphore:K, ownerless-semaphore:K, rw, cas-register or set-full
     /// [default: guessed if the history is clear]
@@ -31,7 +37,7 @@ pub(crate) struct CheckArgs {
     /// Duration of a lease, such as `10s`, or `none` if the lock is held until released
     #[arg(long, value_name = "DUR|none", value_parser = lease)]
     pub lease: Option<LeaseTerm>,
-    /// Largest difference between two clocks, such as `50ms` [default: lines are in true order]
+    /// Largest difference between two clocks, such as `50ms` [default: clocks are exact]
     #[arg(long, value_name = "DUR")]
     pub clock_error: Option<Span>,
     /// Maximum number of search steps before the answer is `unclear`
@@ -43,6 +49,45 @@ pub(crate) struct CheckArgs {
     /// Also draw the first counter-example as SVG; `-` writes only the picture, to standard output
     #[arg(long, value_name = "FILE")]
     pub svg: Option<PathBuf>,
+    #[command(flatten)]
+    pub reading: ReadingArgs,
+}
+
+#[derive(Debug, Default, Args)]
+#[command(next_help_heading = "Reading the history")]
+pub(crate) struct ReadingArgs {
+    /// Your name for a field, such as `who=pod` or `who=host+thread`; can be repeated
+    #[arg(long, value_name = "FIELD=NAME")]
+    pub field: Vec<FieldName>,
+    /// Your word for an op, such as `acquired=got`, or `skip=ping` if it is no event; can be repeated
+    #[arg(long, value_name = "OP=WORD")]
+    pub op: Vec<OpName>,
+    /// Leave out lines that contain this text; can be repeated
+    #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub skip: Vec<String>,
+    /// Unit of times that are numbers: s, ms, us or ns [default: inferred for dates, otherwise ns]
+    #[arg(long, value_name = "UNIT")]
+    pub time_unit: Option<TimeUnit>,
+    /// Zone of times that name none, such as `UTC` or `+01:00`
+    #[arg(long, value_name = "ZONE", allow_hyphen_values = true)]
+    pub time_zone: Option<UtcOffset>,
+    /// Meaning of dates such as 01/02/2025
+    #[arg(long, value_name = "dmy|mdy")]
+    pub date_order: Option<DateOrder>,
+    /// Which order is true if times and lines disagree [default: times, unless a clock seems wrong]
+    #[arg(long, value_name = "times|lines")]
+    pub order: Option<EventOrder>,
+}
+
+impl ReadingArgs {
+    fn options(&self) -> ReadOptions {
+        let mut options = ReadOptions::default();
+        (options.fields, options.ops, options.skip) =
+            (self.field.clone(), self.op.clone(), self.skip.clone());
+        (options.time_unit, options.time_zone) = (self.time_unit, self.time_zone);
+        (options.date_order, options.order) = (self.date_order, self.order);
+        options
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -58,9 +103,18 @@ fn lease(text: &str) -> Result<LeaseTerm, String> {
 
 /// The result of checking a history file: its verdicts, and the names and options needed to print them.
 struct Checked {
-    file: String,
+    files: Vec<String>,
     format: Format,
+    syntax: &'static str,
+    /// The rules as the user stated them.
     rules: HistoryRules,
+    is_sorted: bool,
+    /// Whether the user said that the lines are in their true order, whatever their times are.
+    trusts_lines: bool,
+    has_tied_handover: bool,
+    notes: Vec<ReadNote>,
+    /// The reason why the history is not known to hold, even if no violation is found.
+    doubt: Option<ReadError>,
     guessed: bool,
     owners: NameTable,
     keys: NameTable,
@@ -70,7 +124,8 @@ struct Checked {
 
 pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
     check_writable(&[args.svg.as_deref()])?;
-    let checked = judge(args)?;
+    let mut inputs = args.files.iter().map(|file| Input::open(file)).collect::<Result<Vec<_>, _>>()?;
+    let checked = judge(args, &mut inputs)?;
     if args.svg.as_deref().is_some_and(is_stdout) {
         print_data(&diagram::svg(&checked).unwrap_or_default());
         return Ok(checked.exit());
@@ -89,22 +144,45 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
     Ok(checked.exit())
 }
 
-fn judge(args: &CheckArgs) -> Result<Checked, Refused> {
-    let checked = read_and_judge(args, source(&args.file)?, false)?;
-    if !checked.report.needs_search() || args.file == "-" {
-        return Ok(checked);
+/// Judges the history in one pass if that is enough. Reads it again if it has to be sorted or searched.
+fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, Refused> {
+    input::check_distinct(&args.files)?;
+    let (mut options, mut search) = (args.reading.options(), false);
+    options.sort = inputs.len() > 1 && options.order != Some(EventOrder::Lines);
+    loop {
+        let sources = inputs.iter_mut().map(Input::text).collect::<Result<_, _>>()?;
+        let mut reader = Reader::open_all(sources, &options).map_err(|error| refused(args, &error))?;
+        let judged = judge_events(args, &mut reader, search);
+        if reader.needs_sorting() && !options.sort {
+            options.sort = true;
+            continue;
+        }
+        let (rules, report) = judged?;
+        if report.needs_search() && !search {
+            search = true;
+            continue;
+        }
+        let checked = Checked::new(args, reader, rules, report, options.sort);
+        return match &checked.doubt {
+            Some(doubt) if matches!(checked.exit(), Exit::AsExpected | Exit::NothingSelected) => {
+                Err(refused(args, doubt))
+            }
+            _ => Ok(checked),
+        };
     }
-    read_and_judge(args, source(&args.file)?, true)
 }
 
-/// Reads and judges the history in one pass. With `search`, it also searches for a valid order of operations,
-/// which keeps the whole history in memory.
-fn read_and_judge(args: &CheckArgs, source: impl BufRead, search: bool) -> Result<Checked, Refused> {
-    let unreadable = |refusal: ReadError| refused(&args.file, &refusal);
-    let mut reader = Reader::open(source, None).map_err(unreadable)?;
+/// Judges the events of a reader. With `search`, it also searches for a valid order of operations, which
+/// keeps the whole history in memory.
+fn judge_events(
+    args: &CheckArgs,
+    reader: &mut Reader<'_>,
+    search: bool,
+) -> Result<(HistoryRules, Report), Refused> {
+    let unreadable = |refusal: ReadError| refused(args, &refusal);
     let model = match args.model {
         Some(model) => model,
-        None => reader.guess_model().map_err(unreadable)?.ok_or_else(|| unknown_model(&args.file))?,
+        None => reader.guess_model().map_err(unreadable)?.ok_or_else(|| unknown_model(&args.files[0]))?,
     };
     let rules = HistoryRules {
         lease: args.lease.unwrap_or(LeaseTerm::Unknown),
@@ -114,49 +192,107 @@ fn read_and_judge(args: &CheckArgs, source: impl BufRead, search: bool) -> Resul
         search,
         ..HistoryRules::of(model)
     };
-    let report = judge_all(&mut reader, rules).map_err(unreadable)?;
-    Ok(Checked {
-        file: args.file.clone(),
-        format: reader.format(),
-        rules,
-        guessed: args.model.is_none(),
-        owners: reader.owners().clone(),
-        keys: reader.keys().clone(),
-        skipped: reader.skipped(),
-        report,
-    })
+    // The smallest clock error leaves the order of equal times open.
+    let clock_error = rules.clock_error.max(reader.has_tied_handover().then_some(Span(1)));
+    let report = judge_all(reader, HistoryRules { clock_error, ..rules }).map_err(unreadable)?;
+    // Durations this short are meant for times that count steps.
+    let is_real = |span: Span| span.as_nanos() >= 1_000_000;
+    let uses_unit =
+        args.clock_error.is_some_and(is_real) || matches!(rules.lease, LeaseTerm::Of(it) if is_real(it));
+    match reader.unit_doubt() {
+        Some(doubt) if uses_unit => Err(refused(args, doubt)),
+        _ => Ok((rules, report)),
+    }
 }
 
-/// Opens a file or standard input.
-fn source(file: &str) -> Result<Box<dyn BufRead>, Refused> {
-    let cannot =
-        |error: std::io::Error| Refused::unreadable(file, error, "give a file, or `-` for standard input");
-    let raw: Box<dyn Read> = match file {
-        "-" => Box::new(stdin()),
-        file => Box::new(File::open(file).map_err(cannot)?),
-    };
-    text_source(raw).map_err(cannot)
-}
-
-fn refused(file: &str, refusal: &ReadError) -> Refused {
-    let file = display_name(file);
-    Refused::bad(format!("{file}:{}: {}", refusal.line, refusal.message), refusal.help.clone())
+fn refused(args: &CheckArgs, refusal: &ReadError) -> Refused {
+    let (file, line) = place(refusal.line);
+    let file = display_name(&args.files[file]);
+    Refused::bad(format!("{file}:{line}: {}", refusal.message), refusal.help.clone())
 }
 
 /// The name of the input in messages.
-fn display_name(file: &str) -> &str {
-    if file == "-" { "standard input" } else { file }
+fn display_name(file: &str) -> String {
+    if file == "-" { "standard input".to_owned() } else { printable(file) }
 }
 
 fn unknown_model(file: &str) -> Refused {
     Refused::bad(
-        format!("`{file}` does not say which kind of lock it is about"),
+        format!("`{}` does not say which kind of lock it is about", printable(file)),
         "add --model with mutex (anybody may release it), owned-mutex, fenced, reentrant, reentrant-fenced, \
                semaphore:K or rw",
     )
 }
 
 impl Checked {
+    fn new(
+        args: &CheckArgs,
+        reader: Reader<'_>,
+        rules: HistoryRules,
+        report: Report,
+        is_sorted: bool,
+    ) -> Checked {
+        let (format, syntax, skipped) = (reader.format(), reader.syntax(), reader.skipped());
+        let (notes, doubt) = (reader.notes().to_vec(), reader.doubt().cloned());
+        let has_tied_handover = reader.has_tied_handover();
+        let [owners, keys] = reader.into_names();
+        Checked {
+            files: args.files.clone(),
+            format,
+            syntax,
+            rules,
+            is_sorted,
+            trusts_lines: args.reading.order == Some(EventOrder::Lines),
+            has_tied_handover,
+            notes,
+            doubt,
+            guessed: args.model.is_none(),
+            owners,
+            keys,
+            skipped,
+            report,
+        }
+    }
+
+    /// The names of the files, for people.
+    fn title(&self) -> String {
+        self.files.iter().map(|file| display_name(file)).collect::<Vec<_>>().join(", ")
+    }
+
+    /// The name of an owner, safe to print.
+    fn owner(&self, who: HistoryOwnerId) -> String {
+        printable(self.owners.name(who.0))
+    }
+
+    /// The name of a lock, safe to print.
+    fn key(&self, key: ObjectId) -> String {
+        printable(self.keys.name(key.0))
+    }
+
+    /// Names a line: `line 3`, or `a.log:3` if there are several files.
+    fn position(&self, line: u64) -> String {
+        match (place(line), self.files.len()) {
+            ((_, line), 1) => format!("line {line}"),
+            ((file, line), _) => format!("{}:{line}", display_name(&self.files[file])),
+        }
+    }
+
+    /// Returns what was inferred or left out while the history was read.
+    fn reading_notes(&self) -> Vec<String> {
+        let note = |note: &ReadNote| match note.line {
+            Some(line) => format!("{}: {}", self.position(line), note.text),
+            None => note.text.clone(),
+        };
+        let sorted = match self.rules.clock_error {
+            _ if !self.is_sorted => None,
+            Some(_) => Some("events were sorted by their times"),
+            None => {
+                Some("events were sorted by their times; --clock-error says how far the clocks may differ")
+            }
+        };
+        self.notes.iter().map(note).chain(sorted.map(str::to_owned)).collect()
+    }
+
     fn exit(&self) -> Exit {
         if self.report.events == 0 {
             return Exit::NothingSelected;
@@ -197,18 +333,19 @@ mod tests {
 
     fn args(model: Option<&str>) -> CheckArgs {
         CheckArgs {
-            file: "history.jsonl".to_owned(),
+            files: vec!["history.jsonl".to_owned()],
             model: model.map(|model| model.parse().unwrap()),
             lease: None,
             clock_error: None,
             budget: 1_000,
             format: CheckFormat::Pretty,
             svg: None,
+            reading: ReadingArgs::default(),
         }
     }
 
     fn checked(text: &str, args: &CheckArgs) -> Result<Checked, Refused> {
-        read_and_judge(args, text.as_bytes(), false)
+        judge(args, &mut [Input::stream("history.jsonl", Box::new(std::io::Cursor::new(text.to_owned())))])
     }
 
     #[test]

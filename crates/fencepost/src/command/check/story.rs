@@ -50,6 +50,9 @@ fn explain_uncertainty(checked: &Checked, doubt: &Uncertainty) -> String {
             let text = describe_violation(checked, example);
             match checked.rules.clock_error {
                 Some(error) => format!("possibly {text}; clocks may be {error} apart"),
+                None if checked.has_tied_handover => {
+                    format!("possibly {text}; equal times do not show the order")
+                }
                 None if matches!(checked.rules.lease, LeaseTerm::Of(_)) => {
                     format!("possibly {text}; a reply came after its lease")
                 }
@@ -58,9 +61,8 @@ fn explain_uncertainty(checked: &Checked, doubt: &Uncertainty) -> String {
         }
         Uncertainty::NeedsSearch(example) => {
             let text = describe_violation(checked, example);
-            let advice = match (checked.file.as_str(), checked.rules.lease) {
-                ("-", _) => ": give the history as a file, so that it can be searched",
-                (_, LeaseTerm::Never) => "",
+            let advice = match checked.rules.lease {
+                LeaseTerm::Never => "",
                 _ => " or a lease that ran out does: --lease none excludes that",
             };
             format!("{text}, or an unknown outcome explains it{advice}")
@@ -75,7 +77,7 @@ fn explain_uncertainty(checked: &Checked, doubt: &Uncertainty) -> String {
 fn describe_violation(checked: &Checked, example: &CounterExample) -> String {
     let who = |index: usize| {
         let event = example.events.get(index).or(example.events.last());
-        event.map_or("?", |event| checked.owners.name(event.who.0))
+        event.map_or("?".to_owned(), |event| checked.owner(event.who))
     };
     let token = |index: usize| example.events.get(index).and_then(|event| event.token).unwrap_or(0);
     let text = match example.story {
@@ -113,14 +115,13 @@ fn describe_violation(checked: &Checked, example: &CounterExample) -> String {
     lines.dedup();
     let lines = match lines[..] {
         [] => String::new(),
-        [line] => format!(", line {line}"),
+        [line] => format!(", {}", checked.position(line)),
+        _ if checked.files.len() > 1 => {
+            format!(", {}", list(&lines.iter().map(|line| checked.position(*line)).collect::<Vec<_>>()))
+        }
         _ => format!(", lines {}", list(&lines)),
     };
-    let key = if checked.keys.len() > 1 {
-        format!(" [{}]", checked.keys.name(example.key.0))
-    } else {
-        String::new()
-    };
+    let key = if checked.keys.len() > 1 { format!(" [{}]", checked.key(example.key)) } else { String::new() };
     format!("{text}{lines}{key}")
 }
 

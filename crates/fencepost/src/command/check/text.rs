@@ -6,7 +6,22 @@ use fencepost_report::width::wrapped;
 
 /// Formats the complete output of `fencepost check`, wrapped to `width` columns.
 pub(super) fn text(checked: &Checked, width: usize) -> String {
+    // GitHub takes a line that begins with `::` for a command, and wrapping can put any part of a name there.
+    let defused = |line: &str| match line.trim_start().starts_with("::") {
+        true => line.replacen("::", "\\::", 1),
+        false => line.to_owned(),
+    };
+    report(checked, width).split_inclusive('\n').map(defused).collect()
+}
+
+fn report(checked: &Checked, width: usize) -> String {
     let mut text = head(checked).lines().map(|line| wrapped("", "  ", line, width)).collect::<String>();
+    let notes = checked.reading_notes();
+    if !notes.is_empty() {
+        text += "How the history was read\n";
+        notes.iter().for_each(|note| text += &wrapped("  ", "    ", note, width));
+        text += "\n";
+    }
     if checked.report.events == 0 {
         return text + "Nothing was judged: there is no event of a lock in this file\n";
     }
@@ -39,11 +54,11 @@ pub(super) fn text(checked: &Checked, width: usize) -> String {
 }
 
 fn head(checked: &Checked) -> String {
-    let Checked { file, format, report, owners, keys, rules, skipped, .. } = checked;
-    let file = super::display_name(file);
+    let Checked { format, report, owners, keys, rules, skipped, .. } = checked;
+    let file = checked.title();
     let counted = |count: u64, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
     let mut facts = vec![
-        format.word().to_owned(),
+        checked.syntax.to_owned(),
         counted(owners.len() as u64, "owner"),
         counted(keys.len() as u64, "object"),
         counted(report.events, "event"),
@@ -52,7 +67,7 @@ fn head(checked: &Checked) -> String {
         (report.refused, "refused"),
         (report.unknown, "of unknown outcome"),
         (skipped.not_calls, "no calls"),
-        (skipped.other_lines, "other lines"),
+        (skipped.other_lines, if skipped.other_lines == 1 { "other line" } else { "other lines" }),
     ] {
         if count > 0 {
             facts.push(format!("{count} {what}"));
@@ -65,6 +80,8 @@ fn head(checked: &Checked) -> String {
         LeaseTerm::Of(span) => format!("lease {span}"),
     };
     let clocks = match rules.clock_error {
+        None if checked.is_sorted => "clocks taken as exact".to_owned(),
+        None if checked.trusts_lines => "lines in their true order, as --order says".to_owned(),
         None => "lines in their true order".to_owned(),
         Some(error) => format!("clocks at most {error} apart"),
     };

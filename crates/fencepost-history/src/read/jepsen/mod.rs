@@ -18,26 +18,28 @@
 //! Outcomes are taken at face value. If a harness logs a timed-out acquire as `:fail`, its client is assumed
 //! not to have used the lock.
 
-use super::form::{Form, Forms};
-use super::json_lines::{shortened, too_many};
+mod records;
+
+use super::clock::{Clock, RawTime, Sample, no_time};
+use super::form::Form;
 use super::limits::{KEYS, OWNERS, WORDS};
-use super::lines::Lines;
-use super::{ReadError, Skipped, log};
+use super::notes::{Notes, shortened, too_many};
+use super::options::{EventOrder, ReadOptions};
+use super::sorting::time_goes_back;
+use super::{File, Format, ReadError, number};
 use crate::{Action, Atom, CallValue, HistoryEvent, HistoryOwnerId, NameTable, ObjectId, Phase, Stamp};
+use records::Records;
 use std::collections::BTreeMap;
-use std::io::BufRead;
 
 /// The names of pseudo-processes whose records are observations instead of client calls.
 const OBSERVERS: [&str; 4] = ["service", "owner", "resource", "provider"];
 
-/// The records of a file, in one of two syntaxes.
-pub(super) enum Records<R> {
-    Forms(Forms<R>),
-    Log(Lines<R>),
-}
-
-pub(super) struct JepsenReader<R> {
-    records: Records<R>,
+pub(super) struct JepsenReader<'a> {
+    records: Records<'a>,
+    clock: Clock,
+    /// The last time of each process; `None` unless the events are to be sorted.
+    last_times: Option<BTreeMap<i64, i64>>,
+    has_times: bool,
     pub owners: NameTable,
     pub keys: NameTable,
     words: NameTable,
@@ -49,7 +51,8 @@ pub(super) struct JepsenReader<R> {
     /// first invocation has been read.
     keyed: Option<bool>,
     events: u64,
-    pub skipped: Skipped,
+    pub not_calls: u64,
+    pub notes: Notes,
 }
 
 struct Open {
@@ -62,10 +65,13 @@ struct Open {
     value: CallValue,
 }
 
-impl<R: BufRead> JepsenReader<R> {
-    pub fn new(records: Records<R>) -> JepsenReader<R> {
+impl<'a> JepsenReader<'a> {
+    pub fn new(files: Vec<File<'a>>, format: Format, options: &ReadOptions) -> JepsenReader<'a> {
         JepsenReader {
-            records,
+            records: Records::new(files, format, options),
+            clock: Clock::new(options),
+            last_times: (options.sort && options.order != Some(EventOrder::Times)).then(BTreeMap::new),
+            has_times: false,
             owners: NameTable::new(OWNERS),
             keys: NameTable::new(KEYS),
             words: NameTable::new(WORDS),
@@ -74,59 +80,74 @@ impl<R: BufRead> JepsenReader<R> {
             uids: BTreeMap::new(),
             keyed: None,
             events: 0,
-            skipped: Skipped::default(),
+            not_calls: 0,
+            notes: Notes::default(),
         }
     }
 
     pub fn next_event(&mut self) -> Result<Option<HistoryEvent>, ReadError> {
-        while let Some((line, record)) = self.next_record()? {
-            match self.event(line, &record)? {
+        while let Some((line, record, stamp)) = self.records.next(&mut self.notes)? {
+            let at = self.time(line, &record, stamp)?;
+            match self.event(line, at, &record)? {
                 Some(event) => {
                     self.events += 1;
                     return Ok(Some(event));
                 }
-                None => self.skipped.not_calls += 1,
+                None => self.not_calls += 1,
             }
         }
         Ok(None)
     }
 
-    /// The next record, with the line in which it begins; `None` at the end.
-    fn next_record(&mut self) -> Result<Option<(u64, Form)>, ReadError> {
-        let lines = match &mut self.records {
-            Records::Forms(forms) => return forms.next_form(),
-            Records::Log(lines) => lines,
-        };
-        while let Some((line, text)) = lines.next_line()? {
-            match log::record(line, text)? {
-                Some(record) => return Ok(Some((line, record))),
-                None => self.skipped.other_lines += 1,
+    /// The time of a record, or else the time stamp before it.
+    fn time(&mut self, line: u64, record: &Form, stamp: Option<RawTime>) -> Result<Option<i64>, ReadError> {
+        let time = match record.get("time") {
+            None | Some(Form::Nil) => stamp,
+            Some(Form::Int(at)) => Some(RawTime::Number(i128::from(*at) * number::SCALE, None)),
+            Some(other) => {
+                let text = to_text(other);
+                Some(RawTime::parse(&text, None).ok_or_else(|| no_time(line, &text))?)
             }
+        };
+        let Some(time) = time else { return Ok(None) };
+        if let RawTime::Number(first, None) = time
+            && !std::mem::replace(&mut self.has_times, true)
+        {
+            // Jepsen counts nanoseconds from the start of a test, so its first time is far below a date in
+            // milliseconds.
+            let declares_nanoseconds = first < 1_000_000_000_000 * number::SCALE;
+            let numbers = if declares_nanoseconds && first % number::SCALE == 0 { 0 } else { first };
+            let sample = Sample { line, numbers: vec![numbers], declares_nanoseconds, ..Sample::default() };
+            self.clock.calibrate(&sample, &mut self.notes);
         }
-        if self.events == 0 {
-            let help = "give JSON Lines, EDN, JSON, or log lines such as `0 :invoke :acquire nil`";
-            return Err(ReadError::new(1, "there is no event of a history in it", help));
-        }
-        Ok(None)
+        self.clock.read(line, time, &mut self.notes).map(Some)
     }
 
     /// Converts a Jepsen record to an event. Returns `None` for records that belong to no call, such as those
     /// of the nemesis (Jepsen's fault injector).
-    fn event(&mut self, line: u64, record: &Form) -> Result<Option<HistoryEvent>, ReadError> {
-        let at = match record.get("time") {
-            Some(Form::Int(at)) => Some(*at),
-            _ => None,
-        };
+    fn event(
+        &mut self,
+        line: u64,
+        at: Option<i64>,
+        record: &Form,
+    ) -> Result<Option<HistoryEvent>, ReadError> {
         let stamp = Stamp { n: self.events, line, at };
         let process = match record.get("process") {
             Some(Form::Int(process)) => *process,
             Some(Form::Word(reporter) | Form::Text(reporter)) if OBSERVERS.contains(&reporter.as_str()) => {
                 return self.observation(stamp, reporter, record);
             }
-            Some(Form::Word(_)) | None => return Ok(None),
+            Some(Form::Word(name)) if name == "nemesis" => return Ok(None),
+            Some(Form::Word(_)) | None if !is_call(record) => return Ok(None),
+            None => return Err(refuse(line, "it looks like an event, but has no `process`")),
             Some(Form::Text(name)) if name == "nemesis" => return Ok(None),
             Some(_) => return Err(refuse(line, "`process` is neither a number nor `nemesis`")),
         };
+        if let (Some(times), Some(at)) = (&mut self.last_times, at)
+            && times.insert(process, at).is_some_and(|last| last > at)
+        {
+            return Err(time_goes_back(line));
+        }
         let kind = record.get("type").and_then(Form::name).unwrap_or_default();
         let event = match kind {
             "invoke" => self.invoked(stamp, process, record),
@@ -151,7 +172,7 @@ impl<R: BufRead> JepsenReader<R> {
         let value = record.get("value").unwrap_or(&Form::Nil);
         let keyed = self.keyed == Some(true) && matches!(value, Form::List(_));
         let (key, value) = self.key(stamp.line, keyed, value)?;
-        let Some(client) = value.get("client").and_then(Form::name) else { return Ok(None) };
+        let Some(client) = client(value) else { return Ok(None) };
         let is = |key: &str, word: &str| value.get(key).and_then(Form::name) == Some(word);
         let action = match (process, word) {
             ("service", "granted") if is("mode", "shared") => Action::GrantedShared,
@@ -164,7 +185,7 @@ impl<R: BufRead> JepsenReader<R> {
             _ => return Ok(None),
         };
         let phase = if is("accepted", "false") { Phase::Fail } else { Phase::Ok };
-        let (who, token, tenure) = (self.name(stamp.line, client)?, fence(value), tenure(value));
+        let (who, token, tenure) = (self.name(stamp.line, &client)?, fence(value), tenure(value));
         let (invoked, value) = (None, CallValue::None);
         Ok(Some(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value }))
     }
@@ -183,7 +204,7 @@ impl<R: BufRead> JepsenReader<R> {
         let (key, value) = self.key(stamp.line, keyed, value)?;
         let who = self.owner(stamp.line, process, value)?;
         let value = self.value(stamp.line, action, value)?;
-        let is_try = call.starts_with("try");
+        let is_try = call.to_ascii_lowercase().starts_with("try");
         self.open.insert(process, Open { stamp, action, is_try, key, who, value: value.clone() });
         let (phase, invoked, token, tenure) = (Phase::Invoke, None, None, None);
         Ok(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value })
@@ -224,12 +245,12 @@ impl<R: BufRead> JepsenReader<R> {
         Ok(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value })
     }
 
-    fn key<'a>(
+    fn key<'v>(
         &mut self,
         line: u64,
         keyed: bool,
-        value: &'a Form,
-    ) -> Result<(ObjectId, &'a Form), ReadError> {
+        value: &'v Form,
+    ) -> Result<(ObjectId, &'v Form), ReadError> {
         let (name, value) = match value {
             value if !keyed => ("lock".to_owned(), value),
             Form::List(pair) if pair.len() == 2 => (to_text(&pair[0]), &pair[1]),
@@ -255,8 +276,8 @@ impl<R: BufRead> JepsenReader<R> {
     /// Extracts the client name from a record's value, and remembers it for later records with the same
     /// process or uid.
     fn named(&mut self, line: u64, process: i64, value: &Form) -> Result<Option<HistoryOwnerId>, ReadError> {
-        let Some(client) = value.get("client").and_then(Form::name) else { return Ok(None) };
-        let who = self.name(line, client)?;
+        let Some(client) = client(value) else { return Ok(None) };
+        let who = self.name(line, &client)?;
         self.clients.insert(process, who);
         if let Some(uid) = uid(value)
             && self.uids.len() < WORDS
@@ -302,10 +323,29 @@ fn refuse(line: u64, message: impl Into<String>) -> ReadError {
     ReadError::new(line, message, "an event has :process, :type (invoke, ok, fail, info), :f and :value")
 }
 
+/// Whether a record is a call that a model knows, or an event in our own format.
+fn is_call(record: &Form) -> bool {
+    let name = |key| record.get(key).and_then(Form::name);
+    name("f").and_then(action).is_some() && matches!(name("type"), Some("invoke" | "ok"))
+        || name("op").is_some() && record.get("who").is_some()
+}
+
+fn client(value: &Form) -> Option<String> {
+    value
+        .get("client")
+        .filter(|client| matches!(client, Form::Int(_) | Form::Word(_) | Form::Text(_)))
+        .map(to_text)
+}
+
+/// The action of a call, whether it is spelled `try-acquire`, `try_acquire` or `tryAcquire`.
 fn action(call: &str) -> Option<Action> {
-    Some(match call {
-        "acquire" | "lock" | "try-acquire" | "try-lock" | "tryAcquire" | "tryLock" => Action::Acquire,
-        "acquire-shared" | "acquire-read" | "read-lock" | "try-acquire-shared" => Action::AcquireShared,
+    let letters: String =
+        call.chars().filter(char::is_ascii_alphanumeric).map(|it| it.to_ascii_lowercase()).collect();
+    Some(match letters.as_str() {
+        "acquire" | "lock" | "tryacquire" | "trylock" => Action::Acquire,
+        "acquireshared" | "acquireread" | "readlock" | "tryacquireshared" | "tryreadlock" => {
+            Action::AcquireShared
+        }
         "release" | "unlock" => Action::Release,
         "extend" | "renew" => Action::Extend,
         "read" => Action::Read,

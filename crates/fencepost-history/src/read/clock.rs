@@ -1,0 +1,256 @@
+//! Turns the times of a history into nanoseconds, and infers their unit.
+//!
+//! A number is a date if it lies between 2001 and 2100 in some unit since 1970. But nanoseconds since a
+//! machine's start can have the same size. So the unit is certain only if a call would otherwise be faster
+//! than any network.
+
+use super::ReadError;
+use super::calendar::{self, CalendarTime, DAY, Date, SECOND};
+use super::notes::{Notes, shortened};
+use super::number::{self, SCALE};
+use super::options::{EventOrder, ReadOptions, TimeUnit};
+use std::ops::Range;
+
+/// The years from 2001 to 2100, in nanoseconds since 1970.
+const DATES: Range<i128> = 1_000_000_000 * SCALE..4_102_444_800 * SCALE;
+/// No call over a network is faster than this many nanoseconds.
+const FASTEST_CALL: i128 = 30_000;
+/// The longest time between the first events of a history whose times are dates.
+const LONGEST_SAMPLE: i128 = 3_650 * DAY as i128;
+const UNIT_HELP: &str = "say which with --time-unit s, ms, us or ns";
+
+/// A time as a line gives it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RawTime {
+    /// A number times [`SCALE`], with its unit if the line names one.
+    Number(i128, Option<TimeUnit>),
+    Calendar(CalendarTime),
+}
+
+impl RawTime {
+    pub fn parse(text: &str, unit: Option<TimeUnit>) -> Option<RawTime> {
+        let text = text.trim();
+        if let Some(number) = number::scaled(text) {
+            return Some(RawTime::Number(number, unit));
+        }
+        calendar::parse(text).map(RawTime::Calendar).or_else(|| {
+            let (number, unit) = text.split_at(text.trim_end_matches(char::is_alphabetic).len());
+            Some(RawTime::Number(number::scaled(number.trim_end())?, Some(TimeUnit::named(unit.as_bytes())?)))
+        })
+    }
+
+    /// Finds the time stamp that a logger put before a record.
+    pub fn in_prefix(prefix: &str) -> Option<RawTime> {
+        let mut words = prefix.split([' ', '\t', '[', ']', '|']).filter(|word| !word.is_empty());
+        let stamp = calendar::find(prefix).filter(|(time, _)| time.has_seconds || time.date != Date::Missing);
+        let number = || words.find_map(|word| RawTime::date(word.trim_end_matches([':', ','])));
+        stamp.map(|(time, _)| RawTime::Calendar(time)).or_else(number)
+    }
+
+    /// Parses a text only if it looks like a date with a time.
+    pub fn date(text: &str) -> Option<RawTime> {
+        RawTime::parse(text, None).filter(RawTime::is_date)
+    }
+
+    pub fn is_date(&self) -> bool {
+        match self {
+            RawTime::Number(number, _) => date_unit(*number).is_some(),
+            RawTime::Calendar(time) => time.date != Date::Missing,
+        }
+    }
+}
+
+pub(super) fn no_time(line: u64, text: &str) -> ReadError {
+    let help =
+        "a time is a number, or looks like 2025-11-20T13:00:00.004Z; --field t=NAME names another field";
+    ReadError::new(line, format!("`{}` is not a time", shortened(text)), help)
+}
+
+/// The unit in which a number is a date.
+fn date_unit(number: i128) -> Option<TimeUnit> {
+    TimeUnit::ALL.into_iter().find(|unit| DATES.contains(&nanos(number, *unit)))
+}
+
+fn nanos(number: i128, unit: TimeUnit) -> i128 {
+    number / (SCALE / unit.facts().0)
+}
+
+/// The origin of a time. Times of different kinds cannot be compared.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum TimeKind {
+    Instant,
+    Counter,
+    NoZone,
+    NoYear,
+    NoDate,
+}
+
+impl TimeKind {
+    fn description(self) -> &'static str {
+        match self {
+            TimeKind::Instant => "is a point in world time",
+            TimeKind::Counter => "counts from an unknown start",
+            TimeKind::NoZone => "has no zone",
+            TimeKind::NoYear => "has no year",
+            TimeKind::NoDate => "has no date",
+        }
+    }
+}
+
+/// The first numbers of a file, which show their unit.
+#[derive(Default)]
+pub(super) struct Sample {
+    pub line: u64,
+    pub numbers: Vec<i128>,
+    /// The differences between the start and the end of calls.
+    pub calls: Vec<i128>,
+    /// Whether the file's format says that times are nanoseconds.
+    pub declares_nanoseconds: bool,
+}
+
+pub(super) struct Clock {
+    options: ReadOptions,
+    /// The unit of this file's numbers; `None` if each is a date in the unit that its size shows.
+    unit: Option<TimeUnit>,
+    last: Option<(TimeKind, i64)>,
+    /// The last way of reading a time that the user was told about.
+    noted: Option<(TimeKind, Option<TimeUnit>)>,
+}
+
+impl Clock {
+    pub fn new(options: &ReadOptions) -> Clock {
+        Clock { options: options.clone(), unit: options.time_unit, last: None, noted: None }
+    }
+
+    /// Whether times of different machines can be compared without knowing more about them.
+    pub fn is_absolute(&self) -> bool {
+        self.last.is_some_and(|(kind, _)| kind == TimeKind::Instant)
+    }
+
+    /// Decides the unit of a file's numbers.
+    pub fn calibrate(&mut self, sample: &Sample, notes: &mut Notes) {
+        let numbers = &sample.numbers;
+        if self.options.time_unit.is_some() || numbers.is_empty() {
+            return;
+        }
+        let units: Vec<TimeUnit> = numbers.iter().filter_map(|number| date_unit(*number)).collect();
+        let dates = || numbers.iter().filter_map(|number| Some(nanos(*number, date_unit(*number)?)));
+        let needed = if sample.declares_nanoseconds { numbers.len() } else { numbers.len().div_ceil(2) };
+        let span = dates().max().unwrap_or(0) - dates().min().unwrap_or(0);
+        let may_be_dates = units.len() >= needed && span <= LONGEST_SAMPLE;
+        let has_fractions = numbers.iter().any(|number| number % SCALE != 0);
+        let shortest =
+            |steps: &mut dyn Iterator<Item = i128>| steps.map(i128::abs).filter(|it| *it > 0).min();
+        let fastest = shortest(&mut sample.calls.iter().copied())
+            .or_else(|| shortest(&mut numbers.windows(2).map(|pair| pair[1] - pair[0])));
+        let is_too_fast =
+            fastest.map_or(may_be_dates && !sample.declares_nanoseconds, |it| it < FASTEST_CALL * SCALE);
+        let is_certain =
+            is_too_fast || has_fractions || self.is_absolute() || units.contains(&TimeUnit::Nanoseconds);
+        if may_be_dates && (is_certain || units.iter().any(|unit| *unit != units[0])) {
+            self.unit = None;
+            return;
+        }
+        let are_seconds = has_fractions && numbers.iter().all(|number| number.abs() < DATES.start);
+        let unit = if are_seconds { TimeUnit::Seconds } else { TimeUnit::Nanoseconds };
+        self.unit = Some(unit);
+        if has_fractions || !sample.declares_nanoseconds && (may_be_dates || is_too_fast) {
+            let name = unit.facts().1;
+            notes
+                .add(None, format!("the unit of the times is not certain: {name} are assumed (--time-unit)"));
+            let message = "the unit of the times is not certain, and the verdict depends on it";
+            notes.unit_doubt.get_or_insert(ReadError::new(sample.line, message, UNIT_HELP));
+        } else if may_be_dates || is_too_fast {
+            notes.add(None, "times are nanoseconds, as the format says (--time-unit changes it)");
+        }
+    }
+
+    /// Converts the time of the next line.
+    pub fn read(&mut self, line: u64, time: RawTime, notes: &mut Notes) -> Result<i64, ReadError> {
+        let (at, kind, inferred) = match time {
+            RawTime::Calendar(time) => self.calendar(line, time).map(|(at, kind)| (at, kind, None))?,
+            RawTime::Number(number, named) => {
+                let stated = self.options.time_unit.or(named).or(self.unit);
+                let message = "its time is no date in any unit, unlike the other times";
+                let unit = stated.or_else(|| date_unit(number));
+                let unit =
+                    unit.ok_or_else(|| ReadError::new(line, message, "correct the line, or --skip it"))?;
+                let at = nanos(number, unit);
+                let kind = if DATES.contains(&at) { TimeKind::Instant } else { TimeKind::Counter };
+                (at, kind, Some(unit).filter(|unit| stated.is_none() && *unit != TimeUnit::Nanoseconds))
+            }
+        };
+        let at = i64::try_from(at)
+            .map_err(|_| ReadError::new(line, "its time is too large for its unit", UNIT_HELP))?;
+        if self.options.order != Some(EventOrder::Lines) {
+            self.compare(line, kind, at)?;
+        }
+        self.last = Some((kind, at));
+        if self.noted.replace((kind, inferred)) != Some((kind, inferred)) {
+            match (kind, inferred) {
+                (_, Some(unit)) => notes.add(None, format!("times are {} since 1970", unit.facts().1)),
+                (TimeKind::NoZone, _) => notes.add(None, "times have no zone: one zone is assumed for all"),
+                (TimeKind::NoYear, _) => notes.add(None, "times have no year: one year is assumed for all"),
+                (TimeKind::NoDate, _) => notes.add(None, "times have no date: one day is assumed for all"),
+                _ => {}
+            }
+        }
+        Ok(at)
+    }
+
+    fn calendar(&self, line: u64, time: CalendarTime) -> Result<(i128, TimeKind), ReadError> {
+        let offset = time.offset.or(self.options.time_zone.map(|zone| zone.0));
+        let date = time.date.decided(self.options.date_order);
+        let kind = match date {
+            Date::Missing => TimeKind::NoDate,
+            Date::Known { year: None, .. } => TimeKind::NoYear,
+            Date::Known { .. } if offset.is_none() => TimeKind::NoZone,
+            Date::Known { .. } => TimeKind::Instant,
+            Date::Ambiguous { first, second, .. } => {
+                let message = format!("in its date, either {first} or {second} may be the month");
+                return Err(ReadError::new(line, message, "say which with --date-order dmy or mdy"));
+            }
+        };
+        let midnight = date.midnight().ok_or_else(|| {
+            ReadError::new(
+                line,
+                "its date is not a day between 1678 and 2261",
+                "correct the line, or --skip it",
+            )
+        })?;
+        Ok((i128::from(midnight) + i128::from(time.time_of_day - offset.unwrap_or(0) * SECOND), kind))
+    }
+
+    /// Fails if a time cannot be compared with the one before it.
+    fn compare(&self, line: u64, kind: TimeKind, at: i64) -> Result<(), ReadError> {
+        let Some((last_kind, last)) = self.last else { return Ok(()) };
+        if kind != last_kind {
+            let help = match [kind, last_kind] {
+                [TimeKind::NoZone, TimeKind::Instant] | [TimeKind::Instant, TimeKind::NoZone] => {
+                    "name the missing zone with --time-zone, such as UTC or +01:00"
+                }
+                kinds if kinds.contains(&TimeKind::Counter) => {
+                    "give all times in one form, or add --time-unit"
+                }
+                _ => "give all times with their date",
+            };
+            let message =
+                format!("its time {}, but an earlier one {}", kind.description(), last_kind.description());
+            return Err(ReadError::new(line, message, help));
+        }
+        let period = match kind {
+            TimeKind::NoDate => DAY,
+            TimeKind::NoYear => 366 * DAY,
+            _ => return Ok(()),
+        };
+        if (at - last).abs() > period / 2 {
+            let message = format!("its time {}, and may be before or after the last one", kind.description());
+            return Err(ReadError::new(
+                line,
+                message,
+                "give all times with their date, or add --order lines",
+            ));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,73 @@
+//! Opens a file, and finds its format by the first line that shows it.
+
+use super::lines::LineFeeds;
+use super::options::ReadOptions;
+use super::{File, Format, LINE_BITS, ReadError, log, own, unreadable};
+use std::io::{BufReader, Cursor, Read};
+
+/// The numbers of bytes that are looked at, until they show the format.
+const PEEK_BYTES: [usize; 3] = [4 << 10, 256 << 10, 8 << 20];
+
+/// Returns the file with this index, and its format; `None` if nothing shows it.
+pub(super) fn open<'a>(
+    source: Box<dyn Read + 'a>,
+    index: usize,
+    options: &ReadOptions,
+) -> Result<(File<'a>, Option<Format>), ReadError> {
+    let first_line = ((index as u64) << LINE_BITS) + 1;
+    let (mut source, mut head, mut format) = (LineFeeds::new(source), Vec::new(), options.format);
+    for length in PEEK_BYTES {
+        let peeked = source.by_ref().take((length - head.len()) as u64).read_to_end(&mut head);
+        peeked.map_err(|error| unreadable(first_line, &error))?;
+        if head.starts_with("\u{feff}".as_bytes()) {
+            head[..3].fill(b' ');
+        }
+        format = format.or_else(|| detect(&String::from_utf8_lossy(&head), options));
+        if format.is_some() || head.len() < length || head.contains(&0) {
+            break;
+        }
+    }
+    let start = head.trim_ascii_start();
+    let is_empty = start.is_empty() && head.len() < PEEK_BYTES[2];
+    let is_document = match start {
+        [b'[', rest @ ..] => rest.trim_ascii_start().starts_with(b"{"),
+        [b'{', rest @ ..] => rest.iter().find(|byte| **byte != b' ') == Some(&b'\n'),
+        _ => false,
+    };
+    let source =
+        BufReader::with_capacity(1 << 16, Box::new(Cursor::new(head).chain(source)) as Box<dyn Read>);
+    Ok((File { source, first_line, is_document, is_empty }, format))
+}
+
+fn detect(head: &str, options: &ReadOptions) -> Option<Format> {
+    let mut rest = head.trim_start();
+    while let Some(comment) = rest.strip_prefix(';').filter(|_| head.contains("{:")) {
+        rest = comment.trim_start_matches(|letter| letter != '\n').trim_start();
+    }
+    // The first record may be spread over several lines, inside a list and after a tag.
+    if let Some((before, record)) = rest.split_once('{')
+        && before.split(['[', '(', ',', ' ', '\t', '\n']).all(|word| word.is_empty() || word.starts_with('#'))
+    {
+        let record = record.split('}').next().unwrap_or_default();
+        let has = |name: &str| record.contains(name);
+        if record.trim_start().starts_with(':') {
+            return Some(Format::Edn);
+        } else if has("\"process\"")
+            && (has("\"type\"") || has("\"value\""))
+            && !has("\"who\"")
+            && !has("\"msg\"")
+        {
+            return Some(Format::Json);
+        }
+    }
+    head.lines().filter(|line| !options.skips(line)).find_map(|line| {
+        if log::is_operation(line) {
+            Some(Format::Log)
+        } else if own::recognises(line, options) {
+            Some(Format::Lines)
+        } else {
+            log::mentions_record(line)
+                .then(|| if line.contains("\"process\"") { Format::Json } else { Format::Edn })
+        }
+    })
+}
