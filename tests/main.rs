@@ -21,6 +21,7 @@ mod determinism;
 mod exported;
 #[path = "../sims/benches/support/heap_loop.rs"]
 mod heap_loop;
+mod histories;
 mod layering;
 mod libraries;
 mod monitoring;

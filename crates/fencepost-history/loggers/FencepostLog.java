@@ -3,7 +3,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
 
-/** Logs what a lock does, one JSON line for each event. See ../history-format.md. */
+/** Logs what a lock does, one JSON line for each event. See docs/histories.md of fencepost. */
 public final class FencepostLog {
     private final String who;
     private final PrintWriter file;

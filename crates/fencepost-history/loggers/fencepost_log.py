@@ -1,4 +1,4 @@
-"""Logs what a lock does, one JSON line for each event. See ../history-format.md."""
+"""Logs what a lock does, one JSON line for each event. See docs/histories.md of fencepost."""
 
 import json
 import threading

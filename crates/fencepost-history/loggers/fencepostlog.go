@@ -1,4 +1,4 @@
-// Package fencepostlog logs what a lock does, one JSON line for each event. See ../history-format.md.
+// Package fencepostlog logs what a lock does, one JSON line for each event. See docs/histories.md of fencepost.
 package fencepostlog
 
 import (

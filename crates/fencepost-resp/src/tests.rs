@@ -169,3 +169,29 @@ fn the_same_commands_get_the_same_bytes() {
     };
     assert_eq!(run(), run());
 }
+
+/// No bytes make the server panic, and the size of the chunks does not change its replies.
+#[test]
+fn random_input_is_answered_the_same_in_any_chunks() {
+    const PIECES: &str = "*1\r\n$4\r\nPING\r\n|*2\r\n$3\r\nGET\r\n|$1\r\na\r\n|*0\r\n|*-1\r\n|*|$|\r\n|\n|\r| |\"|'|\\|\\x4|\
+        SET a |INCR a\n|ECHO |MULTI\n|EXEC\n|HELLO 3\n|9223372036854775807|-1|é|\0";
+    let pieces: Vec<&str> = PIECES.split('|').collect();
+    let mut random = 1_u64;
+    let mut below = |limit: usize| {
+        random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (random >> 33) as usize % limit
+    };
+    let mut answered = 0;
+    for _ in 0..2_000 {
+        let input: String = (0..12).map(|_| pieces[below(pieces.len())]).collect();
+        let [whole, split] = [usize::MAX, 1 + below(5)].map(|size| {
+            let mut fixture = Fixture::new();
+            let (client, now) = (fixture.server.connect(), fixture.now());
+            let output = input.as_bytes().chunks(size).flat_map(|it| fixture.server.receive(client, it, now));
+            replies_to(output.collect(), client)
+        });
+        assert_eq!(whole, split, "{input:?}");
+        answered += usize::from(whole.contains("+PONG"));
+    }
+    assert!(answered > 50, "only {answered} inputs reached a command");
+}

@@ -68,11 +68,12 @@ pub(super) fn no_time(line: u64, text: &str) -> ReadError {
 
 /// The unit in which a number is a date.
 fn date_unit(number: i128) -> Option<TimeUnit> {
-    TimeUnit::ALL.into_iter().find(|unit| DATES.contains(&nanos(number, *unit)))
+    let mut factors = TimeUnit::ALL.into_iter().zip([SCALE, 1_000_000, 1_000, 1]);
+    factors.find(|(_, it)| (DATES.start * it..DATES.end * it).contains(&number)).map(|(unit, _)| unit)
 }
 
 fn nanos(number: i128, unit: TimeUnit) -> i128 {
-    number / (SCALE / unit.facts().0)
+    number / i128::from(SECOND / unit.facts().0)
 }
 
 /// The origin of a time. Times of different kinds cannot be compared.

@@ -27,13 +27,14 @@ pub(super) fn open<'a>(
             break;
         }
     }
-    let start = head.trim_ascii_start();
-    let is_empty = start.is_empty() && head.len() < PEEK_BYTES[2];
-    let is_document = match start {
-        [b'[', rest @ ..] => rest.trim_ascii_start().starts_with(b"{"),
-        [b'{', rest @ ..] => rest.iter().find(|byte| **byte != b' ') == Some(&b'\n'),
-        _ => false,
+    let is_empty = head.trim_ascii().is_empty() && head.len() < PEEK_BYTES[2];
+    let opens_document = |line: &str| {
+        let rest = line.trim().strip_prefix('[').map(str::trim_start);
+        line.trim() == "{" || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('{'))
     };
+    let text = String::from_utf8_lossy(&head);
+    let first = text.lines().find(|line| opens_document(line) || own::recognises(line, options));
+    let is_document = first.is_some_and(opens_document);
     let source =
         BufReader::with_capacity(1 << 16, Box::new(Cursor::new(head).chain(source)) as Box<dyn Read>);
     Ok((File { source, first_line, is_document, is_empty }, format))
@@ -53,8 +54,8 @@ fn detect(head: &str, options: &ReadOptions) -> Option<Format> {
         if record.trim_start().starts_with(':') {
             return Some(Format::Edn);
         } else if has("\"process\"")
-            && (has("\"type\"") || has("\"value\""))
-            && !has("\"who\"")
+            && (has("\"f\"") || has("\"value\"") || has("\"invoke\""))
+            && !has("\"op\"")
             && !has("\"msg\"")
         {
             return Some(Format::Json);

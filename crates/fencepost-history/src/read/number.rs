@@ -38,9 +38,13 @@ fn unsigned_scaled(text: &str) -> Option<i128> {
 
 /// Parses a number that is whole and not negative, such as a token.
 pub(super) fn natural(text: &str) -> Option<u64> {
-    // `1.000` may be a thousand.
-    let number = || scaled(text).filter(|number| number % SCALE == 0 && !text.ends_with(".000"));
-    text.parse().ok().or_else(|| u64::try_from(number()? / SCALE).ok())
+    let whole = || scaled(text).filter(|number| number % SCALE == 0).map(|number| number / SCALE);
+    text.parse().ok().or_else(|| match text.split_once([',', '.']) {
+        // `1.000` may be one or a thousand, but `1.234` is whole only if the point separates thousands.
+        Some((high, "000")) if high.len() <= 3 => None,
+        Some((high, low)) if high.len() <= 3 && low.len() == 3 => format!("{high}{low}").parse().ok(),
+        _ => u64::try_from(whole()?).ok(),
+    })
 }
 
 /// Whether a number has so few digits before its exponent that a spreadsheet may have rounded it.

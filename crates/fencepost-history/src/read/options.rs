@@ -44,7 +44,7 @@ impl TimeUnit {
         [TimeUnit::Nanoseconds, TimeUnit::Microseconds, TimeUnit::Milliseconds, TimeUnit::Seconds];
 
     /// The length of the unit in nanoseconds, and its name.
-    pub(super) const fn facts(self) -> (i128, &'static str) {
+    pub(super) const fn facts(self) -> (i64, &'static str) {
         match self {
             TimeUnit::Seconds => (1_000_000_000, "seconds"),
             TimeUnit::Milliseconds => (1_000_000, "milliseconds"),

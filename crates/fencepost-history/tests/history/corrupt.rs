@@ -75,7 +75,7 @@ pub fn is_corrupted_file_refused(format: Format, number: u64) -> bool {
     for _ in 0..1 + rng.below(8) {
         corrupt(&mut text, &mut rng);
     }
-    let lines = text.split(|byte| *byte == b'\n').count() as u64;
+    let lines = text.split(|byte| matches!(byte, b'\n' | b'\r')).count() as u64;
     let stated_format = rng.percent(70).then_some(format);
     let rules = rules(&mut rng);
     let judged = Reader::open(&text[..], stated_format).and_then(|mut reader| judge_all(&mut reader, rules));

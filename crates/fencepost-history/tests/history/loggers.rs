@@ -115,7 +115,7 @@ fn rust() {
 
 #[test]
 fn the_page_shows_what_is_read() {
-    let page = include_str!("../../history-format.md");
+    let page = include_str!("../../../../docs/histories.md");
     let block = page.split("```json\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     assert_eq!(events(block.as_bytes(), Some(Format::Lines)).map(|events| events.len()), Ok(5));
 }

@@ -9,6 +9,8 @@ mod differential;
 mod effect_oracle;
 mod exported;
 mod generate;
+mod idle_locks;
+mod logged;
 mod loggers;
 mod long_histories;
 mod oracle;

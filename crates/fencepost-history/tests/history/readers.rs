@@ -292,7 +292,7 @@ fn a_try_is_a_call_of_its_own() {
 {{:process 0 :type :invoke :f :release :value nil}} {{:process 0 :type :ok :f :release :value nil}}"
         )
     };
-    for call in ["try-acquire", "tryLock", "try-lock"] {
+    for call in ["try-acquire", "tryLock", "try-lock", "try_acquire", "TryLock"] {
         assert_eq!(
             judged(&text(call, "false"), strict("owned-mutex")).worst(),
             &HistoryVerdict::Holds,
@@ -356,18 +356,16 @@ fn models_are_guessed_only_where_that_is_safe() {
 #[test]
 fn a_refusal_names_the_line_and_what_to_do() {
     for (text, line, part) in [
-        ("{\"who\": \"a\", \"op\": \"acquired\"}\n{\"who\": \"a\"", 2, "column"),
+        ("{\"who\": \"a\", \"op\": \"acquired\"}\n{\"who\": \"a\" \"op\"}", 2, "column"),
         ("{\"who\": \"a\", \"op\": \"grabbed\"}", 1, "grabbed"),
         ("{\"who\": \"a\", \"op\": \"refused\"}", 1, "never made"),
-        ("[\n{\"who\": \"a\", \"op\": \"acquired\"}]", 1, "in an array"),
         ("{\"op\": \"acquired\"}", 1, "who"),
         ("{\"history\": \"fencepost\", \"version\": 2}", 1, "version"),
         ("{:process 0 :type :invoke :f :txn}", 1, "txn"),
         ("\n{:process 0 :type :ok :f :read}", 2, "no call in flight"),
         ("{:process 0 :type :invoke :f :read}\n{:process 0 :type :invoke :f :read}", 2, "in flight already"),
-        ("[{:process 0 :type :invoke :f :read}", 1, "outer bracket"),
         ("{:process 0 :type", 1, "ends inside"),
-        ("{:process 0 :type \"", 1, "never ends"),
+        ("{:process 0 :type \"\n{:process 0}", 2, "never ends"),
         ("{:process 0 :type}", 1, "has no value"),
         ("{:process 0 :type :begun :f :read}", 1, "begun"),
         ("nothing\nof use", 1, "no event"),

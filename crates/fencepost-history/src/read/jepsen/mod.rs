@@ -28,8 +28,11 @@ use super::options::{EventOrder, ReadOptions};
 use super::sorting::time_goes_back;
 use super::{File, Format, ReadError, number};
 use crate::{Action, Atom, CallValue, HistoryEvent, HistoryOwnerId, NameTable, ObjectId, Phase, Stamp};
-use records::Records;
-use std::collections::BTreeMap;
+use records::{Found, Records};
+use std::collections::{BTreeMap, VecDeque};
+
+/// The number of records that show the unit of time. Few are kept, because one may be large.
+const SAMPLE_RECORDS: usize = 16;
 
 /// The names of pseudo-processes whose records are observations instead of client calls.
 const OBSERVERS: [&str; 4] = ["service", "owner", "resource", "provider"];
@@ -39,7 +42,8 @@ pub(super) struct JepsenReader<'a> {
     clock: Clock,
     /// The last time of each process; `None` unless the events are to be sorted.
     last_times: Option<BTreeMap<i64, i64>>,
-    has_times: bool,
+    /// The first records, which were read in advance to infer the unit of time; `None` before that.
+    ahead: Option<VecDeque<Found>>,
     pub owners: NameTable,
     pub keys: NameTable,
     words: NameTable,
@@ -71,7 +75,7 @@ impl<'a> JepsenReader<'a> {
             records: Records::new(files, format, options),
             clock: Clock::new(options),
             last_times: (options.sort && options.order != Some(EventOrder::Times)).then(BTreeMap::new),
-            has_times: false,
+            ahead: None,
             owners: NameTable::new(OWNERS),
             keys: NameTable::new(KEYS),
             words: NameTable::new(WORDS),
@@ -86,8 +90,9 @@ impl<'a> JepsenReader<'a> {
     }
 
     pub fn next_event(&mut self) -> Result<Option<HistoryEvent>, ReadError> {
-        while let Some((line, record, stamp)) = self.records.next(&mut self.notes)? {
-            let at = self.time(line, &record, stamp)?;
+        while let Some((line, record, stamp)) = self.next_record()? {
+            let time = time(line, &record, stamp)?;
+            let at = time.map(|time| self.clock.read(line, time, &mut self.notes)).transpose()?;
             match self.event(line, at, &record)? {
                 Some(event) => {
                     self.events += 1;
@@ -99,28 +104,16 @@ impl<'a> JepsenReader<'a> {
         Ok(None)
     }
 
-    /// The time of a record, or else the time stamp before it.
-    fn time(&mut self, line: u64, record: &Form, stamp: Option<RawTime>) -> Result<Option<i64>, ReadError> {
-        let time = match record.get("time") {
-            None | Some(Form::Nil) => stamp,
-            Some(Form::Int(at)) => Some(RawTime::Number(i128::from(*at) * number::SCALE, None)),
-            Some(other) => {
-                let text = to_text(other);
-                Some(RawTime::parse(&text, None).ok_or_else(|| no_time(line, &text))?)
-            }
-        };
-        let Some(time) = time else { return Ok(None) };
-        if let RawTime::Number(first, None) = time
-            && !std::mem::replace(&mut self.has_times, true)
-        {
-            // Jepsen counts nanoseconds from the start of a test, so its first time is far below a date in
-            // milliseconds.
-            let declares_nanoseconds = first < 1_000_000_000_000 * number::SCALE;
-            let numbers = if declares_nanoseconds && first % number::SCALE == 0 { 0 } else { first };
-            let sample = Sample { line, numbers: vec![numbers], declares_nanoseconds, ..Sample::default() };
-            self.clock.calibrate(&sample, &mut self.notes);
+    fn next_record(&mut self) -> Result<Option<Found>, ReadError> {
+        if self.ahead.is_none() {
+            let records = std::iter::from_fn(|| self.records.next(&mut self.notes).transpose());
+            let ahead = self.ahead.insert(records.take(SAMPLE_RECORDS).collect::<Result<_, _>>()?);
+            self.clock.calibrate(&sample(ahead), &mut self.notes);
         }
-        self.clock.read(line, time, &mut self.notes).map(Some)
+        match self.ahead.as_mut().and_then(VecDeque::pop_front) {
+            Some(record) => Ok(Some(record)),
+            None => self.records.next(&mut self.notes),
+        }
     }
 
     /// Converts a Jepsen record to an event. Returns `None` for records that belong to no call, such as those
@@ -317,6 +310,33 @@ impl<'a> JepsenReader<'a> {
             }
         }
     }
+}
+
+/// The time of a record, or else the time stamp before it.
+fn time(line: u64, record: &Form, stamp: Option<RawTime>) -> Result<Option<RawTime>, ReadError> {
+    match record.get("time") {
+        None | Some(Form::Nil) => Ok(stamp),
+        Some(Form::Int(at)) => Ok(Some(RawTime::Number(i128::from(*at) * number::SCALE, None))),
+        Some(other) => {
+            let text = to_text(other);
+            RawTime::parse(&text, None).map(Some).ok_or_else(|| no_time(line, &text))
+        }
+    }
+}
+
+fn sample(records: &VecDeque<Found>) -> Sample {
+    let (mut sample, mut starts) = (Sample::default(), BTreeMap::new());
+    for (line, record, stamp) in records {
+        let Ok(Some(RawTime::Number(number, None))) = time(*line, record, *stamp) else { continue };
+        sample.line = *line;
+        sample.numbers.push(number);
+        let start = starts.insert(record.get("process").map(to_text), number);
+        let is_end = record.get("type").and_then(Form::name) != Some("invoke");
+        sample.calls.extend(start.filter(|_| is_end).map(|start| number - start));
+    }
+    // Jepsen counts nanoseconds from the start of a test, so it begins far below a date in milliseconds.
+    sample.declares_nanoseconds = sample.numbers.first() < Some(&(1_000_000_000_000 * number::SCALE));
+    sample
 }
 
 fn refuse(line: u64, message: impl Into<String>) -> ReadError {

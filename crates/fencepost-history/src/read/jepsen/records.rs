@@ -10,7 +10,7 @@ use crate::read::{File, Format, ReadError, Source, log, own};
 use std::collections::VecDeque;
 
 /// A record with its line, and the time stamp before it.
-type Found = (u64, Form, Option<RawTime>);
+pub(super) type Found = (u64, Form, Option<RawTime>);
 
 enum Input<'a> {
     Forms(Forms<Source<'a>>),

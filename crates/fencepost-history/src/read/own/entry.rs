@@ -84,6 +84,7 @@ impl<'a> Roles<'a> {
         };
         self.scopes[1] = who.scope;
         let (lock, token, mode) = (self.pick(Role::Lock)?, self.pick(Role::Token)?, self.pick(Role::Mode)?);
+        let lock = lock.filter(|lock| !lock.value.is_empty());
         let (time, time_source) = self.time(prefix)?;
         let name = |field: Option<&'a Field<'a>>| field.map(|field| &*field.name);
         Ok(Meaning::Event(Entry {
@@ -201,7 +202,7 @@ impl<'a> Roles<'a> {
         };
         let text = self.joined(Role::Time, field)?;
         let time = RawTime::parse(&text, unit_in_name(&field.name));
-        if !time.is_some_and(|time| time.is_date()) {
+        if (date.is_some() || field.name != "t") && !time.is_some_and(|time| time.is_date()) {
             if let Some(time) = date.and_then(|date| RawTime::date(&format!("{} {text}", date.value))) {
                 return Ok((Some(time), Some(&field.name)));
             }

@@ -7,6 +7,7 @@ mod fields;
 mod names;
 mod order;
 mod parser;
+mod spelling;
 
 pub(super) use names::{Op, Role};
 

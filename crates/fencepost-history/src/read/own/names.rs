@@ -55,7 +55,8 @@ impl Role {
             return Some((given.role, Match::Exact));
         }
         let found = Role::named(name).map(|role| (role, Match::Exact)).or_else(|| Role::guess(name));
-        let found = found.or_else(|| Role::guess(name.rsplit_once('.')?.1));
+        let found = found
+            .or_else(|| name.match_indices('.').rev().take(2).find_map(|(dot, _)| Role::guess(&name[dot..])));
         found.filter(|(role, _)| options.fields.iter().all(|given| given.role != *role))
     }
 

@@ -5,6 +5,7 @@ use super::csv::{self, QuoteError, Table};
 use super::entry::{Entry, Meaning, Roles};
 use super::fields::{Damage, Field, Scanned, scan};
 use super::names::{Op, Role};
+use super::spelling::Spellings;
 use crate::read::clock::{Clock, RawTime};
 use crate::read::limits::{KEYS, LINE_BYTES, OWNERS};
 use crate::read::lines::Lines;
@@ -13,6 +14,7 @@ use crate::read::options::{EventOrder, ReadOptions};
 use crate::read::{ReadError, Source, log, number};
 use crate::{HistoryOwnerId, NameTable, ObjectId};
 use std::collections::VecDeque;
+use std::rc::Rc;
 
 const VERSION: &str = "1";
 const SKIP_HELP: &str = "correct it, or leave out lines that contain some text with --skip TEXT";
@@ -20,7 +22,7 @@ const SKIP_HELP: &str = "correct it, or leave out lines that contain some text w
 const MAX_WRAPPINGS: u32 = 3;
 
 pub(super) struct Parser {
-    options: ReadOptions,
+    options: Rc<ReadOptions>,
     pub owners: NameTable,
     pub keys: NameTable,
     pub notes: Notes,
@@ -38,6 +40,7 @@ pub(super) struct Parser {
     last_length: usize,
     /// In a history without times, the last value of a field that looks like one.
     other_time: Option<(String, i64)>,
+    spellings: Spellings,
 }
 
 /// One record of a line.
@@ -62,7 +65,7 @@ pub(super) struct Input<'a> {
 impl Parser {
     pub fn new(options: &ReadOptions) -> Parser {
         Parser {
-            options: options.clone(),
+            options: Rc::new(options.clone()),
             owners: NameTable::new(OWNERS),
             keys: NameTable::new(KEYS),
             notes: Notes::default(),
@@ -76,6 +79,7 @@ impl Parser {
             sources: Default::default(),
             last_length: 0,
             other_time: None,
+            spellings: Spellings::default(),
         }
     }
 
@@ -86,7 +90,9 @@ impl Parser {
         if text.trim_start().is_empty() {
             return Ok(true);
         }
-        if self.options.skips(text) {
+        if self.options.skips(text)
+            || text.starts_with(['|', '-', '+']) && !text.contains(char::is_alphanumeric)
+        {
             self.notes.other_line(line);
             return Ok(true);
         }
@@ -111,7 +117,7 @@ impl Parser {
             let (rest, text) = (scanned.rest, &piece.text[..piece.text.len() - scanned.rest.len()]);
             let events = self.events;
             self.record(Piece { text, ..piece }, scanned, 0)?;
-            self.has_json |= self.events > events && text.contains("{\"");
+            self.has_json = self.has_json || self.events > events && text.contains("{\"");
             piece.text = rest;
         }
         Ok(true)
@@ -122,6 +128,12 @@ impl Parser {
         let (mut cells, mut damage) = match table.cells(piece.text) {
             Ok(cells) => (cells, None),
             Err(QuoteError::Open) => (Vec::new(), Some(Damage::Cut)),
+            Err(QuoteError::Stray)
+                if !piece.text.contains('\n')
+                    && words(piece.text).all(|it| Op::of(it, &self.options).is_none()) =>
+            {
+                return Ok(false);
+            }
             Err(QuoteError::Stray) => {
                 return Err(ReadError::new(
                     piece.line,
@@ -155,8 +167,9 @@ impl Parser {
     }
 
     fn record(&mut self, piece: Piece<'_>, scanned: Scanned<'_>, wrappings: u32) -> Result<(), ReadError> {
-        let Scanned { fields, prefix, mut damage, .. } = scanned;
-        let mut roles = Roles::of(piece.line, &fields, &self.options);
+        let Scanned { fields, prefix, damage, .. } = scanned;
+        let options = Rc::clone(&self.options);
+        let mut roles = Roles::of(piece.line, &fields, &options);
         if damage.is_none() && !roles.has(Role::Op) && is_header(piece.line, &fields)? {
             let is_one = fields.iter().any(|field| field.name == "clocks" && field.value == "one");
             self.is_one_clock |= is_one && self.events == 0;
@@ -183,65 +196,61 @@ impl Parser {
         if is_bare_end && damage.is_none() && self.events > 0 && self.is_shortened(&meaning, &fields) {
             return self.cut(piece);
         }
-        let has_ours = roles.has_named(Role::Op)
-            || roles.has_named(Role::Who)
-            || roles.has(Role::Op) && roles.has(Role::Who);
-        let is_about_lock =
-            roles.has(Role::Who) || roles.has_named(Role::Lock) || roles.has_named(Role::Op) || piece.is_row;
-        // A quote that never closes, after a complete event, is part of some free text.
-        if damage == Some(Damage::Cut)
-            && !piece.is_row
-            && !piece.text.contains('{')
-            && !piece.is_last
-            && !has_ours
-        {
-            damage = None;
-        }
         let is_cut = damage == Some(Damage::CutAndJoined) || damage == Some(Damage::Cut) && piece.is_last;
-        match (meaning, damage) {
-            (Ok(Meaning::Event(entry)), _)
-                if is_cut && self.first.is_none_or(|it| it == presence(&entry)) =>
-            {
-                self.notes.add(Some(piece.line), "a line is cut off; its complete fields are read");
-                let record = record_of(piece.line, &entry, &mut self.owners, &mut self.keys)?;
-                self.records.push_back((record, entry.time));
-                self.events += 1;
-            }
-            _ if is_cut => return self.cut(piece),
-            (_, Some(damage)) if has_ours || quotes_our_field(piece.text) => {
-                let message = match damage {
-                    Damage::At(at) => {
-                        format!("column {}: it looks like an event, but is not valid JSON", at + 1)
-                    }
-                    _ => "it looks like an event, but is cut off".to_owned(),
-                };
-                return Err(ReadError::new(piece.line, message, SKIP_HELP));
-            }
-            (Ok(Meaning::Event(entry)), _) => {
-                check_precision(piece, &entry, &fields, &self.options)?;
-                let record = record_of(piece.line, &entry, &mut self.owners, &mut self.keys)?;
-                let is_first = self.first.is_none();
-                if self.first.get_or_insert(presence(&entry)).0 != entry.lock.is_some() && self.keys.len() > 1
-                {
-                    let help = "name the lock in each event; --field lock=NAME names its field, and --field lock=none ignores it";
-                    return Err(ReadError::new(
-                        piece.line,
-                        "some events name their lock, and others do not",
-                        help,
-                    ));
-                }
-                note_sources(&mut self.sources, &entry, is_first.then_some(&fields), &mut self.notes);
-                if entry.time.is_none() && self.options.order != Some(EventOrder::Lines) {
-                    check_other_time(piece.line, &fields, &self.options, &mut self.other_time)?;
-                }
-                self.last_length = fields.last().map_or(0, |field| field.value.len());
-                self.records.push_back((record, entry.time));
-                self.events += 1;
-            }
-            (Ok(Meaning::Skipped), _) => self.notes.other_line(piece.line),
-            (Ok(Meaning::Other), _) => return self.other(piece, is_about_lock, fields.is_empty()),
-            (Err(error), _) => return Err(error),
+        let looks_like_event = || {
+            matches!(meaning, Ok(Meaning::Event(_)))
+                || roles.has_named(Role::Op)
+                || roles.has_named(Role::Who)
+                || quotes_our_field(piece.text)
+        };
+        if let Some(damage) = damage.filter(|_| !is_cut && looks_like_event()) {
+            let message = match damage {
+                Damage::At(at) => format!("column {}: it looks like an event, but is not valid JSON", at + 1),
+                _ => "it looks like an event, but is cut off".to_owned(),
+            };
+            return Err(ReadError::new(piece.line, message, SKIP_HELP));
         }
+        match meaning {
+            Ok(Meaning::Event(entry)) if !is_cut => self.event(piece, &entry, &fields),
+            Ok(Meaning::Event(entry)) if self.first == Some(presence(&entry)) => {
+                self.notes.add(Some(piece.line), "a line is cut off; its complete fields are read");
+                self.event(piece, &entry, &fields)
+            }
+            _ if is_cut => self.cut(piece),
+            Ok(Meaning::Other) => {
+                let has_ours =
+                    roles.has(Role::Who) || roles.has_named(Role::Lock) || roles.has_named(Role::Op);
+                self.other(piece, has_ours || piece.is_row, fields.is_empty())
+            }
+            skipped => skipped.map(|_| self.notes.other_line(piece.line)),
+        }
+    }
+
+    fn event(&mut self, piece: Piece<'_>, entry: &Entry<'_>, fields: &[Field<'_>]) -> Result<(), ReadError> {
+        let (line, lock, known_locks) =
+            (piece.line, entry.lock.as_deref().unwrap_or("lock"), self.keys.len());
+        check_precision(piece, entry, fields, &self.options)?;
+        let who = self.owners.number(&entry.who).ok_or_else(|| too_many(line, "owners", OWNERS))?;
+        let key = self.keys.number(lock).ok_or_else(|| too_many(line, "locks", KEYS))?;
+        if self.keys.len() > known_locks {
+            self.spellings.add(line, lock, &mut self.notes);
+        }
+        note_sources(&mut self.sources, entry, self.first.is_none().then_some(fields), &mut self.notes);
+        if self.first.get_or_insert(presence(entry)).0 != entry.lock.is_some() && self.keys.len() > 1 {
+            let help = "name the lock in each event; --field lock=NAME names its field, and --field lock=none \
+                        ignores it";
+            return Err(ReadError::new(line, "some events name their lock, and others do not", help));
+        }
+        if entry.time.is_none() && self.options.order != Some(EventOrder::Lines) {
+            check_other_time(line, fields, &self.options, &mut self.other_time)?;
+        }
+        self.last_length = fields.last().map_or(0, |field| field.value.len());
+        let Entry { op, is_shared, is_accepted, tenure, .. } = *entry;
+        let (who, key, token) =
+            (HistoryOwnerId(who), ObjectId(key), entry.token.and_then(std::num::NonZero::new));
+        let record = Record { line, at: None, who, key, op, token, tenure, is_shared, is_accepted, run: 0 };
+        self.records.push_back((record, entry.time));
+        self.events += 1;
         Ok(())
     }
 
@@ -251,7 +260,11 @@ impl Parser {
         let begins_name = |names: &NameTable| !names.contains(&last.value) && names.has_prefix(&last.value);
         match (meaning, Role::of(&last.name, &self.options).map(|(role, _)| role)) {
             (Err(_), Some(Role::Op)) => Op::NAMES.split(", ").any(|op| op.starts_with(&*last.value)),
-            (Err(_), _) => true,
+            (Err(_), _) => {
+                let is_unknown =
+                    |it: &Field<'_>| it.name == "op" && Op::of(&it.value, &self.options).is_none();
+                !fields.iter().any(is_unknown)
+            }
             (Ok(Meaning::Event(entry)), _) if self.first.is_some_and(|it| it != presence(entry)) => true,
             (Ok(Meaning::Event(_)), Some(Role::Who)) => begins_name(&self.owners),
             (Ok(Meaning::Event(_)), Some(Role::Lock)) => begins_name(&self.keys),
@@ -376,21 +389,6 @@ fn quotes_our_field(text: &str) -> bool {
     ["\"op\"", "\"who\"", "'op'", "'who'", "\\\"op\\\""].iter().any(|name| text.contains(name))
 }
 
-fn record_of(
-    line: u64,
-    entry: &Entry<'_>,
-    owners: &mut NameTable,
-    keys: &mut NameTable,
-) -> Result<Record, ReadError> {
-    let who = owners.number(&entry.who).ok_or_else(|| too_many(line, "owners", OWNERS))?;
-    let key =
-        keys.number(entry.lock.as_deref().unwrap_or("lock")).ok_or_else(|| too_many(line, "locks", KEYS))?;
-    let Entry { op, is_shared, is_accepted, .. } = *entry;
-    let (who, key) = (HistoryOwnerId(who), ObjectId(key));
-    let token = entry.token.and_then(std::num::NonZero::new);
-    Ok(Record { line, at: None, who, key, op, token, tenure: entry.tenure, is_shared, is_accepted, run: 0 })
-}
-
 /// Whether the fields are the header of our format. Fails if it is of another version.
 fn is_header(line: u64, fields: &[Field<'_>]) -> Result<bool, ReadError> {
     let value = |name: &str| fields.iter().find(|field| field.name == name).map(|field| &*field.value);
@@ -433,12 +431,7 @@ fn check_precision(
 }
 
 /// Tells the user which fields were taken for ours. `first` has the fields of the first event.
-fn note_sources(
-    noted: &mut [String; 5],
-    entry: &Entry<'_>,
-    first: Option<&Vec<Field<'_>>>,
-    notes: &mut Notes,
-) {
+fn note_sources(noted: &mut [String; 5], entry: &Entry<'_>, first: Option<&[Field<'_>]>, notes: &mut Notes) {
     for ((source, noted), ours) in entry.sources.iter().zip(noted).zip(Role::NAMES) {
         match *source {
             Some(name) if name == ours || name == noted => {}
