@@ -1,21 +1,32 @@
 //! Patterns of keys and channels: `*`, `?`, `[a-z]`, `[^a]` and `\`.
 
 /// Whether the whole text matches the pattern.
-pub fn matches(pattern: &[u8], text: &[u8]) -> bool {
-    match (pattern, text) {
-        ([], _) => text.is_empty(),
-        ([b'*', rest @ ..], _) => {
-            let rest = &rest[rest.iter().take_while(|byte| **byte == b'*').count()..];
-            (0..=text.len()).any(|skipped| matches(rest, &text[skipped..]))
-        }
-        (_, []) => false,
-        ([b'?', rest @ ..], [_, text @ ..]) => matches(rest, text),
-        ([b'[', class @ ..], [byte, text @ ..]) => {
-            let (fits, rest) = in_class(class, *byte);
-            fits && matches(rest, text)
-        }
-        ([b'\\', literal, rest @ ..], [byte, text @ ..]) | ([literal, rest @ ..], [byte, text @ ..]) => {
-            literal == byte && matches(rest, text)
+pub fn matches(mut pattern: &[u8], mut text: &[u8]) -> bool {
+    // Only the last star has to be tried again, so the time is at most the product of the two lengths.
+    let mut after_star = None;
+    loop {
+        let rest = match (pattern, text.first()) {
+            ([], None) => return true,
+            ([b'*', rest @ ..], _) => {
+                (pattern, after_star) = (rest, Some((rest, text)));
+                continue;
+            }
+            ([], _) | (_, None) => None,
+            ([b'?', rest @ ..], _) => Some(rest),
+            ([b'[', class @ ..], Some(byte)) => {
+                let (fits, rest) = in_class(class, *byte);
+                fits.then_some(rest)
+            }
+            ([b'\\', literal, rest @ ..] | [literal, rest @ ..], Some(byte)) => {
+                (literal == byte).then_some(rest)
+            }
+        };
+        match (rest, after_star) {
+            (Some(rest), _) => (pattern, text) = (rest, &text[1..]),
+            (None, Some((rest, [_, later @ ..]))) => {
+                (pattern, text, after_star) = (rest, later, Some((rest, later)));
+            }
+            (None, _) => return false,
         }
     }
 }
@@ -54,6 +65,12 @@ fn in_class(class: &[u8], byte: u8) -> (bool, &[u8]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn many_stars_and_long_names_are_cheap() {
+        assert!(!matches(format!("{}b", "*a".repeat(40)).as_bytes(), &[b'a'; 100]));
+        assert!(matches(&[b'?'; 200_000], &[b'a'; 200_000]));
+    }
 
     #[test]
     fn patterns_match_whole_names() {

@@ -170,6 +170,16 @@ fn the_same_commands_get_the_same_bytes() {
     assert_eq!(run(), run());
 }
 
+#[test]
+fn a_huge_count_of_random_elements_is_refused() {
+    let mut fixture = Fixture::new();
+    let client = fixture.server.connect();
+    assert_eq!(
+        fixture.send(client, "SADD s a\r\nSRANDMEMBER s -2000000000"),
+        ":1 -ERR value is out of range"
+    );
+}
+
 /// No bytes make the server panic, and the size of the chunks does not change its replies.
 #[test]
 fn random_input_is_answered_the_same_in_any_chunks() {

@@ -5,6 +5,9 @@ use crate::number::integer;
 use crate::reply::{Bytes, CommandResult, Failure, RespReply};
 use crate::value::ValueType;
 
+/// The most elements in a reply with repeats. Redis allows more, and may run out of memory.
+const MAX_REPEATS: i64 = 1 << 20;
+
 /// Implements `HRANDFIELD`, `SRANDMEMBER` and `ZRANDMEMBER`, which return random elements. A negative count
 /// allows repeats. `option` is the keyword that adds values to the reply, such as `WITHVALUES`. `pairs` lists
 /// a collection's elements with their values.
@@ -21,7 +24,7 @@ pub fn choose<T: ValueType>(
         _ => return Err(Failure::SYNTAX),
     };
     // A negative count asks for that many elements, with repeats. Reject counts too large for any reply.
-    if count.is_some_and(|count| count < -i64::from(i32::MAX)) {
+    if count.is_some_and(|count| count < -MAX_REPEATS) {
         return Err(Failure::new("ERR value is out of range"));
     }
     let Some(pairs) = database.read(&arguments[0])?.map(pairs) else {
