@@ -1,9 +1,9 @@
 //! Plays a conversation to a session of `fencepost-wire`.
 //!
-//! The first byte selects the protocol. Each further line is a turn, whose first byte says who speaks: `<` the server,
-//! `>` the program, `!` and `^` the program with a failed statement or a held commit. `.` commits the held statement.
-//! In a turn, `|` ends a message, which gets the framing of its protocol, and `~0a` is a byte in hexadecimal.
-//! A turn that begins with `=` after its first byte is not framed.
+//! The first byte selects the protocol. Each further line is a turn, whose first byte says who speaks: `<`
+//! the server, `>` the program, `!` and `^` the program with a failed statement or a held commit. `.` commits
+//! the held statement. In a turn, `|` ends a message, which gets the framing of its protocol, and `~0a` is a
+//! byte in hexadecimal. A turn that begins with `=` after its first byte is not framed.
 #![no_main]
 
 use fencepost_wire::http::ResponseReader;

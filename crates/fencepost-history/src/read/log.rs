@@ -6,9 +6,11 @@ use super::lexer::Syntax;
 
 const TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
+/// Whether a line describes an operation of a client.
 pub(super) fn is_operation(text: &str) -> bool {
-    text.contains(" :") | text.contains("\t:")
-        && matches!(record(1, text), Ok(Some(record)) if matches!(record.get("process"), Some(Form::Int(_))) && !text.contains(":process"))
+    let is_of_client = |record: Form| matches!(record.get("process"), Some(Form::Int(_)));
+    let has_keyword = text.contains(" :") || text.contains("\t:");
+    has_keyword && !text.contains(":process") && record(1, text).ok().flatten().is_some_and(is_of_client)
 }
 
 /// Whether a line has the keys of a Jepsen record, in EDN or JSON.

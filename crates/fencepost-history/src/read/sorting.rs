@@ -18,6 +18,7 @@ pub(super) fn sort(events: &mut [HistoryEvent]) -> Result<(), ReadError> {
 }
 
 pub(super) fn time_goes_back(line: u64) -> ReadError {
-    let help = "check each test by itself; if a clock was set back and the lines are in their true order, add --order lines";
+    let help = "check each test by itself; if a clock was set back and the lines are in their true order, \
+                add --order lines";
     ReadError::new(line, "its time is before that of an earlier line of the same process", help)
 }

@@ -140,7 +140,8 @@ impl<'a> Roles<'a> {
                 Err(self.refuse(message, format!("one of {}", Op::NAMES)))
             }
             None if self.has_named(Role::Who) && !self.has(Role::Message) && !self.has(Role::Op) => {
-                let help = "each event has `who` and `op`; --field op=NAME names another field, and --skip TEXT leaves lines out";
+                let help = "each event has `who` and `op`; --field op=NAME names another field, and --skip \
+                            TEXT leaves lines out";
                 Err(self.refuse("there is no `op`".to_owned(), help))
             }
             _ => Ok(Meaning::Other),

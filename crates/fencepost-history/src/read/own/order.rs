@@ -77,6 +77,7 @@ pub(super) fn check_calls(sorted: &[Record]) -> Result<(), ReadError> {
 }
 
 fn clock_set_back(line: u64) -> ReadError {
-    let help = "if a clock was set back and the lines are in their true order, add --order lines; otherwise --order times";
+    let help = "if a clock was set back and the lines are in their true order, add --order lines; \
+                otherwise --order times";
     ReadError::new(line, "by its time, this call ends before it begins", help)
 }

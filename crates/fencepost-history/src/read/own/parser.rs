@@ -332,7 +332,8 @@ impl Parser {
         if says_taken && (is_about_lock || is_cell() || words(text).chain(text.split(' ')).any(is_ours)) {
             let message =
                 format!("this may be an event, but cannot be read as one: `{}`", shortened(text.trim()));
-            let help = "an event has `who` and `op`, and a table has a header; --field names your fields, and --skip TEXT leaves out lines that contain the text";
+            let help = "an event has `who` and `op`, and a table has a header; --field names your fields, \
+                        and --skip TEXT leaves out lines that contain the text";
             self.notes.doubt(ReadError::new(line, message, help));
         }
         Ok(())
