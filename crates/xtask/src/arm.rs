@@ -165,3 +165,12 @@ fn story(output: &str) -> Vec<&str> {
     let lines = output.lines().map(str::trim_end).skip_while(|line| !line.starts_with("BROKEN"));
     lines.take_while(|line| !line.starts_with("Why")).filter(|line| !line.is_empty()).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_story_leaves_out_the_number_of_runs() {
+        let output = "Two copies\n\nBROKEN  lost\r\n\n    0.001s  w1  reads\n\nWhy     It ended.\nCure    12 pauses\n";
+        assert_eq!(super::story(output), ["BROKEN  lost", "    0.001s  w1  reads"]);
+    }
+}
