@@ -116,7 +116,7 @@ impl Tracer {
     /// Lets a little time pass for a thread that works and reads the clock without ever waiting. Holds the thread
     /// if a deadline of its program has come, because it may be waiting for that. Returns whether it is held.
     fn take_step(&mut self, id: pid_t) -> bool {
-        self.now = self.now + MIN_STEP;
+        self.now += MIN_STEP;
         let (now, program) = (self.now, ProgramId(self.threads[&id].program));
         let is_due = self.next_deadline(program).is_some_and(|deadline| deadline < now);
         if is_due {
