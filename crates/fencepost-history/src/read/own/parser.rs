@@ -13,10 +13,11 @@ use crate::read::notes::{Notes, shortened, too_many};
 use crate::read::options::{EventOrder, ReadOptions};
 use crate::read::{ReadError, Source, log, number};
 use crate::{HistoryOwnerId, NameTable, ObjectId};
+use fencepost_model::format_number;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-const VERSION: &str = "1";
+const VERSION: u32 = 1;
 const SKIP_HELP: &str = "correct it, or leave out lines that contain some text with --skip TEXT";
 /// The number of times that a record may be wrapped in the message of another, as Docker does it.
 const MAX_WRAPPINGS: u32 = 3;
@@ -394,13 +395,14 @@ fn quotes_our_field(text: &str) -> bool {
 fn is_header(line: u64, fields: &[Field<'_>]) -> Result<bool, ReadError> {
     let value = |name: &str| fields.iter().find(|field| field.name == name).map(|field| &*field.value);
     match (value("history"), value("version")) {
-        (Some("fencepost"), Some(VERSION)) => Ok(true),
+        (Some("fencepost"), Some(version)) if version.parse() == Ok(VERSION) => Ok(true),
         (Some("fencepost"), version) => {
-            let version = shortened(version.unwrap_or("none"));
-            let message =
-                format!("the header names version {version}, and this fencepost reads version {VERSION}");
-            let help = r#"a newer version needs a newer fencepost; this one reads {"history": "fencepost", "version": 1}"#;
-            Err(ReadError::new(line, message, help))
+            let number = version.and_then(|version| version.parse().ok());
+            if let Some(message) = number.and_then(|it| format_number::newer("the history", it, VERSION)) {
+                return Err(ReadError::new(line, message, format_number::UPGRADE_HELP));
+            }
+            let message = format!("the header names version {}", shortened(version.unwrap_or("none")));
+            Err(ReadError::new(line, message, r#"this reads {"history": "fencepost", "version": 1}"#))
         }
         _ => Ok(false),
     }
