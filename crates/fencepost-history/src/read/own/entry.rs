@@ -23,6 +23,7 @@ pub(super) struct Entry<'a> {
     pub sources: [Option<&'a str>; 5],
 }
 
+#[expect(clippy::large_enum_variant, reason = "most lines are events, and a box would cost time")]
 pub(super) enum Meaning<'a> {
     Event(Entry<'a>),
     /// The user said that this op is no event.

@@ -117,7 +117,7 @@ fn describe_violation(checked: &Checked, example: &CounterExample) -> String {
         [] => String::new(),
         [line] => format!(", {}", checked.position(line)),
         _ if checked.files.len() > 1 => {
-            format!(", {}", list(&lines.iter().map(|line| checked.position(*line)).collect::<Vec<_>>()))
+            format!(", {}", list(lines.iter().map(|line| checked.position(*line))))
         }
         _ => format!(", lines {}", list(&lines)),
     };
