@@ -170,7 +170,8 @@ fn story(output: &str) -> Vec<&str> {
 mod tests {
     #[test]
     fn the_story_leaves_out_the_number_of_runs() {
-        let output = "Two copies\n\nBROKEN  lost\r\n\n    0.001s  w1  reads\n\nWhy     It ended.\nCure    12 pauses\n";
+        let output =
+            "Two copies\n\nBROKEN  lost\r\n\n    0.001s  w1  reads\n\nWhy     It ended.\nCure    12 pauses\n";
         assert_eq!(super::story(output), ["BROKEN  lost", "    0.001s  w1  reads"]);
     }
 }

@@ -27,6 +27,7 @@ impl OutsideNetwork {
 
 /// Moves the calling thread into a network of its own, for good. The threads and processes that it starts from
 /// now on are there too. They also get their own System V shared memory and message queues.
+#[expect(clippy::disallowed_methods, reason = "these threads are not part of a run")]
 pub fn enter_private_network() -> io::Result<OutsideNetwork> {
     // Find out on another thread whether it works, because there is no way back.
     std::thread::spawn(create).join().expect("it only makes system calls")?;

@@ -125,6 +125,7 @@ impl Network {
 
     pub(super) fn listen(&mut self, call: &Call) -> nix::Result<Action> {
         self.ensure_bound(call)?;
+        send_at_once(&call.socket);
         self.listening.retain(|inode| self.bound.get(inode).is_some_and(|it| it.receives(call.processes)));
         if !self.listening.contains(&call.socket.inode) {
             self.listening.push(call.socket.inode);
@@ -174,6 +175,9 @@ impl Network {
         }
         let inner = self.route(call, to)?;
         let socket = &call.socket;
+        if inner.is_some() {
+            send_at_once(socket);
+        }
         // Fast Open would put off the handshake until the first send. Not all kernels have it.
         let _ = setsockopt(&socket.copy, sockopt::TcpFastOpenConnect, &false);
         let result = connect(socket.raw(), &socket.loopback(inner.unwrap_or(gateway)));
@@ -270,6 +274,13 @@ impl Network {
         let dialled = self.dialled.get(&socket.inode)?;
         getpeername::<SockaddrStorage>(socket.raw()).ok().map(|_| dialled.address)
     }
+}
+
+/// Turns off Nagle's algorithm, which waits for an acknowledgement that the kernel delays in real time. Accepted
+/// sockets inherit this.
+fn send_at_once(socket: &OpenSocket) {
+    // This fails for a socket that is not for TCP, and so does the program's call.
+    let _ = setsockopt(&socket.copy, sockopt::TcpNoDelay, &true);
 }
 
 /// Lets an IPv6 socket use 127.0.0.1, because many containers have no `::1`.
