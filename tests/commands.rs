@@ -133,6 +133,9 @@ fn cargo_target_exists(command: &str) -> bool {
         ["cargo", "run", "--release", "-p", "fencepost-catalogue", "--example", name] => {
             file(format!("sims/examples/{name}.rs"))
         }
+        ["cargo", "run", "-p", package, "--example", name, ..] => {
+            file(format!("crates/{package}/examples/{name}.rs"))
+        }
         ["cargo", "bench", "-p", package, "--bench", name] => {
             file(format!("crates/{package}/benches/{name}.rs"))
         }

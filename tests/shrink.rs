@@ -112,6 +112,10 @@ fn a_shrunk_scenario_passes_without_the_planted_defect() {
 #[test]
 fn the_cause_stays_and_gives_the_title() {
     let smaller = shrunk_from("pause-past-lease/plain", "exclusive-effect");
-    assert!(smaller.text.starts_with("title = \"A pause: damage done\"\nseeds"), "{}", smaller.text);
+    assert!(
+        smaller.text.starts_with("format = 2\ntitle = \"A pause: damage done\"\nseeds"),
+        "{}",
+        smaller.text
+    );
     assert_eq!(smaller.holds[..2], ["without faults", "with the variant `fenced`"]);
 }

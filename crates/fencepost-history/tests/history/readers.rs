@@ -360,7 +360,7 @@ fn a_refusal_names_the_line_and_what_to_do() {
         ("{\"who\": \"a\", \"op\": \"grabbed\"}", 1, "grabbed"),
         ("{\"who\": \"a\", \"op\": \"refused\"}", 1, "never made"),
         ("{\"op\": \"acquired\"}", 1, "who"),
-        ("{\"history\": \"fencepost\", \"version\": 2}", 1, "version"),
+        ("{\"history\": \"fencepost\", \"version\": 2}", 1, "newer than this fencepost"),
         ("{:process 0 :type :invoke :f :txn}", 1, "txn"),
         ("\n{:process 0 :type :ok :f :read}", 2, "no call in flight"),
         ("{:process 0 :type :invoke :f :read}\n{:process 0 :type :invoke :f :read}", 2, "in flight already"),

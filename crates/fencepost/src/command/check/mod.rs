@@ -356,6 +356,9 @@ history.jsonl · JSON Lines, version 1 · 2 owners · 1 object · 4 events
 model fenced (guessed; --model changes it) · lease unknown · lines in their true order
 `refused` did not happen; `unknown`, and calls that never ended, may happen at any time or never
 
+How the history was read
+  the unit of the times is not certain: nanoseconds are assumed (--time-unit)
+
   exclusive-grant    BROKEN      a and b< overlap for 5s, lines 1, 2 and 3
   exclusive-belief   not offered
   fencing            holds
