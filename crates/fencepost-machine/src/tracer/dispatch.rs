@@ -76,7 +76,7 @@ impl Tracer {
             return self.begin_wait(id, wait);
         }
         let sequel = match table::class_of(call.number) {
-            Class::FileStatus => Some(Sequel::ShowFileTimes),
+            Class::FileStatus => (!self.keeps_file_times(id, call)).then_some(Sequel::ShowFileTimes),
             Class::Clock if matches!(call.number, libc::SYS_times | libc::SYS_sysinfo) => {
                 Some(Sequel::ShowUptime)
             }

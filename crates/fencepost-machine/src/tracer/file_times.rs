@@ -220,6 +220,27 @@ impl Tracer {
         self.file_times.stamp(self.now, self.read_clock(id, Clock::Wall))
     }
 
+    /// Whether a call of the `stat` family is sure to return only times that stay as they are. Its return then
+    /// needs no stop, which matters because runtimes make thousands of these calls when they start.
+    pub(super) fn keeps_file_times(&self, id: pid_t, call: &Registers) -> bool {
+        let target = match table::name_of(call.number) {
+            "fstat" => Target::Descriptor(0),
+            "stat" | "lstat" => Target::Path(0),
+            _ => Target::PathAt(0),
+        };
+        let Some(path) = target.path(id, call) else { return false };
+        let is_descriptor = path.parent().is_some_and(|it| it.ends_with("fd"));
+        let Ok(file) = (if is_descriptor { path.metadata() } else { path.symlink_metadata() }) else {
+            return false;
+        };
+        let times = &self.file_times;
+        let newest =
+            file.atime().max(file.mtime()).max(file.ctime()).saturating_add(1).saturating_mul(SECOND);
+        !file.is_symlink()
+            && newest < times.real_start.min(WALL_AT_START)
+            && !times.files.contains_key(&(file.dev(), file.ino()))
+    }
+
     /// Replaces the times that a call of the `stat` family has returned.
     pub(super) fn show_file_times(&self, id: pid_t, call: &Registers) -> nix::Result<()> {
         let (name, status) = match table::name_of(call.number) {
