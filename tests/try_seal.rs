@@ -51,6 +51,8 @@ enum Machine {
     OrdinaryUser,
     /// A container without namespaces.
     Container,
+    /// A container that denies `ptrace` too.
+    WithoutTracing,
 }
 
 const WITH_NAMESPACES: [Machine; 2] = [Machine::Plain, Machine::OrdinaryUser];
@@ -64,6 +66,9 @@ fn try_on(machine: Machine, project: &TempProject, options: &str) -> CommandOutp
             command.args("setpriv --reuid=65534 --regid=65534 --clear-groups ./fencepost".split(' '))
         }
         Machine::Container => command.args(["python3", "-S", "-c", LIKE_A_CONTAINER, BINARY]),
+        Machine::WithoutTracing => {
+            command.args(["python3", "-S", "-c", &LIKE_A_CONTAINER.replace("438", "101"), BINARY])
+        }
         _ => command.arg(BINARY),
     };
     command.arg("try").args(shlex::split(options).unwrap()).args(["--", "bash", "job.sh"]);
@@ -119,6 +124,11 @@ fn no_socket_leads_outside_and_each_attempt_is_listed() {
             assert_eq!(outside.reached(), [false; 4], "{machine:?} {search}");
         }
     }
+}
+
+#[test]
+fn a_machine_that_forbids_tracing_is_told_what_allows_it() {
+    try_on(Machine::WithoutTracing, &job(ADD), "").expect(254, &["--cap-add SYS_PTRACE", "--real-time"]);
 }
 
 #[test]
@@ -195,6 +205,7 @@ fn a_file_that_copies_share_makes_the_result_unclear() {
 }
 
 #[test]
+#[expect(clippy::disallowed_methods, reason = "a real server, outside any run")]
 fn a_database_of_the_user_is_the_only_one_that_is_reached() {
     let server = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = server.local_addr().unwrap();

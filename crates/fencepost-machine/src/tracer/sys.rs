@@ -57,10 +57,11 @@ pub(super) fn start(launch: &Launch) -> nix::Result<pid_t> {
     if !libc::WIFSTOPPED(status) {
         return Err(Errno::ECHILD);
     }
-    request(libc::PTRACE_SEIZE, pid, 0, OPTIONS as usize)?;
+    let seized = request(libc::PTRACE_SEIZE, pid, 0, OPTIONS as usize);
+    let signal = if seized.is_ok() { libc::SIGCONT } else { libc::SIGKILL };
     // SAFETY: sends a signal to a child that was not waited for yet.
-    Errno::result(unsafe { libc::kill(pid, libc::SIGCONT) })?;
-    Ok(pid)
+    Errno::result(unsafe { libc::kill(pid, signal) })?;
+    seized.map(|_| pid)
 }
 
 /// The next change of a thread that the calling thread traces. `None` means that there is no change
