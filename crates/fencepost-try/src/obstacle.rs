@@ -61,7 +61,8 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
         ),
         UncontrolledAction::SharedFile(path) => format!(
             "the copies share the file {path}, which is not compared, and which copies on different machines would not \
-             share; if it holds neither data nor a lock, type `--ignore-file {path}`"
+             share; if it holds neither data nor a lock, type `--ignore-file {}`",
+            shlex::try_quote(path).unwrap_or_default()
         ),
         UncontrolledAction::Tls => {
             format!("{who} speaks TLS to Redis; switch it off for the test (`redis://`, not `rediss://`)")
