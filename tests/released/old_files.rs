@@ -1,4 +1,4 @@
-//! What the checks of the corpus cannot express about the files of db900f8.
+//! Tests of the files of db900f8 that the checks of the corpus cannot express.
 
 use super::release::Release;
 use crate::support::TempProject;

@@ -82,7 +82,7 @@ for path, found in EXPORTS.items():
     module, _, name = path.rpartition("::")
     modules.setdefault(module, []).append(name)
     types.setdefault(found, path)
-print("//! What this release exported. Written by `record_api.py`; the macros are in `../api_macros.rs`.\n\nconst _: fn() = || {")
+print("//! The API of this release. Written by `record_api.py`; the macros are in `../api_macros.rs`.\n\nconst _: fn() = || {")
 for module, names in sorted(modules.items()):
     print(fill([f"{{ use {'::'.join(filter(None, ['fencepost', module]))}::{{{', '.join(names)}}}; }}"]))
 print(fill(statement for found, path in types.items() for statement in members(path, *found)))

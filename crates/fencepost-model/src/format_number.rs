@@ -1,6 +1,6 @@
 //! The check that every reader of a numbered format makes before it reads anything else.
 
-/// What to do about a file that [`newer`] refuses.
+/// The advice for a file that [`newer`] refuses.
 pub const UPGRADE_HELP: &str = "upgrade fencepost to read it";
 
 /// Returns the sentence that refuses `subject`, if its format is newer than the newest that this build reads.

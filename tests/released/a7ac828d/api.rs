@@ -1,4 +1,4 @@
-//! What this release exported. Written by `record_api.py`; the macros are in `../api_macros.rs`.
+//! The API of this release. Written by `record_api.py`; the macros are in `../api_macros.rs`.
 
 const _: fn() = || {
     { use fencepost::{Catalogue, ComparedLocks, ComparisonResult, ComparisonTrial, Exit, LockComparison, LockDifference, PropertyResult, Refused, ReplayError,

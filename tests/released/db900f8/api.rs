@@ -1,4 +1,4 @@
-//! What this release exported, without the exceptions in `docs/compatibility.md`. The macros are in `../api_macros.rs`.
+//! The API of this release, without the exceptions in `docs/compatibility.md`. The macros are in `../api_macros.rs`.
 
 const _: fn() = || {
     { use fencepost::{Catalogue, Exit, Kept, Opinion, Refused, ReplayError, Replayed, Request, Row, RunEvent, Seeds, Selection, Shelf, Shrunk, StandingKind,

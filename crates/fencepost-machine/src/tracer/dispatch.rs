@@ -17,7 +17,7 @@ const CLOCK_TICK: i64 = 10_000_000;
 /// The most bytes that one `getrandom` returns, as in older kernels.
 const MAX_RANDOM_BYTES: u64 = (32 << 20) - 1;
 
-/// What the tracer has to do when a call returns.
+/// The work that is left for the tracer when a call returns.
 #[derive(Debug)]
 pub(super) enum Sequel {
     ChangeFiles(Vec<FileChange>),

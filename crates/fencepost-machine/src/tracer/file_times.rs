@@ -71,7 +71,7 @@ enum Effect {
     SetTimes(u64),
 }
 
-/// What a successful call does to files.
+/// The effects of a successful call on files.
 fn effects(call: &Registers) -> Vec<(Target, Effect)> {
     use Effect::{Create, Link, Open, SetAttributes, SetTimes, Write};
     use Target::{Descriptor, Path, PathAt};

@@ -4,7 +4,7 @@ use nix::errno::Errno;
 use std::sync::LazyLock;
 use syscalls::Sysno;
 
-/// What happens to a system call.
+/// The handling of a system call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Class {
     /// The kernel executes the call, and the tracer does not see it.

@@ -20,7 +20,7 @@ pub(super) struct Wait {
     error: i32,
 }
 
-/// Where a call has its time-out. Numbers are the positions of arguments.
+/// The position of the time-out in a call. Numbers are the positions of arguments.
 #[derive(Clone, Copy, Debug)]
 enum Timeout {
     Millis(usize),

@@ -54,7 +54,7 @@ pub(super) fn unit_in(heading: &str) -> Option<Span> {
     units.all(|unit| unit == first).then_some(first)
 }
 
-/// How certain it is that a heading stands for pauses; `None` if it stands for something else.
+/// The certainty that a heading stands for pauses; `None` if it stands for something else.
 pub(super) fn rank(heading: &str) -> Option<usize> {
     let words = words_of(heading);
     let has = |signs: &[&str]| words.iter().any(|word| signs.contains(&word.as_str()));

@@ -14,7 +14,7 @@ use fencepost_model::Span;
 use table::{Row, Table};
 use value::{DecimalMark, Value, unit_of};
 
-/// What the user says about a list of pauses. Whatever is `None` is taken from the list.
+/// The user's options for a list of pauses. Each `None` is taken from the list.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct PauseListOptions<'a> {
     /// The unit of numbers that have none, such as one millisecond.

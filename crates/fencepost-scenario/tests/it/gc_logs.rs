@@ -422,7 +422,7 @@ fn examples_are_few_and_short() {
     assert!(long.examples[0].1.chars().count() <= 101);
 }
 
-/// What may stand before and after a line.
+/// Text that may stand before and after a line.
 const COLOURS: [(&str, &str); 5] = [
     ("", ""),
     ("\x1b[32m", "\x1b[0m"),

@@ -99,7 +99,7 @@ struct Supervisor {
     /// The child's standard input. Writing a byte asks the child to stop; end of file tells it that the
     /// supervisor has died.
     child_input: Arc<Mutex<Option<ChildStdin>>>,
-    /// How the last child showed that it had too little memory; `None` if it did not.
+    /// The sign that the last child had too little memory; `None` if there was none.
     lack_of_memory: Option<&'static str>,
 }
 

@@ -19,7 +19,7 @@ pub(in crate::read) enum Role {
     Message,
 }
 
-/// How sure it is that a field has its role. The surest field of a line counts.
+/// The certainty that a field has its role. The surest field of a line counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Match {
     /// The name is ours, or the user has given it.

@@ -74,7 +74,7 @@ pub(crate) struct ReadingArgs {
     /// Meaning of dates such as 01/02/2025
     #[arg(long, value_name = "dmy|mdy")]
     pub date_order: Option<DateOrder>,
-    /// Which order is true if times and lines disagree [default: times, unless a clock seems wrong]
+    /// Order to trust if times and lines disagree [default: times, unless a clock seems wrong]
     #[arg(long, value_name = "times|lines")]
     pub order: Option<EventOrder>,
 }
