@@ -34,3 +34,4 @@ pub mod survey;
 pub mod testbed;
 pub mod tolerance;
 pub mod worker;
+pub mod workers;

@@ -70,6 +70,10 @@ pub enum Happening {
         line: String,
         job: Option<String>,
     },
+    /// The copy printed any other line. Only runs of workers record these.
+    Logged {
+        line: String,
+    },
     /// The copy was stopped at a statement.
     Held {
         moment: Moment,

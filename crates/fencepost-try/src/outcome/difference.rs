@@ -8,7 +8,7 @@ use crate::story::shorten;
 const VALUE_COLUMN: &str = "value";
 
 /// Describes a difference in a part that this many attempts have written.
-pub(super) fn describe(Difference { name, found, expected }: &Difference, writers: usize) -> String {
+pub(crate) fn describe(Difference { name, found, expected }: &Difference, writers: usize) -> String {
     let (extra, missing) = (found.surplus(expected), expected.surplus(found));
     let row = extra.first().or(missing.first()).map(|(row, _)| row.as_slice()).unwrap_or_default();
     let name = exact_name(name, found.kind, row);

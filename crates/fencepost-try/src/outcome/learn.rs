@@ -32,8 +32,10 @@ pub struct Unjudgeable {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fallback {
-    /// The search that follows a lock in Redis, as for a program that never ends.
+    /// The search that follows a lock in Redis.
     LockSearch,
+    /// The search for programs that never end.
+    Workers,
     /// A single copy, whose threads race with each other.
     OneCopy,
 }
@@ -70,7 +72,9 @@ pub(super) fn learn(
         limit = subject.setup.limit;
         first = run(orders.clone(), false, limit)?;
     }
-    if let Some(obstacle) = first.iter().find_map(|run| fails_alone(subject, run, limit)) {
+    // A client fails by itself if it waits for a worker.
+    let obstacles = first.iter().filter_map(|run| fails_alone(subject, run, limit));
+    if let Some(obstacle) = obstacles.min_by_key(|obstacle| obstacle.fallback.is_none()) {
         return Ok(Err(obstacle));
     }
     if count > 1 && !subject.is_service() && is_whole_test(&first[0], hints) {
@@ -139,7 +143,7 @@ fn fails_alone(subject: &Subject, run: &RunRecord, limit: Span) -> Option<Unjudg
         message: format!("{who} {how} although it ran alone and without a fault{reason}"),
         help: run.troubles.first().cloned().unwrap_or_else(|| format!("{help}{stub}")),
         has_begun: run.steps(0).next().is_some(),
-        fallback: (attempt.answer.is_none() && !subject.is_service()).then_some(Fallback::LockSearch),
+        fallback: (attempt.answer.is_none() && !subject.is_service()).then_some(Fallback::Workers),
     })
 }
 

@@ -4,7 +4,7 @@
 //! is right if the same work gives it without overlap. Locks are only used to plan pauses and to explain.
 
 pub mod cause;
-mod difference;
+pub(crate) mod difference;
 mod drive;
 pub mod effects;
 pub mod findings;
@@ -20,4 +20,4 @@ pub mod saved;
 pub mod search;
 mod serial;
 pub mod story;
-mod wording;
+pub(crate) mod wording;

@@ -241,7 +241,7 @@ impl Findings {
 }
 
 /// Lists the first few names.
-fn some_of(mut names: Vec<String>) -> String {
+pub(crate) fn some_of(mut names: Vec<String>) -> String {
     if names.len() > MAX_NAMED {
         let more = names.split_off(MAX_NAMED - 1).len();
         names.push(format!("{more} more"));

@@ -93,7 +93,7 @@ fn shortened(mut lines: Vec<Line>, has_finding: bool) -> Vec<StoryStep> {
     lines.into_iter().map(|line| line.step).collect()
 }
 
-fn seconds(at: Instant) -> String {
+pub(crate) fn seconds(at: Instant) -> String {
     at.in_seconds().trim_end_matches('s').to_owned()
 }
 
@@ -165,7 +165,7 @@ impl Teller<'_> {
                     fault => format!("{} {held}", fault_line(fault, ServerKind::Redis)),
                 }
             }
-            Happening::Resumed => return None,
+            Happening::Resumed | Happening::Logged { .. } => return None,
             Happening::Answered
                 if event.attempt == 0 && self.run.schedule.fault() == Some(InjectedFault::Kill) =>
             {

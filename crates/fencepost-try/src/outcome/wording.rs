@@ -14,7 +14,7 @@ use fencepost_machine::host::ProgramExit;
 use fencepost_model::Span;
 
 /// The end of an attempt, such as `answers 200`. With `is_past`, such as `answered 200`.
-pub(super) fn answered(answer: &Answer, is_past: bool) -> String {
+pub(crate) fn answered(answer: &Answer, is_past: bool) -> String {
     let [present, past] = match answer {
         Answer::Http { status, .. } => ["answers", "answered"].map(|verb| format!("{verb} {status}")),
         Answer::Exit(exit @ ProgramExit::Code(code)) => [format!("ends with code {code}"), exit.to_string()],
@@ -34,7 +34,7 @@ pub(super) fn answers(run: &RunRecord) -> String {
 }
 
 /// Joins items as in `a, b and c`.
-pub(super) fn list(mut items: Vec<String>) -> String {
+pub(crate) fn list(mut items: Vec<String>) -> String {
     let last = items.pop().unwrap_or_default();
     if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }
 }

@@ -7,6 +7,7 @@ mod command;
 mod connection;
 mod faults;
 mod keys;
+mod leap;
 mod network;
 mod servers;
 mod steps;
@@ -60,6 +61,10 @@ pub struct Testbed {
     skipped: Span,
     /// The time until which timers wait, and the program whose timers do not; `None` if none wait.
     dozing: Option<(Instant, Role)>,
+    /// The time until which the timers of programs wait after a leap, so that the servers answer first.
+    waking: Instant,
+    /// Whether all printed lines are recorded, and not only those of `--effect`.
+    pub records_output: bool,
     variation: u32,
     /// Whether a fault has done something that [`Testbed::reset`] cannot undo.
     is_spent: bool,
@@ -164,6 +169,8 @@ impl Testbed {
             began: Instant::START,
             skipped: Span::ZERO,
             dozing: None,
+            waking: Instant::START,
+            records_output: false,
             variation: 0,
             is_spent: false,
             is_saved: false,
@@ -268,10 +275,8 @@ impl Testbed {
         });
         let programs = self.programs.iter().filter_map(|(role, program)| {
             let paused_until = self.copy_of(*role).map_or(Instant::START, |copy| copy.paused_until);
-            Some((
-                self.host.next_deadline(program.id)?.max(paused_until).max(dozing_until(Some(*role))),
-                Source::Program(*role),
-            ))
+            let earliest = paused_until.max(dozing_until(Some(*role))).max(self.waking);
+            Some((self.host.next_deadline(program.id)?.max(earliest), Source::Program(*role)))
         });
         messages.chain(servers).chain(programs).min()
     }
@@ -317,8 +322,10 @@ impl Testbed {
             self.report(role, &fencepost_machine::host::UncontrolledAction::LostOutput);
         }
         for line in lines {
-            if let LineMeaning::Effect { job } = self.subject.setup.lines.meaning(&line) {
-                self.note(copy, Happening::Printed { line, job });
+            match self.subject.setup.lines.meaning(&line) {
+                LineMeaning::Effect { job } => self.note(copy, Happening::Printed { line, job }),
+                _ if self.records_output && is_message(&line) => self.note(copy, Happening::Logged { line }),
+                _ => {}
             }
         }
     }

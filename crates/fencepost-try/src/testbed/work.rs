@@ -8,6 +8,7 @@ use crate::store::read_available;
 use crate::story::{shorten, time};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
+use fencepost_wire::Statement;
 use fencepost_wire::http::{HttpResponse, ResponseReader};
 use std::collections::BTreeMap;
 use std::io;
@@ -79,7 +80,7 @@ impl Testbed {
     }
 
     /// The ports on which a copy listens, as it sees them.
-    pub(super) fn ports(&self, copy: usize) -> Vec<u16> {
+    pub fn ports(&self, copy: usize) -> Vec<u16> {
         self.listeners(Role::Copy(copy)).into_iter().map(|(port, _)| port).collect()
     }
 
@@ -194,6 +195,12 @@ impl Testbed {
         let mut own = self.connections.values().filter(|it| it.role == Role::Copy(copy));
         self.is_held(copy)
             || own.any(|it| it.unanswered.values().any(|step| step.sent >= self.attempt_began(copy)))
+    }
+
+    /// The statements that have no answer yet, such as a blocking read of a queue.
+    pub fn open_statements(&self) -> Vec<Statement> {
+        let steps = self.connections.values().flat_map(|connection| connection.unanswered.values());
+        steps.map(|step| step.statement.clone()).collect()
     }
 
     fn attempt_began(&self, copy: usize) -> Instant {

@@ -124,6 +124,9 @@ pub(crate) struct Options {
     /// must not be done twice: `charged order (\d+)`
     #[arg(long, value_name = "REGEX")]
     pub effect: Option<String>,
+    /// Time between SIGTERM and SIGKILL when a worker is deployed [default: 30s, and 1h if the job needs more]
+    #[arg(long, value_name = "TIME")]
+    pub grace: Option<Span>,
     /// Describe the damage in the words of this workload, such as `flash-sale` or `scheduler`
     #[arg(long, value_name = "NAME")]
     pub workload: Option<String>,

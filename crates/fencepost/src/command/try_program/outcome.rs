@@ -25,7 +25,8 @@ use std::time::Duration;
 
 /// The first option that only this search understands; `None` if none is set.
 pub(super) fn outcome_option(args: &TryArgs) -> Option<&'static str> {
-    let keys = ["request", "send", "header", "data", "stub", "mock", "cold", "accept", "forbid", "floor"];
+    let keys =
+        ["request", "send", "header", "data", "stub", "mock", "cold", "accept", "forbid", "floor", "grace"];
     args.options
         .first_set(&keys)
         .or(args.replay.as_ref().map(|_| "replay"))
@@ -69,13 +70,7 @@ pub(super) fn search(
     stop: &StopFlag,
 ) -> Result<Result<Exit, Unjudgeable>, Refused> {
     let (search, watch) = (prepare(test)?, Stopwatch::start());
-    let setting = ReportSetting {
-        command: test.command_line(),
-        options: test.options(),
-        work: describe_work(test, &search.subject.work),
-        use_case: test.use_case,
-        time_per_run: None,
-    };
+    let setting = setting(test, &search.subject.work);
     let mut printer =
         Printer { test, setting, watch: &watch, line: ProgressLine::new(), learned_at: None, shown: None };
     printer.line.show("running the work without overlap");
@@ -149,7 +144,7 @@ pub(super) fn out_of_time(test: &TestSetup) -> Unjudgeable {
     }
 }
 
-fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
+pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
     let (args, setup) = (&test.args, test.search.setup.clone());
     let options = &args.options;
     let stubs = options
@@ -183,6 +178,16 @@ fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
         jobs: test.search.jobs,
         replay: args.replay.clone().or(args.no_fault.then(|| "together".to_owned())),
     })
+}
+
+pub(super) fn setting(test: &TestSetup, work: &[Work]) -> ReportSetting {
+    ReportSetting {
+        command: test.command_line(),
+        options: test.options(),
+        work: describe_work(test, work),
+        use_case: test.use_case,
+        time_per_run: None,
+    }
 }
 
 /// Says what the copies are given to do, and which part of the search this is.

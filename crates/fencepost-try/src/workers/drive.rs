@@ -1,0 +1,221 @@
+//! Carries out one run of workers, from a cold start.
+
+use super::events::mark;
+use super::job::Job;
+use super::pace::Pace;
+use super::session::{OPENING, Session};
+use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
+use crate::fault::InjectedFault;
+use crate::record::{Happening, RunEvent};
+use crate::schedule::{Schedule, Serial};
+use crate::testbed::{Gate, PreparedData, Subject, Testbed};
+use fencepost_machine::in_virtual_time;
+use fencepost_model::{Instant, Span};
+use std::io;
+use std::sync::Arc;
+
+const HOUR: Span = Span::from_secs(3600);
+/// The time for which a run waits for the other copies after a fault.
+pub const HORIZON: Span = HOUR.saturating_mul(24);
+/// The length of a run without faults. A daily job fires three times in it.
+pub const SURVEY: Span = HOUR.saturating_mul(73);
+/// The grace period of a deployment, as in Kubernetes.
+pub const GRACE: Span = Span::from_secs(30);
+/// A copy that ends before this time in a run without faults is a client, and no worker.
+pub const CLIENT_ENDS: Instant = Instant(HOUR.0);
+/// The time for which a fresh copy is watched, to learn what it does without work.
+const IDLE_WATCH: Span = Span::from_secs(300);
+/// The time between the starts of two copies, unless the user has set it.
+const STAGGER: Span = Span::from_secs(1);
+/// The time that covers a few messages between a copy and its servers.
+const SLACK: Span = Span::from_millis(5);
+
+/// A run without a fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Survey {
+    /// All copies run.
+    Together(Pace),
+    /// One copy of each program runs. At the end they start again, with nothing left to do.
+    Alone,
+    /// One copy of each program runs, an hour later and with other ids and random numbers.
+    Later,
+}
+
+#[derive(Clone, Copy)]
+pub struct Driver<'a> {
+    pub subject: &'a Arc<Subject>,
+    pub prepared: &'a PreparedData,
+}
+
+impl Driver<'_> {
+    fn copies(&self) -> std::ops::Range<usize> {
+        0..self.subject.work.len()
+    }
+
+    /// Whether an earlier copy is the same program.
+    pub fn is_twin(&self, copy: usize) -> bool {
+        (0..copy).any(|other| self.subject.are_alike(other, copy))
+    }
+
+    fn start(&self, survey: Survey) -> io::Result<Session> {
+        let is_together = matches!(survey, Survey::Together(_));
+        let variation = u32::from(survey == Survey::Alone);
+        let schedule = Schedule::Serial(Serial { variation, ..Serial::default() });
+        let mut testbed =
+            Testbed::start(self.subject.clone(), in_virtual_time()?, self.prepared, &schedule, 0)?;
+        if survey == Survey::Later {
+            testbed.shift_clocks(HOUR + Span::from_secs(61));
+        }
+        let mut session = Session::new(testbed);
+        let stagger = Some(self.subject.setup.stagger).filter(|it| *it > Span::ZERO).unwrap_or(STAGGER);
+        for copy in self.copies().filter(|copy| is_together || !self.is_twin(*copy)) {
+            session.starts.insert(copy, Instant::START + stagger.saturating_mul(copy as u64));
+        }
+        Ok(session)
+    }
+
+    pub fn survey(&self, survey: Survey) -> io::Result<WorkerRun> {
+        let mut session = self.start(survey)?;
+        session.restarts_from = CLIENT_ENDS;
+        if let Survey::Together(pace) = survey {
+            (session.pace, session.run.pace) = (pace, pace);
+        }
+        session.wait(SURVEY)?;
+        if survey == Survey::Alone {
+            // The kill of the first copy divides the run.
+            for copy in self.copies().filter(|copy| session.testbed.is_working(*copy)).collect::<Vec<_>>() {
+                let index = inject(&mut session, copy, InjectedFault::Kill)?;
+                session.run.fault = session.run.fault.or(index);
+            }
+            session.wait(IDLE_WATCH)?;
+        }
+        session.finish(self.copies().len())
+    }
+
+    pub fn trial(&self, job: &Job, trial: &Trial, pace: Pace) -> io::Result<WorkerRun> {
+        let source = if job.is_periodic() { Survey::Together(Pace::Quick) } else { Survey::Alone };
+        let mut session = self.start(source)?;
+        session.retired.extend(&job.clients);
+        (session.run.trial, session.run.pace) = (Some(trial.clone()), pace);
+        if let Some((copy, at)) = trial.redeployed {
+            session.wait(at.since(session.now()))?;
+            inject(&mut session, copy, InjectedFault::Terminate)?;
+            end_within(&mut session, copy, GRACE)?;
+        }
+        if reach(&mut session, job, trial)? {
+            self.strike(&mut session, job, trial, pace)?;
+        }
+        session.finish(self.copies().len())
+    }
+
+    fn strike(&self, session: &mut Session, job: &Job, trial: &Trial, pace: Pace) -> io::Result<()> {
+        let copy = trial.spot.copy();
+        let fault = match trial.fault {
+            WorkerFault::Deployment { .. } => InjectedFault::Terminate,
+            WorkerFault::Kill => InjectedFault::Kill,
+            WorkerFault::Pause(_) => InjectedFault::Pause(Span::ZERO),
+        };
+        // After a kill, the restarted copy plays the part of the twins, which saves a start.
+        let has_twins = !job.is_periodic() && trial.fault != WorkerFault::Kill;
+        for twin in self.copies().filter(|twin| has_twins && self.is_twin(*twin)) {
+            session.starts.insert(twin, session.now());
+            session.retired.extend(
+                Some(copy)
+                    .filter(|_| fault == InjectedFault::Terminate && self.subject.are_alike(copy, twin)),
+            );
+        }
+        session.run.fault = inject(session, copy, fault)?;
+        (session.pace, session.run.first_leap) = (pace, None);
+        wake_up(session, job);
+        match trial.fault {
+            WorkerFault::Pause(end) => {
+                pause(session, job, end)?;
+                session.testbed.resume(copy)?;
+                session.run.resumed = Some(session.now());
+                wake_up(session, job);
+            }
+            WorkerFault::Deployment { grace } => end_within(session, copy, grace)?,
+            WorkerFault::Kill => {}
+        }
+        let end = session.now() + HORIZON;
+        if session.run.resumed.is_none() && !job.is_settled(&session.run) {
+            let victim = session.run.victim();
+            session.watch(HORIZON, |event| job.settles(event, victim))?;
+        }
+        session.pace = Pace::Quick;
+        let Some(ticks) = job.ticks.first() else { return session.wait(end.since(session.now())) };
+        let mut left = 2 * job.ticks.iter().map(|ticks| ticks.size).sum::<usize>() + 1;
+        session.watch(end.since(session.now()) + ticks.period.saturating_mul(3), |event| {
+            left = left.saturating_sub(job.effects(std::slice::from_ref(event)).len());
+            left == 0
+        })?;
+        session.wait(session.awake_until.since(session.now()).max(SLACK))
+    }
+}
+
+/// Injects a fault, and returns the index of its event.
+fn inject(session: &mut Session, copy: usize, fault: InjectedFault) -> io::Result<Option<usize>> {
+    session.testbed.inject(copy, fault)?;
+    session.absorb()?;
+    Ok(session.run.record.events.iter().rposition(|event| event.what == Happening::Fault(fault)))
+}
+
+/// Lets time run normally for a while. Schedulers may drop a tick that comes late.
+fn wake_up(session: &mut Session, job: &Job) {
+    session.wake_up();
+    let awake =
+        job.ticks.first().map(|ticks| ticks.period.saturating_mul(2).clamp(GRACE.saturating_mul(2), OPENING));
+    session.awake_until = session.now() + awake.unwrap_or(Span::ZERO);
+}
+
+/// Runs up to the spot of the fault. Returns whether the run got there as the run without faults did.
+fn reach(session: &mut Session, job: &Job, trial: &Trial) -> io::Result<bool> {
+    match &trial.spot {
+        Spot::Statement(place) => {
+            session.testbed.set_gate(place.copy, Some(Gate::At(place.clone())));
+            let is_held = |event: &RunEvent| matches!(event.what, Happening::Held { .. });
+            session.watch(job.end().since(session.now()) + OPENING, is_held)
+        }
+        Spot::Time { copy, at } => {
+            session.wait(at.since(session.now()))?;
+            let progress = |events: &[RunEvent]| job.effects(events).iter().filter(|it| it.at <= *at).count();
+            Ok(session.testbed.is_working(*copy)
+                && progress(&session.run.record.events) == progress(&job.source.record.events))
+        }
+    }
+}
+
+/// Gives a copy that got SIGTERM this much time to end, and then kills it.
+fn end_within(session: &mut Session, copy: usize, grace: Span) -> io::Result<()> {
+    let attempt = session.testbed.attempt_of(copy);
+    session.testbed.resume(copy)?;
+    let has_ended = |event: &RunEvent| Some(event.attempt) == attempt && event.what == Happening::Answered;
+    if session.testbed.is_working(copy) && !session.watch(grace, has_ended)? {
+        inject(session, copy, InjectedFault::Kill)?;
+    }
+    Ok(())
+}
+
+/// Waits until the pause is to end.
+fn pause(session: &mut Session, job: &Job, end: PauseEnd) -> io::Result<()> {
+    let mut takeover = job.takeover(&session.run);
+    let victim = session.run.victim();
+    let is_job = |event: &RunEvent| {
+        Some(event.attempt) != victim && mark(event).is_some_and(|mark| job.marks.contains_key(&mark))
+    };
+    let mut has_begun = false;
+    let mut takes_over = |event: &RunEvent| {
+        has_begun = is_job(event);
+        takeover.is(event)
+    };
+    match end {
+        PauseEnd::After(length) => session.wait(length),
+        _ if !session.watch(HORIZON, &mut takes_over)? => Ok(()),
+        PauseEnd::TakenOver => session.wait(SLACK),
+        PauseEnd::Finished if has_begun || session.watch(HOUR, is_job)? => {
+            session.awake_until = session.now() + job.duration().min(OPENING);
+            session.wait(job.duration() + SLACK)
+        }
+        PauseEnd::Finished => Ok(()),
+    }
+}

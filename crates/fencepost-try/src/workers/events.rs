@@ -1,0 +1,80 @@
+//! Classifies the events of a worker: the marks that it leaves, and the effects among them.
+
+use crate::outcome::parts::{LINES, call_name};
+use crate::record::{Happening, RunEvent, Step};
+use fencepost_model::Instant;
+use fencepost_wire::{Fact, shape};
+use std::collections::BTreeSet;
+
+/// Something that cannot be taken back: a line of `--effect`, a call to the outside, or a row that a tick adds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Effect {
+    /// The index of the event.
+    pub index: usize,
+    pub attempt: usize,
+    pub at: Instant,
+    /// The name of the call or the table, or [`LINES`].
+    pub kind: String,
+    /// The job or tick that a line names; `None` if it names none.
+    pub job: Option<String>,
+}
+
+/// Whether a step changed data, took a lock or called the outside.
+pub fn is_change(step: &Step) -> bool {
+    let changes = |fact: &Fact| {
+        matches!(fact, Fact::Wrote { .. } | Fact::Called(_) | Fact::Granted { is_row: false, .. })
+    };
+    step.keys.iter().any(|key| key.is_written) || step.facts.iter().any(changes)
+}
+
+/// The name of a change or a printed line without its values; `None` for other events. A poll that finds nothing
+/// leaves no mark, so the mark of the same statement shows that it has found a job.
+pub fn mark(event: &RunEvent) -> Option<String> {
+    match &event.what {
+        Happening::Step(step) if is_change(step) => Some(step.statement.name.clone()),
+        Happening::Printed { .. } => Some(LINES.to_owned()),
+        Happening::Logged { line } => Some(format!("prints {}", shape(line))),
+        _ => None,
+    }
+}
+
+/// The tables and keys that a step wrote, by their shape.
+pub fn written(step: &Step) -> impl Iterator<Item = String> {
+    let keys = step.keys.iter().filter(|key| key.is_written).map(|key| shape(&key.name));
+    keys.chain(step.facts.iter().filter_map(|fact| match fact {
+        Fact::Wrote { object, .. } => Some(object.clone()),
+        _ => None,
+    }))
+}
+
+/// Whether a statement adds to its table or key each time that it succeeds.
+pub fn is_addition(step: &Step) -> bool {
+    let name = step.statement.name.to_ascii_lowercase();
+    let adds = ["insert", "incr", "hincr", "zincr", "rpush", "lpush", "xadd"];
+    adds.iter().any(|word| name.starts_with(word)) && !name.contains(" update ")
+}
+
+/// The effects among these events. Additions count only if they go to one of the tables or keys in `growing`.
+/// The same call with the same idempotency key is one call.
+pub fn effects(events: &[RunEvent], growing: &BTreeSet<String>) -> Vec<Effect> {
+    let (mut effects, mut keys) = (Vec::new(), BTreeSet::new());
+    for (index, event) in events.iter().enumerate() {
+        let effect = |kind, job| Effect { index, attempt: event.attempt, at: event.at, kind, job };
+        match &event.what {
+            Happening::Printed { job, .. } => effects.push(effect(LINES.to_owned(), job.clone())),
+            Happening::Step(step) => {
+                for fact in &step.facts {
+                    if let Fact::Called(call) = fact
+                        && call.key.as_ref().is_none_or(|key| keys.insert((call_name(call), key)))
+                    {
+                        effects.push(effect(call_name(call), None));
+                    }
+                }
+                let added = written(step).filter(|object| growing.contains(object) && is_addition(step));
+                effects.extend(added.map(|object| effect(object, None)));
+            }
+            _ => {}
+        }
+    }
+    effects
+}

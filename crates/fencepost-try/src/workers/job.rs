@@ -1,0 +1,235 @@
+//! Learns from the runs without faults what the job is, and what a copy does without one.
+
+use super::drive::CLIENT_ENDS;
+use super::events::{self, Effect, is_change, mark, written};
+use super::ownership;
+use super::ticks::Ticks;
+use super::trial::WorkerRun;
+use crate::outcome::parts::{LINES, Noise};
+use crate::record::{Attempt, RunEvent};
+use fencepost_model::{Instant, Span};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The time after its last effect in which a copy may still finish a job.
+const AFTERMATH: Span = Span::from_secs(30);
+/// A mark that comes more often than this in one period is a heartbeat, and no part of a tick.
+const MAX_PER_TICK: usize = 3;
+
+#[derive(Debug, Default)]
+pub struct Job {
+    /// The run without faults that each run with a fault repeats up to its spot.
+    pub source: WorkerRun,
+    /// The indices of the job's events in the source. Of a scheduler, these are the events of its second tick.
+    pub events: Vec<usize>,
+    /// The marks of these events, each with its count.
+    pub marks: BTreeMap<String, usize>,
+    /// The marks that copies leave without a job.
+    idle: BTreeSet<String>,
+    /// The kinds of effects that are judged.
+    pub kinds: BTreeSet<String>,
+    /// The rhythm of each of them; empty for a job that is done once.
+    pub ticks: Vec<Ticks>,
+    /// The user's tables and keys.
+    pub data: BTreeSet<String>,
+    pub noise: Noise,
+    /// The copies that end by themselves, such as one that adds a job and waits for its result.
+    pub clients: BTreeSet<usize>,
+    /// The effects and data that are not judged, because copies have them without a job too.
+    pub ignored: BTreeSet<String>,
+}
+
+/// Recognises the first event in which another copy takes the job over.
+pub struct Takeover<'a> {
+    job: &'a Job,
+    victim: Option<usize>,
+    counts: BTreeMap<String, usize>,
+    /// Whether the victim had begun the job before the fault.
+    pub has_claim: bool,
+}
+
+impl Job {
+    /// Learns from the run with one copy of each program and from the run with all copies. The job is empty if no
+    /// work was seen.
+    pub fn learn(mut alone: WorkerRun, together: &WorkerRun) -> Job {
+        let restart = alone.fault.take().unwrap_or(alone.record.events.len());
+        let fresh = alone.record.events.split_off(restart);
+        let all = &alone.record.events;
+        let (busy, late) = all.split_at(all.partition_point(|event| !alone.is_late(event)));
+        let has_ended = |it: &&Attempt| it.answer.as_ref().is_some_and(|it| it.0 < CLIENT_ENDS);
+        let clients: BTreeSet<usize> =
+            alone.record.attempts.iter().filter(has_ended).map(|it| it.copy).collect();
+        let is_client = |event: &RunEvent| clients.contains(&alone.record.attempts[event.attempt].copy);
+        let kinds_in = |events| events::effects(events, &BTreeSet::new()).into_iter().map(|it| it.kind);
+        let recurring: BTreeSet<String> = kinds_in(late).collect();
+        let at_each_start: BTreeSet<String> = kinds_in(&fresh).filter(|kind| kind != LINES).collect();
+        let work: Vec<RunEvent> = busy.iter().filter(|event| !is_client(event)).cloned().collect();
+        let mut job = Job {
+            kinds: kinds_in(&work)
+                .filter(|it| !recurring.contains(it) && !at_each_start.contains(it))
+                .collect(),
+            data: ownership::of_job(&alone, [&work, late, &fresh]),
+            idle: idle_marks(late, &fresh)
+                .chain(busy.iter().filter(|it| is_client(it)).filter_map(mark))
+                .collect(),
+            ignored: ownership::changed(&alone).into_iter().chain(kinds_in(all)).collect(),
+            ..Job::default()
+        };
+        // With `--effect`, the user has said which work matters.
+        if job.is_empty() || recurring.contains(LINES) {
+            job.learn_ticks(&alone, together, recurring);
+        } else {
+            let last = work.iter().rfind(|event| job.is_effect(event));
+            let end = last.map_or(Instant::START, |event| event.at + AFTERMATH);
+            let is_own = |event: &RunEvent| {
+                let is_marked = mark(event).is_some() && !job.is_idle(event);
+                event.at <= end && !is_client(event) && (is_marked || job.is_effect(event))
+            };
+            job.events = (0..all.len()).filter(|index| is_own(&all[*index])).collect();
+        }
+        job.source = if job.is_periodic() { together.clone() } else { alone };
+        for mark in job.events.iter().filter_map(|index| mark(&job.source.record.events[*index])) {
+            *job.marks.entry(mark).or_default() += 1;
+        }
+        job.ignored.retain(|name| !job.kinds.contains(name) && !job.data.contains(name));
+        Job { clients, ..job }
+    }
+
+    fn learn_ticks(&mut self, alone: &WorkerRun, together: &WorkerRun, recurring: BTreeSet<String>) {
+        self.data = if recurring.is_empty() { ownership::growing(alone) } else { BTreeSet::new() };
+        let [by_one, by_all] = [alone, together].map(|run| events::effects(&run.record.events, &self.data));
+        for kind in recurring.iter().chain(&self.data) {
+            let own: Vec<&Effect> = by_one.iter().filter(|effect| effect.kind == *kind).collect();
+            let goes_on = own.last().is_some_and(|last| alone.is_late(&alone.record.events[last.index]));
+            let Some(mut ticks) = Ticks::learn(&own, alone.end).filter(|_| goes_on) else { continue };
+            ticks.align(&by_one, &by_all, alone.wall_at_start.saturating_sub(together.wall_at_start));
+            // Copies that take turns in a loop, or each send a heartbeat, have no ticks to count.
+            let attempts =
+                ticks.own(&by_all).into_iter().filter(|it| it.at <= ticks.until).map(|it| it.attempt);
+            if ticks.is_countable() || attempts.collect::<BTreeSet<_>>().len() == 1 {
+                self.ticks.push(ticks);
+            }
+        }
+        self.ticks.sort_by_key(|ticks| ticks.kind != LINES);
+        self.kinds = self.ticks.iter().map(|ticks| ticks.kind.clone()).collect();
+        self.data.retain(|name| self.kinds.contains(name));
+        let Some(ticks) = self.ticks.first() else { return };
+        let Some(tick) = ticks.second_tick(&by_all) else { return };
+        let (all, half) = (&together.record.events, Span(ticks.period.0 / 2));
+        let window: Vec<usize> =
+            (0..all.len()).filter(|it| (tick - half..tick + half).contains(&all[*it].at)).collect();
+        let mut counts = BTreeMap::new();
+        for event in window.iter().map(|index| &all[*index]) {
+            *counts.entry((event.attempt, mark(event))).or_insert(0) += 1;
+        }
+        let is_own = |event: &RunEvent| {
+            self.is_effect(event)
+                || mark(event).is_some() && counts[&(event.attempt, mark(event))] <= MAX_PER_TICK
+        };
+        self.events = window.into_iter().filter(|index| is_own(&all[*index])).collect();
+        self.idle = all.iter().take_while(|event| event.at <= ticks.until).filter_map(mark).collect();
+    }
+
+    /// Whether no work was seen.
+    pub fn is_empty(&self) -> bool {
+        self.kinds.is_empty() && self.data.is_empty()
+    }
+
+    pub fn is_periodic(&self) -> bool {
+        !self.ticks.is_empty()
+    }
+
+    /// The effects that are judged.
+    pub fn effects(&self, events: &[RunEvent]) -> Vec<Effect> {
+        let mut effects = events::effects(events, &self.data);
+        effects.retain(|effect| self.kinds.contains(&effect.kind));
+        effects
+    }
+
+    pub fn writes_data(&self, event: &RunEvent) -> bool {
+        event.step().is_some_and(|step| written(step).any(|name| self.data.contains(&name)))
+    }
+
+    /// Whether an event is an effect, or writes the user's data.
+    pub fn is_effect(&self, event: &RunEvent) -> bool {
+        self.writes_data(event) || !self.effects(std::slice::from_ref(event)).is_empty()
+    }
+
+    /// Whether an event has a mark of the job.
+    pub fn has(&self, event: &RunEvent) -> bool {
+        mark(event).is_some_and(|mark| self.marks.contains_key(&mark))
+    }
+
+    /// Whether copies leave the mark of this event without a job too.
+    pub fn is_idle(&self, event: &RunEvent) -> bool {
+        mark(event).is_some_and(|mark| self.idle.contains(&mark))
+    }
+
+    /// Whether an event is a change that neither the job nor an idle copy makes, such as the rescue of a job.
+    pub fn is_unusual(&self, event: &RunEvent) -> bool {
+        event.step().is_some_and(is_change) && !self.has(event) && !self.is_idle(event)
+    }
+
+    fn event(&self, index: Option<&usize>) -> Option<&RunEvent> {
+        index.map(|index| &self.source.record.events[*index])
+    }
+
+    pub fn begin(&self) -> Instant {
+        self.event(self.events.first()).map_or(Instant::START, |event| event.at)
+    }
+
+    pub fn end(&self) -> Instant {
+        self.event(self.events.last()).map_or(Instant::START, |event| event.at)
+    }
+
+    pub fn duration(&self) -> Span {
+        self.end().since(self.begin())
+    }
+
+    /// Whether an event after a fault shows that the job is in somebody's hands again, or finished.
+    pub fn settles(&self, event: &RunEvent, victim: Option<usize>) -> bool {
+        let is_last = || self.event(self.events.last()).is_some_and(|last| mark(last) == mark(event));
+        self.has(event) && (Some(event.attempt) != victim || is_last())
+    }
+
+    pub fn is_settled(&self, run: &WorkerRun) -> bool {
+        run.record.events[run.fault.unwrap_or(0)..].iter().any(|event| self.settles(event, run.victim()))
+    }
+
+    /// Prepares the recognition of a takeover among the events after the fault.
+    pub fn takeover(&self, run: &WorkerRun) -> Takeover<'_> {
+        let before = run.record.events[..run.fault.unwrap_or(0)].iter();
+        let before =
+            before.filter(|event| self.has(event) && (!self.is_periodic() || event.at >= self.begin()));
+        let mut takeover =
+            Takeover { job: self, victim: run.victim(), counts: BTreeMap::new(), has_claim: false };
+        for event in before {
+            takeover.has_claim |= Some(event.attempt) == takeover.victim;
+            takeover.is(event);
+        }
+        takeover
+    }
+}
+
+impl Takeover<'_> {
+    /// Takes the next event. Once the victim has begun, other copies may work on other jobs, so only a step too many
+    /// counts.
+    pub fn is(&mut self, event: &RunEvent) -> bool {
+        let is_other = Some(event.attempt) != self.victim;
+        let Some((mark, usual)) = mark(event).and_then(|mark| self.job.marks.get_key_value(&mark)) else {
+            return is_other && self.job.is_unusual(event);
+        };
+        let count = self.counts.entry(mark.clone()).or_default();
+        *count += 1;
+        is_other && (*count > *usual || !self.has_claim || self.job.is_periodic())
+    }
+}
+
+/// The marks of a copy that has been idle for long, and of one that has just started. A statement that only a
+/// start sends counts even if it changed nothing, because it may have at the very first start.
+fn idle_marks<'a>(late: &'a [RunEvent], fresh: &'a [RunEvent]) -> impl Iterator<Item = String> + 'a {
+    let names =
+        |events: &'a [RunEvent]| events.iter().filter_map(RunEvent::step).map(|it| &it.statement.name);
+    let polls: BTreeSet<&String> = names(late).collect();
+    let at_start = names(fresh).filter(move |name| !polls.contains(name)).cloned();
+    late.iter().chain(fresh).filter_map(mark).chain(at_start)
+}

@@ -1,0 +1,177 @@
+//! Compares the work of a run with that of the run without faults.
+
+use super::events::Effect;
+use super::job::Job;
+use super::leases::Leases;
+use super::trial::WorkerRun;
+use crate::outcome::judge::Difference;
+use crate::outcome::locks::KnownLocks;
+use crate::outcome::{difference, effects};
+use crate::record::{Happening, RunRecord};
+use fencepost_model::{Instant, Span};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Copies that repeat this many ticks of each other both lead.
+const REPEATS_OF_TWO_LEADERS: usize = 3;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Damage {
+    /// The effect repeats an earlier one.
+    Twice(Effect),
+    /// Two copies go on firing each tick, from this effect on.
+    TwoLeaders(Effect),
+    /// This effect of the run without faults is missing.
+    Lost(Effect),
+    NoLeader,
+    /// The user's data are wrong, as the sentence says. `surplus` is the index of a write too many; `None` if a
+    /// write is missing.
+    Data {
+        sentence: String,
+        surplus: Option<usize>,
+    },
+    /// The client with the event of this index failed, although its job was done.
+    ClientFailed(usize),
+    CheckFailed(String),
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Verdict {
+    pub damage: Option<Damage>,
+    /// Whether the victim had begun the job before the fault.
+    pub has_claim: bool,
+    /// The index of the event in which another copy took over; `None` if none did.
+    pub takeover: Option<usize>,
+    /// The index of the event in which another copy began the job after the fault; `None` if none did.
+    pub rerun: Option<usize>,
+    /// The longest time without a tick, and the number of missing ticks; `None` if none is missing.
+    pub gap: Option<(Span, u64)>,
+    /// The event in which a copy removed the lock of another, and the key.
+    pub removed_lock: Option<(usize, String)>,
+    /// The event from which on a copy kept the lock of an ended one alive, and the key.
+    pub stuck_lock: Option<(usize, String)>,
+}
+
+impl Damage {
+    /// The index of the event that does the damage; `None` if the damage is that something does not happen.
+    pub const fn index(&self) -> Option<usize> {
+        match self {
+            Damage::Twice(effect) | Damage::TwoLeaders(effect) => Some(effect.index),
+            Damage::Data { surplus, .. } => *surplus,
+            Damage::ClientFailed(index) => Some(*index),
+            Damage::Lost(_) | Damage::NoLeader | Damage::CheckFailed(_) => None,
+        }
+    }
+}
+
+pub fn judge(job: &Job, run: &WorkerRun) -> Verdict {
+    let (events, leases) = (&run.record.events, Leases::of(&run.record.events));
+    let mut takeover = job.takeover(run);
+    let after = run.fault.map_or(0..0, |fault| fault..events.len());
+    let mut verdict = Verdict {
+        has_claim: takeover.has_claim,
+        takeover: after.clone().find(|index| takeover.is(&events[*index])),
+        stuck_lock: leases.stuck(),
+        removed_lock: leases.removed,
+        ..Verdict::default()
+    };
+    let rest = verdict.takeover.map_or(0..0, |takeover| takeover..events.len());
+    verdict.rerun =
+        rest.into_iter().find(|it| Some(events[*it].attempt) != run.victim() && job.has(&events[*it]));
+    let effects = job.effects(events);
+    verdict.gap = job.ticks.first().and_then(|ticks| ticks.longest_gap(&effects, run.struck_at()));
+    let damage =
+        if job.is_periodic() { wrong_ticks(job, run, &effects) } else { wrong_work(job, run, &effects) };
+    let damage = damage.or_else(|| failed_client(job, run, verdict.takeover?));
+    verdict.damage = damage.or_else(|| run.record.failed_check.clone().map(Damage::CheckFailed));
+    verdict
+}
+
+fn wrong_work(job: &Job, run: &WorkerRun, effects: &[Effect]) -> Option<Damage> {
+    let usual = job.effects(&job.source.record.events);
+    let (usual_counts, counts) = (count(&usual), count(effects));
+    let mut seen = BTreeMap::new();
+    let is_repeat = |effect: &&Effect| {
+        [None, effect.job.as_ref()].into_iter().collect::<BTreeSet<_>>().into_iter().fold(
+            false,
+            |is_repeat, name| {
+                let count = seen.entry((effect.kind.clone(), name.cloned())).or_insert(0);
+                *count += 1;
+                is_repeat || *count > *usual_counts.get(&(&effect.kind, name)).unwrap_or(&1)
+            },
+        )
+    };
+    let is_short = |kind, name| counts.get(&(kind, name)) < usual_counts.get(&(kind, name));
+    let missing = usual.iter().find(|it| is_short(&it.kind, None) && is_short(&it.kind, it.job.as_ref()));
+    let twice = effects.iter().find(is_repeat).cloned().map(Damage::Twice);
+    twice.or(missing.cloned().map(Damage::Lost)).or_else(|| wrong_data(job, run))
+}
+
+/// The number of effects of each kind, in all and for each name of a job.
+fn count(effects: &[Effect]) -> BTreeMap<(&String, Option<&String>), usize> {
+    let mut counts = BTreeMap::new();
+    for effect in effects {
+        for name in [None].into_iter().chain(effect.job.as_ref().map(Some)) {
+            *counts.entry((&effect.kind, name)).or_insert(0) += 1;
+        }
+    }
+    counts
+}
+
+fn wrong_data(job: &Job, run: &WorkerRun) -> Option<Damage> {
+    let locks = KnownLocks::default();
+    let [mut usual, mut found] = [&job.source, run].map(|run| job.noise.parts(&run.record, &locks));
+    let commits = |record: &RunRecord, name: &String| {
+        let all = (0..record.attempts.len()).flat_map(|attempt| effects::of(record, attempt, &locks));
+        all.filter(|effect| effect.parts.contains(name)).map(|effect| effect.index).collect::<BTreeSet<_>>()
+    };
+    job.data.iter().find_map(|name| {
+        let [expected, found] = [&mut usual, &mut found].map(|parts| parts.remove(name).unwrap_or_default());
+        let [usual_commits, commits] = [&job.source, run].map(|run| commits(&run.record, name));
+        let writers: BTreeSet<usize> =
+            commits.iter().map(|index| run.record.events[*index].attempt).collect();
+        // The same writes by one copy can only differ because they came later, as in a column with the date.
+        if found.rows == expected.rows || commits.len() == usual_commits.len() && writers.len() <= 1 {
+            return None;
+        }
+        let surplus = commits.last().copied().filter(|_| commits.len() >= usual_commits.len());
+        let found = crate::outcome::parts::Part { kind: expected.kind, ..found };
+        Some(Damage::Data {
+            sentence: difference::describe(&Difference { name: name.clone(), found, expected }, 1),
+            surplus,
+        })
+    })
+}
+
+fn wrong_ticks(job: &Job, run: &WorkerRun, effects: &[Effect]) -> Option<Damage> {
+    job.ticks.iter().find_map(|ticks| {
+        // Later, the leaps of a run without faults make all timers fire at once.
+        let until = if run.fault.is_some() { Instant::NEVER } else { ticks.until };
+        let repeats = ticks.repeats(&effects[..effects.partition_point(|effect| effect.at <= until)]);
+        let since = run.resumed.unwrap_or(run.struck_at());
+        match repeats.first().copied().cloned() {
+            Some(first) if run.fault.is_some() && lasts(&repeats, ticks.period) => {
+                Some(Damage::TwoLeaders(first))
+            }
+            Some(first) => Some(Damage::Twice(first)),
+            None => (ticks.own(effects).iter().filter(|it| it.at > since).count() <= ticks.size)
+                .then_some(Damage::NoLeader),
+        }
+    })
+}
+
+/// Whether the repeats go on for several periods.
+fn lasts(repeats: &[&Effect], period: Span) -> bool {
+    repeats.chunk_by(|one, next| next.at.since(one.at).0 < period.0 / 2).count() >= REPEATS_OF_TWO_LEADERS
+}
+
+/// Finds a client that failed because of a takeover. An earlier failure is the client's own time-out.
+fn failed_client(job: &Job, run: &WorkerRun, takeover: usize) -> Option<Damage> {
+    let RunRecord { events, attempts, .. } = &run.record;
+    let has_failed = |index: &usize| {
+        let attempt = &attempts[events[*index].attempt];
+        events[*index].what == Happening::Answered
+            && job.clients.contains(&attempt.copy)
+            && !attempt.is_success()
+    };
+    (takeover..events.len()).find(has_failed).map(Damage::ClientFailed)
+}

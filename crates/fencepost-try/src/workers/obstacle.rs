@@ -1,0 +1,106 @@
+//! Says why the runs without faults are no basis for a verdict.
+
+use super::drive::Driver;
+use super::events::{is_change, mark, written};
+use super::job::Job;
+use super::ownership;
+use super::wording::quote;
+use crate::outcome::learn::{Fallback, Unjudgeable};
+use crate::outcome::report::some_of;
+use crate::outcome::wording::list;
+use crate::record::{Condition, Happening, RunEvent};
+use crate::story::copy_name;
+use std::collections::BTreeSet;
+
+/// The most printed lines that a hint quotes.
+const MAX_QUOTED: usize = 3;
+
+/// Fails if the job cannot be judged. The error is `None` if the program is no worker.
+pub fn check(job: &Job, driver: &Driver<'_>) -> Result<(), Option<Unjudgeable>> {
+    let (record, subject) = (&job.source.record, driver.subject);
+    let has_begun = record.events.iter().any(|event| event.step().is_some());
+    let obstacle = |message: String, help: &str| {
+        let help = record.troubles.first().map_or(help, String::as_str).to_owned();
+        Unjudgeable { message, help, has_begun, fallback: None }
+    };
+    let is_client = |copy: &usize| job.clients.iter().any(|client| subject.are_alike(*client, *copy));
+    let copies = 0..subject.work.len();
+    if copies.clone().all(|copy| is_client(&copy)) || job.is_empty() && job.source.listens && !has_begun {
+        return Err(None);
+    }
+    let failed = record.attempts.iter().find(|it| job.clients.contains(&it.copy) && !it.is_success());
+    let unstable: Vec<String> = job.data.intersection(&job.noise.unstable).cloned().collect();
+    let found = if let Some(failed) = failed {
+        let line = failed.last_line.as_ref().map(|line| format!(": {line}")).unwrap_or_default();
+        let message = format!("{} failed ({}) without a fault{line}", copy_name(failed.copy), failed.label());
+        obstacle(message, "it has to work by hand first; `--before COMMAND` prepares its data")
+    } else if let Some(twin) = copies.filter(is_client).find(|copy| driver.is_twin(*copy)) {
+        obstacle(
+            format!("{} is a second copy of a program that ends", copy_name(twin)),
+            "name that program only once",
+        )
+    } else if job.is_empty() {
+        let fallback = works_under_a_lock(job).then_some(Fallback::LockSearch);
+        Unjudgeable { fallback, ..obstacle(no_work(job), &hint(job, subject.setup.before.is_some())) }
+    } else if let Some(line) = &record.failed_check {
+        obstacle(format!("your check failed without a fault: {line}"), "it has to pass once the job is done")
+    } else if !unstable.is_empty() {
+        let message = format!("the same job without a fault gave different results, in {}", list(unstable));
+        obstacle(message, "make the work the same each time")
+    } else {
+        return Ok(());
+    };
+    Err(Some(found))
+}
+
+fn no_work(job: &Job) -> String {
+    let own = match job.ignored.iter().cloned().collect::<Vec<_>>() {
+        ignored if ignored.is_empty() => String::new(),
+        ignored => {
+            format!(", apart from what belongs to the queue or what each copy repeats ({})", some_of(ignored))
+        }
+    };
+    format!(
+        "the program does not end, and no work was seen in 3 days: no line of `--effect`, call, row or key{own}"
+    )
+}
+
+fn hint(job: &Job, has_before: bool) -> String {
+    let lines =
+        job.source.record.events.iter().filter(|event| matches!(event.what, Happening::Logged { .. }));
+    let (idle, own): (Vec<_>, Vec<_>) = lines.partition(|event| job.is_idle(event));
+    let mut shapes = BTreeSet::new();
+    // The lines of a scheduler are also those of an idle copy, and come last.
+    let lines =
+        if own.is_empty() { idle } else { own }.into_iter().rev().filter(|it| shapes.insert(mark(it)));
+    let mut quoted: Vec<String> =
+        lines.take(MAX_QUOTED).map(|it| format!("\"{}\"", quote(it, 50).replace('`', "'"))).collect();
+    quoted.reverse();
+    let such_as = if quoted.is_empty() { String::new() } else { format!(" (it prints {})", list(quoted)) };
+    let add = if has_before { "" } else { "add a job with `--before COMMAND`, or " };
+    let request = if job.source.listens { "; a service needs `--request 'POST /buy'`" } else { "" };
+    format!(
+        "{add}name the line that means \"done\", as in `--effect 'charged order (\\d+)'`{such_as}{request}"
+    )
+}
+
+/// Whether the program takes a lock in Redis again and again, and changes lasting data while it holds it.
+fn works_under_a_lock(job: &Job) -> bool {
+    let (changed, mut held) = (ownership::changed(&job.source), BTreeSet::new());
+    let late = |event: &&RunEvent| job.source.is_late(event);
+    job.source.record.events.iter().filter(late).filter_map(RunEvent::step).filter(|it| is_change(it)).any(
+        |step| {
+            let is_under_lock = !held.is_empty() && written(step).any(|name| changed.contains(&name));
+            for key in step.keys.iter().filter(|key| key.is_written) {
+                match (&key.before, &key.after) {
+                    (None, Some(value)) if key.condition != Condition::None && value.expires.is_some() => {
+                        _ = held.insert(&key.name)
+                    }
+                    (_, None) => _ = held.remove(&key.name),
+                    _ => {}
+                }
+            }
+            is_under_lock
+        },
+    )
+}

@@ -1,0 +1,77 @@
+//! Tells the user's tables and keys from those of the queue.
+//!
+//! The queue's data are those that a copy also uses when it has no work, and those that it writes in one statement
+//! with them.
+
+use super::events::{is_addition, is_change, written};
+use super::trial::WorkerRun;
+use crate::outcome::locks::KnownLocks;
+use crate::outcome::parts::{Noise, PartKind};
+use crate::record::{RunEvent, Step};
+use fencepost_wire::{StatementKind, shape};
+use std::collections::BTreeSet;
+
+/// The tables, and the keys without an expiry, that a run has changed.
+pub fn changed(run: &WorkerRun) -> BTreeSet<String> {
+    let parts = Noise::default().parts(&run.record, &KnownLocks::default()).into_iter();
+    parts.filter(|(_, part)| matches!(part.kind, PartKind::Table | PartKind::Keys)).map(|it| it.0).collect()
+}
+
+/// The data that a job has changed and the queue does not use. `busy` are the events up to the job's end, `idle`
+/// those long after it, and `fresh` those of a copy that started then.
+pub fn of_job(run: &WorkerRun, [busy, idle, fresh]: [&[RunEvent]; 3]) -> BTreeSet<String> {
+    let waited_for = run.waiting.iter().flat_map(|statement| &statement.objects);
+    let mut queue: BTreeSet<String> = waited_for.flat_map(|name| [name.clone(), shape(name)]).collect();
+    queue.extend(steps(idle).chain(steps(fresh).filter(|step| is_housekeeping(step))).flat_map(named));
+    loop {
+        let joined = steps(busy).filter(|step| named(step).any(|name| queue.contains(&name)));
+        let is_kin = |name: &String| queue.iter().any(|other| first_word(other) == first_word(name));
+        let more: Vec<String> = joined
+            .flat_map(|step| written(step).filter(|name| step.keys.is_empty() || is_kin(name)))
+            .filter(|name| !queue.contains(name))
+            .collect();
+        if more.is_empty() {
+            break;
+        }
+        queue.extend(more);
+    }
+    let changed = changed(run);
+    steps(busy).flat_map(written).filter(|name| changed.contains(name) && !queue.contains(name)).collect()
+}
+
+/// The data to which the ticks of a scheduler add, and which nothing updates or removes.
+pub fn growing(run: &WorkerRun) -> BTreeSet<String> {
+    let (additions, others): (Vec<_>, Vec<_>) = steps(&run.record.events).partition(|step| is_addition(step));
+    let reworked: BTreeSet<String> = others.into_iter().flat_map(written).collect();
+    let changed = changed(run);
+    additions
+        .into_iter()
+        .flat_map(written)
+        .filter(|it| changed.contains(it) && !reworked.contains(it))
+        .collect()
+}
+
+fn steps(events: &[RunEvent]) -> impl Iterator<Item = &Step> {
+    events.iter().filter_map(RunEvent::step)
+}
+
+/// The tables and keys that a step names or writes.
+fn named(step: &Step) -> impl Iterator<Item = String> {
+    let is_redis = !step.keys.is_empty();
+    let objects =
+        step.statement.objects.iter().map(move |name| if is_redis { shape(name) } else { name.clone() });
+    objects.chain(written(step))
+}
+
+/// Whether a step of a fresh copy looks for work or registers the copy. Programs also read the user's tables at
+/// their start, or create them if they are missing.
+fn is_housekeeping(step: &Step) -> bool {
+    let name = step.statement.name.to_ascii_lowercase();
+    let is_setup = ["create", "alter", "insert"].iter().any(|word| name.starts_with(word));
+    is_change(step) && !name.starts_with("create") || step.statement.kind != StatementKind::Read && !is_setup
+}
+
+/// The prefix that the keys of one library share.
+fn first_word(key: &str) -> Option<&str> {
+    key.split(|letter: char| !letter.is_alphanumeric()).find(|word| !word.is_empty())
+}

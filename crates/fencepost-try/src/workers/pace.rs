@@ -1,0 +1,54 @@
+//! Chooses the leaps with which a run skips idle time.
+
+use fencepost_model::Span;
+use serde::Serialize;
+
+/// The lengths of leaps in seconds. Each ends at a multiple of its length, where schedules tend to fire.
+const LEAPS: [u64; 13] = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800, 3600];
+/// A leap is at most this fraction of the time since something new has happened.
+const QUICK: u64 = 16;
+/// A thorough leap is also at most this fraction of the time since the fault.
+const THOROUGH: u64 = 600;
+/// The time after which a thorough run goes on like a quick one.
+const THOROUGH_FOR: Span = Span::from_secs(2 * 3600);
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub enum Pace {
+    /// A day takes about 200 leaps. A takeover may come late, and one that depends on a count of polls never.
+    #[default]
+    Quick,
+    /// Time runs normally for ten minutes after the fault, and then in short leaps.
+    Thorough,
+}
+
+impl Pace {
+    /// The longest leap after this much time without anything new, and this much since the fault.
+    pub fn longest_leap(self, quiet: Span, since_fault: Span) -> Span {
+        let is_thorough = self == Pace::Thorough && since_fault < THOROUGH_FOR;
+        Span((quiet.0 / QUICK).min(if is_thorough { since_fault.0 / THOROUGH } else { u64::MAX }))
+    }
+}
+
+/// The next leap from this time of day; `None` if no leap is as short as `longest`.
+pub fn next_leap(longest: Span, wall_time: Span) -> Option<Span> {
+    let length = LEAPS.into_iter().map(Span::from_secs).rfind(|length| *length <= longest)?;
+    Some(Span(length.0 - wall_time.0 % length.0))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn leaps_grow_and_end_at_round_times() {
+        let leap = |pace: Pace, seconds| {
+            let time = Span::from_secs(seconds);
+            next_leap(pace.longest_leap(time, time), time).map(|leap| leap.as_millis() / 1000)
+        };
+        assert_eq!(
+            [15, 16, 1000, 90_000].map(|it| leap(Pace::Quick, it)),
+            [None, Some(1), Some(20), Some(3600)]
+        );
+        assert_eq!([599, 3600, 7200].map(|it| leap(Pace::Thorough, it)), [None, Some(5), Some(300)]);
+    }
+}

@@ -1,0 +1,205 @@
+//! Chooses the spots and the faults.
+//!
+//! A fault between two changes has the same result wherever it strikes, so there is one spot before each change,
+//! and one at each end of a sleep.
+
+use super::drive::GRACE;
+use super::events::{is_change, mark};
+use super::job::Job;
+use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
+use crate::fault::InjectedFault;
+use crate::record::{Happening, RunEvent, Step};
+use crate::schedule::{Moment, Place};
+use fencepost_model::{Instant, Span};
+use fencepost_wire::{Fact, StatementKind};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The repeats of one statement or line that are spots.
+pub const MAX_REPEATS: usize = 2;
+/// A copy that does nothing for this long sleeps or computes.
+const SLEEP: Span = Span::from_millis(10);
+const JUST: Span = Span::from_millis(2);
+/// The grace period of a deployment that lets any job finish.
+const LONG_GRACE: Span = Span::from_secs(3600);
+/// The time at which a copy without work is deployed anew, if the job begins well after it.
+const IDLE_DEPLOYMENT: Instant = Instant(Span::from_secs(5).0);
+
+/// The user's choices.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Lengths {
+    /// `None` for the usual grace period, and a long one if that is too short for the job.
+    pub grace: Option<Span>,
+    /// A length of pause that has to be tried; `None` if there is none.
+    pub floor: Option<Span>,
+}
+
+#[derive(Default)]
+struct Spots {
+    pauses: Vec<Spot>,
+    kills: Vec<Spot>,
+    deployments: Vec<Spot>,
+}
+
+/// All runs that are known in advance, in the order of the bad luck that they need.
+pub fn trials(job: &Job, lengths: Lengths) -> Vec<Trial> {
+    let Spots { pauses, kills, mut deployments } = spots(job);
+    deployments.extend(idle_copies(job).map(|copy| Spot::Time { copy, at: IDLE_DEPLOYMENT }));
+    // In a backlog, the work of the others on other jobs may look like a takeover.
+    let has_backlog = !job.is_periodic() && job.effects(&job.source.record.events).len() > job.kinds.len();
+    let ends = [lengths.floor, has_backlog.then_some(super::drive::HORIZON)].into_iter().flatten();
+    let ends = [PauseEnd::Finished].into_iter().chain(ends.map(PauseEnd::After));
+    let faults = [
+        (WorkerFault::Deployment { grace: lengths.grace.unwrap_or(GRACE) }, &deployments),
+        (WorkerFault::Kill, &kills),
+    ];
+    let faults = faults.into_iter().chain(ends.map(|end| (WorkerFault::Pause(end), &pauses)));
+    let mut names = BTreeSet::new();
+    faults
+        .flat_map(|(fault, spots)| {
+            spots.iter().map(move |spot| Trial { spot: spot.clone(), fault, redeployed: None })
+        })
+        .filter(|trial| names.insert(trial.to_string()))
+        .collect()
+}
+
+/// The runs that a run suggests. `has_removed_lock` says whether a copy removed the lock of another in it.
+pub fn follow_ups(job: &Job, lengths: Lengths, run: &WorkerRun, has_removed_lock: bool) -> Vec<Trial> {
+    let Some(trial @ Trial { fault: WorkerFault::Deployment { grace: GRACE }, .. }) = &run.trial else {
+        return Vec::new();
+    };
+    let was_killed = run.record.events.iter().any(|it| it.what == Happening::Fault(InjectedFault::Kill));
+    match trial.spot {
+        Spot::Time { copy, at: IDLE_DEPLOYMENT } if has_removed_lock => after_deployment(job, copy),
+        _ if was_killed && lengths.grace.is_none() => {
+            vec![trial.with(WorkerFault::Deployment { grace: LONG_GRACE })]
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The run with this name, among the planned ones and those that can follow from them.
+pub fn named(job: &Job, planned: Vec<Trial>, name: &str) -> Option<Trial> {
+    let length =
+        name.rsplit(':').next()?.strip_suffix("ms").and_then(|it| it.parse().ok()).map(Span::from_millis);
+    let later = idle_copies(job).flat_map(|copy| after_deployment(job, copy));
+    planned.into_iter().chain(later).find_map(|trial| {
+        let others = match (trial.fault, length) {
+            (WorkerFault::Deployment { .. }, Some(grace)) => WorkerFault::Deployment { grace },
+            (WorkerFault::Pause(_), length) => {
+                WorkerFault::Pause(length.map_or(PauseEnd::TakenOver, PauseEnd::After))
+            }
+            (fault, _) => fault,
+        };
+        [trial.with(others), trial].into_iter().find(|trial| trial.to_string() == name)
+    })
+}
+
+/// Pauses of either copy at the start of the job, after this one has been deployed anew.
+fn after_deployment(job: &Job, deployed: usize) -> Vec<Trial> {
+    let places = spots(job).pauses.into_iter().filter_map(|spot| match spot {
+        Spot::Statement(place) => Some(place),
+        Spot::Time { .. } => None,
+    });
+    let places =
+        places.take(MAX_REPEATS).flat_map(|place| [Place { copy: deployed, ..place.clone() }, place]);
+    let fault = WorkerFault::Pause(PauseEnd::Finished);
+    places
+        .map(|it| Trial { spot: Spot::Statement(it), fault, redeployed: Some((deployed, IDLE_DEPLOYMENT)) })
+        .collect()
+}
+
+/// The workers that run well before the job begins.
+fn idle_copies(job: &Job) -> impl Iterator<Item = usize> {
+    let copies: BTreeSet<usize> = job.source.record.attempts.iter().map(|attempt| attempt.copy).collect();
+    let has_time = copies.len() > job.clients.len() + 1 && job.begin().0 > 2 * IDLE_DEPLOYMENT.0;
+    copies.into_iter().filter(move |copy| has_time && !job.clients.contains(copy))
+}
+
+fn spots(job: &Job) -> Spots {
+    let (events, mut spots) = (&job.source.record.events, Spots::default());
+    let (mut repeats, mut latest) = (BTreeMap::new(), BTreeMap::<usize, &RunEvent>::new());
+    for &index in &job.events {
+        let event = &events[index];
+        let previous = latest.insert(event.attempt, event);
+        let count = repeats.entry((event.attempt, mark(event))).or_insert(0);
+        *count += 1;
+        if *count <= MAX_REPEATS {
+            spots.add(job, index, previous);
+        }
+    }
+    spots
+}
+
+impl Spots {
+    /// Adds the spots around one event of the job. `previous` is the job's event before it in the same copy.
+    fn add(&mut self, job: &Job, index: usize, previous: Option<&RunEvent>) {
+        let (events, event) = (&job.source.record.events, &job.source.record.events[index]);
+        let copy = job.source.record.attempts[event.attempt].copy;
+        let place = |step: &Step, moment| {
+            Spot::Statement(Place { copy, name: step.statement.name.clone(), count: step.count, moment })
+        };
+        let own_step = |other: &'_ RunEvent| other.step().filter(|_| other.attempt == event.attempt).cloned();
+        let after_sleep = previous.filter(|previous| event.at.since(previous.at) > SLEEP);
+        let asleep = after_sleep.map(|previous| Spot::Time { copy, at: previous.at + JUST });
+        let mut later = events[index + 1..].iter().filter_map(own_step);
+        if let Some(step) = event.step() {
+            self.deployments.extend(asleep);
+            let is_open =
+                |step: &Step| is_change(step) && step.keys.is_empty() && step.server.is_some() && !ends(step);
+            if !previous.and_then(RunEvent::step).is_some_and(is_open) || !is_open(step) {
+                self.pauses.push(place(step, Moment::Before));
+            }
+            if is_open(step) {
+                let commit = later.clone().find(|it| it.connection == step.connection && ends(it));
+                commit.into_iter().for_each(|commit| self.add_all(place(&commit, Moment::Before)));
+            } else if previous.is_some() {
+                self.add_all(place(step, Moment::Before));
+            }
+        } else if job.is_effect(event) {
+            self.kills.extend(asleep.clone());
+            self.deployments.extend(asleep);
+            let cause = events[..index].iter().rfind(|it| it.attempt == event.attempt && it.step().is_some());
+            match cause
+                .filter(|cause| event.at.since(cause.at) <= SLEEP)
+                .and_then(|it| Some((it, it.step()?)))
+            {
+                // A line that reports a write of the user's data belongs to that write.
+                Some((cause, step)) if job.writes_data(cause) || is_guard(job, step) => {
+                    self.pauses.push(place(step, Moment::After));
+                }
+                Some((_, step)) => self.add_all(place(step, Moment::After)),
+                None => self.pauses.push(Spot::Time { copy, at: event.at - JUST }),
+            }
+        } else {
+            self.deployments.extend(asleep);
+        }
+        // A poll and an acknowledgement may be the same statement, and then the latter has no mark of the job.
+        let is_last_effect = job.events.iter().rfind(|it| job.is_effect(&events[**it])) == Some(&index);
+        let has_more = job.events.iter().any(|it| *it > index && own_step(&events[*it]).is_some());
+        if let Some(next) =
+            later.next().filter(|it| is_last_effect && !has_more && it.sent <= event.at + SLEEP)
+        {
+            self.add_all(place(&next, Moment::Before));
+        }
+    }
+
+    fn add_all(&mut self, spot: Spot) {
+        self.pauses.push(spot.clone());
+        self.kills.push(spot.clone());
+        self.deployments.push(spot);
+    }
+}
+
+/// Whether a step ends its transaction.
+fn ends(step: &Step) -> bool {
+    matches!(step.statement.kind, StatementKind::Commit | StatementKind::Rollback)
+        || step.facts.iter().any(|fact| matches!(fact, Fact::Committed | Fact::Granted { is_row: false, .. }))
+}
+
+/// Whether a step sets a key that must be missing, after the job has been claimed. That is how a job makes itself
+/// idempotent with a key that expires.
+fn is_guard(job: &Job, step: &Step) -> bool {
+    let is_first = job.events.first().and_then(|it| job.source.record.events[*it].step()) == Some(step);
+    !is_first
+        && step.keys.iter().any(|key| key.is_written && key.condition == crate::record::Condition::IfMissing)
+}

@@ -1,0 +1,180 @@
+//! Collects the judged runs, and chooses the one that shows each result best.
+
+use super::cause::{self, WorkerCause};
+use super::job::Job;
+use super::judge::{Verdict, judge};
+use super::pace::Pace;
+use super::trial::{PauseEnd, Trial, WorkerFault, WorkerRun};
+use crate::footprint::Touched;
+use crate::outcome::findings::Policy;
+use fencepost_model::{Instant, Span};
+use fencepost_wire::shape;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+#[derive(Debug, Default)]
+pub struct WorkerResults {
+    pub(super) job: Arc<Job>,
+    pub(super) policy: Policy,
+    /// The run without a fault comes first.
+    pub(super) runs: Vec<Judged>,
+    pub planned: usize,
+    pub done: usize,
+    /// The number of runs that did not get to their spot.
+    pub(super) missed: usize,
+    pub(super) unclear: BTreeSet<String>,
+    pub(super) touched: Touched,
+    pub(super) is_replay: bool,
+    /// Whether a thorough run has seen a takeover that the quick one missed.
+    pub(super) is_slow_queue: bool,
+}
+
+#[derive(Debug)]
+pub(super) struct Judged {
+    pub run: WorkerRun,
+    pub verdict: Verdict,
+    pub cause: Option<WorkerCause>,
+    /// Whether the pause was also tried with its end at the takeover.
+    is_shortest: bool,
+    /// Whether a repeat has failed, so that this run has to do.
+    is_last_word: bool,
+}
+
+/// Something that the report says, and for which one run has to be exact.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Topic {
+    Damage(String),
+    Note(String),
+    /// The longest time after which a killed job runs again.
+    Recovery,
+    /// The shortest pause after which another copy takes over.
+    Takeover,
+    /// A quick run in which nobody took over, although somebody might have.
+    Doubt(usize),
+}
+
+impl WorkerResults {
+    pub(super) fn add(&mut self, run: WorkerRun) -> &Judged {
+        self.touched.merge(&run.record.touched);
+        self.unclear.extend(run.record.troubles.iter().cloned());
+        let verdict = judge(&self.job, &run);
+        let cause = WorkerCause::of(&self.job, &run, &verdict);
+        self.runs.push(Judged { run, verdict, cause, is_shortest: false, is_last_word: false });
+        &self.runs[self.runs.len() - 1]
+    }
+
+    /// Takes the thorough repeat of the run with this index; `None` if it failed.
+    pub(super) fn refine(&mut self, index: usize, repeat: Option<WorkerRun>) {
+        let Some(repeat) = repeat else {
+            self.runs[index].is_last_word = true;
+            return;
+        };
+        self.add(repeat);
+        let (old, new) = (&self.runs[index], &self.runs[self.runs.len() - 1]);
+        self.is_slow_queue |= old.verdict.takeover.is_none() && new.verdict.takeover.is_some();
+        if old.run.trial == new.run.trial || old.cause == new.cause {
+            self.runs.swap_remove(index);
+        } else {
+            self.runs[index].is_shortest = true;
+        }
+    }
+
+    /// The index of the run that shows each topic best.
+    pub(super) fn leading(&self) -> BTreeMap<Topic, usize> {
+        let mut leading = BTreeMap::new();
+        for (index, judged) in self.runs.iter().enumerate() {
+            for topic in self.topics(judged) {
+                let best = leading.entry(topic).or_insert(index);
+                if judged.rank() < self.runs[*best].rank() {
+                    *best = index;
+                }
+            }
+        }
+        leading
+    }
+
+    pub(super) fn topics(&self, judged: &Judged) -> Vec<Topic> {
+        let Judged { run, verdict, cause, .. } = judged;
+        let is_pause = matches!(run.fault(), Some(WorkerFault::Pause(_)));
+        let is_rerun = |it: &&Judged| it.run.fault() == Some(WorkerFault::Kill) && it.is_taken_from_victim();
+        let last_rerun = self.runs.iter().filter(is_rerun).map(|it| it.run.struck_at()).max();
+        let is_open = verdict.has_claim && verdict.takeover.is_none() && !self.job.is_periodic();
+        let doubt = match self.is_slow_queue {
+            true if is_pause || !self.job.is_settled(run) => {
+                self.runs.iter().position(|it| std::ptr::eq(it, judged))
+            }
+            _ => (run.fault() == Some(WorkerFault::Pause(PauseEnd::Finished))
+                && Some(run.struck_at()) <= last_rerun)
+                .then_some(0),
+        };
+        [
+            cause.map(|cause| Topic::Damage(cause.finding_name(run, verdict))),
+            verdict.removed_lock.as_ref().map(|(_, key)| Topic::Note(format!("removed-lock:{}", shape(key)))),
+            (verdict.gap.is_some() && run.fault.is_some() && !is_pause && cause.is_none())
+                .then(|| Topic::Note(format!("skipped-tick:{}", cause::after(run)))),
+            is_rerun(&judged).then_some(Topic::Recovery),
+            (is_pause && verdict.has_claim && verdict.takeover.is_some() && !self.job.is_periodic())
+                .then_some(Topic::Takeover),
+            doubt.filter(|_| is_open).map(Topic::Doubt),
+        ]
+        .into_iter()
+        .flatten()
+        .collect()
+    }
+}
+
+impl Judged {
+    /// The time from the fault to the event with this index.
+    pub fn time_to(&self, index: Option<usize>) -> Option<Span> {
+        index.map(|index| self.run.record.events[index].at.since(self.run.struck_at()))
+    }
+
+    pub fn pause(&self) -> Option<Span> {
+        self.run.resumed.map(|resumed| resumed.since(self.run.struck_at()))
+    }
+
+    /// Whether another copy ran the job that the victim had begun.
+    pub fn is_taken_from_victim(&self) -> bool {
+        self.verdict.has_claim && self.verdict.rerun.is_some()
+    }
+
+    /// Whether no quick leap can have changed the result.
+    pub fn is_exact(&self) -> bool {
+        let Verdict { damage, takeover, rerun, removed_lock, .. } = &self.verdict;
+        let last = match damage {
+            Some(damage) => damage.index(),
+            None => (*rerun).or(*takeover).or(removed_lock.as_ref().map(|it| it.0)),
+        };
+        let at = last.map_or(Instant::NEVER, |index| self.run.record.events[index].at);
+        self.run.pace == Pace::Thorough || self.run.first_leap.is_none_or(|leap| at <= leap)
+    }
+
+    /// The thorough run that makes this one exact; `None` if none is needed, and `Some(None)` without a fault.
+    pub fn repeat(&self) -> Option<Option<Trial>> {
+        let is_long = matches!(self.run.fault(), Some(WorkerFault::Pause(end)) if end != PauseEnd::TakenOver)
+            && self.time_to(self.verdict.takeover).is_some_and(|takeover| Some(takeover) < self.pause());
+        match &self.run.trial {
+            _ if self.is_last_word => None,
+            Some(trial) if is_long && !self.is_shortest => {
+                Some(Some(trial.with(WorkerFault::Pause(PauseEnd::TakenOver))))
+            }
+            trial => (!self.is_exact()).then(|| trial.clone()),
+        }
+    }
+
+    /// Lower is better: the shortest pause, or else the longest wait. An exact run wins over a similar guess.
+    fn rank(&self) -> (bool, i128) {
+        let is_final = self.repeat().is_none();
+        let rank = match self.pause() {
+            Some(pause) => {
+                let takeover = self.time_to(self.verdict.takeover).filter(|_| !self.is_shortest);
+                i128::from(takeover.unwrap_or(pause).min(pause).0) * if is_final { 4 } else { 5 }
+            }
+            None => {
+                let wait = self.verdict.gap.map(|gap| gap.0).or(self.time_to(self.verdict.rerun));
+                -(i128::from(wait.unwrap_or(Span::ZERO).0) + 1) * if is_final { 2 } else { 1 }
+            }
+        };
+        (self.run.fault.is_some(), rank)
+    }
+}

@@ -1,0 +1,201 @@
+//! Tries each fault with quick leaps, and then repeats the runs behind each result with time running normally.
+
+use super::drive::{Driver, Survey};
+use super::job::Job;
+use super::obstacle;
+use super::pace::Pace;
+use super::plan;
+pub use super::plan::Lengths;
+use super::results::WorkerResults;
+use super::trial::{Trial, WorkerRun};
+use crate::outcome::findings::Policy;
+use crate::outcome::learn::Unjudgeable;
+use crate::outcome::locks::KnownLocks;
+use crate::outcome::parts::Noise;
+use crate::parallel::in_parallel;
+use crate::places::FaultType;
+use crate::testbed::{Subject, Testbed};
+use fencepost_machine::in_virtual_time;
+use fencepost_model::StopFlag;
+use std::collections::BTreeSet;
+use std::io;
+use std::sync::Arc;
+
+/// A search for the faults that make a job run twice or never.
+#[derive(Debug)]
+pub struct WorkerSearch {
+    pub subject: Arc<Subject>,
+    pub policy: Policy,
+    pub kinds: Vec<FaultType>,
+    pub lengths: Lengths,
+    /// The number of runs at the same time.
+    pub jobs: usize,
+    /// The name of the only run to do; `None` for all of them.
+    pub replay: Option<String>,
+}
+
+/// The caller's side of a search.
+pub struct WorkerHooks<'a> {
+    /// Whether the time for the search is over.
+    pub is_over: &'a (dyn Fn() -> bool + Sync),
+    /// Whether the run with this name is this machine's to do.
+    pub is_own: &'a dyn Fn(&str) -> bool,
+    /// Gets the results once the job has been learned, and after each run.
+    pub on_progress: &'a mut dyn FnMut(&WorkerResults),
+}
+
+struct Search<'a, 'b> {
+    options: &'a WorkerSearch,
+    driver: Driver<'a>,
+    hooks: &'a mut WorkerHooks<'b>,
+    results: WorkerResults,
+}
+
+impl WorkerSearch {
+    /// Searches until everything is tried, the time is over, or the user stops it. The inner error says why nothing
+    /// can be judged; it is `None` if the program is no worker.
+    pub fn run(&self, hooks: &mut WorkerHooks<'_>) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
+        let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
+        let driver = Driver { subject: &self.subject, prepared: &prepared };
+        let (mut surveys, stop) = (Vec::new(), StopFlag::new());
+        let kinds = [Survey::Together(Pace::Quick), Survey::Alone];
+        in_parallel(&kinds, self.jobs, &stop, |it| driver.survey(*it), &mut |run| surveys.push(run))?;
+        let [together, alone]: [WorkerRun; 2] = surveys.try_into().map_err(|_| io::ErrorKind::Interrupted)?;
+        let mut job = Job::learn(alone, &together);
+        if !job.is_periodic() && !job.data.is_empty() {
+            let repeats = [job.source.record.clone(), driver.survey(Survey::Later)?.record];
+            job.noise = Noise::learn(&[&repeats], &KnownLocks::default());
+        }
+        if let Err(obstacle) = obstacle::check(&job, &driver) {
+            return Ok(Err(obstacle));
+        }
+        let mut results =
+            WorkerResults { job: Arc::new(job), policy: self.policy.clone(), ..WorkerResults::default() };
+        results.touched.merge(&prepared.touched);
+        results.unclear.extend(results.job.source.record.troubles.iter().cloned());
+        results.add(together);
+        let mut search = Search { options: self, driver, hooks, results };
+        match search.run() {
+            Err(error) if error.kind() != io::ErrorKind::Interrupted => Err(error),
+            _ => Ok(Ok(search.results)),
+        }
+    }
+}
+
+impl Search<'_, '_> {
+    fn run(&mut self) -> io::Result<()> {
+        let (job, lengths) = (Arc::clone(&self.results.job), self.options.lengths);
+        let mut trials = plan::trials(&job, lengths);
+        if let Some(name) = &self.options.replay {
+            return self.replay(name, trials);
+        }
+        trials.retain(|it| {
+            self.options.kinds.contains(&it.fault.kind()) && (self.hooks.is_own)(&it.to_string())
+        });
+        self.results.planned = trials.len();
+        (self.hooks.on_progress)(&self.results);
+        self.confirm()?;
+        // Damage that needs no fault would show in every run, and hide everything else.
+        if self.results.runs[0].cause.is_some() {
+            self.results.planned = self.results.done;
+            return Ok(());
+        }
+        while !trials.is_empty() {
+            let mut follow_ups = Vec::new();
+            self.try_all(
+                &trials.iter().map(|it| (Some(it.clone()), Pace::Quick)).collect::<Vec<_>>(),
+                &mut |results, _, run| {
+                    let Some(run) = run else { return };
+                    let judged = results.add(run);
+                    follow_ups.extend(plan::follow_ups(
+                        &job,
+                        lengths,
+                        &judged.run,
+                        judged.verdict.removed_lock.is_some(),
+                    ));
+                },
+            )?;
+            trials = follow_ups;
+            trials.retain(|it| self.options.kinds.contains(&it.fault.kind()));
+            self.results.planned += trials.len();
+        }
+        self.confirm()
+    }
+
+    /// Does these runs, and hands each one over with its position; `None` if it did not get to its spot.
+    fn try_all(
+        &mut self,
+        runs: &[(Option<Trial>, Pace)],
+        take: &mut dyn FnMut(&mut WorkerResults, usize, Option<WorkerRun>),
+    ) -> io::Result<()> {
+        let (driver, is_over, stop) = (self.driver, self.hooks.is_over, StopFlag::new());
+        let job = Arc::clone(&self.results.job);
+        let work = |(position, (trial, pace)): &(usize, &(Option<Trial>, Pace))| {
+            let run = match trial {
+                _ if is_over() => Err(io::ErrorKind::Interrupted.into()),
+                Some(trial) => driver.trial(&job, trial, *pace),
+                None => driver.survey(Survey::Together(*pace)),
+            };
+            match run {
+                Err(error)
+                    if matches!(
+                        error.kind(),
+                        io::ErrorKind::Interrupted | io::ErrorKind::ReadOnlyFilesystem
+                    ) =>
+                {
+                    Err(error)
+                }
+                run => Ok((*position, run)),
+            }
+        };
+        let (results, on_progress) = (&mut self.results, &mut self.hooks.on_progress);
+        let tasks: Vec<_> = runs.iter().enumerate().collect();
+        in_parallel(&tasks, self.options.jobs, &stop, work, &mut |(position, run): (
+            usize,
+            io::Result<WorkerRun>,
+        )| {
+            let run = run.map_err(|error| results.unclear.insert(format!("a run broke down: {error}"))).ok();
+            let trial = runs[position].0.as_ref();
+            let is_missed = run.as_ref().is_some_and(|run| trial.is_some() && run.fault.is_none());
+            // After a deployment, either copy may be the one that gets to the spot.
+            results.missed += usize::from(is_missed && trial.is_some_and(|it| it.redeployed.is_none()));
+            results.done += 1;
+            take(results, position, run.filter(|_| !is_missed));
+            on_progress(results);
+        })?;
+        if stop.is_raised() { Err(io::ErrorKind::Interrupted.into()) } else { Ok(()) }
+    }
+
+    /// Repeats the leading run of each topic until all of them are exact.
+    fn confirm(&mut self) -> io::Result<()> {
+        loop {
+            let leading: BTreeSet<usize> = self.results.leading().into_values().collect();
+            let repeats: Vec<(usize, Option<Trial>)> = leading
+                .into_iter()
+                .filter_map(|index| Some((index, self.results.runs[index].repeat()?)))
+                .collect();
+            if repeats.is_empty() {
+                return Ok(());
+            }
+            self.results.planned += repeats.len();
+            let runs: Vec<_> = repeats.iter().map(|(_, trial)| (trial.clone(), Pace::Thorough)).collect();
+            self.try_all(&runs, &mut |results, position, run| results.refine(repeats[position].0, run))?;
+        }
+    }
+
+    fn replay(&mut self, name: &str, planned: Vec<Trial>) -> io::Result<()> {
+        self.results.is_replay = true;
+        (self.hooks.on_progress)(&self.results);
+        if name == "together" {
+            return self.confirm();
+        }
+        let Some(trial) = plan::named(&self.results.job, planned, name) else {
+            let message = format!("this program has no run `{name}`; its statements may have changed");
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+        };
+        self.results.planned = 1;
+        self.try_all(&[(Some(trial), Pace::Thorough)], &mut |results, _, run| {
+            run.into_iter().for_each(|run| _ = results.add(run));
+        })
+    }
+}
