@@ -46,6 +46,7 @@ mod try_jobs;
 mod try_limits;
 mod try_seal;
 mod try_services;
+mod try_workers;
 mod workflows;
 mod world;
 mod wrong_answers;

@@ -8,6 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use wildmatch::WildMatch;
 
+/// The file in which the system's library for UUIDs keeps the time of the last one. It holds no data of a program.
+const UUID_CLOCK: &str = "/var/lib/libuuid/clock.txt";
+
 /// The things outside the test's servers that the programs of a run have used.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Touched {
@@ -41,7 +44,8 @@ impl Touched {
 fn is_temporary(path: &Path) -> bool {
     let here = std::env::current_dir().unwrap_or_default();
     let is_in_project = here.parent().is_some() && path.starts_with(here);
-    !is_in_project && (path.starts_with(std::env::temp_dir()) || path.starts_with("/tmp"))
+    path == Path::new(UUID_CLOCK)
+        || !is_in_project && (path.starts_with(std::env::temp_dir()) || path.starts_with("/tmp"))
 }
 
 /// The copies that keep data or a lock in each file.
@@ -50,7 +54,7 @@ pub(crate) struct DataFiles(BTreeMap<PathBuf, BTreeSet<usize>>);
 
 impl DataFiles {
     pub fn add(&mut self, copy: usize, footprint: Footprint) {
-        for path in footprint.data_files {
+        for path in footprint.data_files.into_iter().filter(|path| path != Path::new(UUID_CLOCK)) {
             self.0.entry(path).or_default().insert(copy);
         }
     }

@@ -29,6 +29,7 @@ const SLOW_TESTS: &[&str] = &[
     "try_limits::",
     "try_seal::",
     "try_services::",
+    "try_workers::",
     "workflows::",
     // They make long sweeps or searches.
     "advise::formula_and_search_agree_for_every_preset",

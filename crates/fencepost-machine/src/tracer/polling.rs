@@ -12,6 +12,9 @@ use libc::pid_t;
 
 /// A thread polls if all its waits are shorter than this.
 const SHORT_WAIT: Span = Span::from_millis(1);
+/// No kernel keeps a sleep this short. In a row, such sleeps grow quickly to [`SHORT_WAIT`], because Go's runtime makes
+/// dozens of them for each timer.
+const TIMER_SLACK: Span = Span::from_micros(50);
 /// A pause is at least `1 / GROWTH` of the time for which the thread has polled, up to [`MAX_PAUSE`].
 const GROWTH: u64 = 20;
 const MAX_PAUSE: Span = Span::from_millis(20);
@@ -33,6 +36,11 @@ impl Polling {
         self.yields = 0;
         match deadline {
             Some(deadline) if deadline <= now => Some(deadline),
+            Some(deadline) if deadline <= now + TIMER_SLACK => {
+                let polled =
+                    self.until.filter(|until| now <= *until).map_or(Span::ZERO, |_| now.since(self.since));
+                Some(self.pause(now, deadline.max(now + polled.saturating_mul(3).min(SHORT_WAIT))))
+            }
             Some(deadline) if deadline < now + SHORT_WAIT => Some(self.pause(now, deadline)),
             _ => {
                 self.until = None;

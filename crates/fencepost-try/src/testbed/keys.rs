@@ -13,6 +13,10 @@ use std::io;
 
 /// The most characters of a value that a record keeps.
 const MAX_VALUE_CHARS: usize = 200;
+/// Workers poll, and reading keys costs far more than a poll. So after this many repeats of a command, its keys are read
+/// only if it has changed something, and only if it has few.
+const INSPECTED_POLLS: u32 = 2;
+const MAX_POLLED_KEYS: usize = 4;
 
 impl Testbed {
     /// Executes a Redis command, and adds the values of its keys to the step with this number.
@@ -31,11 +35,19 @@ impl Testbed {
         self.library = self.library.or_else(|| library::sender_of(&words));
         let step = connection.redis.step(words);
         let kind = connection.unanswered.get(&number).map(|step| step.statement.kind);
+        let count = connection.unanswered.get(&number).map_or(0, |step| step.count);
         let watched = connection.server().zip(kind).filter(|_| handling == Handling::Normal);
         let mut output = self.session(id).forward(number, request, handling);
         let Some((server, kind)) = watched else { return self.apply(id, output) };
 
         let is_write = kind != StatementKind::Read;
+        if self.has_workers && count > INSPECTED_POLLS {
+            self.send_upstream(id, &std::mem::take(&mut output.to_server))?;
+            if is_write && !self.changed_objects(server)?.is_empty() {
+                self.inspect_poll(id, number, server, step)?;
+            }
+            return self.apply(id, output);
+        }
         let (keys, condition) = (step.keys.clone(), condition(&step));
         // Redis does not count it as a write if a score stays the same, but that is how a lost update looks.
         let sets_scores = step.commands.iter().any(|words| {
@@ -63,13 +75,33 @@ impl Testbed {
             && !is_refused
             && !self.changed_objects(server)?.is_empty()
             && !uses.iter().any(may_explain_a_write);
+        self.add_keys(id, number, uses, is_hidden);
+        self.apply(id, output)
+    }
+
+    /// Reads the keys of a repeated command that has changed something, and compares them with their last readings.
+    fn inspect_poll(&mut self, id: usize, number: usize, server: usize, step: AtomicStep) -> io::Result<()> {
+        let (condition, is_small) = (condition(&step), step.keys.len() <= MAX_POLLED_KEYS);
+        let changes =
+            if is_small { self.with_keys(server, |reader| reader.read_changes(step))? } else { Vec::new() };
+        let key_use = |change: &LoggedKeyChange| {
+            let before = LoggedKeyChange { after: change.before.clone(), ..change.clone() };
+            self.key_use(&before, Some(change), condition)
+        };
+        let uses: Vec<KeyUse> = changes.iter().map(key_use).collect();
+        let is_hidden = !uses.iter().any(|key| key.is_written);
+        self.add_keys(id, number, uses, is_hidden);
+        Ok(())
+    }
+
+    /// Adds its keys to a step. `is_hidden` says that it has written other keys than these.
+    fn add_keys(&mut self, id: usize, number: usize, uses: Vec<KeyUse>, is_hidden: bool) {
         if let Some(step) = self.connections.get_mut(&id).and_then(|it| it.unanswered.get_mut(&number)) {
             step.keys = uses;
             if is_hidden {
                 step.facts = vec![Fact::Wrote { object: "other keys".to_owned(), rows: 0 }, Fact::Committed];
             }
         }
-        self.apply(id, output)
     }
 
     fn with_keys<T>(

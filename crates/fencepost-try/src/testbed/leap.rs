@@ -1,7 +1,7 @@
 //! Lets idle time pass in one step.
 
 use super::Testbed;
-use fencepost_model::Span;
+use fencepost_model::{Instant, Span};
 use std::io;
 
 /// The time that servers get after a leap, to end blocking calls before the programs' time-outs fire.
@@ -10,6 +10,9 @@ const HEAD_START: Span = Span::from_millis(1);
 const AWAKE: Span = Span::from_millis(4);
 /// The longest time for which a leap waits for messages that are under way.
 const DRAINING: Span = Span::from_millis(200);
+
+/// The interval at which an idle Redis wakes up for workers, as with its setting `hz 2`.
+const REDIS_TICK: Span = Span::from_millis(500);
 
 impl Testbed {
     /// Moves all clocks forward, as if all machines had been suspended. Each timer that is due meanwhile fires
@@ -22,6 +25,13 @@ impl Testbed {
             it.messages.iter().all(|(_, (id, message))| it.blocked_until(*id, message) > it.host.now())
         };
         self.run_until(DRAINING, is_calm).map(drop)
+    }
+
+    /// The time at which a timer of Redis fires that is due at this one. Redis does its housekeeping ten times a second,
+    /// which would cost more than the workers do. A command still wakes it at once, and finds no expired key.
+    pub(super) fn redis_wakes(&self, due: Instant) -> Instant {
+        let is_lazy = self.has_workers && due > self.waking;
+        if is_lazy { Instant(due.0.next_multiple_of(REDIS_TICK.0)) } else { due }
     }
 
     /// Sets all wall clocks forward, without counting that as time of the run.

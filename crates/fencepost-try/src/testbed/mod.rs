@@ -23,6 +23,7 @@ use crate::output_lines::{LineMeaning, is_message};
 use crate::program_output::{self, ProgramOutput};
 use crate::record::{Happening, RunEvent, RunRecord};
 use crate::schedule::Place;
+use crate::store::ServerKind;
 use connection::Connection;
 use fencepost_machine::files::FileSource;
 use fencepost_machine::host::{Host, ProgramCommand, ProgramId, Woken};
@@ -63,8 +64,8 @@ pub struct Testbed {
     dozing: Option<(Instant, Role)>,
     /// The time until which the timers of programs wait after a leap, so that the servers answer first.
     waking: Instant,
-    /// Whether all printed lines are recorded, and not only those of `--effect`.
-    pub records_output: bool,
+    /// Whether the copies never end. Then all their lines are recorded, and an idle Redis wakes up seldom.
+    pub has_workers: bool,
     variation: u32,
     /// Whether a fault has done something that [`Testbed::reset`] cannot undo.
     is_spent: bool,
@@ -170,7 +171,7 @@ impl Testbed {
             skipped: Span::ZERO,
             dozing: None,
             waking: Instant::START,
-            records_output: false,
+            has_workers: false,
             variation: 0,
             is_spent: false,
             is_saved: false,
@@ -271,7 +272,11 @@ impl Testbed {
         let dozing_until =
             |role| self.dozing.filter(|(_, awake)| Some(*awake) != role).map_or(Instant::START, |it| it.0);
         let servers = self.servers.iter().enumerate().filter_map(|(index, server)| {
-            Some((server.process.next_deadline(&*self.host)?.max(dozing_until(None)), Source::Server(index)))
+            let due = server.process.next_deadline(&*self.host)?.max(dozing_until(None));
+            Some((
+                if server.kind == ServerKind::Redis { self.redis_wakes(due) } else { due },
+                Source::Server(index),
+            ))
         });
         let programs = self.programs.iter().filter_map(|(role, program)| {
             let paused_until = self.copy_of(*role).map_or(Instant::START, |copy| copy.paused_until);
@@ -324,7 +329,7 @@ impl Testbed {
         for line in lines {
             match self.subject.setup.lines.meaning(&line) {
                 LineMeaning::Effect { job } => self.note(copy, Happening::Printed { line, job }),
-                _ if self.records_output && is_message(&line) => self.note(copy, Happening::Logged { line }),
+                _ if self.has_workers && is_message(&line) => self.note(copy, Happening::Logged { line }),
                 _ => {}
             }
         }

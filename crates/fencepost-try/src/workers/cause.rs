@@ -1,5 +1,6 @@
 //! Names the cause of a worker's damage, and says whether it lies in the queue's contract or in the job.
 
+use super::events::mark;
 use super::job::Job;
 use super::judge::{Damage, Verdict};
 use super::trial::{WorkerFault, WorkerRun};
@@ -38,6 +39,13 @@ impl WorkerCause {
             later.any(|event| Some(event.attempt) == run.victim() && job.is_effect(event))
         };
         let damage = verdict.damage.as_ref()?;
+        let first_step =
+            job.events.iter().map(|it| &job.source.record.events[*it]).find(|it| it.step().is_some());
+        let begins_anew = events[..damage.index().unwrap_or(0)].iter().any(|event| {
+            Some(event.attempt) == run.victim()
+                && Some(event.at) >= run.resumed
+                && mark(event) == first_step.and_then(mark)
+        });
         let is_missing = match damage {
             Damage::CheckFailed(_) => run.fault.is_some() && verdict.rerun.is_none(),
             damage => damage.index().is_none(),
@@ -55,6 +63,9 @@ impl WorkerCause {
             _ if was_removed => WorkerCause::ForeignRelease,
             (Damage::TwoLeaders(_), _) => WorkerCause::TwoLeaders,
             (_, None) => WorkerCause::NoLock,
+            (_, Some(WorkerFault::Pause(_))) if job.is_periodic() && first_step.is_some() && begins_anew => {
+                WorkerCause::LateCopy
+            }
             (_, Some(WorkerFault::Pause(_))) if !is_at_once || verdict.has_claim => WorkerCause::LeaseRanOut,
             (_, Some(WorkerFault::Pause(_))) if job.is_periodic() => WorkerCause::LateCopy,
             (_, Some(WorkerFault::Pause(_))) => WorkerCause::NoLock,

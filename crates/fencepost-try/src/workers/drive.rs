@@ -3,7 +3,7 @@
 use super::events::mark;
 use super::job::Job;
 use super::pace::Pace;
-use super::session::{OPENING, Session};
+use super::session::{MINUTE, Session};
 use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
 use crate::fault::InjectedFault;
 use crate::record::{Happening, RunEvent};
@@ -17,12 +17,12 @@ use std::sync::Arc;
 const HOUR: Span = Span::from_secs(3600);
 /// The time for which a run waits for the other copies after a fault.
 pub const HORIZON: Span = HOUR.saturating_mul(24);
-/// The length of a run without faults. A daily job fires three times in it.
-pub const SURVEY: Span = HOUR.saturating_mul(73);
+/// The length of the hasty part of a run without faults. A daily job fires three times in such a run.
+pub const SURVEY: Span = HOUR.saturating_mul(71);
 /// The grace period of a deployment, as in Kubernetes.
 pub const GRACE: Span = Span::from_secs(30);
-/// A copy that ends before this time in a run without faults is a client, and no worker.
-pub const CLIENT_ENDS: Instant = Instant(HOUR.0);
+/// The length of such a run if effects come at least every minute.
+const SHORT_SURVEY: Span = Span::from_secs(1800);
 /// The time for which a fresh copy is watched, to learn what it does without work.
 const IDLE_WATCH: Span = Span::from_secs(300);
 /// The time between the starts of two copies, unless the user has set it.
@@ -76,17 +76,26 @@ impl Driver<'_> {
 
     pub fn survey(&self, survey: Survey) -> io::Result<WorkerRun> {
         let mut session = self.start(survey)?;
-        session.restarts_from = CLIENT_ENDS;
+        session.may_have_clients = true;
         if let Survey::Together(pace) = survey {
             (session.pace, session.run.pace) = (pace, pace);
         }
-        session.wait(SURVEY)?;
+        session.wait(MINUTE.saturating_mul(3))?;
+        if session.has_fast_ticks() {
+            session.busy = Span::ZERO;
+            session.wait(SHORT_SURVEY)?;
+        } else {
+            session.wait(HOUR.saturating_mul(2))?;
+            session.pace = Pace::Hasty;
+            session.wait(SURVEY)?;
+        }
         if survey == Survey::Alone {
             // The kill of the first copy divides the run.
             for copy in self.copies().filter(|copy| session.testbed.is_working(*copy)).collect::<Vec<_>>() {
                 let index = inject(&mut session, copy, InjectedFault::Kill)?;
                 session.run.fault = session.run.fault.or(index);
             }
+            session.busy = Span::ZERO;
             session.wait(IDLE_WATCH)?;
         }
         session.finish(self.copies().len())
@@ -142,8 +151,8 @@ impl Driver<'_> {
             let victim = session.run.victim();
             session.watch(HORIZON, |event| job.settles(event, victim))?;
         }
-        session.pace = Pace::Quick;
-        let Some(ticks) = job.ticks.first() else { return session.wait(end.since(session.now())) };
+        session.pace = if job.is_periodic() { Pace::Quick } else { Pace::Hasty };
+        let Some(ticks) = job.ticks.first() else { return outlast(session, job, end) };
         let mut left = 2 * job.ticks.iter().map(|ticks| ticks.size).sum::<usize>() + 1;
         session.watch(end.since(session.now()) + ticks.period.saturating_mul(3), |event| {
             left = left.saturating_sub(job.effects(std::slice::from_ref(event)).len());
@@ -151,6 +160,17 @@ impl Driver<'_> {
         })?;
         session.wait(session.awake_until.since(session.now()).max(SLACK))
     }
+}
+
+/// Waits for late repeats until `end`. The first effect too many ends that.
+fn outlast(session: &mut Session, job: &Job, end: Instant) -> io::Result<()> {
+    let usual = job.effects(&job.source.record.events).len();
+    while job.effects(&session.run.record.events).len() <= usual {
+        if !session.watch(end.since(session.now()), |event| job.is_effect(event))? {
+            return Ok(());
+        }
+    }
+    session.wait(job.duration().min(GRACE) + SLACK)
 }
 
 /// Injects a fault, and returns the index of its event.
@@ -162,9 +182,10 @@ fn inject(session: &mut Session, copy: usize, fault: InjectedFault) -> io::Resul
 
 /// Lets time run normally for a while. Schedulers may drop a tick that comes late.
 fn wake_up(session: &mut Session, job: &Job) {
-    session.wake_up();
+    session.wake_up(job.routine());
+    session.busy = job.ticks.first().map_or(job.duration(), |ticks| ticks.period).saturating_mul(2);
     let awake =
-        job.ticks.first().map(|ticks| ticks.period.saturating_mul(2).clamp(GRACE.saturating_mul(2), OPENING));
+        job.ticks.first().map(|ticks| ticks.period.saturating_mul(2).clamp(GRACE, MINUTE.saturating_mul(2)));
     session.awake_until = session.now() + awake.unwrap_or(Span::ZERO);
 }
 
@@ -174,10 +195,14 @@ fn reach(session: &mut Session, job: &Job, trial: &Trial) -> io::Result<bool> {
         Spot::Statement(place) => {
             session.testbed.set_gate(place.copy, Some(Gate::At(place.clone())));
             let is_held = |event: &RunEvent| matches!(event.what, Happening::Held { .. });
-            session.watch(job.end().since(session.now()) + OPENING, is_held)
+            session.watch(job.end().since(session.now()) + MINUTE, is_held)
         }
         Spot::Time { copy, at } => {
-            session.wait(at.since(session.now()))?;
+            // A pause comes just before a timer fires, and in the source a leap may have delayed that.
+            match trial.fault {
+                WorkerFault::Pause(_) => session.approach(*at)?,
+                _ => session.wait(at.since(session.now()))?,
+            }
             let progress = |events: &[RunEvent]| job.effects(events).iter().filter(|it| it.at <= *at).count();
             Ok(session.testbed.is_working(*copy)
                 && progress(&session.run.record.events) == progress(&job.source.record.events))
@@ -213,7 +238,7 @@ fn pause(session: &mut Session, job: &Job, end: PauseEnd) -> io::Result<()> {
         _ if !session.watch(HORIZON, &mut takes_over)? => Ok(()),
         PauseEnd::TakenOver => session.wait(SLACK),
         PauseEnd::Finished if has_begun || session.watch(HOUR, is_job)? => {
-            session.awake_until = session.now() + job.duration().min(OPENING);
+            session.awake_until = session.now() + job.duration().min(MINUTE);
             session.wait(job.duration() + SLACK)
         }
         PauseEnd::Finished => Ok(()),

@@ -54,6 +54,12 @@ pub fn is_addition(step: &Step) -> bool {
     adds.iter().any(|word| name.starts_with(word)) && !name.contains(" update ")
 }
 
+/// Whether an event is of a kind that can be an effect.
+pub fn may_be_effect(event: &RunEvent) -> bool {
+    let is_lasting = |step: &Step| is_change(step) && (step.server.is_none() || is_addition(step));
+    matches!(event.what, Happening::Printed { .. }) || event.step().is_some_and(is_lasting)
+}
+
 /// The effects among these events. Additions count only if they go to one of the tables or keys in `growing`.
 /// The same call with the same idempotency key is one call.
 pub fn effects(events: &[RunEvent], growing: &BTreeSet<String>) -> Vec<Effect> {

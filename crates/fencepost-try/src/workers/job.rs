@@ -1,15 +1,17 @@
 //! Learns from the runs without faults what the job is, and what a copy does without one.
 
-use super::drive::CLIENT_ENDS;
 use super::events::{self, Effect, is_change, mark, written};
 use super::ownership;
+use super::session;
 use super::ticks::Ticks;
 use super::trial::WorkerRun;
 use crate::outcome::parts::{LINES, Noise};
-use crate::record::{Attempt, RunEvent};
+use crate::record::{Condition, RunEvent};
 use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// A copy that does nothing for this long sleeps or computes.
+pub const SLEEP: Span = Span::from_millis(10);
 /// The time after its last effect in which a copy may still finish a job.
 const AFTERMATH: Span = Span::from_secs(30);
 /// A mark that comes more often than this in one period is a heartbeat, and no part of a tick.
@@ -55,9 +57,8 @@ impl Job {
         let fresh = alone.record.events.split_off(restart);
         let all = &alone.record.events;
         let (busy, late) = all.split_at(all.partition_point(|event| !alone.is_late(event)));
-        let has_ended = |it: &&Attempt| it.answer.as_ref().is_some_and(|it| it.0 < CLIENT_ENDS);
         let clients: BTreeSet<usize> =
-            alone.record.attempts.iter().filter(has_ended).map(|it| it.copy).collect();
+            alone.record.attempts.iter().filter(|it| session::is_client(it)).map(|it| it.copy).collect();
         let is_client = |event: &RunEvent| clients.contains(&alone.record.attempts[event.attempt].copy);
         let kinds_in = |events| events::effects(events, &BTreeSet::new()).into_iter().map(|it| it.kind);
         let recurring: BTreeSet<String> = kinds_in(late).collect();
@@ -154,9 +155,32 @@ impl Job {
         self.writes_data(event) || !self.effects(std::slice::from_ref(event)).is_empty()
     }
 
+    /// The statement that comes directly before the event with this index in the source; `None` after a sleep.
+    pub fn step_before(&self, index: usize) -> Option<&RunEvent> {
+        let (events, event) = (&self.source.record.events, &self.source.record.events[index]);
+        let step = events[..index].iter().rfind(|it| it.attempt == event.attempt && it.step().is_some());
+        step.filter(|step| event.at.since(step.at) <= SLEEP)
+    }
+
+    /// The write that a printed line only reports: one of the user's data, or a `SET … NX` after the job's claim.
+    pub fn reported_write(&self, line: usize) -> Option<&RunEvent> {
+        let is_guard = |event: &RunEvent| {
+            let mut keys = event.step().into_iter().flat_map(|step| &step.keys);
+            self.event(self.events.first()) != Some(event)
+                && keys.any(|key| key.is_written && key.condition == Condition::IfMissing)
+        };
+        let is_line = self.source.record.events[line].step().is_none();
+        self.step_before(line).filter(|step| is_line && (self.writes_data(step) || is_guard(step)))
+    }
+
     /// Whether an event has a mark of the job.
     pub fn has(&self, event: &RunEvent) -> bool {
         mark(event).is_some_and(|mark| self.marks.contains_key(&mark))
+    }
+
+    /// The marks that only idle copies leave.
+    pub fn routine(&self) -> BTreeSet<String> {
+        self.idle.iter().filter(|mark| !self.marks.contains_key(*mark)).cloned().collect()
     }
 
     /// Whether copies leave the mark of this event without a job too.

@@ -1,13 +1,14 @@
 //! Compares the work of a run with that of the run without faults.
 
-use super::events::Effect;
+use super::events::{Effect, mark};
 use super::job::Job;
 use super::leases::Leases;
 use super::trial::WorkerRun;
 use crate::outcome::judge::Difference;
 use crate::outcome::locks::KnownLocks;
+use crate::outcome::parts::Part;
 use crate::outcome::{difference, effects};
-use crate::record::{Happening, RunRecord};
+use crate::record::{Happening, RunEvent, RunRecord};
 use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -78,6 +79,14 @@ pub fn judge(job: &Job, run: &WorkerRun) -> Verdict {
     verdict.rerun =
         rest.into_iter().find(|it| Some(events[*it].attempt) != run.victim() && job.has(&events[*it]));
     let effects = job.effects(events);
+    if let Some(ticks) = job.ticks.first() {
+        // The next tick is no second run of this one.
+        let tick = ticks.second_tick(&effects[..]).unwrap_or(Instant::START).min(job.end());
+        let is_in_tick = |it: &Effect| it.at > run.struck_at() && it.at < tick + Span(ticks.period.0 / 8 * 7);
+        verdict
+            .rerun
+            .take_if(|_| !effects.iter().any(|it| Some(it.attempt) != run.victim() && is_in_tick(it)));
+    }
     verdict.gap = job.ticks.first().and_then(|ticks| ticks.longest_gap(&effects, run.struck_at()));
     let damage =
         if job.is_periodic() { wrong_ticks(job, run, &effects) } else { wrong_work(job, run, &effects) };
@@ -91,26 +100,34 @@ fn wrong_work(job: &Job, run: &WorkerRun, effects: &[Effect]) -> Option<Damage> 
     let (usual_counts, counts) = (count(&usual), count(effects));
     let mut seen = BTreeMap::new();
     let is_repeat = |effect: &&Effect| {
-        [None, effect.job.as_ref()].into_iter().collect::<BTreeSet<_>>().into_iter().fold(
-            false,
-            |is_repeat, name| {
-                let count = seen.entry((effect.kind.clone(), name.cloned())).or_insert(0);
-                *count += 1;
-                is_repeat || *count > *usual_counts.get(&(&effect.kind, name)).unwrap_or(&1)
-            },
-        )
+        let repeats = names(effect).filter(|name| {
+            let count = seen.entry((effect.kind.clone(), name.cloned())).or_insert(0);
+            *count += 1;
+            *count > *usual_counts.get(&(&effect.kind, *name)).unwrap_or(&1)
+        });
+        repeats.count() > 0
     };
     let is_short = |kind, name| counts.get(&(kind, name)) < usual_counts.get(&(kind, name));
-    let missing = usual.iter().find(|it| is_short(&it.kind, None) && is_short(&it.kind, it.job.as_ref()));
+    let is_done = |write: &RunEvent| {
+        let count = |run: &WorkerRun| run.record.events.iter().filter(|it| mark(it) == mark(write)).count();
+        count(run) >= count(&job.source)
+    };
+    let mut missing = usual.iter().filter(|it| names(it).all(|name| is_short(&it.kind, name)));
+    let missing = missing.find(|it| !job.reported_write(it.index).is_some_and(is_done));
     let twice = effects.iter().find(is_repeat).cloned().map(Damage::Twice);
     twice.or(missing.cloned().map(Damage::Lost)).or_else(|| wrong_data(job, run))
+}
+
+/// The names under which an effect is counted: `None` for all of its kind, and that of its job.
+fn names(effect: &Effect) -> impl Iterator<Item = Option<&String>> {
+    [None].into_iter().chain(effect.job.as_ref().map(Some))
 }
 
 /// The number of effects of each kind, in all and for each name of a job.
 fn count(effects: &[Effect]) -> BTreeMap<(&String, Option<&String>), usize> {
     let mut counts = BTreeMap::new();
     for effect in effects {
-        for name in [None].into_iter().chain(effect.job.as_ref().map(Some)) {
+        for name in names(effect) {
             *counts.entry((&effect.kind, name)).or_insert(0) += 1;
         }
     }
@@ -134,7 +151,7 @@ fn wrong_data(job: &Job, run: &WorkerRun) -> Option<Damage> {
             return None;
         }
         let surplus = commits.last().copied().filter(|_| commits.len() >= usual_commits.len());
-        let found = crate::outcome::parts::Part { kind: expected.kind, ..found };
+        let found = Part { kind: expected.kind, ..found };
         Some(Damage::Data {
             sentence: difference::describe(&Difference { name: name.clone(), found, expected }, 1),
             surplus,

@@ -57,9 +57,7 @@ fn steps(events: &[RunEvent]) -> impl Iterator<Item = &Step> {
 
 /// The tables and keys that a step names or writes.
 fn named(step: &Step) -> impl Iterator<Item = String> {
-    let is_redis = !step.keys.is_empty();
-    let objects =
-        step.statement.objects.iter().map(move |name| if is_redis { shape(name) } else { name.clone() });
+    let objects = step.statement.objects.iter().flat_map(|name| [name.clone(), shape(name)]);
     objects.chain(written(step))
 }
 

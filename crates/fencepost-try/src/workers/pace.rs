@@ -4,28 +4,38 @@ use fencepost_model::Span;
 use serde::Serialize;
 
 /// The lengths of leaps in seconds. Each ends at a multiple of its length, where schedules tend to fire.
-const LEAPS: [u64; 13] = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800, 3600];
+const LEAPS: [u64; 18] = [1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1800, 3600, 7200, 10_800];
 /// A leap is at most this fraction of the time since something new has happened.
-const QUICK: u64 = 16;
+const QUICK: u64 = 3;
+/// The same fraction while a job may be at work, whose lease must not run out in a leap.
+const GENTLE: u64 = 16;
 /// A thorough leap is also at most this fraction of the time since the fault.
-const THOROUGH: u64 = 600;
+const THOROUGH: u64 = 200;
 /// The time after which a thorough run goes on like a quick one.
 const THOROUGH_FOR: Span = Span::from_secs(2 * 3600);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub enum Pace {
-    /// A day takes about 200 leaps. A takeover may come late, and one that depends on a count of polls never.
+    /// For the time after the job, in which nothing should happen any more.
+    Hasty,
+    /// A day takes about 50 leaps. A takeover may come late, and one that depends on a count of polls never.
     #[default]
     Quick,
-    /// Time runs normally for ten minutes after the fault, and then in short leaps.
+    /// Time runs normally for 200 s after the fault, and then in short leaps.
     Thorough,
 }
 
 impl Pace {
-    /// The longest leap after this much time without anything new, and this much since the fault.
-    pub fn longest_leap(self, quiet: Span, since_fault: Span) -> Span {
+    /// The longest leap after this much time without anything new, and this much since the fault. A job may be at
+    /// work for the time `busy` after something new.
+    pub fn longest_leap(self, quiet: Span, busy: Span, since_fault: Span) -> Span {
+        let fraction = match self {
+            _ if quiet < busy => GENTLE,
+            Pace::Hasty => 1,
+            Pace::Quick | Pace::Thorough => QUICK,
+        };
         let is_thorough = self == Pace::Thorough && since_fault < THOROUGH_FOR;
-        Span((quiet.0 / QUICK).min(if is_thorough { since_fault.0 / THOROUGH } else { u64::MAX }))
+        Span((quiet.0 / fraction).min(if is_thorough { since_fault.0 / THOROUGH } else { u64::MAX }))
     }
 }
 
@@ -43,12 +53,13 @@ mod tests {
     fn leaps_grow_and_end_at_round_times() {
         let leap = |pace: Pace, seconds| {
             let time = Span::from_secs(seconds);
-            next_leap(pace.longest_leap(time, time), time).map(|leap| leap.as_millis() / 1000)
+            next_leap(pace.longest_leap(time, Span::from_secs(60), time), time)
+                .map(|leap| leap.as_millis() / 1000)
         };
         assert_eq!(
             [15, 16, 1000, 90_000].map(|it| leap(Pace::Quick, it)),
-            [None, Some(1), Some(20), Some(3600)]
+            [None, Some(1), Some(200), Some(7200)]
         );
-        assert_eq!([599, 3600, 7200].map(|it| leap(Pace::Thorough, it)), [None, Some(5), Some(300)]);
+        assert_eq!([199, 3600, 7200].map(|it| leap(Pace::Thorough, it)), [None, Some(15), Some(1800)]);
     }
 }

@@ -5,20 +5,21 @@
 
 use super::drive::GRACE;
 use super::events::{is_change, mark};
-use super::job::Job;
+use super::job::{Job, SLEEP};
 use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
 use crate::fault::InjectedFault;
-use crate::record::{Happening, RunEvent, Step};
+use crate::record::{Answer, Happening, RunEvent, Step};
 use crate::schedule::{Moment, Place};
+use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
 use fencepost_wire::{Fact, StatementKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The repeats of one statement or line that are spots.
 pub const MAX_REPEATS: usize = 2;
-/// A copy that does nothing for this long sleeps or computes.
-const SLEEP: Span = Span::from_millis(10);
+/// The distance of a spot from the event at either end of a sleep.
 const JUST: Span = Span::from_millis(2);
+const SIGTERM: i32 = 15;
 /// The grace period of a deployment that lets any job finish.
 const LONG_GRACE: Span = Span::from_secs(3600);
 /// The time at which a copy without work is deployed anew, if the job begins well after it.
@@ -60,6 +61,15 @@ pub fn trials(job: &Job, lengths: Lengths) -> Vec<Trial> {
         })
         .filter(|trial| names.insert(trial.to_string()))
         .collect()
+}
+
+/// Whether SIGTERM ended the copy at once, so that a deployment is nothing but a kill.
+pub fn is_like_kill(run: &WorkerRun) -> bool {
+    let attempt = run.victim().map(|victim| &run.record.attempts[victim]);
+    let signalled = Answer::Exit(ProgramExit::Signal(SIGTERM));
+    attempt
+        .and_then(|it| it.answer.as_ref())
+        .is_some_and(|(at, answer)| *answer == signalled && *at <= run.struck_at() + JUST)
 }
 
 /// The runs that a run suggests. `has_removed_lock` says whether a copy removed the lock of another in it.
@@ -158,16 +168,11 @@ impl Spots {
         } else if job.is_effect(event) {
             self.kills.extend(asleep.clone());
             self.deployments.extend(asleep);
-            let cause = events[..index].iter().rfind(|it| it.attempt == event.attempt && it.step().is_some());
-            match cause
-                .filter(|cause| event.at.since(cause.at) <= SLEEP)
-                .and_then(|it| Some((it, it.step()?)))
-            {
-                // A line that reports a write of the user's data belongs to that write.
-                Some((cause, step)) if job.writes_data(cause) || is_guard(job, step) => {
-                    self.pauses.push(place(step, Moment::After));
+            match job.step_before(index).and_then(RunEvent::step) {
+                Some(step) if job.reported_write(index).is_some() => {
+                    self.pauses.push(place(step, Moment::After))
                 }
-                Some((_, step)) => self.add_all(place(step, Moment::After)),
+                Some(step) => self.add_all(place(step, Moment::After)),
                 None => self.pauses.push(Spot::Time { copy, at: event.at - JUST }),
             }
         } else {
@@ -194,12 +199,4 @@ impl Spots {
 fn ends(step: &Step) -> bool {
     matches!(step.statement.kind, StatementKind::Commit | StatementKind::Rollback)
         || step.facts.iter().any(|fact| matches!(fact, Fact::Committed | Fact::Granted { is_row: false, .. }))
-}
-
-/// Whether a step sets a key that must be missing, after the job has been claimed. That is how a job makes itself
-/// idempotent with a key that expires.
-fn is_guard(job: &Job, step: &Step) -> bool {
-    let is_first = job.events.first().and_then(|it| job.source.record.events[*it].step()) == Some(step);
-    !is_first
-        && step.keys.iter().any(|key| key.is_written && key.condition == crate::record::Condition::IfMissing)
 }

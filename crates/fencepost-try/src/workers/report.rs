@@ -1,7 +1,7 @@
 //! Turns the results for workers into a report.
 
 use super::cause::WorkerCause;
-use super::plan::MAX_REPEATS;
+use super::plan::{self, MAX_REPEATS};
 use super::results::{Judged, Topic, WorkerResults};
 use super::story::story;
 use super::trial::{WorkerFault, WorkerRun};
@@ -79,6 +79,10 @@ impl WorkerResults {
     fn entry(&self, topic: &Topic, judged: &Judged, setting: &ReportSetting) -> Option<TryFinding> {
         let (Topic::Damage(name) | Topic::Note(name)) = topic else { return None };
         let cause = judged.cause.filter(|_| matches!(topic, Topic::Damage(_)));
+        let is_explained = |it: &Judged| it.cause == Some(WorkerCause::ForeignRelease);
+        if cause.is_none() && name.starts_with("removed-lock") && self.runs.iter().any(is_explained) {
+            return None;
+        }
         // Leaps can hide a takeover, so missing work is a finding only if a thorough run has missed it too.
         if cause.is_some() && !judged.is_exact() && judged.verdict.damage.as_ref()?.index().is_none() {
             return None;
@@ -167,7 +171,7 @@ impl WorkerResults {
             |it: &Judged| it.verdict.damage.as_ref().is_some_and(|damage| damage.index().is_some());
         let survives =
             pause.or(kill).is_some() && !self.job.is_periodic() && !self.runs.iter().any(is_repeated);
-        let subject = if self.job.is_periodic() { "another copy fires" } else { "the job runs again" };
+        let subject = if self.job.is_periodic() { "the tick runs again" } else { "the job runs again" };
         let sentences = [
             pause.map(|time| format!("A pause of {} makes another copy take the job over.", long_time(time))),
             kill.map(|time| format!("After a kill, {subject} in {}.", long_time(time))),
@@ -192,7 +196,11 @@ impl WorkerResults {
             true => format!(" Of a repeated step, only the first {MAX_REPEATS} were places."),
             false => String::new(),
         };
-        let text = format!("Workers get no broken connections, server faults or clock steps.{repeats}");
+        let is_like_kill = self.runs.iter().any(|judged| plan::is_like_kill(&judged.run));
+        let deployments =
+            if is_like_kill { " SIGTERM ends a copy at once, so each deployment is a kill." } else { "" };
+        let text =
+            format!("Workers get no broken connections, server faults or clock steps.{repeats}{deployments}");
         (!self.is_replay).then_some(text)
     }
 

@@ -162,8 +162,9 @@ impl Judged {
         }
     }
 
-    /// Lower is better: the shortest pause, or else the longest wait. An exact run wins over a similar guess.
-    fn rank(&self) -> (bool, i128) {
+    /// Lower is better: the shortest pause, or else the longest wait. An exact run wins over a similar guess, and
+    /// one with damage over one without, so that a single repeat serves several topics.
+    fn rank(&self) -> (bool, bool, i128) {
         let is_final = self.repeat().is_none();
         let rank = match self.pause() {
             Some(pause) => {
@@ -172,9 +173,9 @@ impl Judged {
             }
             None => {
                 let wait = self.verdict.gap.map(|gap| gap.0).or(self.time_to(self.verdict.rerun));
-                -(i128::from(wait.unwrap_or(Span::ZERO).0) + 1) * if is_final { 2 } else { 1 }
+                -(i128::from(wait.unwrap_or(Span::ZERO).0) + 1) * if is_final { 10 } else { 1 }
             }
         };
-        (self.run.fault.is_some(), rank)
+        (self.run.fault.is_some(), self.cause.is_none(), rank)
     }
 }

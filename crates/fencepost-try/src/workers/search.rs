@@ -84,8 +84,7 @@ impl WorkerSearch {
 
 impl Search<'_, '_> {
     fn run(&mut self) -> io::Result<()> {
-        let (job, lengths) = (Arc::clone(&self.results.job), self.options.lengths);
-        let mut trials = plan::trials(&job, lengths);
+        let mut trials = plan::trials(&self.results.job, self.options.lengths);
         if let Some(name) = &self.options.replay {
             return self.replay(name, trials);
         }
@@ -100,26 +99,36 @@ impl Search<'_, '_> {
             self.results.planned = self.results.done;
             return Ok(());
         }
+        // One deployment shows whether the others would be more than kills.
+        let has_kills = self.options.kinds.contains(&FaultType::Kill);
+        let is_deployment = |trial: &mut Trial| has_kills && trial.fault.kind() == FaultType::Terminate;
+        let mut deployments: Vec<Trial> = trials.extract_if(.., is_deployment).collect();
+        trials.splice(..0, deployments.drain(..deployments.len().min(1)));
+        let mut trials = self.try_quickly(&trials)?;
+        if self.results.runs.iter().any(|it| plan::is_like_kill(&it.run)) {
+            self.results.planned -= deployments.len();
+        } else {
+            trials.splice(..0, deployments);
+        }
         while !trials.is_empty() {
-            let mut follow_ups = Vec::new();
-            self.try_all(
-                &trials.iter().map(|it| (Some(it.clone()), Pace::Quick)).collect::<Vec<_>>(),
-                &mut |results, _, run| {
-                    let Some(run) = run else { return };
-                    let judged = results.add(run);
-                    follow_ups.extend(plan::follow_ups(
-                        &job,
-                        lengths,
-                        &judged.run,
-                        judged.verdict.removed_lock.is_some(),
-                    ));
-                },
-            )?;
-            trials = follow_ups;
-            trials.retain(|it| self.options.kinds.contains(&it.fault.kind()));
-            self.results.planned += trials.len();
+            trials = self.try_quickly(&trials)?;
         }
         self.confirm()
+    }
+
+    /// Does these runs with quick leaps, and returns those that they suggest.
+    fn try_quickly(&mut self, trials: &[Trial]) -> io::Result<Vec<Trial>> {
+        let (job, options, mut follow_ups) = (Arc::clone(&self.results.job), self.options, Vec::new());
+        let runs: Vec<_> = trials.iter().map(|trial| (Some(trial.clone()), Pace::Quick)).collect();
+        self.try_all(&runs, &mut |results, _, run| {
+            let Some(judged) = run.map(|run| results.add(run)) else { return };
+            let mut more =
+                plan::follow_ups(&job, options.lengths, &judged.run, judged.verdict.removed_lock.is_some());
+            more.retain(|trial| options.kinds.contains(&trial.fault.kind()));
+            results.planned += more.len();
+            follow_ups.extend(more);
+        })?;
+        Ok(follow_ups)
     }
 
     /// Does these runs, and hands each one over with its position; `None` if it did not get to its spot.

@@ -1,7 +1,7 @@
 //! Learns the rhythm of a scheduler or a leader, and counts its ticks.
 
 use super::events::Effect;
-use super::session::OPENING;
+use super::session::MINUTE;
 use fencepost_model::{Instant, Span};
 use std::collections::BTreeMap;
 
@@ -28,7 +28,7 @@ pub struct Ticks {
 impl Ticks {
     /// Learns from the effects of one kind in the run with a single copy. `None` if they have no rhythm.
     pub fn learn(effects: &[&Effect], end: Instant) -> Option<Ticks> {
-        let horizons = std::iter::successors(Some(OPENING), |it| Some(it.saturating_mul(2)));
+        let horizons = std::iter::successors(Some(MINUTE), |it| Some(it.saturating_mul(2)));
         horizons.map(|it| Instant::START + it).take_while(|until| until.0 < 2 * end.0).find_map(|until| {
             let seen = &effects[..effects.partition_point(|it| it.at <= until)];
             let longest = seen.windows(2).map(|pair| pair[1].at.since(pair[0].at)).max()?;

@@ -16,12 +16,12 @@ use fencepost_model::Span;
 /// The most characters of a statement or a line in a sentence.
 const QUOTE_CHARS: usize = 60;
 
-/// Writes a time of up to days with about three digits.
+/// Writes a time of up to days with three or four digits.
 pub fn long_time(span: Span) -> String {
     let rounded = |unit: u64| (span.as_millis() + unit / 2) / unit;
     match rounded(1000) {
         ..100 if span < Span::from_secs(1) => time(span),
-        ..100 => time(Span::from_millis(rounded(100) * 100)),
+        ..100 => time(Span::from_millis(rounded(10) * 10)),
         seconds @ ..600 => format!("{seconds} s"),
         ..10_800 => format!("{} minutes", rounded(60_000)),
         _ => format!("{} hours", rounded(3_600_000)),
@@ -135,8 +135,6 @@ pub fn needs(job: &Job, judged: &Judged) -> String {
     let first = trial.redeployed.map(|(copy, _)| format!("a deployment of {}, and then ", copy_name(copy)));
     let again =
         judged.time_to(judged.verdict.rerun).filter(|_| judged.pause().is_none() && judged.verdict.has_claim);
-    let again =
-        again.filter(|_| !job.is_periodic() || judged.cause.is_some() && judged.verdict.gap.is_none());
     let again = again.map(|time| format!(". It runs again {} later", long_time(time)));
     format!(
         "{}{fault} {}{}",

@@ -1,0 +1,212 @@
+//! Tests `fencepost try` on programs that never end. Each planted bug has a correct twin.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use crate::support::{CommandOutput, TempProject};
+use crate::try_jobs::unwrapped;
+
+const CLIENT: &str = r#"
+import os, signal, socket, sys, time
+has = lambda flag: flag in sys.argv
+redis = socket.create_connection(("cache.test", 6379))
+answers = redis.makefile()
+me = os.urandom(4).hex()
+
+def ask(command):
+    redis.sendall(command.encode() + b"\r\n")
+    line = answers.readline().strip()
+    return None if line == "$-1" else answers.readline().strip() if line[0] == "$" else line[1:]
+
+def call(key):
+    with socket.create_connection(("pay.test", 80)) as outside:
+        header = f"Idempotency-Key: {key}\r\n" if has("key") else ""
+        outside.sendall(f"POST /charges HTTP/1.0\r\nHost: pay.test\r\n{header}Content-Length: 0\r\n\r\n".encode())
+        outside.recv(999)
+"#;
+
+/// A queue whose jobs have a lease. It finishes its job after SIGTERM.
+const QUEUE: &str = r#"
+if has("add"):
+    ask("RPUSH q:jobs 1")
+    while has("wait") and ask("LLEN q:jobs") != "0": time.sleep(0.5)
+    sys.exit(has("wait") and ask("GET q:aborted") is not None)
+stopping = []
+signal.signal(signal.SIGTERM, lambda *_: stopping.append(1))
+lease = 30 if has("long") else 900
+while not stopping:
+    job = ask("LPOP q:jobs" if has("pop") else "LINDEX q:jobs 0")
+    if job and has("abort") and ask("GET q:lease"):
+        ask("SET q:aborted 1 EX 99"); ask("DEL q:jobs")
+    if not job or not has("no-claim") and not ask(f"SET q:lease {me} NX EX {lease}"):
+        time.sleep(15)
+        continue
+    print("start", job)
+    for _ in range(10 if has("long") else 0):
+        time.sleep(10)
+        if not (stopping and has("lazy")): ask(f"EXPIRE q:lease {lease}")
+    time.sleep(2)
+    if has("count"): ask("INCR total")
+    elif has("set"): ask(f"SET paid:{job} {time.time()}")
+    elif has("mark-first"): ask(f"SET paid:{job} 1 NX") and call(job)
+    elif has("call"): call(job)
+    elif not has("once") or ask(f"SET paid:{job} 1 NX"): print("charged", job)
+    ask(f"LREM q:jobs 1 {job}")
+"#;
+
+/// A scheduler that fires each minute under a lock.
+const CRON: &str = r#"
+while True:
+    time.sleep(60 - (time.time() - 5) % 60)
+    tick = int(time.time() // 60)
+    if has("no-lock") or ask(f"SET lock:{tick if has('per-tick') else ''} {me} NX EX {86400 * 9 if has('per-tick') else 8}"):
+        call(tick) if has("call") else print("fired", tick)
+        time.sleep(2)
+        has("per-tick") or ask("DEL lock:")
+"#;
+
+/// A leader that reports every 10 s.
+const LEADER: &str = r#"
+leads = False
+while True:
+    if not leads: leads = ask(f"SET leader {me} NX {'' if has('for-ever') else 'EX 40'}")
+    elif has("checks"): leads = ask("GET leader") == me
+    if leads:
+        has("for-ever") or ask("EXPIRE leader 40")
+        print("fired")
+    time.sleep(10)
+"#;
+
+fn project(program: &str) -> TempProject {
+    let project = TempProject::new();
+    project.write("w.py", format!("{CLIENT}{program}"));
+    project
+}
+
+fn run(project: &TempProject, options: &[&str], program: &str) -> CommandOutput {
+    let program = program.replace("w.py", "python3 -S w.py");
+    unwrapped(project.command("try").args(options).arg("--").args(program.split(' ')))
+}
+
+fn queue(flags: &str, options: &[&str]) -> CommandOutput {
+    let usual = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)"];
+    run(&project(QUEUE), &[&usual, options].concat(), &format!("w.py {flags}"))
+}
+
+#[test]
+fn a_job_runs_twice_after_its_lease_unless_it_is_idempotent() {
+    let output = queue("plain", &[]);
+    let times = ["A pause of 15 minutes makes", "After a kill, the job runs again in 15 minutes"];
+    let text =
+        output.expect(1, &[&["lease-ran-out:after-pause", "not-idempotent:after-kill"][..], &times].concat());
+    assert!(!text.contains("job-lost"), "{text}");
+    queue("once", &[]).expect(0, &[&["this job survives a second run"][..], &times].concat());
+
+    let name = text.split("--replay ").nth(1).and_then(|rest| rest.split(' ').next()).unwrap();
+    let story = |text: &str| {
+        text[text.find("BROKEN").unwrap()..text.find("Why").unwrap()].split("w1").skip(1).collect::<String>()
+    };
+    assert_eq!(story(&queue("plain", &["--replay", name]).expect(1, &["Tried 1 pause"])), story(&text));
+}
+
+#[test]
+fn a_floor_and_accepted_names_keep_a_worker_green() {
+    let known = ["--faults", "pause", "--floor"];
+    queue("plain", &[&known[..], &["10m"]].concat()).expect(0, &["known", "The floor is 10 minutes"]);
+    queue("plain", &[&known[..], &["20m"]].concat()).expect(1, &["lease-ran-out"]);
+    queue("plain", &["--faults", "kill", "--accept", "not-idempotent"]).expect(0, &["known"]);
+}
+
+#[test]
+fn the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
+    let kill = ["--faults", "kill"];
+    queue("pop", &kill).expect(1, &["not done within 24 hours", "at most once", "job-lost:after-kill"]);
+    queue("mark-first", &kill).expect(1, &["POST pay.test/charges was never sent", "half-done:after-kill"]);
+    queue("call", &kill).expect(1, &["POST pay.test/charges was sent again", "not-idempotent"]);
+    queue("call key", &kill).expect(0, &["survives"]);
+    queue("no-claim", &["--faults", "pause"]).expect(1, &["no-lock:no-fault"]);
+}
+
+#[test]
+fn the_data_of_the_job_are_judged_and_those_of_the_queue_are_not() {
+    queue("count", &["--faults", "kill"]).expect(1, &["total is 2 instead of 1", "own: q:jobs"]);
+    queue("set", &["--faults", "kill"]).expect(0, &["changes paid:?"]);
+}
+
+#[test]
+fn a_deployment_finds_a_renewal_that_stops() {
+    let term = ["--faults", "term"];
+    queue("long lazy", &term).expect(1, &["renewal-stopped:after-deployment"]);
+    queue("long", &term).expect(0, &["deployments"]);
+    queue("long pop", &[&term[..], &["--grace", "20s"]].concat())
+        .expect(1, &["grace period of 20 s", "job-lost"]);
+}
+
+#[test]
+fn a_client_that_is_told_of_a_failure_is_judged() {
+    let options = ["--effect", "charged", "--faults", "pause"];
+    let test =
+        |flags| run(&project(QUEUE), &options, &format!("w.py add wait // w.py {flags} // w.py {flags}"));
+    test("once abort").expect(1, &["job-aborted:no-fault"]);
+    test("once").expect(0, &["pauses"]);
+}
+
+#[test]
+fn work_that_cannot_be_seen_is_never_ok() {
+    let project = project(QUEUE);
+    run(&project, &["--before", "python3 -S w.py add"], "w.py")
+        .expect(2, &["no work was seen", "\"charged 1\""]);
+    run(&project, &["--effect", "charged"], "w.py")
+        .expect(2, &["no work was seen", "add a job with `--before"]);
+    queue("plain", &["--faults", "clock"]).expect(2, &["no fault was tried"]);
+}
+
+#[test]
+fn a_late_copy_fires_a_tick_again_unless_the_lock_names_the_tick() {
+    let cron = |flags: &str, faults| {
+        run(&project(CRON), &["--effect", r"fired (\d+)", "--faults", faults], &format!("w.py {flags}"))
+    };
+    cron("plain", "pause").expect(1, &["a tick fires twice", "a pause of 2 s", "late-copy:after-pause"]);
+    cron("call", "pause").expect(1, &["was sent again", "late-copy:after-pause"]);
+    cron("call no-lock", "pause").expect(1, &["no-lock:no-fault"]);
+    cron("call per-tick", "pause,kill").expect(0, &["a tick is skipped", "skipped-tick:after-kill"]);
+}
+
+#[test]
+fn two_leaders_and_no_leader_are_found() {
+    let leader = |flags: &str, faults| {
+        run(&project(LEADER), &["--effect", "fired", "--faults", faults], &format!("w.py {flags}"))
+    };
+    leader("plain", "pause").expect(1, &["two-leaders:after-pause"]);
+    let checked = leader("checks", "pause").expect(1, &["lease-ran-out:after-pause"]);
+    assert!(!checked.contains("two-leaders"), "{checked}");
+    leader("for-ever", "kill").expect(1, &["did not go on within 24 hours", "no-leader:after-kill"]);
+    leader("checks", "kill").expect(0, &["ticks are skipped"]);
+}
+
+/// A leader that does a job which is due after a minute. All copies renew and release the lock, unless they check.
+const SCHEDULER: &str = r#"
+def leave(*_):
+    if not has("deletes") and ask("GET leader") != me: sys.exit()
+    ask("DEL leader"); sys.exit()
+signal.signal(signal.SIGTERM, leave)
+if has("add"): sys.exit(not ask(f"SET q:due {time.time() + 60}"))
+leads = False
+while True:
+    leads = leads or ask(f"SET leader {me} NX EX 100")
+    if leads or has("renews"): ask("EXPIRE leader 100")
+    if leads and float(ask("GET q:due") or "inf") < time.time():
+        ask("SET q:sending 1 EX 9"); print("charged 1"); ask("DEL q:due")
+    time.sleep(20)
+"#;
+
+#[test]
+fn a_copy_that_removes_or_renews_the_lock_of_another_is_named() {
+    let test = |flags: &str, faults| {
+        let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", faults];
+        run(&project(SCHEDULER), &options, &format!("w.py {flags} // w.py {flags} second")).stdout
+    };
+    assert!(test("deletes", "term,pause").contains("foreign-release:leader"));
+    assert!(test("renews", "kill").contains("stuck-lock:leader"));
+    let correct = test("plain", "term,pause,kill");
+    assert!(correct.contains("lease-ran-out") && !correct.contains(":leader"), "{correct}");
+}
