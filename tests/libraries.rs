@@ -19,7 +19,8 @@ fn is_installed(project: &str) -> bool {
     let list =
         fs::read_to_string(format!("{ROOT}/target/programs.json")).expect("run `cargo xtask programs` first");
     let list: Vec<serde_json::Value> = serde_json::from_str(&list).unwrap();
-    let program = list.iter().find(|it| it["name"] == format!("{project}/unfenced")).expect(project);
+    let program = list.iter().find(|it| it["name"] == format!("{project}/unfenced"));
+    let program = program.unwrap_or_else(|| panic!("`cargo xtask test --long` installs {project}"));
     let is_ready =
         program["problem"].is_null() && Command::new("redis-server").arg("--version").output().is_ok();
     if !is_ready {
@@ -34,30 +35,40 @@ fn copy_of_results() -> tempfile::TempDir {
     folder
 }
 
-/// Real lock libraries, up to two per language, still give the published results of `fencepost survey`.
-/// Libraries that start quickly are checked in more situations.
+/// Checks that libraries still give the published results of `fencepost survey`, each for these questions.
+fn check(libraries: &[(&str, &str, &str)]) {
+    for (project, id, questions) in libraries {
+        if is_installed(project) {
+            survey(Path::new(PUBLISHED), &format!("--only {id} --check {questions}")).expect(0, &[]);
+        }
+    }
+}
+
+/// The library that starts most quickly is asked most questions.
 #[test]
 fn libraries_behave_as_published() {
-    for (project, id, questions) in [
-        (
-            "go",
-            "redsync",
-            "long-work,pause,told,dead-holder,late-grant,lost-reply,outage,data-loss,failover,clock",
-        ),
+    let all = "long-work,pause,told,dead-holder,late-grant,lost-reply,outage,data-loss,failover,clock";
+    check(&[
+        ("go", "redsync", all),
+        ("python", "redis-py-sentinel", "failover"),
+        ("node", "redlock4", "long-work"),
+    ]);
+}
+
+/// Up to two libraries for each language.
+#[test]
+fn long_sweep_of_more_libraries() {
+    check(&[
         ("redislock", "bsm-redislock", "long-work,late-grant,late-release"),
-        ("python", "redis-py-sentinel", "long-work,failover"),
+        ("python", "redis-py-sentinel", "long-work"),
         ("python-redis-lock", "python-redis-lock", "long-work,pause,error-reply,lost-reply"),
-        ("node", "redlock4", "long-work,dead-holder"),
+        ("node", "redlock4", "dead-holder"),
         ("redis-lock", "redis-lock", "long-work,late-grant,late-release"),
         ("java", "redisson", "long-work,dead-holder"),
         ("spring-integration", "spring-redis", "long-work,told"),
         ("rust", "rslock", "long-work,late-grant"),
         ("symfony-lock", "symfony-lock", "long-work,told"),
-    ] {
-        if is_installed(project) {
-            survey(Path::new(PUBLISHED), &format!("--only {id} --check {questions}")).expect(0, &[]);
-        }
-    }
+    ]);
 }
 
 #[test]

@@ -107,7 +107,7 @@ fn a_bug_is_reported_once() {
 /// This is the tests' only release build without madsim, so it also checks that such a build produces the
 /// same runs.
 #[test]
-fn the_project_of_the_template_works_without_madsim() {
+fn long_sweep_in_the_project_of_the_template_without_madsim() {
     let project = TempProject::new();
     succeed(project.command("new lock mine --checkout").arg(ROOT));
     let mine = project.path("mine");
@@ -149,6 +149,13 @@ fn compare_digests(runs: &str) {
         compared += 1;
     }
     assert!(compared > 1_000, "only {compared} digests were compared");
+}
+
+#[test]
+fn the_project_of_the_template_compiles_without_madsim() {
+    let project = TempProject::new();
+    succeed(project.command("new lock checked --checkout").arg(ROOT));
+    cargo(&project.path("checked"), "check --offline --all-targets");
 }
 
 /// Runs cargo in a project, without the flags that enable madsim. Returns its standard output.

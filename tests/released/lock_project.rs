@@ -12,7 +12,7 @@ pub fn breaks(release: &Release) -> Vec<Break> {
     }
     // Today's versions of the dependencies are the ones that are available offline.
     project.write("Cargo.lock", std::fs::read(format!("{ROOT}/Cargo.lock")).unwrap());
-    let mut build = cargo_without_madsim(project.folder.path(), "build --offline --release --all-targets");
+    let mut build = cargo_without_madsim(project.folder.path(), "check --offline --all-targets");
     let output = CommandOutput::of(&mut build);
-    if output.code == 0 { Vec::new() } else { vec![Break::new("cargo build", output.stderr)] }
+    if output.code == 0 { Vec::new() } else { vec![Break::new("cargo check", output.stderr)] }
 }

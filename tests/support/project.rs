@@ -1,8 +1,10 @@
 //! Runs the command line in a temporary folder.
 
+use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 use tempfile::TempDir;
 
 pub const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
@@ -42,6 +44,19 @@ pub fn succeed(command: &mut Command) -> String {
     CommandOutput::of(command).expect(0, &[])
 }
 
+/// The search path, with Python's own folder first if `python3` is the script of a version manager. Under the tracer,
+/// such a script takes ten times as long as the interpreter.
+static PATH: LazyLock<OsString> = LazyLock::new(|| {
+    let python = Command::new("python3").args(["-c", "import sys; print(sys.executable)"]).output();
+    let python =
+        python.map(|it| PathBuf::from(String::from_utf8_lossy(&it.stdout).trim())).unwrap_or_default();
+    let mut folders: Vec<PathBuf> =
+        std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()).collect();
+    let own = python.parent().filter(|own| own.is_dir() && !folders.iter().any(|it| it == own));
+    folders.splice(..0, own.map(Path::to_owned));
+    std::env::join_paths(folders).expect("the folders come from a search path")
+});
+
 /// A command whose output does not depend on the test's environment. Spaces separate the `args`.
 pub fn command_in(folder: impl AsRef<Path>, program: &str, args: &str) -> Command {
     let mut command = Command::new(program);
@@ -49,7 +64,7 @@ pub fn command_in(folder: impl AsRef<Path>, program: &str, args: &str) -> Comman
     // Fix the command name in hints. They would otherwise say `cargo run`, because cargo started this test.
     command.env("FENCEPOST_COMMAND", "fencepost");
     command.env_remove("COLUMNS").env_remove("FENCEPOST_STORE").env_remove("GITHUB_WORKSPACE");
-    command.env("GITHUB_STEP_SUMMARY", "summary.md");
+    command.env("GITHUB_STEP_SUMMARY", "summary.md").env("PATH", &*PATH);
     command
 }
 

@@ -42,6 +42,9 @@ fn run_steps(root: &Path, tier: Tier) -> TaskOutcome {
             (Some(option), _) => TaskOutcome::Skipped(option),
             _ if !compiled => TaskOutcome::NotRun("the tests do not compile: mend that first".into()),
             (_, StepAction::Tidy) => tidy::run(root),
+            (_, StepAction::Programs) if tier == Tier::Long => {
+                programs::run(root, programs::ProgramSelection::Swept)
+            }
             (_, StepAction::Programs) => programs::run(root, programs::ProgramSelection::Tested),
             (_, StepAction::Cargo(runtime, args)) => cargo(root, *runtime, &tier.arguments(args), &mut tests),
             (_, StepAction::ServiceLints) => {

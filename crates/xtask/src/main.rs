@@ -47,6 +47,9 @@ enum Task {
         /// Run only format, lints, project rules and the short tests, for everyday work
         #[arg(long, conflicts_with = "quick")]
         fast: bool,
+        /// Also run the long sweeps: more lock libraries, and a lock project in a release build
+        #[arg(long, conflicts_with_all = ["quick", "fast"])]
+        long: bool,
     },
     /// Check the project's own rules
     Tidy,
@@ -98,6 +101,7 @@ fn main() -> ExitCode {
     let root = root();
     let outcome = match Cli::parse().task {
         Task::Test { fast: true, .. } => gate::run(&root, Tier::Fast),
+        Task::Test { long: true, .. } => gate::run(&root, Tier::Long),
         Task::Test { quick: true, .. } => gate::run(&root, Tier::Quick),
         Task::Test { .. } => gate::run(&root, Tier::Whole),
         Task::Tidy => tidy::run(&root),

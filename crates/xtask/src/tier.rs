@@ -5,7 +5,9 @@ use crate::steps::StepAction;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tier {
-    /// Every step and every test.
+    /// The gate and the long sweeps.
+    Long,
+    /// The gate: every step, and every test but the long sweeps.
     Whole,
     /// Everything but the tests of `fencepost-copy`.
     Quick,
@@ -13,13 +15,16 @@ pub enum Tier {
     Fast,
 }
 
+/// The beginning of the names of tests that only [`Tier::Long`] runs.
+const LONG_SWEEP: &str = "long_sweep_";
+
 /// The integration test binaries of the fast tier. The others start real programs or servers.
 const FAST_BINARIES: [&str; 4] = ["main", "conformance", "history", "scenario"];
 
 /// The modules and tests in `tests/` that the fast tier leaves out.
 const SLOW_TESTS: &[&str] = &[
     // They build a lock project.
-    "own_locks::the_project_of_the_template_works_without_madsim",
+    "own_locks::the_project_of_the_template_compiles_without_madsim",
     "released::released_lock_projects_compile",
     // They run real programs.
     "aborted_tries::",
@@ -77,12 +82,15 @@ impl Tier {
     /// packages would mean other features of the dependencies, and so another build.
     pub fn arguments(self, args: &[&'static str]) -> Vec<&'static str> {
         let mut args = args.to_vec();
-        if self == Tier::Fast && args.starts_with(&["test", "--workspace"]) {
+        if self == Tier::Long || !args.starts_with(&["test", "--workspace"]) {
+            return args;
+        }
+        if self == Tier::Fast {
             args.extend(["--lib", "--bins"]);
             args.extend(FAST_BINARIES.iter().flat_map(|binary| ["--test", binary]));
-            args.push("--");
-            args.extend(SLOW_TESTS.iter().flat_map(|test| ["--skip", test]));
         }
+        args.extend(["--", "--skip", LONG_SWEEP]);
+        args.extend(SLOW_TESTS.iter().filter(|_| self == Tier::Fast).flat_map(|test| ["--skip", test]));
         args
     }
 }
@@ -103,10 +111,10 @@ mod tests {
     }
 
     #[test]
-    fn only_the_fast_tier_filters_tests() {
+    fn only_the_long_tier_filters_no_test() {
         let tests = ["test", "--workspace"];
-        assert_eq!(Tier::Whole.arguments(&tests), tests);
-        assert_eq!(Tier::Quick.arguments(&tests), tests);
+        assert_eq!(Tier::Long.arguments(&tests), tests);
+        assert_eq!(Tier::Whole.arguments(&tests)[2..], ["--", "--skip", LONG_SWEEP]);
         assert!(Tier::Fast.arguments(&tests).ends_with(&["--skip", SLOW_TESTS[SLOW_TESTS.len() - 1]]));
         assert_eq!(Tier::Fast.arguments(&["clippy", "--workspace"]), ["clippy", "--workspace"]);
     }

@@ -27,22 +27,10 @@ use tools::Tools;
 pub const FOLDER: &str = "scenarios/programs/";
 
 /// The projects that tests use.
-const TESTED: &[&str] = &[
-    "etcd3gw",
-    "go",
-    "java",
-    "kazoo",
-    "node",
-    "pals",
-    "pymysqllock",
-    "python",
-    "python-redis-lock",
-    "redis-lock",
-    "redislock",
-    "rust",
-    "spring-integration",
-    "symfony-lock",
-];
+const TESTED: &[&str] =
+    &["etcd3gw", "go", "java", "kazoo", "node", "pals", "pymysqllock", "python", "python-redis-lock", "rust"];
+/// The further projects that the long sweeps use.
+const SWEPT: &[&str] = &["redis-lock", "redislock", "spring-integration", "symfony-lock"];
 
 /// The servers and tools that tests start, by their names in `tools.rs`.
 const SERVERS: &[&str] = &["promtool", "redis-server", "etcd", "zookeeper", "postgres", "mariadbd"];
@@ -52,6 +40,8 @@ const SERVERS: &[&str] = &["promtool", "redis-server", "etcd", "zookeeper", "pos
 pub enum ProgramSelection {
     /// Only the projects that tests use.
     Tested,
+    /// These, and the projects of the long sweeps.
+    Swept,
     All,
 }
 
@@ -105,7 +95,11 @@ fn write_list(root: &Path, name: &str, entries: &[impl Serialize]) -> io::Result
 /// Installs the selected example programs and services.
 fn prepare(root: &Path, selection: ProgramSelection) -> io::Result<Prepared> {
     let mut projects = ExampleProject::all(&root.join(FOLDER))?;
-    projects.retain(|project| selection == ProgramSelection::All || TESTED.contains(&project.name.as_str()));
+    projects.retain(|project| match selection {
+        ProgramSelection::Tested => TESTED.contains(&project.name.as_str()),
+        ProgramSelection::Swept => [TESTED, SWEPT].concat().contains(&project.name.as_str()),
+        ProgramSelection::All => true,
+    });
     projects.extend(services::selected(root, selection)?);
     projects.sort_by_key(|project| project.language.name);
     let needed = projects.iter().flat_map(|project| project.language.tools);
@@ -163,7 +157,7 @@ mod tests {
 
     #[test]
     fn each_tested_project_exists() {
-        for name in TESTED {
+        for name in [TESTED, SWEPT].concat() {
             assert!(crate::root().join(FOLDER).join(name).is_dir(), "{name}");
         }
     }
