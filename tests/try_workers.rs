@@ -146,7 +146,7 @@ fn a_client_that_is_told_of_a_failure_is_judged() {
     let options = ["--effect", "charged", "--faults", "pause"];
     let test =
         |flags| run(&project(QUEUE), &options, &format!("w.py add wait // w.py {flags} // w.py {flags}"));
-    test("once abort").expect(1, &["job-aborted:no-fault"]);
+    test("once abort").expect(1, &["job-aborted:after-pause"]);
     test("once").expect(0, &["pauses"]);
 }
 
@@ -165,7 +165,7 @@ fn a_late_copy_fires_a_tick_again_unless_the_lock_names_the_tick() {
     let cron = |flags: &str, faults| {
         run(&project(CRON), &["--effect", r"fired (\d+)", "--faults", faults], &format!("w.py {flags}"))
     };
-    cron("plain", "pause").expect(1, &["a tick fires twice", "a pause of 2 s", "late-copy:after-pause"]);
+    cron("plain", "pause").expect(1, &["a tick fires twice", "a pause of 2.0", "late-copy:after-pause"]);
     cron("call", "pause").expect(1, &["was sent again", "late-copy:after-pause"]);
     cron("call no-lock", "pause").expect(1, &["no-lock:no-fault"]);
     cron("call per-tick", "pause,kill").expect(0, &["a tick is skipped", "skipped-tick:after-kill"]);

@@ -20,6 +20,10 @@ const EMPTY_WAIT: u32 = 20;
 /// A thread that reads the clock at more distinct stack depths than this is not busy-waiting. This excludes
 /// compilers that time their own steps, such as Node's.
 const MAX_LOOP_DEPTHS: u32 = 16;
+/// Some loops only wait for the clock to move at all, as Python's `Connection.poll()` does. So time takes one step after
+/// this many readings in a row, if they come from very few stack depths.
+const TIGHT_LOOP: u32 = 128;
+const MAX_TIGHT_DEPTHS: u32 = 2;
 /// The minimum virtual time that passes per clock reading in a loop.
 const MIN_STEP: Span = Span::from_micros(1);
 /// The maximum for that time. It bounds the error for a loop that ends after a number of turns.
@@ -41,6 +45,8 @@ pub(super) struct Readings {
     used: Option<ProcessorTime>,
     /// When the thread began to busy-wait on the clock; `None` if it is not busy-waiting.
     spins_since: Option<Instant>,
+    /// The number of readings since any other call, and the bit set of their stack depths.
+    in_a_row: (u32, u64),
 }
 
 impl Readings {
@@ -51,6 +57,10 @@ impl Readings {
             _ => *self = Readings::default(),
         }
     }
+}
+
+const fn depth_bit(stack_pointer: u64) -> u64 {
+    1 << (stack_pointer / 16 % 64)
 }
 
 /// Whether the call reads a clock that shows virtual time.
@@ -68,7 +78,20 @@ impl Tracer {
     /// Whether this call is a clock reading in a busy-wait loop. If so, the thread is held until virtual time
     /// advances.
     pub(super) fn hold_if_spinning(&mut self, id: pid_t, call: &Registers) -> bool {
-        reads_clock(call) && self.count_reading(id, call.stack_pointer())
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
+        let (count, depths) = &mut thread.readings.in_a_row;
+        if !reads_clock(call) {
+            (*count, *depths) = (0, 0);
+            return false;
+        }
+        *count = count.saturating_add(1);
+        if *count > TIGHT_LOOP / 2 {
+            *depths |= depth_bit(call.stack_pointer());
+        }
+        if *count == TIGHT_LOOP && depths.count_ones() <= MAX_TIGHT_DEPTHS {
+            self.now += MIN_STEP;
+        }
+        self.count_reading(id, call.stack_pointer())
     }
 
     /// The same as [`Tracer::hold_if_spinning`], for a thread that reads the time-stamp counter.
@@ -82,7 +105,7 @@ impl Tracer {
         let now = self.now;
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         thread.readings.count += 1;
-        let depth = 1 << (stack_pointer / 16 % 64);
+        let depth = depth_bit(stack_pointer);
         thread.readings.depths |= depth;
         if thread.readings.loop_depths & depth == 0 {
             // The thread has left its loop.

@@ -11,8 +11,9 @@ const AWAKE: Span = Span::from_millis(4);
 /// The longest time for which a leap waits for messages that are under way.
 const DRAINING: Span = Span::from_millis(200);
 
-/// The interval at which an idle Redis wakes up for workers, as with its setting `hz 2`.
-const REDIS_TICK: Span = Span::from_millis(500);
+/// The intervals at which Redis wakes up by itself: while a worker waits in a blocking command, and while nobody waits.
+const BLOCKED_TICK: Span = Span::from_millis(500);
+const IDLE_TICK: Span = Span::from_secs(2);
 
 impl Testbed {
     /// Moves all clocks forward, as if all machines had been suspended. Each timer that is due meanwhile fires
@@ -28,10 +29,18 @@ impl Testbed {
     }
 
     /// The time at which a timer of Redis fires that is due at this one. Redis does its housekeeping ten times a second,
-    /// which would cost more than the workers do. A command still wakes it at once, and finds no expired key.
+    /// which costs more than idle programs do. A command still wakes it at once, and finds no expired key.
     pub(super) fn redis_wakes(&self, due: Instant) -> Instant {
-        let is_lazy = self.has_workers && due > self.waking;
-        if is_lazy { Instant(due.0.next_multiple_of(REDIS_TICK.0)) } else { due }
+        let is_awaited = self.connections.values().any(|it| !it.unanswered.is_empty());
+        let is_quiet = self.copies.iter().all(|copy| self.now().since(copy.active_at) > IDLE_TICK);
+        let tick = match (self.has_workers, is_awaited) {
+            _ if due <= self.waking || self.subject.setup.replication.is_some() => return due,
+            (true, true) => BLOCKED_TICK,
+            (true, false) => IDLE_TICK,
+            (false, false) if is_quiet && self.is_saved => IDLE_TICK,
+            (false, _) => return due,
+        };
+        Instant(due.0.next_multiple_of(tick.0))
     }
 
     /// Sets all wall clocks forward, without counting that as time of the run.

@@ -38,6 +38,8 @@ pub struct Job {
     pub clients: BTreeSet<usize>,
     /// The effects and data that are not judged, because copies have them without a job too.
     pub ignored: BTreeSet<String>,
+    /// Whether a copy changes data under a lock in Redis even without a job.
+    pub works_under_a_lock: bool,
 }
 
 /// Recognises the first event in which another copy takes the job over.
@@ -73,6 +75,7 @@ impl Job {
                 .chain(busy.iter().filter(|it| is_client(it)).filter_map(mark))
                 .collect(),
             ignored: ownership::changed(&alone).into_iter().chain(kinds_in(all)).collect(),
+            works_under_a_lock: [late, &fresh].iter().any(|it| ownership::works_under_a_lock(&alone, it)),
             ..Job::default()
         };
         // With `--effect`, the user has said which work matters.

@@ -1,14 +1,13 @@
 //! Says why the runs without faults are no basis for a verdict.
 
 use super::drive::Driver;
-use super::events::{is_change, mark, written};
+use super::events::mark;
 use super::job::Job;
-use super::ownership;
 use super::wording::quote;
 use crate::outcome::learn::{Fallback, Unjudgeable};
 use crate::outcome::report::some_of;
 use crate::outcome::wording::list;
-use crate::record::{Condition, Happening, RunEvent};
+use crate::record::Happening;
 use crate::story::copy_name;
 use std::collections::BTreeSet;
 
@@ -40,7 +39,7 @@ pub fn check(job: &Job, driver: &Driver<'_>) -> Result<(), Option<Unjudgeable>> 
             "name that program only once",
         )
     } else if job.is_empty() {
-        let fallback = works_under_a_lock(job).then_some(Fallback::LockSearch);
+        let fallback = job.works_under_a_lock.then_some(Fallback::LockSearch);
         Unjudgeable { fallback, ..obstacle(no_work(job), &hint(job, subject.setup.before.is_some())) }
     } else if let Some(line) = &record.failed_check {
         obstacle(format!("your check failed without a fault: {line}"), "it has to pass once the job is done")
@@ -81,26 +80,5 @@ fn hint(job: &Job, has_before: bool) -> String {
     let request = if job.source.listens { "; a service needs `--request 'POST /buy'`" } else { "" };
     format!(
         "{add}name the line that means \"done\", as in `--effect 'charged order (\\d+)'`{such_as}{request}"
-    )
-}
-
-/// Whether the program takes a lock in Redis again and again, and changes lasting data while it holds it.
-fn works_under_a_lock(job: &Job) -> bool {
-    let (changed, mut held) = (ownership::changed(&job.source), BTreeSet::new());
-    let late = |event: &&RunEvent| job.source.is_late(event);
-    job.source.record.events.iter().filter(late).filter_map(RunEvent::step).filter(|it| is_change(it)).any(
-        |step| {
-            let is_under_lock = !held.is_empty() && written(step).any(|name| changed.contains(&name));
-            for key in step.keys.iter().filter(|key| key.is_written) {
-                match (&key.before, &key.after) {
-                    (None, Some(value)) if key.condition != Condition::None && value.expires.is_some() => {
-                        _ = held.insert(&key.name)
-                    }
-                    (_, None) => _ = held.remove(&key.name),
-                    _ => {}
-                }
-            }
-            is_under_lock
-        },
     )
 }

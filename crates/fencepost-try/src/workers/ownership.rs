@@ -7,9 +7,9 @@ use super::events::{is_addition, is_change, written};
 use super::trial::WorkerRun;
 use crate::outcome::locks::KnownLocks;
 use crate::outcome::parts::{Noise, PartKind};
-use crate::record::{RunEvent, Step};
+use crate::record::{Condition, RunEvent, Step};
 use fencepost_wire::{StatementKind, shape};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The tables, and the keys without an expiry, that a run has changed.
 pub fn changed(run: &WorkerRun) -> BTreeSet<String> {
@@ -49,6 +49,24 @@ pub fn growing(run: &WorkerRun) -> BTreeSet<String> {
         .flat_map(written)
         .filter(|it| changed.contains(it) && !reworked.contains(it))
         .collect()
+}
+
+/// Whether these events take a lock in Redis, change lasting data, and then give the lock back.
+pub fn works_under_a_lock(run: &WorkerRun, events: &[RunEvent]) -> bool {
+    let (changed, mut held) = (changed(run), BTreeMap::new());
+    for step in steps(events) {
+        if written(step).any(|name| changed.contains(&name)) {
+            held.values_mut().for_each(|has_worked| *has_worked = true);
+        }
+        for key in step.keys.iter().filter(|key| key.is_written) {
+            match (&key.before, &key.after) {
+                (None, Some(_)) if key.condition != Condition::None => _ = held.insert(&key.name, false),
+                (_, None) if held.remove(&key.name) == Some(true) => return true,
+                _ => {}
+            }
+        }
+    }
+    false
 }
 
 fn steps(events: &[RunEvent]) -> impl Iterator<Item = &Step> {

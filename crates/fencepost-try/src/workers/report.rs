@@ -12,6 +12,7 @@ use crate::outcome::wording::list;
 use crate::story::shorten;
 use fencepost_model::Span;
 use fencepost_report::program::{TryFinding, TryReport, unfinished};
+use std::collections::BTreeSet;
 
 const MAX_SENTENCE_CHARS: usize = 600;
 /// The version of the file that `--log` writes for workers.
@@ -68,7 +69,7 @@ impl WorkerResults {
 
     /// The content of the file that `--log` writes.
     pub fn to_json(&self) -> String {
-        let leading: std::collections::BTreeSet<usize> = self.leading().into_values().collect();
+        let leading: BTreeSet<usize> = self.leading().into_values().collect();
         let runs: Vec<&WorkerRun> = leading.into_iter().map(|index| &self.runs[index].run).collect();
         serde_json::json!({ "version": LOG_VERSION, "without_faults": self.job.source, "worker_runs": runs })
             .to_string()
@@ -89,13 +90,15 @@ impl WorkerResults {
         }
         let is_in =
             |names: &[String]| names.iter().any(|it| it == name || name.split(':').next() == Some(it));
-        let is_harm = match (cause, self.policy.floor.zip(judged.pause())) {
-            (None, _) => is_in(&self.policy.forbidden),
-            (Some(WorkerCause::LeaseRanOut | WorkerCause::JobAborted), Some((floor, pause))) => {
-                pause <= floor
-            }
-            (Some(_), _) => !is_in(&self.policy.accepted),
-        };
+        let is_harm =
+            match (cause, self.policy.floor.zip(judged.pause().map(|pause| judged.lease().unwrap_or(pause))))
+            {
+                (None, _) => is_in(&self.policy.forbidden),
+                (Some(WorkerCause::LeaseRanOut | WorkerCause::JobAborted), Some((floor, pause))) => {
+                    pause <= floor
+                }
+                (Some(_), _) => !is_in(&self.policy.accepted),
+            };
         let what = match (&judged.verdict.removed_lock, judged.verdict.gap) {
             _ if cause.is_some() => headline(&self.job, judged),
             (Some((index, key)), _) if name.starts_with("removed-lock") => removal(&judged.run, *index, key),
@@ -134,7 +137,7 @@ impl WorkerResults {
                 .filter(|it| it.run.fault().is_some_and(|it| it.name() == fault.name()) && is_counted(it));
             let names =
                 runs.filter_map(|it| it.run.trial.as_ref()).map(|it| it.with(WorkerFault::Kill).to_string());
-            names.collect::<std::collections::BTreeSet<_>>().len()
+            names.collect::<BTreeSet<_>>().len()
         };
         format!(" ({} of {} places)", places(&|it| self.topics(it).contains(topic)), places(&|_| true))
     }
@@ -196,11 +199,18 @@ impl WorkerResults {
             true => format!(" Of a repeated step, only the first {MAX_REPEATS} were places."),
             false => String::new(),
         };
+        let copies: BTreeSet<usize> = self.runs[0].run.record.attempts.iter().map(|it| it.copy).collect();
+        let alone = if copies.len() > self.job.clients.len() + 1 {
+            ""
+        } else {
+            " A single worker ran, so nobody could take over in a pause."
+        };
         let is_like_kill = self.runs.iter().any(|judged| plan::is_like_kill(&judged.run));
         let deployments =
             if is_like_kill { " SIGTERM ends a copy at once, so each deployment is a kill." } else { "" };
-        let text =
-            format!("Workers get no broken connections, server faults or clock steps.{repeats}{deployments}");
+        let text = format!(
+            "Workers get no broken connections, server faults or clock steps.{repeats}{deployments}{alone}"
+        );
         (!self.is_replay).then_some(text)
     }
 

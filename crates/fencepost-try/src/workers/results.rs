@@ -7,6 +7,7 @@ use super::pace::Pace;
 use super::trial::{PauseEnd, Trial, WorkerFault, WorkerRun};
 use crate::footprint::Touched;
 use crate::outcome::findings::Policy;
+use crate::record::RunEvent;
 use fencepost_model::{Instant, Span};
 use fencepost_wire::shape;
 use std::collections::{BTreeMap, BTreeSet};
@@ -131,6 +132,18 @@ impl Judged {
 
     pub fn pause(&self) -> Option<Span> {
         self.run.resumed.map(|resumed| resumed.since(self.run.struck_at()))
+    }
+
+    /// The time after which the victim's lease ended, if the takeover shows it and came clearly later. A copy that
+    /// looks at another moment takes over that early.
+    pub fn lease(&self) -> Option<Span> {
+        let (events, takeover) = (&self.run.record.events, self.verdict.takeover?);
+        let taken = &events[takeover].step()?.keys;
+        let own = events[..self.run.fault?].iter().filter(|it| Some(it.attempt) == self.run.victim());
+        let mut keys = own.filter_map(RunEvent::step).flat_map(|step| &step.keys);
+        let key = keys.rfind(|key| key.is_written && taken.iter().any(|it| it.name == key.name))?;
+        let lease = key.after.as_ref()?.expires?.since(self.run.struck_at());
+        (lease.0 < self.time_to(Some(takeover))?.0 / 20 * 19).then_some(lease)
     }
 
     /// Whether another copy ran the job that the victim had begun.

@@ -83,12 +83,9 @@ pub fn headline(job: &Job, judged: &Judged) -> String {
         Some(Damage::Data { sentence, .. }) => format!("the job was not done within {watched}: {sentence}"),
         Some(Damage::ClientFailed(index)) => {
             let event = &run.record.events[*index];
-            let line = run.record.attempts[event.attempt].last_line.as_deref().unwrap_or_default();
-            format!(
-                "the job was done, but {} was told that it failed: {}",
-                who(run, event),
-                shorten(line, 120)
-            )
+            let line = run.record.attempts[event.attempt].last_line.as_deref();
+            let line = line.map(|line| format!(": {}", shorten(line, 120))).unwrap_or_default();
+            format!("the job was done, but {} was told that it failed{line}", who(run, event))
         }
         Some(Damage::CheckFailed(line)) => format!("your check failed: {line}"),
         None => "nothing went wrong in this run".to_owned(),
@@ -125,7 +122,16 @@ pub fn needs(job: &Job, judged: &Judged) -> String {
     let Some(trial) = &run.trial else { return "no fault".to_owned() };
     let was_killed = run.record.events.iter().any(|it| it.what == Happening::Fault(InjectedFault::Kill));
     let fault = match trial.fault {
-        WorkerFault::Pause(_) => format!("a pause of {}", long_time(judged.pause().unwrap_or(Span::ZERO))),
+        WorkerFault::Pause(_) => {
+            let pause = long_time(judged.pause().unwrap_or(Span::ZERO));
+            match judged.lease() {
+                Some(lease) => format!(
+                    "a pause of {} at least, when the lease ends, and of {pause} in this run,",
+                    long_time(lease)
+                ),
+                None => format!("a pause of {pause}"),
+            }
+        }
         WorkerFault::Kill => "a kill".to_owned(),
         WorkerFault::Deployment { grace } if was_killed => {
             format!("a deployment whose grace period of {} ends too early, with SIGTERM", long_time(grace))

@@ -105,6 +105,9 @@ fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit,
             Ok(exit) => return Ok(exit),
             Err(reason) => obstacle = reason.unwrap_or(obstacle),
         }
+        if !args.options.lock.is_empty() {
+            obstacle.fallback = Some(Fallback::LockSearch);
+        }
     }
     if obstacle.fallback == Some(Fallback::OneCopy)
         && let Some(alone) = test.with_one_copy()
