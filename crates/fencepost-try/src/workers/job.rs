@@ -214,8 +214,16 @@ impl Job {
 
     /// Whether an event after a fault shows that the job is in somebody's hands again, or finished.
     pub fn settles(&self, event: &RunEvent, victim: Option<usize>) -> bool {
-        let is_last = || self.event(self.events.last()).is_some_and(|last| mark(last) == mark(event));
-        self.has(event) && (Some(event.attempt) != victim || is_last())
+        if !self.has(event) {
+            return false;
+        }
+        let own = || self.events.iter().map(|index| &self.source.record.events[*index]);
+        let effect = own().rfind(|it| self.is_effect(it));
+        let acknowledgement =
+            own().skip_while(|it| Some(*it) != effect).skip(1).find(|it| it.step().is_some());
+        let is_at_work = event.step().is_none() || self.is_effect(event);
+        is_at_work && Some(event.attempt) != victim
+            || acknowledgement.or(effect).and_then(mark) == mark(event)
     }
 
     pub fn is_settled(&self, run: &WorkerRun) -> bool {

@@ -137,6 +137,10 @@ fn spots(job: &Job) -> Spots {
             spots.add(job, index, previous);
         }
     }
+    // A tick may consist of one effect, and its copy may still hold a lock.
+    if let Some(spot) = spots.pauses.first().cloned().filter(|_| spots.kills.is_empty()) {
+        spots.add_all(spot);
+    }
     spots
 }
 

@@ -181,6 +181,9 @@ impl WorkerResults {
             survives.then(|| {
                 "At least once is the queue's contract, and this job survives a second run.".to_owned()
             }),
+            self.is_slow_queue.then(|| {
+                "These times vary a lot, because takeovers depend on chance or on a number of polls. Skipped time stretches those above 200 s.".to_owned()
+            }),
             self.policy.floor.map(|floor| format!("The floor is {}.", long_time(floor))),
         ];
         Some(sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")).filter(|text| !text.is_empty())

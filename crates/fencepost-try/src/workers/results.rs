@@ -13,6 +13,10 @@ use fencepost_wire::shape;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+/// The search for the shortest harmful pause ends once this share of it is known to be harmless, or it is this short.
+const PRECISION_PERCENT: u64 = 95;
+const SHORT_PAUSE: Span = Span::from_secs(3);
+
 #[derive(Debug, Default)]
 pub struct WorkerResults {
     pub(super) job: Arc<Job>,
@@ -26,7 +30,8 @@ pub struct WorkerResults {
     pub(super) unclear: BTreeSet<String>,
     pub(super) touched: Touched,
     pub(super) is_replay: bool,
-    /// Whether a thorough run has seen a takeover that the quick one missed.
+    /// Whether a thorough run has seen a takeover that the quick one missed, or saw much sooner. Then takeovers depend
+    /// on chance or on a number of polls.
     pub(super) is_slow_queue: bool,
 }
 
@@ -72,12 +77,45 @@ impl WorkerResults {
         };
         self.add(repeat);
         let (old, new) = (&self.runs[index], &self.runs[self.runs.len() - 1]);
-        self.is_slow_queue |= old.verdict.takeover.is_none() && new.verdict.takeover.is_some();
+        let [quick, thorough] = [old, new].map(|it| it.time_to(it.verdict.rerun));
+        let is_later = thorough.is_some_and(|time| quick.is_none_or(|quick| time.0 > quick.0 / 4 * 5));
+        self.is_slow_queue |= is_later && old.pause().is_none_or(|_| old.verdict.takeover.is_none());
         if old.run.trial == new.run.trial || old.cause == new.cause {
             self.runs.swap_remove(index);
         } else {
             self.runs[index].is_shortest = true;
         }
+    }
+
+    /// The next pauses to try in the search for the shortest one that does the damage of this run. A copy may lose its
+    /// job long before another one takes it.
+    pub(super) fn shorter_pauses(&self, index: usize) -> Vec<Trial> {
+        let judged = &self.runs[index];
+        let (Some(trial), Some(harmful)) = (&judged.run.trial, judged.pause()) else { return Vec::new() };
+        let is_probe = matches!(trial.fault, WorkerFault::Pause(PauseEnd::After(_)));
+        if judged.cause != Some(WorkerCause::LeaseRanOut)
+            || harmful < SHORT_PAUSE
+            || !is_probe && judged.repeat().is_some()
+        {
+            return Vec::new();
+        }
+        let at_spot =
+            self.runs.iter().filter(|it| it.run.trial.as_ref().is_some_and(|it| it.spot == trial.spot));
+        let safe = at_spot
+            .filter(|it| it.cause.is_none())
+            .filter_map(Judged::pause)
+            .filter(|it| *it < harmful)
+            .max();
+        let (safe, harmful) = (safe.map_or(0, Span::as_millis), harmful.as_millis());
+        let lengths = match is_probe {
+            _ if safe * 100 >= harmful * (PRECISION_PERCENT - 1) => Vec::new(),
+            true => vec![safe + (harmful - safe) / 3, harmful - (harmful - safe) / 3],
+            false => vec![harmful * PRECISION_PERCENT / 100],
+        };
+        lengths
+            .into_iter()
+            .map(|it| trial.with(WorkerFault::Pause(PauseEnd::After(Span::from_millis(it)))))
+            .collect()
     }
 
     /// The index of the run that shows each topic best.
@@ -97,6 +135,8 @@ impl WorkerResults {
     pub(super) fn topics(&self, judged: &Judged) -> Vec<Topic> {
         let Judged { run, verdict, cause, .. } = judged;
         let is_pause = matches!(run.fault(), Some(WorkerFault::Pause(_)));
+        let is_taken_in_pause =
+            judged.time_to(verdict.takeover).is_some_and(|time| Some(time) <= judged.pause());
         let is_rerun = |it: &&Judged| it.run.fault() == Some(WorkerFault::Kill) && it.is_taken_from_victim();
         let last_rerun = self.runs.iter().filter(is_rerun).map(|it| it.run.struck_at()).max();
         let is_open = verdict.has_claim && verdict.takeover.is_none() && !self.job.is_periodic();
@@ -114,9 +154,11 @@ impl WorkerResults {
             (verdict.gap.is_some() && run.fault.is_some() && !is_pause && cause.is_none())
                 .then(|| Topic::Note(format!("skipped-tick:{}", cause::after(run)))),
             is_rerun(&judged).then_some(Topic::Recovery),
-            (is_pause && verdict.has_claim && verdict.takeover.is_some() && !self.job.is_periodic())
+            (is_pause && is_taken_in_pause && verdict.has_claim && !self.job.is_periodic())
                 .then_some(Topic::Takeover),
-            doubt.filter(|_| is_open).map(Topic::Doubt),
+            doubt
+                .filter(|_| is_open && !self.runs.iter().any(|it| it.cause.is_some() && it.is_exact()))
+                .map(Topic::Doubt),
         ]
         .into_iter()
         .flatten()
@@ -179,10 +221,11 @@ impl Judged {
     /// one with damage over one without, so that a single repeat serves several topics.
     fn rank(&self) -> (bool, bool, i128) {
         let is_final = self.repeat().is_none();
+        let is_probe = matches!(self.run.fault(), Some(WorkerFault::Pause(PauseEnd::After(_))));
         let rank = match self.pause() {
             Some(pause) => {
                 let takeover = self.time_to(self.verdict.takeover).filter(|_| !self.is_shortest);
-                i128::from(takeover.unwrap_or(pause).min(pause).0) * if is_final { 4 } else { 5 }
+                i128::from(takeover.unwrap_or(pause).min(pause).0) * if is_final || is_probe { 4 } else { 5 }
             }
             None => {
                 let wait = self.verdict.gap.map(|gap| gap.0).or(self.time_to(self.verdict.rerun));

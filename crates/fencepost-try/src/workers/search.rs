@@ -175,20 +175,28 @@ impl Search<'_, '_> {
         if stop.is_raised() { Err(io::ErrorKind::Interrupted.into()) } else { Ok(()) }
     }
 
-    /// Repeats the leading run of each topic until all of them are exact.
+    /// Shortens the harmful pauses, and repeats the leading run of each topic until all of them are exact.
     fn confirm(&mut self) -> io::Result<()> {
+        let mut probed = BTreeSet::new();
         loop {
-            let leading: BTreeSet<usize> = self.results.leading().into_values().collect();
-            let repeats: Vec<(usize, Option<Trial>)> = leading
-                .into_iter()
-                .filter_map(|index| Some((index, self.results.runs[index].repeat()?)))
-                .collect();
-            if repeats.is_empty() {
+            // Each run comes with the index of the one that it repeats; `None` for a probe.
+            let (mut runs, mut originals) = (Vec::new(), Vec::new());
+            for index in self.results.leading().into_values().collect::<BTreeSet<_>>() {
+                let mut probes = self.results.shorter_pauses(index);
+                probes.retain(|probe| probed.insert(probe.to_string()));
+                let repeat = self.results.runs[index].repeat().filter(|_| probes.is_empty());
+                originals.extend(probes.iter().map(|_| None).chain(repeat.iter().map(|_| Some(index))));
+                runs.extend(probes.into_iter().map(|probe| (Some(probe), Pace::Quick)));
+                runs.extend(repeat.map(|trial| (trial, Pace::Thorough)));
+            }
+            if runs.is_empty() {
                 return Ok(());
             }
-            self.results.planned += repeats.len();
-            let runs: Vec<_> = repeats.iter().map(|(_, trial)| (trial.clone(), Pace::Thorough)).collect();
-            self.try_all(&runs, &mut |results, position, run| results.refine(repeats[position].0, run))?;
+            self.results.planned += runs.len();
+            self.try_all(&runs, &mut |results, position, run| match originals[position] {
+                Some(index) => results.refine(index, run),
+                None => run.into_iter().for_each(|run| _ = results.add(run)),
+            })?;
         }
     }
 

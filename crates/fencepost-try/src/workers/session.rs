@@ -64,7 +64,6 @@ pub struct Session {
     event_count: usize,
     /// The number of events that [`Session::watch`] has looked at.
     watched: usize,
-    dbg: (usize, Span, std::time::Duration, std::time::Duration), //DBG
 }
 
 #[derive(Default)]
@@ -100,7 +99,6 @@ impl Session {
             slow_ticks: 0,
             event_count: 0,
             watched: 0,
-            dbg: Default::default(), //DBG
         }
     }
 
@@ -137,7 +135,7 @@ impl Session {
                     self.testbed.begin(copy)?;
                     self.new_at = self.now();
                 }
-                start => self.go_on_dbg(start.map_or(end, |(at, _)| at.min(end)).since(self.now()))?,
+                start => self.go_on(start.map_or(end, |(at, _)| at.min(end)).since(self.now()))?,
             }
         }
     }
@@ -147,22 +145,6 @@ impl Session {
         self.event_count > MAX_EVENTS || stuck_at.is_some_and(|at| self.now() >= at + STUCK_WATCH)
     }
 
-    fn go_on_dbg(&mut self, l: Span) -> io::Result<()> {
-        let (t, n) = (std::time::Instant::now(), self.now());
-        let r = self.go_on(l);
-        if std::env::var_os("FPDEBUG2").is_some() {
-            eprintln!("STEP {} {:?} new {} ev {}", self.now(), t.elapsed(), self.new_at, self.event_count);
-        }
-        let d = self.now().since(n);
-        if d > Span::from_secs(1) {
-            self.dbg.0 += 1;
-            self.dbg.3 += t.elapsed()
-        } else {
-            self.dbg.1 += d;
-            self.dbg.2 += t.elapsed()
-        };
-        r
-    } //DBG
     /// Runs up to this time, or to the start of the leap that ends there.
     pub fn approach(&mut self, at: Instant) -> io::Result<()> {
         while self.now() < at && !self.is_over() {
@@ -253,19 +235,6 @@ impl Session {
     /// Ends the copies, and reads the data.
     pub fn finish(mut self, copies: usize) -> io::Result<WorkerRun> {
         self.absorb()?;
-        if std::env::var_os("FPDEBUG").is_some() {
-            eprintln!(
-                "DBG {} {:?} events {} leaps {} normal {} normal-wall {:?} leap-wall {:?} end {}",
-                self.run.name(),
-                self.run.pace,
-                self.event_count,
-                self.dbg.0,
-                self.dbg.1,
-                self.dbg.2,
-                self.dbg.3,
-                self.now()
-            );
-        } //DBG
         (self.run.end, self.run.waiting) = (self.now(), self.testbed.open_statements());
         self.run.listens = (0..copies).any(|copy| !self.testbed.ports(copy).is_empty());
         let attempts = self.testbed.record.attempts.clone();
