@@ -87,6 +87,12 @@ pub enum Variant {
     TakenOver,
     /// The others begin at the start of the pause, and wait.
     Waiting,
+    /// The next copy takes over and is held at this place. The first ends its work, and then does it again.
+    Third(Place),
+    /// The first copy goes on after its fault, and the others begin when this rest of its lease has passed.
+    AfterLease(Span),
+    /// The others wait, and the fault hits the first of them instead of the copy that is stopped.
+    Waiter,
 }
 
 impl Serial {
@@ -118,6 +124,11 @@ impl Schedule {
 
     pub fn fault(&self) -> Option<InjectedFault> {
         self.overlap()?.fault
+    }
+
+    /// Whether the fault hits a copy that waits for the lock.
+    pub fn hits_waiter(&self) -> bool {
+        self.overlap().is_some_and(|overlap| overlap.variant == Variant::Waiter)
     }
 
     /// Returns this schedule if it has this name, with the length of a fault taken from the name.
@@ -164,6 +175,9 @@ impl fmt::Display for Schedule {
             Variant::Again => f.write_str(":again"),
             Variant::TakenOver => f.write_str(":taken-over"),
             Variant::Waiting => f.write_str(":waiting"),
+            Variant::Third(_) => f.write_str(":taken-over:third"),
+            Variant::AfterLease(_) => f.write_str(":after-lease"),
+            Variant::Waiter => f.write_str(":waiter"),
         }
     }
 }

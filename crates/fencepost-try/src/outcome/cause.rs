@@ -1,5 +1,6 @@
 //! Explains damage by the locks that were seen.
 
+use super::defects;
 use super::effects::Effect;
 use super::judge::{Symptom, has_deadlock};
 use super::locks::{LockChange, LockEvent, LockKind};
@@ -21,6 +22,12 @@ pub enum Cause {
     LockNotAtomic,
     ResultIgnored,
     ForeignRelease,
+    /// The lock was granted to a copy while another held it.
+    TwoHolders,
+    /// A renewal took a lock that had been lost, and reported success.
+    SilentReacquire,
+    RenewalStopped,
+    RenewalDropsLock,
     Deadlock,
     /// The database refused one copy, as it should, and that copy did not expect it.
     UnhandledConflict,
@@ -41,7 +48,8 @@ pub struct Explanation {
     pub cause: Cause,
     /// The index of the event in the record; `None` if no single step is to blame.
     pub index: Option<usize>,
-    /// The time from the start of a delay to the end of the lease; `None` if no lease is known to have ended.
+    /// The time from the start of a delay to the end of the lease, or of another copy's patience; `None` if
+    /// neither is known to have ended.
     pub margin: Option<Span>,
 }
 
@@ -56,6 +64,10 @@ impl Cause {
             Cause::LockNotAtomic => "lock-not-atomic",
             Cause::ResultIgnored => "result-ignored",
             Cause::ForeignRelease => "foreign-release",
+            Cause::TwoHolders => "two-holders",
+            Cause::SilentReacquire => "silent-reacquire",
+            Cause::RenewalStopped => "renewal-stopped",
+            Cause::RenewalDropsLock => "renewal-drops-lock",
             Cause::Deadlock => "deadlock",
             Cause::UnhandledConflict => "unhandled-conflict",
             Cause::LeaseRanOut => "lease-ran-out",
@@ -67,7 +79,7 @@ impl Cause {
         }
     }
 
-    const fn at(self, index: Option<usize>) -> Explanation {
+    pub(super) const fn at(self, index: Option<usize>) -> Explanation {
         Explanation { cause: self, index, margin: None }
     }
 }
@@ -82,10 +94,15 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
         // If an order is enough for two copies to use one row up, its first update was never a lock.
         events.retain(|event| !reference.locks.consumed.contains(&event.lock));
     }
+    let hung = run.attempts.iter().filter(|attempt| attempt.answer.is_none()).count();
     match symptom {
         Symptom::RepeatedCall(_) => return Cause::NotIdempotent.at(None),
         Symptom::Stuck(_) => return Cause::StuckLock.at(None),
-        Symptom::Hung(_) if run.attempts.iter().all(|it| it.answer.is_none()) && run.attempts.len() > 1 => {
+        Symptom::DroppedLock(_) => {
+            let renewal = defects::fails_by_renewal(run, &reference.locks);
+            return Cause::RenewalDropsLock.at(renewal.map(|event| event.index));
+        }
+        Symptom::Hung(_) if hung > 1 && (hung == run.attempts.len() || run.schedule.fault().is_none()) => {
             return Cause::Deadlock.at(None);
         }
         Symptom::Hung(_) => return Cause::StuckLock.at(None),
@@ -99,8 +116,23 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
         }
         _ => {}
     }
-    if let Some(explanation) = broken_lock(run, &events, reference) {
+    let damaged = symptom.difference().map(|it| &it.name);
+    let dropped =
+        (0..run.attempts.len()).filter_map(|it| defects::dropping_renewal(run, it, &reference.locks));
+    if let Some(renewal) = dropped.into_iter().find(|it| late_write(run, it, damaged, reference).is_some()) {
+        return Cause::RenewalDropsLock.at(Some(renewal.index));
+    }
+    let (broken, unlocked) =
+        (broken_lock(run, &events, reference), unlocked_work(run, &events, damaged, reference));
+    // A copy that works without the lock may remove it afterwards, and that is only a consequence.
+    let is_first = |(write, _): &(usize, Explanation)| {
+        broken.as_ref().is_none_or(|it| it.cause == Cause::ForeignRelease && it.index > Some(*write))
+    };
+    if let Some(explanation) = unlocked.filter(is_first).map(|(_, explanation)| explanation).or(broken) {
         return explanation;
+    }
+    if run.schedule.hits_waiter() {
+        return Cause::TwoHolders.at(None);
     }
     // Without a second copy at work during the first, only the failure itself can have done the damage.
     let has_failure = run.schedule.fault().is_some_and(|fault| fault.length().is_none());
@@ -109,7 +141,7 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
     match symptom {
         Symptom::RepeatedJob(_) if has_failure && !is_overlap => Cause::NotIdempotent.at(None),
         Symptom::CheckFailed(_) if has_failure && !is_overlap => Cause::NoOverlap.at(None),
-        _ => misused_lock(run, &events, symptom.difference().map(|it| &it.name), reference),
+        _ => misused_lock(run, &events, damaged, reference),
     }
 }
 
@@ -130,13 +162,45 @@ fn broken_lock(run: &RunRecord, events: &[LockEvent], reference: &Reference) -> 
         .fault()
         .is_some_and(|fault| matches!(fault, InjectedFault::Pause(_) | InjectedFault::SlowWork(_)));
     let margin = expired.map(|expired| run.delay().map_or(Span::ZERO, |(at, _)| expired.since(at)));
+    let defect = expired.and_then(|_| defects::after_expiry(run, events, first, margin, reference));
     Some(match run.schedule.fault() {
+        _ if defect.is_some() => return defect,
         _ if expired.is_some() || is_timed => Explanation { cause: Cause::LeaseRanOut, index: None, margin },
         Some(_) => Cause::LockLost.at(Some(first.index)),
         None if first.kind == LockKind::Table && reference.locks.tables.contains(&first.lock) => {
             Cause::LockNotAtomic.at(Some(first.index))
         }
         None => return None,
+    })
+}
+
+/// The index of the first write that matters and that an attempt makes after this event of its lock.
+fn late_write(
+    run: &RunRecord,
+    event: &LockEvent,
+    damaged: Option<&String>,
+    reference: &Reference,
+) -> Option<usize> {
+    // A late write matters only if it is the damaged one, or if another copy decides by it.
+    let mut shared = touched_by_others(run, event.attempt, |step| damaged.is_none() || is_read(step));
+    shared.extend(damaged.cloned());
+    let is_late = |it: &&Effect| it.index > event.index && !it.parts.is_disjoint(&shared);
+    reference.effects(run, event.attempt).iter().find(is_late).map(|effect| effect.index)
+}
+
+/// Finds an attempt that writes although it found the lock taken and never got it, with the index of that write.
+fn unlocked_work(
+    run: &RunRecord,
+    events: &[LockEvent],
+    damaged: Option<&String>,
+    reference: &Reference,
+) -> Option<(usize, Explanation)> {
+    (0..run.attempts.len()).find_map(|attempt| {
+        let own = || events.iter().filter(move |event| event.attempt == attempt);
+        let refusal = own().find(|event| event.change == LockChange::Refused)?;
+        let write = late_write(run, refusal, damaged, reference)?;
+        let is_granted = own().any(|event| event.is_grant() && event.kind != LockKind::Row);
+        (!is_granted).then(|| (write, defects::without_grant(run, events, refusal)))
     })
 }
 
@@ -150,21 +214,6 @@ fn misused_lock(
     let attempts = 0..run.attempts.len();
     let own = |attempt: usize| events.iter().filter(move |event| event.attempt == attempt);
     let is_proper = |event: &&LockEvent| event.is_grant() && event.kind != LockKind::Row;
-    let writes_after = |attempt: usize, index: usize| {
-        // A late write matters only if it is the damaged one, or if another copy decides by it.
-        let mut shared = touched_by_others(run, attempt, |step| damaged.is_none() || is_read(step));
-        shared.extend(damaged.cloned());
-        let is_late = |it: &Effect| it.index > index && !it.parts.is_disjoint(&shared);
-        reference.effects(run, attempt).iter().find(|effect| is_late(effect)).map(|effect| effect.index)
-    };
-    for attempt in attempts.clone() {
-        let refusal = own(attempt).find(|event| event.change == LockChange::Refused);
-        if let Some(refusal) = refusal.filter(|_| !own(attempt).any(|event| is_proper(&event)))
-            && writes_after(attempt, refusal.index).is_some()
-        {
-            return Cause::ResultIgnored.at(Some(refusal.index));
-        }
-    }
     let names = |attempt| own(attempt).filter(is_proper).map(|event| &event.lock).collect::<BTreeSet<_>>();
     let taken: Vec<_> = attempts.clone().map(names).filter(|names| !names.is_empty()).collect();
     if taken.len() > 1 && taken[1..].iter().all(|names| names.is_disjoint(&taken[0])) {
@@ -174,7 +223,9 @@ fn misused_lock(
         let release =
             own(attempt).rfind(|event| event.change == LockChange::Released && event.kind != LockKind::Row);
         let release = release.or_else(|| own(attempt).find(|event| event.change == LockChange::Released));
-        if let Some(release) = release.filter(|release| writes_after(attempt, release.index).is_some()) {
+        if let Some(release) =
+            release.filter(|release| late_write(run, release, damaged, reference).is_some())
+        {
             return Cause::ReleaseBeforeCommit.at(Some(release.index));
         }
     }

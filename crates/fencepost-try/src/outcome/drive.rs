@@ -1,6 +1,7 @@
 //! Carries out a schedule on a testbed.
 
 use super::effects;
+use super::follow_ups::USUAL_WAITING;
 use super::locks::{self, KnownLocks, LockChange, LockEvent, LockKind};
 use super::reference::{Pace, Reference};
 use crate::fault::InjectedFault;
@@ -140,7 +141,7 @@ impl Driver<'_> {
         let others: Vec<usize> = (1..count).map(|distance| (copy + distance) % count).collect();
         let lead = others.first().map_or(Span::ZERO, |next| self.lead(*next));
         self.testbed.set_gate(copy, Some(Gate::At(overlap.place.clone())));
-        if let (Variant::SecondHold(place), Some(next)) = (variant, others.first()) {
+        if let (Variant::SecondHold(place) | Variant::Third(place), Some(next)) = (variant, others.first()) {
             self.testbed.set_gate(*next, Some(Gate::At(place.clone())));
         }
         self.testbed.begin(copy)?;
@@ -154,7 +155,46 @@ impl Driver<'_> {
             self.testbed.record.is_reached = false;
             return self.finish_all();
         }
-        match *fault {
+        self.strike(overlap, lead)?;
+        if others.is_empty() {
+            // The other threads of the only copy get their chance.
+            self.testbed.wait(self.profile.pace.duration + SLACK)?;
+        }
+        for (index, other) in others.iter().enumerate() {
+            if index > 0 || !starts_early {
+                self.testbed.begin(*other)?;
+            }
+            self.overtake(*other, overlap)?;
+        }
+        if let (Variant::Waiter, [first, .., last] | [first @ last]) = (variant, &others[..]) {
+            self.kill_waiter(*first, *last)?;
+        }
+        self.resume(copy)?;
+        if let (Variant::SecondHold(_) | Variant::Third(_), Some(next)) = (variant, others.first()) {
+            // A third attempt is only an extra: if the next copy does not take over, the lock has held.
+            self.testbed.record.is_reached &= self.testbed.is_held(*next) || fault.is_some();
+            self.until_blocked(copy, |_| false)?;
+            if fault.is_some() && !self.testbed.is_working(copy) {
+                self.testbed.begin(copy)?;
+                self.until_blocked(copy, |_| false)?;
+            }
+            self.resume(*next)?;
+        }
+        self.finish_all()?;
+        if *fault == Some(InjectedFault::Terminate) {
+            self.testbed.kill(copy)?;
+        }
+        others.first().filter(|_| *variant != Variant::Waiter).map_or(Ok(()), |next| self.come_back(*next))
+    }
+
+    /// Injects the fault of a copy that has reached its place. `lead` is the time that the next copy takes to start.
+    fn strike(&mut self, overlap: &Overlap, lead: Span) -> io::Result<()> {
+        let (copy, variant) = (overlap.place.copy, &overlap.variant);
+        if let (Some(fault), Variant::AfterLease(lease)) = (overlap.fault, variant) {
+            self.inject(copy, fault)?;
+            return self.testbed.wait(lease.saturating_sub(lead));
+        }
+        match overlap.fault.filter(|_| *variant != Variant::Waiter) {
             None => {}
             Some(
                 fault @ (InjectedFault::Pause(length)
@@ -177,33 +217,28 @@ impl Driver<'_> {
                 }
             }
         }
-        if others.is_empty() {
-            // The other threads of the only copy get their chance.
-            self.testbed.wait(self.profile.pace.duration + SLACK)?;
+        Ok(())
+    }
+
+    /// Kills the first waiter, and lets the last one react. If they are the same, it begins again.
+    fn kill_waiter(&mut self, first: usize, last: usize) -> io::Result<()> {
+        if self.testbed.is_working(first) {
+            self.testbed.inject(first, InjectedFault::Kill)?;
         }
-        for (index, other) in others.iter().enumerate() {
-            if index > 0 || !starts_early {
-                self.testbed.begin(*other)?;
-            }
-            self.overtake(*other, overlap)?;
+        if first == last {
+            self.testbed.begin(last)?;
         }
-        self.resume(copy)?;
-        if let (Variant::SecondHold(_), Some(next)) = (variant, others.first()) {
-            self.testbed.record.is_reached &= self.testbed.is_held(*next);
-            self.until_blocked(copy, |_| false)?;
-            self.resume(*next)?;
-        }
-        self.finish_all()?;
-        if *fault == Some(InjectedFault::Terminate) {
-            self.testbed.kill(copy)?;
-        }
-        others.first().map_or(Ok(()), |next| self.come_back(*next))
+        self.testbed.wait(SLACK)?;
+        self.until_blocked(last, |_| false)
     }
 
     /// Lets a copy work while the first one stands still.
     fn overtake(&mut self, copy: usize, overlap: &Overlap) -> io::Result<()> {
         match overlap.variant {
-            Variant::Plain | Variant::SecondHold(_) => self.until_blocked(copy, |_| false),
+            Variant::Plain | Variant::SecondHold(_) | Variant::Third(_) | Variant::Waiter => {
+                self.until_blocked(copy, |_| false)
+            }
+            Variant::AfterLease(_) => Ok(()),
             Variant::Again => {
                 self.until_blocked(copy, |_| false)?;
                 if !self.testbed.is_working(copy) {
@@ -221,7 +256,14 @@ impl Driver<'_> {
             }
             Variant::Waiting => {
                 let length = overlap.fault.and_then(|fault| fault.length()).unwrap_or(Span::ZERO);
-                self.advance(copy, length, |_| false).map(drop)
+                let end = self.testbed.now() + length;
+                self.advance(copy, length.min(USUAL_WAITING), |_| false)?;
+                // Polling is expensive, so the copy dozes for the rest of a long wait.
+                while self.testbed.is_working(copy) && self.testbed.now() < end && !self.testbed.is_overfull()
+                {
+                    self.testbed.doze(end.since(self.testbed.now()).min(REACTION), overlap.place.copy)?;
+                }
+                Ok(())
             }
         }
     }
@@ -330,7 +372,10 @@ impl Driver<'_> {
         if self.advance(copy, self.profile.patience, |_| false)? {
             return Ok(true);
         }
-        let wait = self.time_to_expiry(&self.left_locks());
+        // A place in a queue may have a lease that cannot be seen.
+        let unseen =
+            if self.testbed.record.schedule.hits_waiter() { self.profile.table_lease } else { Span::ZERO };
+        let wait = self.time_to_expiry(&self.left_locks()).max(unseen);
         self.testbed.skip(wait);
         Ok(wait > Span::ZERO && self.advance(copy, self.profile.patience, |_| false)?)
     }

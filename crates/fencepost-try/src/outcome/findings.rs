@@ -35,8 +35,10 @@ pub struct OutcomeFinding {
     pub schedules: Vec<Schedule>,
     /// The longest delay that does no damage at any place; `None` if that is not known.
     pub margin: Option<Span>,
-    /// The shortest delay that did damage; `None` if no lease ran out.
+    /// The shortest delay that did damage; `None` if no lease ran out, and no waiter gave up.
     pub shortest_delay: Option<Span>,
+    /// Whether each of the runs had such a delay.
+    pub needs_delay: bool,
 }
 
 /// Everything that a search has found out so far.
@@ -65,14 +67,14 @@ impl OutcomeFinding {
         let explanation = symptom.is_damage().then(|| explain(run, symptom, reference));
         let (kind, subject) = name_of(run, symptom);
         let cause = explanation.as_ref().map(|it| it.cause);
+        let margin = explanation.as_ref().and_then(|it| it.margin);
+        let needs_delay = cause == Some(Cause::LeaseRanOut) || margin.is_some();
         OutcomeFinding {
             name: format!("{}:{subject}", cause.map_or(kind, Cause::name)),
             symptom: symptom.clone(),
-            margin: explanation.as_ref().and_then(|it| it.margin),
-            shortest_delay: run
-                .delay()
-                .map(|(_, length)| length)
-                .filter(|_| cause == Some(Cause::LeaseRanOut)),
+            margin,
+            shortest_delay: run.delay().map(|(_, length)| length).filter(|_| needs_delay),
+            needs_delay,
             explanation,
             run: run.clone(),
             schedules: vec![run.schedule.clone()],
@@ -90,7 +92,8 @@ impl OutcomeFinding {
 
     /// The bad luck that the finding needs. A hold that outlasts a lease is more than an order.
     pub fn need(&self) -> Need {
-        let least = if self.margin > Some(Span::ZERO) { Need::Hiccup } else { Need::Nothing };
+        let least =
+            if self.needs_delay && self.margin > Some(Span::ZERO) { Need::Hiccup } else { Need::Nothing };
         need(&self.run.schedule).max(least)
     }
 
@@ -108,7 +111,7 @@ fn name_of(run: &RunRecord, symptom: &Symptom) -> (&'static str, String) {
         Symptom::RepeatedJob(_) => ("", super::parts::LINES.to_owned()),
         Symptom::Failed { .. } => ("", "failure".to_owned()),
         Symptom::Hung(_) => ("", "hang".to_owned()),
-        Symptom::Stuck(name) => ("", lock(name)),
+        Symptom::Stuck(name) | Symptom::DroppedLock(name) => ("", lock(name)),
         Symptom::OtherAnswers => {
             let mut labels: Vec<String> = run.attempts.iter().map(|attempt| attempt.label()).collect();
             labels.sort();
@@ -129,7 +132,9 @@ impl Policy {
     pub fn fails(&self, finding: &OutcomeFinding) -> bool {
         match (finding.cause(), self.floor) {
             (None, _) => finding.is_named_in(&self.forbidden),
-            (Some(Cause::LeaseRanOut), Some(floor)) => finding.margin.is_none_or(|margin| margin < floor),
+            (Some(_), Some(floor)) if finding.needs_delay => {
+                finding.margin.is_none_or(|margin| margin < floor)
+            }
             (Some(_), _) => !finding.is_named_in(&self.accepted),
         }
     }
@@ -146,6 +151,7 @@ impl Findings {
             return;
         };
         known.schedules.extend(finding.schedules);
+        known.needs_delay &= finding.needs_delay;
         known.margin = known.margin.into_iter().chain(finding.margin).min();
         known.shortest_delay = known.shortest_delay.into_iter().chain(finding.shortest_delay).min();
     }

@@ -1,5 +1,6 @@
 //! Compares a run with the runs that do the same work without overlap.
 
+use super::defects;
 use super::locks::{self, LockChange, LockKind};
 use super::parts::{self, Part, PartKind, Parts, differing};
 use super::reference::Reference;
@@ -33,6 +34,8 @@ pub enum Symptom {
     Hung(usize),
     /// This lock stays taken for ever.
     Stuck(String),
+    /// A copy that works alone loses this lock by its own renewal, and fails.
+    DroppedLock(String),
 
     /// The data are right, but no run without overlap gives these answers.
     OtherAnswers,
@@ -78,7 +81,7 @@ impl Symptom {
     }
 
     pub const fn is_damage(&self) -> bool {
-        use Symptom::{CheckFailed, Failed, Hung, RepeatedCall, RepeatedJob, Stuck, WrongData};
+        use Symptom::{CheckFailed, DroppedLock, Failed, Hung, RepeatedCall, RepeatedJob, Stuck, WrongData};
         matches!(
             self,
             CheckFailed(_)
@@ -88,6 +91,7 @@ impl Symptom {
                 | Failed { .. }
                 | Hung(_)
                 | Stuck(_)
+                | DroppedLock(_)
         )
     }
 }
@@ -101,17 +105,35 @@ impl RunVerdict {
 /// Judges a run. The error lists runs without overlap, of which the reference needs at least one more.
 pub fn judge(run: &RunRecord, reference: &Reference) -> Result<RunVerdict, Vec<Serial>> {
     let mut verdict = RunVerdict { symptoms: Vec::new(), unclear: run.troubles.clone() };
-    verdict.symptoms.extend(run.failed_check.clone().map(Symptom::CheckFailed));
+    verdict.symptoms.extend(failed_check(run, reference)?);
     verdict.symptoms.extend(repeated_jobs(run));
     verdict.symptoms.extend(progress(run, reference));
     if !matches!(run.schedule, Schedule::Serial(_)) {
         compare(run, reference, &mut verdict)?;
         verdict.symptoms.extend(failures(run, reference));
+    } else if let Some(renewal) = defects::fails_by_renewal(run, &reference.locks) {
+        verdict.symptoms.push(Symptom::DroppedLock(renewal.lock));
+        verdict.unclear.push("no order and no fault can be judged while a copy fails by itself".to_owned());
     }
     let removed = reference.locks.events(run).into_iter().find(|it| it.change == LockChange::RemovedForeign);
     verdict.symptoms.extend(removed.map(|event| Symptom::RemovedForeignLock(event.lock)));
     verdict.symptoms.sort_by_key(|symptom| !symptom.is_damage());
     Ok(verdict)
+}
+
+/// The failure of the user's check. A check that expects one attempt of each copy cannot judge further ones.
+fn failed_check(run: &RunRecord, reference: &Reference) -> Result<Option<Symptom>, Vec<Serial>> {
+    let Some(line) = &run.failed_check else { return Ok(None) };
+    if reference.first().is_some_and(|usual| run.attempts.len() > usual.attempts.len()) {
+        let serial = serial::whole(run, reference).swap_remove(0);
+        let has_all_succeeded = run.attempts.iter().all(|attempt| attempt.is_success());
+        match reference.runs(&serial).first() {
+            None if has_all_succeeded => return Err(vec![serial]),
+            Some(same) if has_all_succeeded && same.failed_check.is_some() => return Ok(None),
+            _ => {}
+        }
+    }
+    Ok(Some(Symptom::CheckFailed(line.clone())))
 }
 
 /// Compares the data, the calls and the answers.
@@ -381,19 +403,24 @@ fn progress(run: &RunRecord, reference: &Reference) -> Option<Symptom> {
     let events = reference.locks.events(run);
     let last = run.attempts.len().checked_sub(1)?;
     for left in locks::held(&events) {
+        // The last attempt of such a run began after every lease had ended.
+        let is_late = run.attempts[..last].iter().any(|it| it.copy == run.attempts[last].copy);
+        let refusal = events.iter().rfind(|it| it.attempt == last && it.lock == left.lock);
+        let is_refused = refusal.is_some_and(|it| it.change == LockChange::Refused);
         let is_stuck = match left.kind {
+            LockKind::Key if left.expires().is_none() => {
+                run.changes.iter().any(|it| it.object == left.lock && !it.expires)
+            }
+            // A service goes on renewing a lock that it has failed to release.
             LockKind::Key => {
-                left.expires().is_none() && run.changes.iter().any(|it| it.object == left.lock && !it.expires)
+                let answer = run.attempts[left.attempt].answer.as_ref();
+                is_late && is_refused && answer.is_some_and(|(at, _)| *at < run.events[left.index].at)
             }
             LockKind::Row => false,
             // A table that the usual runs leave changed records progress, and a claim in it is meant to last.
             LockKind::Table if !reference.locks.is_only_lock(&left.lock) => false,
-            // The last attempt of such a run began after every lease had ended.
             LockKind::Table | LockKind::Named => {
-                let is_late = run.attempts[..last].iter().any(|it| it.copy == run.attempts[last].copy);
-                let refusal = events.iter().rfind(|it| it.attempt == last && it.lock == left.lock);
-                (is_late || run.attempts[last].answer.is_none())
-                    && refusal.is_some_and(|it| it.change == LockChange::Refused)
+                (is_late || run.attempts[last].answer.is_none()) && is_refused
             }
         };
         if is_stuck && run.attempts[left.attempt].answer.is_some() {
@@ -402,6 +429,7 @@ fn progress(run: &RunRecord, reference: &Reference) -> Option<Symptom> {
     }
     let is_hit = |attempt: usize| {
         let fault = run.schedule.fault().filter(|fault| fault.length().is_none() || fault.affects_server());
+        let fault = fault.filter(|_| !run.schedule.hits_waiter());
         fault.is_some_and(|fault| attempt == 0 || fault.affects_server() && fault != InjectedFault::Error)
     };
     let hung: Vec<usize> = (0..=last).filter(|attempt| run.attempts[*attempt].answer.is_none()).collect();

@@ -72,6 +72,10 @@ pub(super) fn learn(
         limit = subject.setup.limit;
         first = run(orders.clone(), false, limit)?;
     }
+    let alone = Reference::new(hints.clone(), first.clone());
+    if first.iter().any(|run| super::defects::fails_by_renewal(run, &alone.locks).is_some()) {
+        return Ok(Ok(Learned { reference: alone, is_cold: false }));
+    }
     // A client fails by itself if it waits for a worker.
     let obstacles = first.iter().filter_map(|run| fails_alone(subject, run, limit));
     if let Some(obstacle) = obstacles.min_by_key(|obstacle| obstacle.fallback.is_none()) {

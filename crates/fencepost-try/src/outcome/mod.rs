@@ -4,10 +4,12 @@
 //! is right if the same work gives it without overlap. Locks are only used to plan pauses and to explain.
 
 pub mod cause;
+mod defects;
 pub(crate) mod difference;
 mod drive;
 pub mod effects;
 pub mod findings;
+mod follow_ups;
 pub mod judge;
 pub mod learn;
 pub mod locks;

@@ -1,12 +1,11 @@
 //! Chooses the orders and faults to try, from the runs without overlap.
 
-use super::cause::objects;
 use super::drive::LONGEST_WAIT;
-use super::locks::{self, LockChange, LockKind};
+use super::locks::{self, LockChange, LockEvent, LockKind};
 use super::reference::Reference;
 use crate::fault::InjectedFault;
 use crate::places::{FaultType, OUTAGE};
-use crate::record::{Happening, RunRecord, Step};
+use crate::record::{RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
 use crate::testbed::Subject;
 use fencepost_model::{Instant, Span};
@@ -15,8 +14,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Of the repeats of a statement in a loop, this many and the last are places.
 pub(super) const MAX_REPEATS: u32 = 8;
-/// The longest pause during which another copy waits for a lock. Most time-outs are shorter.
-const LONGEST_WAITING: Span = Span::from_secs(31);
 
 /// A statement of a copy that works alone.
 struct Site<'a> {
@@ -28,6 +25,8 @@ struct Site<'a> {
     /// Whether the statement takes or releases a lock that is not on a row.
     changes_lock: bool,
     is_grant: bool,
+    /// Whether the statement is the first renewal of a lease that would end before the last effect.
+    is_needed_renewal: bool,
     /// Whether the statement before this one was an effect or took a lock.
     follows_change: bool,
     is_last: bool,
@@ -48,7 +47,7 @@ impl Site<'_> {
     }
 }
 
-fn place(copy: usize, step: &Step, moment: Moment) -> Place {
+pub(super) fn place(copy: usize, step: &Step, moment: Moment) -> Place {
     Place { copy, name: step.statement.name.clone(), count: step.count, moment }
 }
 
@@ -84,6 +83,17 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
         let is_grant = |index: usize| events.iter().any(|event| event.index == index && event.is_grant());
         let commits =
             |index: usize| run.events[index].step().is_some_and(|step| step.facts.contains(&Fact::Committed));
+        let is_renewal = |it: &&&LockEvent| {
+            let before = run.events[it.index]
+                .step()
+                .into_iter()
+                .flat_map(|step| &step.keys)
+                .flat_map(|key| &key.before);
+            matches!(it.change, LockChange::Renewed { .. })
+                && before.into_iter().any(|value| value.expires.is_some())
+        };
+        let first_renewal = events.iter().find(is_renewal).map(|event| event.index);
+        let last_effect = effects.last().map(|effect| run.events[effect.index].at);
         for (position, (index, step)) in steps.iter().copied().enumerate() {
             let previous = position.checked_sub(1).map(|previous| steps[previous]);
             let held = locks::held(events.iter().copied().filter(|event| event.index < index));
@@ -98,6 +108,8 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
                     .iter()
                     .any(|event| event.index == index && event.change != LockChange::Refused),
                 is_grant: is_grant(index),
+                is_needed_renewal: first_renewal == Some(index)
+                    && held.iter().any(|lock| lock.expires().is_some_and(|end| Some(end) < last_effect)),
                 follows_change: previous.is_some_and(|(index, _)| is_effect(index) || is_grant(index)),
                 is_last: position + 1 == steps.len(),
                 holds_lock: !held.is_empty(),
@@ -118,80 +130,6 @@ pub(super) fn orders(subject: &Subject, reference: &Reference) -> Vec<Schedule> 
     let inside = sites.iter().filter(|site| site.step.can_hold_commit);
     let inside = inside.map(|site| site.overlap(Moment::Inside, None, Variant::Plain));
     [Schedule::Together].into_iter().chain(before).chain(inside).collect()
-}
-
-/// The schedules that a harmless run with one hold suggests.
-pub(super) fn follow_ups(run: &RunRecord, reference: &Reference) -> Vec<Schedule> {
-    let Some(first) = run.schedule.overlap().filter(|it| it.fault.is_none() && it.variant == Variant::Plain)
-    else {
-        return Vec::new();
-    };
-    let position = |is_wanted: fn(&Happening) -> bool| {
-        run.events.iter().position(|it| it.attempt == 0 && is_wanted(&it.what))
-    };
-    let held = position(|what| matches!(what, Happening::Held { .. }));
-    let (Some(held), Some(resumed), Some(next)) =
-        (held, position(|it| *it == Happening::Resumed), run.attempts.get(1))
-    else {
-        return Vec::new();
-    };
-    let with = |fault, variant| Schedule::Overlap(Overlap { fault, variant, ..first.clone() });
-    let events = reference.locks.events(run);
-    let mut schedules = Vec::new();
-    if events.iter().any(|it| it.change == LockChange::RemovedForeign && it.index < resumed) {
-        schedules.push(with(None, Variant::Again));
-    }
-    let rest = touched(run, 0, |index| index > resumed);
-    let Some((_, (true, shared))) = rest.first() else { return schedules };
-
-    // Hold the second copy too, at each write whose data the first still needs. That matters only if it has
-    // used the data of the first copy's held write by then.
-    let (meanwhile, mut has_met) = (touched(run, 1, |index| index < resumed), false);
-    for (step, (is_write, objects)) in &meanwhile {
-        let is_needed = rest.iter().any(|(_, (_, later))| !later.is_disjoint(objects));
-        if has_met
-            && *is_write
-            && is_needed
-            && step.count <= *reference.pace().counts.get(&step.statement.name).unwrap_or(&1)
-        {
-            schedules.push(with(None, Variant::SecondHold(place(next.copy, step, Moment::Before))));
-        }
-        has_met |= !objects.is_disjoint(shared);
-    }
-    // A copy that waits for a lock may give up after a while, and go on without it.
-    let is_blocked = next.answer.as_ref().is_none_or(|(at, _)| *at > run.events[resumed].at);
-    let is_effect = reference
-        .effects(run, 0)
-        .iter()
-        .any(|it| run.steps(0).find(|(index, _)| *index > resumed).is_some_and(|step| step.0 == it.index));
-    if is_blocked && is_effect {
-        let own = events.iter().filter(|event| event.attempt == 0 && event.index < held);
-        let left = locks::held(own)
-            .into_iter()
-            .filter_map(|lock| lock.expires())
-            .map(|it| it.since(run.events[held].at));
-        let length = left.map(|left| Span(left.0 / 10 * 9)).fold(LONGEST_WAITING, Span::min);
-        schedules
-            .push(with(Some(InjectedFault::Pause(Span::from_millis(length.as_millis()))), Variant::Waiting));
-    }
-    schedules
-}
-
-/// A step with whether it can write, and the data that it uses. A commit uses the data of its transaction.
-type Access<'a> = (&'a Step, (bool, BTreeSet<String>));
-
-fn touched(run: &RunRecord, attempt: usize, is_wanted: impl Fn(usize) -> bool) -> Vec<Access<'_>> {
-    let (mut all, mut open) = (Vec::new(), BTreeMap::<usize, BTreeSet<String>>::new());
-    for (index, step) in run.steps(attempt) {
-        let (mut used, is_write) = (objects(step), step.statement.kind != StatementKind::Read);
-        if step.facts.iter().any(|fact| matches!(fact, Fact::Committed | Fact::RolledBack)) {
-            used.extend(open.remove(&step.connection).unwrap_or_default());
-        } else if is_write && step.keys.is_empty() {
-            open.entry(step.connection).or_default().extend(used.clone());
-        }
-        all.extend(is_wanted(index).then_some((step, (is_write, used))));
-    }
-    all
 }
 
 /// The schedules with a fault, the likeliest kinds first, and in turns between kinds and copies.
@@ -231,6 +169,9 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
         all.push(site.overlap(Before, Some(Pause(lease)), Variant::Plain));
     }
     let lease = site.leases.last().copied();
+    if let Some(lease) = lease.filter(|_| site.is_needed_renewal) {
+        all.extend([Error, Cut].map(|fault| site.overlap(Before, Some(fault), Variant::AfterLease(lease))));
+    }
     let step =
         Span::from_secs(lease.unwrap_or_else(|| reference.table_lease()).as_millis().div_ceil(1000) + 1).0
             as i64;

@@ -145,7 +145,7 @@ impl Worker<'_> {
         {
             return Ok(());
         }
-        let schedule = Schedule::Serial(Serial::whole(0..self.subject.work.len()));
+        let schedule = Schedule::Serial(Serial::whole(0..profile.answers.len()));
         for _ in 0..RECOVERY_RUNS {
             let Some(testbed) = &mut self.testbed else { return Ok(()) };
             // Pools test a connection only after it has been idle for a moment.

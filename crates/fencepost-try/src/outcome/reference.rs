@@ -22,13 +22,16 @@ pub struct Reference {
     pub noise: Noise,
 }
 
-/// The things that the user has said about the locks.
+/// The things that the user has said about the locks and the copies.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Hints {
     /// Redis keys that are locks.
     pub keys: Vec<String>,
     /// The lease of a lock that is not in Redis; `None` if it is not known.
     pub lease: Option<Span>,
+    /// Whether all copies are the same job, so that it does not matter which of them takes a turn.
+    #[serde(default)]
+    pub are_alike: bool,
 }
 
 /// The times that a program takes without overlap. They tell a slow copy from a blocked one.
@@ -82,6 +85,11 @@ impl Reference {
         let is_usual =
             |serial: &Serial| serial.is_whole() && serial.gap == Span::ZERO && serial.wait == Span::ZERO;
         self.runs.iter().filter(move |(serial, _)| is_usual(serial)).flat_map(|(_, runs)| runs)
+    }
+
+    /// The first of the usual runs that have no further attempts.
+    pub fn first(&self) -> Option<&RunRecord> {
+        self.usual().min_by_key(|run| run.attempts.len())
     }
 
     /// The usual runs in which this copy works first.

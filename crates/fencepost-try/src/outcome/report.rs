@@ -44,7 +44,7 @@ impl Findings {
                 None => groups.push(vec![finding]),
             }
         }
-        let first = self.reference.usual().next().cloned().unwrap_or_default();
+        let first = self.reference.first().cloned().unwrap_or_default();
         let servers = self.reference.all().map(|run| &run.servers).max_by_key(|servers| servers.len());
         let servers = servers.filter(|it| !it.is_empty()).map(|it| format!(", with {}", list(it.clone())));
         let copies = if first.attempts.len() == 1 {
@@ -155,9 +155,9 @@ impl Findings {
         columns.map(name).collect()
     }
 
-    /// The findings in which a lease ran out.
+    /// The findings in which a lease ran out, or a waiter gave up.
     fn late(&self) -> impl Iterator<Item = &OutcomeFinding> {
-        self.sorted().into_iter().filter(|finding| finding.cause() == Some(Cause::LeaseRanOut))
+        self.sorted().into_iter().filter(|finding| finding.shortest_delay.is_some())
     }
 
     /// The longest pause that does no damage and the shortest that does; `None` if no lease ran out.

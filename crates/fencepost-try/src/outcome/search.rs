@@ -3,15 +3,16 @@
 use super::cause::Cause;
 use super::drive::Profile;
 use super::findings::{Findings, OutcomeFinding, Policy};
+use super::follow_ups::{USUAL_WAITING, follow_ups};
 use super::judge::{RunVerdict, judge};
 use super::learn::{Learned, Unjudgeable, learn};
-use super::plan::{self, Need};
+use super::plan;
 use super::pool::{Job, JobResult, Pool};
 use super::reference::Hints;
 use crate::fault::InjectedFault;
 use crate::places::FaultType;
 use crate::record::RunRecord;
-use crate::schedule::{Overlap, Schedule, Serial};
+use crate::schedule::{Overlap, Schedule, Serial, Variant};
 use crate::testbed::{Subject, Testbed};
 use fencepost_machine::in_virtual_time;
 use fencepost_model::Span;
@@ -53,6 +54,8 @@ struct Search<'a, 'b> {
     options: &'a OutcomeSearch,
     hooks: &'a mut SearchHooks<'b>,
     pool: &'a Pool,
+    /// The testbeds with a third copy, for faults on waiters; `None` if no copy may be added.
+    larger_pool: Option<&'a Pool>,
     profile: Arc<Profile>,
     findings: Findings,
     /// The schedules that harmless runs have suggested.
@@ -72,9 +75,13 @@ impl OutcomeSearch {
     fn run_once(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {
         let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
         let is_over = hooks.is_over;
+        let larger = self.subject.with_third_copy().map(Arc::new);
+        let are_alike = (0..self.subject.work.len()).all(|copy| self.subject.are_alike(0, copy));
+        let hints = Hints { are_alike: are_alike && !self.subject.is_service(), ..self.hints.clone() };
         std::thread::scope(|scope| {
+            let larger_pool = larger.as_ref().map(|it| Pool::start(scope, 1, (it, &prepared), is_over));
             let pool = Pool::start(scope, self.jobs, (&self.subject, &prepared), is_over);
-            let Learned { reference, is_cold } = match learn(&self.subject, &self.hints, &pool)? {
+            let Learned { reference, is_cold } = match learn(&self.subject, &hints, &pool)? {
                 Ok(learned) => learned,
                 Err(obstacle) => return Ok(Err(obstacle)),
             };
@@ -83,8 +90,15 @@ impl OutcomeSearch {
             findings.is_cold = is_cold;
             findings.reference.all().for_each(|run| findings.touched.merge(&run.touched));
             findings.touched.merge(&prepared.touched);
-            let mut search =
-                Search { options: self, hooks, pool: &pool, profile, findings, follow_ups: Vec::new() };
+            let mut search = Search {
+                options: self,
+                hooks,
+                pool: &pool,
+                larger_pool: larger_pool.as_ref(),
+                profile,
+                findings,
+                follow_ups: Vec::new(),
+            };
             match search.run() {
                 Err(error) if error.kind() != io::ErrorKind::Interrupted => return Err(error),
                 Err(_) if search.findings.is_complete() => {
@@ -127,12 +141,32 @@ impl Search<'_, '_> {
         self.try_all(&orders)?;
         let (pairs, waits): (Vec<_>, Vec<_>) =
             std::mem::take(&mut self.follow_ups).into_iter().partition(|it| it.fault().is_none());
+        let (on_waiters, waits): (Vec<_>, Vec<_>) = waits.into_iter().partition(Schedule::hits_waiter);
         faults.extend(waits);
         faults.sort_by_key(plan::need);
         self.try_all(&pairs)?;
         self.try_all(&faults)?;
+        let third_attempts = std::mem::take(&mut self.follow_ups);
+        self.try_all(&third_attempts)?;
         self.find_margins()?;
-        self.compare_with_cold(orders.get(1))
+        self.compare_with_cold(orders.get(1))?;
+        if !on_waiters.is_empty() {
+            self.add_third_copy()?;
+        }
+        self.try_all(&on_waiters)
+    }
+
+    /// Gives all further runs a third copy, so that one can wait behind another.
+    fn add_third_copy(&mut self) -> io::Result<()> {
+        let Some(pool) = self.larger_pool.take() else { return Ok(()) };
+        self.pool = pool;
+        let serial =
+            |variation| self.job(Schedule::Serial(Serial { variation, ..Serial::whole(0..3) }), false);
+        for result in pool.run(vec![serial(0), serial(1)], 1, &self.profile) {
+            let run = self.record_of(result)?;
+            self.findings.reference.extend(run.into_iter().collect());
+        }
+        Ok(())
     }
 
     fn job(&self, schedule: Schedule, is_optional: bool) -> Job {
@@ -211,7 +245,7 @@ impl Search<'_, '_> {
         self.findings.tried.push(run.schedule.clone());
         self.findings.touched.merge(&run.touched);
         if !verdict.has_damage() && self.options.replay.is_none() {
-            let mut more = plan::follow_ups(&shown, &self.findings.reference);
+            let mut more = follow_ups(&shown, &self.findings.reference);
             more.retain(|it| it.fault().is_none_or(|fault| self.options.kinds.contains(&fault.kind())));
             self.findings.planned += more.len();
             self.follow_ups.extend(more);
@@ -275,13 +309,21 @@ impl Search<'_, '_> {
         for finding in unknown.cloned().collect::<Vec<_>>() {
             let Some(mut harmful) = finding.shortest_delay else { continue };
             let (mut safe, mut places) = (harmful, BTreeSet::new());
-            for overlap in
-                finding.schedules.iter().filter_map(Schedule::overlap).filter(|it| places.insert(&it.place))
+            for overlap in finding
+                .schedules
+                .iter()
+                .filter_map(Schedule::overlap)
+                .filter(|it| places.insert((&it.place, it.variant == Variant::Waiting)))
             {
                 if safe < harmful && !self.is_harmful(overlap, safe)? {
                     continue;
                 }
                 (harmful, safe) = (safe, SHORTEST_PAUSE);
+                // A short delay is the time after which a waiter got in, so the margin is probably close to it.
+                if harmful < USUAL_WAITING {
+                    let guess = Span::from_millis(harmful.as_millis() / 8 * 7);
+                    *(if self.is_harmful(overlap, guess)? { &mut harmful } else { &mut safe }) = guess;
+                }
                 while harmful.0 as f64 > safe.0 as f64 * PRECISION
                     && harmful.saturating_sub(safe) > SHORTEST_PAUSE
                 {
@@ -312,13 +354,12 @@ impl Search<'_, '_> {
             self.findings.replayed = Some(serial);
             return Ok(());
         }
-        let is_origin = |it: &&Schedule| plan::need(it) == Need::Order && name.starts_with(&format!("{it}:"));
-        if let Some(origin) = planned.iter().find(is_origin).cloned() {
+        let is_planned = planned.iter().any(|schedule| schedule.named(name).is_some());
+        let is_origin = |it: &&Schedule| !is_planned && name.starts_with(&format!("{it}:"));
+        for origin in planned.iter().filter(is_origin).cloned().collect::<Vec<_>>() {
             let result = self.pool.run(vec![self.job(origin, false)], 1, &self.profile).remove(0);
             planned.extend(
-                self.record_of(result)?
-                    .iter()
-                    .flat_map(|run| plan::follow_ups(run, &self.findings.reference)),
+                self.record_of(result)?.iter().flat_map(|run| follow_ups(run, &self.findings.reference)),
             );
         }
         let Some(schedule) = planned.iter().find_map(|schedule| schedule.named(name)) else {
@@ -326,6 +367,9 @@ impl Search<'_, '_> {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         };
         self.findings.planned = 1;
+        if schedule.hits_waiter() {
+            self.add_third_copy()?;
+        }
         let result = self.pool.run(vec![self.job(schedule, false)], 1, &self.profile).remove(0);
         match self.record_of(result)? {
             Some(run) => {

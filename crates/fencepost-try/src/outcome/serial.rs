@@ -102,7 +102,8 @@ pub fn partial(run: &RunRecord, work: &AcceptedWork, reference: &Reference) -> V
         let is_failure = !matches!(
             fault,
             InjectedFault::SetClock(_) | InjectedFault::SetStoreClock(_) | InjectedFault::Failover
-        ) && (fault.length().is_none() || fault.affects_server());
+        ) && (fault.length().is_none() || fault.affects_server())
+            && !run.schedule.hits_waiter();
         let copy = overlap.place.copy;
         let mut turns = vec![Turn { copy, extent: Extent::Fault(overlap.place.clone(), fault) }];
         turns.extend(work.turns().into_iter().filter(|turn| turn.copy != copy));
@@ -143,8 +144,15 @@ fn with_gaps(orders: &[Vec<Turn>], run: &RunRecord, reference: &Reference) -> Ve
         let lease = reference.longest_lease().map(|lease| lease + Span::from_secs(1));
         lease.filter(|lease| waited < lease.saturating_mul(3)).unwrap_or_else(|| reference.table_lease())
     });
+    // Three turns have too many orders to run those as well that differ only in the names of the copies.
+    let mut seen = BTreeSet::new();
+    let is_new = |turns: &&Vec<Turn>| {
+        let extents: Vec<Extent> = turns.iter().map(|turn| turn.extent.clone()).collect();
+        !reference.hints.are_alike || turns.len() < 3 || seen.insert(extents)
+    };
+    let orders: Vec<&Vec<Turn>> = orders.iter().filter(is_new).collect();
     let serial =
-        |gap| orders.iter().map(move |turns| Serial { turns: turns.clone(), gap, ..Serial::default() });
+        |gap| orders.iter().map(move |turns| Serial { turns: turns.to_vec(), gap, ..Serial::default() });
     serial(Span::ZERO).chain(gap.into_iter().flat_map(serial)).collect()
 }
 

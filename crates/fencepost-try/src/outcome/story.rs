@@ -129,7 +129,7 @@ impl Teller<'_> {
                     later.clone().find(|it| matches!(it.what, Happening::Resumed | Happening::Fault(_)));
                 let is_first =
                     !self.run.events[..index].iter().any(|it| matches!(it.what, Happening::Held { .. }));
-                if is_first && self.run.schedule.fault().is_some() {
+                if is_first && self.run.schedule.fault().is_some() && !self.run.schedule.hits_waiter() {
                     return None;
                 }
                 let length =
@@ -143,6 +143,7 @@ impl Teller<'_> {
                 });
                 let held = held.unwrap_or_default();
                 match *fault {
+                    _ if self.run.schedule.hits_waiter() => "is killed while it waits".to_owned(),
                     InjectedFault::Pause(_) => format!("is paused for {} {held}", time(delay)),
                     InjectedFault::SlowWork(_) | InjectedFault::Silence(_) => {
                         fault_line(fault.with_length(delay), ServerKind::Redis)
@@ -167,7 +168,8 @@ impl Teller<'_> {
             }
             Happening::Resumed | Happening::Logged { .. } => return None,
             Happening::Answered
-                if event.attempt == 0 && self.run.schedule.fault() == Some(InjectedFault::Kill) =>
+                if event.attempt == usize::from(self.run.schedule.hits_waiter())
+                    && self.run.schedule.fault() == Some(InjectedFault::Kill) =>
             {
                 return None;
             }

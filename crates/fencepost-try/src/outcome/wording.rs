@@ -65,9 +65,12 @@ pub(super) fn headline(finding: &OutcomeFinding, reference: &Reference) -> Strin
         }
         Symptom::Hung(attempt) => format!("{} never finished its work", who(attempt)),
         Symptom::Stuck(lock) => format!("nobody can get {lock} any more"),
+        Symptom::DroppedLock(lock) => {
+            let line = finding.run.attempts[0].last_line.as_ref().map(|it| format!(": {}", shorten(it, 120)));
+            format!("{} loses {lock} by renewing it, and fails{}", who(&0), line.unwrap_or_default())
+        }
         Symptom::OtherAnswers => {
-            let (own, usual) =
-                (answers(&finding.run), reference.usual().next().map(answers).unwrap_or_default());
+            let (own, usual) = (answers(&finding.run), reference.first().map(answers).unwrap_or_default());
             match reference.usual().any(|run| answers(run) == own) {
                 true => "the data are right, but the bodies of the answers are none that the copies give without overlap".to_owned(),
                 false => format!("the data are right, but the answers are {own}; without overlap they are {usual}"),
@@ -110,7 +113,7 @@ pub(super) fn needs(finding: &OutcomeFinding) -> String {
     };
     let shortest = time(finding.shortest_delay.unwrap_or(delay));
     match (overlap.fault, &overlap.variant) {
-        (None, _) if finding.margin > Some(Span::ZERO) => {
+        (None, _) if finding.needs_delay && finding.margin > Some(Span::ZERO) => {
             format!("a delay of {shortest}, which outlasts the lease")
         }
         (None, Variant::SecondHold(_)) => {
@@ -120,6 +123,15 @@ pub(super) fn needs(finding: &OutcomeFinding) -> String {
         (None, _) => format!("no fault, only an unlucky order: a delay of {} is enough", time(delay)),
         (Some(InjectedFault::SlowWork(_)), _) => {
             format!("a pause of {shortest}, or work that takes that much longer")
+        }
+        (Some(_), Variant::Third(_)) => {
+            format!("a pause of {shortest} before the release, and a third attempt")
+        }
+        (Some(_), Variant::Waiter) => "a copy that is killed while it waits for the lock".to_owned(),
+        (Some(InjectedFault::Cut), Variant::AfterLease(_)) => "a broken connection at a renewal".to_owned(),
+        (Some(_), Variant::AfterLease(_)) => "one renewal that fails".to_owned(),
+        (Some(InjectedFault::Pause(_)), Variant::Waiting) => {
+            format!("a pause of {shortest} while another copy waits")
         }
         (Some(InjectedFault::Pause(_)), _) => format!("a pause of {shortest}"),
         (Some(InjectedFault::Silence(_)), _) => {
@@ -140,6 +152,9 @@ pub(super) fn cure(cause: Cause, finding: &OutcomeFinding) -> &'static str {
         (Cause::LeaseRanOut | Cause::LockLost, Some(PartKind::Keys)) => {
             "Let Redis refuse the late write: with WATCH, or with a script that compares a fencing token. Or change \
              the value in one command, such as INCR. A longer or renewed lease only makes this rarer."
+        }
+        (Cause::StuckLock, _) if finding.run.schedule.hits_waiter() => {
+            "Give each place in the queue a lease too, so that the others pass a waiter that has died."
         }
         (Cause::NoLock, _) if changes_schema => {
             "Take a lock of the database, such as `pg_advisory_lock` or `GET_LOCK`, before the program looks at the \
@@ -192,6 +207,22 @@ pub(super) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
             "A copy removes the lock that another copy holds, so the next attempt gets in.",
             "Release the lock only if you got it, with a script that compares the owner and deletes in one step.",
         ),
+        Cause::TwoHolders => (
+            "The lock lets a copy in while another holds it, and no lease has ended.",
+            "Give each attempt an owner of its own, and let a waiter in only after it has checked that it is first.",
+        ),
+        Cause::SilentReacquire => (
+            "A late renewal takes or extends a lock that its copy has lost, and tells nobody.",
+            "Renew the lock only if it still has this owner, in one script, and stop the work if it has not.",
+        ),
+        Cause::RenewalStopped => (
+            "The renewals stop while the holder is still at work, and the holder does not notice.",
+            "Renew until the release, also after a renewal has failed, and stop the work once the lease has ended.",
+        ),
+        Cause::RenewalDropsLock => (
+            "The command that should extend the lease removes the lock, or shortens the lease.",
+            "Correct the renewal: check that it runs the right script, and the unit of its lease.",
+        ),
         Cause::Deadlock => (
             "Each copy waits for a lock that the other holds.",
             "Take locks and update rows in one fixed order, such as by id, or retry the whole transaction.",
@@ -238,7 +269,10 @@ pub(super) const fn remark(cause: Cause) -> Option<&'static str> {
         Cause::WrongKey => "another lock for the same data",
         Cause::ReadBeforeLock => "before it has the lock",
         Cause::ReleaseBeforeCommit => "before its write is committed",
-        Cause::LockNotAtomic | Cause::ForeignRelease => "another copy holds it",
+        Cause::LockNotAtomic | Cause::ForeignRelease | Cause::TwoHolders => "another copy holds it",
+        Cause::SilentReacquire => "another copy has had it",
+        Cause::RenewalStopped => "not renewed after this",
+        Cause::RenewalDropsLock => "this should renew it",
         Cause::ResultIgnored => "and goes on",
         Cause::LockLost => "its holder does not know",
         Cause::Deadlock => "each waited for the other",

@@ -7,7 +7,8 @@ use fencepost_wire::http::{ServiceRequest, Stub};
 use fencepost_wire::tls::{Authority, trust_variables};
 use std::ffi::OsString;
 use std::io;
-use std::sync::atomic::AtomicBool;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use tempfile::TempDir;
 
 /// Everything that is needed to start a testbed.
@@ -39,10 +40,10 @@ pub enum Work {
 }
 
 /// A certificate authority for one test, and the files through which programs trust it.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Certificates {
-    pub(super) authority: Authority,
-    folder: TempDir,
+    pub(super) authority: Arc<Authority>,
+    folder: Arc<TempDir>,
 }
 
 const PEM: &str = "authority.pem";
@@ -53,7 +54,7 @@ impl Certificates {
         let (authority, folder) = (Authority::new()?, scratch::folder()?);
         std::fs::write(folder.path().join(PEM), authority.certificate_pem())?;
         std::fs::write(folder.path().join(TRUST_STORE), authority.trust_store())?;
-        Ok(Certificates { authority, folder })
+        Ok(Certificates { authority: authority.into(), folder: folder.into() })
     }
 
     pub(super) fn variables(&self) -> Vec<(OsString, OsString)> {
@@ -65,6 +66,22 @@ impl Subject {
     /// Whether the copies stay up between runs.
     pub fn is_service(&self) -> bool {
         !matches!(self.work[0], Work::Run)
+    }
+
+    /// The same test with the second copy twice; `None` unless it has two copies.
+    pub fn with_third_copy(&self) -> Option<Subject> {
+        let [_, second] = &self.work[..] else { return None };
+        let mut setup = self.setup.clone();
+        setup.copies.push(setup.copies[1].clone());
+        Some(Subject {
+            setup,
+            work: [&self.work[..], std::slice::from_ref(second)].concat(),
+            stubs: self.stubs.clone(),
+            mock: self.mock.clone(),
+            certificates: self.certificates.clone(),
+            offers_tls: self.offers_tls.load(Ordering::Relaxed).into(),
+            is_cold: self.is_cold,
+        })
     }
 
     /// Whether two copies are the same program and get the same work.

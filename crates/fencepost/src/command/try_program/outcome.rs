@@ -168,7 +168,7 @@ pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
     };
     Ok(OutcomeSearch {
         subject: Arc::new(subject),
-        hints: Hints { keys: options.lock.clone(), lease: options.lease },
+        hints: Hints { keys: options.lock.clone(), lease: options.lease, ..Hints::default() },
         policy: Policy {
             accepted: options.accept.clone(),
             forbidden: options.forbid.clone(),

@@ -1,0 +1,137 @@
+//! Recognises the defects of a lock itself, which must not pass as the weakness of every lease.
+
+use super::cause::{Cause, Explanation};
+use super::locks::{KnownLocks, LockChange, LockEvent, LockKind};
+use super::reference::Reference;
+use crate::locks::round_lease;
+use crate::record::{Answer, RunRecord, Step};
+use crate::schedule::Variant;
+use fencepost_model::{Instant, Span};
+
+/// The words by which the message of a failing program shows that it concerns the lock.
+const LOCK_WORDS: [&str; 5] = ["lock", "lease", "mutex", "renew", "extend"];
+
+/// The events of one attempt on locks in Redis.
+fn on_keys(events: &[LockEvent], attempt: usize) -> impl DoubleEndedIterator<Item = &LockEvent> + Clone {
+    events.iter().filter(move |event| event.attempt == attempt && event.kind == LockKind::Key)
+}
+
+/// The later steps with which an attempt tries to write the same lock on the same server.
+fn later_writes<'a>(run: &'a RunRecord, event: &'a LockEvent) -> impl Iterator<Item = (usize, &'a Step)> {
+    let server = run.events[event.index].step().map(|step| step.server);
+    run.steps(event.attempt).filter(move |(index, step)| {
+        *index > event.index
+            && Some(step.server) == server
+            && step.statement.kind != fencepost_wire::StatementKind::Read
+            && step.keys.iter().any(|key| key.name == event.lock)
+    })
+}
+
+/// Finds a renewal that removes the lock, or that leaves less than half of the remaining lease.
+///
+/// A command that removes the key counts as a renewal if it names a lease. Some releases do that too, so the
+/// attempt also has to show that it wanted to keep the lock: it uses the lock again, or fails because of it.
+pub(super) fn dropping_renewal(run: &RunRecord, attempt: usize, locks: &KnownLocks) -> Option<LockEvent> {
+    let events = locks.events(run);
+    let line = run.attempts[attempt].last_line.as_deref().unwrap_or_default().to_lowercase();
+    let complains = line
+        .split(|c: char| !c.is_alphabetic())
+        .any(|word| LOCK_WORDS.iter().any(|wanted| word.starts_with(wanted)));
+    let is_dropping = |event: &&LockEvent| {
+        let mut earlier =
+            on_keys(&events, attempt).filter(|it| it.index < event.index && it.lock == event.lock);
+        let (at, step) = (run.events[event.index].at, run.events[event.index].step()?);
+        let previous = earlier.next_back()?;
+        let (expires, mut later) = (previous.expires()?, later_writes(run, event));
+        let lease = round_lease(expires.since(run.events[previous.index].at)).as_millis();
+        let names_lease = step.statement.name.contains("EXPIRE")
+            || step
+                .statement
+                .text
+                .split(' ')
+                .skip(2)
+                .filter_map(|word| word.parse::<f64>().ok())
+                .any(|number| [number, number * 1000.0].contains(&(lease as f64)));
+        let finds_it_gone = later
+            .next()
+            .is_some_and(|(_, step)| step.keys.iter().any(|key| key.name == event.lock && !key.is_written));
+        let ends_it = match event.change {
+            LockChange::Released => names_lease,
+            LockChange::Renewed { expires: Some(new) } => new.since(at).saturating_mul(2) < expires.since(at),
+            _ => false,
+        };
+        Some(ends_it && (finds_it_gone || complains))
+    };
+    on_keys(&events, attempt).find(|event| is_dropping(event) == Some(true)).cloned()
+}
+
+/// The renewal that has dropped the lock of the first attempt; `None` if there is none, or the attempt succeeds.
+pub(super) fn fails_by_renewal(run: &RunRecord, locks: &KnownLocks) -> Option<LockEvent> {
+    let has_failed = run
+        .attempts
+        .first()?
+        .answer()
+        .is_some_and(|it| it.is_crash() || matches!(it, Answer::Exit(_)) && !it.is_success());
+    dropping_renewal(run, 0, locks).filter(|_| has_failed)
+}
+
+/// Explains damage after a lease has ended, if the lock is to blame and not the delay. `lost` is the event in
+/// which another attempt found the lock free.
+pub(super) fn after_expiry(
+    run: &RunRecord,
+    events: &[LockEvent],
+    lost: &LockEvent,
+    margin: Option<Span>,
+    reference: &Reference,
+) -> Option<Explanation> {
+    let variant = run.schedule.overlap().map(|overlap| &overlap.variant);
+    let last_effect = reference.effects(run, lost.attempt).last().map(|effect| effect.index);
+    let removal = on_keys(events, lost.attempt).find(|it| it.change == LockChange::RemovedForeign);
+    if let Some(removal) = removal.filter(|_| last_effect < Some(lost.index)) {
+        return Some(Explanation { margin, ..Cause::ForeignRelease.at(Some(removal.index)) });
+    }
+    if matches!(variant, Some(Variant::AfterLease(_))) || renewals_end_early(run, lost.attempt, reference) {
+        let last = on_keys(events, lost.attempt).rfind(|it| it.index < lost.index && it.expires().is_some());
+        return Some(Cause::RenewalStopped.at(last.map(|event| event.index)));
+    }
+    // The threads of one attempt cannot be told apart, so one's grant would look like another's renewal.
+    let (index, step) = later_writes(run, lost).next().filter(|_| run.attempts.len() > 1)?;
+    let keeps_it = step.keys.iter().any(|key| key.name == lost.lock && key.is_written && key.after.is_some());
+    (keeps_it && last_effect > Some(index))
+        .then(|| Explanation { margin, ..Cause::SilentReacquire.at(Some(index)) })
+}
+
+/// Whether the copy of this attempt renews its lock when it works alone, and still has an effect after the lease.
+fn renewals_end_early(run: &RunRecord, attempt: usize, reference: &Reference) -> bool {
+    reference.led_by(run.attempts[attempt].copy).any(|alone| {
+        let events = reference.locks.events(alone);
+        reference.effects(alone, 0).iter().any(|effect| {
+            let last = on_keys(&events, 0).rfind(|event| event.index < effect.index);
+            let at = alone.events[effect.index].at;
+            last.is_some_and(|it| matches!(it.change, LockChange::Renewed { expires: Some(end) } if end < at))
+        })
+    })
+}
+
+/// Explains the work of an attempt that was never granted the lock.
+pub(super) fn without_grant(run: &RunRecord, events: &[LockEvent], refusal: &LockEvent) -> Explanation {
+    let is_same = |it: &&LockEvent| it.lock == refusal.lock && it.change == LockChange::Refused;
+    let work = run
+        .steps(refusal.attempt)
+        .find(|(index, step)| *index > refusal.index && !step.statement.objects.contains(&refusal.lock));
+    let tries = events.iter().filter(|it| it.attempt == refusal.attempt).filter(is_same);
+    let last = tries.take_while(|it| work.is_none_or(|(index, _)| it.index < index)).last();
+    let last = last.unwrap_or(refusal);
+    let keys = run.events[last.index].step().into_iter().flat_map(|step| &step.keys);
+    if keys.into_iter().any(|key| key.name == last.lock && key.is_written) {
+        return Cause::TwoHolders.at(Some(last.index));
+    }
+    // In the worst case, the waiter arrives just after the grant.
+    let at = |event: &LockEvent| run.events[event.index].at;
+    let granted = events.iter().rfind(|it| it.is_grant() && it.lock == last.lock && it.index < refusal.index);
+    let is_waiting = run.schedule.overlap().is_some_and(|it| it.variant == Variant::Waiting);
+    let margin = run.delay().filter(|_| is_waiting).map(|(paused, _)| {
+        at(last).since(at(refusal)).saturating_sub(paused.since(granted.map_or(Instant::START, at)))
+    });
+    Explanation { margin, ..Cause::ResultIgnored.at(Some(last.index)) }
+}

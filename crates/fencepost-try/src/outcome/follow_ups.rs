@@ -1,0 +1,132 @@
+//! Chooses further schedules from what a harmless run has shown.
+
+use super::cause::objects;
+use super::locks::{self, LockChange};
+use super::plan::place;
+use super::reference::Reference;
+use crate::fault::InjectedFault;
+use crate::record::{Happening, RunRecord, Step};
+use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
+use fencepost_model::Span;
+use fencepost_wire::{Fact, StatementKind};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The pause during which another copy waits for a lock whose lease is not known. Most time-outs are shorter.
+pub(super) const USUAL_WAITING: Span = Span::from_secs(31);
+/// The longest such pause for a lock with a lease.
+const LONGEST_WAITING: Span = Span::from_secs(660);
+
+/// A harmless run in which the first attempt was stopped once.
+struct Origin<'a> {
+    run: &'a RunRecord,
+    reference: &'a Reference,
+    overlap: &'a Overlap,
+    /// The indices of the events at which the first attempt stopped and went on.
+    held: usize,
+    resumed: usize,
+}
+
+/// The schedules that a harmless run suggests.
+pub(super) fn follow_ups(run: &RunRecord, reference: &Reference) -> Vec<Schedule> {
+    let position = |is_wanted: fn(&Happening) -> bool| {
+        run.events.iter().position(|it| it.attempt == 0 && is_wanted(&it.what))
+    };
+    let held = position(|what| matches!(what, Happening::Held { .. }));
+    let (Some(overlap), Some(held), Some(resumed), 2..) =
+        (run.schedule.overlap(), held, position(|it| *it == Happening::Resumed), run.attempts.len())
+    else {
+        return Vec::new();
+    };
+    let origin = Origin { run, reference, overlap, held, resumed };
+    let events = reference.locks.events(run);
+    let removal = events.iter().find(|it| it.change == LockChange::RemovedForeign).map(|it| it.index);
+    match (overlap.fault, &overlap.variant) {
+        (None, Variant::Plain) => {
+            let again = removal.filter(|index| *index < resumed).map(|_| origin.with(None, Variant::Again));
+            again.into_iter().chain(origin.second_holds()).chain(origin.with_waiter()).collect()
+        }
+        (Some(pause @ InjectedFault::Pause(_)), Variant::TakenOver) if removal.is_some() => {
+            origin.third_attempt(pause).into_iter().collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+impl Origin<'_> {
+    fn with(&self, fault: Option<InjectedFault>, variant: Variant) -> Schedule {
+        Schedule::Overlap(Overlap { fault, variant, ..self.overlap.clone() })
+    }
+
+    /// Holds the second copy too, at each write whose data the first still needs. That matters only if it has
+    /// used the data of the first copy's held write by then.
+    fn second_holds(&self) -> Vec<Schedule> {
+        let (rest, mut schedules) = (touched(self.run, 0, |index| index > self.resumed), Vec::new());
+        let Some((_, (true, shared))) = rest.first() else { return schedules };
+        let (counts, mut has_met) = (self.reference.pace().counts, false);
+        for (step, (is_write, objects)) in &touched(self.run, 1, |index| index < self.resumed) {
+            let is_needed = rest.iter().any(|(_, (_, later))| !later.is_disjoint(objects));
+            if has_met
+                && *is_write
+                && is_needed
+                && step.count <= *counts.get(&step.statement.name).unwrap_or(&1)
+            {
+                schedules.push(self.with(None, Variant::SecondHold(self.of_next(step))));
+            }
+            has_met |= !objects.is_disjoint(shared);
+        }
+        schedules
+    }
+
+    fn of_next(&self, step: &Step) -> Place {
+        place(self.run.attempts[1].copy, step, Moment::Before)
+    }
+
+    fn is_next_blocked(&self) -> bool {
+        self.run.attempts[1].answer.as_ref().is_none_or(|(at, _)| *at > self.run.events[self.resumed].at)
+    }
+
+    /// Tests the copy that waits while the first is held before an effect. It may give up after a while, and
+    /// go on without the lock. If it has joined a queue, its death may block the queue or let another copy in.
+    fn with_waiter(&self) -> Vec<Schedule> {
+        let Origin { run, reference, held, resumed, .. } = *self;
+        let next = run.steps(0).find(|(index, _)| *index > resumed).map(|(index, _)| index);
+        if !self.is_next_blocked() || reference.effects(run, 0).iter().all(|it| Some(it.index) != next) {
+            return Vec::new();
+        }
+        let events = reference.locks.events(run);
+        let own = locks::held(events.iter().filter(|event| event.attempt == 0 && event.index < held));
+        let left = own.into_iter().filter_map(|lock| lock.expires()).map(|it| it.since(run.events[held].at));
+        let length =
+            left.map(|left| Span(left.0 / 10 * 9).min(LONGEST_WAITING)).min().unwrap_or(USUAL_WAITING);
+        let pause = InjectedFault::Pause(Span::from_millis(length.as_millis()));
+        let mut waiting = run.steps(1).filter(|(index, _)| *index < resumed).flat_map(|(_, step)| &step.keys);
+        let has_queue = waiting.any(|key| key.is_written) || run.attempts.len() > 2;
+        let killed = has_queue.then(|| self.with(Some(InjectedFault::Kill), Variant::Waiter));
+        [self.with(Some(pause), Variant::Waiting)].into_iter().chain(killed).collect()
+    }
+
+    /// Lets a third attempt begin once the first, whose work is done, has released its lock late.
+    fn third_attempt(&self, pause: InjectedFault) -> Option<Schedule> {
+        let is_done = self.reference.effects(self.run, 0).iter().all(|effect| effect.index < self.held);
+        let effects = self.reference.effects(self.run, 1);
+        let step = self.run.events[effects.first().filter(|_| is_done)?.index].step()?;
+        Some(self.with(Some(pause), Variant::Third(self.of_next(step))))
+    }
+}
+
+/// A step with whether it can write, and the data that it uses. A commit uses the data of its transaction.
+type Access<'a> = (&'a Step, (bool, BTreeSet<String>));
+
+fn touched(run: &RunRecord, attempt: usize, is_wanted: impl Fn(usize) -> bool) -> Vec<Access<'_>> {
+    let (mut all, mut open) = (Vec::new(), BTreeMap::<usize, BTreeSet<String>>::new());
+    for (index, step) in run.steps(attempt) {
+        let (mut used, is_write) = (objects(step), step.statement.kind != StatementKind::Read);
+        if step.facts.iter().any(|fact| matches!(fact, Fact::Committed | Fact::RolledBack)) {
+            used.extend(open.remove(&step.connection).unwrap_or_default());
+        } else if is_write && step.keys.is_empty() {
+            open.entry(step.connection).or_default().extend(used.clone());
+        }
+        all.extend(is_wanted(index).then_some((step, (is_write, used))));
+    }
+    all
+}
