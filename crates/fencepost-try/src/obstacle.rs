@@ -46,7 +46,7 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
             let (server, option) = usual_server(*port).unwrap_or(("Redis", "redis"));
             format!(
                 "{who} wanted to connect to {address}, which is no part of this test, and was refused; if that is \
-                 its {server}, type `--{option} {port}`"
+                 its {server}, type `--{option} {port}`, and start any other store with `--store COMMAND`"
             )
         }
         UncontrolledAction::UnixSocket(path) => format!(

@@ -30,6 +30,8 @@ pub struct Setup {
     pub limit: Span,
     /// The user's own databases, which programs write to.
     pub databases: Vec<DatabaseRoute>,
+    /// The shell commands that start further stores of the user.
+    pub stores: Vec<String>,
     /// Prepares the data before the run.
     pub before: Option<ProgramCommand>,
     /// Checks the data after the run. An exit code other than 0 means that they are wrong.
@@ -56,6 +58,7 @@ impl Setup {
             lock_servers: vec![0],
             limit: USUAL_LIMIT,
             databases: Vec::new(),
+            stores: Vec::new(),
             before: None,
             after: None,
             lines: LinePatterns::default(),

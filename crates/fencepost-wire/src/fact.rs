@@ -63,6 +63,13 @@ pub enum Fact {
     /// The statement began a snapshot that the whole transaction reads, as with `REPEATABLE READ`.
     TookSnapshot,
     Called(Call),
+    /// The statement is a message to a store of the user, and may have changed anything there.
+    Sent {
+        /// The bytes, each as one character. The headers of an HTTP request are left out.
+        content: String,
+        /// The status of the response; `None` unless the protocol is HTTP.
+        status: Option<u16>,
+    },
     Failed {
         kind: Failure,
         code: String,

@@ -16,6 +16,7 @@ mod session;
 pub mod shape;
 pub mod smtp;
 mod sql;
+pub mod store;
 mod text;
 pub mod tls;
 

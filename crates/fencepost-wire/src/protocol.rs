@@ -6,6 +6,7 @@ use crate::opaque::OpaqueSession;
 use crate::postgres::{PostgresContents, PostgresSession};
 use crate::redis::{RedisContents, RedisSession};
 use crate::smtp::SmtpSession;
+use crate::store::StoreSession;
 use crate::{Contents, Session, http, postgres, redis};
 
 /// The protocols that a connection may turn out to speak.
@@ -97,6 +98,10 @@ pub const OPAQUE: Protocol = Protocol {
     session: |peer| Box::new(OpaqueSession::new(peer.host)),
     contents: None,
 };
+
+/// Any protocol of a store that the user starts.
+pub const STORE: Protocol =
+    Protocol { name: "a store", session: |_| Box::new(StoreSession::default()), ..OPAQUE };
 
 pub fn named(name: &str) -> Option<&'static Protocol> {
     ALL.iter().copied().find(|protocol| protocol.name == name)

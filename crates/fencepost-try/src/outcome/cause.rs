@@ -5,9 +5,10 @@ use super::effects::Effect;
 use super::judge::{Symptom, has_deadlock};
 use super::locks::{LockChange, LockEvent, LockKind};
 use super::reference::Reference;
+use super::stores;
 use crate::fault::InjectedFault;
 use crate::record::{RunRecord, Step};
-use crate::schedule::Schedule;
+use crate::schedule::{Schedule, Variant};
 use fencepost_model::Span;
 use fencepost_wire::{Fact, Failure, shape};
 use std::collections::BTreeSet;
@@ -131,8 +132,14 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
     if let Some(explanation) = unlocked.filter(is_first).map(|(_, explanation)| explanation).or(broken) {
         return explanation;
     }
-    if run.schedule.hits_waiter() {
-        return Cause::TwoHolders.at(None);
+    match run.schedule.overlap().map(|overlap| (overlap.fault, &overlap.variant)) {
+        Some((_, Variant::Waiter)) => return Cause::TwoHolders.at(None),
+        Some((_, Variant::Third(_))) => return Cause::ForeignRelease.at(None),
+        // A lock in a store cannot be seen. But the same order without the pause has done no damage.
+        Some((Some(InjectedFault::Pause(_)), _)) if stores::is_used(run) => {
+            return Cause::LeaseRanOut.at(None);
+        }
+        _ => {}
     }
     // Without a second copy at work during the first, only the failure itself can have done the damage.
     let has_failure = run.schedule.fault().is_some_and(|fault| fault.length().is_none());

@@ -9,6 +9,7 @@ use crate::record::{Attempt, RunRecord};
 use crate::schedule::{Extent, Overlap, Place, Schedule, Serial, Variant};
 use crate::testbed::{Gate, Subject, Testbed};
 use fencepost_model::{Instant, Span};
+use std::collections::BTreeSet;
 use std::io;
 
 /// The time that covers a few messages between a copy and its servers.
@@ -96,7 +97,7 @@ impl Driver<'_> {
 
     fn serial(&mut self, serial: &Serial) -> io::Result<()> {
         for (index, turn) in serial.turns.iter().enumerate() {
-            self.testbed.skip(if index == 0 { serial.wait } else { serial.gap });
+            self.skip(if index == 0 { serial.wait } else { serial.gap })?;
             let copy = turn.copy;
             match &turn.extent {
                 Extent::Whole => self.testbed.begin(copy)?,
@@ -279,10 +280,16 @@ impl Driver<'_> {
         let events = self.profile.locks.events(record);
         let was_granted =
             events.iter().any(|it| it.attempt == attempt && it.is_grant() && it.kind != LockKind::Row);
-        if record.schedule.fault().is_none() || left.is_empty() || was_granted {
+        // A lock in a store shows only in that the copy does less than usual.
+        let is_short = self.testbed.has_stores()
+            && record.schedule.fault().is_some_and(|fault| fault.length().is_none())
+            && record.steps(attempt).map(|(_, step)| &step.statement.name).collect::<BTreeSet<_>>().len()
+                < self.profile.pace.fewest_names;
+        if record.schedule.fault().is_none() || left.is_empty() && !is_short || was_granted {
             return Ok(());
         }
-        self.pass(self.time_to_expiry(&left), record.attempts[0].copy)?;
+        let unseen = if is_short { self.profile.table_lease } else { Span::ZERO };
+        self.pass(self.time_to_expiry(&left).max(unseen), record.attempts[0].copy)?;
         self.testbed.begin(copy)?;
         self.finish(copy).map(drop)
     }
@@ -372,11 +379,14 @@ impl Driver<'_> {
         if self.advance(copy, self.profile.patience, |_| false)? {
             return Ok(true);
         }
-        // A place in a queue may have a lease that cannot be seen.
-        let unseen =
-            if self.testbed.record.schedule.hits_waiter() { self.profile.table_lease } else { Span::ZERO };
+        // A place in a queue and a lock in a store may have a lease that cannot be seen.
+        let unseen = if self.testbed.record.schedule.hits_waiter() || self.testbed.has_stores() {
+            self.profile.table_lease
+        } else {
+            Span::ZERO
+        };
         let wait = self.time_to_expiry(&self.left_locks()).max(unseen);
-        self.testbed.skip(wait);
+        self.skip(wait)?;
         Ok(wait > Span::ZERO && self.advance(copy, self.profile.patience, |_| false)?)
     }
 
@@ -431,7 +441,14 @@ impl Driver<'_> {
     fn pass(&mut self, time: Span, copy: usize) -> io::Result<()> {
         let waited = if time > LONGEST_WAIT { REACTION } else { time };
         self.testbed.doze(waited, copy)?;
-        self.testbed.skip(time.saturating_sub(waited));
+        self.skip(time.saturating_sub(waited))
+    }
+
+    fn skip(&mut self, time: Span) -> io::Result<()> {
+        if self.testbed.has_stores() {
+            return self.testbed.idle(time);
+        }
+        self.testbed.skip(time);
         Ok(())
     }
 

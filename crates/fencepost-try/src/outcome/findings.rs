@@ -6,7 +6,7 @@ use super::plan::{Need, need};
 use super::reference::Reference;
 use crate::footprint::Touched;
 use crate::record::RunRecord;
-use crate::schedule::Schedule;
+use crate::schedule::{Schedule, Variant};
 use fencepost_model::Span;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -68,7 +68,9 @@ impl OutcomeFinding {
         let (kind, subject) = name_of(run, symptom);
         let cause = explanation.as_ref().map(|it| it.cause);
         let margin = explanation.as_ref().and_then(|it| it.margin);
-        let needs_delay = cause == Some(Cause::LeaseRanOut) || margin.is_some();
+        let is_late_release =
+            run.schedule.overlap().is_some_and(|it| matches!(it.variant, Variant::Third(_)));
+        let needs_delay = cause == Some(Cause::LeaseRanOut) || margin.is_some() || is_late_release;
         OutcomeFinding {
             name: format!("{}:{subject}", cause.map_or(kind, Cause::name)),
             symptom: symptom.clone(),
@@ -145,7 +147,13 @@ impl Findings {
         Findings { reference, policy, ..Findings::default() }
     }
 
-    pub fn add(&mut self, finding: OutcomeFinding) {
+    pub fn add(&mut self, mut finding: OutcomeFinding) {
+        // If no order does this damage, a lock in the store has prevented it until the fault.
+        let needs_fault = finding.run.schedule.fault().is_some() && !self.by_name.contains_key(&finding.name);
+        if finding.cause() == Some(Cause::NoLock) && needs_fault && super::stores::is_used(&finding.run) {
+            finding.name = finding.name.replacen(Cause::NoLock.name(), Cause::LockLost.name(), 1);
+            finding.explanation = Some(Cause::LockLost.at(None));
+        }
         let Some(known) = self.by_name.get_mut(&finding.name) else {
             self.by_name.insert(finding.name.clone(), finding);
             return;

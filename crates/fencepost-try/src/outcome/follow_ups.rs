@@ -4,6 +4,7 @@ use super::cause::objects;
 use super::locks::{self, LockChange};
 use super::plan::place;
 use super::reference::Reference;
+use super::stores;
 use crate::fault::InjectedFault;
 use crate::record::{Happening, RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
@@ -43,7 +44,8 @@ pub(super) fn follow_ups(run: &RunRecord, reference: &Reference) -> Vec<Schedule
     match (overlap.fault, &overlap.variant) {
         (None, Variant::Plain) => {
             let again = removal.filter(|index| *index < resumed).map(|_| origin.with(None, Variant::Again));
-            again.into_iter().chain(origin.second_holds()).chain(origin.with_waiter()).collect()
+            [again.into_iter().collect(), origin.second_holds(), origin.with_waiter(), origin.in_store()]
+                .concat()
         }
         (Some(pause @ InjectedFault::Pause(_)), Variant::TakenOver) if removal.is_some() => {
             origin.third_attempt(pause).into_iter().collect()
@@ -90,7 +92,8 @@ impl Origin<'_> {
     fn with_waiter(&self) -> Vec<Schedule> {
         let Origin { run, reference, held, resumed, .. } = *self;
         let next = run.steps(0).find(|(index, _)| *index > resumed).map(|(index, _)| index);
-        if !self.is_next_blocked() || reference.effects(run, 0).iter().all(|it| Some(it.index) != next) {
+        let effects = reference.effects(run, 0);
+        if !self.is_next_blocked() || !effects.is_empty() && effects.iter().all(|it| Some(it.index) != next) {
             return Vec::new();
         }
         let events = reference.locks.events(run);
@@ -105,11 +108,21 @@ impl Origin<'_> {
         [self.with(Some(pause), Variant::Waiting)].into_iter().chain(killed).collect()
     }
 
+    /// Pauses the first copy if it has kept the next from its work, because it may hold a lease in a store.
+    fn in_store(&self) -> Vec<Schedule> {
+        let is_kept_out = self.is_next_blocked() || stores::falls_short(self.run, 1, self.reference);
+        if !stores::is_used(self.run) || !is_kept_out {
+            return Vec::new();
+        }
+        let pause = InjectedFault::Pause(self.reference.table_lease());
+        [self.with(Some(pause), Variant::Plain)].into_iter().chain(self.third_attempt(pause)).collect()
+    }
+
     /// Lets a third attempt begin once the first, whose work is done, has released its lock late.
     fn third_attempt(&self, pause: InjectedFault) -> Option<Schedule> {
         let is_done = self.reference.effects(self.run, 0).iter().all(|effect| effect.index < self.held);
-        let effects = self.reference.effects(self.run, 1);
-        let step = self.run.events[effects.first().filter(|_| is_done)?.index].step()?;
+        let alone = self.reference.led_by(self.run.attempts[1].copy).next().filter(|_| is_done)?;
+        let step = alone.events[self.reference.effects(alone, 0).first()?.index].step()?;
         Some(self.with(Some(pause), Variant::Third(self.of_next(step))))
     }
 }

@@ -5,9 +5,10 @@ use super::locks::{self, LockChange, LockKind};
 use super::parts::{self, Part, PartKind, Parts, differing};
 use super::reference::Reference;
 use super::serial::{self, AcceptedWork};
+use super::stores;
 use crate::fault::InjectedFault;
 use crate::record::{Answer, Happening, RunRecord, Step};
-use crate::schedule::{Moment, Schedule, Serial};
+use crate::schedule::{Moment, Schedule, Serial, Variant};
 use fencepost_model::Span;
 use fencepost_wire::{Fact, Failure, shape};
 use std::collections::BTreeSet;
@@ -426,6 +427,11 @@ fn progress(run: &RunRecord, reference: &Reference) -> Option<Symptom> {
         if is_stuck && run.attempts[left.attempt].answer.is_some() {
             return Some(Symptom::Stuck(left.lock.clone()));
         }
+    }
+    let has_come_back = run.attempts[..last].iter().any(|it| it.copy == run.attempts[last].copy)
+        && run.schedule.overlap().is_some_and(|it| it.variant == Variant::Plain);
+    if has_come_back && stores::is_used(run) && stores::is_locked_out(run, last, reference) {
+        return Some(Symptom::Stuck("the lock in the store".to_owned()));
     }
     let is_hit = |attempt: usize| {
         let fault = run.schedule.fault().filter(|fault| fault.length().is_none() || fault.affects_server());

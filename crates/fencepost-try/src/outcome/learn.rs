@@ -139,7 +139,7 @@ fn fails_alone(subject: &Subject, run: &RunRecord, limit: Span) -> Option<Unjudg
     let has_call =
         run.facts().any(|fact| matches!(fact, fencepost_wire::Fact::Called(_))) && subject.mock.is_none();
     let stub = if has_call && subject.stubs.is_empty() {
-        ", and `--stub` answers its calls with more than `200 {}`"
+        ", and `--stub` answers its calls with more than `200 {}`, as `--store COMMAND` does for a store"
     } else {
         ""
     };
@@ -166,10 +166,14 @@ fn without_basis(subject: &Subject, reference: &Reference) -> Option<Unjudgeable
     let run = reference.usual().next()?;
     let has_effects =
         |run: &RunRecord| (0..run.attempts.len()).any(|it| !reference.effects(run, it).is_empty());
-    let (message, help) = if !reference.usual().any(has_effects) {
+    let is_checked = subject.setup.after.is_some() && reference.usual().any(super::stores::is_used);
+    let (message, help) = if !reference.usual().any(has_effects) && !is_checked {
         let answer =
             run.attempts[0].answer().map(|it| super::wording::answered(it, true)).unwrap_or_default();
         let help = match subject.is_service() {
+            _ if super::stores::is_used(run) => {
+                "the data in the store cannot be compared, so check them with `--after COMMAND`"
+            }
             true => "check the request, and prepare its data with `--before COMMAND`",
             false => "if it prints a line when its work is done, name that line with `--effect REGEX`",
         };

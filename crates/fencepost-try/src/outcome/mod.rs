@@ -21,5 +21,6 @@ pub mod report;
 pub mod saved;
 pub mod search;
 mod serial;
+mod stores;
 pub mod story;
 pub(crate) mod wording;

@@ -3,6 +3,7 @@
 use super::drive::LONGEST_WAIT;
 use super::locks::{self, LockChange, LockEvent, LockKind};
 use super::reference::Reference;
+use super::stores;
 use crate::fault::InjectedFault;
 use crate::places::{FaultType, OUTAGE};
 use crate::record::{RunRecord, Step};
@@ -175,7 +176,10 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
     let step =
         Span::from_secs(lease.unwrap_or_else(|| reference.table_lease()).as_millis().div_ceil(1000) + 1).0
             as i64;
-    let is_change = site.is_effect || site.changes_lock;
+    let is_message = stores::is_message(site.step);
+    let is_change = site.is_effect || site.changes_lock || is_message && site.is_write();
+    // For a protocol that is not known, an error would only be another broken connection.
+    let has_errors = !matches!(site.step.facts[..], [Fact::Sent { status: None, .. }]);
     let is_locked_effect = site.is_effect && site.holds_lock;
     let holds_key = site.is_effect && lease.is_some();
     let planned = [
@@ -184,7 +188,9 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
         (
             Before,
             Error,
-            (site.is_write() || site.follows_change) && site.step.statement.kind != StatementKind::Lock,
+            (site.is_write() || site.follows_change)
+                && site.step.statement.kind != StatementKind::Lock
+                && has_errors,
         ),
         (Before, Terminate, site.is_effect),
         (After, Kill, is_change && !site.is_last),

@@ -47,6 +47,8 @@ pub struct Pace {
     pub duration: Span,
     /// The most times that an attempt sends each statement, by name.
     pub counts: BTreeMap<String, u32>,
+    /// The fewest different statements that an attempt sends.
+    pub fewest_names: usize,
 }
 
 impl Reference {
@@ -150,7 +152,11 @@ impl Reference {
     }
 
     pub fn pace(&self) -> Pace {
-        let mut pace = Pace::default();
+        let names = |run: &RunRecord, attempt| {
+            run.steps(attempt).map(|(_, step)| &step.statement.name).collect::<BTreeSet<_>>().len()
+        };
+        let all = self.usual().flat_map(|run| (0..run.attempts.len()).map(move |it| names(run, it)));
+        let mut pace = Pace { fewest_names: all.min().unwrap_or(0), ..Pace::default() };
         for run in self.usual() {
             for (_, Step { statement, count, .. }) in (0..run.attempts.len()).flat_map(|it| run.steps(it)) {
                 let most = pace.counts.entry(statement.name.clone()).or_default();

@@ -207,7 +207,9 @@ impl Findings {
             |it: &Schedule| it.fault() == Some(crate::fault::InjectedFault::Restart { keeps_data: false });
         let keeps_data = self.reference.longest_lease().is_some() && keeps_data_in_redis(&self.reference);
         let unused: Vec<String> = self.unused_names().into_iter().map(|name| format!("`{name}`")).collect();
+        let store = "The store never restarted, and only `--after COMMAND` can check its data.";
         let sentences = [
+            self.reference.usual().any(super::stores::is_used).then(|| store.to_owned()),
             has_loop.then(|| {
                 format!(
                     "Of a statement in a loop, only the first {MAX_REPEATS} repeats and the last were places."

@@ -1,6 +1,5 @@
 //! Tries one schedule after the other: orders first, then faults.
 
-use super::cause::Cause;
 use super::drive::Profile;
 use super::findings::{Findings, OutcomeFinding, Policy};
 use super::follow_ups::{USUAL_WAITING, follow_ups};
@@ -123,6 +122,9 @@ impl Search<'_, '_> {
             }
         }
         let (options, reference) = (self.options, &self.findings.reference);
+        if options.subject.setup.after.is_none() {
+            self.findings.unclear.extend(super::stores::unseen_data(reference));
+        }
         let mut orders = plan::orders(&options.subject, reference);
         let mut faults = plan::faults(&options.subject, reference, &options.kinds);
         if let Some(name) = &options.replay {
@@ -142,7 +144,7 @@ impl Search<'_, '_> {
         let (pairs, waits): (Vec<_>, Vec<_>) =
             std::mem::take(&mut self.follow_ups).into_iter().partition(|it| it.fault().is_none());
         let (on_waiters, waits): (Vec<_>, Vec<_>) = waits.into_iter().partition(Schedule::hits_waiter);
-        faults.extend(waits);
+        faults.splice(..0, waits);
         faults.sort_by_key(plan::need);
         self.try_all(&pairs)?;
         self.try_all(&faults)?;
@@ -305,7 +307,7 @@ impl Search<'_, '_> {
     /// Finds the longest harmless pause by bisection, where the end of the lease cannot be seen.
     fn find_margins(&mut self) -> io::Result<()> {
         let all = self.findings.sorted().into_iter();
-        let unknown = all.filter(|it| it.cause() == Some(Cause::LeaseRanOut) && it.margin.is_none());
+        let unknown = all.filter(|it| it.cause().is_some() && it.needs_delay && it.margin.is_none());
         for finding in unknown.cloned().collect::<Vec<_>>() {
             let Some(mut harmful) = finding.shortest_delay else { continue };
             let (mut safe, mut places) = (harmful, BTreeSet::new());

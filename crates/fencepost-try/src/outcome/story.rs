@@ -213,6 +213,7 @@ impl Teller<'_> {
             Weight::Essential
         } else if is_lock
             || is_clue
+            || super::stores::is_message(step) && self.damaged.is_none()
             || self.damaged.is_some_and(|name| used.contains(name))
             || is_end && step.facts.iter().any(is_central)
         {
@@ -258,7 +259,10 @@ impl Teller<'_> {
             Fact::Committed if is_implied => Some((1, "commits".to_owned())),
             Fact::RolledBack if is_implied => Some((1, "rolls back".to_owned())),
             Fact::Called(call) if call.key.is_some() => Some((2, format!("sends {text}, with a key"))),
-            Fact::Called(_) => Some((2, format!("sends {text}"))),
+            Fact::Called(_) | Fact::Sent { status: None, .. } => Some((2, format!("sends {text}"))),
+            Fact::Sent { status: Some(status), .. } => {
+                Some((2, format!("gets {status} for {}", shorten(&text, STATEMENT_CHARS - 13))))
+            }
             Fact::Wrote { .. } if commits => Some((2, text.clone())),
             Fact::Wrote { .. } => {
                 Some((2, format!("{} (uncommitted)", shorten(&text, STATEMENT_CHARS - 14))))

@@ -27,16 +27,23 @@ impl Testbed {
     /// Runs the user's `--before` command, and returns the data that it leaves.
     pub fn prepare(subject: Arc<Subject>, host: Box<dyn Host>) -> io::Result<PreparedData> {
         let source = subject.setup.seal.files.clone();
-        let Some(before) = subject.setup.before.clone() else { return Ok(PreparedData::with_files(source)) };
+        if subject.setup.before.is_none() || !subject.setup.stores.is_empty() {
+            return Ok(PreparedData::with_files(source));
+        }
         let (mut testbed, files) = (Testbed::new(subject, host), source.fresh()?);
         testbed.host.set_files(files.clone());
-        testbed.start_mock()?;
-        if let Some(failure) = testbed.run_command(&before, BEFORE_MACHINE)? {
-            return Err(testbed.error(&format!("the command that prepares the data failed: {failure}")));
-        }
-        testbed.remove(Role::Mock)?;
-        testbed.wait(Span::from_millis(1))?;
+        testbed.run_before()?;
         testbed.into_prepared(files)
+    }
+
+    fn run_before(&mut self) -> io::Result<()> {
+        let Some(before) = self.subject.setup.before.clone() else { return Ok(()) };
+        self.start_mock()?;
+        if let Some(failure) = self.run_command(&before, BEFORE_MACHINE)? {
+            return Err(self.error(&format!("the command that prepares the data failed: {failure}")));
+        }
+        self.remove(Role::Mock)?;
+        self.wait(Span::from_millis(1))
     }
 
     /// Starts the servers with the prepared data and the services one after the other, and prepares a run.
@@ -53,8 +60,14 @@ impl Testbed {
         testbed.host.advance(Instant::START + prepared.took);
         testbed.load(prepared)?;
         testbed.files = prepared.files.clone();
-        if testbed.subject.is_service() {
+        if testbed.subject.is_service() || testbed.has_stores() {
             testbed.host.set_files(testbed.files.fresh()?);
+        }
+        if testbed.has_stores() {
+            testbed.start_stores()?;
+            testbed.run_before()?;
+        }
+        if testbed.subject.is_service() {
             testbed.copies.iter_mut().for_each(|copy| copy.starts = number);
             testbed.start_mock()?;
             (0..testbed.copies.len()).try_for_each(|copy| testbed.start_service(copy))?;
@@ -70,6 +83,7 @@ impl Testbed {
             ));
         }
         (testbed.record.troubles, testbed.record.touched) = (troubles, touched);
+        testbed.is_spent = testbed.has_stores();
         Ok(testbed)
     }
 
@@ -98,7 +112,7 @@ impl Testbed {
         }
         self.step_all_clocks(-(self.skipped.0 as i64));
         self.skipped = Span::ZERO;
-        if !self.subject.is_service() {
+        if !self.subject.is_service() && !self.has_stores() {
             self.host.set_files(self.files.fresh()?);
         }
         self.start_mock()?;
@@ -135,7 +149,8 @@ impl Testbed {
                 let is_silent = |it: &&Connection| it.role == Role::Copy(copy) && it.session.is_none();
                 let silent = self.connections.values().find(is_silent).map(Connection::address);
                 if let Some(address) = silent.filter(|_| self.is_working(copy)) {
-                    let help = "if that is MySQL or MariaDB, name the port with `--mysql PORT`";
+                    let help = "if that is MySQL or MariaDB, name the port with `--mysql PORT`, and else start it \
+                                with `--store COMMAND`";
                     self.trouble(Role::Copy(copy), &format!("waits for {address} to speak first; {help}"));
                 }
                 self.keep_last_line(copy);
@@ -153,6 +168,7 @@ impl Testbed {
             after.environment.push(("FENCEPOST_SUCCEEDED".into(), succeeded.to_string().into()));
             self.record.failed_check = self.run_command(&after, AFTER_MACHINE)?;
         }
+        self.check_stores();
         self.record.library = self.library.map(|library| library.preset.to_owned());
         if let Some(shared) = self.data_files.shared(&self.subject.setup) {
             self.report(Role::Copy(0), &shared);
@@ -198,6 +214,7 @@ impl Testbed {
             // Only the files of a copy that is at work can hold the data of a run.
             Role::Copy(copy) if self.copies[copy].attempt.is_some() => self.data_files.add(copy, footprint),
             Role::Sender(copy) => self.record.touched.drop_local(self.ports(copy)),
+            Role::Store(store) => self.check_store_files(store, &footprint),
             _ => {}
         }
     }
@@ -227,6 +244,7 @@ impl Role {
             Role::Sender(_) => "the command of `--send`",
             Role::Command => "the command of `--before` or `--after`",
             Role::Mock => "the mock",
+            Role::Store(_) => "the command of `--store`",
         }
         .to_owned()
     }

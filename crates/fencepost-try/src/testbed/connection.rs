@@ -43,7 +43,7 @@ pub(super) enum Upstream {
     /// The session answers by itself.
     None,
     Server(usize, StoreLink),
-    /// The user's mock, or a service that gets its request from a command.
+    /// The user's mock or store, or a service that gets its request from a command.
     Program(TcpStream),
 }
 
@@ -90,6 +90,11 @@ impl Connection {
             Upstream::Server(server, _) => Some(server),
             _ => None,
         }
+    }
+
+    /// Whether the connection goes to a server or to a store of the user.
+    pub fn is_to_server(&self) -> bool {
+        self.server().is_some() || self.speaks(&fencepost_wire::protocol::STORE)
     }
 
     pub fn speaks(&self, protocol: &Protocol) -> bool {

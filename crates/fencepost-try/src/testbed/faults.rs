@@ -101,11 +101,11 @@ impl Testbed {
                 self.copies[copy].silent_until = Instant::NEVER;
             }
             InjectedFault::Refuse(_) => {
-                self.disconnect(|connection| connection.server().is_some());
+                self.disconnect(|connection| connection.is_to_server());
                 self.refuse(true)?;
             }
             // To its clients, a server that keeps its data has only closed their connections.
-            InjectedFault::Restart { keeps_data: true } => self.disconnect(|it| it.server().is_some()),
+            InjectedFault::Restart { keeps_data: true } => self.disconnect(|it| it.is_to_server()),
             InjectedFault::Restart { keeps_data: false } => {
                 if let Some(server) = self.first_redis() {
                     self.disconnect(|connection| connection.server() == Some(server));

@@ -11,6 +11,7 @@ mod leap;
 mod network;
 mod servers;
 mod steps;
+mod stores;
 mod subject;
 mod work;
 
@@ -78,6 +79,8 @@ pub struct Testbed {
     /// Gives each run of a job its files. Services keep theirs as long as they keep their memory.
     files: FileSource,
     data_files: DataFiles,
+    /// The temporary folder of each store of the user.
+    store_folders: Vec<tempfile::TempDir>,
 }
 
 /// The job of a program on the testbed.
@@ -89,6 +92,8 @@ enum Role {
     /// The command of `--before` or `--after`.
     Command,
     Mock,
+    /// The command of this `--store`.
+    Store(usize),
 }
 
 struct Program {
@@ -179,6 +184,7 @@ impl Testbed {
             library: None,
             files: FileSource::default(),
             data_files: DataFiles::default(),
+            store_folders: Vec::new(),
         }
     }
 

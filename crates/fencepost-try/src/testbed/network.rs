@@ -6,7 +6,7 @@ use crate::obstacle::usual_server;
 use crate::store::{Received, ServerKind, has_large_reply, read_available};
 use fencepost_machine::host::{Host, MAX_SHORT_SLEEPS, ProgramId, UncontrolledAction, Woken};
 use fencepost_model::{Instant, Span};
-use fencepost_wire::protocol::{self, HTTP, OPAQUE, REDIS};
+use fencepost_wire::protocol::{self, HTTP, OPAQUE, REDIS, STORE};
 use fencepost_wire::{Output, Peer, Protocol, Session};
 use std::io::{self, Write};
 use std::net::TcpStream;
@@ -62,6 +62,7 @@ impl Testbed {
     fn protocol_at(&self, role: Role, port: u16) -> Option<&'static Protocol> {
         match self.named_server(port) {
             _ if self.service_at(role, port).is_some() => Some(&OPAQUE),
+            _ if self.store_at(port).is_some() => Some(&STORE),
             Some(kind) => Some(protocol::named(kind.name()).unwrap_or(&OPAQUE)),
             None => protocol::usual_at(port),
         }
@@ -86,7 +87,11 @@ impl Testbed {
             } else if let Some(protocol) = by_port.or_else(|| protocol::recognise(&plain)) {
                 self.open(id, protocol)?;
             } else if !plain.is_empty() {
-                self.trouble(role, &format!("speaks an unknown protocol to {address}, and was cut off"));
+                let help = "if that is its store, start it with `--store COMMAND`";
+                self.trouble(
+                    role,
+                    &format!("speaks an unknown protocol to {address}, and was cut off; {help}"),
+                );
                 self.hang_up(id);
             }
         }
@@ -118,7 +123,7 @@ impl Testbed {
             self.programs.get(&Role::Mock).filter(|_| protocol.name == HTTP.name && role != Role::Mock);
         let mock = mock.and_then(|mock| Some(self.host.listeners(mock.id).first()?.1));
         let kind = self.named_server(port).or_else(|| ServerKind::named(protocol.name));
-        let upstream = match (self.service_at(role, port).or(mock), kind) {
+        let upstream = match (self.service_at(role, port).or(mock).or_else(|| self.store_at(port)), kind) {
             (Some(address), _) => {
                 let stream = TcpStream::connect(address)?;
                 stream.set_nodelay(true)?;

@@ -7,7 +7,7 @@ use fencepost_machine::files::{FileSource, Files};
 use fencepost_machine::host::{Host, Woken};
 use fencepost_model::{Instant, Span};
 use fencepost_wire::{Change, Contents, Fact, Statement, StatementKind, Transport, protocol};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use tempfile::TempDir;
 
@@ -126,7 +126,10 @@ impl Testbed {
         if self.is_saved {
             self.ask(server, |contents, transport| contents.save(transport))?;
             self.changed_objects(server)?;
-        } else if kind == ServerKind::Redis && self.programs.contains_key(&Role::Command) {
+        } else if kind == ServerKind::Redis
+            && self.programs.contains_key(&Role::Command)
+            && !self.has_stores()
+        {
             self.servers[server].commands = Some(Vec::new());
         }
         Ok(server)
@@ -305,12 +308,19 @@ impl Testbed {
     pub(super) fn take_touched(&mut self) -> Touched {
         let mut touched = std::mem::take(&mut self.record.touched);
         touched.drop_local(self.servers.iter().map(|server| server.port).chain(self.subject.setup.ports()));
+        touched.drop_local(self.store_listeners().into_iter().map(|(port, _)| port));
         touched
     }
 
     /// Lists the servers that run, such as `PostgreSQL behind port 5432`.
     pub(super) fn server_names(&self) -> Vec<String> {
         let uses_model = self.subject.setup.uses_model;
-        self.servers.iter().map(|server| server.kind.describe(server.port, uses_model)).collect()
+        let ports: BTreeSet<u16> = self.store_listeners().into_iter().map(|(port, _)| port).collect();
+        let stores = ports.into_iter().map(|port| format!("your store behind port {port}"));
+        self.servers
+            .iter()
+            .map(|server| server.kind.describe(server.port, uses_model))
+            .chain(stores)
+            .collect()
     }
 }

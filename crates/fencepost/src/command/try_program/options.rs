@@ -90,6 +90,11 @@ pub(crate) struct Options {
     /// Start a private Consul behind this port
     #[arg(long, value_name = "PORT", help_heading = "Servers")]
     pub consul: Option<u16>,
+    /// Command that starts any other store, such as `mongod --dbpath $TMPDIR`. Each run starts it anew, and
+    /// `--after` checks its data
+    #[arg(long, value_name = "COMMAND", help_heading = "Servers")]
+    #[serde(deserialize_with = "one_or_several")]
+    pub store: Vec<String>,
 
     /// Redis server to use [default: a `redis-server` of this machine, or else the built-in model]
     #[arg(long, value_enum, help_heading = "Servers")]

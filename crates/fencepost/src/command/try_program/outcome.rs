@@ -26,7 +26,7 @@ use std::time::Duration;
 /// The first option that only this search understands; `None` if none is set.
 pub(super) fn outcome_option(args: &TryArgs) -> Option<&'static str> {
     let keys =
-        ["request", "send", "header", "data", "stub", "mock", "cold", "accept", "forbid", "floor", "grace"];
+        ["request", "send", "header", "data", "stub", "mock", "store", "cold", "accept", "forbid", "floor", "grace"];
     args.options
         .first_set(&keys)
         .or(args.replay.as_ref().map(|_| "replay"))
@@ -163,7 +163,7 @@ pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
         mock: options.mock.as_deref().map(shell),
         certificates: Certificates::new().map_err(|error| test.explain_io_error(&error))?,
         offers_tls: false.into(),
-        is_cold: options.cold,
+        is_cold: options.cold || !options.store.is_empty(),
         setup,
     };
     Ok(OutcomeSearch {

@@ -60,6 +60,7 @@ impl TestSetup {
         let mut setup = Setup {
             stagger: options.stagger.unwrap_or(Span::ZERO),
             limit: options.limit.unwrap_or(USUAL_LIMIT),
+            stores: options.store.clone(),
             before: options.before.as_deref().map(shell),
             after: options.after.as_deref().map(shell),
             lines: line_patterns(options)?,

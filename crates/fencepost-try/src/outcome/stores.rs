@@ -1,0 +1,125 @@
+//! Learns what it can about a store of the user from the messages that are sent to it.
+
+use super::reference::Reference;
+use crate::record::{RunRecord, Step};
+use fencepost_wire::Fact;
+use fencepost_wire::store::{OBJECT, is_text};
+use std::collections::BTreeMap;
+
+/// A byte this close to one that varies belongs to the same number, such as the high byte of a time.
+const SAME_NUMBER: usize = 2;
+
+/// The content of each message of an attempt, by its name and count.
+type Messages<'a> = BTreeMap<(&'a str, u32), &'a str>;
+
+pub(super) fn is_message(step: &Step) -> bool {
+    step.statement.objects == [OBJECT]
+}
+
+pub(super) fn is_used(run: &RunRecord) -> bool {
+    run.events.iter().filter_map(|event| event.step()).any(is_message)
+}
+
+/// Whether an attempt has left out something that its copy sends in each usual run, as if it had found a lock taken.
+pub(super) fn falls_short(run: &RunRecord, attempt: usize, reference: &Reference) -> bool {
+    let has = |run: &RunRecord, attempt: usize, step: &Step| {
+        run.steps(attempt).any(|(_, it)| it.statement.name == step.statement.name && it.count == step.count)
+    };
+    let usual = || attempts_of(reference, run.attempts[attempt].copy);
+    let mut steps = usual().take(1).flat_map(|(run, attempt)| run.steps(attempt));
+    steps.any(|(_, step)| !has(run, attempt, step) && usual().all(|(run, attempt)| has(run, attempt, step)))
+}
+
+/// Whether an attempt has ended at a message to the store, without any of the work that it usually does.
+pub(super) fn is_locked_out(run: &RunRecord, attempt: usize, reference: &Reference) -> bool {
+    run.steps(attempt).last().is_some_and(|(_, step)| is_message(step))
+        && reference.effects(run, attempt).is_empty()
+        && falls_short(run, attempt, reference)
+}
+
+fn attempts_of(reference: &Reference, copy: usize) -> impl Iterator<Item = (&RunRecord, usize)> {
+    let attempts =
+        reference.usual().flat_map(|run| (0..run.attempts.len()).map(move |attempt| (run, attempt)));
+    attempts.filter(move |(run, attempt)| run.attempts[*attempt].copy == copy)
+}
+
+/// Explains why the store may hold data besides a lock; `None` if each copy sends it the same, whether it works
+/// first or second. Nothing that one copy writes there then reaches the writes of the next.
+pub(super) fn unseen_data(reference: &Reference) -> Option<String> {
+    let help = "the data in the store cannot be compared, so check them with `--after COMMAND`";
+    let copies = reference.first().filter(|_| reference.usual().any(is_used))?.attempts.len();
+    if copies == 1 {
+        return Some(help.to_owned());
+    }
+    (0..copies).find_map(|copy| {
+        let messages = |is_first: bool| -> Vec<Messages<'_>> {
+            let own = attempts_of(reference, copy).filter(|(_, attempt)| (*attempt == 0) == is_first);
+            own.map(|(run, attempt)| messages(run, attempt)).collect()
+        };
+        let (first, later) = (messages(true), messages(false));
+        let mut names = first.iter().chain(&later).flat_map(|messages| messages.keys());
+        let (name, _) = names.find(|name| {
+            let contents = |all: &'_ [Messages<'_>]| -> Vec<Option<String>> {
+                all.iter().map(|messages| messages.get(*name).map(|it| (*it).to_owned())).collect()
+            };
+            !first.is_empty() && differ(&contents(&first), &contents(&later))
+        })?;
+        Some(format!("the message `{name}` depends on what an earlier copy has left in the store; {help}"))
+    })
+}
+
+fn messages(run: &RunRecord, attempt: usize) -> Messages<'_> {
+    let sent = run.steps(attempt).filter_map(|(_, step)| match step.facts.first()? {
+        Fact::Sent { content, .. } => Some(((step.statement.name.as_str(), step.count), content.as_str())),
+        _ => None,
+    });
+    sent.collect()
+}
+
+/// Whether a message differs between two groups of repeats, apart from the parts that vary within a group. `None`
+/// stands for a run in which it was not sent.
+fn differ(one: &[Option<String>], other: &[Option<String>]) -> bool {
+    let is_missing = |group: &[Option<String>]| group.iter().all(Option::is_none);
+    if is_missing(one) || is_missing(other) {
+        return [one, other].iter().any(|group| group.iter().all(Option::is_some));
+    }
+    let is_text = one.iter().chain(other).flatten().all(|content| is_text(content));
+    let split = |content: &String| -> Vec<String> {
+        match is_text {
+            true => content
+                .split(|c: char| !c.is_alphanumeric() && !".:+-_".contains(c))
+                .map(str::to_owned)
+                .collect(),
+            false => content.chars().map(String::from).collect(),
+        }
+    };
+    let groups = [one, other].map(|group| group.iter().flatten().map(split).collect::<Vec<_>>());
+    let (length, reach) = (groups[0][0].len(), if is_text { 0 } else { SAME_NUMBER });
+    let varies = |at: usize| groups.iter().any(|group| group.iter().any(|it| it.get(at) != group[0].get(at)));
+    groups.iter().flatten().any(|parts| parts.len() != length)
+        || (0..length).any(|at| {
+            groups[0][0][at] != groups[1][0][at] && !(at.saturating_sub(reach)..=at + reach).any(varies)
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    fn differ(one: [&str; 2], other: [&str; 2]) -> bool {
+        let [one, other] = [one, other].map(|group| group.map(|it| (!it.is_empty()).then(|| it.to_owned())));
+        super::differ(&one, &other)
+    }
+
+    #[test]
+    fn a_count_is_told_from_a_time_next_to_it() {
+        assert!(!differ(["n=1 t=9.5", "n=1 t=10.6"], ["n=1 t=9.9", "n=1 t=11"]));
+        assert!(differ(["n=1 t=9.5", "n=1 t=10.6"], ["n=2 t=9.9", "n=2 t=11"]));
+        assert!(!differ(["\x01\0t\0a\x01", "\x01\0t\0b\x01"], ["\x01\0t\0c\x02", "\x01\0t\0d\x02"]));
+        assert!(differ(["\x01\0t\0a\x01", "\x01\0t\0b\x01"], ["\x02\0t\0c\x02", "\x02\0t\0d\x02"]));
+    }
+
+    #[test]
+    fn a_message_that_only_the_first_copy_sends_counts_unless_it_is_chance() {
+        assert!(differ(["insert", "insert"], ["", ""]));
+        assert!(!differ(["ping", ""], ["", ""]));
+    }
+}
