@@ -2,6 +2,7 @@
 
 mod jobs;
 mod result;
+pub(crate) mod sections;
 mod semaphore;
 
 use crate::fault::InjectedFault;
@@ -44,6 +45,10 @@ pub enum ProgramFinding {
     NotDone(String),
     /// More copies were in the critical section at once than the semaphore has permits.
     OverCapacity { holders: usize, permits: usize },
+    /// Two copies were in the critical section at once, although no fault had hit them or a server.
+    TwoHolders,
+    /// Without any fault, several copies wait for ever for a lock that nobody uses.
+    Deadlock,
     /// Nobody can get the lock any more, because its holder does not know that it holds it.
     Stuck,
     /// The programs did not end, although they do without a fault.
@@ -82,6 +87,8 @@ impl ProgramFinding {
                 | ProgramFinding::DoneAgain { .. }
                 | ProgramFinding::NotDone(_)
                 | ProgramFinding::OverCapacity { .. }
+                | ProgramFinding::TwoHolders
+                | ProgramFinding::Deadlock
                 | ProgramFinding::Stuck
                 | ProgramFinding::NeverEnds
         )
@@ -163,6 +170,7 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, baseline: Option<&RunOutcome>)
     }
     findings.extend(jobs::findings(outcome, comparable));
     findings.extend(stuck(outcome, locks));
+    findings.extend(sections::two_holders(outcome).filter(|_| locks.is_by_lines()));
     if outcome.end != StopReason::Complete
         && baseline.is_some_and(|baseline| baseline.end == StopReason::Complete)
     {

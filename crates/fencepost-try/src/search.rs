@@ -1,7 +1,8 @@
 //! Runs a program without faults, then with each fault or pair of faults in turn.
 
 use crate::fault::PlacedFault;
-use crate::finding::{JudgedRun, gave_up, has_held_lock, judge};
+use crate::finding::sections::{entered_before, has_stalled};
+use crate::finding::{JudgedRun, ProgramFinding, gave_up, has_held_lock, judge};
 use crate::history::History;
 use crate::locks::Locks;
 use crate::log::Observation;
@@ -13,7 +14,7 @@ use crate::store::Replication;
 use fencepost_machine::host::Host;
 use fencepost_machine::in_virtual_time;
 use fencepost_machine::real_time::RealTimeHost;
-use fencepost_model::Span;
+use fencepost_model::{Instant, Span};
 use fencepost_model::StopFlag;
 use std::collections::BTreeMap;
 use std::io;
@@ -63,6 +64,9 @@ const AFTER_LEASE: Span = Span::from_millis(20);
 /// The time after which a sentinel has promoted the replica, so that a new program copy finds a primary.
 const PROMOTION: Span = Span::from_secs(4);
 
+/// The time between the starts of the copies in the run that shows whether they only block each other.
+const APART: Span = Span::from_secs(20);
+
 /// A program with this many connections probably uses a connection pool.
 const POOL: usize = 8;
 const HEAD_START: Span = Span::from_millis(20);
@@ -86,6 +90,10 @@ impl FaultSearch {
         {
             baseline = self.run_without_faults(self.setup.clone(), None)?;
         }
+        if self.is_deadlocked(&baseline)? {
+            baseline.judged.findings.insert(0, ProgramFinding::Deadlock);
+            return Ok(baseline);
+        }
         if gave_up(&baseline.outcome, &baseline.locks)
             && let Some(staggered) =
                 baseline.locks.longest_lease().and_then(|lease| self.staggered(&self.setup, lease))
@@ -105,6 +113,18 @@ impl FaultSearch {
                 .run_without_faults(Setup { stagger: HEAD_START, ..baseline.setup }, Some(baseline.locks))?;
         }
         Ok(FaultFreeRun { setup: Setup { limit: self.setup.limit, ..baseline.setup }, ..baseline })
+    }
+
+    /// Whether the copies have stopped working only because they started together. If they start far apart,
+    /// they then end, or the first does more by itself than all did together.
+    fn is_deadlocked(&self, baseline: &FaultFreeRun) -> io::Result<bool> {
+        if self.real_time || !has_stalled(&baseline.outcome) {
+            return Ok(false);
+        }
+        let limit = baseline.setup.limit + APART.saturating_mul(baseline.outcome.copies as u64);
+        let apart = run(&Setup { stagger: APART, limit, ..baseline.setup.clone() }, self.host()?, &[])?;
+        let together = entered_before(&baseline.outcome, Instant::NEVER);
+        Ok(apart.end == StopReason::Complete || entered_before(&apart, Instant::START + APART) > together)
     }
 
     /// Runs the program without a fault, and learns its locks if they are not known yet.

@@ -54,7 +54,10 @@ impl TestSetup {
 
     /// Prepares a test. Raising `stop` ends its runs early.
     pub fn of(args: &TryArgs, stop: &StopFlag) -> Result<TestSetup, Refused> {
-        let args = args.with_file()?;
+        let mut args = args.with_file()?;
+        if has_queue(&args) {
+            args.options.copies.get_or_insert(3);
+        }
         let options = &args.options;
         let is_example = args.program.is_empty();
         let mut setup = Setup {
@@ -168,6 +171,17 @@ impl TestSetup {
             _ => Refused::bad(format!("the run broke down: {error}"), "type `fencepost try --help`"),
         }
     }
+}
+
+/// Whether the search needs a third copy, so that one waiter stands behind another in the queue of a lock. A check
+/// of the user, or the place of a fault, may count on two.
+fn has_queue(args: &TryArgs) -> bool {
+    let options = &args.options;
+    options.first_set(&["zookeeper", "etcd"]).is_some()
+        && options.inside.is_some()
+        && options.first_set(&["after", "permits"]).is_none()
+        && args.planned().is_none()
+        && !args.program.iter().any(|word| word == SEPARATOR)
 }
 
 fn check_permits(setup: &Setup) -> Result<(), Refused> {
