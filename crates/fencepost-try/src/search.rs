@@ -14,8 +14,8 @@ use crate::store::Replication;
 use fencepost_machine::host::Host;
 use fencepost_machine::in_virtual_time;
 use fencepost_machine::real_time::RealTimeHost;
-use fencepost_model::{Instant, Span};
 use fencepost_model::StopFlag;
+use fencepost_model::{Instant, Span};
 use std::collections::BTreeMap;
 use std::io;
 

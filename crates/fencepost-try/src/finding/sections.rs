@@ -17,7 +17,8 @@ pub(super) fn two_holders(outcome: &RunOutcome) -> Option<ProgramFinding> {
             Observation::FaultInjected { fault, .. } if fault.affects_server() => return None,
             Observation::FaultInjected { copy, .. } => drop(hit.insert(copy)),
             Observation::Printed { copy, meaning: LineMeaning::Inside, .. } => drop(inside.insert(copy)),
-            Observation::Printed { copy, meaning: LineMeaning::Outside, .. } | Observation::Ended { copy, .. } => {
+            Observation::Printed { copy, meaning: LineMeaning::Outside, .. }
+            | Observation::Ended { copy, .. } => {
                 inside.remove(&copy);
             }
             _ => {}

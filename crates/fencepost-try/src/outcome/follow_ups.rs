@@ -63,9 +63,14 @@ impl Origin<'_> {
     /// used the data of the first copy's held write by then.
     fn second_holds(&self) -> Vec<Schedule> {
         let (rest, mut schedules) = (touched(self.run, 0, |index| index > self.resumed), Vec::new());
-        let Some((_, (true, shared))) = rest.first() else { return schedules };
+        let Some((held, (true, shared))) = rest.first() else { return schedules };
         let (counts, mut has_met) = (self.reference.pace().counts, false);
-        for (step, (is_write, objects)) in &touched(self.run, 1, |index| index < self.resumed) {
+        let mut meanwhile = touched(self.run, 1, |index| index < self.resumed);
+        meanwhile.retain(|(step, _)| !stores::is_handshake(self.run, step));
+        // All messages to a store have the same object, so the same message stands for the same data.
+        let is_same = |step: &Step| (&step.statement.name, step.count) == (&held.statement.name, held.count);
+        let sends_same = stores::is_message(held) && meanwhile.iter().any(|(step, _)| is_same(step));
+        for (step, (is_write, objects)) in &meanwhile {
             let is_needed = rest.iter().any(|(_, (_, later))| !later.is_disjoint(objects));
             if has_met
                 && *is_write
@@ -74,7 +79,7 @@ impl Origin<'_> {
             {
                 schedules.push(self.with(None, Variant::SecondHold(self.of_next(step))));
             }
-            has_met |= !objects.is_disjoint(shared);
+            has_met |= !objects.is_disjoint(shared) && (is_same(step) || !sends_same);
         }
         schedules
     }

@@ -75,6 +75,7 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
         };
         let is_place = |step: &Step| {
             (step.count <= MAX_REPEATS || !is_in(run, step, step.count + 1))
+                && !stores::is_handshake(run, step)
                 && reference.led_by(copy).all(|repeat| is_in(repeat, step, step.count))
         };
         let (effects, events) = (reference.effects(run, 0), reference.locks.events(run));

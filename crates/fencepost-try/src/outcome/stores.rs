@@ -8,12 +8,24 @@ use std::collections::BTreeMap;
 
 /// A byte this close to one that varies belongs to the same number, such as the high byte of a time.
 const SAME_NUMBER: usize = 2;
+/// The first bytes of a long binary message hold its length and its number, which depends on the order of threads.
+const HEADER: usize = 8;
 
-/// The content of each message of an attempt, by its name and count.
-type Messages<'a> = BTreeMap<(&'a str, u32), &'a str>;
+/// The content of each message of an attempt, by its name and its position among those with this name.
+type Messages<'a> = BTreeMap<(&'a str, usize), &'a str>;
 
 pub(super) fn is_message(step: &Step) -> bool {
     step.statement.objects == [OBJECT]
+}
+
+/// Whether a step is the first message on a connection in a binary protocol that keeps its connections open.
+/// That is a handshake, and each client sends several.
+pub(super) fn is_handshake(run: &RunRecord, step: &Step) -> bool {
+    let messages = || run.events.iter().filter_map(|event| event.step()).filter(|it| is_message(it));
+    let is_first = |step: &Step| messages().find(|it| it.connection == step.connection) == Some(step);
+    matches!(&step.facts[..], [Fact::Sent { content, status: None }] if !is_text(content))
+        && is_first(step)
+        && !messages().all(is_first)
 }
 
 pub(super) fn is_used(run: &RunRecord) -> bool {
@@ -69,11 +81,18 @@ pub(super) fn unseen_data(reference: &Reference) -> Option<String> {
 }
 
 fn messages(run: &RunRecord, attempt: usize) -> Messages<'_> {
-    let sent = run.steps(attempt).filter_map(|(_, step)| match step.facts.first()? {
-        Fact::Sent { content, .. } => Some(((step.statement.name.as_str(), step.count), content.as_str())),
-        _ => None,
+    let mut by_name = BTreeMap::<&str, Vec<&str>>::new();
+    for (_, step) in run.steps(attempt) {
+        if let [Fact::Sent { content, .. }] = &step.facts[..] {
+            by_name.entry(&step.statement.name).or_default().push(content);
+        }
+    }
+    let numbered = by_name.into_iter().flat_map(|(name, mut contents)| {
+        // The threads of a client open their connections in any order.
+        contents.sort_by_key(|content| if is_text(content) { 0 } else { content.chars().count() });
+        contents.into_iter().enumerate().map(move |(position, content)| ((name, position), content))
     });
-    sent.collect()
+    numbered.collect()
 }
 
 /// Whether a message differs between two groups of repeats, apart from the parts that vary within a group. `None`
@@ -94,10 +113,12 @@ fn differ(one: &[Option<String>], other: &[Option<String>]) -> bool {
         }
     };
     let groups = [one, other].map(|group| group.iter().flatten().map(split).collect::<Vec<_>>());
-    let (length, reach) = (groups[0][0].len(), if is_text { 0 } else { SAME_NUMBER });
+    let length = groups[0][0].len();
+    let (start, reach) =
+        if is_text { (0, 0) } else { (if length > 4 * HEADER { HEADER } else { 0 }, SAME_NUMBER) };
     let varies = |at: usize| groups.iter().any(|group| group.iter().any(|it| it.get(at) != group[0].get(at)));
     groups.iter().flatten().any(|parts| parts.len() != length)
-        || (0..length).any(|at| {
+        || (start..length).any(|at| {
             groups[0][0][at] != groups[1][0][at] && !(at.saturating_sub(reach)..=at + reach).any(varies)
         })
 }

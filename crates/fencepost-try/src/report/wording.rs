@@ -37,8 +37,12 @@ pub fn describe(finding: &ProgramFinding) -> String {
         ProgramFinding::OverCapacity { holders, permits } => {
             format!("{holders} copies worked at once, but the semaphore allows {permits}")
         }
-        ProgramFinding::TwoHolders => "two copies held the lock at once, although no fault had hit them".to_owned(),
-        ProgramFinding::Deadlock => "the waiters block each other for ever, although nobody holds the lock".to_owned(),
+        ProgramFinding::TwoHolders => {
+            "two copies held the lock at once, although no fault had hit them".to_owned()
+        }
+        ProgramFinding::Deadlock => {
+            "the waiters block each other for ever, although nobody holds the lock".to_owned()
+        }
         ProgramFinding::Stuck => "nobody could get the lock any more".to_owned(),
         ProgramFinding::NeverEnds => "a copy never finished its work after the fault".to_owned(),
         ProgramFinding::LateWrite(key) => {
