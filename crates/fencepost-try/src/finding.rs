@@ -170,7 +170,7 @@ pub fn judge(outcome: &RunOutcome, locks: &Locks, baseline: Option<&RunOutcome>)
     }
     findings.extend(jobs::findings(outcome, comparable));
     findings.extend(stuck(outcome, locks));
-    findings.extend(sections::two_holders(outcome).filter(|_| locks.is_by_lines()));
+    findings.extend(sections::two_holders(&outcome.log).filter(|_| locks.is_by_lines()));
     if outcome.end != StopReason::Complete
         && baseline.is_some_and(|baseline| baseline.end == StopReason::Complete)
     {

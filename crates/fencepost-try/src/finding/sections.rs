@@ -2,16 +2,16 @@
 
 use super::ProgramFinding;
 use crate::fault::InjectedFault;
-use crate::log::Observation;
+use crate::log::{LogEntry, Observation};
 use crate::output_lines::LineMeaning;
 use crate::run::{RunOutcome, StopReason};
 use fencepost_model::Instant;
 use std::collections::BTreeSet;
 
 /// Finds two copies that are inside at once, although no fault has hit one of them or a server.
-pub(super) fn two_holders(outcome: &RunOutcome) -> Option<ProgramFinding> {
+pub(super) fn two_holders(log: &[LogEntry]) -> Option<ProgramFinding> {
     let (mut inside, mut hit) = (BTreeSet::new(), BTreeSet::new());
-    for entry in &outcome.log {
+    for entry in log {
         match entry.what {
             Observation::FaultInjected { fault: InjectedFault::SetClock(_), .. } => return None,
             Observation::FaultInjected { fault, .. } if fault.affects_server() => return None,
@@ -47,4 +47,25 @@ pub(crate) fn has_stalled(outcome: &RunOutcome) -> bool {
     outcome.end != StopReason::Complete
         && (0..outcome.copies).filter(|copy| outcome.ended(*copy).is_none()).count() > 1
         && last.is_some_and(|(at, meaning)| *meaning == LineMeaning::Outside && is_early(at))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::log::NextAction;
+
+    /// Judges a log in which the third copy enters after this fault, while the first is inside.
+    fn after(fault: InjectedFault, copy: usize) -> Option<ProgramFinding> {
+        let enters = |copy| Observation::Printed { copy, line: String::new(), meaning: LineMeaning::Inside };
+        let fault =
+            Observation::FaultInjected { copy, place: 1, fault, next_action: NextAction::Receive(None) };
+        two_holders(&[enters(0), fault, enters(2)].map(|what| LogEntry { at: Instant::START, what }))
+    }
+
+    #[test]
+    fn only_a_fault_on_a_holder_or_a_server_excuses_two_holders() {
+        assert_eq!(after(InjectedFault::Kill, 1), Some(ProgramFinding::TwoHolders));
+        assert_eq!(after(InjectedFault::Cut, 0), None);
+        assert_eq!(after(InjectedFault::Restart { keeps_data: false }, 1), None);
+    }
 }

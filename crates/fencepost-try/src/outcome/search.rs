@@ -148,8 +148,6 @@ impl Search<'_, '_> {
         faults.sort_by_key(plan::need);
         self.try_all(&pairs)?;
         self.try_all(&faults)?;
-        let third_attempts = std::mem::take(&mut self.follow_ups);
-        self.try_all(&third_attempts)?;
         self.find_margins()?;
         self.compare_with_cold(orders.get(1))?;
         if !on_waiters.is_empty() {
@@ -193,6 +191,11 @@ impl Search<'_, '_> {
                 }
             }
             (self.hooks.on_progress)(&self.findings);
+            // A fault that has shown a foreign release is followed up at once, before the time may end.
+            if round.iter().any(|schedule| schedule.fault().is_some()) {
+                let third_attempts = std::mem::take(&mut self.follow_ups);
+                self.try_all(&third_attempts)?;
+            }
         }
         Ok(())
     }

@@ -1,0 +1,125 @@
+//! Tests that `fencepost try` names each defect of a lock, and is silent on the correct twin.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use crate::support::CommandOutput;
+use crate::try_jobs::{ADD, job, unwrapped};
+
+/// A correct lock with a lease of 1 s. Each test replaces one of its functions.
+const LOCK: &str = r#"
+me=$SRANDOM
+script() { ask "EVAL \"local c, k, me = redis.call, KEYS[1], ARGV[1] $1\" 1 lock $me $2"; }
+owned() { [ "$(script "if c('get', k) ~= me then return 0 end return $1" $2)" = :1 ]; }
+take() { [ "$(ask "SET lock $me NX PX 1000")" = +OK ]; }
+acquire() { until take; do sleep 0.3; done; }
+renew() { owned "c('pexpire', k, ARGV[2])" 1000; }
+release() { owned "c('del', k)"; true; }
+"#;
+
+fn try_lock(functions: &str, work: &str, faults: &str) -> CommandOutput {
+    let project = job(&format!("{LOCK}{functions}\n{work}"));
+    let options = ["--faults", faults, "--server", "model", "--", "bash", "job.sh"];
+    unwrapped(project.command("try").args(options))
+}
+
+/// Checks that only the broken functions give a finding with this name, and returns their report.
+fn tell_apart([broken, correct]: [&str; 2], work: &str, faults: &str, name: &str) -> CommandOutput {
+    let twin = try_lock(correct, work, faults);
+    assert!(
+        twin.code < 2 && !twin.stdout.contains(name) && !twin.stdout.contains("UNCLEAR"),
+        "{}",
+        twin.stdout
+    );
+    let found = try_lock(broken, work, faults);
+    found.expect(1, &[name]);
+    found
+}
+
+/// Work that lasts longer than the lease, and calls `step` three times meanwhile.
+fn long_work(step: &str) -> String {
+    format!(
+        r#"acquire; n=$(ask "GET n"); for _ in 1 2 3; do sleep 0.6; {step}; done; ask "SET n $((n + 1))"; release"#
+    )
+}
+
+#[test]
+fn a_waiter_that_gives_up_and_goes_on_sets_the_margin() {
+    let acquire =
+        |end: &str| format!("acquire() {{ for _ in 1 2 3; do take && return; sleep 0.2; done; {end}; }}");
+    let work = format!("acquire; {ADD}; release");
+    tell_apart([&acquire("true"), &acquire("exit 1")], &work, "pause", "result-ignored:n")
+        .expect(1, &["lease-ran-out:n", "Safe up to a pause of 389 ms"]);
+}
+
+#[test]
+fn a_foreign_release_lets_a_third_attempt_in() {
+    let work = format!("acquire; {ADD}; release");
+    tell_apart(["release() { ask 'DEL lock'; }", ""], &work, "pause", "foreign-release:n");
+}
+
+#[test]
+fn a_late_renewal_must_not_take_the_lock_again() {
+    let broken = r#"renew() { [ "$(script "if (c('get', k) or me) == me then return c('set', k, me, 'px', 1000) end")" = +OK ]; }"#;
+    let work = r#"acquire; n=$(ask "GET n"); sleep 0.01; renew || exit 1; ask "SET n $((n + 1))"; release"#;
+    tell_apart([broken, ""], work, "pause", "silent-reacquire:n");
+}
+
+#[test]
+fn renewals_must_go_on_after_an_error() {
+    let steps = ["step() { [ $stopped ] || renew || stopped=1; }", "step() { renew || renew || exit 1; }"];
+    tell_apart(steps, &long_work("step"), "error", "renewal-stopped:n");
+}
+
+#[test]
+fn a_renewal_that_removes_the_lock_is_told_from_a_crash() {
+    let broken = r#"renew() { owned "c('del', k)" 1000; }"#;
+    try_lock(broken, &long_work("renew || { echo lock lost; exit 1; }"), "term")
+        .expect(1, &["renewal-drops-lock:lock"]);
+    try_lock(broken, &long_work("renew"), "term").expect(1, &["renewal-drops-lock:n"]);
+    // This release names the lease too, as that of a reentrant lock does.
+    let crash = r#"acquire; owned "c('del', k)" 1000; echo no such table; exit 1"#;
+    try_lock("", crash, "term").expect(2, &["although it ran alone"]);
+}
+
+#[test]
+fn a_reentrant_lock_needs_an_owner_for_each_copy() {
+    let lock = r#"
+take() { [ "$(script "if c('exists', k) > c('hexists', k, me) then return 0 end c('hincrby', k, me, 1) return c('pexpire', k, 1000)")" = :1 ]; }
+release() { script "if c('hincrby', k, me, -1) < 1 then c('hdel', k, me) end"; }"#;
+    tell_apart(
+        [&format!("{lock}; me=thread-1"), lock],
+        &format!("acquire; {ADD}; release"),
+        "term",
+        "two-holders:n",
+    );
+}
+
+/// The waiters stand in a list. A place in it ends after 10 s, or never.
+#[test]
+fn a_waiter_that_dies_must_not_block_the_queue() {
+    let lock = |lease: &str| {
+        format!(
+            r#"take() {{ [ "$(script "if (c('lindex', 'queue', 0) or me) == me and c('set', k, me, 'nx', 'px', 1000) then c('lpop', 'queue') return 1 end")" = :1 ]; }}
+acquire() {{ take && return; ask "RPUSH queue $me"; {lease}; until take; do sleep 3; done; }}"#
+        )
+    };
+    let work = "acquire; ask 'INCR n'; release";
+    tell_apart([&lock("true"), &lock("ask 'EXPIRE queue 10'")], work, "kill", "stuck-lock:")
+        .expect(1, &["killed while it waits", "w3"]);
+}
+
+/// The lock search knows these locks only by the lines that the copies print.
+#[test]
+fn printed_lines_show_waiters_that_block_each_other() {
+    let run = |enter: &str| {
+        let project = job(&format!("{enter}; echo in; sleep 0.1; echo out; ask 'DECR holders'"));
+        let options =
+            "--permits 1 --copies 3 --inside ^in --outside ^out --limit 10s --server model --no-fault";
+        unwrapped(project.command("try").args(options.split(' ')).args(["--", "bash", "job.sh"]))
+    };
+    let enter =
+        "until [ $(ask 'INCR holders') = :1 ]; do ask 'DECR holders'; sleep 0.0$((RANDOM % 9 + 1)); done";
+    run(enter).expect(0, &["nothing went wrong"]);
+    run("[ $(ask 'INCR holders') = :1 ] || until [ $(ask 'GET holders') = 1 ]; do sleep 1; done")
+        .expect(1, &["the waiters block each other"]);
+}
