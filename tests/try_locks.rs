@@ -48,7 +48,7 @@ fn a_waiter_that_gives_up_and_goes_on_sets_the_margin() {
         |end: &str| format!("acquire() {{ for _ in 1 2 3; do take && return; sleep 0.2; done; {end}; }}");
     let work = format!("acquire; {ADD}; release");
     tell_apart([&acquire("true"), &acquire("exit 1")], &work, "pause", "result-ignored:n")
-        .expect(1, &["lease-ran-out:n", "Safe up to a pause of 389 ms"]);
+        .expect(1, &["lease-ran-out:n", "Safe up to a pause of 390 ms"]);
 }
 
 #[test]

@@ -4,6 +4,8 @@
 
 use crate::support::CommandOutput;
 use crate::try_jobs::{ADD, job, unwrapped};
+use std::process::Command;
+use std::sync::LazyLock;
 
 /// Keeps values in memory, and measures their leases with the monotonic clock.
 const STORE: &str = r#"
@@ -27,6 +29,11 @@ while True:
     _thread.start_new_thread(serve, (_socket.socket(fileno=listener._accept()[0]),))
 "#;
 const CLIENT: &str = r#"exec 4<>/dev/tcp/store.test/7000; store() { echo "$*" >&4; read -r old <&4; }"#;
+/// The interpreter itself. A wrapper, such as that of pyenv, would take longer than the rest of a run.
+static PYTHON: LazyLock<String> = LazyLock::new(|| {
+    let output = CommandOutput::of(Command::new("python3").args(["-c", "import sys; print(sys.executable)"]));
+    output.stdout.trim().to_owned()
+});
 const COUNT: &str = "store get n; store put n $((old + 1))";
 
 fn try_store(script: &str, options: &[&str]) -> CommandOutput {
@@ -35,7 +42,7 @@ fn try_store(script: &str, options: &[&str]) -> CommandOutput {
     project.write("before.sh", format!("{CLIENT}\nstore put n 10"));
     project.write("after.sh", format!("{CLIENT}\nstore get n; echo n is $old; [ $old = 12 ]"));
     let mut command = project.command("try");
-    command.args(["--store", "exec python3 -S store.py", "--server", "model"]).args(options);
+    command.args(["--store", &format!("exec {} -S store.py", *PYTHON), "--server", "model"]).args(options);
     unwrapped(command.args(["--", "bash", "job.sh"]))
 }
 
@@ -68,7 +75,7 @@ fn what_cannot_be_seen_in_a_store_is_never_ok() {
     let work = locked("1", "ask 'INCR n'");
     try_store(&work, &["--store", "exit 3"]).expect(254, &["`--store` ended with code 3 before it listened"]);
     let with_file = |file: &str| {
-        let store = format!("echo >>{file}; sed s/7000/7001/ store.py | python3 -S");
+        let store = format!("echo >>{file}; sed s/7000/7001/ store.py | {} -S", *PYTHON);
         try_store(&work, &["--no-fault", "--allow", "files", "--store", &store])
     };
     with_file("data").expect(2, &["changes data, which outlasts the run"]);

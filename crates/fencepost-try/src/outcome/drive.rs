@@ -236,8 +236,13 @@ impl Driver<'_> {
     /// Lets a copy work while the first one stands still.
     fn overtake(&mut self, copy: usize, overlap: &Overlap) -> io::Result<()> {
         match overlap.variant {
-            Variant::Plain | Variant::SecondHold(_) | Variant::Third(_) | Variant::Waiter => {
-                self.until_blocked(copy, |_| false)
+            Variant::Plain | Variant::SecondHold(_) | Variant::Waiter => self.until_blocked(copy, |_| false),
+            Variant::Third(_) => {
+                self.until_blocked(copy, |_| false)?;
+                if self.testbed.is_held(copy) {
+                    self.testbed.freeze(copy);
+                }
+                Ok(())
             }
             Variant::AfterLease(_) => Ok(()),
             Variant::Again => {

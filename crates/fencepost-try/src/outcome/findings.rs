@@ -68,8 +68,8 @@ impl OutcomeFinding {
         let (kind, subject) = name_of(run, symptom);
         let cause = explanation.as_ref().map(|it| it.cause);
         let margin = explanation.as_ref().and_then(|it| it.margin);
-        let is_late_release =
-            run.schedule.overlap().is_some_and(|it| matches!(it.variant, Variant::Third(_)));
+        let is_late_release = cause.is_some()
+            && run.schedule.overlap().is_some_and(|it| matches!(it.variant, Variant::Third(_)));
         let needs_delay = cause == Some(Cause::LeaseRanOut) || margin.is_some() || is_late_release;
         OutcomeFinding {
             name: format!("{}:{subject}", cause.map_or(kind, Cause::name)),

@@ -89,9 +89,14 @@ impl Reference {
         self.runs.iter().filter(move |(serial, _)| is_usual(serial)).flat_map(|(_, runs)| runs)
     }
 
-    /// The first of the usual runs that have no further attempts.
+    /// The first of the usual runs in which each copy has one attempt.
     pub fn first(&self) -> Option<&RunRecord> {
-        self.usual().min_by_key(|run| run.attempts.len())
+        self.usual().min_by_key(|run| {
+            let copies: BTreeSet<usize> = run.attempts.iter().map(|attempt| attempt.copy).collect();
+            let is_partial =
+                copies.len() < 2 || copies.iter().enumerate().any(|(index, copy)| index != *copy);
+            (is_partial, run.attempts.len())
+        })
     }
 
     /// The usual runs in which this copy works first.

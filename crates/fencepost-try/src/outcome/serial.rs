@@ -144,16 +144,16 @@ fn with_gaps(orders: &[Vec<Turn>], run: &RunRecord, reference: &Reference) -> Ve
         let lease = reference.longest_lease().map(|lease| lease + Span::from_secs(1));
         lease.filter(|lease| waited < lease.saturating_mul(3)).unwrap_or_else(|| reference.table_lease())
     });
-    // Three turns have too many orders to run those as well that differ only in the names of the copies.
+    // Orders that differ only in the names of equal copies are run only for two turns without a gap.
     let mut seen = BTreeSet::new();
-    let is_new = |turns: &&Vec<Turn>| {
-        let extents: Vec<Extent> = turns.iter().map(|turn| turn.extent.clone()).collect();
-        !reference.hints.are_alike || turns.len() < 3 || seen.insert(extents)
+    let is_new = |serial: &Serial| {
+        let extents: Vec<Extent> = serial.turns.iter().map(|turn| turn.extent.clone()).collect();
+        let is_cheap = extents.len() < 3 && serial.gap == Span::ZERO;
+        !reference.hints.are_alike || is_cheap || seen.insert((extents, serial.gap))
     };
-    let orders: Vec<&Vec<Turn>> = orders.iter().filter(is_new).collect();
     let serial =
-        |gap| orders.iter().map(move |turns| Serial { turns: turns.to_vec(), gap, ..Serial::default() });
-    serial(Span::ZERO).chain(gap.into_iter().flat_map(serial)).collect()
+        |gap| orders.iter().map(move |turns| Serial { turns: turns.clone(), gap, ..Serial::default() });
+    serial(Span::ZERO).chain(gap.into_iter().flat_map(serial)).filter(is_new).collect()
 }
 
 /// The orders of these turns, the given one first. The turns of one copy keep their order.

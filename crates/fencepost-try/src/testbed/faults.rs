@@ -27,6 +27,11 @@ impl Testbed {
         self.copies[copy].hold.is_some()
     }
 
+    /// Stops the timers of a held copy until [`Testbed::resume`], so that none of its time-outs ends.
+    pub fn freeze(&mut self, copy: usize) {
+        self.copies[copy].paused_until = Instant::NEVER;
+    }
+
     /// Lets a held or paused copy go on.
     pub fn resume(&mut self, copy: usize) -> io::Result<()> {
         let state = &mut self.copies[copy];
