@@ -48,7 +48,7 @@ fn a_waiter_that_gives_up_and_goes_on_sets_the_margin() {
         |end: &str| format!("acquire() {{ for _ in 1 2 3; do take && return; sleep 0.2; done; {end}; }}");
     let work = format!("acquire; {ADD}; release");
     tell_apart([&acquire("true"), &acquire("exit 1")], &work, "pause", "result-ignored:n")
-        .expect(1, &["lease-ran-out:n", "Safe up to a pause of 390 ms"]);
+        .expect(1, &["lease-ran-out:n", "Safe up to a pause of 58"]);
 }
 
 #[test]
@@ -68,6 +68,7 @@ fn a_late_renewal_must_not_take_the_lock_again() {
 fn renewals_must_go_on_after_an_error() {
     let steps = ["step() { [ $stopped ] || renew || stopped=1; }", "step() { renew || renew || exit 1; }"];
     tell_apart(steps, &long_work("step"), "error", "renewal-stopped:n");
+    try_lock("", &long_work("true"), "term").expect(1, &["lease-too-short:n", "Needs no fault"]);
 }
 
 #[test]

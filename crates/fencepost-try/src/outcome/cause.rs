@@ -28,6 +28,8 @@ pub enum Cause {
     /// A renewal took a lock that had been lost, and reported success.
     SilentReacquire,
     RenewalStopped,
+    /// The work outlasts the lease without any delay.
+    LeaseTooShort,
     RenewalDropsLock,
     Deadlock,
     /// The database refused one copy, as it should, and that copy did not expect it.
@@ -68,6 +70,7 @@ impl Cause {
             Cause::TwoHolders => "two-holders",
             Cause::SilentReacquire => "silent-reacquire",
             Cause::RenewalStopped => "renewal-stopped",
+            Cause::LeaseTooShort => "lease-too-short",
             Cause::RenewalDropsLock => "renewal-drops-lock",
             Cause::Deadlock => "deadlock",
             Cause::UnhandledConflict => "unhandled-conflict",
@@ -207,7 +210,7 @@ fn unlocked_work(
         let refusal = own().find(|event| event.change == LockChange::Refused)?;
         let write = late_write(run, refusal, damaged, reference)?;
         let is_granted = own().any(|event| event.is_grant() && event.kind != LockKind::Row);
-        (!is_granted).then(|| (write, defects::without_grant(run, events, refusal)))
+        (!is_granted).then(|| (write, defects::without_grant(run, events, refusal, write, reference)))
     })
 }
 

@@ -1,15 +1,18 @@
 //! Recognises the defects of a lock itself, which must not pass as the weakness of every lease.
 
-use super::cause::{Cause, Explanation};
+use super::cause::{Cause, Explanation, objects};
 use super::locks::{KnownLocks, LockChange, LockEvent, LockKind};
 use super::reference::Reference;
 use crate::locks::round_lease;
 use crate::record::{Answer, RunRecord, Step};
 use crate::schedule::Variant;
 use fencepost_model::{Instant, Span};
+use std::collections::BTreeSet;
 
 /// The words by which the message of a failing program shows that it concerns the lock.
 const LOCK_WORDS: [&str; 5] = ["lock", "lease", "mutex", "renew", "extend"];
+/// The time that a holder needs after a pause to make its write.
+const LAST_MESSAGES: Span = Span::from_millis(2);
 
 /// The events of one attempt on locks in Redis.
 fn on_keys(events: &[LockEvent], attempt: usize) -> impl DoubleEndedIterator<Item = &LockEvent> + Clone {
@@ -90,9 +93,10 @@ pub(super) fn after_expiry(
     if let Some(removal) = removal.filter(|_| last_effect < Some(lost.index)) {
         return Some(Explanation { margin, ..Cause::ForeignRelease.at(Some(removal.index)) });
     }
-    if matches!(variant, Some(Variant::AfterLease(_))) || renewals_end_early(run, lost.attempt, reference) {
+    let has_stopped = matches!(variant, Some(Variant::AfterLease(_))).then_some(Cause::RenewalStopped);
+    if let Some(cause) = outlasts_lease(run, lost.attempt, reference).or(has_stopped) {
         let last = on_keys(events, lost.attempt).rfind(|it| it.index < lost.index && it.expires().is_some());
-        return Some(Cause::RenewalStopped.at(last.map(|event| event.index)));
+        return Some(cause.at(last.map(|event| event.index)));
     }
     // The threads of one attempt cannot be told apart, so one's grant would look like another's renewal.
     let (index, step) = later_writes(run, lost).next().filter(|_| run.attempts.len() > 1)?;
@@ -101,37 +105,51 @@ pub(super) fn after_expiry(
         .then(|| Explanation { margin, ..Cause::SilentReacquire.at(Some(index)) })
 }
 
-/// Whether the copy of this attempt renews its lock when it works alone, and still has an effect after the lease.
-fn renewals_end_early(run: &RunRecord, attempt: usize, reference: &Reference) -> bool {
-    reference.led_by(run.attempts[attempt].copy).any(|alone| {
-        let events = reference.locks.events(alone);
-        reference.effects(alone, 0).iter().any(|effect| {
-            let last = on_keys(&events, 0).rfind(|event| event.index < effect.index);
-            let at = alone.events[effect.index].at;
-            last.is_some_and(|it| matches!(it.change, LockChange::Renewed { expires: Some(end) } if end < at))
-        })
+/// The cause if the copy of this attempt has an effect after its lease even when it works alone.
+fn outlasts_lease(run: &RunRecord, attempt: usize, reference: &Reference) -> Option<Cause> {
+    let alone = reference.led_by(run.attempts[attempt].copy).next()?;
+    let events = reference.locks.events(alone);
+    reference.effects(alone, 0).iter().find_map(|effect| {
+        let last = on_keys(&events, 0).rfind(|event| event.index < effect.index)?;
+        let cause = if is_renewal(alone, last) { Cause::RenewalStopped } else { Cause::LeaseTooShort };
+        (last.expires()? < alone.events[effect.index].at).then_some(cause)
     })
 }
 
-/// Explains the work of an attempt that was never granted the lock.
-pub(super) fn without_grant(run: &RunRecord, events: &[LockEvent], refusal: &LockEvent) -> Explanation {
-    let is_same = |it: &&LockEvent| it.lock == refusal.lock && it.change == LockChange::Refused;
-    let work = run
-        .steps(refusal.attempt)
-        .find(|(index, step)| *index > refusal.index && !step.statement.objects.contains(&refusal.lock));
-    let tries = events.iter().filter(|it| it.attempt == refusal.attempt).filter(is_same);
-    let last = tries.take_while(|it| work.is_none_or(|(index, _)| it.index < index)).last();
-    let last = last.unwrap_or(refusal);
-    let keys = run.events[last.index].step().into_iter().flat_map(|step| &step.keys);
-    if keys.into_iter().any(|key| key.name == last.lock && key.is_written) {
+/// Whether an event extends a lease, and does not set the first one.
+pub(super) fn is_renewal(run: &RunRecord, event: &LockEvent) -> bool {
+    let mut before =
+        run.events[event.index].step().into_iter().flat_map(|it| &it.keys).flat_map(|it| &it.before);
+    matches!(event.change, LockChange::Renewed { .. }) && before.any(|value| value.expires.is_some())
+}
+
+/// Explains the work of an attempt that was never granted the lock. `refusal` is its first try, and `write` the
+/// index of its late write.
+pub(super) fn without_grant(
+    run: &RunRecord,
+    events: &[LockEvent],
+    refusal: &LockEvent,
+    write: usize,
+    reference: &Reference,
+) -> Explanation {
+    let written: BTreeSet<String> = reference.effects(run, 0).into_iter().flat_map(|it| it.parts).collect();
+    let mut shared = run.steps(refusal.attempt).filter(|(_, step)| !objects(step).is_disjoint(&written));
+    let work = shared.find(|(index, _)| *index > refusal.index).map_or(write, |(index, _)| index.min(write));
+    let is_try = |it: &&LockEvent| {
+        (it.attempt, &it.lock, it.change) == (refusal.attempt, &refusal.lock, refusal.change)
+    };
+    let last = events.iter().filter(is_try).rfind(|it| it.index < work).unwrap_or(refusal);
+    let mut keys = run.events[last.index].step().into_iter().flat_map(|step| &step.keys);
+    if keys.any(|key| key.name == last.lock && key.is_written) {
         return Cause::TwoHolders.at(Some(last.index));
     }
     // In the worst case, the waiter arrives just after the grant.
-    let at = |event: &LockEvent| run.events[event.index].at;
+    let at = |index: usize| run.events[index].at;
     let granted = events.iter().rfind(|it| it.is_grant() && it.lock == last.lock && it.index < refusal.index);
     let is_waiting = run.schedule.overlap().is_some_and(|it| it.variant == Variant::Waiting);
     let margin = run.delay().filter(|_| is_waiting).map(|(paused, _)| {
-        at(last).since(at(refusal)).saturating_sub(paused.since(granted.map_or(Instant::START, at)))
+        let held = paused.since(granted.map_or(Instant::START, |it| at(it.index)));
+        at(work).since(at(refusal.index)).saturating_sub(held + LAST_MESSAGES)
     });
     Explanation { margin, ..Cause::ResultIgnored.at(Some(last.index)) }
 }

@@ -1,7 +1,8 @@
 //! Chooses the orders and faults to try, from the runs without overlap.
 
+use super::defects;
 use super::drive::LONGEST_WAIT;
-use super::locks::{self, LockChange, LockEvent, LockKind};
+use super::locks::{self, LockChange, LockKind};
 use super::reference::Reference;
 use super::stores;
 use crate::fault::InjectedFault;
@@ -85,16 +86,7 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
         let is_grant = |index: usize| events.iter().any(|event| event.index == index && event.is_grant());
         let commits =
             |index: usize| run.events[index].step().is_some_and(|step| step.facts.contains(&Fact::Committed));
-        let is_renewal = |it: &&&LockEvent| {
-            let before = run.events[it.index]
-                .step()
-                .into_iter()
-                .flat_map(|step| &step.keys)
-                .flat_map(|key| &key.before);
-            matches!(it.change, LockChange::Renewed { .. })
-                && before.into_iter().any(|value| value.expires.is_some())
-        };
-        let first_renewal = events.iter().find(is_renewal).map(|event| event.index);
+        let first_renewal = events.iter().find(|it| defects::is_renewal(run, it)).map(|event| event.index);
         let last_effect = effects.last().map(|effect| run.events[effect.index].at);
         for (position, (index, step)) in steps.iter().copied().enumerate() {
             let previous = position.checked_sub(1).map(|previous| steps[previous]);

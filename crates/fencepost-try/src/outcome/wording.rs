@@ -219,6 +219,10 @@ pub(super) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
             "The renewals stop while the holder is still at work, and the holder does not notice.",
             "Renew until the release, also after a renewal has failed, and stop the work once the lease has ended.",
         ),
+        Cause::LeaseTooShort => (
+            "The work takes longer than the lease even without a delay, and nothing renews the lease.",
+            "Renew the lease during the work, or make it longer. If the library should renew it, check that it can.",
+        ),
         Cause::RenewalDropsLock => (
             "The command that should extend the lease removes the lock, or shortens the lease.",
             "Correct the renewal: check that it runs the right script, and the unit of its lease.",
@@ -271,7 +275,7 @@ pub(super) const fn remark(cause: Cause) -> Option<&'static str> {
         Cause::ReleaseBeforeCommit => "before its write is committed",
         Cause::LockNotAtomic | Cause::ForeignRelease | Cause::TwoHolders => "another copy holds it",
         Cause::SilentReacquire => "another copy has had it",
-        Cause::RenewalStopped => "not renewed after this",
+        Cause::RenewalStopped | Cause::LeaseTooShort => "not renewed after this",
         Cause::RenewalDropsLock => "this should renew it",
         Cause::ResultIgnored => "and goes on",
         Cause::LockLost => "its holder does not know",
