@@ -361,8 +361,13 @@ impl Search<'_, '_> {
             return Ok(());
         }
         let is_planned = planned.iter().any(|schedule| schedule.named(name).is_some());
-        let is_origin = |it: &&Schedule| !is_planned && name.starts_with(&format!("{it}:"));
-        for origin in planned.iter().filter(is_origin).cloned().collect::<Vec<_>>() {
+        let is_origin = |it: &&Schedule| {
+            !is_planned
+                && name.starts_with(&format!("{it}:"))
+                && it.fault().is_none_or(|_| name.ends_with(":third"))
+        };
+        if let Some(origin) = planned.iter().filter(is_origin).max_by_key(|it| it.to_string().len()).cloned()
+        {
             let result = self.pool.run(vec![self.job(origin, false)], 1, &self.profile).remove(0);
             planned.extend(
                 self.record_of(result)?.iter().flat_map(|run| follow_ups(run, &self.findings.reference)),

@@ -25,8 +25,10 @@ use std::time::Duration;
 
 /// The first option that only this search understands; `None` if none is set.
 pub(super) fn outcome_option(args: &TryArgs) -> Option<&'static str> {
-    let keys =
-        ["request", "send", "header", "data", "stub", "mock", "store", "cold", "accept", "forbid", "floor", "grace"];
+    let keys = [
+        "request", "send", "header", "data", "stub", "mock", "store", "cold", "accept", "forbid", "floor",
+        "grace",
+    ];
     args.options
         .first_set(&keys)
         .or(args.replay.as_ref().map(|_| "replay"))
