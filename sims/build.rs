@@ -4,7 +4,7 @@ use std::path::Path;
 use std::{env, fs, io};
 
 /// Scenario folders that are not embedded in the binary: example programs and locally saved regressions.
-const LEFT_OUT: [&str; 3] = ["programs", "regressions", "services"];
+const LEFT_OUT: [&str; 4] = ["programs", "regressions", "services", "stores"];
 
 fn main() -> io::Result<()> {
     let mut suites = Vec::new();
