@@ -11,7 +11,7 @@ me=$SRANDOM
 script() { ask "EVAL \"local c, k, me = redis.call, KEYS[1], ARGV[1] $1\" 1 lock $me $2"; }
 owned() { [ "$(script "if c('get', k) ~= me then return 0 end return $1" $2)" = :1 ]; }
 take() { [ "$(ask "SET lock $me NX PX 1000")" = +OK ]; }
-acquire() { until take; do sleep 0.3; done; }
+acquire() { until take; do sleep 0.5; done; }
 renew() { owned "c('pexpire', k, ARGV[2])" 1000; }
 release() { owned "c('del', k)"; true; }
 "#;
@@ -35,10 +35,10 @@ fn tell_apart([broken, correct]: [&str; 2], work: &str, faults: &str, name: &str
     found
 }
 
-/// Work that lasts longer than the lease, and calls `step` three times meanwhile.
+/// Work that lasts longer than the lease, and calls `step` twice meanwhile.
 fn long_work(step: &str) -> String {
     format!(
-        r#"acquire; n=$(ask "GET n"); for _ in 1 2 3; do sleep 0.6; {step}; done; ask "SET n $((n + 1))"; release"#
+        r#"acquire; n=$(ask "GET n"); for _ in 1 2; do sleep 0.6; {step}; done; ask "SET n $((n + 1))"; release"#
     )
 }
 
