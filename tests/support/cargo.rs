@@ -8,11 +8,13 @@ use std::process::Command;
 /// A cargo command without the flags that enable madsim. Spaces separate the `args`.
 ///
 /// All projects share one target folder, so fencepost is compiled once; their packages need different names.
-/// They get the release profile of the checkout, because cargo's own optimises every crate and takes several
-/// times as long to compile.
+/// They get the checkout's profile `simulator` as their `release`, because cargo's own optimises every crate and
+/// takes several times as long to compile.
 pub fn cargo_without_madsim(project: &Path, args: &str) -> Command {
     let manifest: toml::Table = fs::read_to_string(format!("{ROOT}/Cargo.toml")).unwrap().parse().unwrap();
-    let profiles = toml::Table::from_iter([("release".to_owned(), manifest["profile"]["release"].clone())]);
+    let mut profile = manifest["profile"]["simulator"].as_table().unwrap().clone();
+    profile.remove("inherits");
+    let profiles = toml::Table::from_iter([("release".to_owned(), profile.into())]);
     let config = toml::Table::from_iter([("profile".to_owned(), profiles.into())]);
     fs::create_dir_all(project.join(".cargo")).unwrap();
     fs::write(project.join(".cargo/config.toml"), config.to_string()).unwrap();

@@ -43,14 +43,14 @@ pub fn run(root: &Path) -> TaskOutcome {
     }
 }
 
-/// The binary that `FENCEPOST` names, or else a release build of the checkout.
+/// The binary that `FENCEPOST` names, or else a build of the checkout with the profile `simulator`.
 fn binary(root: &Path) -> io::Result<PathBuf> {
     if let Some(path) = env::var_os("FENCEPOST") {
         let unusable = |error| io::Error::other(format!("FENCEPOST={}: {error}", path.display()));
         return fs::canonicalize(&path).map_err(unusable);
     }
-    process::run(process::cargo(root, BuildRuntime::Madsim, &["build", "--release"]))?;
-    Ok(process::target(root).join("release/fencepost"))
+    process::run(process::cargo(root, BuildRuntime::Madsim, &["build", "--profile", "simulator"]))?;
+    Ok(process::target(root).join("simulator/fencepost"))
 }
 
 /// Installs frontrun, and returns the command that searches with it. It uses the service's own libraries.

@@ -92,9 +92,13 @@ pub fn run(command: Command) -> io::Result<()> {
     status.success().then_some(()).ok_or_else(failed)
 }
 
-/// Runs a release build of fencepost with these arguments, in the root of the checkout.
+/// Runs fencepost, built with the profile `simulator`, with these arguments, in the root of the checkout.
 pub fn fencepost(root: &Path, args: &[&str]) -> io::Result<()> {
-    run(cargo(root, BuildRuntime::Madsim, &[&["run", "--release", "-p", "fencepost", "--"], args].concat()))
+    run(cargo(
+        root,
+        BuildRuntime::Madsim,
+        &[&["run", "--profile", "simulator", "-p", "fencepost", "--"], args].concat(),
+    ))
 }
 
 /// Runs a command and returns its output. If it fails, the error contains what it printed.

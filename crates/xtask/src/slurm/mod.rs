@@ -28,8 +28,12 @@ pub fn run(root: &Path, runs: u64, binary: Option<PathBuf>) -> TaskOutcome {
 
 fn build(root: &Path) -> io::Result<PathBuf> {
     println!("Building fencepost");
-    output_of(&mut cargo(root, BuildRuntime::Madsim, &["build", "--release", "-p", "fencepost"]))?;
-    Ok(target(root).join("release/fencepost"))
+    output_of(&mut cargo(
+        root,
+        BuildRuntime::Madsim,
+        &["build", "--profile", "simulator", "-p", "fencepost"],
+    ))?;
+    Ok(target(root).join("simulator/fencepost"))
 }
 
 fn sweep(binary: &Path, runs: u64) -> io::Result<()> {
