@@ -5,6 +5,7 @@
 //! `target/programs.json` and `target/services.json`, which tell tests how to start them.
 
 mod languages;
+mod plugins;
 mod project;
 pub mod services;
 pub mod tools;

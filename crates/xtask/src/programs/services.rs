@@ -45,7 +45,7 @@ pub fn install(root: &Path, name: &str) -> io::Result<Service> {
     }
 }
 
-/// Runs the linters and type checkers of the selected services. Installs the services first if necessary.
+/// Runs the linters and type checkers of the selected services and of the plug-ins. Installs the services first if necessary.
 pub fn lint(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     let mut projects = match selected(root, selection) {
         Ok(projects) => projects,
@@ -59,6 +59,9 @@ pub fn lint(root: &Path, selection: ProgramSelection) -> TaskOutcome {
             None => failures.extend(project.lint()),
             Some(problem) => problems.push(format!("{}: {problem}", project.name)),
         }
+    }
+    if problems.is_empty() {
+        failures.extend(super::plugins::lint(root));
     }
     problems.iter().for_each(|problem| println!("not ready: {problem}"));
     if !failures.is_empty() {
