@@ -14,6 +14,8 @@ const PARSE_ONLY: &[(&str, &str)] = &[
     ("new workflow", "tests/workflows.rs writes all workflows and runs them"),
     ("new workflow advice", "the same"),
     ("new workflow lock", "the same"),
+    ("new workflow try", "the same"),
+    ("new workflow try --parts 4", "the same"),
     ("new sweep slurm", "the same"),
     ("try try.toml", "the same"),
     ("run --against RUN", "tests/ci.rs, where there is a run to compare with"),
@@ -106,9 +108,14 @@ fn commands(page: &str) -> Vec<String> {
 
 /// The arguments for `fencepost`, with placeholders filled in; `None` for other commands.
 fn fencepost_arguments(command: &str) -> Option<String> {
-    let words = ["fencepost ", "cargo run --release -- ", "cargo run --profile quick -- "]
-        .iter()
-        .find_map(|it| command.strip_prefix(it))?;
+    let words = [
+        "fencepost ",
+        "cargo run --release -- ",
+        "cargo run --profile quick -- ",
+        "cargo run --profile simulator -- ",
+    ]
+    .iter()
+    .find_map(|it| command.strip_prefix(it))?;
     let fill = |word: &str| {
         let known = PLACEHOLDERS.iter().find(|(placeholder, _)| *placeholder == word);
         known.map_or(word, |(_, value)| *value).to_owned()
@@ -130,7 +137,7 @@ fn cargo_target_exists(command: &str) -> bool {
             tasks.contains(&format!("Task::{}{rest}", first.to_uppercase()))
                 && flags.iter().filter(|flag| flag.starts_with("--")).all(has)
         }
-        ["cargo", "run", "--release", "-p", "fencepost-catalogue", "--example", name] => {
+        ["cargo", "run", "--profile", "simulator", "-p", "fencepost-catalogue", "--example", name] => {
             file(format!("sims/examples/{name}.rs"))
         }
         ["cargo", "run", "-p", package, "--example", name, ..] => {
@@ -146,6 +153,7 @@ fn cargo_target_exists(command: &str) -> bool {
         // `cargo build` and `cargo run` are meant for the projects in scenarios/programs, which
         // `cargo xtask programs` builds.
         ["cargo", "build" | "run"] => true,
+        ["cargo", "install", "--git", _, package, ..] => file(format!("crates/{package}/Cargo.toml")),
         ["cargo", "install", "--path", package, ..] => file(format!("{package}/Cargo.toml")),
         _ => false,
     }
@@ -157,7 +165,10 @@ fn every_documented_command_works() {
     for (path, text) in pages_in(Path::new(ROOT)) {
         all.extend(commands(&text).into_iter().map(|command| (command, path.clone())));
     }
-    assert!(all.iter().any(|(command, _)| command == "cargo run --release -- run classics"), "{all:?}");
+    assert!(
+        all.iter().any(|(command, _)| command == "cargo run --profile simulator -- run classics"),
+        "{all:?}"
+    );
     let (project, mut done, mut wrong) = (sandbox(), BTreeSet::new(), Vec::new());
     for (command, page) in all {
         let checked = match fencepost_arguments(&command) {

@@ -27,9 +27,82 @@ fn write_script(project: &TempProject, name: &str, script: &str) {
 #[test]
 fn a_workflow_checks_settings() {
     let project = TempProject::new();
-    project.run("new workflow").expect(0, &["Wrote  lock.toml", "Wrote  .github/fencepost.gz"]);
-    let output = run_workflow(project.folder.path(), ".github/workflows/fencepost-advice.yml");
-    assert!(output.contains("CI check passed"), "{output}");
+    project.run("new workflow").expect(0, &["Wrote  lock.toml", "Wrote  .github/fencepost-source.tar.gz"]);
+    // The build takes minutes, so a stub for `cargo install --path` only checks that the source is a whole package.
+    write_wrapper(&project, "built/bin/fencepost");
+    let tree = format!("{} tree --offline --manifest-path \"$3/Cargo.toml\"", real_cargo());
+    write_script(&project, "bin/cargo", &format!("{tree} && cp -r built \"$6\""));
+    let workflow = ".github/workflows/fencepost-advice.yml";
+    project.write(workflow, project.read(workflow).replace("cargo install", "bin/cargo install"));
+    let output = run_workflow(project.folder.path(), workflow);
+    assert!(output.contains("fencepost-sim v") && output.contains("CI check passed"), "{output}");
+}
+
+/// The shell command for cargo, with the `HOME` in which it has its crates.
+fn real_cargo() -> String {
+    let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
+    format!("HOME='{}' '{cargo}'", std::env::var("HOME").expect("there is a HOME"))
+}
+
+#[test]
+fn a_workflow_installs_the_project_and_joins_its_parts() {
+    let project = TempProject::new();
+    let release = release(&project);
+    project.write("package.json", r#"{"scripts": {"build": "echo redis-cli incr stock > job.sh"}}"#);
+    project.write("try.toml", "program = ['sh', 'job.sh']\nfaults = 'kill'\nredis = 6379");
+    project.run(&format!("new workflow try --parts 2 --binary {release}")).expect(0, &["Kept   try.toml"]);
+    let output = run_workflow(project.folder.path(), ".github/workflows/fencepost-try.yml");
+    assert!(
+        output.contains("2 parts merged") && output.contains("None of these faults did damage"),
+        "{output}"
+    );
+}
+
+#[test]
+fn a_workflow_installs_the_servers_of_the_project_and_of_its_try_file() {
+    let project = TempProject::new();
+    project.write("requirements.txt", "psycopg");
+    project.write("try.toml", "program = ['job']\netcd = 2379");
+    project.run("new workflow try --binary https://example.org/f.tar.gz").expect(0, &[]);
+    let text = project.read(".github/workflows/fencepost-try.yml");
+    assert!(
+        YamlLoader::load_from_str(&text).is_ok() && text.contains("pip install -r requirements.txt"),
+        "{text}"
+    );
+    assert!(text.contains("--no-install-recommends redis-server postgresql etcd-server\n"), "{text}");
+}
+
+/// A program that is installed away from the checkout writes projects that depend on no name in a registry.
+#[test]
+fn an_installed_program_writes_projects_from_its_own_source() {
+    let project = TempProject::new();
+    project.run("new workflow").expect(0, &[]);
+    project.write("bin/.keep", "");
+    std::fs::copy(BINARY, project.path("bin/fencepost")).unwrap();
+    let new = |args: &str| {
+        // A shell starts the copy, and waits while a process of another test still has it open for writing.
+        let script = format!("until bin/fencepost -V; do sleep 1; done; bin/fencepost new {args}");
+        let mut shell = command_in(&project.folder, "timeout", "60 sh -c");
+        CommandOutput::of(shell.arg(script).env_remove("CARGO_MANIFEST_DIR"))
+    };
+    new("lock mine").expect(254, &["needs the source of fencepost"]);
+    new("workflow --out bare.yml").expect(0, &["FENCEPOST_URL"]);
+
+    project
+        .write(".crates.toml", "[v1]\n'fencepost 0.1.0 (git+https://example.org/f.git#abc)' = ['fencepost']");
+    new("lock remote").expect(0, &[]);
+    assert!(project.read("remote/Cargo.toml").contains(r#"git = "https://example.org/f.git", rev = "abc""#));
+    new("workflow --out git.yml").expect(0, &[]);
+    assert!(
+        project.read("git.yml").contains("cargo install --git https://example.org/f.git --rev abc fencepost")
+    );
+
+    let source = "fencepost-source.tar.gz";
+    std::fs::rename(project.path(".github").join(source), project.path("bin").join(source)).unwrap();
+    new("lock mine").expect(0, &[]);
+    let mut tree = command_in(project.path("mine"), "sh", "-c");
+    let tree = succeed(tree.arg(format!("{} tree --offline", real_cargo())));
+    assert!(tree.contains("mine/vendor/fencepost/crates/fencepost-sim"), "{tree}");
 }
 
 #[test]
@@ -38,6 +111,7 @@ fn a_workflow_runs_a_program_under_faults() {
     let release = release(&project);
     project.run(&format!("new workflow try --binary {release} -- fencepost worker --fenced")).expect(0, &[]);
     let output = run_workflow(project.folder.path(), ".github/workflows/fencepost-try.yml");
+    assert!(output.contains("redis-server postgresql mariadb-server"), "{output}");
     assert!(output.contains("2 copies of") && output.contains("worker --fenced"), "{output}");
     assert!(output.contains("None of these faults did damage"), "{output}");
 }
@@ -52,9 +126,7 @@ fn a_workflow_tests_a_lock_in_rust() {
     project.run("new lock mine --out repository --checkout fencepost").expect(0, &[]);
     CommandOutput::of(&mut command_in(&repository, BINARY, "new workflow lock"))
         .expect(0, &["Next   cargo test"]);
-    let cargo = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
-    let home = std::env::var("HOME").expect("there is a HOME");
-    let script = format!("test \"$*\" = 'test --release' && HOME='{home}' '{cargo}' tree --offline");
+    let script = format!("test \"$*\" = 'test --release' && {} tree --offline", real_cargo());
     write_script(&project, "bin/cargo", &script);
     let workflow = "repository/.github/workflows/fencepost-lock.yml";
     let stub = format!("run: {}", project.path("bin/cargo").display());
@@ -138,6 +210,8 @@ fn bad_arguments_are_refused_before_anything_is_written() {
         ("new sweep slurm --parts 0", "0 is no number of parts"),
         ("new sweep slurm -- trivial --sedes 3", "unexpected argument '--sedes'"),
         ("new sweep slurm -- trivial --out here", "different for each part"),
+        ("new workflow try --parts 300 -- job", "at most 256 jobs"),
+        ("new workflow advice --parts 3", "only `new workflow try` takes"),
         ("new advice --parts 3", "`--parts` has no effect here"),
     ] {
         project.run(args).expect(254, &[error]);

@@ -50,6 +50,8 @@ impl Runner<'_> {
                 "" => self.script(&self.expand(step["run"].as_str().expect("a step runs or uses something"))),
                 // Nothing to do: the repository is already copied, and there is no cache.
                 "actions/checkout" | "actions/cache" => String::new(),
+                // This machine has the languages already.
+                setup if setup.starts_with("actions/setup-") => String::new(),
                 "actions/upload-artifact" => {
                     // If the path is a single folder, upload only its contents.
                     let is_folder = self.machine.path("work/repository").join(&path).is_dir();
@@ -77,7 +79,8 @@ impl Runner<'_> {
         let added = fs::read_to_string(&path_file).unwrap_or_default().replace('\n', ":");
         let path = added + &std::env::var("PATH").expect("there is a PATH");
         let mut bash = Command::new("bash");
-        bash.args(["-e", "-c", script])
+        // A workflow must not change this machine, so `sudo` only prints its command.
+        bash.args(["-e", "-c", &format!("sudo() {{ echo \"sudo $*\"; }}\n{script}")])
             .current_dir(self.machine.path("work/repository"))
             .stdin(Stdio::null());
         bash.env("PATH", path).env("HOME", self.machine.path("home")).env("GITHUB_PATH", path_file);

@@ -13,7 +13,7 @@ pub use text::{finding_text, hint, margin_note, setup_text, summary, unfinished}
 use serde::{Deserialize, Serialize};
 
 /// The results of `fencepost try` as ready-made texts. None of them depends on how much real time it took.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TryReport {
     pub command: String,
     /// Says how many copies of the program ran, and against which store.
@@ -45,7 +45,7 @@ pub struct TryReport {
 }
 
 /// One kind of failure that `fencepost try` found, with a run that shows it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TryFinding {
     /// Whether data was damaged. Other findings are informational.
     pub is_harm: bool,
@@ -56,6 +56,8 @@ pub struct TryFinding {
     pub what: String,
     /// The faults that led to this finding, each with the number of points where it was injected.
     pub after: Vec<String>,
+    /// The values for `--faults` with which a search finds this again. Empty if they are not known.
+    pub faults: Vec<String>,
     /// The command that reproduces this finding.
     pub repeat: String,
     pub story: Vec<StoryStep>,
@@ -63,7 +65,8 @@ pub struct TryFinding {
     #[serde(skip)]
     pub picture: String,
     /// The topic for `fencepost explain` that describes the cure.
-    pub cure: Option<&'static str>,
+    #[serde(deserialize_with = "topic")]
+    pub cure: Topic,
     /// The names with which a try file accepts or forbids this finding, such as `no-lock:orders`.
     pub names: Vec<String>,
     /// Whether this is damage that the try file accepts. It does not count as harm.
@@ -73,6 +76,13 @@ pub struct TryFinding {
     /// Sentences about the cause and about its cure; `None` if the cause is not known.
     pub why: Option<String>,
     pub remedy: Option<String>,
+}
+
+/// An alias, because serde would otherwise try to borrow the text from its input.
+type Topic = Option<&'static str>;
+
+fn topic<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Topic, D::Error> {
+    Ok(Option::<String>::deserialize(value)?.map(|topic| &*topic.leak()))
 }
 
 /// One step in the timeline of a run.

@@ -68,6 +68,23 @@ impl FaultType {
         FaultType::Failover,
         FaultType::Terminate,
     ];
+
+    /// The value for `--faults` that selects this kind.
+    pub const fn name(self) -> &'static str {
+        match self {
+            FaultType::Pause => "pause",
+            FaultType::Cut => "cut",
+            FaultType::SlowWork => "slow-work",
+            FaultType::Restart => "restart",
+            FaultType::Kill => "kill",
+            FaultType::Error => "error",
+            FaultType::Refuse => "refuse",
+            FaultType::Silence => "silence",
+            FaultType::Clock => "clock",
+            FaultType::Failover => "failover",
+            FaultType::Terminate => "term",
+        }
+    }
 }
 
 impl InjectedFault {

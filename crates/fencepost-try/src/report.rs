@@ -263,6 +263,7 @@ impl<'a> Results<'a> {
             is_notable: matches!(finding, ProgramFinding::Blocked(_) | ProgramFinding::RemovedForeignLock),
             what: describe_for(self.use_case, finding),
             after: faults_by_kind(faults, self.baseline.locks.store),
+            faults: faults[0].iter().map(|placed| placed.fault.kind().name().to_owned()).collect(),
             repeat: format!("fencepost try {}{fault} -- {}", self.options, self.command),
             story: story(outcome, &self.baseline.locks, judged),
             picture: picture(judged),

@@ -376,7 +376,7 @@ pub(crate) struct ExplainArgs {
 #[derive(Debug, Args)]
 pub(crate) struct NewArgs {
     /// `NAME` for a scenario in `scenarios/NAME.toml`; `lock NAME` for a project with your own
-    /// lock; `advice` for an advice file; `try` for a file with options of `fencepost try`;
+    /// lock; `advice` for an advice file; `try` for a try file that fits the project here;
     /// `workflow advice`, `workflow try` or `workflow lock` for a check on GitHub Actions; `sweep
     /// slurm`, `sweep kubernetes` or `sweep github` to split a run between machines
     #[arg(required = true, num_args = 1..=2, value_name = "WHAT")]
@@ -385,14 +385,14 @@ pub(crate) struct NewArgs {
     #[arg(long, value_name = "PATH")]
     pub out: Option<PathBuf>,
     /// For `lock`: the fencepost checkout that the project depends on [default: the checkout around
-    /// here, or else the published version]
+    /// here, or else the source that this program was installed from]
     #[arg(long, value_name = "FOLDER")]
     pub checkout: Option<PathBuf>,
-    /// For GitHub: address of a release of fencepost for the runner to download [default: a copy of
-    /// this program, in `.github/fencepost.gz`]
+    /// For GitHub: address of a release of fencepost for the runner to download [default: the runner
+    /// builds fencepost once, from the source of this program]
     #[arg(long, value_name = "URL")]
     pub binary: Option<String>,
-    /// For `sweep`: number of parts [default: 8]
+    /// For `sweep` and `workflow try`: number of parts [default: 8 for a sweep]
     #[arg(long, value_name = "N")]
     pub parts: Option<u64>,
     /// For `try` and `workflow try`: the program to test. For `sweep`: the arguments of `fencepost

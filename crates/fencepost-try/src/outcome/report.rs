@@ -103,6 +103,7 @@ impl Findings {
                 what
             },
             after: vec![needs.clone()],
+            faults: vec![finding.run.schedule.fault().map_or("none", |it| it.kind().name()).to_owned()],
             repeat: format!(
                 "fencepost try {}--replay {} -- {}",
                 setting.options, finding.run.schedule, setting.command

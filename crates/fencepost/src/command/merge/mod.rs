@@ -1,6 +1,7 @@
-//! `fencepost merge`: combines the results of a run that was split between machines, and judges them.
+//! `fencepost merge`: combines the results of a `run` or a `try` that was split between machines, and judges them.
 
 mod object_store;
+mod try_parts;
 
 use super::outcome::{RequestedReports, ResultsToReport};
 use crate::args::{MergeArgs, MergeFormat};
@@ -21,12 +22,15 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
         }
     }
     folders.extend(copied.iter().cloned());
+    // Ignore errors: a leftover download is harmless.
+    let remove_downloads = || copied.iter().for_each(|folder| drop(std::fs::remove_dir_all(folder)));
+    let tries = try_parts::find(&folders);
+    if !tries.is_empty() {
+        return try_parts::merge(&tries, &folders, args).inspect(|_| remove_downloads());
+    }
     let parts = open_parts(&folders)?;
     let run = merge_parts(&parts, &args.out, &CommandStart::now().token())?;
-    for folder in copied {
-        // Ignore errors: a leftover download is harmless.
-        let _ = std::fs::remove_dir_all(folder);
-    }
+    remove_downloads();
     let whole = run.count_runs()?;
     let finished = run.head.finished.as_ref().expect("a merged run is finished");
     let mut summary = Summary::of_stored(&whole.rows);

@@ -13,9 +13,9 @@ pub(super) struct CreatedFiles {
 
 impl CreatedFiles {
     /// Writes a new file. Fails if there is one already.
-    pub fn write(&mut self, path: &Path, text: &str) -> Result<(), Refused> {
+    pub fn write(&mut self, path: &Path, text: impl AsRef<[u8]>) -> Result<(), Refused> {
         write(path, text)?;
-        self.add(path);
+        self.files += &format!("Wrote  {}\n", path.display());
         Ok(())
     }
 
@@ -27,8 +27,9 @@ impl CreatedFiles {
         self.write(path, text)
     }
 
-    pub fn add(&mut self, path: &Path) {
-        self.files += &format!("Wrote  {}\n", path.display());
+    /// Lists something that was taken from a file of the project.
+    pub fn found(&mut self, what: &str, file: &str) {
+        self.files += &wrapped("Found  ", "       ", &format!("{what}, from {file}"), TEXT);
     }
 
     pub fn keep(&mut self, path: &Path) {

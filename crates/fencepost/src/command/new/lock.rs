@@ -1,11 +1,16 @@
 //! `fencepost new lock NAME`: creates a project with a lock, its tests, and a command line that
 //! includes it.
 
+use super::source::{CRATE, Source, is_checkout};
 use super::{check_free, unwritable, write};
 use crate::typed_command::quoted_path;
 use fencepost_explore::{Catalogue, Refused};
-use std::fs;
 use std::path::{Component, Path, PathBuf};
+use std::{fs, io};
+use toml::Value;
+
+/// The folder for a copy of fencepost's source, in a project that has neither a checkout nor a Git URL to use.
+const VENDORED: &str = "vendor/fencepost";
 
 /// The files of a project. Placeholders such as `{{name}}` are filled in.
 const FILES: [(&str, &str); 5] = [
@@ -32,25 +37,48 @@ pub(super) fn new(
     check_name(catalogue, name)?;
     let folder = out.map_or(PathBuf::from(name), Path::to_owned);
     check_free(&folder)?;
-    let checkout = match checkout {
-        Some(named) if is_checkout(named) => Some(named.to_owned()),
+    let help = "clone fencepost, and name that folder with `--checkout FOLDER`";
+    let source = match checkout {
+        Some(named) if is_checkout(named) => Source::Checkout(named.to_owned()),
         Some(named) => {
             let message = format!("`{}` is no checkout of fencepost", named.display());
             return Err(Refused::bad(message, "name the folder that has `crates/fencepost` in it"));
         }
-        None => enclosing_checkout(),
+        None => Source::find().ok_or_else(|| {
+            Refused::bad("a lock needs the source of fencepost, which is not beside this program", help)
+        })?,
     };
     fs::create_dir_all(&folder).map_err(|error| unwritable(&folder, &error))?;
-    let source = source(&folder, checkout.as_deref());
-    for (path, template) in FILES {
-        write(&folder.join(path), &filled(template, name, &source))?;
-    }
-    // Copy fencepost's `Cargo.lock` if it is available, so that the new project uses tested dependency
-    // versions.
-    if let Some(lock) = checkout.and_then(|checkout| fs::read_to_string(checkout.join("Cargo.lock")).ok()) {
-        write(&folder.join("Cargo.lock"), &lock)?;
-    }
+    // The folder is new, so nothing of the user's is removed.
+    fill(&folder, name, &source).inspect_err(|_| drop(fs::remove_dir_all(&folder)))?;
     Ok(describe(&folder))
+}
+
+fn fill(folder: &Path, name: &str, source: &Source) -> Result<(), Refused> {
+    let failed = |error| unwritable(folder, &error);
+    let dependency = match source {
+        Source::Git { url, revision } => {
+            format!("git = {}, rev = {}", Value::from(url.as_str()), Value::from(revision.as_str()))
+        }
+        Source::Checkout(checkout) => path_dependency(folder, checkout).map_err(failed)?,
+        _ => {
+            let copy = folder.join(VENDORED);
+            source.unpack(&copy).and_then(|()| path_dependency(folder, &copy)).map_err(failed)?
+        }
+    };
+    FILES
+        .iter()
+        .try_for_each(|(path, template)| write(&folder.join(path), filled(template, name, &dependency)))
+}
+
+/// Returns the dependency on the source in `checkout`. Copies its `Cargo.lock`, so that the project uses tested
+/// versions of other crates.
+fn path_dependency(folder: &Path, checkout: &Path) -> io::Result<String> {
+    if checkout.join("Cargo.lock").is_file() {
+        fs::copy(checkout.join("Cargo.lock"), folder.join("Cargo.lock"))?;
+    }
+    let path = relative_path(&fs::canonicalize(folder)?, &fs::canonicalize(checkout.join(CRATE))?);
+    Ok(format!("path = {}", Value::from(path.to_string_lossy().replace('\\', "/"))))
 }
 
 fn describe(folder: &Path) -> String {
@@ -94,35 +122,6 @@ fn is_taken_by_rust(name: &str) -> bool {
 fn filled(template: &str, name: &str, source: &str) -> String {
     let text = template.replace("{{name}}", name).replace("{{crate}}", &name.replace('-', "_"));
     text.replace("{{source}}", source).replace("{{rust}}", env!("CARGO_PKG_RUST_VERSION"))
-}
-
-/// Returns the new project's `Cargo.toml` dependency on fencepost: `path = …` if there is a local checkout,
-/// otherwise `version = …`.
-fn source(folder: &Path, checkout: Option<&Path>) -> String {
-    let here = fs::canonicalize(folder).ok();
-    let there = checkout.and_then(|checkout| fs::canonicalize(checkout.join(CRATE)).ok());
-    match here.zip(there) {
-        Some((here, there)) => {
-            let path = relative_path(&here, &there).to_string_lossy().replace('\\', "/");
-            format!("path = {path:?}")
-        }
-        None => format!("version = {:?}", env!("CARGO_PKG_VERSION")),
-    }
-}
-
-/// The path of this crate, relative to the root of fencepost's repository.
-const CRATE: &str = "crates/fencepost";
-
-pub(super) fn is_checkout(folder: &Path) -> bool {
-    folder.join(CRATE).join("Cargo.toml").is_file() && folder.join("sims/Cargo.toml").is_file()
-}
-
-/// Finds a fencepost checkout that contains the current package, the current folder or this executable.
-fn enclosing_checkout() -> Option<PathBuf> {
-    let by_cargo = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
-    let starts = [by_cargo, std::env::current_dir().ok(), std::env::current_exe().ok()];
-    let mut folders = starts.iter().flatten().flat_map(|start| start.ancestors());
-    folders.find(|folder| is_checkout(folder)).map(Path::to_owned)
 }
 
 /// The relative path from one absolute folder to another.

@@ -4,11 +4,16 @@ mod advice;
 mod created;
 mod github_runner;
 mod lock;
+mod project_files;
+mod proposal;
+mod regression_test;
 mod scenario;
+mod source;
 mod sweep;
 mod try_program;
 mod workflow;
 
+pub(super) use regression_test::TestFile;
 pub(super) use scenario::schema_line;
 
 use crate::args::NewArgs;
@@ -25,7 +30,7 @@ pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refus
     match words.as_slice() {
         ["lock", name] => lock::new(catalogue, name, out, args.checkout.as_deref()),
         ["lock"] => Err(Refused::bad("the lock has no name", "type one: `fencepost new lock mine`")),
-        ["workflow", kind @ ..] => workflow::new(kind.first().copied(), out, binary, &args.words),
+        ["workflow", kind @ ..] => workflow::new(kind.first().copied(), out, binary, args.parts, &args.words),
         ["sweep", scheduler @ ..] => {
             sweep::new(scheduler.first().copied(), out, binary, args.parts, &args.words)
         }
@@ -46,7 +51,7 @@ fn check_options(args: &NewArgs) -> Result<(), Refused> {
     for (is_given, option, kinds) in [
         (args.checkout.is_some(), "`--checkout`", ["lock"].as_slice()),
         (args.binary.is_some(), "`--binary`", &["workflow", "sweep"]),
-        (args.parts.is_some(), "`--parts`", &["sweep"]),
+        (args.parts.is_some(), "`--parts`", &["sweep", "workflow"]),
         (!args.words.is_empty(), "what comes after `--`", &["try", "workflow", "sweep"]),
     ] {
         if is_given && !kinds.contains(&kind) {
@@ -71,13 +76,13 @@ fn check_free(path: &Path) -> Result<(), Refused> {
 }
 
 /// Writes a new file. Fails if there is one already.
-fn write(path: &Path, text: &str) -> Result<(), Refused> {
+fn write(path: &Path, text: impl AsRef<[u8]>) -> Result<(), Refused> {
     if let Some(folder) = path.parent() {
         fs::create_dir_all(folder).map_err(|error| unwritable(path, &error))?;
     }
     let file = OpenOptions::new().write(true).create_new(true).open(path);
     let mut file = file.map_err(|error| unwritable(path, &error))?;
-    file.write_all(text.as_bytes()).map_err(|error| {
+    file.write_all(text.as_ref()).map_err(|error| {
         // Do not leave a partly written file behind.
         let _ = fs::remove_file(path);
         unwritable(path, &error)

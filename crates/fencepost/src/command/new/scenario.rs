@@ -11,7 +11,7 @@ const TEMPLATE: &str = include_str!("scenario.toml");
 /// Writes the scenario and returns the text to print.
 pub(super) fn new(name: &str, out: Option<&Path>) -> Result<String, Refused> {
     let path = path(name, out)?;
-    write(&path, &text(&path))?;
+    write(&path, text(&path))?;
     Ok(format!("Wrote  {}\nNext   fencepost run {}\n", path.display(), quoted_path(&path)))
 }
 

@@ -1,30 +1,69 @@
 //! `fencepost new try`: writes a commented file with options for `fencepost try`.
 
-use super::write;
+use super::CreatedFiles;
+use super::proposal::Proposal;
 use crate::typed_command::quoted_path;
 use fencepost_explore::Refused;
+use fencepost_explore::store::quoted;
 use std::path::{Path, PathBuf};
+use toml::Value;
 
 pub(super) const FILE: &str = "try.toml";
 const TEMPLATE: &str = include_str!("try.toml");
-/// The line of the template that names the program.
-const PROGRAM: &str = "program = [\"python3\", \"worker.py\"]\n";
 
-/// Writes an options file for `fencepost try`, and returns the message that tells the user how to run it.
+/// Writes an options file for the project in the current folder, and returns the message for the user.
 pub(super) fn new(out: Option<&Path>, program: &[String]) -> Result<String, Refused> {
     let path = out.map_or(PathBuf::from(FILE), Path::to_owned);
-    write(&path, &text(program))?;
-    let before = if program.is_empty() { "name your program in it, then: " } else { "" };
-    Ok(format!("Wrote  {}\nNext   {before}fencepost try {}\n", path.display(), quoted_path(&path)))
+    let (proposal, mut created) = (Proposal::of(Path::new(".")), CreatedFiles::default());
+    write(&path, program, &proposal, &mut created)?;
+    let first = match &proposal.program {
+        _ if !program.is_empty() => "",
+        Some(_) => "check the file, and set `request` if the program is a service, then:\n       ",
+        None => "name your program in it, then: ",
+    };
+    let build: String = proposal.build.iter().map(|command| format!("{command}\n       ")).collect();
+    Ok(created.describe(&format!("{first}{build}fencepost try {}", quoted_path(&path))))
 }
 
-/// The text of the options file for `program`, or for an example program if that is empty.
-pub(super) fn text(program: &[String]) -> String {
-    if program.is_empty() {
-        return TEMPLATE.to_owned();
+/// Writes the file, and lists the proposals in it. A `program` that is not empty replaces the proposed one.
+pub(super) fn write(
+    path: &Path,
+    program: &[String],
+    proposal: &Proposal,
+    created: &mut CreatedFiles,
+) -> Result<(), Refused> {
+    created.write(path, text(program, proposal))?;
+    if let Some(found) = proposal.program.as_ref().filter(|_| program.is_empty()) {
+        let words: Vec<String> = found.value.iter().map(|word| quoted(word)).collect();
+        created.found(&format!("the program `{}`", words.join(" ")), &found.file);
     }
-    let words = program.iter().map(|word| toml::Value::from(word.as_str())).collect();
-    TEMPLATE.replace(PROGRAM, &format!("program = {}\n", toml::Value::Array(words)))
+    if let Some(found) = &proposal.before {
+        created.found(&format!("the migration `{}`", found.value), &found.file);
+    }
+    for found in &proposal.servers {
+        created.found(&format!("{} on port {}", found.value.0.key, found.value.1), &found.file);
+    }
+    proposal.notes.iter().for_each(|note| created.note(note.clone()));
+    Ok(())
+}
+
+/// The template, with the known values in place of its examples.
+fn text(program: &[String], proposal: &Proposal) -> String {
+    let proposed = proposal.program.as_ref().map(|found| found.value.as_slice());
+    let program = Some(program).filter(|typed| !typed.is_empty()).or(proposed);
+    let mut values: Vec<(&str, Value)> = Vec::new();
+    values.extend(program.map(|words| ("program", words.to_vec().into())));
+    values.extend(proposal.before.iter().map(|found| ("before", found.value.as_str().into())));
+    values.extend(proposal.servers.iter().map(|found| match found.value {
+        (server, port) if server.key == "postgres" => (server.key, port.to_string().into()),
+        (server, port) => (server.key, i64::from(port).into()),
+    }));
+    let line = |line: &str| {
+        let key = line.trim_start_matches("# ").split_once(" = ").map(|(key, _)| key);
+        let known = values.iter().find(|(other, _)| Some(*other) == key);
+        known.map_or(format!("{line}\n"), |(key, value)| format!("{key} = {value}\n"))
+    };
+    TEMPLATE.lines().map(line).collect()
 }
 
 #[cfg(test)]
@@ -37,7 +76,8 @@ mod tests {
         let options: Options = toml::from_str(TEMPLATE).expect("the file is valid");
         assert_eq!(options.copies, Some(2));
         let typed = ["sh", "-c", r#"echo "it's" \ here"#].map(str::to_owned);
-        let options: Options = toml::from_str(&text(&typed)).expect("the file is valid");
+        let options: Options =
+            toml::from_str(&text(&typed, &Proposal::default())).expect("the file is valid");
         assert_eq!(options.program, typed);
         let uncommented =
             |line: &'static str| line.strip_prefix("# ").filter(|rest| rest.contains(" = ")).unwrap_or(line);

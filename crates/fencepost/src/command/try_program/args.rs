@@ -8,6 +8,9 @@ use fencepost_model::Span;
 use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
 use std::path::{Path, PathBuf};
 
+/// The options that replace the search by a single run.
+const SINGLE_RUN: [&str; 5] = ["replay", "pause", "cut", "fault", "no_fault"];
+
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct TryArgs {
     /// File with these options; `fencepost new try` writes one
@@ -38,6 +41,13 @@ pub(crate) struct TryArgs {
     /// a Slurm array, Kubernetes or the CI server decides which part
     #[arg(long, value_name = "K/N", conflicts_with_all = ["pause", "cut", "fault"])]
     pub partition: Option<PartitionArg>,
+    /// Store the result in this folder, so that `fencepost merge` can join the parts
+    #[arg(long, value_name = "DIR", conflicts_with_all = SINGLE_RUN)]
+    pub out: Option<PathBuf>,
+    /// Write the first damage that is found as a regression test: `test_buy.py` for pytest, `buy.test.js` or
+    /// `buy.test.ts` for Vitest or Jest, or the try file `buy.toml`
+    #[arg(long, value_name = "FILE", conflicts_with_all = SINGLE_RUN)]
+    pub save_test: Option<PathBuf>,
     /// Also write the report as an HTML page
     #[arg(long, value_name = "FILE")]
     pub html: Option<PathBuf>,

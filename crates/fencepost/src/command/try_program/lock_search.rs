@@ -252,8 +252,7 @@ impl<'a> TryCommand<'a> {
 
     /// Writes the requested files and returns the exit code.
     fn write(&self, program: &TryReport) -> Result<Exit, Refused> {
-        let (exit, monitoring) =
-            (super::write(&self.test.args, program, self.stop)?, &self.test.args.monitoring);
+        let (exit, monitoring) = (super::write(self.test, program, self.stop)?, &self.test.args.monitoring);
         if monitoring.is_wanted() {
             monitoring.write(&contention::monitored(&program.command, self.calm, &self.contention))?;
         }

@@ -8,6 +8,7 @@ mod limits;
 mod lock_search;
 mod options;
 mod outcome;
+pub(super) mod part;
 mod request;
 mod servers;
 mod test_setup;
@@ -17,7 +18,8 @@ pub(crate) use args::TryArgs;
 pub(super) use options::Options;
 pub(super) use test_setup::TestSetup;
 
-use crate::output::print_data;
+use super::new::TestFile;
+use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save_and_say};
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
@@ -30,6 +32,7 @@ use fencepost_try::outcome::learn::Fallback;
 use limits::Limit;
 use lock_search::TryCommand;
 use options::Exposure;
+use std::io::IsTerminal;
 use std::path::Path;
 
 pub(crate) fn try_program(
@@ -37,6 +40,8 @@ pub(crate) fn try_program(
     args: &TryArgs,
     supervision: &Supervision,
 ) -> Result<Exit, Refused> {
+    TestFile::of(args)?;
+    part::prepare(args)?;
     // This has to come before the first thread, which is the one that waits for Ctrl-C.
     fencepost_machine::seal::gain_rights();
     let stop = supervision.stop_on_ctrl_c();
@@ -134,7 +139,8 @@ fn wrap_message(refused: Refused) -> Refused {
 }
 
 /// Writes the requested files and returns the exit code.
-fn write(args: &TryArgs, program: &TryReport, stop: &StopFlag) -> Result<Exit, Refused> {
+fn write(test: &TestSetup, program: &TryReport, stop: &StopFlag) -> Result<Exit, Refused> {
+    let args = &test.args;
     match args.format {
         TryFormat::Pretty => {}
         TryFormat::Json => {
@@ -149,10 +155,18 @@ fn write(args: &TryArgs, program: &TryReport, stop: &StopFlag) -> Result<Exit, R
     }
     args.html.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::page(program)))?;
     args.junit.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::junit(program)))?;
-    Ok(match program {
+    let is_typed = args.file.is_none() && !args.program.is_empty() && std::io::stderr().is_terminal();
+    if let Some(file) = TestFile::of(args)? {
+        print_stderr(&file.write(args, program)?);
+    } else if is_typed && program.is_harmed() && args.replay.is_none() && args.planned().is_none() {
+        let hint = "`--save-test test_race.py` writes this as a test; so do `race.test.js` and `race.toml`.";
+        print_stderr(&report::margin_note("Keep", hint));
+    }
+    let exit = match program {
         _ if stop.is_raised() => Exit::Stopped,
         program if program.is_harmed() => Exit::Unexpected,
         program if !program.unclear.is_empty() => Exit::Unclear,
         _ => Exit::AsExpected,
-    })
+    };
+    part::store(test, program, exit).map(|()| exit)
 }

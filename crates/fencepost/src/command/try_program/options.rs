@@ -216,11 +216,14 @@ pub(crate) enum FaultKindArg {
     Clock,
     /// A replica of Redis that is behind takes over; needs `--replica` or `--sentinel`
     Failover,
+    /// No fault, only other orders
+    None,
 }
 
 impl FaultKindArg {
-    pub const fn kind(self) -> FaultType {
-        match self {
+    pub const fn kind(self) -> Option<FaultType> {
+        Some(match self {
+            FaultKindArg::None => return None,
             FaultKindArg::Pause => FaultType::Pause,
             FaultKindArg::Cut => FaultType::Cut,
             FaultKindArg::SlowWork => FaultType::SlowWork,
@@ -232,13 +235,13 @@ impl FaultKindArg {
             FaultKindArg::Refuse => FaultType::Refuse,
             FaultKindArg::Silence => FaultType::Silence,
             FaultKindArg::Clock => FaultType::Clock,
-        }
+        })
     }
 }
 
 impl Options {
     /// The options that are set, by their key.
-    fn set(&self) -> Map<String, Value> {
+    pub fn set(&self) -> Map<String, Value> {
         let Ok(Value::Object(mut all)) = serde_json::to_value(self) else {
             unreachable!("a struct is an object")
         };

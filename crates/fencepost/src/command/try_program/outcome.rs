@@ -2,6 +2,7 @@
 
 use super::advised::{self, SeenLock};
 use super::args::{TryArgs, TryFormat};
+use super::options::FaultKindArg;
 use super::test_setup::shell;
 use super::{TestSetup, request};
 use crate::output::{print, print_stderr};
@@ -32,6 +33,7 @@ pub(super) fn outcome_option(args: &TryArgs) -> Option<&'static str> {
     args.options
         .first_set(&keys)
         .or(args.replay.as_ref().map(|_| "replay"))
+        .or(args.options.faults.contains(&FaultKindArg::None).then_some("faults none"))
         .or(args.log.as_ref().map(|_| "log"))
 }
 
@@ -112,7 +114,7 @@ pub(super) fn search(
     if let Some(path) = &test.args.log {
         save_and_say("Wrote  ", path, &SavedRuns::of(&findings).to_json())?;
     }
-    super::write(&test.args, &program, stop).map(Ok)
+    super::write(test, &program, stop).map(Ok)
 }
 
 /// Reports a program whose outcome cannot be judged.
@@ -132,7 +134,7 @@ pub(super) fn explain(test: &TestSetup, obstacle: Unjudgeable, stop: &StopFlag) 
     if test.args.format != TryFormat::Json {
         print(report::summary(&program, None, false).trim_start());
     }
-    super::write(&test.args, &program, stop)
+    super::write(test, &program, stop)
 }
 
 /// Explains that the time ended before the first runs did.

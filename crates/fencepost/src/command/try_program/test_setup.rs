@@ -254,11 +254,11 @@ fn fault_kinds(args: &TryArgs, setup: &Setup) -> Result<Vec<FaultType>, Refused>
         )),
         _ => None,
     };
-    let kinds: Vec<FaultType> = args.options.faults.iter().copied().map(FaultKindArg::kind).collect();
+    let kinds: Vec<FaultType> = args.options.faults.iter().copied().filter_map(FaultKindArg::kind).collect();
     let planned = args.planned().into_iter().flatten().map(|planned| planned.fault.kind());
     match kinds.iter().copied().chain(planned).find_map(impossible) {
         Some(refused) => Err(refused),
-        None if !kinds.is_empty() => Ok(kinds),
+        None if !args.options.faults.is_empty() => Ok(kinds),
         // For the example, try only pauses, which show best how a lock breaks.
         None if args.program.is_empty() && !args.verbose => Ok(vec![FaultType::Pause]),
         None => Ok(FaultType::ALL.into_iter().filter(|kind| impossible(*kind).is_none()).collect()),

@@ -59,5 +59,5 @@ pub(super) fn search(
     if let Some(path) = &test.args.log {
         save_and_say("Wrote  ", path, &results.to_json())?;
     }
-    super::write(&test.args, &program, stop).map(Ok)
+    super::write(test, &program, stop).map(Ok)
 }

@@ -19,14 +19,14 @@ jobs:
       matrix:
         part: [{{numbers}}]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
 {{install}}
       # Exit codes up to 3 are results, which are judged together below.
       - name: Run the part
         run: |
           {{run}} \
             --partition ${{ matrix.part }}/{{parts}} --quiet --out part || test $? -le 3
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: part-${{ matrix.part }}
           path: part
@@ -38,16 +38,16 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
 {{install}}
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           path: parts
       # If a part is missing, this says which one. "Re-run failed jobs" runs only that part again.
       - name: Join the parts and judge the whole
         run: fencepost merge parts --out whole --format github --junit junit.xml
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: whole

@@ -27,14 +27,7 @@ pub(super) fn new(
     run: &[String],
 ) -> Result<String, Refused> {
     let parts = parts.unwrap_or(PARTS);
-    let is_valid: Result<Partition, String> = format!("1/{parts}").parse();
-    is_valid.map_err(|_| {
-        Refused::bad(format!("{parts} is no number of parts"), "type a number from 1 to 10000")
-    })?;
-    if scheduler == Some("github") && parts > MAX_GITHUB_PARTS {
-        let message = format!("GitHub allows at most {MAX_GITHUB_PARTS} jobs in a matrix, not {parts}");
-        return Err(Refused::bad(message, format!("type `--parts {MAX_GITHUB_PARTS}`")));
-    }
+    let numbers = part_numbers(parts, scheduler == Some("github"))?;
     let mut arguments = arguments(run)?;
     if scheduler == Some("kubernetes") {
         // Kubernetes expands `$(NAME)` in the arguments of a container, and reads `$$` as `$`.
@@ -71,16 +64,28 @@ pub(super) fn new(
     // other schedulers call plain `fencepost`.
     let program = own_path();
     let called = if scheduler == Some("slurm") { program.as_str() } else { "fencepost" };
-    let numbers: Vec<String> = (1..=parts).map(|part| part.to_string()).collect();
     let text = template
         .replace("{{install}}\n", &install)
         .replace("{{run}}", &format!("{called} run {arguments}"))
         .replace("{{merge}}", &format!("{called} merge parts --out whole"))
         .replace("{{program}}", &program)
         .replace("{{parts}}", &parts.to_string())
-        .replace("{{numbers}}", &numbers.join(", "));
+        .replace("{{numbers}}", &numbers);
     created.write(&path, &text)?;
     Ok(created.describe(&next.replace(file, &quoted_path(&path))))
+}
+
+/// Lists the numbers from 1 to `parts`. Fails if a search cannot be split into so many.
+pub(super) fn part_numbers(parts: u64, is_for_github: bool) -> Result<String, Refused> {
+    let is_valid: Result<Partition, String> = format!("1/{parts}").parse();
+    is_valid.map_err(|_| {
+        Refused::bad(format!("{parts} is no number of parts"), "type a number from 1 to 10000")
+    })?;
+    if is_for_github && parts > MAX_GITHUB_PARTS {
+        let message = format!("GitHub allows at most {MAX_GITHUB_PARTS} jobs in a matrix, not {parts}");
+        return Err(Refused::bad(message, format!("type `--parts {MAX_GITHUB_PARTS}`")));
+    }
+    Ok((1..=parts).map(|part| part.to_string()).collect::<Vec<_>>().join(", "))
 }
 
 /// Checks the arguments of `fencepost run`, and quotes them for a shell.

@@ -14,9 +14,9 @@ permissions:
 jobs:
   settings:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # With the commit before this change, to compare the settings.
           fetch-depth: 2

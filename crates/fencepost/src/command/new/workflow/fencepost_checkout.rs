@@ -1,6 +1,7 @@
 //! Clones fencepost on the CI runner, if the user's package has a path dependency on it.
 
-use super::super::{CreatedFiles, lock};
+use super::super::github_runner::job_word;
+use super::super::{CreatedFiles, source};
 use fencepost_explore::Refused;
 use fencepost_explore::store::quoted;
 use std::fs;
@@ -27,7 +28,7 @@ pub(super) fn step(created: &mut CreatedFiles) -> Result<String, Refused> {
         ));
         Some(local)
     });
-    let url = quoted(&url.unwrap_or_default());
+    let url = job_word(&source::without_credentials(&url.unwrap_or_default()))?;
     Ok(format!(
         "      # Cargo.toml expects it there.
       - name: Get fencepost
@@ -60,6 +61,6 @@ fn checkout(manifest: &Path) -> Result<Option<PathBuf>, Refused> {
     let is_outside = |path: &&Path| path.components().next() == Some(Component::ParentDir);
     Ok(path
         .filter(is_outside)
-        .and_then(|path| path.ancestors().find(|folder| lock::is_checkout(folder)))
+        .and_then(|path| path.ancestors().find(|folder| source::is_checkout(folder)))
         .map(Path::to_owned))
 }

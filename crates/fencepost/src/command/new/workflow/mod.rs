@@ -1,9 +1,10 @@
 //! `fencepost new workflow`: writes a workflow for GitHub Actions, and the files that it needs.
 
 mod fencepost_checkout;
+mod program_check;
 
 use super::github_runner::install_step;
-use super::{CreatedFiles, advice, check_free, try_program};
+use super::{CreatedFiles, advice, check_free};
 use fencepost_explore::Refused;
 use std::path::{Path, PathBuf};
 
@@ -11,19 +12,20 @@ const KINDS: [&str; 3] = ["advice", "try", "lock"];
 
 /// Writes a GitHub Actions workflow and returns the message for the user. `kind` is `advice`, `try` or
 /// `lock`; by default `lock` in a lock project, and `advice` elsewhere.
-/// Only `try` uses `program`, the command line of the program under test.
+/// Only `try` uses `parts` and `program`, the command line of the program under test.
 pub(super) fn new(
     kind: Option<&str>,
     out: Option<&Path>,
     binary: Option<&str>,
+    parts: Option<u64>,
     program: &[String],
 ) -> Result<String, Refused> {
     let kind = kind.unwrap_or(if fencepost_checkout::is_lock_project() { "lock" } else { "advice" });
     let path = out.map_or(PathBuf::from(format!(".github/workflows/fencepost-{kind}.yml")), Path::to_owned);
-    if kind != "try" && !program.is_empty() {
+    if kind != "try" && (!program.is_empty() || parts.is_some()) {
         return Err(Refused::bad(
-            "only `new workflow try` takes a program",
-            "leave out what comes after `--`",
+            "only `new workflow try` takes a program or `--parts`",
+            "leave out `--parts` and what comes after `--`",
         ));
     }
     let mut created = CreatedFiles::default();
@@ -37,19 +39,12 @@ pub(super) fn new(
             "put your own settings and figures into lock.toml, then:\n       fencepost advise lock.toml --gate"
         }
         "try" => {
-            if program.is_empty() && !Path::new(try_program::FILE).exists() {
-                let help =
-                    "type it as you start it by hand: `fencepost new workflow try -- python worker.py`";
-                return Err(Refused::bad("the workflow needs a program to test", help));
-            }
-            let text = include_str!("try.yml").replace("{{install}}\n", &install_step(binary, &mut created)?);
-            created.write(&path, &text)?;
-            created.write_if_missing(Path::new(try_program::FILE), &try_program::text(program))?;
+            program_check::write(&path, binary, parts, program, &mut created)?;
             "fencepost try try.toml"
         }
         "lock" => {
             let step = fencepost_checkout::step(&mut created)?;
-            created.write(&path, &include_str!("lock.yml").replace("{{fencepost}}\n", &step))?;
+            created.write(&path, include_str!("lock.yml").replace("{{fencepost}}\n", &step))?;
             "cargo test --release"
         }
         other => {

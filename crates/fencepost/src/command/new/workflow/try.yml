@@ -14,16 +14,17 @@ permissions:
 jobs:
   faults:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
 {{install}}
-      # Install here what your program needs, for example:
-      # - run: pip install -r requirements.txt
+{{setup}}
       - name: Run the program under faults
         run: fencepost try try.toml --format github --html fencepost.html --junit fencepost.xml
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: fencepost
-          path: fencepost.*
+          path: |
+            fencepost.html
+            fencepost.xml

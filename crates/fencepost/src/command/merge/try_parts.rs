@@ -1,0 +1,206 @@
+//! Joins the parts of a `fencepost try` that was split between machines.
+
+use crate::args::{MergeArgs, MergeFormat};
+use crate::command::try_program::part::{FILE, TryPart};
+use crate::output::{print, print_data};
+use crate::output_file::save_and_say;
+use fencepost_explore::{Exit, Partition, Refused, TextFile};
+use fencepost_report::json::read_numbered;
+use fencepost_report::program::{self as report, TryFinding, TryReport};
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// The results of `try` that are in these folders, or in the folders directly inside them.
+pub(super) fn find(folders: &[PathBuf]) -> Vec<PathBuf> {
+    files_named(FILE, folders)
+}
+
+fn files_named(name: &str, folders: &[PathBuf]) -> Vec<PathBuf> {
+    let inner = folders.iter().filter_map(|folder| fs::read_dir(folder).ok()).flatten().flatten();
+    let all = folders.iter().cloned().chain(inner.map(|entry| entry.path()));
+    let files: BTreeSet<PathBuf> =
+        all.map(|folder| folder.join(name)).filter(|file| file.is_file()).collect();
+    files.into_iter().collect()
+}
+
+pub(super) fn merge(files: &[PathBuf], folders: &[PathBuf], args: &MergeArgs) -> Result<Exit, Refused> {
+    if let Some(run) = files_named("run.json", folders).first() {
+        let message = format!("`{}` is a result of `run`, and the others are of `try`", run.display());
+        return Err(Refused::bad(message, "merge each kind by itself"));
+    }
+    if args.against.is_some() {
+        return Err(Refused::bad("`--against` does not work for results of `try`", "leave it out"));
+    }
+    if fs::read_dir(&args.out).is_ok_and(|mut entries| entries.next().is_some()) {
+        let message = format!("`{}` is not empty", args.out.display());
+        return Err(Refused::bad(message, "name another folder: nothing is overwritten"));
+    }
+    let mut parts = files.iter().map(|file| read(file)).collect::<Result<Vec<_>, _>>()?;
+    parts.sort_by_key(|part| part.partition);
+    check(&parts)?;
+    fs::create_dir_all(&args.out)
+        .map_err(|error| Refused::unwritable(&args.out, error, "name another folder"))?;
+
+    let whole = join(&parts);
+    let shown = whole.findings.first().filter(|finding| finding.is_harm);
+    print(&report::setup_text(&whole));
+    shown.iter().for_each(|finding| print(&report::finding_text(finding)));
+    print(&format!("{}{} parts merged\n", report::summary(&whole, shown, false), parts.len()));
+    if args.format == MergeFormat::Github {
+        print_data(&report::annotations(&whole, None));
+    }
+    args.junit.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::junit(&whole)))?;
+    save_and_say("Wrote  ", &args.out.join("index.html"), &report::page(&whole))?;
+    let least = if whole.unclear.is_empty() { Exit::AsExpected } else { Exit::Unclear };
+    let exit = parts.iter().fold(least, |exit, part| exit.worst(part.exit));
+    let partition = Partition { part: 1, of: 1 };
+    TryPart { partition, exit, report: whole, ..parts.swap_remove(0) }.save(&args.out)?;
+    Ok(exit)
+}
+
+fn read(file: &Path) -> Result<TryPart, Refused> {
+    let help = "run this part again";
+    let text = TextFile::RESULTS.read(file).map_err(|error| Refused::unreadable(file, error, help))?;
+    read_numbered(&text)
+        .map_err(|why| Refused::bad(format!("`{}` cannot be read: {why}", file.display()), help))
+}
+
+/// Fails unless these sorted parts are all parts of one test, each once.
+fn check(parts: &[TryPart]) -> Result<(), Refused> {
+    let (first, help) = (&parts[0], "merge only the parts of one test, each once");
+    for pair in parts.windows(2) {
+        let (one, other) = (&pair[0], &pair[1]);
+        let key =
+            one.test.keys().chain(other.test.keys()).find(|key| one.test.get(*key) != other.test.get(*key));
+        let difference = key
+            .map(|key| format!("`{key}`"))
+            .or((one.version != other.version).then(|| "the version of fencepost".to_owned()))
+            .or((one.partition.of != other.partition.of).then(|| "the number of parts".to_owned()));
+        if let Some(difference) = difference {
+            let message = format!("parts {} and {} differ in {difference}", one.partition, other.partition);
+            return Err(Refused::bad(message, help));
+        }
+        if one.partition == other.partition {
+            return Err(Refused::bad(format!("part {} is there twice", one.partition), help));
+        }
+    }
+    let all = (1..=first.partition.of).map(|part| Partition { part, ..first.partition });
+    let missing: Vec<String> =
+        all.filter(|it| parts.iter().all(|part| part.partition != *it)).map(|it| it.to_string()).collect();
+    let Some(next) = missing.first() else { return Ok(()) };
+    Err(Refused::bad(
+        format!("parts are missing: {}", missing.join(", ")),
+        format!("run the same test with `--partition {next} --out FOLDER`, and merge again"),
+    ))
+}
+
+fn join(parts: &[TryPart]) -> TryReport {
+    let reports = || parts.iter().map(|part| &part.report);
+    let union = |list: fn(&TryReport) -> &Vec<String>| {
+        reports().flat_map(list).cloned().collect::<BTreeSet<_>>().into_iter().collect()
+    };
+    // A report says "part 1/2 of the runs" or "of the faults", which tells the two searches apart.
+    let settings = parts.iter().map(|part| {
+        let setting = &part.report.setting;
+        match setting.rsplit_once(&format!(", part {} of the ", part.partition)) {
+            Some((head, tail)) => {
+                let (search, rest) = tail.split_at(tail.find(',').unwrap_or(tail.len()));
+                (format!("{head}{rest}"), Some(search))
+            }
+            None => (setting.clone(), None),
+        }
+    });
+    let (settings, searches): (Vec<String>, BTreeSet<Option<&str>>) = settings.unzip();
+    let mut unclear = by_part(parts, |report| report.unclear.clone());
+    if searches.into_iter().flatten().count() > 1 {
+        unclear.push("the parts chose different searches, so runs are missing; run them again".to_owned());
+    }
+    let sentences = |text: fn(&TryReport) -> &Option<String>| {
+        let all = by_part(parts, |report| text(report).iter().cloned().collect());
+        (!all.is_empty()).then(|| all.join(" "))
+    };
+    TryReport {
+        command: parts[0].report.command.clone(),
+        setting: settings.into_iter().max_by_key(String::len).unwrap_or_default(),
+        calm: reports().map(|report| report.calm.clone()).find(|calm| !calm.is_empty()).unwrap_or_default(),
+        findings: findings(parts),
+        tolerance: sentences(|report| &report.tolerance),
+        advised: sentences(|report| &report.advised),
+        tried: add_counts(reports().flat_map(|report| &report.tried)),
+        untried: sentences(|report| &report.untried),
+        unclear,
+        is_complete: reports().all(|report| report.is_complete),
+        masked: union(|report| &report.masked),
+        runs: reports().map(|report| report.runs).sum(),
+        contacts: union(|report| &report.contacts),
+        files: union(|report| &report.files),
+    }
+}
+
+/// Collects sentences. One that only some parts have begins with its part, because it may not hold for the whole.
+fn by_part(parts: &[TryPart], sentences: impl Fn(&TryReport) -> Vec<String>) -> Vec<String> {
+    let mut all = Vec::new();
+    for part in parts {
+        for sentence in sentences(&part.report) {
+            if !parts.iter().all(|other| sentences(&other.report).contains(&sentence)) {
+                all.push(format!("Part {}: {sentence}", part.partition));
+            } else if !all.contains(&sentence) {
+                all.push(sentence);
+            }
+        }
+    }
+    all
+}
+
+/// One finding for each cause. Damage comes first, and among it that which needs no fault.
+fn findings(parts: &[TryPart]) -> Vec<TryFinding> {
+    let mut all: Vec<(usize, &TryFinding)> =
+        parts.iter().flat_map(|part| part.report.findings.iter().enumerate()).collect();
+    all.sort_by_key(|(rank, it)| {
+        (!it.is_harm, !it.is_accepted, it.faults.iter().any(|it| it != "none"), *rank)
+    });
+    let cause = |it: &TryFinding| {
+        let name = it.names.first().and_then(|name| name.split(':').next());
+        (name.unwrap_or(&it.what).to_owned(), it.is_harm)
+    };
+    let mut joined: Vec<TryFinding> = Vec::new();
+    for (_, finding) in all {
+        match joined.iter_mut().find(|known| cause(known) == cause(finding)) {
+            Some(known) => {
+                let new: Vec<_> = finding.names.iter().filter(|name| !known.names.contains(name)).collect();
+                known.names.extend(new.into_iter().cloned());
+            }
+            None => joined.push(finding.clone()),
+        }
+    }
+    joined
+}
+
+/// Adds up texts such as `1 killed copy` and `2 killed copies`.
+fn add_counts<'a>(texts: impl Iterator<Item = &'a String>) -> Vec<String> {
+    let plural = |noun: &str| noun.strip_suffix('y').map_or(format!("{noun}s"), |stem| format!("{stem}ies"));
+    let mut sums: Vec<(String, &str, usize)> = Vec::new();
+    for (count, noun) in texts.filter_map(|text| text.split_once(' ')) {
+        let count = count.parse().unwrap_or(0);
+        let several = if count == 1 && !noun.ends_with('s') { plural(noun) } else { noun.to_owned() };
+        match sums.iter_mut().find(|sum| sum.0 == several) {
+            Some(sum) => sum.2 += count,
+            None => sums.push((several, noun, count)),
+        }
+    }
+    sums.into_iter()
+        .map(|(several, one, count)| format!("{count} {}", if count == 1 { one } else { &several }))
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn counts_are_added_whatever_their_number() {
+        let texts = ["1 killed copy", "1 order", "2 killed copies", "1 order", "1 SIGTERM"].map(String::from);
+        assert_eq!(add_counts(texts.iter()), ["3 killed copies", "2 orders", "1 SIGTERM"]);
+    }
+}

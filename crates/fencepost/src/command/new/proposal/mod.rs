@@ -1,0 +1,74 @@
+//! Proposes a start command, a migration and servers from the files of a project. It runs nothing.
+
+mod command;
+mod deployment;
+mod languages;
+mod servers;
+
+pub(super) use languages::Language;
+pub(super) use servers::{SERVERS, Server};
+
+use super::project_files::ProjectFiles;
+use std::path::Path;
+
+/// A proposed value, with the file that suggests it.
+pub(super) struct Found<T> {
+    pub value: T,
+    pub file: String,
+}
+
+/// Everything that a project's files say about testing it. For each item, the first file that has it wins.
+#[derive(Default)]
+pub(super) struct Proposal {
+    pub program: Option<Found<Vec<String>>>,
+    pub before: Option<Found<String>>,
+    /// Each server with the port on which the program expects it.
+    pub servers: Vec<Found<(&'static Server, u16)>>,
+    pub languages: Vec<Language>,
+    /// The commands that compile the program.
+    pub build: Vec<String>,
+    pub notes: Vec<String>,
+}
+
+impl Proposal {
+    pub fn of(folder: &Path) -> Proposal {
+        let (mut proposal, mut files) = (Proposal::default(), ProjectFiles::new(folder));
+        for read in [
+            deployment::procfile,
+            deployment::example_variables,
+            deployment::compose_servers,
+            languages::python,
+            languages::go,
+            languages::maven,
+            languages::node,
+            deployment::compose_commands,
+        ] {
+            read(&mut files, &mut proposal);
+        }
+        Proposal { notes: files.notes, ..proposal }
+    }
+
+    fn start_with(&mut self, file: &str, words: &[impl AsRef<str>]) {
+        let value = words.iter().map(|word| word.as_ref().to_owned()).collect();
+        self.program.get_or_insert(Found { value, file: file.to_owned() });
+    }
+
+    fn prepare_with(&mut self, file: &str, command: &str) {
+        self.before.get_or_insert(Found { value: command.to_owned(), file: file.to_owned() });
+    }
+
+    /// Adds a server, on its usual port if `port` is `None`.
+    fn add_server(&mut self, file: &str, server: &'static Server, port: Option<u16>) {
+        let port = port.filter(|port| *port != 0).unwrap_or(server.port);
+        if self.servers.iter().all(|known| known.value.0.key != server.key && known.value.1 != port) {
+            self.servers.push(Found { value: (server, port), file: file.to_owned() });
+        }
+    }
+
+    /// Adds the servers whose client libraries are among these dependencies.
+    fn add_clients(&mut self, file: &str, dependencies: &[&str]) {
+        for server in SERVERS.iter().filter(|server| server.has_client_in(dependencies)) {
+            self.add_server(file, server, None);
+        }
+    }
+}

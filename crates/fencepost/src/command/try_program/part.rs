@@ -1,0 +1,59 @@
+//! The result that `fencepost try --out` stores, and that `fencepost merge` joins.
+
+use super::{Options, TestSetup, TryArgs};
+use crate::output_file::{check_writable, save_and_say};
+use fencepost_explore::{Exit, Partition, Refused};
+use fencepost_report::json::Numbered;
+use fencepost_report::program::TryReport;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use std::fs;
+use std::io::ErrorKind;
+use std::path::Path;
+
+pub(crate) const FILE: &str = "try.json";
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct TryPart {
+    /// The version of fencepost, which decides on the planned runs.
+    pub version: String,
+    /// The program and the options that affect the result, as in a try file.
+    pub test: Map<String, Value>,
+    pub partition: Partition,
+    pub exit: Exit,
+    pub report: TryReport,
+}
+
+impl TryPart {
+    pub fn save(&self, folder: &Path) -> Result<(), Refused> {
+        let text =
+            serde_json::to_string_pretty(&Numbered::new(self)).expect("plain data can be written as JSON");
+        save_and_say("Stored ", &folder.join(FILE), &(text + "\n"))
+    }
+}
+
+/// Creates the folder of `--out`. Removes an earlier result, which could be mistaken for that of this search.
+pub(super) fn prepare(args: &TryArgs) -> Result<(), Refused> {
+    let Some(folder) = &args.out else { return Ok(()) };
+    let file = folder.join(FILE);
+    match fs::create_dir_all(folder).and_then(|()| fs::remove_file(&file)) {
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            Err(Refused::unwritable(folder, error, "name another folder"))
+        }
+        _ => check_writable(&[Some(&file)]),
+    }
+}
+
+/// Stores the result, if `--out` asks for it.
+pub(super) fn store(test: &TestSetup, report: &TryReport, exit: Exit) -> Result<(), Refused> {
+    let (args, Some(folder)) = (&test.args, &test.args.out) else { return Ok(()) };
+    let options = Options { program: args.program.clone(), jobs: None, budget: None, ..args.options.clone() };
+    let part = TryPart {
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        test: options.set(),
+        partition: test.partition.unwrap_or(Partition { part: 1, of: 1 }),
+        exit,
+        report: report.clone(),
+    };
+    part.save(folder)
+}

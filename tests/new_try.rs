@@ -1,0 +1,94 @@
+//! Tests the try files that `fencepost new try` proposes for projects.
+
+use crate::support::TempProject;
+
+const SECRET: &str = "hunter2";
+const MANAGE: (&str, &str) =
+    ("manage.py", "os.environ.setdefault('DJANGO_SETTINGS_MODULE', 'shop.settings.dev')");
+
+/// Checks that a project with these files gets exactly these keys, and no secret. Returns the output.
+#[track_caller]
+fn proposes(files: &[(&str, &str)], expected: &str) -> String {
+    let project = TempProject::new();
+    files.iter().for_each(|(name, text)| project.write(name, text));
+    // Without a `PATH`, any attempt to run one of the project's tools would fail.
+    let output = crate::support::succeed(project.command("new try").env("PATH", ""));
+    let text = project.read("try.toml");
+    assert!(!text.contains(SECRET) && !output.contains(SECRET), "{text}{output}");
+    let expected: toml::Table = format!("copies = 2\nfor = '5m'\n{expected}").parse().unwrap();
+    assert_eq!(text.parse::<toml::Table>().unwrap(), expected, "{output}");
+    output.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn django() {
+    let requirements = ("requirements.txt", "Django\r\ngunicorn==23\r\npsycopg[binary]>=3\r\n# redis\r\n");
+    let migrate = "before = 'python3 manage.py migrate'\n";
+    proposes(
+        &[MANAGE, requirements, ("shop/wsgi.py", "")],
+        &format!("{migrate}program = ['gunicorn', 'shop.wsgi']\npostgres = '5432'"),
+    );
+    proposes(&[MANAGE], &format!("{migrate}program = ['python3', 'manage.py', 'runserver', '--noreload']"));
+}
+
+#[test]
+fn node() {
+    let package = r#"{"scripts": {"start": "KEY=hunter2 node a.js", "db:migrate": "knex"}, "dependencies": {"ioredis": "5"}}"#;
+    proposes(
+        &[("package.json", package)],
+        "program = ['npm', 'run', 'start']\nbefore = 'npm run db:migrate'\nredis = 6379",
+    );
+    proposes(&[("package.json", "\u{feff}{}"), ("server.js", "")], "program = ['node', 'server.js']");
+}
+
+#[test]
+fn go_and_java() {
+    let module = "module example.org/redis\nrequire (\n\tgithub.com/go-sql-driver/mysql v1.9.0\n\tgithub.com/lib/pq v1.0.0 // indirect\n)";
+    let files = [("go.mod", module), ("cmd/admin/a.go", ""), ("cmd/api/a.go", ""), ("cmd/migrate/a.go", "")];
+    let output = proposes(&files, "program = ['bin/api']\nbefore = 'bin/migrate'\nmysql = 3306");
+    assert!(output.contains("go build -o bin/ ./cmd/..."), "{output}");
+    let pom = "<project xmlns='m'><parent><artifactId>boot</artifactId><version>3</version></parent>\
+               <artifactId>bank</artifactId><dependencies><dependency><artifactId>jedis</artifactId></dependency>\
+               <dependency><artifactId>postgresql</artifactId><scope>test</scope></dependency></dependencies></project>";
+    proposes(&[("pom.xml", pom)], "program = ['java', '-jar', 'target/bank-3.jar']\nredis = 6379");
+}
+
+#[test]
+fn a_procfile_and_example_variables() {
+    let procfile = "# web: old\nworker: rq worker\nrelease: ./prepare \"a b\"\nweb: gunicorn app -b :$PORT\n";
+    let variables = "export DATABASE_URL=\"postgresql+asyncpg://a:hunter2@db:5433/a\"\nREDIS_PORT = 6380 # cache\nKEY=hunter2";
+    let output = proposes(
+        &[("Procfile", procfile), (".env.example", variables), (".env", "MYSQL_PORT=1"), MANAGE],
+        "program = ['gunicorn', 'app', '-b', ':8000']\nbefore = './prepare \"a b\"'\npostgres = '5433'\nredis = 6380",
+    );
+    assert!(output.contains("DATABASE_URL, REDIS_PORT, KEY"), "{output}");
+}
+
+#[test]
+fn a_compose_file() {
+    let compose = "
+x-app: &app {build: ., environment: {PASSWORD: hunter2}}
+services:
+  ui: {image: rediscommander/redis-commander}
+  db: {image: 'bitnami/mariadb:11', ports: ['127.0.0.1:${DB_PORT:-3307}:3306'], command: --password hunter2}
+  worker: {<<: *app, command: [rq, worker]}
+  web: {<<: *app, ports: [8000], command: sh -c 'alembic upgrade head && uvicorn app:app --reload'}
+";
+    proposes(
+        &[("compose.yaml", compose)],
+        "program = ['uvicorn', 'app:app']\nbefore = 'alembic upgrade head'\nmysql = 3307",
+    );
+}
+
+#[test]
+fn secrets_and_broken_files_are_left_out_and_named() {
+    let files = [
+        ("Procfile", "web: app --token hunter2\nrelease: psql postgres://a:hunter2@db"),
+        ("package.json", "{\"hunter2"),
+        ("pom.xml", "<project>"),
+        ("docker-compose.yml", "services: [hunter2"),
+    ];
+    let output = proposes(&files, "program = ['python3', 'worker.py']");
+    assert!(output.contains("name your program") && output.contains("Procfile was not copied"), "{output}");
+    assert_eq!(output.matches("was left out").count(), 3, "{output}");
+}
