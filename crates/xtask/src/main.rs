@@ -58,7 +58,7 @@ enum Task {
         /// Prepare every project, not only those that tests use
         #[arg(long)]
         all: bool,
-        /// Only run the linters and type checkers of the example services
+        /// Only run the linters and type checkers of the example services and the plug-ins
         #[arg(long)]
         lint: bool,
     },
@@ -81,7 +81,7 @@ enum Task {
         /// Number of runs; with too few, the worker is done before it can be killed
         #[arg(long, default_value_t = 1_000_000)]
         runs: u64,
-        /// The fencepost program to test [default: a release build of this checkout]
+        /// The fencepost program to test [default: a build of this checkout]
         #[arg(long)]
         binary: Option<PathBuf>,
     },
@@ -89,8 +89,11 @@ enum Task {
     Conformance(conformance::Options),
     /// Run the tracer's tests and the first example on an emulated aarch64 machine
     Arm(arm::Options),
-    /// Build a release archive for this kind of machine
+    /// Build the archives, wheels and npm packages of a release, and the recipe of its container image
     Dist {
+        /// Build only for this machine's processor [default: x86-64 and aarch64]
+        #[arg(long)]
+        native: bool,
         /// The cargo profile to build with
         #[arg(long, default_value = "dist")]
         profile: String,
@@ -115,7 +118,7 @@ fn main() -> ExitCode {
         Task::Slurm { runs, binary } => slurm::run(&root, runs, binary),
         Task::Conformance(options) => conformance::run(&root, &options),
         Task::Arm(options) => arm::run(&root, &options),
-        Task::Dist { profile } => dist::run(&root, &profile).into(),
+        Task::Dist { native, profile } => dist::run(&root, &profile, native).into(),
     };
     if let TaskOutcome::Failed(why) = &outcome
         && !why.is_empty()

@@ -22,7 +22,7 @@ pub fn write(folder: &Path, name: &str, archive: &Path) -> io::Result<()> {
             (entry.path().strip_prefix(folder).map_err(io::Error::other)?, fs::read(entry.path())?);
         let mut header = Header::new_ustar();
         header.set_entry_type(EntryType::Regular);
-        let is_program = ["fencepost", "fencepost-copy"].iter().any(|name| path == Path::new(name));
+        let is_program = ["fencepost", "fencepost-copy"].iter().any(|name| path.ends_with(name));
         header.set_mode(if is_program { 0o755 } else { 0o644 });
         header.set_size(bytes.len() as u64);
         tar.append_data(&mut header, Path::new(name).join(path), bytes.as_slice())?;

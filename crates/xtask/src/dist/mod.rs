@@ -1,114 +1,132 @@
-//! `cargo xtask dist` packs a release for this kind of machine as one archive: both programs, the man
-//! pages, completions for shells, the licences of everything in it, and the README.
+//! `cargo xtask dist` builds a release for Linux. Each kind of processor gets an archive, a Python wheel and an
+//! npm package, which all hold the same program. The recipe of a container image lies beside them.
 //!
-//! The same source and toolchain give the same archive, byte for byte. Names are sorted, and it
-//! contains no time, user or folder of this machine.
+//! The same source and toolchain give the same packages, byte for byte. Names are sorted, and they
+//! contain no time, user or folder of this machine.
 
 mod archive;
+mod build;
 mod licences;
+mod packages;
+mod smoke;
 
-use std::env::consts::{ARCH, EXE_SUFFIX, OS};
+use std::env::consts::{ARCH, OS};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::process::{self, BuildRuntime, output_of};
+use crate::process::{self, output_of};
+use build::{COPIER, MAIN};
 
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+/// The oldest glibc with which the programs run.
+const GLIBC: &str = "2.28";
 const SHELLS: &[&str] = &["bash", "elvish", "fish", "powershell", "zsh"];
-/// Files from the root of the repository that are packed as well.
-const DOCUMENTS: &[&str] = &["LICENSE-APACHE", "LICENSE-MIT", "README.md"];
+/// The source that `fencepost new` copies into projects and workflows, and the list of its Git pathspecs.
+const SOURCE: &str = "fencepost-source.tar.gz";
+const SOURCE_FILES: &str = "crates/fencepost/src/command/new/source_files.txt";
+const OTHERS_LICENCES: &str = "LICENCES-OF-OTHERS.txt";
 
-/// An executable to build and pack into the release archive.
-struct Program {
+/// A kind of processor, by its name in Rust and Python, and by its name in Node.
+#[derive(Clone, Copy)]
+struct Machine {
     name: &'static str,
-    /// The path of the program's `Cargo.toml`, relative to the repository root.
-    manifest: &'static str,
-    runtime: BuildRuntime,
+    node_name: &'static str,
 }
 
-const MAIN: Program = Program { name: "fencepost", manifest: "Cargo.toml", runtime: BuildRuntime::Madsim };
-/// `fencepost-copy`, the helper executable that `fencepost merge s3://…` starts to download results.
-const COPIER: Program = Program {
-    name: "fencepost-copy",
-    manifest: "crates/fencepost-copy/Cargo.toml",
-    runtime: BuildRuntime::Bare,
-};
+const MACHINES: [Machine; 2] =
+    [Machine { name: "x86_64", node_name: "x64" }, Machine { name: "aarch64", node_name: "arm64" }];
 
-pub fn run(root: &Path, profile: &str) -> io::Result<()> {
-    let dist_folder = process::target(root).join("dist");
-    let binary = build(root, &dist_folder, &MAIN, profile)?;
-    // Build `fencepost-copy` with a standard cargo profile, because `dist` is defined only in the main
-    // workspace.
-    let copier = build(root, &dist_folder, &COPIER, if profile == "dev" { profile } else { "release" })?;
-    let name = format!("fencepost-{}-{ARCH}-{OS}", env!("CARGO_PKG_VERSION"));
-    let stage = dist_folder.join(&name);
-    stage_all(root, [&binary, &copier].map(PathBuf::as_path), &stage)
-        .map_err(|error| io::Error::other(format!("{}: {error}", stage.display())))?;
-    smoke_test(&stage)?;
-    let archive = dist_folder.join(format!("{name}.tar.gz"));
-    archive::write(&stage, &name, &archive)
-        .map_err(|error| io::Error::other(format!("{}: {error}", archive.display())))?;
-    println!("Wrote  {}", archive.display());
+impl Machine {
+    fn target(&self) -> String {
+        format!("{}-unknown-linux-gnu", self.name)
+    }
+}
+
+/// The folders of a release.
+struct Release {
+    root: PathBuf,
+    /// The folder for builds, tools and unpacked packages.
+    folder: PathBuf,
+}
+
+impl Release {
+    fn tool(&self, name: &str) -> PathBuf {
+        self.folder.join("tools/bin").join(name)
+    }
+
+    /// A file or folder that is the same for all machines.
+    fn common(&self, name: &str) -> PathBuf {
+        self.folder.join("stage/common").join(name)
+    }
+
+    /// A finished file, before it is moved to `packages`.
+    fn packed(&self, name: &str) -> PathBuf {
+        self.folder.join("stage/packed").join(name)
+    }
+}
+
+pub fn run(root: &Path, profile: &str, is_native: bool) -> io::Result<()> {
+    let release = Release { root: root.to_owned(), folder: process::target(root).join("dist") };
+    // This machine comes first, because its program writes the man pages.
+    let (mut machines, others): (Vec<_>, Vec<_>) = MACHINES.into_iter().partition(|it| it.name == ARCH);
+    if OS != "linux" || machines.is_empty() {
+        return Err(io::Error::other("a release is built on Linux, on x86-64 or aarch64"));
+    }
+    machines.extend(others.into_iter().filter(|_| !is_native));
+    build::prepare(&release, &machines)?;
+    remove(&release.folder.join("stage"))?;
+    fs::create_dir_all(release.packed(""))?;
+    for machine in machines {
+        let binary = build::build(&release, &MAIN, machine, profile)?;
+        // `fencepost-copy` has a workspace of its own, with only cargo's standard profiles.
+        let copier =
+            build::build(&release, &COPIER, machine, if profile == "dev" { profile } else { "release" })?;
+        if machine.name == ARCH {
+            write_common(&release, &binary)?;
+        }
+        let archive = packages::archive(&release, machine, &binary, &copier)?;
+        let (wheel, npm) =
+            (packages::wheel(&release, machine, &binary)?, packages::npm(&release, machine, &binary)?);
+        if machine.name == ARCH {
+            smoke::test(&archive, &wheel, &npm)?;
+        }
+    }
+    fs::write(release.packed("Dockerfile"), packages::filled(&release, "container/Dockerfile")?)?;
+    let finished = release.folder.join("packages");
+    remove(&finished)?;
+    fs::rename(release.packed(""), &finished)?;
+    for entry in walkdir::WalkDir::new(finished).min_depth(1).sort_by_file_name() {
+        println!("Wrote  {}", entry?.path().display());
+    }
     Ok(())
 }
 
-/// Builds a program and returns its path.
-fn build(root: &Path, dist_folder: &Path, program: &Program, profile: &str) -> io::Result<PathBuf> {
-    let Program { name, manifest, runtime } = program;
-    let args = ["build", "--locked", "--manifest-path", manifest, "-p", name, "--profile", profile];
-    let mut build = process::cargo(root, *runtime, &args);
-    // Use a separate target folder, because the release's compiler flags differ from those of all other
-    // builds.
-    let folder = dist_folder.join("build").join(name);
-    build.env("CARGO_TARGET_DIR", &folder);
-    build.env("CARGO_ENCODED_RUSTFLAGS", reproducible_flags(root, *runtime));
-    process::run(build)?;
-    let folder = folder.join(if profile == "dev" { "debug" } else { profile });
-    Ok(folder.join(format!("{name}{EXE_SUFFIX}")))
+fn remove(folder: &Path) -> io::Result<()> {
+    if folder.exists() { fs::remove_dir_all(folder) } else { Ok(()) }
 }
 
-/// Returns the compiler flags for a release build: those that select the runtime, plus flags that keep this
-/// machine's paths out of panic messages.
-fn reproducible_flags(root: &Path, runtime: BuildRuntime) -> String {
-    let mut flags: Vec<String> = runtime.flags().split_whitespace().map(str::to_owned).collect();
-    let home = std::env::var_os("HOME").map(|home| PathBuf::from(home).join(".cargo"));
-    let crates = std::env::var_os("CARGO_HOME").map(PathBuf::from).or(home);
-    let places = [(Some(root.to_owned()), "fencepost"), (crates, "cargo")];
-    for (folder, name) in places.into_iter().filter_map(|(folder, name)| Some((folder?, name))) {
-        flags.push(format!("--remap-path-prefix={}={name}", folder.display()));
-    }
-    flags.join("\x1f")
-}
-
-fn stage_all(root: &Path, [binary, copier]: [&Path; 2], stage: &Path) -> io::Result<()> {
-    if stage.exists() {
-        fs::remove_dir_all(stage)?;
-    }
-    fs::create_dir_all(stage.join("completions"))?;
-    fs::copy(binary, stage.join(MAIN.name))?;
-    fs::copy(copier, stage.join(COPIER.name))?;
-    for document in DOCUMENTS {
-        fs::copy(root.join(document), stage.join(document))?;
-    }
-    let pages = stage.join("man/man1");
-    output_of(Command::new(binary).arg("man").arg("--out").arg(&pages))?;
+/// Writes the man pages, the completions, the licences and the source.
+fn write_common(release: &Release, binary: &Path) -> io::Result<()> {
+    fs::create_dir_all(release.common("completions"))?;
+    output_of(Command::new(binary).arg("man").arg("--out").arg(release.common("man/man1")))?;
     for shell in SHELLS {
         let script = output_of(Command::new(binary).args(["completions", shell]))?;
-        fs::write(stage.join("completions").join(format!("fencepost.{shell}")), script + "\n")?;
+        fs::write(release.common(&format!("completions/fencepost.{shell}")), script + "\n")?;
     }
-    let licences =
-        licences::collect_licences(&[&MAIN, &COPIER].map(|one| (root.join(one.manifest), one.name)))?;
-    fs::write(stage.join("LICENCES-OF-OTHERS.txt"), licences)
-}
+    for document in ["LICENSE-APACHE", "LICENSE-MIT", "README.md"] {
+        fs::copy(release.root.join(document), release.common(document))?;
+    }
+    let programs = [&MAIN, &COPIER].map(|one| (release.root.join(one.manifest), one.name));
+    fs::write(release.common(OTHERS_LICENCES), licences::collect_licences(&programs)?)?;
 
-/// Runs the packed programs as their users will, outside the repository. A statically linked binary
-/// would fail here, because madsim looks up functions of libc at run time.
-fn smoke_test(stage: &Path) -> io::Result<()> {
-    output_of(Command::new(stage.join(COPIER.name)).arg("--help"))?;
-    let mut smoke = Command::new(stage.join("fencepost"));
-    smoke.args(["run", "smoke", "--seeds", "2"]).current_dir(stage.join("completions"));
-    let text = output_of(&mut smoke)?;
-    let wrong = || io::Error::other(format!("the release does not do what it should:\n{text}"));
-    text.contains("as expected").then_some(()).ok_or_else(wrong)
+    let files = fs::read_to_string(release.root.join(SOURCE_FILES))?;
+    let git = |args: &[&str]| {
+        output_of(Command::new("git").current_dir(&release.root).args(args).args(files.lines()))
+    };
+    if !git(&["status", "--porcelain", "--"])?.is_empty() {
+        println!("warning: {SOURCE} has the last commit, without the changes that are not committed");
+    }
+    git(&["archive", "--output", &release.common(SOURCE).to_string_lossy(), "HEAD", "--"]).map(drop)
 }
