@@ -112,7 +112,8 @@ fn what_cannot_be_judged_is_never_ok() {
             "ask 'SET a 1'; echo no such table; exit 3",
             "ended with code 3 although it ran alone and without a fault: no such table",
         ),
-        ("ask 'SET a 1'; sleep 100000", "did not end within 300 s"),
+        ("ask 'SET a 1'; sleep 500", "did not end within 300 s"),
+        ("ask 'SET a 1'; sleep 1000000", "does not end, and no work was seen"),
         ("ask 'GET a'", "no work was seen"),
         ("ask 'INCR a'; echo AMQP >/dev/tcp/queue.test/5672", "unknown protocol to queue.test:5672"),
     ] {

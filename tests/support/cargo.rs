@@ -9,12 +9,14 @@ use std::process::Command;
 ///
 /// All projects share one target folder, so fencepost is compiled once; their packages need different names.
 /// They get the checkout's profile `simulator` as their `release`, because cargo's own optimises every crate and
-/// takes several times as long to compile.
+/// takes several times as long to compile. Their `dev` profile, which only checks use, optimises nothing.
 pub fn cargo_without_madsim(project: &Path, args: &str) -> Command {
     let manifest: toml::Table = fs::read_to_string(format!("{ROOT}/Cargo.toml")).unwrap().parse().unwrap();
     let mut profile = manifest["profile"]["simulator"].as_table().unwrap().clone();
     profile.remove("inherits");
-    let profiles = toml::Table::from_iter([("release".to_owned(), profile.into())]);
+    let dev: toml::Table = "opt-level = 0\ndebug = false".parse().unwrap();
+    let profiles =
+        toml::Table::from_iter([("release".to_owned(), profile.into()), ("dev".to_owned(), dev.into())]);
     let config = toml::Table::from_iter([("profile".to_owned(), profiles.into())]);
     fs::create_dir_all(project.join(".cargo")).unwrap();
     fs::write(project.join(".cargo/config.toml"), config.to_string()).unwrap();

@@ -20,10 +20,10 @@ const QUOTE_CHARS: usize = 60;
 pub fn long_time(span: Span) -> String {
     let rounded = |unit: u64| (span.as_millis() + unit / 2) / unit;
     match rounded(1000) {
-        ..100 if span < Span::from_secs(1) => time(span),
-        ..100 => time(Span::from_millis(rounded(10) * 10)),
-        seconds @ ..600 => format!("{seconds} s"),
-        ..10_800 => format!("{} minutes", rounded(60_000)),
+        _ if span < Span::from_secs(1) => time(span),
+        0..100 => time(Span::from_millis(rounded(10) * 10)),
+        seconds @ 100..600 => format!("{seconds} s"),
+        600..10_800 => format!("{} minutes", rounded(60_000)),
         _ => format!("{} hours", rounded(3_600_000)),
     }
 }
