@@ -9,6 +9,7 @@ use super::wording::{headline, long_time, needs, quote, removal};
 use crate::outcome::parts::LINES;
 use crate::outcome::report::{ReportSetting, some_of};
 use crate::outcome::wording::list;
+use crate::places::FaultType;
 use crate::story::shorten;
 use fencepost_model::Span;
 use fencepost_report::program::{TryFinding, TryReport, unfinished};
@@ -112,6 +113,7 @@ impl WorkerResults {
             is_accepted: cause.is_some() && !is_harm,
             what: shorten(&what, MAX_SENTENCE_CHARS),
             after: vec![needs.clone()],
+            faults: faults(&judged.run),
             repeat: format!(
                 "fencepost try {}--replay {} -- {}",
                 setting.options,
@@ -170,10 +172,10 @@ impl WorkerResults {
         };
         let pause = of(Topic::Takeover).and_then(|it| it.time_to(it.verdict.takeover));
         let kill = of(Topic::Recovery).and_then(|it| it.time_to(it.verdict.rerun));
-        let is_repeated =
-            |it: &Judged| it.verdict.damage.as_ref().is_some_and(|damage| damage.index().is_some());
-        let survives =
-            pause.or(kill).is_some() && !self.job.is_periodic() && !self.runs.iter().any(is_repeated);
+        let is_harmless =
+            |it: &Judged| matches!(it.cause, None | Some(WorkerCause::JobLost | WorkerCause::StuckLock));
+        let has_survived = self.done >= self.planned && self.runs.iter().all(is_harmless);
+        let survives = pause.or(kill).is_some() && !self.job.is_periodic() && has_survived;
         let subject = if self.job.is_periodic() { "the tick runs again" } else { "the job runs again" };
         let sentences = [
             pause.map(|time| format!("A pause of {} makes another copy take the job over.", long_time(time))),
@@ -182,7 +184,8 @@ impl WorkerResults {
                 "At least once is the queue's contract, and this job survives a second run.".to_owned()
             }),
             self.is_slow_queue.then(|| {
-                "These times vary a lot, because takeovers depend on chance or on a number of polls. Skipped time stretches those above 200 s.".to_owned()
+                "These times vary a lot, because takeovers depend on chance or on a number of polls. Skipped time \
+                 stretches those above 200 s.".to_owned()
             }),
             self.policy.floor.map(|floor| format!("The floor is {}.", long_time(floor))),
         ];
@@ -198,23 +201,23 @@ impl WorkerResults {
     }
 
     fn untried(&self) -> Option<String> {
-        let repeats = match self.job.marks.values().any(|count| *count > MAX_REPEATS) {
-            true => format!(" Of a repeated step, only the first {MAX_REPEATS} were places."),
-            false => String::new(),
-        };
         let copies: BTreeSet<usize> = self.runs[0].run.record.attempts.iter().map(|it| it.copy).collect();
-        let alone = if copies.len() > self.job.clients.len() + 1 {
-            ""
-        } else {
-            " A single worker ran, so nobody could take over in a pause."
-        };
-        let is_like_kill = self.runs.iter().any(|judged| plan::is_like_kill(&judged.run));
-        let deployments =
-            if is_like_kill { " SIGTERM ends a copy at once, so each deployment is a kill." } else { "" };
-        let text = format!(
-            "Workers get no broken connections, server faults or clock steps.{repeats}{deployments}{alone}"
-        );
-        (!self.is_replay).then_some(text)
+        let repeats = format!("Of a repeated step, only the first {MAX_REPEATS} were places.");
+        let sentences = [
+            (true, "Workers get no broken connections, server faults or clock steps."),
+            (self.job.marks.values().any(|count| *count > MAX_REPEATS), &repeats),
+            (
+                self.runs.iter().any(|it| plan::is_like_kill(&it.run)),
+                "SIGTERM ends a copy at once, so each deployment is a kill.",
+            ),
+            (
+                copies.len() <= self.job.clients.len() + 1,
+                "A single worker ran, so nobody could take over in a pause.",
+            ),
+            (self.has_stores, "The data in your store were not compared; `--after COMMAND` checks them."),
+        ];
+        let sentences: Vec<&str> = sentences.into_iter().filter(|it| it.0).map(|it| it.1).collect();
+        (!self.is_replay).then(|| sentences.join(" "))
     }
 
     fn masked(&self) -> Vec<String> {
@@ -242,6 +245,13 @@ impl WorkerResults {
             .chain(sentences.into_iter().flatten())
             .collect()
     }
+}
+
+/// The values for `--faults` that a run needs. One without a fault is part of every search.
+fn faults(run: &WorkerRun) -> Vec<String> {
+    let Some(trial) = &run.trial else { return vec![FaultType::Kill.name().to_owned()] };
+    let kinds = trial.redeployed.map(|_| FaultType::Terminate).into_iter().chain([trial.fault.kind()]);
+    kinds.map(|kind| kind.name().to_owned()).collect()
 }
 
 impl Judged {

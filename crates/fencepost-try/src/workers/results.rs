@@ -30,6 +30,7 @@ pub struct WorkerResults {
     pub(super) unclear: BTreeSet<String>,
     pub(super) touched: Touched,
     pub(super) is_replay: bool,
+    pub(super) has_stores: bool,
     /// Whether a thorough run has seen a takeover that the quick one missed, or saw much sooner. Then takeovers depend
     /// on chance or on a number of polls.
     pub(super) is_slow_queue: bool,
@@ -140,6 +141,8 @@ impl WorkerResults {
         let is_rerun = |it: &&Judged| it.run.fault() == Some(WorkerFault::Kill) && it.is_taken_from_victim();
         let last_rerun = self.runs.iter().filter(is_rerun).map(|it| it.run.struck_at()).max();
         let is_open = verdict.has_claim && verdict.takeover.is_none() && !self.job.is_periodic();
+        let is_strict = self.policy.accepted.is_empty() && self.policy.floor.is_none();
+        let is_decided = is_strict && self.runs.iter().any(|it| it.cause.is_some() && it.is_exact());
         let doubt = match self.is_slow_queue {
             true if is_pause || !self.job.is_settled(run) => {
                 self.runs.iter().position(|it| std::ptr::eq(it, judged))
@@ -156,9 +159,7 @@ impl WorkerResults {
             is_rerun(&judged).then_some(Topic::Recovery),
             (is_pause && is_taken_in_pause && verdict.has_claim && !self.job.is_periodic())
                 .then_some(Topic::Takeover),
-            doubt
-                .filter(|_| is_open && !self.runs.iter().any(|it| it.cause.is_some() && it.is_exact()))
-                .map(Topic::Doubt),
+            doubt.filter(|_| is_open && !is_decided).map(Topic::Doubt),
         ]
         .into_iter()
         .flatten()

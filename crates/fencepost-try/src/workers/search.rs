@@ -71,6 +71,7 @@ impl WorkerSearch {
         }
         let mut results =
             WorkerResults { job: Arc::new(job), policy: self.policy.clone(), ..WorkerResults::default() };
+        results.has_stores = !self.subject.setup.stores.is_empty();
         results.touched.merge(&prepared.touched);
         results.unclear.extend(results.job.source.record.troubles.iter().cloned());
         results.add(together);
