@@ -181,6 +181,14 @@ impl Job {
         mark(event).is_some_and(|mark| self.marks.contains_key(&mark))
     }
 
+    /// Whether an event has one of the marks up to the job's first effect. The later ones may be mere tidying up.
+    pub fn begins_with(&self, event: &RunEvent) -> bool {
+        let own: Vec<&RunEvent> =
+            self.events.iter().map(|index| &self.source.record.events[*index]).collect();
+        let first_effect = own.iter().position(|it| self.is_effect(it)).unwrap_or(0);
+        self.has(event) && own.iter().take(first_effect + 1).any(|it| mark(it) == mark(event))
+    }
+
     /// The marks that only idle copies leave.
     pub fn routine(&self) -> BTreeSet<String> {
         self.idle.iter().filter(|mark| !self.marks.contains_key(*mark)).cloned().collect()

@@ -76,8 +76,9 @@ pub fn judge(job: &Job, run: &WorkerRun) -> Verdict {
         ..Verdict::default()
     };
     let rest = verdict.takeover.map_or(0..0, |takeover| takeover..events.len());
-    verdict.rerun =
-        rest.into_iter().find(|it| Some(events[*it].attempt) != run.victim() && job.has(&events[*it]));
+    verdict.rerun = rest
+        .into_iter()
+        .find(|it| Some(events[*it].attempt) != run.victim() && job.begins_with(&events[*it]));
     let effects = job.effects(events);
     if let Some(ticks) = job.ticks.first() {
         // The next tick is no second run of this one.
