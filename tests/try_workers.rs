@@ -32,11 +32,13 @@ if has("add"):
     sys.exit(has("wait") and ask("GET q:aborted") is not None)
 stopping = []
 signal.signal(signal.SIGTERM, lambda *_: stopping.append(1))
-lease = 30 if has("long") else 900
+polls, lease = 0, 30 if has("long") else 999999 if has("counts") else 900
 while not stopping:
     job = ask("LPOP q:jobs" if has("pop") else "LINDEX q:jobs 0")
     if job and has("abort") and ask("GET q:lease"):
         ask("SET q:aborted 1 EX 99"); ask("DEL q:jobs")
+    polls += 1
+    if has("counts") and polls == int(sys.argv[-1]): ask("DEL q:lease")
     if not job or not has("no-claim") and not ask(f"SET q:lease {me} NX EX {lease}"):
         time.sleep(15)
         continue
@@ -124,6 +126,12 @@ fn the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
     queue("call", &kill).expect(1, &["POST pay.test/charges was sent again", "not-idempotent"]);
     queue("call key", &kill).expect(0, &["survives"]);
     queue("no-claim", &["--faults", "pause"]).expect(1, &["no-lock:no-fault"]);
+}
+
+#[test]
+fn a_takeover_that_counts_polls_is_not_hidden_by_skipped_time() {
+    queue("plain counts 300", &["--faults", "kill"]).expect(1, &["not-idempotent", "times vary a lot"]);
+    queue("plain counts 0", &["--faults", "kill"]).expect(1, &["job-lost", "although it is still stored"]);
 }
 
 #[test]

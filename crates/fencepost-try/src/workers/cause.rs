@@ -134,7 +134,7 @@ impl WorkerCause {
             ],
             WorkerCause::JobLost => [
                 "job-lost",
-                "At this place the job is no longer in the queue, and nothing brings it back. The queue delivers at \
+                "At this place the job has been taken, and nothing brings it back. The queue delivers at \
                  most once here, and no code in the job can change that.",
                 "Let the queue acknowledge only after the work and take jobs in one atomic step, or record the job \
                  yourself and add it again. Then make it idempotent.",

@@ -44,6 +44,8 @@ pub struct Verdict {
     pub takeover: Option<usize>,
     /// The index of the event in which another copy began the job after the fault; `None` if none did.
     pub rerun: Option<usize>,
+    /// Whether data of `--before` that the job's run removes are still there, untouched.
+    pub is_still_queued: bool,
     /// The longest time without a tick, and the number of missing ticks; `None` if none is missing.
     pub gap: Option<(Span, u64)>,
     /// The event in which a copy removed the lock of another, and the key.
@@ -71,6 +73,10 @@ pub fn judge(job: &Job, run: &WorkerRun) -> Verdict {
     let mut verdict = Verdict {
         has_claim: takeover.has_claim,
         takeover: after.clone().find(|index| takeover.is(&events[*index])),
+        is_still_queued: job.source.record.changes.iter().any(|usual| {
+            let is_consumed = !usual.removed.is_empty() && usual.added.is_empty() && !usual.expires;
+            is_consumed && !run.record.changes.iter().any(|change| change.object == usual.object)
+        }),
         stuck_lock: leases.stuck(),
         removed_lock: leases.removed,
         ..Verdict::default()

@@ -233,6 +233,9 @@ impl WorkerResults {
             (done < planned).then(|| unfinished(done, planned, is_broken, rest)),
             (done >= planned && !is_broken && self.leading().into_values().any(is_open))
                 .then(|| "damage in a quick run could not be confirmed with time running normally".to_owned()),
+            (!is_broken && self.runs.iter().any(|it| self.may_come_back(it))).then(|| {
+                "after a kill the job stayed in the queue, which recovers by chance, so its second run was not seen".to_owned()
+            }),
             (missed > 0).then(|| {
                 format!("{missed} of {planned} runs did not get to their place, because the program does not repeat its statements")
             }),

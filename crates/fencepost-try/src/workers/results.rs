@@ -133,16 +133,25 @@ impl WorkerResults {
         leading
     }
 
+    /// Whether a job that was not done may only have had bad luck, in a queue that recovers by chance.
+    pub(super) fn may_come_back(&self, judged: &Judged) -> bool {
+        self.is_slow_queue && judged.cause == Some(WorkerCause::JobLost) && judged.verdict.is_still_queued
+    }
+
     pub(super) fn topics(&self, judged: &Judged) -> Vec<Topic> {
         let Judged { run, verdict, cause, .. } = judged;
         let is_pause = matches!(run.fault(), Some(WorkerFault::Pause(_)));
         let is_taken_in_pause =
             judged.time_to(verdict.takeover).is_some_and(|time| Some(time) <= judged.pause());
         let is_rerun = |it: &&Judged| it.run.fault() == Some(WorkerFault::Kill) && it.is_taken_from_victim();
-        let last_rerun = self.runs.iter().filter(is_rerun).map(|it| it.run.struck_at()).max();
+        let may_rerun = |it: &&Judged| {
+            is_rerun(it) || it.cause == Some(WorkerCause::JobLost) && it.verdict.is_still_queued
+        };
+        let last_rerun = self.runs.iter().filter(may_rerun).map(|it| it.run.struck_at()).max();
         let is_open = verdict.has_claim && verdict.takeover.is_none() && !self.job.is_periodic();
         let is_strict = self.policy.accepted.is_empty() && self.policy.floor.is_none();
-        let is_decided = is_strict && self.runs.iter().any(|it| it.cause.is_some() && it.is_exact());
+        let is_decided = is_strict
+            && self.runs.iter().any(|it| it.cause.is_some() && it.is_exact() && !it.verdict.is_still_queued);
         let doubt = match self.is_slow_queue {
             true if is_pause || !self.job.is_settled(run) => {
                 self.runs.iter().position(|it| std::ptr::eq(it, judged))
@@ -152,7 +161,9 @@ impl WorkerResults {
                 .then_some(0),
         };
         [
-            cause.map(|cause| Topic::Damage(cause.finding_name(run, verdict))),
+            cause
+                .filter(|_| !self.may_come_back(judged))
+                .map(|cause| Topic::Damage(cause.finding_name(run, verdict))),
             verdict.removed_lock.as_ref().map(|(_, key)| Topic::Note(format!("removed-lock:{}", shape(key)))),
             (verdict.gap.is_some() && run.fault.is_some() && !is_pause && cause.is_none())
                 .then(|| Topic::Note(format!("skipped-tick:{}", cause::after(run)))),

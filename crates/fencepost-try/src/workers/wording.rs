@@ -76,7 +76,8 @@ pub fn headline(job: &Job, judged: &Judged) -> String {
         }
         Some(Damage::Lost(effect)) => {
             let (what, verb) = deed(job, &job.source, effect);
-            format!("the job was not done within {watched}: {what} was never {verb}")
+            let stored = if verdict.is_still_queued { ", although it is still stored" } else { "" };
+            format!("the job was not done within {watched}{stored}: {what} was never {verb}")
         }
         Some(Damage::NoLeader) => format!("the ticks stopped, and did not go on within {watched}"),
         Some(Damage::Data { sentence, surplus: Some(_) }) => format!("the job runs twice: {sentence}"),
