@@ -3,12 +3,13 @@
 use super::drive::Driver;
 use super::events::mark;
 use super::job::Job;
-use super::wording::quote;
+use super::wording::{long_time, quote};
 use crate::outcome::learn::{Fallback, Unjudgeable};
 use crate::outcome::report::some_of;
 use crate::outcome::wording::list;
 use crate::record::Happening;
 use crate::story::copy_name;
+use fencepost_model::Instant;
 use std::collections::BTreeSet;
 
 /// The most printed lines that a hint quotes.
@@ -53,6 +54,7 @@ pub fn check(job: &Job, driver: &Driver<'_>) -> Result<(), Option<Unjudgeable>> 
 }
 
 fn no_work(job: &Job) -> String {
+    let watched = long_time(job.source.end.since(Instant::START));
     let own = match job.ignored.iter().cloned().collect::<Vec<_>>() {
         ignored if ignored.is_empty() => String::new(),
         ignored => {
@@ -60,7 +62,7 @@ fn no_work(job: &Job) -> String {
         }
     };
     format!(
-        "the program does not end, and no work was seen in 3 days: no line of `--effect`, call, row or key{own}"
+        "the program does not end, and no work was seen in {watched}: no line of `--effect`, call, row or key{own}"
     )
 }
 

@@ -242,6 +242,13 @@ impl Session {
         let events = std::mem::take(&mut self.run.record.events);
         self.run.record = self.testbed.finish()?;
         (self.run.record.events, self.run.record.attempts) = (events, attempts);
+        if self.event_count > MAX_EVENTS {
+            let advice = "let it poll or print less for the test";
+            self.run
+                .record
+                .troubles
+                .push(format!("a run ended early, after {MAX_EVENTS} statements and lines; {advice}"));
+        }
         Ok(self.run)
     }
 }
