@@ -1,6 +1,6 @@
 //! Compares the work of a run with that of the run without faults.
 
-use super::events::{Effect, mark};
+use super::events::Effect;
 use super::job::Job;
 use super::leases::Leases;
 use super::trial::WorkerRun;
@@ -115,8 +115,10 @@ fn wrong_work(job: &Job, run: &WorkerRun, effects: &[Effect]) -> Option<Damage> 
         repeats.count() > 0
     };
     let is_short = |kind, name| counts.get(&(kind, name)) < usual_counts.get(&(kind, name));
+    // A write whose copy ends before the answer is not recorded. Then the next run of the job sends it in vain.
     let is_done = |write: &RunEvent| {
-        let count = |run: &WorkerRun| run.record.events.iter().filter(|it| mark(it) == mark(write)).count();
+        let name = |event: &'_ RunEvent| event.step().map(|step| step.statement.name.clone());
+        let count = |run: &WorkerRun| run.record.events.iter().filter(|it| name(it) == name(write)).count();
         count(run) >= count(&job.source)
     };
     let mut missing = usual.iter().filter(|it| names(it).all(|name| is_short(&it.kind, name)));
