@@ -31,14 +31,14 @@ if has("add"):
     while has("wait") and ask("LLEN q:jobs") != "0": time.sleep(0.5)
     sys.exit(has("wait") and ask("GET q:aborted") is not None)
 stopping = []
-signal.signal(signal.SIGTERM, lambda *_: stopping.append(1))
+signal.signal(signal.SIGTERM, lambda *_: os._exit(0) if has("abrupt") else stopping.append(1))
 polls, lease = 0, 30 if has("long") else 999999 if has("counts") else 900
 while not stopping:
     job = ask("LPOP q:jobs" if has("pop") else "LINDEX q:jobs 0")
     if job and has("abort") and ask("GET q:lease"):
         ask("SET q:aborted 1 EX 99"); ask("DEL q:jobs")
     polls += 1
-    if has("counts") and polls == int(sys.argv[-1]): ask("DEL q:lease")
+    if has("counts") and polls == int(sys.argv[-1]) and not ask("GET q:overlooked"): ask("DEL q:lease")
     if not job or not has("no-claim") and not ask(f"SET q:lease {me} NX EX {lease}"):
         time.sleep(15)
         continue
@@ -47,6 +47,7 @@ while not stopping:
         time.sleep(10)
         if not (stopping and has("lazy")): ask(f"EXPIRE q:lease {lease}")
     time.sleep(2)
+    if has("overlooks"): ask("SET q:overlooked 1 EX 999999")
     if has("count"): ask("INCR total")
     elif has("set"): ask(f"SET paid:{job} {time.time()}")
     elif has("mark-first"): ask(f"SET paid:{job} 1 NX") and call(job)
@@ -132,6 +133,16 @@ fn the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
 fn a_takeover_that_counts_polls_is_not_hidden_by_skipped_time() {
     queue("plain counts 300", &["--faults", "kill"]).expect(1, &["not-idempotent", "times vary a lot"]);
     queue("plain counts 0", &["--faults", "kill"]).expect(1, &["job-lost", "although it is still stored"]);
+}
+
+#[test]
+fn a_job_that_waits_in_a_queue_which_recovers_by_chance_is_not_called_lost() {
+    queue("once overlooks counts 300", &["--faults", "kill"]).expect(2, &["recovers by chance"]);
+}
+
+#[test]
+fn a_write_counts_although_its_copy_ends_before_the_answer() {
+    queue("once abrupt", &["--faults", "term"]).expect(0, &["deployments"]);
 }
 
 #[test]

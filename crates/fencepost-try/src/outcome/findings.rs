@@ -100,8 +100,13 @@ impl OutcomeFinding {
     }
 
     fn is_named_in(&self, names: &[String]) -> bool {
-        names.iter().any(|name| *name == self.name || name == self.group())
+        is_named_in(&self.name, names)
     }
+}
+
+/// Whether one of these names is that of a finding, or its part before the colon.
+pub(crate) fn is_named_in(finding: &str, names: &[String]) -> bool {
+    names.iter().any(|name| name == finding || finding.split(':').next() == Some(name))
 }
 
 /// The kind of a symptom, which names it if it is a note, and the thing that it concerns.

@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 
 /// The most masked columns that the first lines of a report name.
 const MAX_NAMED: usize = 6;
-const MAX_SENTENCE_CHARS: usize = 600;
+pub(crate) const MAX_SENTENCE_CHARS: usize = 600;
 
 /// The things that a report needs besides the findings.
 #[derive(Clone, Debug, Default)]
@@ -235,12 +235,16 @@ impl Findings {
             .map(|each| each.saturating_mul(planned.saturating_sub(tried + missed) as u64));
         let sentences = [
             (!self.is_complete()).then(|| fencepost_report::program::unfinished(tried, planned, is_broken, rest)),
-            (missed > 0).then(|| {
-                format!("{missed} of {planned} runs did not get to their place, because the program does not repeat its statements")
-            }),
+            missed_runs(missed, planned),
         ];
         sentences.into_iter().flatten().collect()
     }
+}
+
+/// Says that runs did not get to their place; `None` if all did.
+pub(crate) fn missed_runs(missed: usize, planned: usize) -> Option<String> {
+    let reason = "the program does not repeat its statements";
+    (missed > 0).then(|| format!("{missed} of {planned} runs did not get to their place, because {reason}"))
 }
 
 /// Lists the first few names.

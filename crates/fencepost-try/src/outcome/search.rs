@@ -40,13 +40,13 @@ pub struct OutcomeSearch {
 }
 
 /// The caller's side of a search.
-pub struct SearchHooks<'a> {
+pub struct SearchHooks<'a, Results = Findings> {
     /// Whether the time for the search is over.
     pub is_over: &'a (dyn Fn() -> bool + Sync),
-    /// Whether the schedule with this name is this machine's to run.
+    /// Whether the run with this name is this machine's to do.
     pub is_own: &'a dyn Fn(&str) -> bool,
-    /// Gets the findings once the program has been learned, and after each round.
-    pub on_progress: &'a mut dyn FnMut(&Findings),
+    /// Gets the results once the program has been learned, and after each round.
+    pub on_progress: &'a mut dyn FnMut(&Results),
 }
 
 struct Search<'a, 'b> {

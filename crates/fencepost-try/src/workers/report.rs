@@ -6,8 +6,9 @@ use super::results::{Judged, Topic, WorkerResults};
 use super::story::story;
 use super::trial::{WorkerFault, WorkerRun};
 use super::wording::{headline, long_time, needs, quote, removal};
+use crate::outcome::findings::is_named_in;
 use crate::outcome::parts::LINES;
-use crate::outcome::report::{ReportSetting, some_of};
+use crate::outcome::report::{MAX_SENTENCE_CHARS, ReportSetting, missed_runs, some_of};
 use crate::outcome::wording::list;
 use crate::places::FaultType;
 use crate::story::shorten;
@@ -15,7 +16,6 @@ use fencepost_model::Span;
 use fencepost_report::program::{TryFinding, TryReport, unfinished};
 use std::collections::BTreeSet;
 
-const MAX_SENTENCE_CHARS: usize = 600;
 /// The version of the file that `--log` writes for workers.
 const LOG_VERSION: u32 = 1;
 
@@ -89,16 +89,14 @@ impl WorkerResults {
         if cause.is_some() && !judged.is_exact() && judged.verdict.damage.as_ref()?.index().is_none() {
             return None;
         }
-        let is_in =
-            |names: &[String]| names.iter().any(|it| it == name || name.split(':').next() == Some(it));
         let is_harm =
             match (cause, self.policy.floor.zip(judged.pause().map(|pause| judged.lease().unwrap_or(pause))))
             {
-                (None, _) => is_in(&self.policy.forbidden),
+                (None, _) => is_named_in(name, &self.policy.forbidden),
                 (Some(WorkerCause::LeaseRanOut | WorkerCause::JobAborted), Some((floor, pause))) => {
                     pause <= floor
                 }
-                (Some(_), _) => !is_in(&self.policy.accepted),
+                (Some(_), _) => !is_named_in(name, &self.policy.accepted),
             };
         let what = match (&judged.verdict.removed_lock, judged.verdict.gap) {
             _ if cause.is_some() => headline(&self.job, judged),
@@ -236,9 +234,7 @@ impl WorkerResults {
             (!is_broken && self.runs.iter().any(|it| self.may_come_back(it))).then(|| {
                 "after a kill the job stayed in the queue, which recovers by chance, so its second run was not seen".to_owned()
             }),
-            (missed > 0).then(|| {
-                format!("{missed} of {planned} runs did not get to their place, because the program does not repeat its statements")
-            }),
+            missed_runs(missed, planned),
             (planned == 0 && !self.is_replay && !is_broken && setting.work.is_empty())
                 .then(|| "no fault was tried; workers get the faults `term`, `kill` and `pause`".to_owned()),
         ];

@@ -143,23 +143,6 @@ impl WorkerResults {
         let is_pause = matches!(run.fault(), Some(WorkerFault::Pause(_)));
         let is_taken_in_pause =
             judged.time_to(verdict.takeover).is_some_and(|time| Some(time) <= judged.pause());
-        let is_rerun = |it: &&Judged| it.run.fault() == Some(WorkerFault::Kill) && it.is_taken_from_victim();
-        let may_rerun = |it: &&Judged| {
-            is_rerun(it) || it.cause == Some(WorkerCause::JobLost) && it.verdict.is_still_queued
-        };
-        let last_rerun = self.runs.iter().filter(may_rerun).map(|it| it.run.struck_at()).max();
-        let is_open = verdict.has_claim && verdict.takeover.is_none() && !self.job.is_periodic();
-        let is_strict = self.policy.accepted.is_empty() && self.policy.floor.is_none();
-        let is_decided = is_strict
-            && self.runs.iter().any(|it| it.cause.is_some() && it.is_exact() && !it.verdict.is_still_queued);
-        let doubt = match self.is_slow_queue {
-            true if is_pause || !self.job.is_settled(run) => {
-                self.runs.iter().position(|it| std::ptr::eq(it, judged))
-            }
-            _ => (run.fault() == Some(WorkerFault::Pause(PauseEnd::Finished))
-                && Some(run.struck_at()) <= last_rerun)
-                .then_some(0),
-        };
         [
             cause
                 .filter(|_| !self.may_come_back(judged))
@@ -167,18 +150,50 @@ impl WorkerResults {
             verdict.removed_lock.as_ref().map(|(_, key)| Topic::Note(format!("removed-lock:{}", shape(key)))),
             (verdict.gap.is_some() && run.fault.is_some() && !is_pause && cause.is_none())
                 .then(|| Topic::Note(format!("skipped-tick:{}", cause::after(run)))),
-            is_rerun(&judged).then_some(Topic::Recovery),
+            judged.is_recovery().then_some(Topic::Recovery),
             (is_pause && is_taken_in_pause && verdict.has_claim && !self.job.is_periodic())
                 .then_some(Topic::Takeover),
-            doubt.filter(|_| is_open && !is_decided).map(Topic::Doubt),
+            self.doubt(judged),
         ]
         .into_iter()
         .flatten()
         .collect()
     }
+
+    /// The topic of a run in which nobody took over, if leaps may have hidden that and the verdict depends on it.
+    fn doubt(&self, judged: &Judged) -> Option<Topic> {
+        let Judged { run, verdict, .. } = judged;
+        let is_open = verdict.has_claim && verdict.takeover.is_none() && !self.job.is_periodic();
+        if !is_open || self.is_surely_broken() {
+            return None;
+        }
+        if self.is_slow_queue {
+            // Here a quick run proves nothing, so each one is repeated.
+            let needs_takeover = judged.pause().is_some() || !self.job.is_settled(run);
+            let index = self.runs.iter().position(|it| std::ptr::eq(it, judged))?;
+            return needs_takeover.then_some(Topic::Doubt(index));
+        }
+        // If the queue keeps the job after a later kill, it may hand it out during this pause. One repeat shows that.
+        let keeps_job = |it: &Judged| {
+            it.is_recovery() || it.cause == Some(WorkerCause::JobLost) && it.verdict.is_still_queued
+        };
+        let is_kept = self.runs.iter().any(|it| keeps_job(it) && it.run.struck_at() >= run.struck_at());
+        (is_kept && run.fault() == Some(WorkerFault::Pause(PauseEnd::Finished))).then_some(Topic::Doubt(0))
+    }
+
+    /// Whether an exact run has done damage, and the user accepts none.
+    fn is_surely_broken(&self) -> bool {
+        let is_proof = |it: &Judged| it.cause.is_some() && it.is_exact() && !it.verdict.is_still_queued;
+        self.policy.accepted.is_empty() && self.policy.floor.is_none() && self.runs.iter().any(is_proof)
+    }
 }
 
 impl Judged {
+    /// Whether the job ran again after a kill.
+    fn is_recovery(&self) -> bool {
+        self.run.fault() == Some(WorkerFault::Kill) && self.is_taken_from_victim()
+    }
+
     /// The time from the fault to the event with this index.
     pub fn time_to(&self, index: Option<usize>) -> Option<Span> {
         index.map(|index| self.run.record.events[index].at.since(self.run.struck_at()))

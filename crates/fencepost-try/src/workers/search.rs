@@ -12,6 +12,7 @@ use crate::outcome::findings::Policy;
 use crate::outcome::learn::Unjudgeable;
 use crate::outcome::locks::KnownLocks;
 use crate::outcome::parts::Noise;
+use crate::outcome::search::SearchHooks;
 use crate::parallel::in_parallel;
 use crate::places::FaultType;
 use crate::testbed::{Subject, Testbed};
@@ -34,27 +35,17 @@ pub struct WorkerSearch {
     pub replay: Option<String>,
 }
 
-/// The caller's side of a search.
-pub struct WorkerHooks<'a> {
-    /// Whether the time for the search is over.
-    pub is_over: &'a (dyn Fn() -> bool + Sync),
-    /// Whether the run with this name is this machine's to do.
-    pub is_own: &'a dyn Fn(&str) -> bool,
-    /// Gets the results once the job has been learned, and after each run.
-    pub on_progress: &'a mut dyn FnMut(&WorkerResults),
-}
-
 struct Search<'a, 'b> {
     options: &'a WorkerSearch,
     driver: Driver<'a>,
-    hooks: &'a mut WorkerHooks<'b>,
+    hooks: &'a mut SearchHooks<'b, WorkerResults>,
     results: WorkerResults,
 }
 
 impl WorkerSearch {
     /// Searches until everything is tried, the time is over, or the user stops it. The inner error says why nothing
     /// can be judged; it is `None` if the program is no worker.
-    pub fn run(&self, hooks: &mut WorkerHooks<'_>) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
+    pub fn run(&self, hooks: &mut SearchHooks<'_, WorkerResults>) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
         let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
         let driver = Driver { subject: &self.subject, prepared: &prepared };
         let (mut surveys, stop) = (Vec::new(), StopFlag::new());

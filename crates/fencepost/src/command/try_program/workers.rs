@@ -11,7 +11,8 @@ use fencepost_model::Span;
 use fencepost_report::program as report;
 use fencepost_try::outcome::learn::Unjudgeable;
 use fencepost_try::outcome::search::OutcomeSearch;
-use fencepost_try::workers::search::{Lengths, WorkerHooks, WorkerSearch};
+use fencepost_try::outcome::search::SearchHooks;
+use fencepost_try::workers::search::{Lengths, WorkerSearch};
 
 /// Searches, prints the result and writes the files. Returns the reason if the work cannot be judged, which is `None`
 /// if the program is no worker. `watch` has run since the start of the test.
@@ -26,7 +27,7 @@ pub(super) fn search(
     let (line, mut learned_at) = (ProgressLine::new(), None);
     line.show("watching the workers without a fault");
     let (budget, partition) = (test.budget, test.partition);
-    let result = WorkerSearch { subject, policy, kinds, lengths, jobs, replay }.run(&mut WorkerHooks {
+    let result = WorkerSearch { subject, policy, kinds, lengths, jobs, replay }.run(&mut SearchHooks {
         is_over: &|| watch.elapsed() > budget,
         is_own: &|name| partition.is_none_or(|partition| partition.contains(name)),
         on_progress: &mut |results| {
