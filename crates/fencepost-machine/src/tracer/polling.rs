@@ -78,3 +78,21 @@ impl Tracer {
         is_idle
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn very_short_sleeps_grow_only_while_they_follow_each_other() {
+        let lengths = |gap: Span| {
+            let (mut polling, mut now) = (Polling::default(), Instant::START);
+            [(); 5].map(|()| {
+                let end = polling.stretch(Some(now + Span::from_micros(20)), now).unwrap();
+                end.since(std::mem::replace(&mut now, end + gap)).0 / 1000
+            })
+        };
+        assert_eq!(lengths(Span::ZERO), [20, 60, 240, 960, 1000]);
+        assert_eq!(lengths(Span::from_millis(5)), [20; 5]);
+    }
+}

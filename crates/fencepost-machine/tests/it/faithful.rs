@@ -206,3 +206,10 @@ while not fired: time.monotonic()
 print(fired)"#;
     assert_eq!(both_print(script, "[True]\n"), 1);
 }
+
+#[test]
+fn a_loop_that_waits_for_the_clock_to_move_ends_soon() {
+    let script =
+        "start, turns = time.monotonic(), 0\nwhile time.monotonic() == start: turns += 1\nprint(turns < 200)";
+    assert_eq!(output_of(script), "True\n");
+}
