@@ -234,7 +234,8 @@ impl Findings {
             .time_per_run
             .map(|each| each.saturating_mul(planned.saturating_sub(tried + missed) as u64));
         let sentences = [
-            (!self.is_complete()).then(|| fencepost_report::program::unfinished(tried, planned, is_broken, rest)),
+            (!self.is_complete())
+                .then(|| fencepost_report::program::unfinished(tried, planned, is_broken, rest)),
             missed_runs(missed, planned),
         ];
         sentences.into_iter().flatten().collect()

@@ -172,7 +172,9 @@ impl Spots {
         } else if job.is_effect(event) {
             self.kills.extend(asleep.clone());
             self.deployments.extend(asleep);
-            match job.step_before(index).and_then(RunEvent::step) {
+            // A poll of another thread may come shortly before the line by chance, and not in each search.
+            let is_cause = |it: &&RunEvent| it.step().is_some_and(is_change) || it.at + JUST >= event.at;
+            match job.step_before(index).filter(is_cause).and_then(RunEvent::step) {
                 Some(step) if job.reported_write(index).is_some() => {
                     self.pauses.push(place(step, Moment::After))
                 }

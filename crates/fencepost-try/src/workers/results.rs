@@ -130,6 +130,13 @@ impl WorkerResults {
                 }
             }
         }
+        // Damage that is confirmed makes the doubts needless, so they wait for that.
+        let is_pending = |(topic, index): (&Topic, &usize)| {
+            matches!(topic, Topic::Damage(_)) && self.runs[*index].repeat().is_some()
+        };
+        if leading.iter().any(is_pending) {
+            leading.retain(|topic, _| !matches!(topic, Topic::Doubt(_)));
+        }
         leading
     }
 

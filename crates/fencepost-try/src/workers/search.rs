@@ -45,7 +45,10 @@ struct Search<'a, 'b> {
 impl WorkerSearch {
     /// Searches until everything is tried, the time is over, or the user stops it. The inner error says why nothing
     /// can be judged; it is `None` if the program is no worker.
-    pub fn run(&self, hooks: &mut SearchHooks<'_, WorkerResults>) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
+    pub fn run(
+        &self,
+        hooks: &mut SearchHooks<'_, WorkerResults>,
+    ) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
         let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
         let driver = Driver { subject: &self.subject, prepared: &prepared };
         let (mut surveys, stop) = (Vec::new(), StopFlag::new());
