@@ -32,6 +32,18 @@ fn django() {
 }
 
 #[test]
+fn fastapi_and_flask() {
+    let main = ("app/main.py", "# old = Flask()\n    test = Flask()\napi: FastAPI = fastapi.FastAPI(\r\n)");
+    proposes(
+        &[("requirements.txt", "fastapi"), main, ("alembic.ini", "")],
+        "program = ['uvicorn', 'app.main:api']\nbefore = 'alembic upgrade head'",
+    );
+    let app = ("app.py", "app = Flask(__name__)");
+    proposes(&[("requirements.txt", "flask\ngunicorn"), app], "program = ['gunicorn', 'app:app']");
+    proposes(&[("requirements.txt", "flask"), app], "program = ['flask', '--app', 'app:app', 'run']");
+}
+
+#[test]
 fn node() {
     let package = r#"{"scripts": {"start": "KEY=hunter2 node a.js", "db:migrate": "knex"}, "dependencies": {"ioredis": "5"}}"#;
     proposes(

@@ -13,6 +13,8 @@ pub(crate) struct Language {
 
 const PYTHON_MANIFESTS: [&str; 5] =
     ["requirements.txt", "requirements/base.txt", "pyproject.toml", "Pipfile", "setup.cfg"];
+/// The usual files in which a Python service creates its application.
+const PYTHON_APPLICATIONS: [&str; 6] = ["main.py", "app.py", "app/main.py", "api/main.py", "server.py", "wsgi.py"];
 /// Lock files and manifests of Python, each with the commands that install from it.
 const PYTHON_INSTALLS: [(&str, &[&str]); 6] = [
     ("uv.lock", &["pip install uv", "uv sync --locked", "echo \"$PWD/.venv/bin\" >> \"$GITHUB_PATH\""]),
@@ -80,6 +82,8 @@ pub(super) fn python(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
         proposal.prepare_with("manage.py", "python3 manage.py migrate");
     } else if files.first(&PYTHON_MANIFESTS).is_none() {
         return;
+    } else {
+        python_application(files, proposal, all.iter().any(|word| word == "gunicorn"));
     }
     if files.has("alembic.ini") {
         proposal.prepare_with("alembic.ini", "alembic upgrade head");
@@ -90,6 +94,26 @@ pub(super) fn python(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
         inputs: vec![version.unwrap_or("python-version: \"3.x\"".to_owned())],
         install: install(files, &PYTHON_INSTALLS),
     });
+}
+
+/// Looks for a line such as `app = FastAPI()`, and proposes a server for that application.
+fn python_application(files: &mut ProjectFiles<'_>, proposal: &mut Proposal, has_gunicorn: bool) {
+    for file in PYTHON_APPLICATIONS {
+        let text = files.text(file).unwrap_or_default();
+        for (left, right) in text.lines().filter_map(|line| line.split_once('=')) {
+            let name = left.split(':').next().unwrap_or_default().trim_end();
+            if name.is_empty() || !name.chars().all(|it| it.is_alphanumeric() || it == '_') {
+                continue;
+            }
+            let target = format!("{}:{name}", file.trim_end_matches(".py").replace('/', "."));
+            match right.split_once('(').and_then(|(class, _)| class.trim().rsplit('.').next()) {
+                Some("FastAPI" | "Starlette" | "Litestar") => proposal.start_with(file, &["uvicorn", &target]),
+                Some("Flask") if has_gunicorn => proposal.start_with(file, &["gunicorn", &target]),
+                Some("Flask") => proposal.start_with(file, &["flask", "--app", &target, "run"]),
+                _ => {}
+            }
+        }
+    }
 }
 
 pub(super) fn go(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
