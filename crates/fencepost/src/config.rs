@@ -1,7 +1,8 @@
 //! Reads profiles from `.config/fencepost.toml`. Options on the command line override the profile,
 //! and the profile overrides the scenarios.
 
-use crate::args::{RunArgs, RunFormat, RuntimeArg};
+use crate::command::run::args::{RunArgs, RunFormat};
+use crate::command::shared_args::RuntimeArg;
 use crate::toml_format;
 use clap::ValueEnum;
 use fencepost_explore::{Refused, Seeds, TextFile};
@@ -145,7 +146,7 @@ pub(crate) fn exists() -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::args::run_args;
+    use crate::command::run::args::run_args;
 
     const TEXT: &str = "\
 [profile.default]

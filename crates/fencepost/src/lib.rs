@@ -55,11 +55,10 @@
 #[cfg(test)]
 extern crate self as fencepost;
 
-mod args;
+mod cli;
 mod command;
 mod compat;
 mod config;
-mod help;
 mod output;
 mod output_file;
 mod progress;
@@ -84,8 +83,9 @@ pub use fencepost_history as history;
 
 pub use trial::{ComparisonResult, ComparisonTrial, Trial, TrialResult, compare, scenario};
 
-use args::{Cli, Command};
 use clap::FromArgMatches;
+use cli::Cli;
+use command::Command;
 use output::{print, print_stderr};
 use std::process::ExitCode;
 use supervisor::{Supervision, WorkKind, WorkOutcome, supervise};
@@ -96,7 +96,7 @@ use supervisor::{Supervision, WorkKind, WorkOutcome, supervise};
 /// Commands that run the code of locks start this program a second time with the same arguments.
 /// Code before this call is therefore executed twice.
 pub fn run_cli(catalogue: Catalogue) -> ExitCode {
-    let typed = help::command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches));
+    let typed = cli::command().try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches));
     match typed {
         Ok(cli) => run_supervised(catalogue, &cli.command),
         Err(error) => {

@@ -4,7 +4,7 @@
 //! `fencepost` to type. So all output for people passes through [`as_typed`]. Files and output for other
 //! programs do not.
 
-use crate::args::Cli;
+use crate::cli::Cli;
 use clap::CommandFactory;
 use fencepost_explore::store::quoted;
 use std::borrow::Cow;

@@ -1,8 +1,8 @@
 //! `fencepost advise`: checks a lock's settings against the user's own pauses, outages and clocks.
 
 use super::new::schema_line;
+use super::shared_args::ExecutionArgs;
 use super::{Outcome, index, outcome};
-use crate::args::ExecutionArgs;
 use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, is_stdout, save, save_and_say};
 use crate::progress::ProgressLine;

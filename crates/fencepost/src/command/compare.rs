@@ -1,7 +1,7 @@
 //! `fencepost compare`: compares the user's lock with a built-in one, on the same plans.
 
 use super::index;
-use crate::args::{ExecutionArgs, runtime};
+use super::shared_args::{ExecutionArgs, runtime};
 use crate::output::print;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;

@@ -1,8 +1,15 @@
 //! `fencepost completions`: prints completion scripts for shells.
 
-use crate::args::Cli;
-use clap::CommandFactory;
+use crate::cli::Cli;
+use clap::{Args, CommandFactory};
 use clap_complete::{Shell, generate};
+
+#[derive(Debug, Args)]
+pub(crate) struct CompletionsArgs {
+    /// Shell to complete commands in
+    #[arg(value_enum)]
+    pub shell: Shell,
+}
 
 pub(crate) fn script(shell: Shell) -> String {
     let mut script = Vec::new();

@@ -1,7 +1,7 @@
 //! `fencepost detection`: checks that the search strategies find the bugs deliberately planted in the locks.
 
+use super::shared_args::{Common, Format};
 use super::{Outcome, index};
-use crate::args::{Common, Format};
 use crate::output::{print, print_data, print_stderr};
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;

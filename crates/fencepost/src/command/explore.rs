@@ -1,7 +1,7 @@
 //! `fencepost explore`: searches for violations until a limit is reached or every plan was tried.
 
+use super::shared_args::{Common, Format};
 use super::{Outcome, save_run, select};
-use crate::args::{Common, Format};
 use crate::output::{print, print_data, print_stderr};
 use crate::progress::ProgressLine;
 use crate::scheduler::PartitionArg;

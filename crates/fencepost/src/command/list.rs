@@ -1,13 +1,33 @@
 //! `fencepost list`: lists scenarios, locks, presets, properties, workloads or stored runs.
 
 use super::index;
-use crate::args::{Kind, ListArgs};
+use clap::{Args, ValueEnum};
 use fencepost_explore::store::{REPORTS, list_stored_runs};
 use fencepost_explore::{Catalogue, Refused};
 use fencepost_model::property_name;
 use fencepost_report::stored;
 use fencepost_report::width::two_columns;
 use std::path::Path;
+
+#[derive(Debug, Args)]
+pub(crate) struct ListArgs {
+    /// Kind of items
+    #[arg(value_enum, default_value_t = Kind::Scenarios)]
+    pub kind: Kind,
+    /// For scenarios: suite to list, such as `zoo` [default: the classics and your own]
+    pub suite: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Kind {
+    Scenarios,
+    Locks,
+    Presets,
+    Properties,
+    Workloads,
+    /// Stored runs
+    Runs,
+}
 
 const CLASSICS: &str = "classics";
 /// The name and summary of each built-in scenario suite except `classics`. By default, `fencepost list` shows

@@ -1,12 +1,19 @@
 //! `fencepost man`: writes one man page for the program and one for each command.
 
-use crate::args::{Cli, ManArgs};
-use clap::{Command, CommandFactory};
+use crate::cli::Cli;
+use clap::{Args, Command, CommandFactory};
 use clap_mangen::Man;
 use fencepost_explore::Refused;
 use std::fs;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Args)]
+pub(crate) struct ManArgs {
+    /// Folder to write to
+    #[arg(long, value_name = "FOLDER")]
+    pub out: PathBuf,
+}
 
 pub(crate) fn man(args: &ManArgs) -> Result<String, Refused> {
     let out = args.out.display();

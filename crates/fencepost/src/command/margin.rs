@@ -1,7 +1,7 @@
 //! `fencepost margin`: finds how large a fault a lock tolerates.
 
+use super::shared_args::{Common, Format};
 use super::{Outcome, save_run, select};
-use crate::args::{Common, Format};
 use crate::output::{print, print_data, print_stderr};
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;

@@ -1,4 +1,4 @@
-//! The commands of the program, one file for each.
+//! The commands of the program, one file for each. The comments on commands and arguments are the text of `--help`.
 
 pub(crate) mod advise;
 pub(crate) mod check;
@@ -19,16 +19,17 @@ mod prune;
 pub(crate) mod remedies;
 pub(crate) mod replay;
 mod report;
-mod run;
+pub(crate) mod run;
 mod schema;
+pub(crate) mod shared_args;
 mod shrink;
 pub(crate) mod survey;
 pub(crate) mod try_program;
 mod worker;
 
-use crate::args::Command;
 use crate::output::{colours_on_stderr, print, print_data, print_stderr};
 use crate::supervisor::Supervision;
+use clap::Subcommand;
 use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Selection,
 };
@@ -37,6 +38,62 @@ use fencepost_report::inert::trusting_colours;
 use fencepost_scenario::Scenario;
 use std::fs;
 use std::path::{Path, PathBuf};
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Command {
+    /// Test your own program under pauses and other faults
+    Try(Box<try_program::TryArgs>),
+    /// Run simulated locks under faults
+    Run(run::args::RunArgs),
+    /// Search for failures, with random faults or every combination
+    Explore(explore::ExploreArgs),
+    /// Find how large a fault the lock tolerates
+    Margin(margin::MarginArgs),
+    /// Check your lock's settings against your pauses and outages
+    Advise(advise::AdviseArgs),
+    /// Compare changes that could make your lock safe
+    Remedies(remedies::RemediesArgs),
+    /// Compare your own lock with one that ships, and show only what differs
+    Compare(compare::CompareArgs),
+    /// Find which faults a failure needs
+    Necessary(necessary::NecessaryArgs),
+    /// Check that the searches find known bugs
+    Detection(detection::DetectionArgs),
+    /// The old name of `detection`, with the old event names in its JSON
+    #[command(hide = true)]
+    Teeth(detection::DetectionArgs),
+    /// Run one case again and show what happened
+    Replay(replay::ReplayArgs),
+    /// Write the smallest scenario that still fails
+    Shrink(shrink::ShrinkArgs),
+    /// Judge a recorded history, from production, Jepsen or your tests
+    Check(check::CheckArgs),
+    /// List scenarios, locks, library presets or stored runs
+    List(list::ListArgs),
+    /// Explain a term, an exit code, a lock or a library
+    Explain(explain::ExplainArgs),
+    /// Create a file or project to start from
+    New(new::NewArgs),
+    /// Join the parts of a run that was split between machines
+    Merge(merge::MergeArgs),
+    /// Write an HTML page about a stored run
+    Report(report::ReportArgs),
+    /// Delete old stored runs
+    Prune(prune::PruneArgs),
+    /// Print the JSON schema of scenario or advice files
+    Schema(schema::SchemaArgs),
+    /// Print a completion script for your shell
+    Completions(completions::CompletionsArgs),
+    /// Write the man pages
+    #[command(hide = true)]
+    Man(man::ManArgs),
+    /// Run the example program that `try` uses if it is given none
+    #[command(hide = true)]
+    Worker(worker::WorkerArgs),
+    /// Run the workers of many lock libraries under faults, and write pages about them
+    #[command(hide = true)]
+    Survey(survey::SurveyArgs),
+}
 
 /// The exit code of a command, or the error that stopped it.
 pub(crate) type Outcome = Result<Exit, ReplayError>;

@@ -1,8 +1,8 @@
 //! `fencepost necessary`: finds which faults a violation needs, or which assumptions a lock depends
 //! on.
 
+use super::shared_args::{Common, Format};
 use super::{Outcome, index};
-use crate::args::{Common, Format};
 use crate::output::{print, print_data, print_stderr};
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;

@@ -1,9 +1,19 @@
 //! `fencepost prune`: deletes old stored runs.
 
-use crate::args::PruneArgs;
+use clap::Args;
 use fencepost_explore::Refused;
 use fencepost_explore::store::{KEEP, KeepReason, Pruning, REPORTS, pruning};
 use std::path::Path;
+
+#[derive(Debug, Args)]
+pub(crate) struct PruneArgs {
+    /// Number of newest runs to keep
+    #[arg(long, value_name = "N", default_value_t = 10)]
+    pub keep: usize,
+    /// List the runs that would be deleted, without deleting them
+    #[arg(long)]
+    pub dry_run: bool,
+}
 
 pub(crate) fn prune(args: &PruneArgs) -> Result<String, Refused> {
     let pruning = pruning(Path::new(REPORTS), args.keep)?;

@@ -2,7 +2,7 @@
 
 use super::Outcome;
 use super::advise::read;
-use crate::args::ExecutionArgs;
+use super::shared_args::ExecutionArgs;
 use crate::output::{print, print_data, print_stderr};
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;

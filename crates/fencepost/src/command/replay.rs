@@ -1,10 +1,11 @@
 //! `fencepost replay`: runs one case again and shows what happened.
 
+use super::shared_args::{Common, Format};
 use super::{Outcome, index, note_overridden_scenario};
-use crate::args::{Export, Format, ReplayArgs};
 use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save};
 use crate::supervisor::{Supervision, fatal_plan};
+use clap::{Args, ValueEnum};
 use fencepost_check::{Rules, export};
 use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, Replayed, plan_of, replay as replay_case, stored_digest,
@@ -12,8 +13,45 @@ use fencepost_explore::{
 use fencepost_model::Finding;
 use fencepost_report::{PictureOptions, ReplayOptions, json, messages, picture, replay_html, replay_text};
 use fencepost_sim::Runtime;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
+
+#[derive(Debug, Args)]
+pub(crate) struct ReplayArgs {
+    /// Case such as `pause-past-lease/plain@17`, stored case, scenario with one run, or JSON plan
+    pub case: String,
+    #[command(flatten)]
+    pub common: Common,
+    /// Also show messages and planned faults
+    #[arg(long, short)]
+    pub verbose: bool,
+    /// Show every event, not only those of the tenures that matter
+    #[arg(long)]
+    pub all: bool,
+    /// Print the plan as JSON instead of running it
+    #[arg(long)]
+    pub plan: bool,
+    /// Print the run as a history for `fencepost check` or other tools
+    #[arg(long, value_enum, conflicts_with_all = ["plan", "format", "verbose", "all", "svg", "messages", "html"])]
+    pub export: Option<Export>,
+    /// Draw the run as a diagram into an SVG file; `-` writes to standard output
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["plan", "format", "verbose"])]
+    pub svg: Option<PathBuf>,
+    /// Draw the messages between processes into an SVG file; `-` writes to standard output
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["plan", "format", "verbose"])]
+    pub messages: Option<PathBuf>,
+    /// Write an HTML page with the story and both diagrams; `-` writes to standard output
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["plan", "format", "verbose"])]
+    pub html: Option<PathBuf>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Export {
+    /// The format in which Jepsen stores histories
+    Edn,
+    /// JSON Lines in fencepost's own format
+    Jsonl,
+}
 
 pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, supervision: &Supervision) -> Outcome {
     supervision.watch(1).follow_this_thread(0);

@@ -1,13 +1,34 @@
 //! `fencepost report`: writes reports on stored runs.
 
 use super::index;
-use crate::args::ReportArgs;
 use crate::output_file::{save, save_and_say};
+use clap::Args;
 use fencepost_explore::store::find;
 use fencepost_explore::{Catalogue, Refused, TextFile};
 use fencepost_report::detection::DetectionResults;
 use fencepost_report::page::{DataSheets, LoadedRun, decision, page, summary};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Args)]
+pub(crate) struct ReportArgs {
+    /// Stored run, as a folder or a name in `reports` [default: the newest]
+    pub run: Option<String>,
+    /// Earlier run to compare with
+    #[arg(long, value_name = "RUN")]
+    pub against: Option<String>,
+    /// Include the results of `fencepost detection --format json` from this file
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["summary", "decision"], alias = "teeth")]
+    pub detection: Option<PathBuf>,
+    /// File to write; `-` writes to standard output [default: `index.html` next to the run]
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Write a short Markdown summary for a pull request instead
+    #[arg(long, conflicts_with = "decision")]
+    pub summary: bool,
+    /// Write a Markdown decision record instead
+    #[arg(long, conflicts_with = "against")]
+    pub decision: bool,
+}
 
 pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Refused> {
     let stored = find(args.run.as_deref())?;

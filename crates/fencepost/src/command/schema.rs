@@ -1,8 +1,25 @@
 //! `fencepost schema`: prints the JSON schemas with which editors check scenario, advice and try files.
 
-use crate::args::{SchemaArgs, SchemaOf};
+use clap::{Args, ValueEnum};
 use fencepost_explore::Catalogue;
 use fencepost_scenario::{advice_schema, schema as schema_of};
+
+#[derive(Debug, Args)]
+pub(crate) struct SchemaArgs {
+    /// Kind of file
+    #[arg(value_enum, default_value = "scenario")]
+    pub of: SchemaOf,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum SchemaOf {
+    /// Scenario files
+    Scenario,
+    /// Advice files, which `fencepost advise` reads
+    Advice,
+    /// Files with options for `fencepost try`
+    Try,
+}
 
 pub(crate) fn schema(catalogue: &Catalogue, args: &SchemaArgs) -> String {
     let vocabulary = catalogue.vocabulary();

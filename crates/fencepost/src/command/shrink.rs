@@ -1,18 +1,35 @@
 //! `fencepost shrink`: writes the smallest scenario that still shows a violation.
 
 use super::new::schema_line;
+use super::shared_args::{RuntimeArg, runtime};
 use super::{Outcome, index};
-use crate::args::{ShrinkArgs, runtime};
 use crate::output::{print, print_data};
 use crate::output_file::{is_stdout, save};
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
+use clap::Args;
 use fencepost_explore::{
     Catalogue, Exit, REGRESSIONS, Refused, SCENARIO_FOLDER, Shrunk, shrink as shrink_case,
 };
 use fencepost_report::shrunk;
 use std::fs;
 use std::path::{Path, PathBuf};
+
+#[derive(Debug, Args)]
+pub(crate) struct ShrinkArgs {
+    /// Case such as `pause-past-lease/plain@17`, or scenario file with one run
+    pub case: String,
+    /// The violated property to preserve [default: the most serious]
+    #[arg(long, value_name = "PROPERTY")]
+    pub keep: Option<String>,
+    /// File to write; `-` writes to standard output [default: a new file in
+    /// `scenarios/regressions`]
+    #[arg(long, value_name = "FILE")]
+    pub out: Option<PathBuf>,
+    /// Runtime under the simulator [default: the best in this build]
+    #[arg(long, value_enum, alias = fencepost_model::compat::RUNTIME_FLAG)]
+    pub runtime: Option<RuntimeArg>,
+}
 
 pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);

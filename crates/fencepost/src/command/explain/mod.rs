@@ -9,12 +9,19 @@ mod terms;
 mod words;
 
 use super::index;
-use crate::args::ExplainArgs;
+use clap::Args;
 use fencepost_explore::{Catalogue, Refused};
 use fencepost_model::compat;
 use fencepost_report::formatting::distinct;
 use fencepost_report::width::{TEXT, wrapped};
 use page::{Category, Page};
+
+#[derive(Debug, Args)]
+pub(crate) struct ExplainArgs {
+    /// Term such as `exclusive-belief`, `bounded pause`, `redis`, `hold`, or an exit code such as
+    /// `3` [default: list all terms]
+    pub word: Vec<String>,
+}
 
 /// Terms that people know from elsewhere, and the names of their pages.
 const SYNONYMS: [(&str, &str); 2] = [("fencing-token", "token"), ("idempotency-key", "once-per-key")];

@@ -58,7 +58,7 @@ pub(super) fn with_rows(page: Page) -> Page {
 mod tests {
     use super::super::tests::pages;
     use super::*;
-    use crate::args::Cli;
+    use crate::cli::Cli;
     use clap::Parser;
 
     const WITH_ADVICE: [Category; 5] =

@@ -4,12 +4,40 @@ mod object_store;
 mod try_parts;
 
 use super::outcome::{RequestedReports, ResultsToReport};
-use crate::args::{MergeArgs, MergeFormat};
 use crate::output::{print, print_stderr};
 use crate::supervisor::CommandStart;
+use clap::{Args, ValueEnum};
 use fencepost_explore::store::{merge as merge_parts, open_parts};
 use fencepost_explore::{Exit, Refused, Summary};
 use fencepost_report::stored;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub(crate) struct MergeArgs {
+    /// Folders of all parts, a folder that contains them, or its URL in an object store
+    /// (`s3://bucket/folder`)
+    #[arg(required = true)]
+    pub parts: Vec<PathBuf>,
+    /// Folder for the merged results
+    #[arg(long, value_name = "DIR")]
+    pub out: PathBuf,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = MergeFormat::Pretty)]
+    pub format: MergeFormat,
+    /// Also write the results as JUnit
+    #[arg(long, value_name = "FILE")]
+    pub junit: Option<PathBuf>,
+    /// Compare with a stored run, and exit with 1 if a safety property got worse
+    #[arg(long, value_name = "RUN")]
+    pub against: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum MergeFormat {
+    Pretty,
+    /// Like `pretty`, with annotations at the lines of `[expect]` and a summary of the job
+    Github,
+}
 
 pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     let github = args.format == MergeFormat::Github;

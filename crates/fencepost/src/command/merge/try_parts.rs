@@ -1,6 +1,6 @@
 //! Joins the parts of a `fencepost try` that was split between machines.
 
-use crate::args::{MergeArgs, MergeFormat};
+use super::{MergeArgs, MergeFormat};
 use crate::command::try_program::part::{FILE, TryPart};
 use crate::output::{print, print_data};
 use crate::output_file::save_and_say;

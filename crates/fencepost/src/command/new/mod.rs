@@ -16,12 +16,40 @@ mod workflow;
 pub(super) use regression_test::TestFile;
 pub(super) use scenario::schema_line;
 
-use crate::args::NewArgs;
+use clap::Args;
 use created::CreatedFiles;
 use fencepost_explore::{Catalogue, Refused};
 use std::fs::{self, OpenOptions};
 use std::io::{ErrorKind, Write};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Args)]
+pub(crate) struct NewArgs {
+    /// `NAME` for a scenario in `scenarios/NAME.toml`; `lock NAME` for a project with your own
+    /// lock; `advice` for an advice file; `try` for a try file that fits the project here;
+    /// `workflow advice`, `workflow try` or `workflow lock` for a check on GitHub Actions; `sweep
+    /// slurm`, `sweep kubernetes` or `sweep github` to split a run between machines
+    #[arg(required = true, num_args = 1..=2, value_name = "WHAT")]
+    pub what: Vec<String>,
+    /// Write to this file or folder instead
+    #[arg(long, value_name = "PATH")]
+    pub out: Option<PathBuf>,
+    /// For `lock`: the fencepost checkout that the project depends on [default: the checkout around
+    /// here, or else the source that this program was installed from]
+    #[arg(long, value_name = "FOLDER")]
+    pub checkout: Option<PathBuf>,
+    /// For GitHub: address of a release of fencepost for the runner to download [default: the runner
+    /// builds fencepost once, from the source of this program]
+    #[arg(long, value_name = "URL")]
+    pub binary: Option<String>,
+    /// For `sweep` and `workflow try`: number of parts [default: 8 for a sweep]
+    #[arg(long, value_name = "N")]
+    pub parts: Option<u64>,
+    /// For `try` and `workflow try`: the program to test. For `sweep`: the arguments of `fencepost
+    /// run`
+    #[arg(last = true)]
+    pub words: Vec<String>,
+}
 
 pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refused> {
     check_options(args)?;

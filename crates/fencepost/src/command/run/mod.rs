@@ -1,18 +1,20 @@
 //! `fencepost run`: runs scenarios and checks the results against their expectations.
 
+pub(crate) mod args;
 mod contention;
 mod expectations;
 mod storage;
 mod time_taken;
 
 use super::outcome::{RequestedReports, ResultsToReport};
+use super::shared_args::runtime;
 use super::{Outcome, select};
-use crate::args::{RunArgs, RunFormat, runtime};
 use crate::config::with_profile;
 use crate::output::{is_stdout_closed, print, print_data, print_stderr};
 use crate::progress::Progress;
 use crate::scheduler::PartitionArg;
 use crate::supervisor::Supervision;
+use args::{RunArgs, RunFormat};
 use fencepost_explore::store::{Head, Store, StoredRequest, StoredRow};
 use fencepost_explore::{
     Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, Selection, StopFlag, Summary, SweepOptions,

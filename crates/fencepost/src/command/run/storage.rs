@@ -1,6 +1,6 @@
 //! Decides whether and where a run is stored.
 
-use crate::args::RunArgs;
+use super::args::RunArgs;
 use crate::config;
 use crate::output::print_stderr;
 use crate::supervisor::CommandStart;

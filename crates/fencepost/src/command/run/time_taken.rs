@@ -1,6 +1,6 @@
 //! Reports how long `fencepost run` took, and estimates how long it would take with 1,000 seeds.
 
-use crate::args::RunArgs;
+use super::args::RunArgs;
 use fencepost_explore::{Row, Selection, Summary};
 use std::time::Duration;
 
@@ -54,7 +54,7 @@ fn roughly(seconds: f64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::args::run_args;
+    use crate::command::run::args::run_args;
 
     fn describe(typed: &[&str], taken: &TimeTaken) -> String {
         taken.describe(

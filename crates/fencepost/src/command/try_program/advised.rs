@@ -84,8 +84,11 @@ fn tolerated(catalogue: &Catalogue, hazard: Hazard, lock: &str, hold: Span) -> O
     );
     let no_log = |_: &str| Err("there is no log".to_owned());
     let advice = parse_advice("try.toml", &text, &catalogue.vocabulary(), &no_log).ok()?;
-    let options =
-        AdviseOptions { runtime: crate::args::runtime(None).ok()?, jobs: None, places: PlaceSample::All };
+    let options = AdviseOptions {
+        runtime: crate::command::shared_args::runtime(None).ok()?,
+        jobs: None,
+        places: PlaceSample::All,
+    };
     match formula(catalogue, &advice, hazard, options).ok()??.limit {
         ToleratedAmount::Nothing => Some(Some(Span::ZERO)),
         ToleratedAmount::UpTo(Quantity::Span(longest)) => Some(Some(longest)),

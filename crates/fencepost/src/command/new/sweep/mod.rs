@@ -2,7 +2,8 @@
 
 use super::github_runner::{install_step, job_word};
 use super::{CreatedFiles, check_free};
-use crate::args::{Cli, Command};
+use crate::cli::Cli;
+use crate::command::Command;
 use crate::typed_command::quoted_path;
 use clap::Parser;
 use fencepost_explore::store::quoted;

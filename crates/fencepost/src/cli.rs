@@ -1,8 +1,24 @@
-//! Builds the output of `fencepost --help`, which lists the most common commands first.
+//! The top of the command line, and the output of `fencepost --help`, which lists the most common commands first.
 
-use crate::args::Cli;
-use clap::{Command, CommandFactory};
+use clap::{Command, CommandFactory, Parser};
 use fencepost_report::width::{TEXT, wrapped};
+
+/// Is your distributed lock safe, under which faults, and by what margin?
+#[derive(Debug, Parser)]
+#[command(name = "fencepost", bin_name = "fencepost", version, max_term_width = 80, arg_required_else_help = true, after_help = AFTER)]
+pub(crate) struct Cli {
+    #[command(subcommand)]
+    pub command: crate::command::Command,
+}
+
+const AFTER: &str = "\
+Examples:
+  fencepost try                      how a pause loses an update
+  fencepost try -- python worker.py  your own program, in any language
+  fencepost run classics             how locks fail, and what prevents it
+
+Exit codes: 0 as expected, 1 unexpected, 2 unclear, 3 a run did not repeat,
+4 nothing selected, 130 stopped, 254 wrong input, 255 a bug in fencepost.";
 
 /// The headings in `fencepost --help`, each with its commands. A test checks that every command is listed.
 const GROUPS: &[(&str, &[&str])] = &[
