@@ -1,6 +1,7 @@
 //! Records the files that a program changes, and refuses changes that would reach the user's files.
 
 use super::descriptor::Processes;
+use super::file_arguments::FileArgument;
 use super::registers::Registers;
 use super::{Tracer, memory, table};
 use crate::files::{self, Files};
@@ -123,26 +124,11 @@ fn use_of(thread: pid_t, name: &str, call: &Registers) -> Option<Use> {
 
 /// The absolute paths of the files that the call with this name concerns.
 fn paths(thread: pid_t, name: &str, call: &Registers) -> Vec<PathBuf> {
-    // Each file is named by the argument with a descriptor, by the one with a path, or by both.
-    let arguments: &[(Option<usize>, Option<usize>)] = match name {
-        "fchmod" | "fchown" | "fsetxattr" | "fremovexattr" | "flock" | "fcntl" | "fsync" | "fdatasync" => {
-            &[(Some(0), None)]
-        }
-        "rename" | "link" => &[(None, Some(0)), (None, Some(1))],
-        "renameat" | "renameat2" | "linkat" => &[(Some(0), Some(1)), (Some(2), Some(3))],
-        "symlink" => &[(None, Some(1))],
-        "symlinkat" => &[(Some(1), Some(2))],
-        _ if name != "creat" && name.trim_end_matches('2').ends_with("at") => &[(Some(0), Some(1))],
-        _ => &[(None, Some(0))],
+    let path = |argument: &FileArgument| match argument.read(thread, call) {
+        (folder, Some(path)) if !path.is_empty() => Some(absolute(thread, folder, &path)),
+        (descriptor, _) => path_of(thread, descriptor),
     };
-    let path = |(folder, path): &(Option<usize>, Option<usize>)| {
-        let folder = folder.map_or(AT_FDCWD, |argument| call.int(argument));
-        match path.and_then(|argument| memory::text(thread, call.arguments[argument]).ok()) {
-            Some(path) if !path.is_empty() => Some(absolute(thread, folder, &path)),
-            _ => path_of(thread, folder),
-        }
-    };
-    arguments.iter().filter_map(path).collect()
+    FileArgument::of(name).iter().filter_map(path).collect()
 }
 
 /// Whether the call does something, given that its file exists or not.

@@ -4,6 +4,7 @@
 //! replaces the times in the results of `stat`. Files from before the run keep their times.
 
 use super::clocks::{Clock, WALL_AT_START};
+use super::file_arguments::FileArgument;
 use super::registers::Registers;
 use super::{Tracer, memory, table};
 use fencepost_model::Instant;
@@ -49,15 +50,6 @@ enum Stamp {
     Explicit,
 }
 
-/// The arguments by which a call names a file.
-#[derive(Clone, Copy, Debug)]
-enum Target {
-    Descriptor(usize),
-    Path(usize),
-    /// A descriptor of a folder, followed by a path.
-    PathAt(usize),
-}
-
 #[derive(Clone, Copy, Debug)]
 enum Effect {
     /// Opens the file with these flags.
@@ -72,54 +64,36 @@ enum Effect {
 }
 
 /// The effects of a successful call on files.
-fn effects(call: &Registers) -> Vec<(Target, Effect)> {
-    use Effect::{Create, Link, Open, SetAttributes, SetTimes, Write};
-    use Target::{Descriptor, Path, PathAt};
-    vec![match table::name_of(call.number) {
-        "write" | "writev" | "pwrite64" | "pwritev" | "pwritev2" => (Descriptor(0), Write),
-        "ftruncate" | "fallocate" | "sendfile" => (Descriptor(0), Write),
-        "splice" | "copy_file_range" => (Descriptor(2), Write),
-        "truncate" => (Path(0), Write),
-        "open" => (Path(0), Open(call.int(1))),
-        "openat" => (PathAt(0), Open(call.int(2))),
-        "creat" => (Path(0), Open(libc::O_CREAT | libc::O_TRUNC)),
-        "mkdir" | "mknod" => (Path(0), Create),
-        "mkdirat" | "mknodat" => (PathAt(0), Create),
-        "symlink" => (Path(1), Create),
-        "symlinkat" => (PathAt(1), Create),
-        "unlink" | "rmdir" => (Path(0), Link),
-        "unlinkat" => (PathAt(0), Link),
-        "link" => (Path(1), Link),
-        "linkat" => (PathAt(2), Link),
-        "rename" => return vec![(Path(0), Link), (Path(1), Link)],
-        "renameat" | "renameat2" => return vec![(PathAt(0), Link), (PathAt(2), Link)],
-        "chmod" | "chown" | "lchown" => (Path(0), SetAttributes),
-        "setxattr" | "lsetxattr" | "removexattr" | "lremovexattr" => (Path(0), SetAttributes),
-        "fchmod" | "fchown" | "fsetxattr" | "fremovexattr" => (Descriptor(0), SetAttributes),
-        "fchmodat" | "fchmodat2" | "fchownat" => (PathAt(0), SetAttributes),
-        "utime" | "utimes" => (Path(0), SetTimes(call.arguments[1])),
-        "futimesat" | "utimensat" => (PathAt(0), SetTimes(call.arguments[2])),
+fn effects(call: &Registers) -> Vec<(FileArgument, Effect)> {
+    let name = table::name_of(call.number);
+    let effect = match name {
+        "write" | "writev" | "pwrite64" | "pwritev" | "pwritev2" | "truncate" | "ftruncate" | "fallocate"
+        | "sendfile" | "splice" | "copy_file_range" => Effect::Write,
+        "open" => Effect::Open(call.int(1)),
+        "openat" => Effect::Open(call.int(2)),
+        "creat" => Effect::Open(libc::O_CREAT | libc::O_TRUNC),
+        "mkdir" | "mkdirat" | "mknod" | "mknodat" | "symlink" | "symlinkat" => Effect::Create,
+        "unlink" | "unlinkat" | "rmdir" | "rename" | "renameat" | "renameat2" => Effect::Link,
+        // The folder of the old name does not change.
+        "link" | "linkat" => return vec![(FileArgument::of(name)[1], Effect::Link)],
+        "utime" | "utimes" => Effect::SetTimes(call.arguments[1]),
+        "futimesat" | "utimensat" => Effect::SetTimes(call.arguments[2]),
+        _ if ["chmod", "chown", "xattr"].iter().any(|part| name.contains(part)) => Effect::SetAttributes,
         _ => return Vec::new(),
-    }]
+    };
+    FileArgument::of(name).iter().map(|argument| (*argument, effect)).collect()
 }
 
-impl Target {
-    /// The path by which the tracer reaches the file.
-    fn path(self, thread: pid_t, call: &Registers) -> Option<PathBuf> {
-        let (folder, name) = match self {
-            Target::Descriptor(argument) => (call.int(argument), 0),
-            Target::Path(argument) => (libc::AT_FDCWD, call.arguments[argument]),
-            Target::PathAt(argument) => (call.int(argument), call.arguments[argument + 1]),
-        };
-        let name = if name == 0 { Vec::new() } else { memory::text(thread, name).ok()? };
-        let start = match (name.first(), folder) {
-            (Some(b'/'), _) => format!("/proc/{thread}/root"),
-            (_, libc::AT_FDCWD) => format!("/proc/{thread}/cwd"),
-            _ => format!("/proc/{thread}/fd/{folder}"),
-        };
-        let separator: &[u8] = if name.is_empty() { b"" } else { b"/" };
-        Some(OsStr::from_bytes(&[start.as_bytes(), separator, &name].concat()).into())
-    }
+/// The path by which the tracer reaches a thread's file.
+fn path_in_proc(argument: FileArgument, thread: pid_t, call: &Registers) -> Option<PathBuf> {
+    let (folder, Some(name)) = argument.read(thread, call) else { return None };
+    let start = match (name.first(), folder) {
+        (Some(b'/'), _) => format!("/proc/{thread}/root"),
+        (_, libc::AT_FDCWD) => format!("/proc/{thread}/cwd"),
+        _ => format!("/proc/{thread}/fd/{folder}"),
+    };
+    let separator: &[u8] = if name.is_empty() { b"" } else { b"/" };
+    Some(OsStr::from_bytes(&[start.as_bytes(), separator, &name].concat()).into())
 }
 
 /// A change of a file that takes effect if its call succeeds.
@@ -164,10 +138,10 @@ impl Tracer {
     /// Records a write to an open file, and returns the changes that depend on the result of the call.
     pub(super) fn begin_file_changes(&mut self, id: pid_t, call: &Registers) -> Vec<FileChange> {
         let mut changes = Vec::new();
-        for (target, effect) in effects(call) {
-            let Some(path) = target.path(id, call) else { continue };
-            let effect = match (target, effect) {
-                (Target::Descriptor(_), Effect::Write) => {
+        for (argument, effect) in effects(call) {
+            let Some(path) = path_in_proc(argument, id, call) else { continue };
+            let effect = match (argument, effect) {
+                (FileArgument::Descriptor(_), Effect::Write) => {
                     let file = path.metadata();
                     if file.as_ref().is_ok_and(Metadata::is_file) {
                         let stamp = self.stamp(id);
@@ -223,12 +197,8 @@ impl Tracer {
     /// Whether a call of the `stat` family is sure to return only times that stay as they are. Its return then
     /// needs no stop, which matters because runtimes make thousands of these calls when they start.
     pub(super) fn keeps_file_times(&self, id: pid_t, call: &Registers) -> bool {
-        let target = match table::name_of(call.number) {
-            "fstat" => Target::Descriptor(0),
-            "stat" | "lstat" => Target::Path(0),
-            _ => Target::PathAt(0),
-        };
-        let Some(path) = target.path(id, call) else { return false };
+        let argument = FileArgument::of(table::name_of(call.number))[0];
+        let Some(path) = path_in_proc(argument, id, call) else { return false };
         let is_descriptor = path.parent().is_some_and(|it| it.ends_with("fd"));
         let Ok(file) = (if is_descriptor { path.metadata() } else { path.symlink_metadata() }) else {
             return false;

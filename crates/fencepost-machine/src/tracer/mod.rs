@@ -13,6 +13,7 @@ mod counter;
 mod descriptor;
 mod dispatch;
 mod ending;
+mod file_arguments;
 mod file_changes;
 mod file_times;
 mod filter;
