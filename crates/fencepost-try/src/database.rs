@@ -2,13 +2,13 @@
 //!
 //! The database runs in real time while virtual time stands still, so queries take no time.
 
-use crate::protocol::postgres::{
-    asks_for_encryption, expects_answer, is_complete, is_in_transaction, with_database,
-};
 use crate::store::read_available;
 use fencepost_machine::host::short_sleep;
 use fencepost_machine::seal::OutsideNetwork;
 use fencepost_model::StopFlag;
+use fencepost_wire::postgres::skim::{
+    asks_for_encryption, expects_answer, is_complete, is_in_transaction, with_database,
+};
 use std::io::{self, Write};
 use std::net::TcpStream;
 

@@ -9,6 +9,7 @@ mod handshake;
 mod packet;
 mod requests;
 mod session;
+pub mod skim;
 #[cfg(test)]
 mod tests;
 mod values;

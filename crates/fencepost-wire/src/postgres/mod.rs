@@ -9,6 +9,7 @@ mod message;
 mod requests;
 mod restore;
 mod session;
+pub mod skim;
 #[cfg(test)]
 mod tests;
 mod values;

@@ -1,4 +1,6 @@
-//! Reads the packets of MySQL's protocol. Each has a length of three bytes, a sequence number and a body.
+//! Reads single requests and answers of MySQL, for callers that relay a connection without a session.
+
+use super::packet::Fields;
 
 const QUERY: u8 = 0x03;
 const PREPARE: u8 = 0x16;
@@ -21,14 +23,8 @@ pub fn executed(request: &[u8]) -> Option<String> {
 
 /// The number of changed rows, from the OK packet that answers a statement.
 pub fn changed_rows(answer: &[u8]) -> u64 {
-    let [_, _, _, 1, 0, first, rest @ ..] = answer else { return 0 };
-    let length = match first {
-        0xfc => 2,
-        0xfd => 3,
-        0xfe => 8,
-        small => return u64::from(*small),
-    };
-    rest.iter().take(length).rev().fold(0, |number, byte| number << 8 | u64::from(*byte))
+    let [_, _, _, 1, 0, rest @ ..] = answer else { return 0 };
+    Fields(rest).count().unwrap_or(0)
 }
 
 #[cfg(test)]

@@ -1,9 +1,8 @@
-//! Reads the messages of PostgreSQL's protocol.
+//! Reads single requests and answers of PostgreSQL, for callers that relay a connection without a session.
 
+use super::message::{Frame, frame};
+use super::requests::{GSS_REQUEST, SSL_REQUEST};
 use std::collections::BTreeMap;
-
-/// The codes of the encryption requests that clients send when they connect.
-const ENCRYPTION: [u32; 2] = [80_877_103, 80_877_104];
 
 /// The statements that a request executes, including those that were prepared earlier.
 pub fn executed(request: &[u8], prepared: &mut BTreeMap<String, String>) -> Vec<String> {
@@ -30,7 +29,7 @@ pub fn expects_answer(request: &[u8]) -> bool {
 
 pub fn asks_for_encryption(bytes: &[u8]) -> bool {
     let code = |code: u32| [8_u32.to_be_bytes(), code.to_be_bytes()].concat();
-    ENCRYPTION.into_iter().any(|it| bytes == code(it))
+    [SSL_REQUEST, GSS_REQUEST].into_iter().any(|it| bytes == code(it))
 }
 
 /// Makes the first message of a connection name this database. `None` if the message is not complete yet.
@@ -57,11 +56,9 @@ pub fn is_in_transaction(answer: &[u8]) -> bool {
 /// Splits bytes into messages of the protocol, each with its type and its body.
 fn messages(bytes: &[u8]) -> Vec<(u8, &[u8])> {
     let (mut messages, mut rest) = (Vec::new(), bytes);
-    while let [kind, a, b, c, d, ..] = rest {
-        let length = u32::from_be_bytes([*a, *b, *c, *d]) as usize;
-        let Some(body) = rest.get(5..1 + length) else { break };
-        messages.push((*kind, body));
-        rest = &rest[1 + length..];
+    while let Frame::Complete(message) = frame(rest, true) {
+        messages.push((message[0], &message[5..]));
+        rest = &rest[message.len()..];
     }
     messages
 }
@@ -105,11 +102,8 @@ pub fn changed_rows(answer: &[u8]) -> u64 {
 
 #[cfg(test)]
 mod tests {
+    use super::super::message::encode as message;
     use super::*;
-
-    fn message(kind: u8, body: &[u8]) -> Vec<u8> {
-        [&[kind], (body.len() as u32 + 4).to_be_bytes().as_slice(), body].concat()
-    }
 
     #[test]
     fn statements_are_found_in_both_forms_of_a_query() {

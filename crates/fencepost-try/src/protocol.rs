@@ -1,10 +1,9 @@
-//! Parses just enough of each server's protocol to describe and judge a run.
-
-mod mysql;
-pub(crate) mod postgres;
+//! Names the requests of a run of the lock search, and counts the rows that they change.
 
 use crate::log::CommandIndex;
 use crate::store::ServerKind;
+use fencepost_wire::mysql::skim as mysql;
+use fencepost_wire::postgres::skim as postgres;
 use fencepost_wire::redis::frame;
 use std::collections::BTreeMap;
 
