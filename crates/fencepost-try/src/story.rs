@@ -53,7 +53,7 @@ impl<'a> Story<'a> {
     /// Adds a line to the story. Of consecutive identical lines, such as renewals, only the last is kept.
     fn add_line(&mut self, who: String, text: String, wrong: Option<&'static str>) {
         self.lines.pop_if(|last| last.who == who && last.text == text && last.wrong.is_none());
-        let at = self.now.in_seconds().trim_end_matches('s').to_owned();
+        let at = crate::outcome::story::seconds(self.now);
         self.lines.push(StoryStep { at, who, text, wrong: wrong.map(str::to_owned) });
     }
 
@@ -269,8 +269,7 @@ pub fn time(time: Span) -> String {
     if millis < 1000 {
         return format!("{millis} ms");
     }
-    let seconds = format!("{}.{:03}", millis / 1000, millis % 1000);
-    format!("{} s", seconds.trim_end_matches('0').trim_end_matches('.'))
+    format!("{} s", time.in_seconds().trim_end_matches(['s', '0']).trim_end_matches('.'))
 }
 
 /// Cuts a text to this many characters, and replaces control characters, which a terminal would obey.

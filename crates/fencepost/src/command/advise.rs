@@ -75,7 +75,7 @@ pub(crate) fn advise(catalogue: &Catalogue, args: &AdviseArgs, supervision: &Sup
     let exit = AdviseCommand::prepare(catalogue, args, supervision)?.run()?;
     let has_more = !args.verbose && args.format == AdviseFormat::Pretty;
     let more = if has_more { ". Add -v to see where the figures come from." } else { "" };
-    print_stderr(&format!("{:.1} s{more}\n", watch.elapsed().as_secs_f64()));
+    print_stderr(&format!("{watch}{more}\n"));
     Ok(exit)
 }
 

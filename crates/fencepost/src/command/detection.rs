@@ -75,7 +75,7 @@ pub(crate) fn detection(
     if args.common.format == Format::Pretty {
         print(&summary(&rows));
     }
-    print_stderr(&format!("{:.1}s\n", watch.elapsed().as_secs_f64()));
+    print_stderr(&format!("{watch}\n"));
     let alarms = rows.iter().any(|row| row.false_alarms() > 0);
     Ok(match (stop.is_raised(), alarms || rows.iter().any(|row| !row.caught)) {
         (true, _) => Exit::Stopped,

@@ -5,7 +5,7 @@ use super::{Outcome, save_run, select};
 use crate::output::{print, print_data, print_stderr};
 use crate::progress::ProgressLine;
 use crate::scheduler::PartitionArg;
-use crate::stopwatch::Stopwatch;
+use crate::stopwatch::{self, Stopwatch};
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::{Args, ValueEnum};
@@ -247,10 +247,10 @@ impl VariantSearch<'_> {
             }
         });
         status_line.end();
-        let (spent, runs) = (watch.elapsed(), progress.findings.runs - before);
-        let mut seconds = format!("{:.2}s, {} runs per second", spent.as_secs_f64(), watch.per_second(runs));
+        let runs = progress.findings.runs - before;
+        let mut seconds = format!("{watch}, {} runs per second", watch.per_second(runs));
         if let Some(first) = first_break {
-            seconds += &format!(", first violation after {:.2}s", first.as_secs_f64());
+            seconds += &format!(", first violation after {}", stopwatch::seconds(first));
         }
         (end, seconds)
     }
@@ -321,7 +321,7 @@ impl VariantSearch<'_> {
         let smaller =
             shrink_found(self.catalogue, scenario, &found.plan, &signature, self.runtime, self.stop).ok();
         if smaller.is_some() {
-            print_stderr(&format!("shrunk {} in {:.2} s\n", found.property, watch.elapsed().as_secs_f64()));
+            print_stderr(&format!("shrunk {} in {watch}\n", found.property));
         }
         let path = save_run(&folder, &name, smaller.as_ref().map(shrunk::scenario_file), &found.plan);
         if let Some(path) = path.filter(|_| pretty) {

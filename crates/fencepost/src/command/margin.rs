@@ -111,7 +111,7 @@ impl MarginCommand<'_> {
             let rates = rates(target, self.axis, &values, seeds, self.stop).map_err(ReplayError::Internal)?;
             print(&report::rates(&name, self.axis, &rates, self.properties));
         }
-        print_stderr(&format!("{:.2}s\n", watch.elapsed().as_secs_f64()));
+        print_stderr(&format!("{watch}\n"));
         Ok(())
     }
 

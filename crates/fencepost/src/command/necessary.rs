@@ -60,6 +60,6 @@ pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision
             exit = exit.worst(Exit::Unexpected);
         }
     }
-    print_stderr(&format!("{:.2}s\n", watch.elapsed().as_secs_f64()));
+    print_stderr(&format!("{watch}\n"));
     Ok(if stop.is_raised() { exit.worst(Exit::Stopped) } else { exit })
 }

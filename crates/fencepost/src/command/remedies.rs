@@ -53,6 +53,6 @@ pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, supervision: 
         RemediesFormat::Json => print_data(&format!("{}\n", report::to_json(&advice, &found))),
         RemediesFormat::Markdown => print_data(&report::markdown(&found)),
     }
-    print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
+    print_stderr(&format!("{watch}\n"));
     Ok(if found.stopped { Exit::Stopped } else { Exit::AsExpected })
 }

@@ -175,7 +175,7 @@ impl<'a> TryCommand<'a> {
             print(&example::summary(&program, cure));
         } else if is_for_people {
             print(&report::summary(&program, self.shown.as_ref(), self.test.args.verbose));
-            print_stderr(&format!("{:.1} s\n", self.watch.elapsed().as_secs_f64()));
+            print_stderr(&format!("{}\n", self.watch));
         }
         self.write(&program)
     }

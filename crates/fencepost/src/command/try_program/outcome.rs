@@ -105,7 +105,7 @@ pub(super) fn search(
             printer.shown.iter().for_each(|found| print(&report::finding_text(found)));
         }
         print(&report::summary(&program, printer.shown.as_ref(), test.args.verbose));
-        print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
+        print_stderr(&format!("{watch}\n"));
     }
     if let Some(each) = printer.setting.time_per_run.filter(|_| test.args.verbose) {
         let seconds = Duration::from_nanos(each.0).as_secs_f64() * program.runs as f64;

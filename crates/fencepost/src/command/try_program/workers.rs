@@ -54,7 +54,7 @@ pub(super) fn search(
             program.findings.first().filter(|found| found.is_harm).cloned().or_else(|| results.replayed());
         shown.iter().for_each(|found| print(&report::finding_text(found)));
         print(&report::summary(&program, shown.as_ref(), test.args.verbose));
-        print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
+        print_stderr(&format!("{watch}\n"));
     }
     if let Some(path) = &test.args.log {
         save_and_say("Wrote  ", path, &results.to_json())?;
