@@ -84,7 +84,7 @@ exit 0
 
 #[test]
 fn unknown_names_get_an_error_and_a_hint() {
-    let no_run = "`nowhere` is no stored run: it has no `run.json`";
+    let no_run = "`nowhere` is not a stored run: it has no `run.json`";
     for (args, error, help, code) in [
         (
             "run pause-past-leese",

@@ -122,7 +122,7 @@ fn mismatched_parts_are_refused() {
     refused("one two two", "are both part 2/2");
     refused("one fewer", "were asked for different things");
     refused("one whole", "is a whole run, not a part of one");
-    refused("one nothing", "is no stored run");
+    refused("one nothing", "is not a stored run");
     let text = project.read("two/run.json");
     let digest = text.find("\"digest\": \"").expect("the head has a digest") + "\"digest\": \"".len();
     project.write("two/run.json", format!("{}0000{}", &text[..digest], &text[digest + 4..]));

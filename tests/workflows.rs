@@ -207,7 +207,7 @@ fn bad_arguments_are_refused_before_anything_is_written() {
         ("new workflow advise", "did you mean `advice`?"),
         ("new sweep", "needs a scheduler"),
         ("new sweep slurn", "did you mean `slurm`?"),
-        ("new sweep slurm --parts 0", "0 is no number of parts"),
+        ("new sweep slurm --parts 0", "0 is not a valid number of parts"),
         ("new sweep slurm -- trivial --sedes 3", "unexpected argument '--sedes'"),
         ("new sweep slurm -- trivial --out here", "different for each part"),
         ("new workflow try --parts 300 -- job", "at most 256 jobs"),

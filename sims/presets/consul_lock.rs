@@ -106,7 +106,7 @@ fn warnings(options: &Settings) -> Vec<String> {
     }
     if options.word("Behavior") == "delete" {
         warnings.push(
-            "the `LockIndex` starts again when the key is deleted, so it is no fencing token: use the behavior `release`, \
+            "the `LockIndex` starts again when the key is deleted, so it is not a fencing token: use the behavior `release`, \
              or the `ModifyIndex`"
                 .to_owned(),
         );

@@ -66,7 +66,7 @@ impl<'de> Deserialize<'de> for Exit {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Exit, D::Error> {
         let code = u8::deserialize(deserializer)?;
         let known = Exit::ALL.iter().map(|(exit, _)| *exit).find(|exit| exit.code() == code);
-        known.ok_or_else(|| serde::de::Error::custom(format_args!("{code} is no exit code")))
+        known.ok_or_else(|| serde::de::Error::custom(format_args!("{code} is not an exit code")))
     }
 }
 

@@ -191,9 +191,10 @@ fn own_lock<'a>(catalogue: &'a Catalogue, asked: Option<&str>) -> Result<&'a str
     match (asked, own.as_slice()) {
         (Some(asked), _) => {
             own.iter().copied().find(|lock| *lock == asked).ok_or_else(|| match catalogue.system(asked) {
-                Some(_) => {
-                    Refused::bad(format!("`{asked}` ships with fencepost, and is no lock of your own"), help)
-                }
+                Some(_) => Refused::bad(
+                    format!("`{asked}` ships with fencepost, so it is not a lock of your own"),
+                    help,
+                ),
                 None => Refused::no_such("lock of your own", asked, own.iter().copied(), help),
             })
         }

@@ -101,7 +101,7 @@ pub fn plan_of(
     }
     let (name_part, seed) =
         what.rsplit_once('@').map_or((what, None), |(name_part, seed)| (name_part, Some(seed)));
-    let no_seed = |seed| Refused::bad(format!("`{seed}` is no seed"), "a case ends in `@` and a number");
+    let no_seed = |seed| Refused::bad(format!("`{seed}` is not a seed"), "a case ends in `@` and a number");
     let seed = seed.map(|seed| seed.parse::<u64>().map_err(|_| no_seed(seed))).transpose()?;
     let (source, variant) = locate(index, name_part)?;
     let scenario = read(catalogue, &source, &catalogue.vocabulary())?;
@@ -192,7 +192,7 @@ fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
     let lock = catalogue.system(&plan.variant.lock).expect("the lock was checked").descriptor();
     crate::plan_check::check(&plan, &lock).map_err(|slip| {
         Refused::bad(
-            format!("`{path}` is no valid plan: {slip}"),
+            format!("`{path}` is not a valid plan: {slip}"),
             "`fencepost replay CASE --plan` prints one",
         )
     })?;

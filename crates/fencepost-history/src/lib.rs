@@ -53,7 +53,7 @@ pub fn judge_all(reader: &mut Reader<'_>, rules: HistoryRules) -> Result<Report,
     let mut judge = HistoryJudge::new(rules);
     while let Some(event) = reader.next_event()? {
         if !rules.model.has_call(event.action) {
-            let message = format!("`{}` is no call of the model `{}`", event.action.word(), rules.model);
+            let message = format!("`{}` is not a call of the model `{}`", event.action.word(), rules.model);
             return Err(ReadError::new(event.stamp.line, message, "name the model with --model"));
         }
         judge.take(&event);

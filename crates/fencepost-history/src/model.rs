@@ -31,13 +31,13 @@ const DEPTH: NonZero<u32> = NonZero::new(2).unwrap();
 impl Model {
     /// Every model as users write it, with its meaning.
     pub const WORDS: &[(&str, &str)] = &[
-        ("mutex", "held or not; whoever releases"),
-        ("owned-mutex", "released by its owner only"),
-        ("fenced", "as owned, and tokens grow"),
-        ("reentrant[:DEPTH]", "an owner may take it again (depth 2 unless said)"),
-        ("reentrant-fenced[:DEPTH]", "as re-entrant, one growing token for each tenure"),
-        ("semaphore:K", "K permits, each given back by one who has one"),
-        ("ownerless-semaphore:K", "K permits; whoever gives one back"),
+        ("mutex", "a lock that anybody may release"),
+        ("owned-mutex", "a lock that only its owner may release"),
+        ("fenced", "an owned mutex whose tokens grow"),
+        ("reentrant[:DEPTH]", "a lock that its owner may take again (default depth: 2)"),
+        ("reentrant-fenced[:DEPTH]", "a re-entrant lock with one growing token for each tenure"),
+        ("semaphore:K", "K permits, which only their holders may return"),
+        ("ownerless-semaphore:K", "K permits, which anybody may return"),
         ("rw", "shared by readers, or exclusive"),
         ("cas-register", "a register: read, write, compare and set"),
         ("set-full", "a set: add, read"),

@@ -16,7 +16,7 @@ pub fn to_text(name: &str, margin: &Margin) -> String {
     let mut text = wrapped("", "  ", &format!("{name} · {axis}: {}", axis.meaning()), TEXT);
     let _ = writeln!(
         text,
-        "  {} to {} in {} steps, then to within {}; {} moments, {} runs{}",
+        "  {} to {} in {} steps, then to within {}; {} places, {} runs{}",
         axis.format_value(options.from),
         axis.format_value(options.to),
         options.steps,

@@ -93,7 +93,7 @@ fn named(section: &Section<'_>, errors: &mut Diagnostics) -> Vec<u32> {
         match client_number(word.text) {
             Some(number) => numbers.push(number),
             None => {
-                let message = format!("{} is no name of a client", crate::words::quote(word.text));
+                let message = format!("{} is not a valid client name", crate::words::quote(word.text));
                 let help = "clients are called `c1` to `c100000`";
                 errors.add("bad-client", word.span.clone(), message, "not a client", help);
             }

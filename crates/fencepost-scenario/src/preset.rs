@@ -83,7 +83,7 @@ pub(crate) fn preset(
 
 fn listed(vocabulary: &Vocabulary) -> String {
     let names: Vec<String> = vocabulary.presets.iter().map(|preset| format!("`{}`", preset.name)).collect();
-    if names.is_empty() { "none, for there are none".to_owned() } else { names.join(", ") }
+    if names.is_empty() { "none".to_owned() } else { names.join(", ") }
 }
 
 /// Translates a library's options into a lock and its settings. `position` is the byte range of the preset's

@@ -114,7 +114,7 @@ fn variant<'a>(
     errors: &mut Diagnostics,
 ) -> Option<Variant> {
     if !words::is_name(name.text) {
-        let message = format!("{} is no name for a variant", words::quote(name.text));
+        let message = format!("{} is not a valid variant name", words::quote(name.text));
         errors.add("bad-name", name.span.clone(), message, "not a name", words::NAME_HELP);
     }
     let before = errors.len();

@@ -114,7 +114,7 @@ fn locks(section: &Section<'_>, errors: &mut Diagnostics) -> (Option<Vec<String>
     let takes = together.as_ref().map_or(1, Vec::len);
     let named: Vec<Word<'_>> = one.into_iter().chain(locks.into_iter().chain(together).flatten()).collect();
     for word in named.iter().filter(|word| !words::is_name(word.text)) {
-        let message = format!("{} is no name for a lock", words::quote(word.text));
+        let message = format!("{} is not a valid lock name", words::quote(word.text));
         errors.add("bad-name", word.span.clone(), message, "not a name", words::NAME_HELP);
     }
     let names = (!named.is_empty()).then(|| named.iter().map(|word| word.text.to_owned()).collect());

@@ -108,7 +108,7 @@ fn drawn_as(section: &Section<'_>, errors: &mut Diagnostics) -> Option<DrawnAs> 
     match parts.and_then(|(scenario, seed)| Some((scenario, seed.parse().ok()?))) {
         Some((scenario, seed)) => Some(DrawnAs { scenario: scenario.to_owned(), seed }),
         None => {
-            let message = format!("{} names no run of a scenario", crate::words::quote(word.text));
+            let message = format!("{} does not name a run of a scenario", crate::words::quote(word.text));
             let help = "write the id of the scenario and the seed, such as \"pause-past-lease@17\"";
             errors.add("bad-drawn-as", word.span, message, "no `scenario@seed`", help);
             None

@@ -5,13 +5,13 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// An injection point: a moment at which a program is about to send to the store or receive from it. Faults
-/// are injected only at these moments.
+/// A place of the lock search: a moment at which a copy is about to send to the store or receive from it.
+/// Faults are injected only at these moments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FaultMoment {
-    /// The 0-based index of the program instance.
+    /// The 0-based index of the copy.
     pub copy: usize,
-    /// The 1-based position among this program copy's sends and receives.
+    /// The 1-based position among this copy's sends and receives.
     pub number: u64,
 }
 
@@ -121,8 +121,9 @@ impl FromStr for FaultMoment {
     type Err = String;
 
     fn from_str(text: &str) -> Result<FaultMoment, String> {
-        let wrong =
-            || format!("`{text}` is no place; a place looks like `w1:9`, and the story of a run shows them");
+        let wrong = || {
+            format!("`{text}` is not a place; a place looks like `w1:9`, and the story of a run shows them")
+        };
         let (copy, number) =
             text.strip_prefix('w').and_then(|text| text.split_once(':')).ok_or_else(wrong)?;
         match (copy.parse::<usize>(), number.parse()) {

@@ -45,7 +45,7 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
             let address = host_and_port(host, *port);
             let (server, option) = usual_server(*port).unwrap_or(("Redis", "redis"));
             format!(
-                "{who} wanted to connect to {address}, which is no part of this test, and was refused; if that is \
+                "{who} wanted to connect to {address}, which is not part of this test, and was refused; if that is \
                  its {server}, type `--{option} {port}`, and start any other store with `--store COMMAND`"
             )
         }
@@ -53,7 +53,7 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
             "{who} wanted to connect to the Unix socket {path}, and was refused; let it use TCP for the test"
         ),
         UncontrolledAction::UnknownProcess(process) => format!(
-            "{process} is none of the copies and connected to their port, where it was refused; if it works for a copy, let \
+            "{process} is not one of the copies, but connected to their port, where it was refused; if it works for a copy, let \
              the copy start it, or else stop it for the test"
         ),
         UncontrolledAction::UnknownCommand(command) => format!(

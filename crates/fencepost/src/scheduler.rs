@@ -120,7 +120,7 @@ impl Scheduler {
                 )
             })?;
             let wrong = |_| {
-                Refused::bad(format!("`{name}` is `{text}`, which is no number"), "type `--partition K/N`")
+                Refused::bad(format!("`{name}` is `{text}`, which is not a number"), "type `--partition K/N`")
             };
             text.parse::<u64>().map_err(wrong)
         };
@@ -146,7 +146,7 @@ impl Scheduler {
         let last = first + of - 1;
         let part = (*first..=last).contains(&at).then(|| format!("{}/{of}", at - first + 1));
         let part = part.and_then(|part| part.parse().ok()).ok_or_else(|| {
-            let message = format!("{index}={at} is none of the {of} parts");
+            let message = format!("{index}={at} is not one of the {of} parts");
             Refused::bad(message, format!("number the jobs from {first} to {last}"))
         })?;
         Ok((part, format!("{name} started this process as job {at}, counting from {first}")))
@@ -192,10 +192,10 @@ mod tests {
             ("auto", [].as_slice(), "finds no scheduler"),
             ("auto", &[("CI_NODE_INDEX", "1")], "`CI_NODE_INDEX` is set, but `CI_NODE_TOTAL` is not"),
             ("auto", &[("CI_NODE_TOTAL", "3")], "`CI_NODE_TOTAL` is set, but `CI_NODE_INDEX` is not"),
-            ("auto", &[("CI_NODE_INDEX", "one"), ("CI_NODE_TOTAL", "3")], "`one`, which is no number"),
+            ("auto", &[("CI_NODE_INDEX", "one"), ("CI_NODE_TOTAL", "3")], "`one`, which is not a number"),
             ("auto", &[("SLURM_ARRAY_TASK_ID", "3")], "job 3, but not of how many"),
-            ("auto/8", &[("SLURM_ARRAY_TASK_ID", "0")], "SLURM_ARRAY_TASK_ID=0 is none of the 8 parts"),
-            ("auto/8", &[("JOB_COMPLETION_INDEX", "8")], "JOB_COMPLETION_INDEX=8 is none of the 8 parts"),
+            ("auto/8", &[("SLURM_ARRAY_TASK_ID", "0")], "SLURM_ARRAY_TASK_ID=0 is not one of the 8 parts"),
+            ("auto/8", &[("JOB_COMPLETION_INDEX", "8")], "JOB_COMPLETION_INDEX=8 is not one of the 8 parts"),
             ("auto/8", &[("CI_NODE_INDEX", "1"), ("CI_NODE_TOTAL", "3")], "contradicts CI_NODE_TOTAL=3"),
             ("auto/8", &[("CI_NODE_INDEX", "1"), ("JOB_COMPLETION_INDEX", "1")], "several schedulers"),
         ] {

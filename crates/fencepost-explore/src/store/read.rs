@@ -46,7 +46,7 @@ impl StoredSweep {
         let path = dir.join(RUN_FILE);
         let text = fs::read_to_string(&path).map_err(|error| match error.kind() {
             ErrorKind::NotFound | ErrorKind::NotADirectory => Refused::bad(
-                format!("`{}` is no stored run: it has no `{RUN_FILE}`", dir.display()),
+                format!("`{}` is not a stored run: it has no `{RUN_FILE}`", dir.display()),
                 "`fencepost list runs` shows what is stored",
             ),
             _ => Refused::unreadable(&path, error, "look at the file"),
@@ -209,11 +209,9 @@ impl Iterator for StoredRuns {
     fn next(&mut self) -> Option<Self::Item> {
         let run =
             self.line().map(|has_line| has_line.then(|| serde_json::from_slice(&self.line))).transpose()?;
-        Some(
-            run.and_then(|run| {
-                run.map_err(|error| self.bad_line(&format!("is no run: {error}"), EDITED_HELP))
-            }),
-        )
+        Some(run.and_then(|run| {
+            run.map_err(|error| self.bad_line(&format!("is not a run: {error}"), EDITED_HELP))
+        }))
     }
 }
 

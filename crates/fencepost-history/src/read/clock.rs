@@ -172,7 +172,7 @@ impl Clock {
             RawTime::Calendar(time) => self.calendar(line, time).map(|(at, kind)| (at, kind, None))?,
             RawTime::Number(number, named) => {
                 let stated = self.options.time_unit.or(named).or(self.unit);
-                let message = "its time is no date in any unit, unlike the other times";
+                let message = "its time is not a date in any unit, unlike the other times";
                 let unit = stated.or_else(|| date_unit(number));
                 let unit =
                     unit.ok_or_else(|| ReadError::new(line, message, "correct the line, or --skip it"))?;

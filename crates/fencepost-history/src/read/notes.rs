@@ -34,7 +34,7 @@ impl Notes {
 
     pub fn other_line(&mut self, line: u64) {
         if self.other_lines == 0 {
-            self.add(Some(line), "the first line that is no event; such lines are left out");
+            self.add(Some(line), "the first line that is not an event; such lines are left out");
         }
         self.other_lines += 1;
     }

@@ -74,6 +74,6 @@ fn no_floor(
         HazardUnit::Whole => format!("write \"{HOLD}\": there is no more or less of it"),
         _ => format!("write {takes}, such as {} or \"{HOLD}\"", takes.written()),
     };
-    errors.add("bad-floor", value.span(), format!("{shown} is no floor of `{key}`"), label, help);
+    errors.add("bad-floor", value.span(), format!("{shown} is not a valid floor for `{key}`"), label, help);
     None
 }

@@ -119,7 +119,7 @@ fn files<'a>(from: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Vec<Word<'
     let before = errors.len();
     let files = read::words("from", from, errors)?;
     if files.is_empty() && errors.len() == before {
-        errors.add("no-files", from.span(), "`from` names no file", "empty", "name a log");
+        errors.add("no-files", from.span(), "`from` does not name a file", "empty", "name a log");
     }
     (!files.is_empty()).then_some(files)
 }

@@ -189,7 +189,7 @@ impl<'a> JepsenReader<'a> {
         }
         let call = record.get("f").and_then(Form::name).unwrap_or_default();
         let Some(action) = action(call) else {
-            let message = format!("`{}` is no call of a lock, a register or a set", shortened(call));
+            let message = format!("`{}` is not a call of a lock, a register or a set", shortened(call));
             return Err(refuse(stamp.line, message));
         };
         let value = record.get("value").unwrap_or(&Form::Nil);

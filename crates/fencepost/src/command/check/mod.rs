@@ -59,7 +59,7 @@ pub(crate) struct ReadingArgs {
     /// Your name for a field, such as `who=pod` or `who=host+thread`; can be repeated
     #[arg(long, value_name = "FIELD=NAME")]
     pub field: Vec<FieldName>,
-    /// Your word for an op, such as `acquired=got`, or `skip=ping` if it is no event; can be repeated
+    /// Your word for an op, such as `acquired=got`, or `skip=ping` if it is not an event; can be repeated
     #[arg(long, value_name = "OP=WORD")]
     pub op: Vec<OpName>,
     /// Leave out lines that contain this text; can be repeated

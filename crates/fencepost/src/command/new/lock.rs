@@ -41,7 +41,7 @@ pub(super) fn new(
     let source = match checkout {
         Some(named) if is_checkout(named) => Source::Checkout(named.to_owned()),
         Some(named) => {
-            let message = format!("`{}` is no checkout of fencepost", named.display());
+            let message = format!("`{}` is not a checkout of fencepost", named.display());
             return Err(Refused::bad(message, "name the folder that has `crates/fencepost` in it"));
         }
         None => Source::find().ok_or_else(|| {
@@ -98,7 +98,7 @@ fn check_name(catalogue: &Catalogue, name: &str) -> Result<(), Refused> {
     if !is_name || !name.starts_with(|letter: char| letter.is_ascii_lowercase()) {
         let help =
             "names have 1 to 32 small letters, digits and `-`, begin with a letter and do not end in `-`";
-        return Err(Refused::bad(format!("{name:?} is no name for a lock of yours"), help));
+        return Err(Refused::bad(format!("{name:?} is not a valid name for your lock"), help));
     }
     let is_taken = catalogue.system(name).is_some() || catalogue.presets().iter().any(|it| it.name == name);
     if is_taken || is_taken_by_rust(name) || name.starts_with("fencepost") {
@@ -201,6 +201,6 @@ mod tests {
         let refused = new(&catalogue, "mine", Some(&place), None).expect_err("the folder exists");
         assert!(refused.to_string().contains("nothing is overwritten"), "{refused}");
         let nowhere = new(&catalogue, "mine", Some(&place.join("x")), Some(&place)).expect_err("no checkout");
-        assert!(nowhere.to_string().contains("is no checkout of fencepost"), "{nowhere}");
+        assert!(nowhere.to_string().contains("is not a checkout of fencepost"), "{nowhere}");
     }
 }

@@ -66,7 +66,7 @@ pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refus
         ["try"] => try_program::new(out, &args.words),
         ["scenario", name] | [name] => scenario::new(name, out),
         words => {
-            let message = format!("nothing is called `{}` that could be new", words.join(" "));
+            let message = format!("`new` cannot create `{}`", words.join(" "));
             let help = "type `fencepost new NAME` for a scenario, `fencepost new lock NAME` for a lock";
             Err(Refused::bad(message, help))
         }

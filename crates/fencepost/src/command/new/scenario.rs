@@ -21,7 +21,7 @@ fn path(name: &str, out: Option<&Path>) -> Result<PathBuf, Refused> {
     let is_name = (1..=64).contains(&name.len()) && name.chars().all(fits);
     if !is_name || name.starts_with(['.', '-']) {
         let help = "names have 1 to 64 letters, digits, `-`, `_` and `.`, and begin with a letter or digit";
-        return Err(Refused::bad(format!("{name:?} is no name for a scenario"), help));
+        return Err(Refused::bad(format!("{name:?} is not a valid scenario name"), help));
     }
     Ok(out.map_or(Path::new(SCENARIO_FOLDER).join(format!("{name}.toml")), Path::to_owned))
 }

@@ -106,7 +106,7 @@ const FILE_FORMAT: u32 = 1;
 fn invalid_file(path: &Path, text: &str, error: &toml::de::Error) -> Refused {
     let pasted = error.span().and_then(|span| fencepost_scenario::pasted_character(text, span.start));
     Refused::bad(
-        format!("`{}` is no file for `fencepost try`\n{}", path.display(), error.to_string().trim_end()),
+        format!("`{}` is not a valid try file\n{}", path.display(), error.to_string().trim_end()),
         pasted.unwrap_or("`fencepost new try` writes one to start from"),
     )
 }
@@ -151,5 +151,5 @@ fn planned(text: &str) -> Result<PlacedFault, String> {
 }
 
 fn span(text: &str) -> Result<Span, String> {
-    text.parse().map_err(|_| format!("`{text}` is no time; a time looks like `31s` or `500ms`"))
+    text.parse().map_err(|_| format!("`{text}` is not a duration; a duration looks like `31s` or `500ms`"))
 }

@@ -154,7 +154,7 @@ pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
     let stubs = options
         .stub
         .iter()
-        .map(|text| text.parse().map_err(|why| Refused::bad(format!("`{text}` is no stub"), why)));
+        .map(|text| text.parse().map_err(|why| Refused::bad(format!("`{text}` is not a valid stub"), why)));
     if options.mock.is_some() && !options.stub.is_empty() {
         return Err(Refused::bad(
             "`--mock` answers all calls, so `--stub` would have no effect",

@@ -32,7 +32,8 @@ struct Curl {
 /// The work of each copy. The requests are dealt out in turns.
 pub(super) fn work(options: &Options, copies: usize) -> Result<Vec<Work>, Refused> {
     let requests = options.request.iter().map(|text| {
-        request(text, options).map_err(|why| Refused::bad(format!("`{text}` is no request: {why}"), EXAMPLE))
+        request(text, options)
+            .map_err(|why| Refused::bad(format!("`{text}` is not a valid request: {why}"), EXAMPLE))
     });
     let commands = options.send.iter().map(|command| Ok(Work::Send(shell(command))));
     let all = requests.chain(commands).collect::<Result<Vec<_>, _>>()?;

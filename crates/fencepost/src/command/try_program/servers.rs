@@ -74,7 +74,8 @@ pub(super) fn describe(setup: &Setup) -> String {
 fn sentinel(text: &str) -> Result<Replication, Refused> {
     let (port, name) = text.split_once('=').unwrap_or((text, "mymaster"));
     let port = port.parse().ok().filter(|_| !name.is_empty() && !name.contains(char::is_whitespace));
-    let wrong = || Refused::bad(format!("`{text}` names no sentinel"), "type `--sentinel 26379=mymaster`");
+    let wrong =
+        || Refused::bad(format!("`{text}` does not name a sentinel"), "type `--sentinel 26379=mymaster`");
     Ok(Replication::Sentinel { port: port.ok_or_else(wrong)?, name: name.to_owned() })
 }
 
@@ -83,7 +84,7 @@ fn sentinel(text: &str) -> Result<Replication, Refused> {
 fn database(text: &str) -> Result<DatabaseRoute, Refused> {
     let wrong = || {
         Refused::bad(
-            format!("`{text}` names no database"),
+            format!("`{text}` does not name a database"),
             "type `--postgres 5432=postgres://localhost:5433/test`",
         )
     };

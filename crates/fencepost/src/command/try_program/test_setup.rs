@@ -269,7 +269,10 @@ fn line_patterns(options: &Options) -> Result<LinePatterns, Refused> {
     LinePatterns::new(options.inside.as_deref(), options.outside.as_deref(), options.effect.as_deref())
         .map_err(|(name, why)| {
             Refused::bad(
-                format!("`--{name}` is no regular expression: {}", why.trim_start_matches("error: ")),
+                format!(
+                    "`--{name}` is not a valid regular expression: {}",
+                    why.trim_start_matches("error: ")
+                ),
                 "write a backslash before a character that stands for itself, such as `\\(`",
             )
         })

@@ -80,7 +80,7 @@ pub(super) fn new(
 pub(super) fn part_numbers(parts: u64, is_for_github: bool) -> Result<String, Refused> {
     let is_valid: Result<Partition, String> = format!("1/{parts}").parse();
     is_valid.map_err(|_| {
-        Refused::bad(format!("{parts} is no number of parts"), "type a number from 1 to 10000")
+        Refused::bad(format!("{parts} is not a valid number of parts"), "type a number from 1 to 10000")
     })?;
     if is_for_github && parts > MAX_GITHUB_PARTS {
         let message = format!("GitHub allows at most {MAX_GITHUB_PARTS} jobs in a matrix, not {parts}");
