@@ -4,7 +4,7 @@
 use crate::support::ROOT;
 use cargo_metadata::MetadataCommand;
 
-/// The crates from the lowest layer to the highest, as in crates/README.md.
+/// The crates from the lowest layer to the highest, as in docs/architecture.md.
 const LAYERS: [&str; 15] = [
     "fencepost-model",
     "fencepost-check",

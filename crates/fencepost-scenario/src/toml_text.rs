@@ -25,14 +25,14 @@ pub(crate) struct FileKind {
 pub(crate) const SCENARIO: FileKind = FileKind {
     noun: "a scenario",
     begin: "a title and one lock are enough; `fencepost new NAME` writes a scenario to start from",
-    page: "a scenario is a TOML file: see scenarios/README.md",
+    page: "a scenario is a TOML file: see docs/scenarios.md",
     format: crate::SCENARIO_FORMAT,
 };
 
 pub(crate) const ADVICE: FileKind = FileKind {
     noun: "an advice file",
     begin: "one lock is enough, such as `lock = \"redis\"`; `fencepost new advice` writes one to start from",
-    page: "an advice file is a TOML file: see scenarios/advice.md",
+    page: "an advice file is a TOML file: see docs/advise.md",
     format: crate::ADVICE_FORMAT,
 };
 

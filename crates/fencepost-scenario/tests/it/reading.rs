@@ -94,17 +94,17 @@ fn a_broken_setting_makes_no_second_mistake_of_the_gate() {
 /// The scenario documentation must list every key, with the same description as in the code.
 #[test]
 fn the_page_about_scenarios_names_every_key() {
-    let page = include_str!("../../../../scenarios/README.md");
+    let page = include_str!("../../../../docs/scenarios.md");
     for table in keys::tables() {
-        assert!(page.contains(&rows(&table)), "scenarios/README.md lacks this:\n{}", rows(&table));
+        assert!(page.contains(&rows(&table)), "docs/scenarios.md lacks this:\n{}", rows(&table));
     }
 }
 
-/// The sections about faults in `scenarios/README.md` must match the key definitions. Run with
+/// The sections about faults in `docs/scenarios.md` must match the key definitions. Run with
 /// `SNAPSHOTS=overwrite` to regenerate them.
 #[test]
 fn the_sections_about_faults_are_up_to_date() {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scenarios/README.md");
+    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/scenarios.md");
     let mut page = std::fs::read_to_string(&path).expect("the page exists");
     let heading = |table: &keys::TableSpec| format!("### `{}`\n", table.name);
     let [from, to] = [keys::FAULT, keys::EXPECT].map(|table| page.find(&heading(&table)).expect("a heading"));
@@ -131,10 +131,10 @@ fn row(key: &keys::KeySpec) -> String {
 /// The advice documentation must list every key, with the same description as in the code.
 #[test]
 fn the_page_about_advice_names_every_key() {
-    let page = include_str!("../../../../scenarios/advice.md");
+    let page = include_str!("../../../../docs/advise.md");
     for table in keys::ADVICE_TABLES {
         let whole = format!("{}\n\n{}", table.about, rows(table));
-        assert!(page.contains(&whole), "scenarios/advice.md lacks this of {}:\n{whole}", table.name);
+        assert!(page.contains(&whole), "docs/advise.md lacks this of {}:\n{whole}", table.name);
     }
 }
 
