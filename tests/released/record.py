@@ -42,9 +42,9 @@ def entries(command):
 
 
 def command_lines():
-    listed = re.findall(r"^  ([a-z]+)  ", run(["--help"]).stdout, re.MULTILINE)
+    words = re.findall(r"[a-z]+", run(["--help"]).stdout)
     yield from ["-h", "-V", "--version"]
-    for command in filter(accepts, listed + HIDDEN):
+    for command in filter(accepts, dict.fromkeys(words + HIDDEN)):
         yield command
         for names, takes_value, values in entries(command):
             if not names:

@@ -15,36 +15,31 @@ const AFTER: &str = "\
 Examples:
   fencepost try                      how a pause loses an update
   fencepost try -- python worker.py  your own program, in any language
-  fencepost run classics             how locks fail, and what prevents it
 
-Exit codes: 0 as expected, 1 unexpected, 2 unclear, 3 a run did not repeat,
-4 nothing selected, 130 stopped, 254 wrong input, 255 a bug in fencepost.";
+Exit codes: 0 as expected, 1 damage or unexpected, 2 unclear, 3 a run did not
+repeat, 4 nothing selected, 130 stopped, 254 wrong input, 255 a fencepost bug.";
 
-/// The headings in `fencepost --help`, each with its commands. A test checks that every command is listed.
-const GROUPS: &[(&str, &[&str])] = &[
-    ("Start here", &["try", "run", "advise", "check"]),
-    ("Understand a result", &["replay", "explain", "list", "remedies"]),
-    ("Search further", &["compare", "explore", "margin", "shrink", "necessary", "detection"]),
-    ("Projects and stored runs", &["new", "report", "merge", "prune"]),
-    ("Shells and editors", &["completions", "schema"]),
+/// The commands that `fencepost --help` describes.
+const MAIN: [&str; 8] = ["try", "new", "explain", "advise", "check", "run", "replay", "list"];
+
+/// The commands that it only names, by their subject. A test checks that no command is missing.
+const OTHERS: [(&str, &[&str]); 3] = [
+    ("locks", &["remedies", "compare", "explore", "margin", "shrink", "necessary", "detection"]),
+    ("results", &["report", "merge", "prune"]),
+    ("editors", &["schema", "completions"]),
 ];
 
 /// Returns the clap command, with a custom help text in place of the derived one.
 pub(crate) fn command() -> Command {
     let command = Cli::command();
-    let mut groups = String::new();
-    for (title, names) in GROUPS {
-        groups += &format!("{title}:\n");
-        for name in *names {
-            let about = command.find_subcommand(name).and_then(Command::get_about);
-            let about = about.map(ToString::to_string).unwrap_or_default();
-            groups += &wrapped(&format!("  {name:<13}"), &" ".repeat(15), &about, TEXT);
-        }
-        groups.push('\n');
-    }
-    let template =
-        format!("{{about}}\n\n{{usage-heading}} {{usage}}\n\n{groups}Options:\n{{options}}{{after-help}}\n");
-    command.help_template(template)
+    let row = |label: &str, text: &str| wrapped(&format!("  {label:<9}"), &" ".repeat(11), text, TEXT);
+    let about = |name| command.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string);
+    let main = MAIN.map(|name| row(name, &about(name).unwrap_or_default())).concat();
+    let others = OTHERS.map(|(subject, names)| row(&format!("{subject}:"), &names.join(", "))).concat();
+    command.help_template(format!(
+        "{{about}}\n\n{{usage-heading}} {{usage}} [--help], or --version\n{main}\nMore commands, for\n{}{{after-help}}\n",
+        others.trim_end()
+    ))
 }
 
 #[cfg(test)]
@@ -53,12 +48,27 @@ mod tests {
 
     #[test]
     fn every_command_is_in_one_group() {
-        let mut grouped: Vec<&str> = GROUPS.iter().flat_map(|(_, names)| *names).copied().collect();
+        let mut grouped: Vec<&str> =
+            OTHERS.iter().flat_map(|(_, names)| *names).copied().chain(MAIN).collect();
         let command = Cli::command();
         let visible = command.get_subcommands().filter(|one| !one.is_hide_set());
         let mut names: Vec<&str> = visible.map(Command::get_name).collect();
         grouped.sort_unstable();
         names.sort_unstable();
         assert_eq!(grouped, names);
+    }
+
+    #[test]
+    fn the_help_fits_one_screen() {
+        let help = command().render_long_help().to_string();
+        assert!(help.lines().count() <= 24 && help.lines().all(|line| line.len() <= TEXT), "{help}");
+    }
+
+    #[test]
+    fn every_option_of_try_has_a_heading() {
+        let command = Cli::command();
+        for option in command.find_subcommand("try").unwrap().get_arguments() {
+            assert!(option.is_positional() || option.get_help_heading().is_some(), "{option}");
+        }
     }
 }

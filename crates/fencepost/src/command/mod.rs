@@ -41,7 +41,7 @@ use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Test your own program under pauses and other faults
+    /// Test your own service, job or worker in other orders and under faults
     Try(Box<try_program::TryArgs>),
     /// Run simulated locks under faults
     Run(run::args::RunArgs),
@@ -62,7 +62,7 @@ pub(crate) enum Command {
     /// The old name of `detection`, with the old event names in its JSON
     #[command(hide = true)]
     Teeth(detection::DetectionArgs),
-    /// Run one case again and show what happened
+    /// Run one simulated case again and show what happened
     Replay(replay::ReplayArgs),
     /// Write the smallest scenario that still fails
     Shrink(shrink::ShrinkArgs),
@@ -70,9 +70,9 @@ pub(crate) enum Command {
     Check(check::CheckArgs),
     /// List scenarios, locks, library presets or stored runs
     List(list::ListArgs),
-    /// Explain a term, an exit code, a lock or a library
+    /// Explain a word of the output, an exit code, a lock or a library
     Explain(explain::ExplainArgs),
-    /// Create a file or project to start from
+    /// Create a try file, a CI workflow, a scenario or a lock project
     New(new::NewArgs),
     /// Join the parts of a run that was split between machines
     Merge(merge::MergeArgs),
@@ -80,7 +80,7 @@ pub(crate) enum Command {
     Report(report::ReportArgs),
     /// Delete old stored runs
     Prune(prune::PruneArgs),
-    /// Print the JSON schema of scenario or advice files
+    /// Print the JSON schema of try, scenario or advice files
     Schema(schema::SchemaArgs),
     /// Print a completion script for your shell
     Completions(completions::CompletionsArgs),

@@ -18,7 +18,7 @@ use page::{Category, Page};
 
 #[derive(Debug, Args)]
 pub(crate) struct ExplainArgs {
-    /// Term such as `exclusive-belief`, `bounded pause`, `redis`, `hold`, or an exit code such as
+    /// Term such as `place`, `lease-ran-out`, `bounded pause`, `redis`, or an exit code such as
     /// `3` [default: list all terms]
     pub word: Vec<String>,
 }

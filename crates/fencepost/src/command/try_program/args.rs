@@ -1,6 +1,6 @@
 //! The command line of `fencepost try`.
 
-use super::options::Options;
+use super::options::{LOCK_SEARCH, OUTPUT, Options, SEARCH};
 use crate::scheduler::PartitionArg;
 use clap::{Args, ValueEnum};
 use fencepost_explore::{Refused, TextFile};
@@ -13,7 +13,7 @@ const SINGLE_RUN: [&str; 5] = ["replay", "pause", "cut", "fault", "no_fault"];
 
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct TryArgs {
-    /// File with these options; `fencepost new try` writes one
+    /// Try file, which holds these options; `fencepost new try` writes one
     pub file: Option<PathBuf>,
     /// Program to test, as you start it. Separate different programs, such as an old and a new
     /// version, with `//` [default: a small example program]
@@ -22,48 +22,48 @@ pub(crate) struct TryArgs {
     #[command(flatten)]
     pub options: Options,
     /// Run once, with the order or fault that an earlier search has named under "Repeat"
-    #[arg(long, value_name = "RUN", conflicts_with_all = ["pause", "cut", "fault", "no_fault", "partition"])]
+    #[arg(long, value_name = "RUN", conflicts_with_all = ["pause", "cut", "fault", "no_fault", "partition"], help_heading = SEARCH)]
     pub replay: Option<String>,
     /// Run once, with a pause at a place that an earlier run has named, such as `w1:9:31s`
-    #[arg(long, value_name = "PLACE:TIME", value_parser = pause)]
+    #[arg(long, value_name = "PLACE:TIME", value_parser = pause, help_heading = LOCK_SEARCH)]
     pub pause: Vec<PlacedFault>,
     /// Run once, and break the connection at this place, so that a command or its reply is lost
-    #[arg(long, value_name = "PLACE", value_parser = cut)]
+    #[arg(long, value_name = "PLACE", value_parser = cut, help_heading = LOCK_SEARCH)]
     pub cut: Vec<PlacedFault>,
     /// Run once with another fault: `PLACE:kill`, `term`, `error`, `refuse:TIME`, `silence:TIME`, `restart`,
     /// `restart-empty`, `clock:TIME`, `server-clock:TIME`, `slow-work:TIME`, `failover`
-    #[arg(long, value_name = "PLACE:FAULT", value_parser = planned)]
+    #[arg(long, value_name = "PLACE:FAULT", value_parser = planned, help_heading = LOCK_SEARCH)]
     pub fault: Vec<PlacedFault>,
     /// Run once without a fault, and show what happens
-    #[arg(long, conflicts_with_all = ["pause", "cut", "fault"])]
+    #[arg(long, conflicts_with_all = ["pause", "cut", "fault"], help_heading = SEARCH)]
     pub no_fault: bool,
     /// Try only part K of N of the faults, to split them between machines. With `auto` or `auto/N`,
     /// a Slurm array, Kubernetes or the CI server decides which part
-    #[arg(long, value_name = "K/N", conflicts_with_all = ["pause", "cut", "fault"])]
+    #[arg(long, value_name = "K/N", conflicts_with_all = ["pause", "cut", "fault"], help_heading = SEARCH)]
     pub partition: Option<PartitionArg>,
     /// Store the result in this folder, so that `fencepost merge` can join the parts
-    #[arg(long, value_name = "DIR", conflicts_with_all = SINGLE_RUN)]
+    #[arg(long, value_name = "DIR", conflicts_with_all = SINGLE_RUN, help_heading = OUTPUT)]
     pub out: Option<PathBuf>,
     /// Write the first damage that is found as a regression test: `test_buy.py` for pytest, `buy.test.js` or
     /// `buy.test.ts` for Vitest or Jest, or the try file `buy.toml`
-    #[arg(long, value_name = "FILE", conflicts_with_all = SINGLE_RUN)]
+    #[arg(long, value_name = "FILE", conflicts_with_all = SINGLE_RUN, help_heading = OUTPUT)]
     pub save_test: Option<PathBuf>,
     /// Also write the report as an HTML page
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", help_heading = OUTPUT)]
     pub html: Option<PathBuf>,
     /// Also write the report as JUnit
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", help_heading = OUTPUT)]
     pub junit: Option<PathBuf>,
     /// Also write the runs without overlap and the run of each finding, as JSON
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, value_name = "FILE", help_heading = OUTPUT)]
     pub log: Option<PathBuf>,
-    #[command(flatten)]
+    #[command(flatten, next_help_heading = LOCK_SEARCH)]
     pub monitoring: crate::command::monitoring::MonitoringArgs,
     /// Output format
-    #[arg(long, value_enum, default_value_t)]
+    #[arg(long, value_enum, default_value_t, help_heading = OUTPUT)]
     pub format: TryFormat,
     /// Also show what was tried, and findings that did no damage
-    #[arg(long, short)]
+    #[arg(long, short, help_heading = OUTPUT)]
     pub verbose: bool,
 }
 

@@ -14,6 +14,13 @@ use std::any::TypeId;
 /// The options that steer a search, and that the command for a single run leaves out.
 const ONLY_FOR_SEARCH: [&str; 8] = ["program", "faults", "pairs", "for", "jobs", "preset", "accept", "floor"];
 
+// The headings in `--help`.
+const PROGRAM: &str = "Your program";
+const SERVERS: &str = "Servers, outside calls and files";
+pub(super) const SEARCH: &str = "Search and verdict";
+pub(super) const OUTPUT: &str = "Output";
+pub(super) const LOCK_SEARCH: &str = "Lock search (semaphores, locks outside Redis, real time)";
+
 /// Options that can also be set in a file.
 #[derive(Clone, Debug, Default, Args, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
@@ -23,155 +30,157 @@ pub(crate) struct Options {
     pub program: Vec<String>,
     /// The program is a service: send it this request, such as `POST /buy`. It may contain curl's `-H`, `-d`,
     /// `--json` and `-b`. Several requests go to different copies
-    #[arg(long, value_name = "REQUEST", help_heading = "Services")]
+    #[arg(long, value_name = "REQUEST", help_heading = PROGRAM)]
     #[serde(deserialize_with = "one_or_several")]
     pub request: Vec<String>,
     /// Header of every request, such as `Authorization: Bearer abc`
-    #[arg(long, short = 'H', value_name = "HEADER", help_heading = "Services")]
+    #[arg(long, short = 'H', value_name = "HEADER", help_heading = PROGRAM)]
     #[serde(deserialize_with = "one_or_several")]
     pub header: Vec<String>,
     /// Body of every request that has none of its own; `@FILE` reads it from a file
-    #[arg(long, short, value_name = "BODY", help_heading = "Services")]
+    #[arg(long, short, value_name = "BODY", help_heading = PROGRAM)]
     pub data: Option<String>,
     /// The program is a service, and this command sends it a request at `$FENCEPOST_URL`. Several commands go
     /// to different copies
-    #[arg(long, value_name = "COMMAND", help_heading = "Services")]
+    #[arg(long, value_name = "COMMAND", help_heading = PROGRAM)]
     #[serde(deserialize_with = "one_or_several")]
     pub send: Vec<String>,
-    /// Answer to HTTP calls to other hosts, such as `POST api.example.com/charges -> 201 {"id": 1}`
-    /// [default: 200 {}]
-    #[arg(long, value_name = "CALL -> ANSWER", help_heading = "Services")]
-    #[serde(deserialize_with = "one_or_several")]
-    pub stub: Vec<String>,
-    /// Command that starts your own server, which answers all HTTP calls to other hosts
-    #[arg(long, value_name = "COMMAND", help_heading = "Services")]
-    pub mock: Option<String>,
-    /// Start the service anew for each run, which is much slower
-    #[arg(long, help_heading = "Services")]
-    pub cold: bool,
-
-    /// Name of a known finding, or of its cause, that does not fail the test
-    #[arg(long, value_name = "NAME", help_heading = "Known findings")]
-    #[serde(deserialize_with = "one_or_several")]
-    pub accept: Vec<String>,
-    /// Name of a note that fails the test
-    #[arg(long, value_name = "NAME", help_heading = "Known findings")]
-    #[serde(deserialize_with = "one_or_several")]
-    pub forbid: Vec<String>,
-    /// Fail if a pause shorter than this does damage, and accept longer ones
-    #[arg(long, value_name = "TIME", help_heading = "Known findings")]
-    pub floor: Option<Span>,
-
-    /// Port on which the program expects Redis, on any host. Several ports get a server each, as Redlock
-    /// needs [default: 6379]
-    #[arg(long, value_name = "PORT", value_delimiter = ',', help_heading = "Servers")]
-    #[serde(deserialize_with = "one_or_several")]
-    pub redis: Vec<u16>,
-    /// Give Redis a replica that takes over behind the same port, and try failovers
-    #[arg(long, help_heading = "Servers")]
-    pub replica: bool,
-    /// Give Redis a replica and a sentinel behind this port, and try failovers [default name: mymaster]
-    #[arg(long, value_name = "PORT[=NAME]", help_heading = "Servers")]
-    pub sentinel: Option<String>,
-    /// Start a private PostgreSQL behind this port. With a URL, use that test database instead: it runs in real
-    /// time, and `--before` has to reset its data [default: 5432]
-    #[arg(long, value_name = "PORT[=URL]", help_heading = "Servers")]
-    #[serde(deserialize_with = "one_or_several")]
-    pub postgres: Vec<String>,
-    /// Start a private MariaDB behind this port [default: 3306]
-    #[arg(long, value_name = "PORT", help_heading = "Servers")]
-    pub mysql: Option<u16>,
-    /// Start a private etcd behind this port
-    #[arg(long, value_name = "PORT", help_heading = "Servers")]
-    pub etcd: Option<u16>,
-    /// Start a private ZooKeeper behind this port
-    #[arg(long, value_name = "PORT", help_heading = "Servers")]
-    pub zookeeper: Option<u16>,
-    /// Start a private Consul behind this port
-    #[arg(long, value_name = "PORT", help_heading = "Servers")]
-    pub consul: Option<u16>,
-    /// Command that starts any other store, such as `mongod --dbpath $TMPDIR`. Each run starts it anew, and
-    /// `--after` checks its data
-    #[arg(long, value_name = "COMMAND", help_heading = "Servers")]
-    #[serde(deserialize_with = "one_or_several")]
-    pub store: Vec<String>,
-
-    /// Redis server to use [default: a `redis-server` of this machine, or else the built-in model]
-    #[arg(long, value_enum, help_heading = "Servers")]
-    pub server: Option<Server>,
-    /// Number of copies of the program [default: 2, or one more than `--permits`]
-    #[arg(long, value_name = "N")]
-    pub copies: Option<usize>,
-    /// Start each copy this much later than the one before it
-    #[arg(long, value_name = "TIME")]
-    pub stagger: Option<Span>,
-    /// Virtual time after which a run without faults is stopped [default: 5m]
-    #[arg(long, value_name = "TIME")]
-    pub limit: Option<Span>,
-    /// Lease or session time-out of a semaphore, or of a lock that is not in Redis [default: 30s]
-    #[arg(long, value_name = "TIME")]
-    pub lease: Option<Span>,
-    /// Test a semaphore: at most this many copies may be between `--inside` and `--outside`
-    #[arg(long, value_name = "N")]
-    pub permits: Option<usize>,
-    /// Key of the lock, if it is not found automatically
-    #[arg(long, value_name = "KEY")]
-    #[serde(deserialize_with = "one_or_several")]
-    pub lock: Vec<String>,
-    /// Pattern of output lines that mean "I am in the critical section"
-    #[arg(long, value_name = "REGEX")]
-    pub inside: Option<String>,
-    /// Pattern of output lines that mean "I have left the critical section". A lock that is not in Redis
-    /// needs both patterns
-    #[arg(long, value_name = "REGEX")]
-    pub outside: Option<String>,
-    /// Pattern of output lines that mean "the protected work is done". A group names the job, which
-    /// must not be done twice: `charged order (\d+)`
-    #[arg(long, value_name = "REGEX")]
-    pub effect: Option<String>,
-    /// Time between SIGTERM and SIGKILL when a worker is deployed [default: 30s, and 1h if the job needs more]
-    #[arg(long, value_name = "TIME")]
-    pub grace: Option<Span>,
-    /// Describe the damage in the words of this workload, such as `flash-sale` or `scheduler`
-    #[arg(long, value_name = "NAME")]
-    pub workload: Option<String>,
-    /// Preset of the lock library, to compare the result with `fencepost advise` [default: recognised
-    /// by its scripts]
-    #[arg(long, value_name = "NAME")]
-    pub preset: Option<String>,
     /// Command that prepares the data. Each run starts with a copy of them
-    #[arg(long, value_name = "COMMAND")]
+    #[arg(long, value_name = "COMMAND", help_heading = PROGRAM)]
     pub before: Option<String>,
     /// Command that checks the data after each run, and fails if it is wrong. `$FENCEPOST_SUCCEEDED`
     /// is the number of copies that ended with code 0
-    #[arg(long, value_name = "COMMAND")]
+    #[arg(long, value_name = "COMMAND", help_heading = PROGRAM)]
     pub after: Option<String>,
-    /// Kinds of faults to try [default: all]
-    #[arg(long, value_enum, value_name = "KIND", value_delimiter = ',')]
+    /// Pattern of output lines that mean "the protected work is done". A group names the job, which
+    /// must not be done twice: `charged order (\d+)`
+    #[arg(long, value_name = "REGEX", help_heading = PROGRAM)]
+    pub effect: Option<String>,
+    /// Number of copies of the program [default: 2, or one more than `--permits`]
+    #[arg(long, value_name = "N", help_heading = PROGRAM)]
+    pub copies: Option<usize>,
+    /// Start each copy this much later than the one before it
+    #[arg(long, value_name = "TIME", help_heading = PROGRAM)]
+    pub stagger: Option<Span>,
+    /// Time between SIGTERM and SIGKILL when a worker is deployed [default: 30s, and 1h if the job needs more]
+    #[arg(long, value_name = "TIME", help_heading = PROGRAM)]
+    pub grace: Option<Span>,
+    /// Start the service anew for each run, which is much slower
+    #[arg(long, help_heading = PROGRAM)]
+    pub cold: bool,
+
+    /// Port on which the program expects Redis, on any host. Several ports get a server each, as Redlock
+    /// needs [default: 6379]
+    #[arg(long, value_name = "PORT", value_delimiter = ',', help_heading = SERVERS)]
     #[serde(deserialize_with = "one_or_several")]
-    pub faults: Vec<FaultKindArg>,
-    /// If no single fault does damage, go on with two faults in each run
-    #[arg(long)]
-    pub pairs: bool,
-    /// Time limit of the search [default: 5m]
-    #[arg(long = "for", value_name = "TIME")]
-    #[serde(rename = "for")]
-    pub budget: Option<Span>,
-    /// Run in real time, if programs cannot be traced: on macOS and in some containers.
-    /// Pauses take their full time, so fewer faults are tried
-    #[arg(long)]
-    pub real_time: bool,
+    pub redis: Vec<u16>,
+    /// Start a private PostgreSQL behind this port. With a URL, use that test database instead: it runs in real
+    /// time, and `--before` has to reset its data [default: 5432]
+    #[arg(long, value_name = "PORT[=URL]", help_heading = SERVERS)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub postgres: Vec<String>,
+    /// Start a private MariaDB behind this port [default: 3306]
+    #[arg(long, value_name = "PORT", help_heading = SERVERS)]
+    pub mysql: Option<u16>,
+    /// Command that starts any other store, such as `mongod --dbpath $TMPDIR`. Each run starts it anew, and
+    /// `--after` checks its data
+    #[arg(long, value_name = "COMMAND", help_heading = SERVERS)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub store: Vec<String>,
+    /// Answer to HTTP calls to other hosts, such as `POST api.example.com/charges -> 201 {"id": 1}`
+    /// [default: 200 {}]
+    #[arg(long, value_name = "CALL -> ANSWER", help_heading = SERVERS)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub stub: Vec<String>,
+    /// Command that starts your own server, which answers all HTTP calls to other hosts
+    #[arg(long, value_name = "COMMAND", help_heading = SERVERS)]
+    pub mock: Option<String>,
+    /// Use a `redis-server` of this machine, or the built-in model of Redis [default: real if installed]
+    #[arg(long, value_enum, help_heading = SERVERS)]
+    pub server: Option<Server>,
+    /// Give Redis a replica that takes over behind the same port, and try failovers
+    #[arg(long, help_heading = SERVERS)]
+    pub replica: bool,
+    /// Give Redis a replica and a sentinel behind this port, and try failovers [default name: mymaster]
+    #[arg(long, value_name = "PORT[=NAME]", help_heading = SERVERS)]
+    pub sentinel: Option<String>,
+    /// Start a private etcd behind this port
+    #[arg(long, value_name = "PORT", help_heading = SERVERS)]
+    pub etcd: Option<u16>,
+    /// Start a private ZooKeeper behind this port
+    #[arg(long, value_name = "PORT", help_heading = SERVERS)]
+    pub zookeeper: Option<u16>,
+    /// Start a private Consul behind this port
+    #[arg(long, value_name = "PORT", help_heading = SERVERS)]
+    pub consul: Option<u16>,
     /// Let the program change your real files or, with `--real-time`, use your real network
-    #[arg(long, value_enum, value_name = "WHAT", value_delimiter = ',', help_heading = "Files and network")]
+    #[arg(long, value_enum, value_name = "WHAT", value_delimiter = ',', help_heading = SERVERS)]
     #[serde(deserialize_with = "one_or_several")]
     pub allow: Vec<Exposure>,
     /// File that the copies share, and that holds neither data nor a lock. `*` stands for any text
-    #[arg(long, value_name = "PATTERN", help_heading = "Files and network")]
+    #[arg(long, value_name = "PATTERN", help_heading = SERVERS)]
     #[serde(deserialize_with = "one_or_several")]
     pub ignore_file: Vec<String>,
+
+    /// Kinds of faults to try; `none` tries only other orders. `fencepost explain KIND` describes one
+    /// [default: all]
+    #[arg(long, value_enum, value_name = "KIND", value_delimiter = ',', help_heading = SEARCH)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub faults: Vec<FaultKindArg>,
+    /// Time limit of the search [default: 5m]
+    #[arg(long = "for", value_name = "TIME", help_heading = SEARCH)]
+    #[serde(rename = "for")]
+    pub budget: Option<Span>,
     /// Number of runs at the same time [default: one per processor, at most 8]
-    #[arg(long, short, value_name = "N")]
+    #[arg(long, short, value_name = "N", help_heading = SEARCH)]
     pub jobs: Option<usize>,
+    /// Virtual time after which a run without faults is stopped [default: 5m]
+    #[arg(long, value_name = "TIME", help_heading = SEARCH)]
+    pub limit: Option<Span>,
+    /// Key of the lock, if it is not found automatically
+    #[arg(long, value_name = "KEY", help_heading = SEARCH)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub lock: Vec<String>,
+    /// Lease or session time-out of a semaphore, or of a lock that is not in Redis [default: 30s]
+    #[arg(long, value_name = "TIME", help_heading = SEARCH)]
+    pub lease: Option<Span>,
+    /// Name of a known finding, or of its cause, that does not fail the test
+    #[arg(long, value_name = "NAME", help_heading = SEARCH)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub accept: Vec<String>,
+    /// Name of a note that fails the test
+    #[arg(long, value_name = "NAME", help_heading = SEARCH)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub forbid: Vec<String>,
+    /// Fail if a pause shorter than this does damage, and accept longer ones
+    #[arg(long, value_name = "TIME", help_heading = SEARCH)]
+    pub floor: Option<Span>,
+
+    /// Describe the damage in the words of this workload, such as `flash-sale` or `scheduler`
+    #[arg(long, value_name = "NAME", help_heading = OUTPUT)]
+    pub workload: Option<String>,
+    /// Preset of the lock library, to compare the result with `fencepost advise` [default: recognised
+    /// by its scripts]
+    #[arg(long, value_name = "NAME", help_heading = OUTPUT)]
+    pub preset: Option<String>,
+
+    /// Pattern of output lines that mean "I am in the critical section"
+    #[arg(long, value_name = "REGEX", help_heading = LOCK_SEARCH)]
+    pub inside: Option<String>,
+    /// Pattern of output lines that mean "I have left the critical section". A lock that is not in Redis
+    /// needs both patterns
+    #[arg(long, value_name = "REGEX", help_heading = LOCK_SEARCH)]
+    pub outside: Option<String>,
+    /// Test a semaphore: at most this many copies may be between `--inside` and `--outside`
+    #[arg(long, value_name = "N", help_heading = LOCK_SEARCH)]
+    pub permits: Option<usize>,
+    /// If no single fault does damage, go on with two faults in each run
+    #[arg(long, help_heading = LOCK_SEARCH)]
+    pub pairs: bool,
+    /// Run in real time, if programs cannot be traced: on macOS and in some containers.
+    /// Pauses take their full time, so fewer faults are tried
+    #[arg(long, help_heading = LOCK_SEARCH)]
+    pub real_time: bool,
 }
 
 /// Something real that a program may use only if the user allows it.
@@ -185,38 +194,24 @@ pub(crate) enum Exposure {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Server {
-    /// A `redis-server` of this machine
     Real,
-    /// The built-in model of Redis
     Model,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum FaultKindArg {
-    /// A copy is paused for longer than its lease
     Pause,
-    /// A connection breaks, so that a command or its reply is lost
     Cut,
-    /// A step of the work takes longer than the lease
     SlowWork,
-    /// The server restarts, with or without its data
     Restart,
-    /// A copy is killed
     Kill,
-    /// A copy gets SIGTERM
     Term,
-    /// A server answers with an error
     Error,
-    /// The server refuses connections for a while
     Refuse,
-    /// A copy cannot reach the server for longer than its lease, and gets no error
     Silence,
-    /// A clock is set
     Clock,
-    /// A replica of Redis that is behind takes over; needs `--replica` or `--sentinel`
     Failover,
-    /// No fault, only other orders
     None,
 }
 
