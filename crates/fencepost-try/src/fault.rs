@@ -56,6 +56,23 @@ pub struct PlacedFault {
 }
 
 impl InjectedFault {
+    /// One fault for each name that `--fault` accepts. Those with an amount have zero.
+    pub const KINDS: [InjectedFault; 13] = [
+        InjectedFault::Pause(Span::ZERO),
+        InjectedFault::SlowWork(Span::ZERO),
+        InjectedFault::Cut,
+        InjectedFault::Error,
+        InjectedFault::Refuse(Span::ZERO),
+        InjectedFault::Silence(Span::ZERO),
+        InjectedFault::Kill,
+        InjectedFault::Terminate,
+        InjectedFault::SetClock(0),
+        InjectedFault::SetStoreClock(0),
+        InjectedFault::Failover,
+        InjectedFault::Restart { keeps_data: true },
+        InjectedFault::Restart { keeps_data: false },
+    ];
+
     /// The name of the fault on the command line.
     pub const fn name(&self) -> &'static str {
         match self {

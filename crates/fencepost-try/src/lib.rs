@@ -12,6 +12,7 @@ pub mod library;
 pub mod locks;
 pub mod log;
 mod majority;
+pub mod names;
 pub mod obstacle;
 pub mod outcome;
 pub mod output_lines;

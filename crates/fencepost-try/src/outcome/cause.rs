@@ -14,7 +14,7 @@ use fencepost_wire::{Fact, Failure, shape};
 use std::collections::BTreeSet;
 
 /// The reason for damage. Each has its own cure.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Deserialize)]
 pub enum Cause {
     NoLock,
     WrongKey,

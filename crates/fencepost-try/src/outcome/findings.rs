@@ -5,6 +5,7 @@ use super::judge::Symptom;
 use super::plan::{Need, need};
 use super::reference::Reference;
 use crate::footprint::Touched;
+use crate::names::Note;
 use crate::record::RunRecord;
 use crate::schedule::{Schedule, Variant};
 use fencepost_model::Span;
@@ -65,14 +66,14 @@ pub struct Findings {
 impl OutcomeFinding {
     pub fn new(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> OutcomeFinding {
         let explanation = symptom.is_damage().then(|| explain(run, symptom, reference));
-        let (kind, subject) = name_of(run, symptom);
+        let (note, subject) = name_of(run, symptom);
         let cause = explanation.as_ref().map(|it| it.cause);
         let margin = explanation.as_ref().and_then(|it| it.margin);
         let is_late_release = cause.is_some()
             && run.schedule.overlap().is_some_and(|it| matches!(it.variant, Variant::Third(_)));
         let needs_delay = cause == Some(Cause::LeaseRanOut) || margin.is_some() || is_late_release;
         OutcomeFinding {
-            name: format!("{}:{subject}", cause.map_or(kind, Cause::name)),
+            name: format!("{}:{subject}", cause.map_or(note.map_or("", Note::word), Cause::name)),
             symptom: symptom.clone(),
             margin,
             shortest_delay: run.delay().map(|(_, length)| length).filter(|_| needs_delay),
@@ -104,28 +105,28 @@ impl OutcomeFinding {
     }
 }
 
-/// The kind of a symptom, which names it if it is a note, and the thing that it concerns.
-fn name_of(run: &RunRecord, symptom: &Symptom) -> (&'static str, String) {
+/// The note for a symptom, which is `None` for damage, and the thing that it concerns.
+fn name_of(run: &RunRecord, symptom: &Symptom) -> (Option<Note>, String) {
     let lock = |name: &str| fencepost_wire::shape(name);
     match symptom {
-        Symptom::CheckFailed(_) => ("", "check".to_owned()),
-        Symptom::WrongData(difference) | Symptom::RepeatedCall(difference) => ("", difference.name.clone()),
-        Symptom::RepeatedJob(_) => ("", super::parts::LINES.to_owned()),
-        Symptom::Failed { .. } => ("", "failure".to_owned()),
-        Symptom::Hung(_) => ("", "hang".to_owned()),
-        Symptom::Stuck(name) | Symptom::DroppedLock(name) => ("", lock(name)),
+        Symptom::CheckFailed(_) => (None, "check".to_owned()),
+        Symptom::WrongData(difference) | Symptom::RepeatedCall(difference) => (None, difference.name.clone()),
+        Symptom::RepeatedJob(_) => (None, super::parts::LINES.to_owned()),
+        Symptom::Failed { .. } => (None, "failure".to_owned()),
+        Symptom::Hung(_) => (None, "hang".to_owned()),
+        Symptom::Stuck(name) | Symptom::DroppedLock(name) => (None, lock(name)),
         Symptom::OtherAnswers => {
             let mut labels: Vec<String> = run.attempts.iter().map(|attempt| attempt.label()).collect();
             labels.sort();
-            ("other-answers", labels.join("+"))
+            (Some(Note::OtherAnswers), labels.join("+"))
         }
-        Symptom::MixedOrders(names) => ("mixed-orders", names.join("+")),
-        Symptom::SideWrite(name) => ("side-write", name.clone()),
-        Symptom::DroppedWrite(name) => ("dropped-write", name.clone()),
-        Symptom::StaleKeys(name) => ("stale-key", name.clone()),
-        Symptom::RemovedForeignLock(name) => ("removed-lock", lock(name)),
-        Symptom::RepeatedWrite => ("repeated-write", "lost-reply".to_owned()),
-        Symptom::HungAfterFault => ("no-answer", "after-fault".to_owned()),
+        Symptom::MixedOrders(names) => (Some(Note::MixedOrders), names.join("+")),
+        Symptom::SideWrite(name) => (Some(Note::SideWrite), name.clone()),
+        Symptom::DroppedWrite(name) => (Some(Note::DroppedWrite), name.clone()),
+        Symptom::StaleKeys(name) => (Some(Note::StaleKey), name.clone()),
+        Symptom::RemovedForeignLock(name) => (Some(Note::RemovedLock), lock(name)),
+        Symptom::RepeatedWrite => (Some(Note::RepeatedWrite), "lost-reply".to_owned()),
+        Symptom::HungAfterFault => (Some(Note::NoAnswer), "after-fault".to_owned()),
     }
 }
 

@@ -176,7 +176,7 @@ pub(super) fn cure(cause: Cause, finding: &OutcomeFinding) -> &'static str {
 }
 
 /// The reason for the damage, and what usually prevents it.
-pub(super) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
+pub(crate) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
     match cause {
         Cause::NoLock => (
             "Nothing keeps the copies apart between reading and writing.",

@@ -11,7 +11,7 @@ use fencepost_wire::shape;
 /// A takeover within this time has waited for no lease.
 const AT_ONCE: Span = Span::from_secs(5);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Deserialize)]
 pub enum WorkerCause {
     NoLock,
     LateCopy,

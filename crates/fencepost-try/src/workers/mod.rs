@@ -3,7 +3,7 @@
 //! Their outcome is what the job does: calls, rows and printed lines. Each run injects one fault into the job, and
 //! then lets the other copies take over in their own time. So no rule knows a framework, and no lease is guessed.
 
-mod cause;
+pub(crate) mod cause;
 mod drive;
 mod events;
 mod job;

@@ -6,6 +6,7 @@ use super::judge::{Verdict, judge};
 use super::pace::Pace;
 use super::trial::{PauseEnd, Trial, WorkerFault, WorkerRun};
 use crate::footprint::Touched;
+use crate::names::Note;
 use crate::outcome::findings::Policy;
 use crate::record::RunEvent;
 use fencepost_model::{Instant, Span};
@@ -164,9 +165,12 @@ impl WorkerResults {
             cause
                 .filter(|_| !self.may_come_back(judged))
                 .map(|cause| Topic::Damage(cause.finding_name(run, verdict))),
-            verdict.removed_lock.as_ref().map(|(_, key)| Topic::Note(format!("removed-lock:{}", shape(key)))),
+            verdict
+                .removed_lock
+                .as_ref()
+                .map(|(_, key)| Topic::Note(format!("{}:{}", Note::RemovedLock.word(), shape(key)))),
             (verdict.gap.is_some() && run.fault.is_some() && !is_pause && cause.is_none())
-                .then(|| Topic::Note(format!("skipped-tick:{}", cause::after(run)))),
+                .then(|| Topic::Note(format!("{}:{}", Note::SkippedTick.word(), cause::after(run)))),
             is_rerun(&judged).then_some(Topic::Recovery),
             (is_pause && is_taken_in_pause && verdict.has_claim && !self.job.is_periodic())
                 .then_some(Topic::Takeover),

@@ -3,6 +3,7 @@
 mod concepts;
 mod page;
 mod presets;
+mod programs;
 mod sql;
 mod systems;
 mod terms;
@@ -24,7 +25,16 @@ pub(crate) struct ExplainArgs {
 }
 
 /// Terms that people know from elsewhere, and the names of their pages.
-const SYNONYMS: [(&str, &str); 2] = [("fencing-token", "token"), ("idempotency-key", "once-per-key")];
+const SYNONYMS: &[(&str, &str)] = &[
+    ("fencing-token", "token"),
+    ("idempotency-key", "once-per-key"),
+    ("injection-point", "place"),
+    ("instance", "copy"),
+    ("copies", "copy"),
+    ("w1", "copy"),
+    ("w2", "copy"),
+    ("w3", "copy"),
+];
 
 pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Result<String, Refused> {
     let pages = words::pages(catalogue, &index(catalogue)?);
@@ -34,7 +44,13 @@ pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Result<Strin
 /// Returns the help pages for the terms on the command line. Adjacent words are read as one term where
 /// possible, as in `bounded pause`.
 fn explain_terms(pages: &[Page], words: &[String]) -> Result<String, Refused> {
-    let (mut rest, mut texts) = (words, Vec::new());
+    // The name of a finding continues with its subject, as in `no-lock:orders`.
+    let term = |word: &String| match word.split_once(':') {
+        Some((cause, _)) if pages.iter().all(|page| page.name != *word) => cause.to_owned(),
+        _ => word.clone(),
+    };
+    let words: Vec<String> = words.iter().map(term).collect();
+    let (mut rest, mut texts) = (&words[..], Vec::new());
     while !rest.is_empty() {
         let longest = (1..=rest.len())
             .rev()
@@ -120,6 +136,10 @@ mod tests {
             "planted",
             "UNEXPECTED",
             "lease",
+            "place",
+            "fired:pause",
+            "pause.hold",
+            "owned-mutex",
         ] {
             assert!(explain_term(&pages(), word).is_ok(), "{word}");
         }

@@ -5,6 +5,12 @@ use fencepost_report::width::{TEXT, two_columns, wrapped};
 /// Categories of terms, in the order in which they are listed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Category {
+    TryTerm,
+    Cause,
+    WorkerCause,
+    Note,
+    TryFault,
+    TryKey,
     Concept,
     Report,
     Property,
@@ -24,6 +30,9 @@ pub(super) enum Category {
     Value,
     Defect,
     Key,
+    Hazard,
+    Axis,
+    Model,
     Exit,
     Scenario,
 }
@@ -31,6 +40,12 @@ pub(super) enum Category {
 impl Category {
     /// Every category of terms, with its singular and plural name.
     pub const ALL: &[(Category, &str, &str)] = &[
+        (Category::TryTerm, "term of `try`", "Terms of `try`"),
+        (Category::Cause, "cause of damage in a service or job", "Causes of damage in services and jobs"),
+        (Category::WorkerCause, "cause of damage in a worker", "Causes of damage in workers and schedulers"),
+        (Category::Note, "note of `try`", "Notes of `try`"),
+        (Category::TryFault, "fault of `try`", "Faults of `try`"),
+        (Category::TryKey, "key of a try file", "Keys of try files"),
         (Category::Concept, "term", "Terms"),
         (Category::Report, "term in reports", "Terms in reports"),
         (Category::Property, "property", "Properties"),
@@ -50,6 +65,9 @@ impl Category {
         (Category::Value, "value", "Values"),
         (Category::Defect, "defect", "Defects"),
         (Category::Key, "key", "Keys in files"),
+        (Category::Hazard, "hazard", "Hazards"),
+        (Category::Axis, "axis", "Axes"),
+        (Category::Model, "model of a history", "Models of histories"),
         (Category::Exit, "exit code", "Exit codes"),
         (Category::Scenario, "scenario", "Scenarios"),
     ];

@@ -1,16 +1,19 @@
 //! Builds the help pages for all terms from their definitions in the code.
 
 use super::page::{Category, Page};
-use super::{concepts, presets, sql, systems, terms};
+use super::{concepts, presets, programs, sql, systems, terms};
+use fencepost_explore::margin::Axis;
 use fencepost_explore::{Catalogue, Exit, ScenarioIndex};
-use fencepost_model::{Assumption, Commit, Gate, PointKind, TriggerEvent, property_name};
+use fencepost_history::Model;
+use fencepost_model::{Assumption, Commit, Gate, Hazard, PointKind, TriggerEvent, property_name};
 use fencepost_scenario::keys::{ADVICE_TABLES, FAULT, KeySpec, KeyType, TableSpec, fault_kinds, tables};
 use fencepost_scenario::{MESSAGE_KINDS, SOMETIMES_EVENTS, Vocabulary};
 
 /// Returns all pages, grouped by category.
 pub(super) fn pages(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {
     let vocabulary = catalogue.vocabulary();
-    let mut pages = concepts::pages(&vocabulary);
+    let mut pages = programs::pages();
+    pages.extend(concepts::pages(&vocabulary));
     pages.extend(properties(&vocabulary));
     pages.extend(assumptions(&vocabulary));
     pages.extend(faults(&vocabulary));
@@ -21,6 +24,8 @@ pub(super) fn pages(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {
     pages.extend(systems::pages(&vocabulary));
     pages.extend(presets::pages(&vocabulary));
     pages.extend(keys(&vocabulary));
+    pages.extend(programs::keys());
+    pages.extend(hazards_axes_and_models());
     pages.extend(exits());
     pages.extend(concepts::scenarios(catalogue, index));
     pages.into_iter().map(terms::with_rows).collect()
@@ -173,6 +178,21 @@ fn keys(vocabulary: &Vocabulary) -> Vec<Page> {
         }
     };
     seen.iter().map(page).collect()
+}
+
+fn hazards_axes_and_models() -> impl Iterator<Item = Page> {
+    let hazards = Hazard::ALL.iter().map(|(_, name, about)| {
+        Page::new(*name, Category::Hazard, *about).row("where", "results of `fencepost advise`")
+    });
+    let axes = Axis::ALL.iter().map(|(_, name, about)| {
+        Page::new(*name, Category::Axis, *about).row("where", "results of `fencepost margin`")
+    });
+    let models = Model::WORDS.iter().map(|(form, about)| {
+        let name = form.split(['[', ':']).next().unwrap_or(form);
+        Page::new(name, Category::Model, *about)
+            .row("where", format!("`--model {form}` of `fencepost check`"))
+    });
+    hazards.chain(axes).chain(models)
 }
 
 fn exits() -> Vec<Page> {

@@ -131,21 +131,13 @@ fn planned(text: &str) -> Result<PlacedFault, String> {
         let (sign, time) = time.strip_prefix('-').map_or((1, time), |time| (-1, time));
         Ok::<i64, String>(sign * span(time)?.0 as i64)
     };
-    let fault = match kind {
-        "pause" => InjectedFault::Pause(length()?),
-        "cut" => InjectedFault::Cut,
-        "kill" => InjectedFault::Kill,
-        "term" => InjectedFault::Terminate,
-        "error" => InjectedFault::Error,
-        "refuse" => InjectedFault::Refuse(length()?),
-        "silence" => InjectedFault::Silence(length()?),
-        "slow-work" => InjectedFault::SlowWork(length()?),
-        "restart" => InjectedFault::Restart { keeps_data: true },
-        "restart-empty" => InjectedFault::Restart { keeps_data: false },
-        "clock" => InjectedFault::SetClock(shift()?),
-        "failover" => InjectedFault::Failover,
-        "server-clock" | "redis-clock" => InjectedFault::SetStoreClock(shift()?),
-        _ => return Err(format!("no fault is called `{kind}`; `--help` lists them")),
+    let name = if kind == "redis-clock" { "server-clock" } else { kind };
+    let fault = match InjectedFault::KINDS.into_iter().find(|fault| fault.name() == name) {
+        None => return Err(format!("no fault is called `{kind}`; `--help` lists them")),
+        Some(InjectedFault::SetClock(_)) => InjectedFault::SetClock(shift()?),
+        Some(InjectedFault::SetStoreClock(_)) => InjectedFault::SetStoreClock(shift()?),
+        Some(fault) if fault.length().is_some() => fault.with_length(length()?),
+        Some(fault) => fault,
     };
     Ok(PlacedFault { place, fault })
 }
