@@ -37,7 +37,7 @@ pub(crate) fn command() -> Command {
     let main = MAIN.map(|name| row(name, &about(name).unwrap_or_default())).concat();
     let others = OTHERS.map(|(subject, names)| row(&format!("{subject}:"), &names.join(", "))).concat();
     command.help_template(format!(
-        "{{about}}\n\n{{usage-heading}} {{usage}} [--help], or --version\n{main}\nMore commands, for\n{}{{after-help}}\n",
+        "{{about}}\n\n{{usage-heading}} {{usage}} [--help], or --version\n\n{main}\nMore commands, for\n{}{{after-help}}\n",
         others.trim_end()
     ))
 }
