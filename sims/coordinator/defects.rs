@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in the lock on a coordinator. The README names the code of each.
+    /// A bug that a scenario can plant in the lock on a coordinator.
     pub enum CoordinatorDefect {
         /// a client reads that the lock is free, and then writes without a condition
         ReadThenWrite = "read-then-write",

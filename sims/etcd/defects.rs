@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in etcd's mutex. The README names the code of each.
+    /// A bug that a scenario can plant in etcd's mutex.
     pub enum EtcdDefect {
         /// after waiting for its turn, an acquire does not check whether its own key still exists
         WaitIgnoresOwnLease = "wait-ignores-own-lease",

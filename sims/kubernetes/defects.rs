@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in Kubernetes' leader election. The README names the code of each.
+    /// A bug that a scenario can plant in Kubernetes' leader election.
     pub enum KubernetesDefect {
         /// a candidate compares the time of the last renewal, written by the holder's clock, with its own
         /// clock

@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in the Paxos lock. The README names the code of each.
+    /// A bug that a scenario can plant in the Paxos lock.
     pub enum PaxosDefect {
         /// a server acknowledges an accepted value before it is on disk
         AcceptedNotDurable = "accepted-not-durable",

@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in the lock on a replicated log. The README names the code of each.
+    /// A bug that a scenario can plant in the lock on a replicated log.
     pub enum RaftDefect {
         /// a server sends its vote before the vote is on its disk
         VoteNotDurable = "vote-not-durable",

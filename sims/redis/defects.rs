@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in the lock on one Redis. The README names the code of each.
+    /// A bug that a scenario can plant in the lock on one Redis.
     pub enum RedisDefect {
         /// one command creates the key, and a second one sets its expiry
         SetnxThenExpire = "setnx-then-expire",

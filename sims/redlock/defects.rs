@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in Redlock. The README names the code of each.
+    /// A bug that a scenario can plant in Redlock.
     pub enum RedlockDefect {
         /// the deadline is counted from the last answer instead of the first request
         TtlFromResponse = "ttl-from-response",

@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the locks break their claims.
 
 defects! {
-    /// The defects of advisory locks come first, then those of `GET_LOCK`. The README names the code of each.
+    /// The defects of advisory locks come first, then those of `GET_LOCK`.
     pub enum SqlSessionDefect {
         /// the lock is taken for the session, although a pooler gives each transaction another session
         PoolerAdvisory = "pg-pooler-advisory",

@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock with an expiry break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in the SQL lease lock. The README names the code of each.
+    /// A bug that a scenario can plant in the SQL lease lock.
     pub enum SqlTableDefect {
         /// a transaction reads that the lock is free, and then updates the row without a condition
         SelectThenUpdate = "sql-select-then-update",

@@ -1,7 +1,7 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in Curator's mutex on ZooKeeper. The README names the code of each.
+    /// A bug that a scenario can plant in Curator's mutex on ZooKeeper.
     pub enum ZooKeeperDefect {
         /// a client that gets no answer creates another node, and waits behind its own first one
         DuplicateCreate = "duplicate-create",
