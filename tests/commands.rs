@@ -10,7 +10,7 @@ const PARSE_ONLY: &[(&str, &str)] = &[
     ("run classics", "tests/detection.rs runs every scenario that ships"),
     ("run comparison --seeds 8 --store", "the same"),
     ("merge s3://bucket/sweep --out whole", "crates/fencepost-copy copies from a real S3 server"),
-    ("run between-faults --seeds 8000", "tests/detection.rs runs its first seeds"),
+    ("run between-faults --seeds 5300", "tests/detection.rs runs its first seeds"),
     ("new workflow", "tests/workflows.rs writes all workflows and runs them"),
     ("new workflow advice", "the same"),
     ("new workflow lock", "the same"),

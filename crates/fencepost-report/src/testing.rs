@@ -1,4 +1,4 @@
-//! A small hand-written run for unit tests.
+//! A small constructed run for unit tests.
 
 use crate::replay::recorded_run::RecordedRun;
 use fencepost_model::{
@@ -12,7 +12,7 @@ const C1: OwnerId = OwnerId(0);
 const C2: OwnerId = OwnerId(1);
 const LOCK: LockId = LockId(0);
 
-/// A hand-written run that owns its participants, verdicts and events, so that tests can change them.
+/// A constructed run that owns its participants, verdicts and events, so that tests can change them.
 pub(crate) struct TestRun {
     pub roster: Roster,
     pub judgement: Judgement,

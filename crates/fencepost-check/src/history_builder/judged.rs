@@ -1,4 +1,4 @@
-//! The verdicts on a hand-written history, with helpers to assert on them in tests.
+//! The verdicts on a constructed history, with helpers to assert on them in tests.
 
 use fencepost_model::{Judgement, Standing, TenureId, Verdict, Violation};
 

@@ -1,4 +1,4 @@
-//! Tests the measures of hand-written histories.
+//! Tests the measures of constructed histories.
 
 use super::{Death, GrantTaken, Measures, TimeShares, Victim};
 use crate::history_builder::HistoryBuilder;

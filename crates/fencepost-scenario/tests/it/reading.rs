@@ -91,50 +91,20 @@ fn a_broken_setting_makes_no_second_mistake_of_the_gate() {
     assert_eq!(text.matches("error[").count(), 1, "{text}");
 }
 
-/// The scenario documentation must list every key, with the same description as in the code.
+/// Both pages end with a table of all keys. Run with `SNAPSHOTS=overwrite` to regenerate it.
 #[test]
-fn the_page_about_scenarios_names_every_key() {
-    let page = include_str!("../../../../docs/scenarios.md");
-    for table in keys::tables() {
-        assert!(page.contains(&rows(&table)), "docs/scenarios.md lacks this:\n{}", rows(&table));
-    }
-}
-
-/// The sections about faults in `docs/scenarios.md` must match the key definitions. Run with
-/// `SNAPSHOTS=overwrite` to regenerate them.
-#[test]
-fn the_sections_about_faults_are_up_to_date() {
-    let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/scenarios.md");
-    let mut page = std::fs::read_to_string(&path).expect("the page exists");
-    let heading = |table: &keys::TableSpec| format!("### `{}`\n", table.name);
-    let [from, to] = [keys::FAULT, keys::EXPECT].map(|table| page.find(&heading(&table)).expect("a heading"));
-    let tables = [&keys::FAULT].into_iter().chain(keys::FAULT.keys.iter().filter_map(keys::KeySpec::table));
-    let sections = tables.map(|table| format!("{}\n{}\n\n{}\n", heading(table), table.about, rows(table)));
-    page.replace_range(from..to, &sections.collect::<String>());
-    snapbox::assert_data_eq!(page, snapbox::Data::read_from(&path, None).raw());
-}
-
-fn rows(table: &keys::TableSpec) -> String {
-    let rows: String = table.keys.iter().map(row).collect();
-    format!("| key | takes | default | meaning |\n|---|---|---|---|\n{rows}")
-}
-
-fn row(key: &keys::KeySpec) -> String {
-    let default = match key.default {
-        "required" | "absent" | "defaults" => key.default.to_owned(),
-        other if other.contains(' ') && !other.contains('{') => other.to_owned(),
-        other => format!("`{}`", other),
+fn the_manual_names_every_key() {
+    const HEAD: &str = "| table | keys |\n|---|---|\n";
+    let row = |table: &keys::TableSpec| {
+        let name = table.name.trim_end_matches(" = { … }").replace('`', "");
+        format!("| {name} | {} |\n", Vec::from_iter(table.keys.iter().map(|key| key.name)).join(", "))
     };
-    format!("| `{}` | {} | {default} | {} |\n", key.name, key.takes, key.about)
-}
-
-/// The advice documentation must list every key, with the same description as in the code.
-#[test]
-fn the_page_about_advice_names_every_key() {
-    let page = include_str!("../../../../docs/advise.md");
-    for table in keys::ADVICE_TABLES {
-        let whole = format!("{}\n\n{}", table.about, rows(table));
-        assert!(page.contains(&whole), "docs/advise.md lacks this of {}:\n{whole}", table.name);
+    for (name, tables) in [("scenarios.md", &keys::tables()[..]), ("advise.md", keys::ADVICE_TABLES)] {
+        let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs").join(name);
+        let page = std::fs::read_to_string(&path).expect("the page exists");
+        let (text, _) = page.split_once(HEAD).expect("the page has the table");
+        let fresh = format!("{text}{HEAD}{}", tables.iter().map(row).collect::<String>());
+        snapbox::assert_data_eq!(fresh, snapbox::Data::read_from(&path, None).raw());
     }
 }
 

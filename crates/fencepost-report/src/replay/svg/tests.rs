@@ -1,4 +1,4 @@
-//! Tests of whole pictures, with a hand-written run.
+//! Tests of whole pictures, with a constructed run.
 
 use super::*;
 use crate::testing::TestRun;
