@@ -1,8 +1,8 @@
 //! `fencepost advise`: checks a lock's settings against the user's own pauses, outages and clocks.
 
 use super::new::schema_line;
+use super::shared_args::ExecutionArgs;
 use super::{Outcome, index, outcome};
-use crate::args::ExecutionArgs;
 use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, is_stdout, save, save_and_say};
 use crate::progress::ProgressLine;
@@ -75,7 +75,7 @@ pub(crate) fn advise(catalogue: &Catalogue, args: &AdviseArgs, supervision: &Sup
     let exit = AdviseCommand::prepare(catalogue, args, supervision)?.run()?;
     let has_more = !args.verbose && args.format == AdviseFormat::Pretty;
     let more = if has_more { ". Add -v to see where the figures come from." } else { "" };
-    print_stderr(&format!("{:.1} s{more}\n", watch.elapsed().as_secs_f64()));
+    print_stderr(&format!("{watch}{more}\n"));
     Ok(exit)
 }
 

@@ -1,8 +1,8 @@
 //! `fencepost necessary`: finds which faults a violation needs, or which assumptions a lock depends
 //! on.
 
+use super::shared_args::{Common, Format};
 use super::{Outcome, index};
-use crate::args::{Common, Format};
 use crate::output::{print, print_data, print_stderr};
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
@@ -60,6 +60,6 @@ pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision
             exit = exit.worst(Exit::Unexpected);
         }
     }
-    print_stderr(&format!("{:.2}s\n", watch.elapsed().as_secs_f64()));
+    print_stderr(&format!("{watch}\n"));
     Ok(if stop.is_raised() { exit.worst(Exit::Stopped) } else { exit })
 }

@@ -2,7 +2,7 @@
 
 use super::Outcome;
 use super::advise::read;
-use crate::args::ExecutionArgs;
+use super::shared_args::ExecutionArgs;
 use crate::output::{print, print_data, print_stderr};
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
@@ -53,6 +53,6 @@ pub(crate) fn remedies(catalogue: &Catalogue, args: &RemediesArgs, supervision: 
         RemediesFormat::Json => print_data(&format!("{}\n", report::to_json(&advice, &found))),
         RemediesFormat::Markdown => print_data(&report::markdown(&found)),
     }
-    print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
+    print_stderr(&format!("{watch}\n"));
     Ok(if found.stopped { Exit::Stopped } else { Exit::AsExpected })
 }

@@ -105,7 +105,7 @@ pub(super) fn search(
             printer.shown.iter().for_each(|found| print(&report::finding_text(found)));
         }
         print(&report::summary(&program, printer.shown.as_ref(), test.args.verbose));
-        print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
+        print_stderr(&format!("{watch}\n"));
     }
     if let Some(each) = printer.setting.time_per_run.filter(|_| test.args.verbose) {
         let seconds = Duration::from_nanos(each.0).as_secs_f64() * program.runs as f64;
@@ -154,7 +154,7 @@ pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
     let stubs = options
         .stub
         .iter()
-        .map(|text| text.parse().map_err(|why| Refused::bad(format!("`{text}` is no stub"), why)));
+        .map(|text| text.parse().map_err(|why| Refused::bad(format!("`{text}` is not a valid stub"), why)));
     if options.mock.is_some() && !options.stub.is_empty() {
         return Err(Refused::bad(
             "`--mock` answers all calls, so `--stub` would have no effect",
