@@ -19,6 +19,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const MAX_REPEATS: usize = 2;
 /// The distance of a spot from the event at either end of a sleep.
 const JUST: Span = Span::from_millis(2);
+/// The most by which the time in the name of a run may differ from that of its spot.
+const MAX_DRIFT_MS: u64 = 50;
 const SIGTERM: i32 = 15;
 /// The grace period of a deployment that lets any job finish.
 const LONG_GRACE: Span = Span::from_secs(3600);
@@ -92,7 +94,8 @@ pub fn named(job: &Job, planned: Vec<Trial>, name: &str) -> Option<Trial> {
     let length =
         name.rsplit(':').next()?.strip_suffix("ms").and_then(|it| it.parse().ok()).map(Span::from_millis);
     let later = idle_copies(job).flat_map(|copy| after_deployment(job, copy));
-    planned.into_iter().chain(later).find_map(|trial| {
+    let trials: Vec<Trial> = planned.into_iter().chain(later).collect();
+    let candidates = trials.iter().flat_map(|trial| {
         let others = match (trial.fault, length) {
             (WorkerFault::Deployment { .. }, Some(grace)) => WorkerFault::Deployment { grace },
             (WorkerFault::Pause(_), length) => {
@@ -100,8 +103,16 @@ pub fn named(job: &Job, planned: Vec<Trial>, name: &str) -> Option<Trial> {
             }
             (fault, _) => fault,
         };
-        [trial.with(others), trial].into_iter().find(|trial| trial.to_string() == name)
-    })
+        [trial.with(others), trial.clone()]
+    });
+    // In a program whose threads race, the times of a run differ a little from search to search.
+    let drift = |trial: &Trial| {
+        let Spot::Time { copy, at } = trial.spot else { return (trial.to_string() == name).then_some(0) };
+        let is_named = |at| Trial { spot: Spot::Time { copy, at }, ..trial.clone() }.to_string() == name;
+        (0..=MAX_DRIFT_MS)
+            .find(|ms| is_named(at + Span::from_millis(*ms)) || is_named(at - Span::from_millis(*ms)))
+    };
+    candidates.filter_map(|trial| Some((drift(&trial)?, trial))).min_by_key(|it| it.0).map(|it| it.1)
 }
 
 /// Pauses of either copy at the start of the job, after this one has been deployed anew.
