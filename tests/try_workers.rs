@@ -112,6 +112,13 @@ fn a_job_runs_twice_after_its_lease_unless_it_is_idempotent() {
 }
 
 #[test]
+fn a_run_is_found_by_its_name_although_its_time_has_moved() {
+    let replay = |name| queue("plain", &["--replay", name]);
+    replay("w1-at-20ms:kill").expect(0, &["Tried 1 kill"]);
+    replay("w1-at-900ms:kill").expect(254, &["has no run"]);
+}
+
+#[test]
 fn a_floor_and_accepted_names_keep_a_worker_green() {
     let known = ["--faults", "pause", "--floor"];
     queue("plain", &[&known[..], &["10m"]].concat()).expect(0, &["known", "The floor is 10 minutes"]);
@@ -228,4 +235,49 @@ fn a_copy_that_removes_or_renews_the_lock_of_another_is_named() {
     assert!(test("renews", "kill").contains("stuck-lock:leader"));
     let correct = test("plain", "term,pause,kill");
     assert!(correct.contains("lease-ran-out") && !correct.contains(":leader"), "{correct}");
+}
+
+/// A queue in PostgreSQL whose tables only its stored functions touch. It never takes a job back.
+const STORED_QUEUE: &str = r#"
+import signal, socket, struct, sys, time
+database = socket.create_connection(("db.test", 5432))
+answers = database.makefile("rb")
+
+def send(kind, body):
+    database.sendall(kind + struct.pack(">I", len(body) + 4) + body)
+    value = None
+    while kind != b"Z":
+        kind, length = struct.unpack(">cI", answers.read(5))
+        body = answers.read(length - 4)
+        if kind == b"D": value = body[6:].decode()
+    return value
+
+sql = lambda text: send(b"Q", text.encode() + b"\0")
+committed = lambda *texts: [sql(text) for text in ["begin", *texts, "commit"]][1]
+send(b"", b"\0\3\0\0user\0postgres\0\0")
+if "add" in sys.argv:
+    sql("""create table jobs(id int, state text); create table beats(n int); create table charges(job int);
+        insert into jobs values (1, 'new'); insert into beats values (0);
+        create function beat() returns void as $$ update beats set n = n + 1 $$ language sql;
+        create function take() returns int as $$ update jobs set state = 'taken' where state = 'new' returning id $$ language sql;
+        create function finish() returns void as $$ update jobs set state = 'done' $$ language sql""")
+    sys.exit()
+stopping = []
+signal.signal(signal.SIGTERM, lambda *_: stopping.append(1))
+while not stopping:
+    committed("select beat()")
+    if job := committed("select take()"):
+        time.sleep(1)
+        committed(f"insert into charges values ({job})", "select finish()")
+    time.sleep(30)
+"#;
+
+#[test]
+fn the_tables_behind_the_stored_functions_of_a_queue_are_not_judged() {
+    let project = TempProject::new();
+    project.write("w.py", STORED_QUEUE);
+    let options = ["--before", "python3 -S w.py add", "--faults", "term,kill"];
+    let text = run(&project, &options, "w.py")
+        .expect(1, &["it changes charges.", "own: beats and jobs", "job-lost:after-kill"]);
+    assert_eq!(text.matches("BROKEN").count(), 1, "{text}");
 }

@@ -3,8 +3,8 @@
 use crate::outcome::parts::{LINES, call_name};
 use crate::record::{Happening, RunEvent, Step};
 use fencepost_model::Instant;
-use fencepost_wire::{Fact, shape};
-use std::collections::BTreeSet;
+use fencepost_wire::{Fact, Statement, StatementKind, shape};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Something that cannot be taken back: a line of `--effect`, a call to the outside, or a row that a tick adds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,10 +31,42 @@ pub fn is_change(step: &Step) -> bool {
 /// leaves no mark, so the mark of the same statement shows that it has found a job.
 pub fn mark(event: &RunEvent) -> Option<String> {
     match &event.what {
-        Happening::Step(step) if is_change(step) => Some(step.statement.name.clone()),
+        Happening::Step(step) if is_change(step) => Some(match step.statement.kind {
+            StatementKind::Commit => {
+                [&step.statement.name].into_iter().chain(&step.statement.objects).cloned().collect()
+            }
+            _ => step.statement.name.clone(),
+        }),
         Happening::Printed { .. } => Some(LINES.to_owned()),
         Happening::Logged { line } => Some(format!("prints {}", shape(line))),
         _ => None,
+    }
+}
+
+/// Whether a step may write tables that it does not name, as the call of a stored function does.
+pub fn is_function_call(step: &Step) -> bool {
+    let Statement { kind, objects, .. } = &step.statement;
+    *kind == StatementKind::Write && objects.is_empty() && step.keys.is_empty() && step.server.is_some()
+}
+
+/// The calls of stored functions in the open transaction of each connection. Their writes show only at the commit.
+#[derive(Default)]
+pub struct OpenCalls(BTreeMap<usize, Vec<Statement>>);
+
+impl OpenCalls {
+    /// Takes the next step of a copy. A commit that has written gets the names of its calls as its objects.
+    pub fn follow(&mut self, step: &mut Step) {
+        if !step.facts.iter().any(|fact| matches!(fact, Fact::Committed | Fact::RolledBack)) {
+            if is_function_call(step) {
+                self.0.entry(step.connection).or_default().push(step.statement.clone());
+            }
+        } else if let Some(calls) = self.0.remove(&step.connection)
+            && step.statement.kind == StatementKind::Commit
+            && is_change(step)
+        {
+            step.statement.text += &format!(" of: {}", calls[0].text);
+            step.statement.objects = calls.into_iter().map(|call| call.name).collect();
+        }
     }
 }
 

@@ -1,9 +1,9 @@
 //! Tells the user's tables and keys from those of the queue.
 //!
 //! The queue's data are those that a copy also uses when it has no work, and those that it writes in one statement
-//! with them.
+//! with them. A stored function that it calls without work stands for the tables that the function writes.
 
-use super::events::{is_addition, is_change, written};
+use super::events::{is_addition, is_change, is_function_call, written};
 use super::trial::WorkerRun;
 use crate::outcome::locks::KnownLocks;
 use crate::outcome::parts::{Noise, PartKind};
@@ -23,11 +23,23 @@ pub fn of_job(run: &WorkerRun, [busy, idle, fresh]: [&[RunEvent]; 3]) -> BTreeSe
     let waited_for = run.waiting.iter().flat_map(|statement| &statement.objects);
     let mut queue: BTreeSet<String> = waited_for.flat_map(|name| [name.clone(), shape(name)]).collect();
     queue.extend(steps(idle).chain(steps(fresh).filter(|step| is_housekeeping(step))).flat_map(named));
+    // A commit reports all writes of its transaction, also those of the job's own statements.
+    let is_commit = |step: &Step| step.statement.kind == StatementKind::Commit && step.keys.is_empty();
+    let stated: BTreeSet<String> =
+        steps(busy).filter(|step| !is_commit(step) && !is_function_call(step)).flat_map(written).collect();
     loop {
-        let joined = steps(busy).filter(|step| named(step).any(|name| queue.contains(&name)));
+        let joined = steps(busy).filter(|step| match &step.statement.objects[..] {
+            calls @ [_, ..] if is_commit(step) => calls.iter().all(|call| queue.contains(call)),
+            _ => named(step).any(|name| queue.contains(&name)),
+        });
         let is_kin = |name: &String| queue.iter().any(|other| first_word(other) == first_word(name));
         let more: Vec<String> = joined
-            .flat_map(|step| written(step).filter(|name| step.keys.is_empty() || is_kin(name)))
+            .flat_map(|step| written(step).map(move |name| (step, name)))
+            .filter(|(step, name)| match step.keys.is_empty() {
+                true => !is_commit(step) || !stated.contains(name),
+                false => is_kin(name),
+            })
+            .map(|(_, name)| name)
             .filter(|name| !queue.contains(name))
             .collect();
         if more.is_empty() {
@@ -73,10 +85,10 @@ fn steps(events: &[RunEvent]) -> impl Iterator<Item = &Step> {
     events.iter().filter_map(RunEvent::step)
 }
 
-/// The tables and keys that a step names or writes.
+/// The tables, keys and stored functions that a step names or writes.
 fn named(step: &Step) -> impl Iterator<Item = String> {
     let objects = step.statement.objects.iter().flat_map(|name| [name.clone(), shape(name)]);
-    objects.chain(written(step))
+    objects.chain(written(step)).chain(is_function_call(step).then(|| step.statement.name.clone()))
 }
 
 /// Whether a step of a fresh copy looks for work or registers the copy. Programs also read the user's tables at

@@ -1,6 +1,6 @@
 //! Keeps the copies of one run going as a supervisor does, skips idle time, and collects the events.
 
-use super::events::{mark, may_be_effect};
+use super::events::{OpenCalls, mark, may_be_effect};
 use super::leases::Leases;
 use super::pace::{Pace, next_leap};
 use super::trial::WorkerRun;
@@ -76,6 +76,7 @@ struct AttemptState {
     keeps_next: bool,
     /// The connections whose open transaction has changed something.
     writing: BTreeSet<usize>,
+    calls: OpenCalls,
 }
 
 impl Session {
@@ -177,8 +178,11 @@ impl Session {
 
     /// Takes the testbed's new events, and arranges the restart of each copy that has ended.
     pub fn absorb(&mut self) -> io::Result<()> {
-        for event in std::mem::take(&mut self.testbed.record.events) {
+        for mut event in std::mem::take(&mut self.testbed.record.events) {
             self.event_count += 1;
+            if let Happening::Step(step) = &mut event.what {
+                self.attempts.entry(event.attempt).or_default().calls.follow(step);
+            }
             if event.what == Happening::Answered {
                 let copy = self.testbed.record.attempts[event.attempt].copy;
                 // The other processes of a copy end with its first one, as in a container.
