@@ -44,7 +44,7 @@ fn projects() -> Vec<Project> {
 
 /// Runs the cases with these names, and checks their answers. No names stand for all cases but the
 /// long ones, whose names begin with `more-`.
-fn check(project: &str, names: &[&str]) {
+fn check(project: &str, names: &[&str], options: &[&str]) {
     let project = projects().into_iter().find(|it| it.name == project).expect("the project is in the list");
     assert_eq!(project.problem, None, "{} is not installed", project.name);
     let cases: Cases =
@@ -53,21 +53,25 @@ fn check(project: &str, names: &[&str]) {
     let is_wanted = |case: &&Case| {
         names.is_empty() && !case.name.starts_with("more-")
             || names.contains(&case.name.as_str())
-            || env_number(ALL).is_some()
+            || options.is_empty() && env_number(ALL).is_some()
     };
-    let wrong: Vec<String> =
-        cases.case.iter().filter(is_wanted).filter_map(|case| mistake(&project, &cases, case)).collect();
+    let wrong: Vec<String> = cases
+        .case
+        .iter()
+        .filter(is_wanted)
+        .filter_map(|case| mistake(&project, &cases, case, options))
+        .collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
 }
 
 /// Describes what is wrong with the result for a case; `None` if it is right.
-fn mistake(project: &Project, cases: &Cases, case: &Case) -> Option<String> {
+fn mistake(project: &Project, cases: &Cases, case: &Case, options: &[&str]) -> Option<String> {
     let path = std::env::var_os("PATH").unwrap();
     let path =
         std::env::join_paths(project.path.iter().cloned().chain(std::env::split_paths(&path))).unwrap();
     let mut command = Command::new(BINARY);
     command.current_dir(&project.folder).env("PATH", path).args(["try", "--format", "json", "--for", "30m"]);
-    command.args(["--before", case.before.as_ref().unwrap_or(&cases.before)]);
+    command.args(options).args(["--before", case.before.as_ref().unwrap_or(&cases.before)]);
     command.args(case.request.iter().flat_map(|request| ["--request", request]));
     command.args(case.header.iter().flat_map(|header| ["--header", header]));
     command.args(case.data.iter().flat_map(|data| ["--data", data]));
@@ -90,24 +94,39 @@ fn mistake(project: &Project, cases: &Cases, case: &Case) -> Option<String> {
         .then(|| format!("{}/{} is not `{}`: {code}\n{stdout}{stderr}", project.name, case.name, case.answer))
 }
 
+/// A race and its correct twin in each language. The long sweeps add the faults.
 #[test]
-fn go_services_and_jobs_get_their_answers() {
-    check("go", &[]);
+fn each_language_gets_its_answers_without_faults() {
+    let orders = ["--faults", "none"];
+    check("go", &["for-update-autocommit", "for-update"], &orders);
+    check("django", &["release-before-commit", "lock-and-for-update"], &orders);
+    check("express", &["opposite-gifts"], &orders);
 }
 
 #[test]
-fn django_gets_its_answers() {
-    check("django", &["release-before-commit", "lock-and-for-update"]);
+fn a_service_gets_its_answers_under_faults() {
+    check("go", &["redsync-get-set", "redsync-incr"], &[]);
+    check("fastapi", &["pay-without-key"], &["--faults", "kill"]);
 }
 
 #[test]
-fn fastapi_gets_its_answers() {
-    check("fastapi", &["pay-without-key", "insert-where-not-exists"]);
+fn long_sweep_of_go() {
+    check("go", &[], &[]);
 }
 
 #[test]
-fn express_gets_its_answers() {
-    check("express", &["mail-then-mark", "opposite-gifts", "refund-with-key"]);
+fn long_sweep_of_django() {
+    check("django", &["release-before-commit", "lock-and-for-update"], &[]);
+}
+
+#[test]
+fn long_sweep_of_fastapi() {
+    check("fastapi", &["pay-without-key", "insert-where-not-exists"], &[]);
+}
+
+#[test]
+fn long_sweep_of_express() {
+    check("express", &["mail-then-mark", "opposite-gifts", "refund-with-key"], &[]);
 }
 
 /// The gate does not install Spring Boot, whose cases take minutes each.
@@ -119,7 +138,7 @@ fn every_project_has_a_test() {
     {
         assert_eq!(project.name, "spring");
         if env_number(ALL).is_some() {
-            check(&project.name, &[]);
+            check(&project.name, &[], &[]);
         }
     }
     assert!(projects.len() >= 4);

@@ -10,8 +10,8 @@ use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// The languages whose programs are run here. `cargo xtask programs` prepares more.
-const LANGUAGES: [&str; 5] = ["go", "java", "node", "python", "rust"];
+/// The languages whose programs the gate runs. Those in Java and Rust take minutes to build, so a long sweep has them.
+pub const LANGUAGES: [&str; 3] = ["go", "node", "python"];
 
 /// A program in the list that `cargo xtask programs` writes.
 #[derive(Deserialize)]
@@ -40,7 +40,16 @@ pub fn program(name: &str) -> Option<ProgramCommand> {
 
 #[test]
 fn a_pause_before_the_write_loses_an_update_and_a_fencing_token_prevents_it() {
-    for language in LANGUAGES {
+    check_pauses(&LANGUAGES);
+}
+
+#[test]
+fn long_sweep_of_pauses_in_java_and_rust() {
+    check_pauses(&["java", "rust"]);
+}
+
+fn check_pauses(languages: &[&str]) {
+    for &language in languages {
         for (kind, is_harmed) in [("unfenced", true), ("fenced", false)] {
             let name = format!("{language}/{kind}");
             let Some(program) = program(&name) else { continue };
@@ -77,15 +86,24 @@ fn a_fenced_program_comes_out_clean_under_every_kind_of_fault() {
     }
 }
 
-/// Everything happens in the same order in each run. Java is left out, because Redisson's threads
-/// race for their connections.
 #[test]
 fn a_run_repeats() {
-    for language in ["go", "node", "python", "rust"] {
+    check_repeats(&LANGUAGES, 3);
+}
+
+/// Java is left out, because Redisson's threads race for their connections.
+#[test]
+fn long_sweep_of_repeated_runs() {
+    check_repeats(&["go", "node", "python", "rust"], 10);
+}
+
+/// Checks that everything happens in the same order in each run.
+fn check_repeats(languages: &[&str], runs: usize) {
+    for language in languages {
         let Some(program) = program(&format!("{language}/unfenced")) else { continue };
         let search = on_real_redis(program);
         let first = transcript(&search.baseline().expect("the run succeeds").outcome.log);
-        for _ in 1..10 {
+        for _ in 1..runs {
             let second = transcript(&search.baseline().expect("the run succeeds").outcome.log);
             let difference = first.iter().zip(&second).find(|(first, second)| first != second);
             assert_eq!(difference, None, "{language} took another course");

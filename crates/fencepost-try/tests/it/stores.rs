@@ -1,6 +1,6 @@
 //! Tests the servers of a run, as a program sees them.
 
-use crate::programs::program;
+use crate::programs::{LANGUAGES, program};
 use crate::{loses_update, on_real_redis, pause_search, shell, transcript};
 use fencepost_model::Span;
 use fencepost_try::fault::InjectedFault;
@@ -28,10 +28,19 @@ fn first_fault(mut search: FaultSearch, kind: FaultType) -> FaultRun {
 
 #[test]
 fn a_program_takes_the_same_course_with_the_model_and_with_a_real_server() {
+    compare_with_the_model(&LANGUAGES);
+}
+
+#[test]
+fn long_sweep_of_a_rust_program_with_the_model() {
+    compare_with_the_model(&["rust"]);
+}
+
+fn compare_with_the_model(languages: &[&str]) {
     if is_missing(ServerKind::Redis) {
         return;
     }
-    for language in ["go", "node", "python", "rust"] {
+    for language in languages {
         let Some(program) = program(&format!("{language}/unfenced")) else { continue };
         let [model, real] = [pause_search, on_real_redis]
             .map(|search| first_fault(search(program.clone()), FaultType::Pause));

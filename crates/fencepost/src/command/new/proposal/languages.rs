@@ -14,7 +14,8 @@ pub(crate) struct Language {
 const PYTHON_MANIFESTS: [&str; 5] =
     ["requirements.txt", "requirements/base.txt", "pyproject.toml", "Pipfile", "setup.cfg"];
 /// The usual files in which a Python service creates its application.
-const PYTHON_APPLICATIONS: [&str; 6] = ["main.py", "app.py", "app/main.py", "api/main.py", "server.py", "wsgi.py"];
+const PYTHON_APPLICATIONS: [&str; 6] =
+    ["main.py", "app.py", "app/main.py", "api/main.py", "server.py", "wsgi.py"];
 /// Lock files and manifests of Python, each with the commands that install from it.
 const PYTHON_INSTALLS: [(&str, &[&str]); 6] = [
     ("uv.lock", &["pip install uv", "uv sync --locked", "echo \"$PWD/.venv/bin\" >> \"$GITHUB_PATH\""]),
@@ -107,7 +108,9 @@ fn python_application(files: &mut ProjectFiles<'_>, proposal: &mut Proposal, has
             }
             let target = format!("{}:{name}", file.trim_end_matches(".py").replace('/', "."));
             match right.split_once('(').and_then(|(class, _)| class.trim().rsplit('.').next()) {
-                Some("FastAPI" | "Starlette" | "Litestar") => proposal.start_with(file, &["uvicorn", &target]),
+                Some("FastAPI" | "Starlette" | "Litestar") => {
+                    proposal.start_with(file, &["uvicorn", &target])
+                }
                 Some("Flask") if has_gunicorn => proposal.start_with(file, &["gunicorn", &target]),
                 Some("Flask") => proposal.start_with(file, &["flask", "--app", &target, "run"]),
                 _ => {}
