@@ -81,3 +81,17 @@ fn what_cannot_be_seen_in_a_store_is_never_ok() {
     with_file("data").expect(2, &["changes data, which outlasts the run"]);
     with_file("$TMPDIR/data").expect(0, &["port 7001"]);
 }
+
+#[test]
+fn a_worker_is_killed_between_its_claim_in_a_store_and_its_work() {
+    let worker = |take: &str, finish: &str| {
+        let script =
+            format!("while :; do if {take}; then sleep 2; echo charged; {finish}; fi; sleep 50; done");
+        try_store(&script, &["--faults", "kill", "--before", "bash before.sh", "--effect", "charged"])
+    };
+    worker("store drop n 10; [ $old = 10 ]", ":").expect(1, &["job-lost:after-kill"]);
+    let text =
+        worker("store get n; [ $old = 10 ] && store add lease 1 30 && [ $old = 0 ]", "store drop n 10")
+            .expect(1, &["not-idempotent"]);
+    assert!(!text.contains("job-lost"), "{text}");
+}

@@ -166,6 +166,8 @@ impl Spots {
         let own_step = |other: &'_ RunEvent| other.step().filter(|_| other.attempt == event.attempt).cloned();
         let after_sleep = previous.filter(|previous| event.at.since(previous.at) > SLEEP);
         let asleep = after_sleep.map(|previous| Spot::Time { copy, at: previous.at + JUST });
+        // The claim may be invisible, as in a store of the user. Then the job's first event is already its work.
+        let has_begun = previous.is_some() || job.is_effect(event) && !job.is_periodic();
         let mut later = events[index + 1..].iter().filter_map(own_step);
         if let Some(step) = event.step() {
             self.deployments.extend(asleep);
@@ -177,7 +179,7 @@ impl Spots {
             if is_open(step) {
                 let commit = later.clone().find(|it| it.connection == step.connection && ends(it));
                 commit.into_iter().for_each(|commit| self.add_all(place(&commit, Moment::Before)));
-            } else if previous.is_some() {
+            } else if has_begun {
                 self.add_all(place(step, Moment::Before));
             }
         } else if job.is_effect(event) {
@@ -190,6 +192,9 @@ impl Spots {
                     self.pauses.push(place(step, Moment::After))
                 }
                 Some(step) => self.add_all(place(step, Moment::After)),
+                None if has_begun && previous.is_none() => {
+                    self.add_all(Spot::Time { copy, at: event.at - JUST })
+                }
                 None => self.pauses.push(Spot::Time { copy, at: event.at - JUST }),
             }
         } else {

@@ -154,6 +154,7 @@ impl WorkerResults {
         let work = some_of(deeds.chain(data).collect());
         let work = match job.ticks.first() {
             Some(ticks) => format!("a tick comes every {}: it {work}", long_time(ticks.period)),
+            None if job.duration() == Span::ZERO => format!("the job {work}"),
             None => format!("the job takes {}: it {work}", long_time(job.duration())),
         };
         let ignored = match job.ignored.iter().cloned().collect::<Vec<_>>() {
