@@ -1,6 +1,6 @@
 //! Runs scripts natively and traced, and compares what they print.
 
-use crate::{finish, python, start, tracer};
+use crate::{finish, output_of, python, start, tracer};
 use std::process::Command;
 
 /// `waits` prints a call's result or error, and whether it took at least 30 ms.
