@@ -140,7 +140,7 @@ fn invalid_external_locks_get_the_same_errors_as_files() {
         ),
         (ExternalLock { lock: "rdis".to_owned(), ..external(None) }, "did you mean `redis`?"),
         (ExternalLock { name: "plain".to_owned(), ..external(None) }, "two variants are called `plain`"),
-        (ExternalLock { name: "a b".to_owned(), ..external(None) }, "no name for a variant"),
+        (ExternalLock { name: "a b".to_owned(), ..external(None) }, "not a valid variant name"),
         (ExternalLock { lock: "none".to_owned(), ..external(Some("fenced")) }, "hands out none"),
         (ExternalLock { gate: Some("tokens".to_owned()), ..external(None) }, "unknown gate `tokens`"),
         (
