@@ -130,7 +130,7 @@ fn compare(text: &str, advice: &Advice, places: PlaceSample) -> Result<(), Strin
 }
 
 #[test]
-fn advise_and_remedies_agree() {
+fn long_sweep_advise_and_remedies_agree() {
     let from = env_number("ADVICE_FROM").unwrap_or(0);
     let count = env_number("ADVICE_FILES").unwrap_or(DEFAULT_FILES);
     let files = Mutex::new(accepted_files(from).take(count as usize));

@@ -217,7 +217,7 @@ fn documented_output_matches_the_real_output() {
 
 /// `fencepost explain` suggests a working command for each property, assumption, fault, lock and exit code.
 #[test]
-fn the_commands_that_explain_suggests_work() {
+fn long_sweep_the_commands_that_explain_suggests_work() {
     let project = sandbox();
     let all = project.run("explain").stdout;
     let mut commands = BTreeSet::new();

@@ -1,7 +1,7 @@
 //! Tests locks that users write themselves.
 
 use crate::determinism::DIGESTS;
-use crate::support::{CommandOutput, ROOT, TempProject, cargo_without_madsim, succeed};
+use crate::support::{CommandOutput, ROOT, TempProject, cargo_without_madsim, succeed, type_errors};
 use fencepost::lock::{AcquireRequest, Acquired, Extended, Lock, Released, Status};
 use fencepost::model::Descriptor;
 use fencepost::redis::{self, Keys, RedisLock, RedisSettings};
@@ -152,10 +152,10 @@ fn compare_digests(runs: &str) {
 }
 
 #[test]
-fn the_project_of_the_template_compiles_without_madsim() {
+fn the_project_of_the_template_compiles() {
     let project = TempProject::new();
     succeed(project.command("new lock checked --checkout").arg(ROOT));
-    cargo(&project.path("checked"), "check --offline --all-targets");
+    assert_eq!(type_errors(&project.path("checked")), None);
 }
 
 /// Runs cargo in a project, without the flags that enable madsim. Returns its standard output.

@@ -89,7 +89,7 @@ fn the_same_command_gives_the_same_bytes_and_its_finding_can_be_replayed() {
 #[test]
 fn known_findings_keep_a_check_green_until_something_new_breaks() {
     let project = job(&format!("{LOCK}; {ADD}; ask 'DEL lock'"));
-    project.write("try.toml", "floor = '9s'\naccept = 'lock-lost:n'\n");
+    project.write("try.toml", "floor = '9s'\naccept = 'lock-lost:n'\nfaults = ['pause', 'restart']\n");
     try_with(&project, &["try.toml"]).expect(0, &["known", "The floor is 9 s"]);
     try_with(&project, &["try.toml", "--floor", "20s"]).expect(1, &["lease-ran-out:n"]);
     try_with(&project, &["try.toml", "--forbid", "removed-lock"]).expect(1, &["removed lock while"]);

@@ -94,19 +94,12 @@ fn mistake(project: &Project, cases: &Cases, case: &Case, options: &[&str]) -> O
         .then(|| format!("{}/{} is not `{}`: {code}\n{stdout}{stderr}", project.name, case.name, case.answer))
 }
 
-/// A race and its correct twin in each language. The long sweeps add the faults.
+/// The long sweeps add the faults and the other languages.
 #[test]
-fn each_language_gets_its_answers_without_faults() {
+fn a_race_is_told_from_its_correct_twin() {
     let orders = ["--faults", "none"];
     check("go", &["for-update-autocommit", "for-update"], &orders);
-    check("django", &["release-before-commit", "lock-and-for-update"], &orders);
-    check("express", &["opposite-gifts"], &orders);
-}
-
-#[test]
-fn a_service_gets_its_answers_under_faults() {
-    check("go", &["redsync-get-set", "redsync-incr"], &[]);
-    check("fastapi", &["pay-without-key"], &["--faults", "kill"]);
+    check("django", &["release-before-commit"], &orders);
 }
 
 #[test]

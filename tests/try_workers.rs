@@ -119,7 +119,7 @@ fn a_run_is_found_by_its_name_although_its_time_has_moved() {
 }
 
 #[test]
-fn a_floor_and_accepted_names_keep_a_worker_green() {
+fn long_sweep_a_floor_and_accepted_names_keep_a_worker_green() {
     let known = ["--faults", "pause", "--floor"];
     queue("plain", &[&known[..], &["10m"]].concat()).expect(0, &["known", "The floor is 10 minutes"]);
     queue("plain", &[&known[..], &["20m"]].concat()).expect(1, &["lease-ran-out"]);
@@ -127,7 +127,7 @@ fn a_floor_and_accepted_names_keep_a_worker_green() {
 }
 
 #[test]
-fn the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
+fn long_sweep_the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
     let kill = ["--faults", "kill"];
     queue("pop", &kill).expect(1, &["not done within 24 hours", "at most once", "job-lost:after-kill"]);
     queue("mark-first", &kill).expect(1, &["POST pay.test/charges was never sent", "half-done:after-kill"]);
@@ -137,13 +137,13 @@ fn the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
 }
 
 #[test]
-fn a_takeover_that_counts_polls_is_not_hidden_by_skipped_time() {
+fn long_sweep_a_takeover_that_counts_polls_is_not_hidden_by_skipped_time() {
     queue("plain counts 300", &["--faults", "kill"]).expect(1, &["not-idempotent", "times vary a lot"]);
     queue("plain counts 0", &["--faults", "kill"]).expect(1, &["job-lost", "although it is still stored"]);
 }
 
 #[test]
-fn a_job_that_waits_in_a_queue_which_recovers_by_chance_is_not_called_lost() {
+fn long_sweep_a_job_that_waits_in_a_queue_which_recovers_by_chance_is_not_called_lost() {
     queue("once overlooks counts 300", &["--faults", "kill"]).expect(2, &["recovers by chance"]);
 }
 
@@ -159,7 +159,7 @@ fn the_data_of_the_job_are_judged_and_those_of_the_queue_are_not() {
 }
 
 #[test]
-fn a_deployment_finds_a_renewal_that_stops() {
+fn long_sweep_a_deployment_finds_a_renewal_that_stops() {
     let term = ["--faults", "term"];
     queue("long lazy", &term).expect(1, &["renewal-stopped:after-deployment"]);
     queue("long", &term).expect(0, &["deployments"]);
@@ -168,7 +168,7 @@ fn a_deployment_finds_a_renewal_that_stops() {
 }
 
 #[test]
-fn a_client_that_is_told_of_a_failure_is_judged() {
+fn long_sweep_a_client_that_is_told_of_a_failure_is_judged() {
     let options = ["--effect", "charged", "--faults", "pause"];
     let test =
         |flags| run(&project(QUEUE), &options, &format!("w.py add wait // w.py {flags} // w.py {flags}"));
@@ -198,7 +198,7 @@ fn a_late_copy_fires_a_tick_again_unless_the_lock_names_the_tick() {
 }
 
 #[test]
-fn two_leaders_and_no_leader_are_found() {
+fn long_sweep_two_leaders_and_no_leader_are_found() {
     let leader = |flags: &str, faults| {
         run(&project(LEADER), &["--effect", "fired", "--faults", faults], &format!("w.py {flags}"))
     };
@@ -226,7 +226,7 @@ while True:
 "#;
 
 #[test]
-fn a_copy_that_removes_or_renews_the_lock_of_another_is_named() {
+fn long_sweep_a_copy_that_removes_or_renews_the_lock_of_another_is_named() {
     let test = |flags: &str, faults| {
         let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", faults];
         run(&project(SCHEDULER), &options, &format!("w.py {flags} // w.py {flags} second")).stdout

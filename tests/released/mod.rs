@@ -117,3 +117,8 @@ fn released_scenarios_load() {
 fn released_lock_projects_compile() {
     guard(lock_project::breaks);
 }
+
+#[test]
+fn long_sweep_of_released_lock_projects_with_cargo() {
+    guard(lock_project::breaks_with_cargo);
+}

@@ -1,6 +1,6 @@
-//! Runs cargo in a user's lock project.
+//! Runs cargo or the compiler in a user's lock project.
 
-use super::ROOT;
+use super::{CommandOutput, ROOT};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -30,4 +30,31 @@ pub fn cargo_without_madsim(project: &Path, args: &str) -> Command {
     command.env("CARGO_TARGET_DIR", Path::new(ROOT).join(target).join("bare"));
     command.args(args.split(' ')).current_dir(project);
     command
+}
+
+/// Type-checks a lock project against the library that the tests were built with, which saves a second build of
+/// fencepost. Returns the compiler's errors; `None` if there are none.
+pub fn type_errors(project: &Path) -> Option<String> {
+    let built = std::env::current_exe().unwrap().with_file_name("");
+    let is_library = |path: &PathBuf| {
+        let name = path.file_name().unwrap().to_string_lossy();
+        name.starts_with("libfencepost-") && name.ends_with(".rlib")
+    };
+    let libraries = fs::read_dir(&built).unwrap().map(|entry| entry.unwrap().path()).filter(is_library);
+    let library = libraries.max_by_key(|path| path.metadata().unwrap().modified().unwrap()).unwrap();
+    let manifest: toml::Table = fs::read_to_string(project.join("Cargo.toml")).unwrap().parse().unwrap();
+    let name = manifest["package"]["name"].as_str().unwrap().replace('-', "_");
+    let own = format!("--extern {name}=lib{name}.rmeta");
+    [
+        format!("src/lib.rs --crate-type lib --crate-name {name}"),
+        format!("src/main.rs {own}"),
+        format!("tests/safe.rs --test {own}"),
+    ]
+    .iter()
+    .find_map(|target| {
+        let mut rustc = Command::new("rustc");
+        rustc.current_dir(project).args(["--edition", "2024", "--emit", "metadata"]).args(target.split(' '));
+        rustc.arg(format!("--extern=fencepost={}", library.display())).arg("-L").arg(&built);
+        Some(CommandOutput::of(&mut rustc)).filter(|output| output.code != 0).map(|output| output.stderr)
+    })
 }

@@ -14,7 +14,7 @@ mod scripted_run;
 mod shipped;
 mod system;
 
-pub use cargo::cargo_without_madsim;
+pub use cargo::{cargo_without_madsim, type_errors};
 pub use github::run_workflow;
 pub use misbehaving::Misbehaviour;
 pub use project::{BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, sleep_millis, succeed};

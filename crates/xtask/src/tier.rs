@@ -23,9 +23,6 @@ const FAST_BINARIES: [&str; 4] = ["main", "conformance", "history", "scenario"];
 
 /// The modules and tests in `tests/` that the fast tier leaves out.
 const SLOW_TESTS: &[&str] = &[
-    // They build a lock project.
-    "own_locks::the_project_of_the_template_compiles_without_madsim",
-    "released::released_lock_projects_compile",
     // They run real programs.
     "aborted_tries::",
     "libraries::",
@@ -41,25 +38,14 @@ const SLOW_TESTS: &[&str] = &[
     "try_workers::",
     "workflows::",
     // They make long sweeps or searches.
-    "advise::formula_and_search_agree_for_every_preset",
-    "agreement::advise_and_remedies_agree",
     "between_faults::compare_finds_each_bug_and_nothing_else",
     "claims::inside_its_claims_nothing_breaks",
     "cli::the_output_is_the_same_on_any_number_of_threads",
-    "commands::the_commands_that_explain_suggests_work",
     "detection::shipped_scenarios_violate_exactly_what_they_expect",
     "detection::the_classics_blame_the_right_assumption",
     "detection_cost::",
     "determinism::a_seed_gives_the_same_run_after_another_one",
-    "determinism::a_stored_plan_is_the_same_run",
     "determinism::both_runtimes_give_the_same_run",
-    "determinism::concurrent_runs_do_not_affect_each_other",
-    "determinism::listing_fault_places_does_not_change_a_run",
-    "determinism::recording_judging_and_measuring_do_not_change_a_run",
-    "determinism::reused_buffers_do_not_change_a_run",
-    "exported::a_run_is_judged_the_same_when_it_is_read_from_a_file",
-    "outside_provider::a_unique_key_stops_double_effects_under_every_plan",
-    "server_time::a_projection_that_knows_the_time_sees_when_a_lease_ends",
     "world::faults::fault_outcomes_match_the_history_in_every_shipped_scenario",
     // They wait for a time limit.
     "crashing_locks::a_hang_is_reported",

@@ -75,7 +75,7 @@ fn check_pauses(languages: &[&str]) {
 }
 
 #[test]
-fn a_fenced_program_comes_out_clean_under_every_kind_of_fault() {
+fn long_sweep_a_fenced_program_comes_out_clean_under_every_kind_of_fault() {
     let Some(program) = program("go/fenced") else { return };
     let mut search = on_real_redis(program);
     search.kinds = FaultType::ALL.into_iter().filter(|kind| *kind != FaultType::Failover).collect();

@@ -119,7 +119,7 @@ fn a_majority_survives_a_lost_request_or_a_restart_but_not_both() {
 /// A pause loses an update if the lock has a time-out (ZooKeeper, etcd), but not if it is tied to a database
 /// connection.
 #[test]
-fn locks_in_other_servers_run_in_virtual_time() {
+fn long_sweep_locks_in_other_servers_run_in_virtual_time() {
     for (project, kind, port, lease) in [
         ("kazoo", ServerKind::Zookeeper, 2181, Some(10)),
         ("etcd3gw", ServerKind::Etcd, 2379, Some(30)),

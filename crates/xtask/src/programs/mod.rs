@@ -28,10 +28,20 @@ use tools::Tools;
 pub const FOLDER: &str = "scenarios/programs/";
 
 /// The projects that tests use.
-const TESTED: &[&str] =
-    &["etcd3gw", "go", "kazoo", "node", "pals", "pymysqllock", "python", "python-redis-lock"];
+const TESTED: &[&str] = &["go", "node", "python", "python-redis-lock"];
 /// The further projects that the long sweeps use.
-const SWEPT: &[&str] = &["java", "redis-lock", "redislock", "rust", "spring-integration", "symfony-lock"];
+const SWEPT: &[&str] = &[
+    "etcd3gw",
+    "java",
+    "kazoo",
+    "pals",
+    "pymysqllock",
+    "redis-lock",
+    "redislock",
+    "rust",
+    "spring-integration",
+    "symfony-lock",
+];
 
 /// The servers and tools that tests start, by their names in `tools.rs`.
 const SERVERS: &[&str] = &["promtool", "redis-server", "etcd", "zookeeper", "postgres", "mariadbd"];
