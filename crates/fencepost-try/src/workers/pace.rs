@@ -10,7 +10,7 @@ const QUICK: u64 = 3;
 /// The same fraction while a job may be at work, whose lease must not run out in a leap.
 const GENTLE: u64 = 16;
 /// A thorough leap is also at most this fraction of the time since the fault.
-const THOROUGH: u64 = 125;
+const THOROUGH: u64 = 200;
 /// The time after which a thorough run goes on like a quick one.
 const THOROUGH_FOR: Span = Span::from_secs(2 * 3600);
 
@@ -21,7 +21,7 @@ pub enum Pace {
     /// A day takes about 50 leaps. A takeover may come late, and one that depends on a count of polls never.
     #[default]
     Quick,
-    /// Time runs normally for 125 s after the fault, and then in short leaps.
+    /// Time runs normally for 200 s after the fault, and then in short leaps.
     Thorough,
 }
 
@@ -60,6 +60,6 @@ mod tests {
             [15, 16, 1000, 90_000].map(|it| leap(Pace::Quick, it)),
             [None, Some(1), Some(200), Some(7200)]
         );
-        assert_eq!([124, 3600, 7200].map(|it| leap(Pace::Thorough, it)), [None, Some(20), Some(1800)]);
+        assert_eq!([199, 3600, 7200].map(|it| leap(Pace::Thorough, it)), [None, Some(15), Some(1800)]);
     }
 }

@@ -184,7 +184,7 @@ impl WorkerResults {
             }),
             self.is_slow_queue.then(|| {
                 "These times vary a lot, because takeovers depend on chance or on a number of polls. Skipped time \
-                 stretches those above 125 s.".to_owned()
+                 stretches those above 200 s.".to_owned()
             }),
             self.policy.floor.map(|floor| format!("The floor is {}.", long_time(floor))),
         ];
