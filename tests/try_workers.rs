@@ -38,6 +38,7 @@ while not stopping:
     if job and has("abort") and ask("GET q:lease"):
         ask("SET q:aborted 1 EX 99"); ask("DEL q:jobs")
     polls += 1
+    if has("beats"): ask("SET q:beat 1 EX 99")
     if has("counts") and polls == int(sys.argv[-1]) and not ask("GET q:overlooked"): ask("DEL q:lease")
     if not job or not has("no-claim") and not ask(f"SET q:lease {me} NX EX {lease}"):
         time.sleep(15)
@@ -47,6 +48,7 @@ while not stopping:
         time.sleep(10)
         if not (stopping and has("lazy")): ask(f"EXPIRE q:lease {lease}")
     time.sleep(2)
+    if has("beats"): ask("SET q:beat 1 EX 99")
     if has("overlooks"): ask("SET q:overlooked 1 EX 999999")
     if has("count"): ask("INCR total")
     elif has("set"): ask(f"SET paid:{job} {time.time()}")
@@ -113,9 +115,10 @@ fn a_job_runs_twice_after_its_lease_unless_it_is_idempotent() {
 
 #[test]
 fn a_run_is_found_by_its_name_although_its_time_has_moved() {
-    let replay = |name| queue("plain", &["--replay", name]);
+    let replay = |name| queue("beats", &["--replay", name]);
     replay("w1-at-20ms:kill").expect(0, &["Tried 1 kill"]);
-    replay("w1-at-900ms:kill").expect(254, &["has no run"]);
+    // The pause before the line is named by its time, and not by the heartbeat that comes with it.
+    replay("w1-at-900ms:kill").expect(254, &["has no run", "Its runs are: w1-", "ms:pause"]);
 }
 
 #[test]

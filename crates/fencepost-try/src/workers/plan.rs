@@ -90,11 +90,11 @@ pub fn follow_ups(job: &Job, lengths: Lengths, run: &WorkerRun, has_removed_lock
 }
 
 /// The run with this name, among the planned ones and those that can follow from them.
-pub fn named(job: &Job, planned: Vec<Trial>, name: &str) -> Option<Trial> {
+pub fn named(job: &Job, planned: &[Trial], name: &str) -> Option<Trial> {
     let length =
         name.rsplit(':').next()?.strip_suffix("ms").and_then(|it| it.parse().ok()).map(Span::from_millis);
     let later = idle_copies(job).flat_map(|copy| after_deployment(job, copy));
-    let trials: Vec<Trial> = planned.into_iter().chain(later).collect();
+    let trials: Vec<Trial> = planned.iter().cloned().chain(later).collect();
     let candidates = trials.iter().flat_map(|trial| {
         let others = match (trial.fault, length) {
             (WorkerFault::Deployment { .. }, Some(grace)) => WorkerFault::Deployment { grace },
@@ -185,8 +185,10 @@ impl Spots {
         } else if job.is_effect(event) {
             self.kills.extend(asleep.clone());
             self.deployments.extend(asleep);
-            // A poll of another thread may come shortly before the line by chance, and not in each search.
-            let is_cause = |it: &&RunEvent| it.step().is_some_and(is_change) || it.at + JUST >= event.at;
+            // A poll or a heartbeat of another thread may come shortly before the line, and not in each search.
+            let is_cause = |it: &&RunEvent| {
+                job.has(it) || it.at + JUST >= event.at && (previous.is_none() || !job.is_idle(it))
+            };
             match job.step_before(index).filter(is_cause).and_then(RunEvent::step) {
                 Some(step) if job.reported_write(index).is_some() => {
                     self.pauses.push(place(step, Moment::After))

@@ -201,8 +201,12 @@ impl Search<'_, '_> {
         if name == "together" {
             return self.confirm();
         }
-        let Some(trial) = plan::named(&self.results.job, planned, name) else {
-            let message = format!("this program has no run `{name}`; its statements may have changed");
+        let Some(trial) = plan::named(&self.results.job, &planned, name) else {
+            let names: Vec<String> = planned.iter().map(Trial::to_string).collect();
+            let message = format!(
+                "this program has no run `{name}`; its statements may have changed. Its runs are: {}",
+                names.join(", ")
+            );
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         };
         self.results.planned = 1;
