@@ -211,3 +211,12 @@ fn a_service_that_remembers_requests_is_started_anew_for_each_run() {
     try_with(&project, &["--faults", "clock", "--request", "POST /"])
         .expect(1, &["starts the service anew", "no-lock:n"]);
 }
+
+#[test]
+fn an_event_loop_that_waits_as_long_as_a_key_lasts_finds_it_gone() {
+    let wait = "python3 -Sc 'import select; select.select([], [], [], 5)'";
+    let script = format!(
+        r#"for i in 1 2 3 4; do [ "$(ask "SET $$ 1 NX PX 5000")" = +OK ] || exit 1; {wait}; done; ask "INCR n""#
+    );
+    try_with(&job(&script), &["--replay", "together"]).expect(0, &[]);
+}

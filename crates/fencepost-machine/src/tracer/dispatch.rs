@@ -155,6 +155,7 @@ impl Tracer {
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         if self.programs[thread.program].is_open() {
             wait.deadline = thread.polling.stretch(wait.deadline, now);
+            wait.add_slack(now);
         }
         wait.keep_deadline(thread.interrupted.take().as_deref(), now);
         thread.readings.record_wait(wait.deadline, now);

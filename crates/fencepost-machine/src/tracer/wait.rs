@@ -4,7 +4,7 @@ use super::clocks::{Clock, Clocks};
 use super::memory;
 use super::registers::Registers;
 use super::table::{FUTEX_OPERATION, name_of};
-use fencepost_model::Instant;
+use fencepost_model::{Instant, Span};
 use libc::pid_t;
 
 #[derive(Clone, Copy, Debug)]
@@ -111,6 +111,17 @@ impl Wait {
         // With a time-out of zero the system call only polls or yields, so it needs no deadline.
         let deadline = duration.map(|nanos| Instant(now.0.saturating_add(nanos as u64)));
         Ok(wait(deadline).filter(|_| duration != Some(0)))
+    }
+
+    /// Lets a long wait for descriptors end late, as Linux does by up to 0.1 %. Programs rely on it without knowing: an
+    /// event loop that sets a key for 5 s and then waits for 5 s finds the key gone.
+    pub fn add_slack(&mut self, now: Instant) {
+        let name = name_of(self.entered.number);
+        if (name.contains("poll") || name.contains("select"))
+            && let Some(deadline) = self.deadline.as_mut().filter(|it| it.since(now) >= Span::from_secs(1))
+        {
+            deadline.0 = deadline.0.saturating_add(Span::from_millis(1).0);
+        }
     }
 
     fn is_sleep(&self) -> bool {
