@@ -2,7 +2,7 @@
 //! `scenarios/classics` and `scenarios/zoo` run under the largest random faults that their claims allow.
 //! `fencepost run claims --seeds 100000` runs many more seeds.
 
-use crate::support::{run_plan, shipped, shipped_scenarios};
+use crate::support::{run_plan, seeds, shipped, shipped_scenarios};
 use fencepost_model::{Commit, Gate, SettingKind, SettingSpec, Span, Standing, Verdict};
 use fencepost_scenario::{Scenario, Variant};
 use std::path::Path;
@@ -84,7 +84,7 @@ fn inside_its_claims_nothing_breaks() {
     for scenario in claims {
         assert!(scenario.within_claims, "{} has faults beyond the claims", scenario.id);
         for variant in &scenario.variants {
-            (0..SEEDS).for_each(|seed| assert_all_hold(scenario, variant, seed));
+            (0..seeds(15, SEEDS)).for_each(|seed| assert_all_hold(scenario, variant, seed));
         }
     }
 }

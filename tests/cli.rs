@@ -2,7 +2,7 @@
 //!
 //! The commands run in the root of the checkout. `SNAPSHOTS=overwrite` updates the expected output.
 
-use crate::support::{BINARY, CommandOutput, ROOT, TempProject, command_in};
+use crate::support::{BINARY, CommandOutput, ROOT, TempProject, command_in, seeds};
 use snapbox::{assert_data_eq, file, str};
 use std::process::Command;
 
@@ -115,7 +115,8 @@ fn wrong_arguments_are_254_and_help_is_0() {
 #[test]
 fn the_output_is_the_same_on_any_number_of_threads() {
     for detail in ["-v", "-q", "--format json"] {
-        let text_of = |jobs| output(&format!("run smoke classics --seeds 4 --jobs {jobs} {detail}")).stdout;
+        let run = format!("run smoke classics --seeds {} {detail}", seeds(2, 4));
+        let text_of = |jobs| output(&format!("{run} --jobs {jobs}")).stdout;
         let one = text_of("1");
         assert!(one.contains("classics") || one.contains("Summary"), "{one}");
         assert_eq!(text_of("2"), one);

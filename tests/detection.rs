@@ -1,7 +1,8 @@
 //! Tests that the property checkers find every expected violation and raise no false alarms.
 
 use crate::support::{
-    Misbehaviour, Run, ScriptedRun, TestSystem, acquire_once, quick_scenarios, run_plan, shipped_scenarios,
+    Misbehaviour, Run, ScriptedRun, TestSystem, acquire_once, quick_scenarios, run_plan, seeds,
+    shipped_scenarios,
 };
 use fencepost_model::Assumption::{
     self, BoundedDelay, BoundedDrift, BoundedPause, ClientClocksAgree, DurableNodes,
@@ -173,7 +174,7 @@ fn run_seeds(scenario: &Scenario, variant: &Variant) -> Found {
         let broken = scenario.expect.broken.get(&variant.name);
         let all = broken.is_none_or(|all| all.iter().all(|property| found.contains_key(property)));
         let mut listed = BLAMED.iter().filter(|line| line.0 == name).flat_map(|line| line.1);
-        if all && listed.all(|property| found.contains_key(property)) && seed + 1 >= MIN_SEEDS {
+        if all && listed.all(|property| found.contains_key(property)) && seed + 1 >= seeds(4, MIN_SEEDS) {
             break;
         }
     }

@@ -17,7 +17,9 @@ mod system;
 pub use cargo::{cargo_without_madsim, type_errors};
 pub use github::run_workflow;
 pub use misbehaving::Misbehaviour;
-pub use project::{BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, sleep_millis, succeed};
+pub use project::{
+    BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, seeds, sleep_millis, succeed,
+};
 pub use run::Run;
 pub use script::{ScriptedClient, acquire_once, wait_and_release};
 pub use scripted_run::ScriptedRun;

@@ -75,6 +75,11 @@ pub fn env_number(name: &str) -> Option<u64> {
         .map(|text| text.parse().unwrap_or_else(|_| panic!("{name} is no number: {text}")))
 }
 
+/// The number of seeds of a sweep: few in the gate, and many with `cargo xtask test --long`.
+pub fn seeds(few: u64, many: u64) -> u64 {
+    if env_number("FENCEPOST_LONG").is_some() { many } else { few }
+}
+
 #[expect(clippy::disallowed_methods, reason = "other processes run in real time")]
 pub fn sleep_millis(millis: u64) {
     std::thread::sleep(std::time::Duration::from_millis(millis));

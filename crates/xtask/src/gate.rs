@@ -46,7 +46,7 @@ fn run_steps(root: &Path, tier: Tier) -> TaskOutcome {
                 programs::run(root, programs::ProgramSelection::Swept)
             }
             (_, StepAction::Programs) => programs::run(root, programs::ProgramSelection::Tested),
-            (_, StepAction::Cargo(runtime, args)) => cargo(root, *runtime, &tier.arguments(args), &mut tests),
+            (_, StepAction::Cargo(runtime, args)) => cargo(root, *runtime, tier, args, &mut tests),
             (_, StepAction::ServiceLints) => {
                 programs::services::lint(root, programs::ProgramSelection::Tested)
             }
@@ -62,13 +62,21 @@ fn run_steps(root: &Path, tier: Tier) -> TaskOutcome {
     verdict(&rows)
 }
 
-fn cargo(root: &Path, runtime: BuildRuntime, args: &[&str], tests: &mut TestResults) -> TaskOutcome {
+fn cargo(
+    root: &Path,
+    runtime: BuildRuntime,
+    tier: Tier,
+    args: &[&'static str],
+    tests: &mut TestResults,
+) -> TaskOutcome {
     if let Some((subcommand, component)) = COMPONENTS.iter().find(|(subcommand, _)| *subcommand == args[0])
         && process::output_of(&mut process::cargo(root, runtime, &[subcommand, "--version"])).is_err()
     {
         return TaskOutcome::NotRun(format!("needs {component}: rustup component add {component}"));
     }
-    match process::stream(process::cargo(root, runtime, args), |line| tests.read(line)) {
+    let mut command = process::cargo(root, runtime, &tier.arguments(args));
+    command.envs(tier.variables());
+    match process::stream(command, |line| tests.read(line)) {
         Err(error) => TaskOutcome::NotRun(format!("cargo did not start: {error}")),
         Ok(status) if args[0] == "test" => tests.judge(status.success()),
         Ok(status) if status.success() => TaskOutcome::Passed,

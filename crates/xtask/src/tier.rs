@@ -68,6 +68,14 @@ impl Tier {
         }
     }
 
+    /// The environment of the tests. One thread more than there are processors fills the time in which a test waits.
+    pub fn variables(self) -> Vec<(&'static str, String)> {
+        let threads = std::thread::available_parallelism().map_or(1, usize::from) + 1;
+        let threads = std::env::var("RUST_TEST_THREADS").unwrap_or_else(|_| threads.to_string());
+        let long = (self == Tier::Long).then(|| ("FENCEPOST_LONG", "1".to_owned()));
+        long.into_iter().chain([("RUST_TEST_THREADS", threads)]).collect()
+    }
+
     /// Returns the arguments for cargo in this tier. Every tier selects the whole workspace, because other
     /// packages would mean other features of the dependencies, and so another build.
     pub fn arguments(self, args: &[&'static str]) -> Vec<&'static str> {

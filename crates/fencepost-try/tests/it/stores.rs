@@ -28,11 +28,12 @@ fn first_fault(mut search: FaultSearch, kind: FaultType) -> FaultRun {
 
 #[test]
 fn a_program_takes_the_same_course_with_the_model_and_with_a_real_server() {
-    compare_with_the_model(&LANGUAGES);
+    compare_with_the_model(&LANGUAGES[..1]);
 }
 
 #[test]
-fn long_sweep_of_a_rust_program_with_the_model() {
+fn long_sweep_of_more_languages_with_the_model() {
+    compare_with_the_model(&LANGUAGES[1..]);
     compare_with_the_model(&["rust"]);
 }
 
