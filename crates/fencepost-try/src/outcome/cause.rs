@@ -2,7 +2,7 @@
 
 use super::defects;
 use super::effects::Effect;
-use super::judge::{Symptom, has_deadlock};
+use super::judge::{Symptom, aborted_transaction, has_deadlock};
 use super::locks::{LockChange, LockEvent, LockKind};
 use super::reference::Reference;
 use super::stores;
@@ -112,9 +112,10 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
         Symptom::Hung(_) => return Cause::StuckLock.at(None),
         _ if matches!(run.schedule, Schedule::Serial(_)) => return Cause::NoOverlap.at(None),
         Symptom::Failed { .. } if deadlock.is_some() => return Cause::Deadlock.at(deadlock),
-        Symptom::Failed { .. } => {
+        Symptom::Failed { attempt, .. } => {
             let is_conflict = |fact: &Fact| matches!(fact, Fact::Failed { kind: Failure::Conflict, .. });
-            if let Some(index) = step_where(&|step| step.facts.iter().any(is_conflict)) {
+            let conflict = step_where(&|step| step.facts.iter().any(is_conflict));
+            if let Some(index) = conflict.or_else(|| aborted_transaction(run, *attempt)) {
                 return Cause::UnhandledConflict.at(Some(index));
             }
         }

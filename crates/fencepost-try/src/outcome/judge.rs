@@ -384,7 +384,9 @@ fn failures(run: &RunRecord, reference: &Reference) -> Option<Symptom> {
             Fact::Failed { code, message, .. } if !is_usual(code) => Some(message.clone()),
             _ => None,
         });
-        let error = error.into_iter().next();
+        let aborted = aborted_transaction(run, index).filter(|_| !was_refused(run, index, reference));
+        let aborted = aborted.map(|_| "a watched key has changed".to_owned());
+        let error = error.into_iter().next().or(aborted);
         let was_held =
             run.events.iter().any(|it| it.attempt == index && matches!(it.what, Happening::Held { .. }));
         let is_damage = match error {
@@ -393,6 +395,13 @@ fn failures(run: &RunRecord, reference: &Reference) -> Option<Symptom> {
         };
         is_damage.then_some(Symptom::Failed { attempt: index, error })
     })
+}
+
+/// The index of the attempt's last `EXEC`, if `WATCH` has aborted it. Redis sends no error for that.
+pub(super) fn aborted_transaction(run: &RunRecord, attempt: usize) -> Option<usize> {
+    let (index, step) =
+        run.steps(attempt).filter(|(_, it)| it.statement.name.starts_with("EXEC [")).last()?;
+    step.facts.iter().any(|fact| matches!(fact, Fact::Unmatched { .. })).then_some(index)
 }
 
 pub(super) fn has_deadlock(facts: &[Fact]) -> bool {
