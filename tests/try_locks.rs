@@ -62,6 +62,8 @@ fn a_late_renewal_must_not_take_the_lock_again() {
     let broken = r#"renew() { [ "$(script "if (c('get', k) or me) == me then return c('set', k, me, 'px', 1000) end")" = +OK ]; }"#;
     let work = r#"acquire; n=$(ask "GET n"); sleep 0.01; renew || exit 1; ask "SET n $((n + 1))"; release"#;
     tell_apart([broken, ""], work, "pause", "silent-reacquire:n");
+    let ignores = r#"renew() { owned "c('pexpire', k, ARGV[2])" 1000; true; }"#;
+    tell_apart([ignores, ""], work, "pause", "result-ignored:n");
 }
 
 #[test]
@@ -123,4 +125,18 @@ fn printed_lines_show_waiters_that_block_each_other() {
     run(enter).expect(0, &["nothing went wrong"]);
     run("[ $(ask 'INCR holders') = :1 ] || until [ $(ask 'GET holders') = 1 ]; do sleep 1; done")
         .expect(1, &["the waiters block each other"]);
+}
+
+#[test]
+fn a_transaction_that_watch_aborts_has_to_be_tried_again() {
+    let add = r#"add() { ask "WATCH n"; n=$(ask "GET n"); ask MULTI; ask "SET n $((n + 1))"; [ "$(ask EXEC)" = "*1" ]; }"#;
+    let twins = [format!("{add}; work() {{ add; }}"), format!("{add}; work() {{ add || add; }}")];
+    tell_apart([&twins[0], &twins[1]], "work", "none", "unhandled-conflict");
+}
+
+#[test]
+fn an_order_does_not_deliver_a_write_that_its_copy_has_timed_out_and_sent_again() {
+    let write = r#"write() { printf "SET n $1\r\n" >&3; read -rt 0.1 <&3 || { exec 3<>/dev/tcp/cache.test/6379; ask "SET n $1"; }; }"#;
+    let work = r#"until take; do sleep 0.1; done; n=$(ask "GET n"); sleep 0.3; write $((n + 1)); release"#;
+    try_lock(write, work, "none").expect(0, &[]);
 }

@@ -101,8 +101,24 @@ pub(super) fn after_expiry(
     // The threads of one attempt cannot be told apart, so one's grant would look like another's renewal.
     let (index, step) = later_writes(run, lost).next().filter(|_| run.attempts.len() > 1)?;
     let keeps_it = step.keys.iter().any(|key| key.name == lost.lock && key.is_written && key.after.is_some());
-    (keeps_it && last_effect > Some(index))
-        .then(|| Explanation { margin, ..Cause::SilentReacquire.at(Some(index)) })
+    let cause = if keeps_it { Cause::SilentReacquire } else { Cause::ResultIgnored };
+    (last_effect > Some(index) && (keeps_it || checks_before_write(run, lost.attempt, step, reference)))
+        .then(|| Explanation { margin, ..cause.at(Some(index)) })
+}
+
+/// Whether the copy of this attempt, when it works alone, renews its lock with this statement just before a write.
+/// Then it waits for the answer, which a renewal in the background does not.
+fn checks_before_write(run: &RunRecord, attempt: usize, renewal: &Step, reference: &Reference) -> bool {
+    reference.led_by(run.attempts[attempt].copy).take(1).any(|alone| {
+        reference.effects(alone, 0).iter().any(|effect| {
+            alone.steps(0).take_while(|(index, _)| *index < effect.index).last().is_some_and(
+                |(index, step)| {
+                    step.statement.name == renewal.statement.name
+                        && alone.events[effect.index].at.since(alone.events[index].at) <= LAST_MESSAGES
+                },
+            )
+        })
+    })
 }
 
 /// The cause if the copy of this attempt has an effect after its lease even when it works alone.

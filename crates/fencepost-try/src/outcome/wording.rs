@@ -200,8 +200,8 @@ pub(crate) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
             "Take the lock in one step, such as `SET key owner NX PX lease`, and check the result.",
         ),
         Cause::ResultIgnored => (
-            "A copy goes on although it did not get the lock.",
-            "Check the result of taking the lock, and wait or stop if it failed or timed out.",
+            "A copy goes on although it did not get the lock, or could not renew it.",
+            "Check the result of taking or renewing the lock, and wait or stop if it failed or timed out.",
         ),
         Cause::ForeignRelease => (
             "A copy removes the lock that another copy holds, so the next attempt gets in.",

@@ -2,7 +2,7 @@
 
 use super::connection::Queued;
 use super::{Gate, Hold, Message, Role, Testbed};
-use crate::record::{Happening, Step};
+use crate::record::{Happening, RunEvent, RunRecord, Step};
 use crate::schedule::Moment;
 use fencepost_wire::protocol::REDIS;
 use fencepost_wire::{Fact, Failure, Handling, Request, Statement, StatementKind};
@@ -144,7 +144,10 @@ impl Testbed {
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
         let was_answered = connection.holds_answer_to.take().is_some();
         let is_commit_held = connection.holds_commit_of.take().is_some();
-        let first = if was_answered { None } else { connection.waiting.pop_front().flatten() };
+        let mut first = if was_answered { None } else { connection.waiting.pop_front().flatten() };
+        // The copy has timed out and sent the statement again. A copy that was merely late would have sent only one.
+        let is_closed = !connection.socket.is_open();
+        first.take_if(|it| is_closed && it.step.as_ref().is_some_and(|step| was_resent(&self.record, step)));
         for reply in std::mem::take(&mut connection.held_replies) {
             self.transmit(id, Message::Reply(reply));
         }
@@ -157,6 +160,16 @@ impl Testbed {
         }
         self.forward_waiting(id)
     }
+}
+
+/// Whether the attempt that is held before this step has sent the same statement since then.
+fn was_resent(record: &RunRecord, held: &Step) -> bool {
+    let is_hold =
+        |it: &RunEvent| matches!(&it.what, Happening::Held { statement, .. } if *statement == held.statement);
+    record.events.iter().rposition(is_hold).is_some_and(|hold| {
+        let mut own = record.steps(record.events[hold].attempt);
+        own.any(|(index, step)| index > hold && step.statement.text == held.statement.text)
+    })
 }
 
 impl Gate {
