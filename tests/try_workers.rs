@@ -132,6 +132,8 @@ fn long_sweep_a_floor_and_accepted_names_keep_a_worker_green() {
 #[test]
 fn long_sweep_the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
     let kill = ["--faults", "kill"];
+    let text = queue("abort", &["--faults", "pause"]).stdout;
+    assert!(text.contains("Tried") && !text.contains("survives a second run"), "{text}");
     queue("pop", &kill).expect(1, &["not done within 24 hours", "at most once", "job-lost:after-kill"]);
     queue("mark-first", &kill).expect(1, &["POST pay.test/charges was never sent", "half-done:after-kill"]);
     queue("call", &kill).expect(1, &["POST pay.test/charges was sent again", "not-idempotent"]);

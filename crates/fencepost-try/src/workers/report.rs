@@ -169,7 +169,9 @@ impl WorkerResults {
         let of = |topic: Topic| {
             leading.iter().find(|it| it.0 == topic).map(|it| &self.runs[it.1]).filter(|it| it.is_exact())
         };
-        let pause = of(Topic::Takeover).and_then(|it| it.time_to(it.verdict.takeover));
+        // Some queues only mark the job of a silent copy as failed.
+        let runs_again = self.runs.iter().any(|it| it.verdict.has_claim && it.verdict.rerun.is_some());
+        let pause = of(Topic::Takeover).filter(|_| runs_again).and_then(|it| it.time_to(it.verdict.takeover));
         let kill = of(Topic::Recovery).and_then(|it| it.time_to(it.verdict.rerun));
         let is_harmless =
             |it: &Judged| matches!(it.cause, None | Some(WorkerCause::JobLost | WorkerCause::StuckLock));

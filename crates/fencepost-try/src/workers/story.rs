@@ -38,8 +38,10 @@ pub fn story(job: &Job, judged: &Judged) -> Vec<StoryStep> {
     } else {
         Instant::START
     };
-    let until =
-        damage.map_or(Instant::NEVER, |index| events[index].at).max(run.resumed.unwrap_or(Instant::START));
+    let effects = job.effects(events);
+    let gap = verdict.gap.and_then(|(gap, _)| effects.windows(2).find(|it| it[1].at.since(it[0].at) >= gap));
+    let until = damage.or(gap.map(|ticks| ticks[1].index)).map_or(Instant::NEVER, |index| events[index].at);
+    let until = until.max(run.resumed.unwrap_or(Instant::START));
     let (mut lines, mut repeats) = (Vec::new(), BTreeMap::new());
     for (index, event) in events
         .iter()
