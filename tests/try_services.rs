@@ -42,11 +42,28 @@ fn projects() -> Vec<Project> {
     serde_json::from_str(&list.expect("run `cargo xtask programs` first")).unwrap()
 }
 
+impl Project {
+    fn named(name: &str) -> Project {
+        let project = projects().into_iter().find(|it| it.name == name).expect("the project is in the list");
+        assert_eq!(project.problem, None, "{name} is not installed");
+        project
+    }
+
+    /// A fencepost command that runs in the project's folder, with its executables.
+    fn command(&self) -> Command {
+        let path = std::env::var_os("PATH").unwrap();
+        let path =
+            std::env::join_paths(self.path.iter().cloned().chain(std::env::split_paths(&path))).unwrap();
+        let mut command = crate::support::command_in(&self.folder, BINARY, "");
+        command.env("PATH", path);
+        command
+    }
+}
+
 /// Runs the cases with these names, and checks their answers. No names stand for all cases but the
 /// long ones, whose names begin with `more-`.
 fn check(project: &str, names: &[&str], options: &[&str]) {
-    let project = projects().into_iter().find(|it| it.name == project).expect("the project is in the list");
-    assert_eq!(project.problem, None, "{} is not installed", project.name);
+    let project = Project::named(project);
     let cases: Cases =
         toml::from_str(&std::fs::read_to_string(project.folder.join("cases.toml")).unwrap()).unwrap();
     assert!(names.iter().all(|name| cases.case.iter().any(|case| case.name == *name)), "{names:?}");
@@ -66,11 +83,8 @@ fn check(project: &str, names: &[&str], options: &[&str]) {
 
 /// Describes what is wrong with the result for a case; `None` if it is right.
 fn mistake(project: &Project, cases: &Cases, case: &Case, options: &[&str]) -> Option<String> {
-    let path = std::env::var_os("PATH").unwrap();
-    let path =
-        std::env::join_paths(project.path.iter().cloned().chain(std::env::split_paths(&path))).unwrap();
-    let mut command = Command::new(BINARY);
-    command.current_dir(&project.folder).env("PATH", path).args(["try", "--format", "json", "--for", "30m"]);
+    let mut command = project.command();
+    command.args(["try", "--format", "json", "--for", "30m"]);
     command.args(options).args(["--before", case.before.as_ref().unwrap_or(&cases.before)]);
     command.args(case.request.iter().flat_map(|request| ["--request", request]));
     command.args(case.header.iter().flat_map(|header| ["--header", header]));
@@ -99,7 +113,23 @@ fn mistake(project: &Project, cases: &Cases, case: &Case, options: &[&str]) -> O
 fn a_race_is_told_from_its_correct_twin() {
     let orders = ["--faults", "none"];
     check("go", &["for-update-autocommit", "for-update"], &orders);
-    check("django", &["release-before-commit"], &orders);
+}
+
+/// Times are left out, because they depend on the versions of the servers and of Python.
+#[test]
+fn the_story_in_the_readme_is_what_its_command_prints() {
+    let readme = std::fs::read_to_string(Path::new(ROOT).join("README.md")).unwrap();
+    let (_, story) = readme.split_once("```console\n$ fencepost try ").unwrap();
+    let (arguments, story) = story.split_once("\n```\n\n```text\n").unwrap();
+    let mut command = Project::named("django").command();
+    command.args(["try", "--faults", "none"]).args(shlex::split(arguments).unwrap());
+    let output = CommandOutput::of(&mut command).expect(1, &[]);
+    let timeless = |text: &str| {
+        let words: Vec<&str> = text.split_whitespace().collect();
+        let kept = words.windows(2).filter(|it| it[1] != "ms" && !it[0].starts_with("0.0"));
+        kept.map(|it| it[0]).collect::<Vec<_>>().join(" ")
+    };
+    assert!(timeless(&output).contains(&timeless(story.split_once("```").unwrap().0)), "{output}");
 }
 
 #[test]
