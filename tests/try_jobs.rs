@@ -220,3 +220,17 @@ fn an_event_loop_that_waits_as_long_as_a_key_lasts_finds_it_gone() {
     );
     try_with(&job(&script), &["--replay", "together"]).expect(0, &[]);
 }
+
+#[test]
+fn a_copy_that_succeeds_without_its_usual_write_is_noted() {
+    let notes = |create: &str| {
+        let project = job(&format!(
+            r#"exists() {{ [ "$(ask "EXISTS title")" = :1 ]; }}
+if [ $1 = read ]; then ask "HSETNX title text default"; elif exists; then ask "HSET title text new"; else {create}; fi"#
+        ));
+        let arguments = "try --faults none --server model -- bash job.sh read // bash job.sh write";
+        unwrapped(&mut project.command(arguments)).stdout.contains("dropped-write:title")
+    };
+    assert!(notes(r#"exists || ask "HSET title text new""#));
+    assert!(!notes(r#"ask "HSET title text new""#));
+}

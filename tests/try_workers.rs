@@ -47,7 +47,9 @@ while not stopping:
     for _ in range(10 if has("long") else 0):
         time.sleep(10)
         if not (stopping and has("lazy")): ask(f"EXPIRE q:lease {lease}")
+    began = time.time()
     time.sleep(2)
+    if has("timeout") and time.time() > began + 180: continue
     if has("beats"): ask("SET q:beat 1 EX 99")
     if has("overlooks"): ask("SET q:overlooked 1 EX 999999")
     if has("count"): ask("INCR total")
@@ -134,6 +136,8 @@ fn long_sweep_the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
     let kill = ["--faults", "kill"];
     let text = queue("abort", &["--faults", "pause"]).stdout;
     assert!(text.contains("Tried") && !text.contains("survives a second run"), "{text}");
+    queue("pop timeout", &["--faults", "pause"])
+        .expect(1, &["job-lost:after-pause", "Needs a pause of 179 s"]);
     queue("pop", &kill).expect(1, &["not done within 24 hours", "at most once", "job-lost:after-kill"]);
     queue("mark-first", &kill).expect(1, &["POST pay.test/charges was never sent", "half-done:after-kill"]);
     queue("call", &kill).expect(1, &["POST pay.test/charges was sent again", "not-idempotent"]);

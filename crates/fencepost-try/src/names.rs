@@ -15,7 +15,7 @@ fencepost_model::named! {
         OtherAnswers = "other-answers",
         /// a copy removed another's lock, and the data stayed right
         RemovedLock = "removed-lock",
-        /// a copy reported success, although a write that it always makes changed no row
+        /// a copy reported success, although a write that it always makes was left out or changed no row
         DroppedWrite = "dropped-write",
         /// a client sent a write again after its reply was lost
         RepeatedWrite = "repeated-write",

@@ -1,6 +1,7 @@
 //! Compares a run with the runs that do the same work without overlap.
 
 use super::defects;
+use super::effects::Effect;
 use super::locks::{self, LockChange, LockKind};
 use super::parts::{self, Part, PartKind, Parts, differing};
 use super::reference::Reference;
@@ -319,7 +320,9 @@ fn notes(run: &RunRecord, found: &Parts, known: &[(&Serial, Parts)], reference: 
     if has_more_successes || is_unusual && !has_reason && !has_waited {
         notes.push(Symptom::OtherAnswers);
     }
-    notes.extend(dropped_write(run, reference).map(Symptom::DroppedWrite));
+    notes.extend(
+        dropped_write(run, reference).or_else(|| skipped_work(run, reference)).map(Symptom::DroppedWrite),
+    );
     let stale =
         found.iter().filter(|(name, part)| part.kind == PartKind::ExpiringKeys && is_unexplained(name));
     notes.extend(stale.map(|(name, _)| Symptom::StaleKeys(name.clone())));
@@ -351,6 +354,24 @@ fn dropped_write(run: &RunRecord, reference: &Reference) -> Option<String> {
             (!writes(run, attempt, &step.statement.name)).then(|| object.clone())
         }
         _ => None,
+    })
+}
+
+/// A part that a copy writes in every order without overlap, if here it succeeds without any effect, and met no lock.
+fn skipped_work(run: &RunRecord, reference: &Reference) -> Option<String> {
+    let is_idle = |it: &usize| {
+        run.attempts[*it].is_success()
+            && reference.effects(run, *it).is_empty()
+            && !was_refused(run, *it, reference)
+    };
+    (0..run.attempts.len()).filter(is_idle).find_map(|attempt| {
+        let first_part = |path: Vec<Effect>| path.into_iter().flat_map(|effect| effect.parts).next();
+        reference
+            .paths(run.attempts[attempt].copy)
+            .into_iter()
+            .map(first_part)
+            .collect::<Option<Vec<_>>>()?
+            .pop()
     })
 }
 

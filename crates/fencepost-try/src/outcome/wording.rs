@@ -89,7 +89,7 @@ pub(super) fn headline(finding: &OutcomeFinding, reference: &Reference) -> Strin
             format!("{name} has a value that it never has without overlap, until it expires")
         }
         Symptom::DroppedWrite(name) => {
-            format!("a copy reported success, although its write to {name} changed nothing")
+            format!("a copy reported success, although its write to {name} was left out or changed nothing")
         }
         Symptom::RemovedForeignLock(lock) => format!("a copy removed {lock} while another copy held it"),
         Symptom::RepeatedWrite => {

@@ -95,7 +95,7 @@ impl WorkerResults {
         let judged = &self.runs[index];
         let (Some(trial), Some(harmful)) = (&judged.run.trial, judged.pause()) else { return Vec::new() };
         let is_probe = matches!(trial.fault, WorkerFault::Pause(PauseEnd::After(_)));
-        if judged.cause != Some(WorkerCause::LeaseRanOut)
+        if !matches!(judged.cause, Some(WorkerCause::LeaseRanOut | WorkerCause::JobLost))
             || harmful < SHORT_PAUSE
             || !is_probe && judged.repeat().is_some()
         {
