@@ -179,6 +179,9 @@ fn a_service_gets_its_requests_with_headers_and_bodies() {
     let options = ["--faults", "clock", "-H", "Item: tea", "--request", "POST / -d cup"];
     try_with(&project, &options).expect(1, &["teacup is 1 instead of 2"]);
     try_with(&project, &[&options[..], &["--request", "POST / -d pot"]].concat()).expect(0, &["orders"]);
+    let wrong = service("if self.body: self.status = 400\nelse: ask('INCR n')");
+    try_with(&wrong, &["--request", "POST /", "--request", "POST / -d x"])
+        .expect(2, &["w2 answered 400", "in every order"]);
     let send = r#"exec 3<>/dev/tcp/127.0.0.1/${FENCEPOST_URL##*:}; printf 'POST / HTTP/1.0\r\nItem: jam\r\n\r\n' >&3; cat <&3"#;
     project.write("send.sh", send);
     try_with(&project, &["--faults", "clock", "--send", "bash send.sh"])

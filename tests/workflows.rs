@@ -50,6 +50,8 @@ fn a_workflow_installs_the_project_and_joins_its_parts() {
     let release = release(&project);
     project.write("package.json", r#"{"scripts": {"build": "echo redis-cli incr stock > job.sh"}}"#);
     project.write("try.toml", "program = ['sh', 'job.sh']\nfaults = 'kill'\nredis = 6379");
+    let second = format!("new workflow try --out second.yml --binary {release} -- worker");
+    project.run(&second).expect(0, &["The workflow runs try.toml, and not"]);
     project.run(&format!("new workflow try --parts 2 --binary {release}")).expect(0, &["Kept   try.toml"]);
     let output = run_workflow(project.folder.path(), ".github/workflows/fencepost-try.yml");
     assert!(

@@ -5,9 +5,9 @@ use super::locks::{KnownLocks, LockKind};
 use super::parts::differing;
 use super::pool::{Job, Pool};
 use super::reference::{Hints, Reference};
-use crate::record::{Attempt, RunRecord, Step};
+use crate::record::{Answer, Attempt, RunRecord, Step};
 use crate::schedule::{Schedule, Serial};
-use crate::story::{copy_name, time};
+use crate::story::{copy_name, shorten, time};
 use crate::testbed::{MAX_EVENTS, Subject};
 use fencepost_model::Span;
 use std::collections::BTreeSet;
@@ -168,8 +168,7 @@ fn without_basis(subject: &Subject, reference: &Reference) -> Option<Unjudgeable
         |run: &RunRecord| (0..run.attempts.len()).any(|it| !reference.effects(run, it).is_empty());
     let is_checked = subject.setup.after.is_some() && reference.usual().any(super::stores::is_used);
     let (message, help) = if !reference.usual().any(has_effects) && !is_checked {
-        let answer =
-            run.attempts[0].answer().map(|it| super::wording::answered(it, true)).unwrap_or_default();
+        let answer = run.attempts[0].answer().map(with_reason).unwrap_or_default();
         let help = match subject.is_service() {
             _ if super::stores::is_used(run) => {
                 "the data in the store cannot be compared, so check them with `--after COMMAND`"
@@ -178,6 +177,8 @@ fn without_basis(subject: &Subject, reference: &Reference) -> Option<Unjudgeable
             false => "if it prints a line when its work is done, name that line with `--effect REGEX`",
         };
         (format!("no work was seen: w1 {answer}, and changed no table or key and called nobody"), help)
+    } else if let Some(message) = refused_request(subject, reference) {
+        (message, "check that request, and prepare its data with `--before COMMAND`")
     } else if !repeats(reference) {
         let parts = unstable(reference).into_iter().collect::<Vec<_>>().join(", ");
         let what = if parts.is_empty() { "the answers or the check".to_owned() } else { parts };
@@ -192,6 +193,25 @@ fn without_basis(subject: &Subject, reference: &Reference) -> Option<Unjudgeable
         has_begun: run.steps(0).next().is_some() || subject.is_service(),
         fallback: (!subject.is_service()).then_some(Fallback::LockSearch),
     })
+}
+
+/// Describes a request that is refused in every order, and has no effect. Nothing would overlap with the other one.
+fn refused_request(subject: &Subject, reference: &Reference) -> Option<String> {
+    (0..subject.work.len()).filter(|_| subject.is_service()).find_map(|copy| {
+        let own = || reference.usual().flat_map(|run| &run.attempts).filter(move |it| it.copy == copy);
+        let is_refused = !own().any(Attempt::is_success) && reference.paths(copy).iter().all(Vec::is_empty);
+        let answer = own().next()?.answer().filter(|_| is_refused)?;
+        Some(format!("{} {} in every order, and changed nothing", copy_name(copy), with_reason(answer)))
+    })
+}
+
+/// The answer in words. That of a refused request has the beginning of its body.
+fn with_reason(answer: &Answer) -> String {
+    let words = super::wording::answered(answer, true);
+    match answer {
+        Answer::Http { status: 400.., body } => format!("{words} with {}", shorten(&body.to_string(), 100)),
+        _ => words,
+    }
 }
 
 fn unstable(reference: &Reference) -> BTreeSet<String> {

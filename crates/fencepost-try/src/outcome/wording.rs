@@ -181,7 +181,8 @@ pub(crate) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
         Cause::NoLock => (
             "Nothing keeps the copies apart between reading and writing.",
             "Let the database decide in one step: a unique constraint, an increment in SQL, or a condition in the write \
-             whose result you check. Or read and write in one transaction, with FOR UPDATE or an advisory lock.",
+             whose result you check. Or read and write in one transaction, with an advisory lock or FOR UPDATE on a row \
+             that exists.",
         ),
         Cause::WrongKey => (
             "The copies work on the same data under different locks.",

@@ -87,7 +87,8 @@ impl WorkerCause {
     /// The name, the explanation and the cure.
     pub const fn texts(self) -> [&'static str; 3] {
         const IDEMPOTENT: &str = "Make the job idempotent: send an idempotency key with each call, and write with a \
-            unique key or a condition.";
+            unique key or a condition. If the queue is in your database, mark the job as done in the transaction that \
+            does its work.";
         match self {
             WorkerCause::NoLock => [
                 "no-lock",

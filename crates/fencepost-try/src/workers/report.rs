@@ -205,7 +205,7 @@ impl WorkerResults {
         let copies: BTreeSet<usize> = self.runs[0].run.record.attempts.iter().map(|it| it.copy).collect();
         let repeats = format!("Of a repeated step, only the first {MAX_REPEATS} were places.");
         let sentences = [
-            (true, "Workers get no broken connections, server faults or clock steps."),
+            (true, "Broken connections, server faults and clock steps are not tried on workers."),
             (self.job.marks.values().any(|count| *count > MAX_REPEATS), &repeats),
             (
                 self.runs.iter().any(|it| plan::is_like_kill(&it.run)),

@@ -134,6 +134,9 @@ pub(super) fn explain(test: &TestSetup, obstacle: Unjudgeable, stop: &StopFlag) 
     if test.args.format != TryFormat::Json {
         print(report::summary(&program, None, false).trim_start());
     }
+    if test.args.log.is_some() {
+        print_stderr(&report::margin_note("Note", "No log is written, because no run was judged."));
+    }
     super::write(test, &program, stop)
 }
 

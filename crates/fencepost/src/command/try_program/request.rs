@@ -76,6 +76,17 @@ fn request(text: &str, options: &Options) -> Result<Work, String> {
     let own: Vec<&String> = curl.data.iter().chain(&curl.json).collect();
     let pieces = if own.is_empty() { options.data.iter().collect() } else { own };
     let body = pieces.iter().map(|piece| read_body(piece)).collect::<Result<Vec<_>, _>>()?.join(&b'&');
+    let is_json = |(name, value): &(String, String)| {
+        name.eq_ignore_ascii_case("content-type") && value.starts_with("application/json")
+    };
+    if !body.is_empty()
+        && headers.iter().any(is_json)
+        && serde_json::from_slice::<serde_json::Value>(&body).is_err()
+    {
+        return Err(
+            "its body is not JSON; quotes work as in a shell, so put the whole body in quotes".to_owned()
+        );
+    }
     let method = method
         .map_or(if pieces.is_empty() { "GET" } else { "POST" }.to_owned(), |it| it.to_ascii_uppercase());
     let port = host.as_ref().and_then(|host| host.rsplit_once(':')?.1.parse().ok());
@@ -149,6 +160,7 @@ mod tests {
             ("POST buy", "begin with `/`"),
             ("POST /buy {}", "after `-d`"),
             ("POST /buy -d 'x", "quote"),
+            (r#"POST /buy --json {"n":1}"#, "not JSON"),
             ("/buy -H nothing", "`Name: value`"),
             ("/buy --form a=b", "--form"),
             ("/buy -d @missing.json", "cannot be read"),

@@ -5,7 +5,7 @@ name: lock settings
 
 on:
   push:
-    branches: [main]
+    branches: [main, master]
   pull_request:
 
 permissions:

@@ -40,6 +40,11 @@ pub(super) fn write(
     created.write(path, text)?;
     if file.exists() {
         created.keep(file);
+        if !program.is_empty() {
+            let note = "The workflow runs try.toml, and not the program that you typed. For a second check, write \
+                        `fencepost new try --out FILE -- PROGRAM`, and add a step for that file.";
+            created.note(note.to_owned());
+        }
         return Ok(());
     }
     try_program::write(file, program, &proposal, created)

@@ -5,7 +5,7 @@ name: lock under faults
 
 on:
   push:
-    branches: [main]
+    branches: [main, master]
   pull_request:
 
 permissions:
