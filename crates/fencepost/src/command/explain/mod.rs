@@ -29,6 +29,7 @@ const SYNONYMS: &[(&str, &str)] = &[
     ("fencing-token", "token"),
     ("idempotency-key", "once-per-key"),
     ("injection-point", "place"),
+    ("places", "place"),
     ("instance", "copy"),
     ("copies", "copy"),
     ("w1", "copy"),
