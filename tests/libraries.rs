@@ -62,6 +62,8 @@ fn long_sweep_of_more_libraries() {
         ("redislock", "bsm-redislock", "long-work,late-grant,late-release"),
         ("python", "redis-py-sentinel", "long-work"),
         ("python-redis-lock", "python-redis-lock", "long-work,pause,error-reply,lost-reply"),
+        ("python-redis-lock", "python-redis-lock-fraction", "no-fault"),
+        ("go", "redsync-redlock", "late-release"),
         ("node", "redlock4", "dead-holder"),
         ("redis-lock", "redis-lock", "long-work,late-grant,late-release"),
         ("java", "redisson", "long-work,dead-holder"),
@@ -94,4 +96,19 @@ fn the_published_page_shows_a_recorded_result_for_every_worker() {
     let published = body(&Path::new(ROOT).join(PUBLISHED));
     assert!(published == body(folder.path()), "`cargo xtask libraries --only` writes the pages again");
     assert!(!published.contains("no result has been recorded"));
+    for condition in
+        ["the same host name", "unless renewed with", "built by us", "the server's clock", "at a renewal"]
+    {
+        assert!(published.contains(condition), "no cell says `{condition}`");
+    }
+}
+
+#[test]
+fn the_result_of_another_program_is_left_off_the_page() {
+    let folder = copy_of_results();
+    let path = folder.path().join("results/redsync.json");
+    fs::write(&path, fs::read_to_string(&path).unwrap().replace("WithTries(3000)", "WithTries(3)")).unwrap();
+    survey(folder.path(), "--only").expect(0, &[]);
+    let page = fs::read_to_string(folder.path().join("index.html")).unwrap();
+    assert!(page.contains("redsync: no result has been recorded") && !page.contains("\"redsync.html"));
 }

@@ -1,5 +1,6 @@
 //! The survey of real lock libraries: its recorded results, and the pages that show them.
 
+mod cell;
 mod index;
 mod library;
 
@@ -29,12 +30,43 @@ pub struct LibraryWorker {
     /// The library's lease or session time-out. `None` if it has none, or if fencepost can read it from the
     /// expiry of the Redis key.
     pub lease: Option<Span>,
-    /// The command that runs the program with fencing tokens; `None` if the library has no tokens.
+    /// The command that runs the program with fencing tokens; `None` if there is no such program.
     pub fenced: Option<Vec<String>>,
-    /// The library's value that serves as the fencing token.
+    /// The value that serves as the fencing token.
     pub token: Option<String>,
     #[serde(default)]
     pub issue: Vec<KnownIssue>,
+    /// The library's way to renew a lease, if this program does not use it.
+    #[serde(default, skip_serializing)]
+    pub renewal: Option<String>,
+    /// The library's way to ask whether a lock is still held, if this program does not use it.
+    #[serde(default, skip_serializing)]
+    pub check: Option<String>,
+    /// The conditions under which answers hold. Each is shown wherever its answer is.
+    #[serde(default, skip_serializing)]
+    pub condition: BTreeMap<SurveyQuestion, String>,
+    /// The questions that a documented option is asked. Empty for a row of the main tables.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub questions: Vec<SurveyQuestion>,
+    /// The length of the work for [`SurveyQuestion::NoFault`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<Span>,
+}
+
+impl LibraryWorker {
+    /// Whether this is a row of the table of documented options.
+    pub fn is_option(&self) -> bool {
+        !self.questions.is_empty()
+    }
+
+    /// Whether both lead to the same runs. Their descriptions may differ.
+    pub fn runs_like(&self, other: &LibraryWorker) -> bool {
+        let inputs = |it: &LibraryWorker| {
+            let commands = (it.command.clone(), it.fenced.clone());
+            (it.version.clone(), commands, it.store, it.lease, it.questions.clone(), it.work)
+        };
+        inputs(self) == inputs(other)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -130,11 +162,12 @@ pub enum SurveyQuestion {
     DataLoss,
     Failover,
     Clock,
+    NoFault,
 }
 
 impl SurveyQuestion {
     /// Each question with its heading and its full text.
-    pub const ALL: [(SurveyQuestion, &str, &str); 14] = [
+    pub const ALL: [(SurveyQuestion, &str, &str); 15] = [
         (Self::LongWork, "Work outlives the lease", "What happens if the work takes longer than the lease?"),
         (Self::Pause, "Longest safe pause", "How long may the holder pause before it writes?"),
         (Self::Told, "Holder is told of the loss", "Is a holder told that it has lost the lock, and when?"),
@@ -153,6 +186,7 @@ impl SurveyQuestion {
         (Self::DataLoss, "Restart without data", "What if the server restarts without its data?"),
         (Self::Failover, "Failover", "What if a replica that is 100 ms behind takes over?"),
         (Self::Clock, "Clock step", "What if a wall clock is moved by more than the lease?"),
+        (Self::NoFault, "No fault", "Do two copies take turns if nothing goes wrong?"),
     ];
 
     /// The name in files, links and options, such as `long-work`.
@@ -177,6 +211,7 @@ pub enum LibraryDefect {
     NeverFree,
     Hang,
     Crash,
+    WithoutFault,
 }
 
 impl LibraryDefect {
@@ -215,21 +250,10 @@ impl LibraryDefect {
                 "An error in the background ends the whole process",
                 "The error reaches the caller, who can handle it.",
             ),
+            Self::WithoutFault => (
+                "The lock fails without any fault",
+                "Both copies do their work, one after the other. A value that cannot work is refused at once.",
+            ),
         }
-    }
-}
-
-impl SurveyAnswer {
-    /// The answer with a symbol for its grade, so that colour is not the only cue.
-    fn marked(&self) -> maud::Markup {
-        let (class, mark) = match self.grade {
-            SurveyGrade::NotTried => ("aside", ""),
-            SurveyGrade::Fine => ("", ""),
-            SurveyGrade::Disrupted => ("open", "△\u{a0}"),
-            SurveyGrade::Broken => ("bad", "✗\u{a0}"),
-        };
-        let text =
-            self.text.strip_suffix(" s").map_or(self.text.clone(), |number| format!("{number}\u{a0}s"));
-        maud::html! { span class=(class) { (mark) (text) @if self.repeats == Some(false) { "\u{a0}†" } } }
     }
 }

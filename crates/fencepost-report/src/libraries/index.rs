@@ -1,6 +1,8 @@
 //! The index page of the library survey: a table with each library's answer to each question.
 
-use super::{LibraryDefect, LibraryResult, OmittedLibrary, SurveyGrade, SurveyQuestion, kebab_name};
+use super::{
+    LibraryDefect, LibraryResult, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion, kebab_name,
+};
 use crate::page::{document, format};
 use maud::{Markup, html};
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,12 +10,14 @@ use std::collections::{BTreeMap, BTreeSet};
 const TITLE: &str = "What lock libraries do when something goes wrong";
 
 pub fn index_page(results: &[LibraryResult], omitted: &[OmittedLibrary]) -> String {
-    let (holder, store) = SurveyQuestion::ALL.split_at(7);
+    let (holder, store) = SurveyQuestion::ALL[..14].split_at(7);
+    let (varied, rows): (Vec<_>, Vec<_>) = results.iter().partition(|it| it.worker.is_option());
     let body = html! {
         main.survey {
-            (head(results))
-            section #holder { h2 { "When the holder is slow, cut off or dead" } (table(results, holder)) }
-            section #store { h2 { "When the network or the server fails" } (table(results, store)) }
+            (head(results, &rows, &varied))
+            section #holder { h2 { "When the holder is slow, cut off or dead" } (table(&rows, holder)) }
+            section #store { h2 { "When the network or the server fails" } (table(&rows, store)) }
+            section #options { h2 { "With other documented options" } (options(&varied)) }
             section #defects { h2 { "What libraries could do better" } (defects(results)) }
             section #method { h2 { "How this was measured" } (method(results)) }
             section #limits { h2 { "What was not tried" } (limits(omitted)) }
@@ -26,19 +30,34 @@ fn distinct(results: &[LibraryResult], field: fn(&LibraryResult) -> &str) -> Vec
     results.iter().map(field).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
-fn head(results: &[LibraryResult]) -> Markup {
+/// `rows` are the results in the main tables, and `varied` those with other options.
+fn head(results: &[LibraryResult], rows: &[&LibraryResult], varied: &[&LibraryResult]) -> Markup {
+    let broken = |question| {
+        let is_broken = move |it: &SurveyAnswer| it.grade == SurveyGrade::Broken;
+        rows.iter().filter(move |it| it.answers.get(&question).is_some_and(is_broken)).map(|it| &it.worker)
+    };
+    let (slow, untold) = (broken(SurveyQuestion::LongWork), broken(SurveyQuestion::Told));
+    let renewable = slow.clone().filter(|it| it.renewal.is_some()).count();
+    let checkable = untold.clone().filter(|it| it.check.is_some()).count();
+    let plain = varied.iter().filter(|it| it.answers.contains_key(&SurveyQuestion::NoFault));
+    let failing = plain.clone().filter(|it| it.defects.contains_key(&LibraryDefect::WithoutFault)).count();
     let cards = [
         (
-            SurveyQuestion::LongWork,
-            SurveyGrade::Broken,
-            "lose an update without any fault if the work is slow",
+            slow.count(),
+            rows.len(),
+            format!(
+                "do not renew their lease, and lose an update if the work outlasts it. In {renewable} of them, the library offers renewal."
+            ),
         ),
-        (SurveyQuestion::Told, SurveyGrade::Broken, "do not tell a working holder that its lock is gone"),
-        (SurveyQuestion::Token, SurveyGrade::Fine, "have a fencing token that stopped the late write"),
+        (
+            untold.count(),
+            rows.len(),
+            format!(
+                "do not tell a working holder that its lock is gone. In {checkable} of them, the holder can check."
+            ),
+        ),
+        (failing, plain.count(), "other options, such as no expiry or a lease of 2.9\u{a0}s, make the lock fail without any fault.".to_owned()),
     ];
-    let count = |question, grade| {
-        results.iter().filter_map(|it| it.answers.get(&question)).filter(|it| it.grade == grade).count()
-    };
     html! {
         header {
             p.eyebrow { "fencepost · measured on " (distinct(results, |it| &it.date).join(", ")) }
@@ -46,16 +65,15 @@ fn head(results: &[LibraryResult]) -> Markup {
             p.verdict {
                 "We ran " (distinct(results, |it| &it.worker.repository).len()) " unmodified libraries in "
                 (distinct(results, |it| &it.worker.language).len()) " languages against real servers, in "
-                (results.len()) " configurations. Each result links to its run, and to the command that repeats it."
+                (rows.len()) " configurations and with " (varied.len()) " further options. Each result links to its run, and to the command that repeats it."
             }
             div.answers {
-                @for (question, grade, text) in cards {
-                    div.card { p.pick { (count(question, grade)) " of " (results.len()) } (text) }
-                }
+                @for (count, all, text) in cards { div.card { p.pick { (count) " of " (all) } (text) } }
             }
             p.note {
                 span.bad { "✗" } " two holders worked at once, or nobody could go on. "
                 span.open { "△" } " work failed or waited, and no data were damaged. "
+                "The small print in a cell is the condition under which it holds. "
                 "Many marks show a limit of leases or of a server, and not a mistake of the library. "
                 a href="#defects" { "What libraries could do better" } " is listed separately."
             }
@@ -63,7 +81,7 @@ fn head(results: &[LibraryResult]) -> Markup {
     }
 }
 
-fn table(results: &[LibraryResult], questions: &[(SurveyQuestion, &str, &str)]) -> Markup {
+fn table(results: &[&LibraryResult], questions: &[(SurveyQuestion, &str, &str)]) -> Markup {
     html! {
         details {
             summary { "What the columns mean" }
@@ -77,14 +95,47 @@ fn table(results: &[LibraryResult], questions: &[(SurveyQuestion, &str, &str)]) 
             @for result in results {
                 @let worker = &result.worker;
                 tr {
-                    th scope="row" {
-                        a href={ (worker.id) ".html" } title=(worker.settings) { (worker.id) } " " (worker.version)
-                        br; span.aside { (worker.language) " · " (result.server) }
-                    }
+                    (row_heading(result))
                     @for (question, heading, _) in questions {
                         td data-label=(heading) {
                             @if let Some(answer) = result.answers.get(question) {
-                                a href={ (worker.id) ".html#" (question.name()) } { (answer.marked()) }
+                                a href={ (worker.id) ".html#" (question.name()) } { (result.cell(*question, answer)) }
+                            }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn row_heading(LibraryResult { worker, server, .. }: &LibraryResult) -> Markup {
+    html! {
+        th scope="row" {
+            a href={ (worker.id) ".html" } title=(worker.settings) { (worker.id) } " " (worker.version)
+            br; span.aside { (worker.language) " · " (server) }
+        }
+    }
+}
+
+fn options(results: &[&LibraryResult]) -> Markup {
+    html! {
+        p {
+            "Renewal, no expiry, leases with a fraction of a second, and retries. Each row is asked only a few "
+            "questions."
+        }
+        table.stack.libraries {
+            thead { tr { @for heading in ["Library", "Option", "Result"] { th scope="col" { (heading) } } } }
+            @for result in results {
+                tr {
+                    (row_heading(result))
+                    td { (format::sentence(&result.worker.settings)) }
+                    td {
+                        @for (question, heading, _) in SurveyQuestion::ALL {
+                            @if let Some(answer) = result.answers.get(&question) {
+                                div { a href={ (result.worker.id) ".html#" (question.name()) } {
+                                    span.aside { (heading) ": " } (result.cell(question, answer))
+                                } }
                             }
                         }
                     }
@@ -95,9 +146,11 @@ fn table(results: &[LibraryResult], questions: &[(SurveyQuestion, &str, &str)]) 
 }
 
 fn defects(results: &[LibraryResult]) -> Markup {
-    let mut affected = BTreeMap::<LibraryDefect, Vec<&str>>::new();
+    let mut affected = BTreeMap::<LibraryDefect, Vec<(&str, Option<&str>)>>::new();
     for result in results {
-        result.defects.keys().for_each(|defect| affected.entry(*defect).or_default().push(&result.worker.id));
+        for (defect, run) in &result.defects {
+            affected.entry(*defect).or_default().push((&result.worker.id, result.condition_of(run)));
+        }
     }
     html! {
         p {
@@ -107,9 +160,10 @@ fn defects(results: &[LibraryResult]) -> Markup {
         @for (defect, ids) in affected {
             h3 { (defect.observed_and_expected().0) }
             p {
-                @for (index, id) in ids.iter().enumerate() {
+                @for (index, (id, condition)) in ids.iter().enumerate() {
                     @if index > 0 { " · " }
                     a href={ (id) ".html#" (kebab_name(defect)) } { (id) }
+                    @if let Some(it) = condition { span.aside { " (" (format::sentence(it)) ")" } }
                 }
             }
         }
@@ -123,7 +177,8 @@ fn method(results: &[LibraryResult]) -> Markup {
         p {
             "Two copies of a small program take the lock, read a number from Redis, work, and write the number "
             "plus one. Each program follows its library's documentation, and stops if the library reports a loss. "
-            "It uses the default lease, or 30 s if there is none, and waits for the lock for up to ten minutes."
+            "It uses the default lease, or 30 s if there is none, and waits for the lock for up to ten minutes. "
+            "If a longer wait would change what the library does in other ways, the program waits in its own loop."
         }
         p {
             code { "fencepost try" } " runs the programs and the servers in virtual time, with one fault in each "
@@ -134,7 +189,8 @@ fn method(results: &[LibraryResult]) -> Markup {
         p {
             "“Late” and “ahead” count from the moment at which the next holder begins to work. A library that "
             "renews its lease is paused or cut off just before a renewal. Callbacks, signals and errors count as "
-            "telling the holder; a flag or a deadline that the program would have to poll does not."
+            "telling the holder, and so does a flag that the library's own examples check. A request or a deadline "
+            "that the program could check does not count, and is named in the cell."
         }
         pre { "cargo xtask libraries" }
     }
@@ -144,6 +200,7 @@ fn limits(omitted: &[OmittedLibrary]) -> Markup {
     html! {
         ul {
             li { "Other versions and settings, and every other moment. “Recovers” holds only for the runs shown." }
+            li { "Fencing, in most rows. “Not tried” means that we wrote no fenced program, not that there can be none." }
             li { "Clusters. etcd, ZooKeeper, Consul and the databases had one server, so they had no failover." }
             li { "A Consul agent beside each program. The programs talked to the server directly." }
             li { "Error replies of servers other than Redis, TLS, connection poolers, and TCP keepalive." }

@@ -14,6 +14,12 @@ pub fn library_page(result: &LibraryResult) -> String {
                 p.eyebrow { a href="index.html" { "All libraries" } " · measured on " (result.date) }
                 h1 { (title) }
                 p.verdict { (format::capitalised(&worker.settings)) ", against " (result.server) "." }
+                @if let Some(renewal) = &worker.renewal {
+                    p {
+                        "This program does not renew its lease. The library can, with " (format::sentence(renewal))
+                        ": see " a href="index.html#options" { "the other options" } "."
+                    }
+                }
                 p.note {
                     "w1, w2 and w3 are copies of " a href="#program" { "one program" } ". "
                     code { "cargo xtask programs --all" } " installs it, and "
@@ -22,7 +28,7 @@ pub fn library_page(result: &LibraryResult) -> String {
             }
             @for (question, _, text) in SurveyQuestion::ALL {
                 @if let Some(it) = result.answers.get(&question) {
-                    section id=(question.name()) { h2 { (text) } (answer(result, it)) }
+                    section id=(question.name()) { h2 { (text) } (answer(result, question, it)) }
                 }
             }
             @for (defect, run) in &result.defects {
@@ -42,9 +48,9 @@ fn command(result: &LibraryResult, run: &SurveyRun) -> String {
     format!("(cd {} && {})", result.folder, run.command)
 }
 
-fn answer(result: &LibraryResult, answer: &SurveyAnswer) -> Markup {
+fn answer(result: &LibraryResult, question: SurveyQuestion, answer: &SurveyAnswer) -> Markup {
     html! {
-        p.verdict { strong { (answer.marked()) } }
+        p.verdict { strong { (result.cell(question, answer)) } }
         @if let Some((worst, others)) = answer.runs.split_first() {
             p { (format::sentence(&worst.summary)) }
             (story_table(&worst.story))
@@ -62,10 +68,11 @@ fn report(result: &LibraryResult, defect: LibraryDefect, run: &SurveyRun) -> Str
     let worker = &result.worker;
     let issues = worker.issue.iter().filter(|issue| issue.defect == defect);
     let related: String = issues.map(|issue| format!("This may be related to {}\n", issue.url)).collect();
+    let condition = result.condition_of(run).map_or(String::new(), |it| format!("Note: {it}.\n"));
     format!(
         "Thank you for {library}. We saw this while testing it under faults.\n\n\
          Version: {library} {}, against {}\nSettings: {}\n\n\
-         Observed: {}\n\n{}\nExpected: {}\n\n\
+         Observed: {}\n{condition}\n{}\nExpected: {}\n\n\
          To repeat it with the program below, in a checkout of fencepost:\n{}\n\n\
          {related}If this is intended, or if we have used the library wrongly, we will gladly correct our results.",
         worker.version,

@@ -78,6 +78,21 @@ impl Experiment {
         work: Span,
         options: &str,
     ) -> io::Result<Rc<Experiment>> {
+        let experiment = Self::unchecked(waiters, survey, command, work, options)?;
+        match obstacle(&experiment.baseline, &command[0]) {
+            Some((message, help)) => Err(io::Error::other(format!("{message}; {help}"))),
+            None => Ok(experiment),
+        }
+    }
+
+    /// Like [`Experiment::with_waiters`], but accepts a run in which no lock could be recognised.
+    pub fn unchecked(
+        waiters: &[Span],
+        survey: &LibrarySurvey<'_>,
+        command: &[String],
+        work: Span,
+        options: &str,
+    ) -> io::Result<Rc<Experiment>> {
         let (_, servers) = servers_of(survey.worker.store);
         let options =
             format!("{servers} {options} --server real --stagger 200ms --limit 20m --inside ^{WORKING}");
@@ -91,9 +106,6 @@ impl Experiment {
         }
         let prepared = (survey.prepare)(words)?;
         let baseline = prepared.search.baseline()?;
-        if let Some((message, help)) = obstacle(&baseline, &command[0]) {
-            return Err(io::Error::other(format!("{message}; {help}")));
-        }
         Ok(Rc::new(Experiment { prepared, baseline, work }))
     }
 

@@ -35,9 +35,15 @@ impl LibrarySurvey<'_> {
     /// Answers these questions for one library by running its worker program. Fails if the worker does not
     /// run cleanly without faults, or if a run cannot be controlled.
     pub fn ask(&self, questions: &[SurveyQuestion]) -> io::Result<SurveyFindings> {
-        let (library, mut findings) = (questions::SurveyedLibrary::new(self)?, SurveyFindings::default());
+        // The other questions need a clean run without faults, and this one asks whether there is one.
+        let needs_clean_run = questions.iter().any(|it| *it != SurveyQuestion::NoFault);
+        let library = needs_clean_run.then(|| questions::SurveyedLibrary::new(self)).transpose()?;
+        let mut findings = SurveyFindings::default();
         for question in questions {
-            let mut cell = library.ask(*question)?;
+            let mut cell = match &library {
+                Some(library) => library.ask(*question)?,
+                None => questions::no_fault(self)?,
+            };
             for trial in &cell.trials {
                 for defect in &trial.defects {
                     let known = findings.defects.get(defect);

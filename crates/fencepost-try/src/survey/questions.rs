@@ -8,6 +8,7 @@ use super::observed::{
     printed, resumed_at,
 };
 use crate::fault::InjectedFault;
+use crate::log::Observation;
 use crate::places::{OUTAGE, long_pause};
 use crate::story::time;
 use crate::tolerance::HarmfulFault;
@@ -40,6 +41,22 @@ impl Cell {
     }
 }
 
+/// Runs two copies that work equally long, without any fault.
+pub(super) fn no_fault(survey: &LibrarySurvey<'_>) -> io::Result<Cell> {
+    let work = survey.worker.work.unwrap_or(SHORT_WORK);
+    let experiment = Experiment::unchecked(&[work], survey, &survey.worker.command, work, "")?;
+    if experiment.baseline.outcome.first(|it| matches!(it, Observation::Executed { .. })).is_none() {
+        return Err(io::Error::other("the program sent no command to Redis"));
+    }
+    let mut trial =
+        experiment.without_fault(&format!("Each copy works for {}, without any fault", time(work)))?;
+    if trial.consequence == Consequence::Recovers {
+        return Ok(Cell::of(Fine, "works", [trial]));
+    }
+    trial.defects = vec![LibraryDefect::WithoutFault];
+    Ok(Cell::worst([trial]))
+}
+
 /// The library being surveyed, with the fault-free runs of its worker program.
 pub(super) struct SurveyedLibrary<'a> {
     survey: &'a LibrarySurvey<'a>,
@@ -70,8 +87,10 @@ impl<'a> SurveyedLibrary<'a> {
     }
 
     pub fn ask(&self, question: SurveyQuestion) -> io::Result<Cell> {
-        let restart = |keeps_data, what| {
-            Ok(Cell::worst([self.during_work(InjectedFault::Restart { keeps_data }, what)?]))
+        let restart = |keeps_data, how| {
+            let (at, server) = self.lock_server();
+            let what = format!("{server} restarts {how} its data while w1 works");
+            Ok(Cell::worst([self.steady.with(InjectedFault::Restart { keeps_data }, at, &what)?]))
         };
         match question {
             SurveyQuestion::LongWork => self.long_work(),
@@ -91,10 +110,11 @@ impl<'a> SurveyedLibrary<'a> {
                 self.at_each_request(InjectedFault::Error, Request, "Redis answers `READONLY` to")
             }
             SurveyQuestion::Outage => self.outage(),
-            SurveyQuestion::Restart => restart(true, "The server restarts with its data"),
-            SurveyQuestion::DataLoss => restart(false, "The server restarts without its data"),
+            SurveyQuestion::Restart => restart(true, "with"),
+            SurveyQuestion::DataLoss => restart(false, "without"),
             SurveyQuestion::Failover => self.failover(),
             SurveyQuestion::Clock => self.clock(),
+            SurveyQuestion::NoFault => no_fault(self.survey),
         }
     }
 
@@ -108,8 +128,13 @@ impl<'a> SurveyedLibrary<'a> {
         )?))
     }
 
-    fn during_work(&self, fault: InjectedFault, what: &str) -> io::Result<Trial> {
-        self.steady.with(fault, Reply(Step::Read), &format!("{what} while w1 works"))
+    /// The place at which a fault hits a server that keeps the lock, and the name of that server in a
+    /// sentence. With Redlock, the server that is read keeps no lock.
+    fn lock_server(&self) -> (InjectionPoint, &'static str) {
+        match self.survey.worker.store {
+            SurveyedStore::Redlock => (Reply(Step::Acquire), "One server"),
+            _ => (Reply(Step::Read), "The server"),
+        }
     }
 
     fn at_renewal(&self, fault: InjectedFault, at: InjectionPoint, what: &str) -> io::Result<Option<Trial>> {
@@ -210,20 +235,22 @@ impl<'a> SurveyedLibrary<'a> {
         let outcome = &trial.run.outcome;
         let after =
             printed(outcome, 1, WORKING).zip(outcome.fault_at()).map(|(next, killed)| next.since(killed));
-        let text = match after {
-            Some(after) => return Ok(Cell::of(Fine, format_tenths(after), [trial])),
-            None if trial.consequence != Consequence::Stuck => return Ok(Cell::worst([trial])),
-            None if self.short.baseline.locks.longest_lease().is_some() => "waiter is not woken",
-            None => "never",
-        };
-        trial.defects.push(LibraryDefect::NeverFree);
-        Ok(Cell::of(Broken, text, [trial]))
+        Ok(match after {
+            Some(after) => Cell::of(Fine, format_tenths(after), [trial]),
+            None if trial.consequence != Consequence::Stuck => Cell::worst([trial]),
+            None if self.short.baseline.locks.longest_lease().is_some() => {
+                trial.defects.push(LibraryDefect::NeverFree);
+                Cell::of(Broken, "waiter is not woken", [trial])
+            }
+            // The user has asked for a lock that does not expire.
+            None => Cell::of(Fine, "never: no expiry", [trial]),
+        })
     }
 
     fn token(&self) -> io::Result<Cell> {
         let worker = self.survey.worker;
         let (Some(command), Some(token)) = (&worker.fenced, &worker.token) else {
-            return Ok(Cell::of(NotTried, "none", []));
+            return Ok(Cell::of(NotTried, "not tried", []));
         };
         let what =
             format!("The token is {token}. w1 is paused for {} before it writes", time(self.beyond_lease));
@@ -277,7 +304,13 @@ impl<'a> SurveyedLibrary<'a> {
             "While two copies wait, w1 is paused for {} before it releases the lock",
             time(self.beyond_lease)
         );
-        let mut trial = three.with(InjectedFault::Pause(self.beyond_lease), Request(Step::Release), &what)?;
+        // Redlock sends its releases at the same time, so a pause at one of them would let the others through.
+        // It is paused a step earlier, where w1 has not yet printed that its work is done.
+        let (at, expected) = match self.survey.worker.store {
+            SurveyedStore::Redlock => (Reply(Step::Write), Some(Consequence::TwoHolders)),
+            _ => (Request(Step::Release), None),
+        };
+        let mut trial = three.with(InjectedFault::Pause(self.beyond_lease), at, &what)?;
         let outcome = &trial.run.outcome;
         let [second, third] =
             [1, 2].map(|copy| Some(printed(outcome, copy, WORKING)?..printed(outcome, copy, WRITTEN)?));
@@ -293,7 +326,9 @@ impl<'a> SurveyedLibrary<'a> {
         {
             trial.defects.push(LibraryDefect::ForeignRelease);
             (Broken, "frees another's lock", "The release removed the lock of the copy that held it by then.")
-        } else if holder.is_some() && trial.consequence < Consequence::Crash {
+        } else if holder.is_none() {
+            (NotTried, "not reached", "No other copy held the lock by then, so the run shows nothing.")
+        } else if trial.consequence < Consequence::Crash || Some(trial.consequence) == expected {
             (Fine, "harmless", "The copy that held the lock by then finished its work alone.")
         } else {
             return Ok(Cell::worst([trial]));
@@ -323,7 +358,8 @@ impl<'a> SurveyedLibrary<'a> {
 
     fn outage(&self) -> io::Result<Cell> {
         let fault = InjectedFault::Refuse(OUTAGE);
-        let mut trials = vec![self.during_work(fault, "The outage begins")?];
+        let mut trials =
+            vec![self.steady.with(fault, Reply(Step::Read), "The outage begins while w1 works")?];
         trials.extend(self.at_renewal(fault, Request(Step::Renewal), "The outage begins just before")?);
         Ok(Cell::worst(trials))
     }
@@ -370,7 +406,9 @@ impl<'a> SurveyedLibrary<'a> {
         // Skip Consul: under the tracer, the timers of Consul 1.7 (Go 1.13) follow the wall clock, unlike in
         // production.
         if self.survey.worker.store != SurveyedStore::Consul {
-            trials.push(step(&self.steady, InjectedFault::SetStoreClock(nanos), "server's", "ahead")?);
+            let (at, server) = self.lock_server();
+            let what = format!("{server}'s clock jumps {by} ahead while w1 works");
+            trials.push(self.steady.with(InjectedFault::SetStoreClock(nanos), at, &what)?);
         }
         Ok(Cell::worst(trials))
     }

@@ -138,9 +138,10 @@ impl SurveyArgs {
             prepare: &|words| prepare(words, folder, stop),
             repeats: self.check.is_empty(),
         };
-        let all = SurveyQuestion::ALL.map(|(question, ..)| question);
-        let SurveyFindings { answers, defects } =
-            survey.ask(if self.check.is_empty() { &all } else { &self.check })?;
+        let mut usual = SurveyQuestion::ALL.map(|(question, ..)| question).to_vec();
+        usual.retain(|it| *it != SurveyQuestion::NoFault);
+        let questions = [&self.check, &worker.questions].into_iter().find(|it| !it.is_empty());
+        let SurveyFindings { answers, defects } = survey.ask(questions.unwrap_or(&usual))?;
         let (folder, date) = (folder.display().to_string(), date.to_owned());
         Ok(LibraryResult { worker: worker.clone(), folder, program, server, date, answers, defects })
     }
@@ -176,14 +177,17 @@ impl SurveyArgs {
 
     fn write_pages(&self, projects: &[WorkerProject]) -> Result<(), Refused> {
         let (mut results, mut omitted) = (Vec::new(), listing(&self.programs.join("not-run.toml"))?.library);
-        for WorkerProject { worker, .. } in projects {
-            if !self.result_file(worker).exists() {
-                let reason = "no result has been recorded.".to_owned();
+        for WorkerProject { worker, folder } in projects {
+            let recorded = self.result_file(worker).exists().then(|| self.recorded(worker)).transpose()?;
+            let source = folder.join(&worker.source);
+            let program = fs::read_to_string(&source).map_err(|error| unusable(&source, error))?;
+            let Some(mut result) = recorded.filter(|it| it.program == program && it.worker.runs_like(worker))
+            else {
+                let reason = "no result has been recorded for its present program.".to_owned();
                 omitted.push(OmittedLibrary { name: worker.id.clone(), reason });
                 continue;
-            }
-            let mut result = self.recorded(worker)?;
-            result.worker.issue.clone_from(&worker.issue);
+            };
+            result.worker.clone_from(worker);
             save(&self.out.join(format!("{}.html", worker.id)), &library_page(&result))?;
             results.push(result);
         }

@@ -184,7 +184,13 @@ mod tests {
             let description = folder.join(&project.name).join(project::DESCRIPTION);
             let description = fs::read_to_string(description).unwrap_or_default();
             assert!(unfenced > 0, "{}", project.name);
-            assert_eq!(description.matches("[[worker]]").count(), unfenced, "{}", project.name);
+            let sources = description.lines().filter(|line| line.starts_with("source = "));
+            assert_eq!(
+                sources.collect::<std::collections::BTreeSet<_>>().len(),
+                unfenced,
+                "{}",
+                project.name
+            );
         }
     }
 }
