@@ -101,6 +101,7 @@ fn the_published_page_shows_a_recorded_result_for_every_worker() {
     {
         assert!(published.contains(condition), "no cell says `{condition}`");
     }
+    assert!(published.contains("never: no expiry") && !published.contains("defaults.html#never-free"));
 }
 
 #[test]

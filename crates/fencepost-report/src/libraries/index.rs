@@ -56,7 +56,7 @@ fn head(results: &[LibraryResult], rows: &[&LibraryResult], varied: &[&LibraryRe
                 "do not tell a working holder that its lock is gone. In {checkable} of them, the holder can check."
             ),
         ),
-        (failing, plain.count(), "other options, such as no expiry or a lease of 2.9\u{a0}s, make the lock fail without any fault.".to_owned()),
+        (failing, plain.count(), "selected options, such as no expiry, fail without any fault.".to_owned()),
     ];
     html! {
         header {
@@ -65,7 +65,8 @@ fn head(results: &[LibraryResult], rows: &[&LibraryResult], varied: &[&LibraryRe
             p.verdict {
                 "We ran " (distinct(results, |it| &it.worker.repository).len()) " unmodified libraries in "
                 (distinct(results, |it| &it.worker.language).len()) " languages against real servers, in "
-                (rows.len()) " configurations and with " (varied.len()) " further options. Each result links to its run, and to the command that repeats it."
+                (rows.len()) " configurations and with " (varied.len()) " further options. "
+                "Each result links to its run, and to the command that repeats it."
             }
             div.answers {
                 @for (count, all, text) in cards { div.card { p.pick { (count) " of " (all) } (text) } }
@@ -121,8 +122,8 @@ fn row_heading(LibraryResult { worker, server, .. }: &LibraryResult) -> Markup {
 fn options(results: &[&LibraryResult]) -> Markup {
     html! {
         p {
-            "Renewal, no expiry, leases with a fraction of a second, and retries. Each row is asked only a few "
-            "questions."
+            "Renewal, no expiry, and leases with a fraction of a second. Each row is asked only a few questions. "
+            "Some options were chosen because the library's source suggested a defect."
         }
         table.stack.libraries {
             thead { tr { @for heading in ["Library", "Option", "Result"] { th scope="col" { (heading) } } } }
@@ -178,7 +179,7 @@ fn method(results: &[LibraryResult]) -> Markup {
             "Two copies of a small program take the lock, read a number from Redis, work, and write the number "
             "plus one. Each program follows its library's documentation, and stops if the library reports a loss. "
             "It uses the default lease, or 30 s if there is none, and waits for the lock for up to ten minutes. "
-            "If a longer wait would change what the library does in other ways, the program waits in its own loop."
+            "Where our setting for that wait affects an answer, the cell says so."
         }
         p {
             code { "fencepost try" } " runs the programs and the servers in virtual time, with one fault in each "

@@ -15,10 +15,7 @@ pub fn library_page(result: &LibraryResult) -> String {
                 h1 { (title) }
                 p.verdict { (format::capitalised(&worker.settings)) ", against " (result.server) "." }
                 @if let Some(renewal) = &worker.renewal {
-                    p {
-                        "This program does not renew its lease. The library can, with " (format::sentence(renewal))
-                        ": see " a href="index.html#options" { "the other options" } "."
-                    }
+                    p { "This program does not renew its lease. The library can: " (format::sentence(renewal)) "." }
                 }
                 p.note {
                     "w1, w2 and w3 are copies of " a href="#program" { "one program" } ". "

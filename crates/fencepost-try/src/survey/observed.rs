@@ -109,6 +109,15 @@ pub(super) fn printed(outcome: &RunOutcome, of: usize, prefix: &str) -> Option<I
     })
 }
 
+/// The lines in which the copies reported the numbers that they wrote.
+pub(super) fn written_lines(outcome: &RunOutcome) -> Vec<&str> {
+    let lines = outcome.log.iter().filter_map(|entry| match &entry.what {
+        Observation::Printed { line, .. } if line.starts_with(WRITTEN) => Some(line.as_str()),
+        _ => None,
+    });
+    lines.collect()
+}
+
 /// The time at which the fault ended.
 pub(super) fn resumed_at(outcome: &RunOutcome) -> Option<Instant> {
     outcome.first(|it| matches!(it, Observation::FaultEnded { .. }))

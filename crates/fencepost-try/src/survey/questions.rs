@@ -5,7 +5,7 @@ use super::experiment::InjectionPoint::{Reply, Request};
 use super::experiment::{Experiment, InjectionPoint, Step, Trial};
 use super::observed::{
     Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, format_tenths, has_crashed, kept_lock,
-    printed, resumed_at,
+    printed, resumed_at, written_lines,
 };
 use crate::fault::InjectedFault;
 use crate::log::Observation;
@@ -41,20 +41,30 @@ impl Cell {
     }
 }
 
-/// Runs two copies that work equally long, without any fault.
+/// Runs two copies that work equally long, without any fault. The verdict comes from what they print, because
+/// a lock that fails here may not be recognised as one.
 pub(super) fn no_fault(survey: &LibrarySurvey<'_>) -> io::Result<Cell> {
     let work = survey.worker.work.unwrap_or(SHORT_WORK);
-    let experiment = Experiment::unchecked(&[work], survey, &survey.worker.command, work, "")?;
+    let run = |options| Experiment::unchecked(&[work], survey, &survey.worker.command, work, options);
+    let mut experiment = run("")?;
     if experiment.baseline.outcome.first(|it| matches!(it, Observation::Executed { .. })).is_none() {
         return Err(io::Error::other("the program sent no command to Redis"));
     }
-    let mut trial =
-        experiment.without_fault(&format!("Each copy works for {}, without any fault", time(work)))?;
-    if trial.consequence == Consequence::Recovers {
-        return Ok(Cell::of(Fine, "works", [trial]));
+    if experiment.baseline.locks.leases.is_empty() {
+        // `fencepost try` needs this option to repeat a run in which no key looks like a lock.
+        experiment = run("--permits 1")?;
     }
+    let what = format!("Each copy works for {}, without any fault", time(work));
+    let mut trial = experiment.without_fault(&what)?;
+    let (grade, (text, result)) = match written_lines(&trial.run.outcome)[..] {
+        [] => (Broken, ("nobody gets the lock".to_owned(), "No copy could do its work.")),
+        [first, second] if first == second => (Broken, Consequence::LostUpdate.descriptions()),
+        _ if trial.consequence == Consequence::Recovers => return Ok(Cell::of(Fine, "works", [trial])),
+        _ => (trial.consequence.grade(), trial.consequence.descriptions()),
+    };
+    trial.reported.summary = format!("{what}. {result}");
     trial.defects = vec![LibraryDefect::WithoutFault];
-    Ok(Cell::worst([trial]))
+    Ok(Cell::of(grade, text, [trial]))
 }
 
 /// The library being surveyed, with the fault-free runs of its worker program.

@@ -10,7 +10,8 @@ use clap::{Args, FromArgMatches};
 use fencepost_explore::{Exit, Refused, StopFlag, threads};
 use fencepost_report::json;
 use fencepost_report::libraries::{
-    LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyQuestion, index_page, library_page,
+    LibraryDefect, LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion,
+    index_page, library_page,
 };
 use fencepost_try::parallel::in_parallel;
 use fencepost_try::survey::{LibrarySurvey, PreparedSearch, SurveyFindings, servers_of};
@@ -153,6 +154,7 @@ impl SurveyArgs {
     fn recorded(&self, worker: &LibraryWorker) -> Result<LibraryResult, Refused> {
         let path = self.result_file(worker);
         json::read_numbered(&fs::read_to_string(&path).map_err(|error| unusable(&path, error))?)
+            .map(regraded)
             .map_err(|error| unusable(&path, error))
     }
 
@@ -193,6 +195,16 @@ impl SurveyArgs {
         }
         save_and_say("Wrote  ", &self.out.join("index.html"), &index_page(&results, &omitted))
     }
+}
+
+/// Grades a recorded result by today's rules. Earlier releases answered `never`, and reported a defect, if
+/// a dead holder kept a lock without expiry.
+fn regraded(mut result: LibraryResult) -> LibraryResult {
+    if let Some(it) = result.answers.get_mut(&SurveyQuestion::DeadHolder).filter(|it| it.text == "never") {
+        (it.grade, it.text) = (SurveyGrade::Fine, "never: no expiry".to_owned());
+        result.defects.remove(&LibraryDefect::NeverFree);
+    }
+    result
 }
 
 /// Prepares the fault search that `fencepost try` would run in `folder` with the arguments `words`.
