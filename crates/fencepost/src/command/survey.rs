@@ -10,7 +10,8 @@ use clap::{Args, FromArgMatches};
 use fencepost_explore::{Exit, Refused, StopFlag, threads};
 use fencepost_report::json;
 use fencepost_report::libraries::{
-    LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyQuestion, index_page, library_page,
+    LibraryDefect, LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion,
+    index_page, library_page,
 };
 use fencepost_try::parallel::in_parallel;
 use fencepost_try::survey::{LibrarySurvey, PreparedSearch, SurveyFindings, servers_of};
@@ -138,9 +139,10 @@ impl SurveyArgs {
             prepare: &|words| prepare(words, folder, stop),
             repeats: self.check.is_empty(),
         };
-        let all = SurveyQuestion::ALL.map(|(question, ..)| question);
-        let SurveyFindings { answers, defects } =
-            survey.ask(if self.check.is_empty() { &all } else { &self.check })?;
+        let mut usual = SurveyQuestion::ALL.map(|(question, ..)| question).to_vec();
+        usual.retain(|it| *it != SurveyQuestion::NoFault);
+        let questions = [&self.check, &worker.questions].into_iter().find(|it| !it.is_empty());
+        let SurveyFindings { answers, defects } = survey.ask(questions.unwrap_or(&usual))?;
         let (folder, date) = (folder.display().to_string(), date.to_owned());
         Ok(LibraryResult { worker: worker.clone(), folder, program, server, date, answers, defects })
     }
@@ -152,6 +154,7 @@ impl SurveyArgs {
     fn recorded(&self, worker: &LibraryWorker) -> Result<LibraryResult, Refused> {
         let path = self.result_file(worker);
         json::read_numbered(&fs::read_to_string(&path).map_err(|error| unusable(&path, error))?)
+            .map(regraded)
             .map_err(|error| unusable(&path, error))
     }
 
@@ -176,19 +179,32 @@ impl SurveyArgs {
 
     fn write_pages(&self, projects: &[WorkerProject]) -> Result<(), Refused> {
         let (mut results, mut omitted) = (Vec::new(), listing(&self.programs.join("not-run.toml"))?.library);
-        for WorkerProject { worker, .. } in projects {
-            if !self.result_file(worker).exists() {
-                let reason = "no result has been recorded.".to_owned();
+        for WorkerProject { worker, folder } in projects {
+            let recorded = self.result_file(worker).exists().then(|| self.recorded(worker)).transpose()?;
+            let source = folder.join(&worker.source);
+            let program = fs::read_to_string(&source).map_err(|error| unusable(&source, error))?;
+            let Some(mut result) = recorded.filter(|it| it.program == program && it.worker.runs_like(worker))
+            else {
+                let reason = "no result has been recorded for its present program.".to_owned();
                 omitted.push(OmittedLibrary { name: worker.id.clone(), reason });
                 continue;
-            }
-            let mut result = self.recorded(worker)?;
-            result.worker.issue.clone_from(&worker.issue);
+            };
+            result.worker.clone_from(worker);
             save(&self.out.join(format!("{}.html", worker.id)), &library_page(&result))?;
             results.push(result);
         }
         save_and_say("Wrote  ", &self.out.join("index.html"), &index_page(&results, &omitted))
     }
+}
+
+/// Grades a recorded result by today's rules. Earlier releases answered `never`, and reported a defect, if
+/// a dead holder kept a lock without expiry.
+fn regraded(mut result: LibraryResult) -> LibraryResult {
+    if let Some(it) = result.answers.get_mut(&SurveyQuestion::DeadHolder).filter(|it| it.text == "never") {
+        (it.grade, it.text) = (SurveyGrade::Fine, "never: no expiry".to_owned());
+        result.defects.remove(&LibraryDefect::NeverFree);
+    }
+    result
 }
 
 /// Prepares the fault search that `fencepost try` would run in `folder` with the arguments `words`.
