@@ -110,13 +110,14 @@ fn renewal_fails_as_it_does_in_each_library() {
     for (lock, millis) in [
         // python-redis-lock without retries: the first failed renewal ends the renewal thread.
         (format!("{python}, version = '5.0.8'"), 0..=0),
-        (format!("{python}, retries = 0"), 0..=0),
+        // Nor has a client from `from_url` or with a `ConnectionPool` any, so that is the default.
+        (python.to_owned(), 0..=0),
         // redis-py 6.4 retries commands, but not after a refused connection.
-        (format!("{python}, version = '6.4.0'"), 0..=0),
+        (format!("{python}, version = '6.4.0', retries = 3"), 0..=0),
         // redis-py 7.4 retries three times, seconds apart, and two retries come before the lease expires.
         // Version 8 retries ten times, with a back-off that starts at milliseconds.
-        (format!("{python}, version = '7.4.0'"), 1_500..=2_000),
-        (format!("{python}, version = '8.0.0'"), 1_000..=1_500),
+        (format!("{python}, version = '7.4.0', retries = 3"), 1_500..=2_000),
+        (format!("{python}, version = '8.0.0', retries = 10"), 1_000..=1_500),
         ("preset = 'redisson-rlock'".to_owned(), 17_000..=17_500),
         // Redisson 3.17's watchdog stops once all retries of one renewal have failed.
         ("preset = 'redisson-rlock', version = '3.17.7'".to_owned(), 4_500..=4_500),

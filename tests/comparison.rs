@@ -45,6 +45,7 @@ fn the_gallery_has_every_section_scenario_and_lock() {
             assert!(page.contains(&row), "{} of {} {stale}", variant.name, scenario.id);
         }
     }
+    assert!(page.contains("Yes, if your store checks") && !page.contains("Too few runs"), "a yes {stale}");
     for file in ["summary.md", "decision.md"] {
         assert!(!read(file).is_empty(), "{file} {stale}");
     }

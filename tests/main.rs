@@ -3,6 +3,7 @@
 
 mod aborted_tries;
 mod advice_gate;
+mod advice_proposals;
 mod advise;
 mod agreement;
 mod bad_input;

@@ -29,6 +29,8 @@ pub(crate) struct LeaseTiming {
     pub acquire_timeout: Span,
     /// Time-out of a single acquire request.
     pub request_timeout: Span,
+    /// Whether an acquire waits for the time-out of a silent server, and then succeeds with the others.
+    pub waits_for_silent_server: bool,
     /// The pause before each retry of an acquire request; empty if there are no retries.
     pub retry_pauses: Vec<Span>,
     /// Whether an acquire of unknown outcome is undone in the background.
@@ -62,6 +64,7 @@ impl LeaseTiming {
             is_told_late: false,
             acquire_timeout: command_timeout,
             request_timeout: command_timeout,
+            waits_for_silent_server: false,
             retry_pauses: Vec::new(),
             cleans_up: true,
             hold: inputs.context.workload.hold.max(),
@@ -176,7 +179,7 @@ impl LeaseTiming {
     /// The longest harmless outage during an acquire. The outage delays the reply while the lease is already
     /// running, and an owner without a deadline starts its work however late the reply is. `None` if the
     /// owner has a deadline, or if no reply can arrive too late.
-    fn answer_delay_tolerance(&self, ttl: Span) -> Option<(Span, String)> {
+    pub fn answer_delay_tolerance(&self, ttl: Span) -> Option<(Span, String)> {
         if self.validity.is_some() {
             return None;
         }
@@ -193,7 +196,7 @@ impl LeaseTiming {
     }
 
     /// The times at which a delayed reply to an acquire can arrive, measured from the first request. Each is
-    /// the time of a retry or of a TCP retransmission.
+    /// the time of a retry, of a TCP retransmission, or of the time-out of a silent server.
     fn answer_times(&self) -> Vec<Span> {
         let next_send = |sent: &mut Span, pause: &Span| {
             *sent = *sent + self.request_timeout + *pause;
@@ -203,6 +206,9 @@ impl LeaseTiming {
         let mut tries: Vec<Span> =
             attempts.flat_map(|sent| self.transmission_times().map(move |after| sent + after)).collect();
         tries.retain(|after| *after < self.acquire_timeout);
+        if self.waits_for_silent_server && self.request_timeout <= self.acquire_timeout {
+            tries.push(self.request_timeout);
+        }
         tries.sort_unstable();
         tries
     }

@@ -59,9 +59,21 @@ fn code(options: &Settings, option: &str) -> Option<String> {
         "LockDelay" | "MonitorRetryTime" => format!("{}*time.Millisecond", millis(options.span(option))),
         "MonitorRetries" => options.number(option).to_string(),
         "Behavior" => return Some(format!("api.SessionEntry{{Behavior: \"{}\"}}", options.word(option))),
+        "agent-fails-too" if !options.flag(option) => return Some(session_without_checks(options)),
         _ => return None,
     };
     Some(format!("api.LockOptions{{{option}: {value}}}"))
+}
+
+/// The code for a session that only its TTL ends, not the health check of its node.
+fn session_without_checks(options: &Settings) -> String {
+    let ttl = millis(options.span("SessionTTL"));
+    format!(
+        "// a session without the node's health check: agent-fails-too = false\n\
+         id, _, err := client.Session().CreateNoChecks(entry, nil)\n\
+         go client.Session().RenewPeriodic(\"{ttl}ms\", id, nil, done)\n\
+         api.LockOptions{{Session: id}}"
+    )
 }
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
@@ -101,6 +113,13 @@ fn warnings(options: &Settings) -> Vec<String> {
         warnings.push(
             "nobody stops your work when the lock is lost: watch the channel that `Lock` returns, and have the resource \
              compare the `LockIndex` of the key as a fencing token"
+                .to_owned(),
+        );
+    }
+    if options.flag("watches-channel") && options.number("MonitorRetries") == 0 {
+        warnings.push(
+            "one error from the servers, as while they elect a leader, closes the channel at once. That is not \
+             simulated: set `MonitorRetries`"
                 .to_owned(),
         );
     }

@@ -24,6 +24,9 @@ pub(super) const ADVISORY: Preset = Preset {
         /// setting of PostgreSQL: time after which it ends an idle session, in milliseconds; `0s` for never
         "idle_session_timeout" = Span::ZERO, TIME => "idle-timeout, if the lock belongs to the session";
         IDLE_IN_TRANSACTION;
+        /// not an option of the library: interval at which your code sends a query on the lock's connection;
+        /// `0s` for never
+        "keep-alive" = Span::ZERO, TIME => "renew = keep-alive";
         REPLICATION;
     },
     older_defaults: &[],
@@ -32,7 +35,11 @@ pub(super) const ADVISORY: Preset = Preset {
             true => ("transaction", IDLE_IN_TRANSACTION.spec.name),
             false => ("session", "idle_session_timeout"),
         };
-        let settings = vec![("scope", scope.into()), ("idle-timeout", options.span(timeout).into())];
+        let settings = vec![
+            ("scope", scope.into()),
+            ("idle-timeout", options.span(timeout).into()),
+            ("renew", options.span("keep-alive").into()),
+        ];
         Ok(on_database("postgres-advisory", options, settings))
     },
     code,
@@ -102,7 +109,8 @@ pub(super) const QUARTZ: Preset = Preset {
     ],
 };
 
-const NO_LEASE: &str = "the lock has no lease; keep the server's idle time-out longer than the work";
+const NO_LEASE: &str = "the lock has no lease, but its connection must not be idle for too long. A longer idle time-out \
+                        helps too, but only if the server and every proxy before it are yours to configure";
 const SAME_CONNECTION: &str = "work on the lock's own connection, which fails when the lock is lost";
 
 fn warnings(_: &Settings) -> Vec<String> {
@@ -121,6 +129,10 @@ fn code(options: &Settings, option: &str) -> Option<String> {
         "xact" if options.flag(option) => "BEGIN; SELECT pg_advisory_xact_lock(42);".to_owned(),
         "xact" => "SELECT pg_advisory_lock(42);".to_owned(),
         "refresh_interval_secs" => format!("lock.acquire({option}={})", seconds(options.span(option))),
+        "keep-alive" => {
+            let every = options.span(option);
+            format!("SELECT 1;  -- on the lock's connection, every {every}: keep-alive = \"{every}\"")
+        }
         "wait_timeout" => format!("SET {option} = {};", millis(options.span(option)).div_ceil(1_000)),
         _ if option.starts_with("idle_") => format!("SET {option} = {};", millis(options.span(option))),
         _ => return None,

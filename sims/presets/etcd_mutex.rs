@@ -25,7 +25,7 @@ pub(super) const PRESET: Preset = Preset {
         /// (`clientv3.Config`)
         "DialKeepAliveTimeout" = Span::from_secs(20), TIME => "command-timeout, see DialKeepAliveTime";
         MEMBERS;
-        /// the servers' flag `--election-timeout`, in milliseconds
+        /// setting of the servers: their flag `--election-timeout`, in milliseconds
         "election-timeout" = Span::from_secs(1), TIME => "election-timeout";
     },
     older_defaults: &[],

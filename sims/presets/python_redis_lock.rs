@@ -4,7 +4,7 @@ use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
 use super::option::{FLAG, TIME, conflict, seconds, time_if_set};
 use super::redis_py::{
     BASE, CAP, CLIENT_VERSION, OLDER_CLIENTS, PAUSES_GROW, RETRIES, SOCKET_TIMEOUT, client, client_code,
-    expiry_warning, without_expiry,
+    expiry_warning, retries_hint, without_expiry,
 };
 use super::{AFTER_UNKNOWN, OWN_KEY};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
@@ -67,7 +67,7 @@ fn warnings(options: &Settings) -> Vec<String> {
                 give the \
                 client enough `retries`, or call `lock.extend()` from your work and stop when it fails";
     if options.flag("auto_renewal") {
-        return vec![ends.to_owned()];
+        return [ends.to_owned()].into_iter().chain(retries_hint(options)).collect();
     }
     expiry_warning(options, "expire", "redis_lock.Lock(client, \"orders\", expire=60, auto_renewal=True)")
 }

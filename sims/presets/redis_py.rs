@@ -80,27 +80,23 @@ pub(super) fn client_code(options: &Settings, option: &str) -> Option<String> {
 
 pub(super) const CLIENT_VERSION: PresetOption = version(
     &[
-        ("8", "8 and later: commands time out after 5 s, with up to 10 retries"),
-        ("7.2", "7.2 to 7.4: commands have no time-out, and up to 3 retries"),
+        ("8", "8 and later: commands time out after 5 s"),
+        ("7.2", "7.2 to 7.4: commands have no time-out"),
         ("6", "6 to 7.1: the same, but no retry if a connection is refused"),
-        ("5", "5: commands have no time-out and no retries"),
+        ("5", "5: commands have no time-out"),
     ],
     || "8".into(),
-    "the defaults of `socket_timeout`, `retries`, `base` and `cap`",
+    "the defaults of `socket_timeout`, `base` and `cap`",
 );
 
 pub(super) const OLDER_CLIENTS: &[OlderDefaults] = &[
     OlderDefaults { version: "7.2", defaults: BEFORE_8 },
     OlderDefaults { version: "6", defaults: BEFORE_8 },
-    OlderDefaults {
-        version: "5",
-        defaults: &[("socket_timeout", || Span::ZERO.into()), ("retries", || 0.into())],
-    },
+    OlderDefaults { version: "5", defaults: &[("socket_timeout", || Span::ZERO.into())] },
 ];
 
 const BEFORE_8: &[(&str, MakeValue)] = &[
     ("socket_timeout", || Span::ZERO.into()),
-    ("retries", || 3.into()),
     ("base", || Span::from_secs(1).into()),
     ("cap", || Span::from_secs(10).into()),
 ];
@@ -112,9 +108,9 @@ pub(super) const SOCKET_TIMEOUT: PresetOption = option! {
 
 /// The number in the client's `Retry(…, retries)`.
 pub(super) const RETRIES: PresetOption = option! {
-    /// number of retries in the client's `Retry`; redis-py 5 retries only after the errors in
-    /// `retry_on_error`
-    "retries" = 10, number(0, 100) => "command-retries = retries"
+    /// number of retries in the client's `Retry`. A client from `from_url` or with a `ConnectionPool` has none.
+    /// Only `Redis(host=…)` has some by default: 10 since redis-py 8, and 3 in 6 and 7
+    "retries" = 0, number(0, 100) => "command-retries = retries"
 };
 
 /// The first argument of `ExponentialWithJitterBackoff(base, cap)` in the client's `Retry`.
@@ -132,8 +128,8 @@ pub(super) const CAP: PresetOption = option! {
 /// A caveat shown to users, about how the model approximates redis-py's retry back-off.
 pub(super) const PAUSES_GROW: &str = "the client's pauses between retries are random, up to a limit that doubles; \
                                       the model takes a quarter of each limit, to be on the safe side. With \
-                                      redis-py 8.0.0 and a lease of 12 s, the real client survived an outage of 2.5 \
-                                      s but not of 4 s; the model promises 1.3 s";
+                                      redis-py 8.0.0, 10 retries and a lease of 12 s, the real client survived an outage \
+                                      of 2.5 s but not of 4 s; the model promises 1.3 s";
 
 /// Maps the redis-py client's options to lock settings. Shared by all presets that use this client.
 pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
@@ -153,6 +149,21 @@ pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
         ("deadline", false.into()),
         ("drift-allowance", 0.into()),
     ]
+}
+
+/// Says how to count the retries that only `Redis(host=…)` has. `None` if the options have retries, or the version
+/// has none by default.
+pub(super) fn retries_hint(options: &Settings) -> Option<String> {
+    let retries = match options.word(VERSION) {
+        _ if options.number("retries") > 0 => return None,
+        "5" => return None,
+        "8" => 10,
+        _ => 3,
+    };
+    Some(format!(
+        "this answer is for a client without retries, as from `redis.from_url()` or with a `ConnectionPool`. If yours \
+         is a plain `redis.Redis(host=…)`, write `retries = {retries}` beside the preset"
+    ))
 }
 
 /// Returns a warning if the expiry option `option` is not set, so that the lock never expires. `code` is the

@@ -4,7 +4,7 @@ use super::AFTER_UNKNOWN;
 use super::deployment::{
     PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, deployment_code, on_independent_servers,
 };
-use super::option::{FACTOR, NO_TIMEOUT, TIME, as_timeout, conflict, millis, time_if_set};
+use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, millis, time_if_set};
 use crate::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
@@ -12,7 +12,7 @@ pub(super) const PRESET: Preset = Preset {
     name: "redsync",
     about: "`Mutex` of redsync for Go; by default a lease of 8 s that is not renewed",
     follows: "redsync v4, mutex.go and redsync.go (github.com/go-redsync/redsync, as of `WithSetNXOnExtend`, pull \
-              request 149)",
+              request 149); options.go and redis.go of go-redis 9.24 (github.com/redis/go-redis)",
     options: options! {
         /// length of the lease
         "WithExpiry" = Span::from_secs(8), TIME => "ttl = WithExpiry";
@@ -25,7 +25,12 @@ pub(super) const PRESET: Preset = Preset {
         "WithDriftFactor" = 10_000, FACTOR => "drift-allowance = WithDriftFactor";
         /// time-out of a server as a share of the expiry
         "WithTimeoutFactor" = 50_000, FACTOR
-            => "node-timeout = WithExpiry × WithTimeoutFactor; on one server command-timeout";
+            => "with `ContextTimeoutEnabled`, node-timeout is at most WithExpiry × WithTimeoutFactor";
+        /// of go-redis: whether it obeys the time-out from `WithTimeoutFactor` while it waits for an answer
+        "ContextTimeoutEnabled" = false, FLAG => "see `WithTimeoutFactor`";
+        /// of go-redis: how long it waits for an answer, 3 s by default in version 9.14; `0s` for `-1`: no time-out
+        "ReadTimeout" = Span::from_secs(5), TIME
+            => "node-timeout = ReadTimeout, on one server command-timeout; 0s: an hour";
         SERVERS;
         REPLICAS;
         PROMOTION;
@@ -35,7 +40,7 @@ pub(super) const PRESET: Preset = Preset {
     convert,
     code,
     for_long_work: "redsync does not renew the lease: call `mutex.ExtendContext` from your work before `mutex.Until()`",
-    warnings: |_| Vec::new(),
+    warnings,
     not_modelled: &[
         "an outage that also cuts off the protected data, as when they are in the same Redis. It delays the write as \
          a pause does, and the real library then lost an update",
@@ -47,6 +52,8 @@ pub(super) const PRESET: Preset = Preset {
 };
 
 fn code(options: &Settings, option: &str) -> Option<String> {
+    let client =
+        |value: String| Some(format!("client := redis.NewClient(&redis.Options{{{option}: {value}}})"));
     let value = match option {
         "WithExpiry" | "WithRetryDelay" => format!("{}*time.Millisecond", millis(options.span(option))),
         "WithTries" => options.number(option).to_string(),
@@ -54,14 +61,38 @@ fn code(options: &Settings, option: &str) -> Option<String> {
             let factor = format!("0.{:06}", options.number(option));
             factor.trim_end_matches('0').to_owned()
         }
+        "ContextTimeoutEnabled" => return client(options.flag(option).to_string()),
+        "ReadTimeout" => {
+            let time = time_if_set(options, option).map(|time| format!("{}*time.Millisecond", millis(time)));
+            return client(time.unwrap_or_else(|| "-1".to_owned()));
+        }
         _ => return deployment_code(options, option),
     };
     Some(format!("mutex := rs.NewMutex(\"orders\", redsync.{option}({value}))"))
 }
 
+/// How long go-redis waits for a server that does not answer.
+fn silent_for(options: &Settings) -> Span {
+    let read = time_if_set(options, "ReadTimeout").unwrap_or(NO_TIMEOUT);
+    if options.flag("ContextTimeoutEnabled") { read.min(context_timeout(options)) } else { read }
+}
+
+fn context_timeout(options: &Settings) -> Span {
+    options.span("WithExpiry").millionths(options.number("WithTimeoutFactor"))
+}
+
+fn warnings(options: &Settings) -> Vec<String> {
+    let (waits, meant, lease) = (silent_for(options), context_timeout(options), options.span("WithExpiry"));
+    let ignored = format!(
+        "go-redis ignores redsync's time-out of {meant}, so a silent server delays `Lock` by up to {waits} while the \
+         lease of {lease} is already running: set `ContextTimeoutEnabled: true` in `redis.Options`"
+    );
+    if waits > meant { vec![ignored] } else { Vec::new() }
+}
+
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let expiry = options.span("WithExpiry");
-    let timeout = expiry.millionths(options.number("WithTimeoutFactor"));
+    let timeout = context_timeout(options);
     if timeout < Span::from_millis(1) {
         let why = format!("it leaves servers {timeout} to answer");
         return Err(conflict("WithTimeoutFactor", why, "choose a longer expiry, or a larger factor"));
@@ -76,7 +107,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("retry-min", as_timeout(least)),
         ("retry-max", as_timeout(most)),
     ];
-    let timeout = timeout.min(NO_TIMEOUT).into();
+    let timeout = as_timeout(silent_for(options));
     if options.number("servers") == 1 {
         settings.extend([
             ("command-timeout", timeout),

@@ -4,8 +4,8 @@ use super::{NodePersistence, RedlockSettings};
 use crate::background_renewal::RenewalRetries;
 use crate::lease::{LeaseTiming, Renewals};
 use crate::redis::FailedRenewal;
-use fencepost_model::ToleratedAmount::{Everything, Nothing};
-use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext};
+use fencepost_model::ToleratedAmount::{Everything, Nothing, UpTo};
+use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext};
 
 pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = RedlockSettings::of(inputs.context.settings);
@@ -34,6 +34,7 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
         // Asking the nodes one after the other takes as long as retrying without a pause, so reuse the
         // formula for retries.
         retry_pauses: (1..settings.sequential_requests()).map(|_| Span::ZERO).collect(),
+        waits_for_silent_server: settings.nodes >= 3,
         has_single_clock: settings.nodes < 3,
         acquire_round_trips: settings.sequential_requests(),
         renewal_round_trips: settings.sequential_requests(),
@@ -45,6 +46,17 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let downtime = Tolerance { uncounted: Span::LONGEST, ..lease.downtime() };
     let needs_nodes = !settings.has_deadline() && downtime.limit != Everything;
     let restart = |limit, why| Tolerance::exact(Hazard::Failover, limit, why);
+    // While a node is down, an acquire may wait for it so long that too little of the lease is left for the work.
+    let late_grant = lease.answer_delay_tolerance(settings.ttl).filter(|_| lease.waits_for_silent_server);
+    let unless_late = |why: &'static str| match &late_grant {
+        Some((limit, arithmetic)) => Tolerance {
+            hazard: Hazard::Failover,
+            limit: UpTo(Quantity::Span(*limit)),
+            arithmetic: format!("an acquire waits for a node that is down: {arithmetic}"),
+            uncounted: Span::LONGEST,
+        },
+        None => restart(Everything, why),
+    };
     tolerances.push(match settings.persistence {
         NodePersistence::Always if needs_nodes => downtime,
         NodePersistence::Silent if needs_nodes => Tolerance {
@@ -59,7 +71,10 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
             restart(Nothing, "persistence aof-everysec: after a power cut a node may vote a second time")
         }
         NodePersistence::Always => {
-            restart(Everything, "persistence aof-always: a node that starts again knows its vote")
+            unless_late("persistence aof-always: a node that starts again knows its vote")
+        }
+        NodePersistence::Silent if late_grant.is_some() => {
+            restart(Nothing, "a node that starts again is silent, and an acquire waits too long for it")
         }
         NodePersistence::Silent => {
             restart(Everything, "a node that starts again is silent until its votes are over")

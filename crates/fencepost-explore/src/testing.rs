@@ -1,6 +1,6 @@
 //! A catalogue for unit tests. Its locks have descriptors but cannot be run.
 
-use crate::advise::{Agreement, HazardResult, Headroom, MeasuredTolerance};
+use crate::advise::{HazardResult, Headroom, MeasuredTolerance};
 use crate::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection};
 use fencepost_lock::{AnyLock, LocalBoxFuture, Owner, Workload};
 use fencepost_model::{Descriptor, Hazard, Plan, Roster, WorkloadSpec};
@@ -74,17 +74,11 @@ pub(crate) fn selection() -> Selection {
 /// A minimal result of `advise` for one hazard, without a formula and without an amount from the user.
 pub(crate) fn row(hazard: Hazard, measured: MeasuredTolerance, headroom: Headroom) -> HazardResult {
     HazardResult {
-        hazard,
-        axis: None,
-        formula: None,
         searched: measured,
         measured,
-        agreement: Agreement::NoFormula,
-        user_amount: None,
         headroom,
         placements: 1,
-        failing_run: None,
-        remedy: None,
+        ..HazardResult::untried(hazard, None)
     }
 }
 

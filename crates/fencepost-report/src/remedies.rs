@@ -14,6 +14,7 @@ pub fn change(change: &RemedyChange) -> String {
     match change {
         RemedyChange::AsItIs => "as it is".to_owned(),
         RemedyChange::Option(change) => assignment(change),
+        RemedyChange::Options(changes) => list(changes.iter().map(assignment)),
         RemedyChange::Expiry(ttl) => format!("the key expires after {ttl}"),
         RemedyChange::Deadline => "the owner stops at its deadline".to_owned(),
         RemedyChange::Durable => "the store syncs before it answers".to_owned(),
@@ -191,6 +192,14 @@ fn sentences(remedies: &Remedies) -> Vec<String> {
         } else {
             sentences.push("No single change stops all harm: it takes more than one of them.".to_owned());
         }
+        let (outlasting, parts): (Vec<&RemedyResult>, Vec<&RemedyResult>) = parts
+            .into_iter()
+            .partition(|row| as_it_is.is_too_long() && row.long_work.is_none() && is_option(row));
+        if !outlasting.is_empty() {
+            let of = |row: &&RemedyResult| format!("{} (left: {})", change(&row.change), harm(remedies, row));
+            let all: Vec<String> = outlasting.iter().map(of).collect();
+            sentences.insert(0, format!("Makes the lock last as long as the work: {}.", all.join("; ")));
+        }
         let better = |row: &&RemedyResult| row.harm().len() < as_it_is.harm().len();
         let parts: Vec<&RemedyResult> = parts.into_iter().filter(better).collect();
         if !parts.is_empty() {
@@ -202,6 +211,10 @@ fn sentences(remedies: &Remedies) -> Vec<String> {
     }
     sentences.extend(no_lock(tried));
     sentences
+}
+
+fn is_option(row: &RemedyResult) -> bool {
+    matches!(row.change, RemedyChange::Option(_) | RemedyChange::Options(_))
 }
 
 /// Lists the hazards that were not simulated when the remedies were tried. Empty if all were.

@@ -1,15 +1,16 @@
 //! `cargo xtask gallery` recreates the example report that is part of the repository.
 //!
-//! It runs only a few seeds, so the counts in the report are small. A test checks that the report
-//! still has the same sections and rows as the current code, but ignores its numbers.
+//! A test checks that the report still has the same sections and rows as the current code, and rests on enough
+//! runs. It ignores the other numbers.
 
 use crate::process::{fencepost, target};
 use std::fs;
 use std::io;
 use std::path::Path;
 
-/// The number of seeds for each row of the report's tables.
-const SEEDS: &str = "8";
+/// The number of seeds for each row of the report's tables. With 12 scenarios that have faults, this gives each lock
+/// the 600 runs from which the report calls it safe.
+const SEEDS: &str = "56";
 
 /// The saved output of `fencepost detection --format json`, which takes minutes to create.
 const DETECTION: &str = "reports/gallery/detection.jsonl";

@@ -79,9 +79,11 @@ pub(super) fn stops_at_deadline(advice: &Advice) -> bool {
     advice.obeys_deadline && advice.variant.features().deadline
 }
 
-/// Whether the lease is renewed in the background.
+/// Whether the lease is renewed in the background. A query that comes after the idle time-out renews nothing.
 pub(super) fn is_renewed(variant: &Variant) -> bool {
-    variant.features().keep_alive || span_of(variant, "renew").is_some_and(|every| every > Span::ZERO)
+    let idle_timeout = span_of(variant, "idle-timeout").filter(|timeout| *timeout > Span::ZERO);
+    let is_in_time = |every: Span| every > Span::ZERO && idle_timeout.is_none_or(|timeout| every < timeout);
+    variant.features().keep_alive || span_of(variant, "renew").is_some_and(is_in_time)
 }
 
 /// The time after which the store removes the lock; `None` if it has no expiry.

@@ -4,12 +4,15 @@
 //! the hazard at every point of a fault-free run. If the two differ, the smaller one is used.
 
 mod baseline;
+mod candidates;
 mod hazard;
 mod headroom;
+mod keeps_lock;
 mod long_work;
 mod losses;
 mod missing;
 mod options;
+mod proposal;
 mod regression;
 mod restore;
 mod sample;
@@ -24,13 +27,14 @@ pub(crate) use baseline::lock;
 pub use hazard::environment_key;
 pub(crate) use hazard::harmful_properties;
 pub use headroom::{Agreement, Headroom, MeasuredTolerance, amount};
-pub use long_work::LongWork;
 pub(crate) use long_work::long_work;
+pub use long_work::{LongWork, may_idle_out};
 pub use losses::{ExpectedLoss, HazardFrequency};
 pub use missing::{MissingFigure, deployment};
 pub(crate) use missing::{has_replicas, is_set_to, span_of};
 pub use options::SuggestedChange;
-pub(crate) use options::{DURABLE, with_option};
+pub(crate) use options::{DURABLE, with_changes};
+pub use proposal::Proposal;
 pub use regression::{HeadroomLoss, HeadroomLossReason, OptionDifference, changes, headroom_losses};
 pub use restore::Remedy;
 pub use sample::PlaceSample;
@@ -40,9 +44,10 @@ pub use tolerance_map::{ToleranceCell, ToleranceMap, sweep};
 
 use crate::margin::{Axis, FailingRun};
 use crate::{Catalogue, ReplayError, StopFlag};
-use fencepost_model::{Hazard, SettingValue, Span, Tolerance};
+use fencepost_model::{Hazard, Tolerance};
 use fencepost_scenario::{Advice, Scenario};
 use fencepost_sim::Runtime;
+use restore::Goal;
 use std::num::NonZero;
 
 /// The tolerance and the headroom of one lock for every hazard.
@@ -55,6 +60,9 @@ pub struct AdviceResult {
     pub long_work: Option<LongWork>,
     /// One result per hazard. If the search was stopped early, unfinished hazards are missing.
     pub rows: Vec<HazardResult>,
+    /// The longest outage of the store in which a healthy holder keeps its lock. It has no bearing on
+    /// [`is_safe`](Self::is_safe). `None` if the work outlives its lease, or there is no lock or store to lose.
+    pub keeps_lock: Option<HazardResult>,
     /// The expected losses, as far as the user's figures allow an estimate.
     pub losses: Vec<ExpectedLoss>,
     pub runs: u64,
@@ -85,6 +93,25 @@ pub struct HazardResult {
     pub failing_run: Option<(&'static str, FailingRun)>,
     /// The change of an option that restores the wanted headroom.
     pub remedy: Option<Remedy>,
+}
+
+impl HazardResult {
+    /// A result with nothing measured yet.
+    pub(crate) fn untried(hazard: Hazard, axis: Option<Axis>) -> HazardResult {
+        HazardResult {
+            hazard,
+            axis,
+            formula: None,
+            searched: MeasuredTolerance::NotTried,
+            measured: MeasuredTolerance::NotTried,
+            agreement: Agreement::NoFormula,
+            user_amount: None,
+            headroom: Headroom::NotTried,
+            placements: 0,
+            failing_run: None,
+            remedy: None,
+        }
+    }
 }
 
 impl AdviceResult {
@@ -123,25 +150,6 @@ impl AdviceResult {
             _ => false,
         });
         (!self.stopped && !is_unknown).then_some(true)
-    }
-
-    /// The option changes that help. If several hazards suggest the same option, the largest value is used.
-    pub fn suggested_changes(&self) -> Vec<SuggestedChange> {
-        let cures = self.long_work.iter().flat_map(|work| work.cures.clone());
-        let remedies = self.rows.iter().filter_map(|row| Some(row.remedy.as_ref()?.change.clone()));
-        let mut largest: Vec<SuggestedChange> = Vec::new();
-        for change in cures.chain(remedies) {
-            let known = largest.iter_mut().find(|known| known.option == change.option);
-            match known.map(|known| (&mut known.then, &change.then)) {
-                // Never replace a suggested duration of zero. Zero means "leave the option out", for example
-                // a fixed lease, which helps more than any longer duration.
-                Some((SettingValue::Span(Span::ZERO), _)) => {}
-                Some((SettingValue::Span(then), SettingValue::Span(more))) => *then = (*then).max(*more),
-                Some(_) => {}
-                None => largest.push(change),
-            }
-        }
-        largest
     }
 
     pub fn disagreements(&self) -> impl Iterator<Item = &HazardResult> {
@@ -193,11 +201,21 @@ pub fn advise(
         rows.push(row);
         runs += made;
     }
+    let remedy = |row: &HazardResult, outages| -> Result<_, ReplayError> {
+        Ok(Goal { study: &study, advice, row, outages }.remedy()?.filter(|_| !stop.is_raised()))
+    };
     for row in &mut rows {
-        let remedy = restore::remedy(&study, row)?;
-        row.remedy = remedy.filter(|_| !stop.is_raised());
+        row.remedy = remedy(row, None)?;
+    }
+    let kept = (long_work.is_none() && !stop.is_raised()).then(|| keeps_lock::measure(&study));
+    let mut keeps_lock = None;
+    if let Some(kept) =
+        kept.transpose().map_err(ReplayError::Internal)?.flatten().filter(|_| !stop.is_raised())
+    {
+        runs += kept.runs;
+        keeps_lock = Some(HazardResult { remedy: remedy(&kept.row, Some(kept.worst))?, ..kept.row });
     }
     let losses = losses::losses(advice, &rows);
     let Study { calm, scenario, .. } = study;
-    Ok(AdviceResult { calm, scenario, long_work, rows, losses, runs, stopped: stop.is_raised() })
+    Ok(AdviceResult { calm, scenario, long_work, rows, keeps_lock, losses, runs, stopped: stop.is_raised() })
 }

@@ -1,6 +1,6 @@
 //! The options of an advice file, and the lock's settings after one is changed.
 
-use fencepost_model::{SettingKind, SettingSpec, SettingValue, Settings, Span};
+use fencepost_model::{Commit, Gate, SettingKind, SettingSpec, SettingValue, Settings, Span};
 use fencepost_scenario::Advice;
 
 /// An option whose value is a duration.
@@ -19,11 +19,34 @@ pub struct SuggestedChange {
     pub then: SettingValue,
 }
 
+impl SuggestedChange {
+    pub(crate) fn of(
+        option: &str,
+        now: impl Into<SettingValue>,
+        then: impl Into<SettingValue>,
+    ) -> SuggestedChange {
+        SuggestedChange { option: option.to_owned(), now: now.into(), then: then.into() }
+    }
+
+    /// Whether it changes a key at the top of the advice file, which describes the program and not the lock.
+    pub fn is_of_program(&self) -> bool {
+        matches!(&*self.option, "gate" | "provider" | "commit")
+    }
+}
+
 /// The value of `persistence` with which a server syncs to disk before it answers, and so loses nothing.
 pub(crate) const DURABLE: &str = "aof-always";
 
-/// Options that describe the store's deployment rather than the lock itself.
-const DEPLOYMENT_OPTIONS: [&str; 4] = ["servers", "replicas", "promotion", "persistence"];
+/// Options that select the model of the lock.
+const DEPLOYMENT_OPTIONS: [&str; 3] = ["servers", "replicas", "promotion"];
+
+/// Whether an option belongs to the server, which may be run by somebody else. The description of such an option
+/// in a preset begins with "setting of".
+pub(super) fn is_server_option(advice: &Advice, name: &str) -> bool {
+    let mut of_preset = advice.variant.preset.iter().flat_map(|chosen| chosen.preset.options);
+    ["persistence", "replication", "pooler", "mount", "idle-timeout"].contains(&name)
+        || of_preset.any(|option| option.spec.name == name && option.spec.about.starts_with("setting of"))
+}
 
 /// The options that the user can change, with their current values: those of the library preset if the advice
 /// file names one, or else the lock's settings.
@@ -52,19 +75,41 @@ pub(crate) fn time_options(advice: &Advice) -> Vec<TimeOption> {
     options(advice).into_iter().filter_map(option).collect()
 }
 
+/// The advice file after these changes; `None` if the combination is invalid.
+pub(crate) fn with_changes(advice: &Advice, changes: &[SuggestedChange]) -> Option<Advice> {
+    let of_lock = changes.iter().filter(|change| !change.is_of_program());
+    let values: Vec<_> = of_lock.map(|change| (&*change.option, change.then.clone())).collect();
+    let mut changed = advice.with_settings(with_options(advice, &values)?);
+    for change in changes {
+        let (variant, word) = (&mut changed.variant, change.then.to_string());
+        match &*change.option {
+            "gate" => variant.gate = Gate::of(&word)?,
+            "provider" => variant.provider = Some(Gate::of(&word)?),
+            "commit" => variant.commit = Commit::of(&word)?,
+            _ => {}
+        }
+    }
+    Some(changed)
+}
+
 /// The lock's settings with this value of an option; `None` if the combination is invalid.
-pub(crate) fn with_option(advice: &Advice, option: &str, value: SettingValue) -> Option<Settings> {
+pub(super) fn with_option(advice: &Advice, option: &str, value: SettingValue) -> Option<Settings> {
+    with_options(advice, &[(option, value)])
+}
+
+fn with_options(advice: &Advice, values: &[(&str, SettingValue)]) -> Option<Settings> {
     let variant = &advice.variant;
     let specs = variant.descriptor.settings;
     let Some(chosen) = &variant.preset else {
-        let spec = specs.iter().find(|spec| spec.name == option)?;
-        spec.kind.check(&value).ok()?;
         let mut settings = variant.settings.clone();
-        settings.set(option, value);
+        for (option, value) in values {
+            specs.iter().find(|spec| spec.name == *option)?.kind.check(value).ok()?;
+            settings.set(option, value.clone());
+        }
         return Some(settings);
     };
     let mut options = chosen.options.clone();
-    options.set(option, value);
+    values.iter().for_each(|(option, value)| options.set(option, value.clone()));
     let mapped =
         (chosen.preset.convert)(&options).ok().filter(|mapped| mapped.lock == variant.descriptor.name)?;
     let mut settings = Settings::defaults(specs);

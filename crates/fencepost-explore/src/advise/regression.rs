@@ -24,6 +24,8 @@ pub enum HeadroomLossReason {
     BelowFloor(LeastTolerance),
     /// The headroom dropped a level: from sufficient to uncertain, or from either to too little.
     NotEnoughAnyMore,
+    /// A healthy holder loses its lock in a shorter outage than `keeps-lock` under `[floor]` allows.
+    LosesLock(LeastTolerance),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,6 +60,18 @@ pub fn headroom_losses(
             });
         }
     }
+    if let Some(least) = advice.keeps_lock_floor.filter(|_| !advised.stopped)
+        && !advised.keeps_lock.as_ref().is_some_and(|row| meets_floor(row, least))
+    {
+        let kept = |advised: &AdviceResult| advised.keeps_lock.as_ref().map(|row| row.measured);
+        all.push(HeadroomLoss {
+            hazard: Hazard::Unreachable,
+            why: HeadroomLossReason::LosesLock(least),
+            before: old.and_then(|(_, old)| kept(old)),
+            now: kept(advised).unwrap_or(MeasuredTolerance::NotTried),
+            line: line.or(advice.line_of("floor.keeps-lock")).unwrap_or(1),
+        });
+    }
     for now in &advised.rows {
         let old_row = old.and_then(|(_, old)| old.row(now.hazard));
         let is_weaker = old_row.is_some_and(|before| rank(now.headroom) < rank(before.headroom));
@@ -85,7 +99,7 @@ const fn rank(headroom: Headroom) -> u8 {
 
 /// Whether the tolerance meets the required minimum. It never does if nothing was tried, the formula promises
 /// nothing, or the holder's death does harm.
-fn meets_floor(row: &HazardResult, least: LeastTolerance) -> bool {
+pub(super) fn meets_floor(row: &HazardResult, least: LeastTolerance) -> bool {
     if matches!(
         row.headroom,
         Headroom::NotPromised | Headroom::None | Headroom::NotKnown(_) | Headroom::BrokenAnyway

@@ -15,8 +15,8 @@ use crate::search::SearchTarget;
 use crate::threads::threads;
 use crate::{Catalogue, Refused, StopFlag};
 use fencepost_model::{
-    ClaimContext, Distribution, Gate, Hazard, Plan, Quantity, SettingValue, Settings, Span, Tolerance,
-    ToleranceContext, ToleratedAmount, property_name,
+    ClaimContext, Commit, Distribution, Gate, Hazard, Plan, Quantity, SettingValue, Settings, Span,
+    Tolerance, ToleranceContext, ToleratedAmount, property_name,
 };
 use fencepost_scenario::{Advice, LeastTolerance, Scenario, Variant, parse};
 use std::collections::BTreeSet;
@@ -143,34 +143,34 @@ impl<'a> Study<'a> {
 
     /// The tolerance for a hazard according to the lock's formula, using the real duration of the work.
     pub fn formula(&self, hazard: Hazard) -> Option<Tolerance> {
+        self.formula_of(self.variant(), hazard)
+    }
+
+    /// Like [`Study::formula_of`], as if nothing but the lock protected the work.
+    pub fn unchecked_formula(&self, variant: &Variant, hazard: Hazard) -> Option<Tolerance> {
+        let (gate, commit) = (Gate::None, Commit::AtOnce);
+        self.formula_of(&Variant { gate, commit, provider: None, ..variant.clone() }, hazard)
+    }
+
+    /// Like [`Study::formula`], for another configuration of the lock in the same environment.
+    pub fn formula_of(&self, variant: &Variant, hazard: Hazard) -> Option<Tolerance> {
         let Plan { mut workload, network, .. } = self.scenario.plan(&self.variant().name, 0);
         workload.hold = Distribution::constant(self.calm.hold.unwrap_or(Span::LONGEST));
-        let context = ClaimContext {
-            settings: &self.variant().settings,
-            gate: self.variant().gate,
-            workload: &workload,
-        };
+        (workload.commit, workload.provider) = (variant.commit, variant.provider);
+        let context = ClaimContext { settings: &variant.settings, gate: variant.gate, workload: &workload };
         let (round_trip, retransmit) = (self.calm.round_trip, network.retransmit);
-        let all =
-            self.variant().descriptor.tolerances_for(&ToleranceContext { context, round_trip, retransmit });
+        let all = variant.descriptor.tolerances_for(&ToleranceContext { context, round_trip, retransmit });
         all.into_iter().find(|tolerance| tolerance.hazard == hazard)
     }
 
     /// The result for one hazard, and the number of runs that it took.
     pub fn row(&self, hazard: Hazard, long_work: Option<&LongWork>) -> Result<(HazardResult, u64), String> {
         let user_amount = user_amount(hazard, &self.advice.environment, self.variant());
+        let axis = axes(hazard, self.variant()).first().copied();
         let mut row = HazardResult {
-            hazard,
-            axis: axes(hazard, self.variant()).first().copied(),
             formula: self.formula(hazard),
-            searched: MeasuredTolerance::NotTried,
-            measured: MeasuredTolerance::NotTried,
-            agreement: Agreement::NoFormula,
             user_amount,
-            headroom: Headroom::NotTried,
-            placements: 0,
-            failing_run: None,
-            remedy: None,
+            ..HazardResult::untried(hazard, axis)
         };
         let limit = row.formula.as_ref().map(|it| it.limit);
         if let Some(missing) = self.missing(hazard, limit) {

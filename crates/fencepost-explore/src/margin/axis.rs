@@ -158,7 +158,7 @@ impl Axis {
 
     /// Sets the size of every fault in the plan that this axis varies. Returns `false` if there is nothing to
     /// vary.
-    pub(super) fn resize(self, plan: &mut Plan, value: u64) -> bool {
+    pub(crate) fn resize(self, plan: &mut Plan, value: u64) -> bool {
         let mut resized = self.setting().is_some();
         for fault in &mut plan.faults {
             match (self, &mut fault.what) {

@@ -1,7 +1,9 @@
 //! Lists the candidate remedies for a lock that fails. Each changes one thing, such as an option or the gate.
 
 use crate::Catalogue;
-use crate::advise::{AdviceResult, DURABLE, SuggestedChange, deployment, is_set_to, span_of, with_option};
+use crate::advise::{
+    AdviceResult, DURABLE, Proposal, SuggestedChange, deployment, is_set_to, span_of, with_changes,
+};
 use fencepost_model::{Commit, Gate, SettingKind, SettingValue, Settings, Span};
 use fencepost_scenario::{Advice, Variant};
 
@@ -10,6 +12,8 @@ pub enum RemedyChange {
     AsItIs,
     /// Sets an option to the value that `fencepost advise` suggests.
     Option(SuggestedChange),
+    /// Sets several options together, as `fencepost advise` suggests.
+    Options(Vec<SuggestedChange>),
     /// The lock's key gets an expiry of this length.
     Expiry(Span),
     /// The owner is told its deadline, and checks it before each operation.
@@ -63,7 +67,11 @@ pub(super) fn changes(
 ) -> Vec<(RemedyChange, Advice)> {
     let mut all = vec![(RemedyChange::AsItIs, advice.clone())];
     all.extend(other_options(advice, advised));
-    all.extend(settings(advice, advised));
+    for (change, changed) in settings(advice, advised) {
+        if all.iter().all(|(known, _)| *known != change) {
+            all.push((change, changed));
+        }
+    }
     // Neither a mutex nor a check by the resource replaces a semaphore.
     if advice.variant.is_semaphore() {
         return all;
@@ -92,13 +100,17 @@ pub(super) fn changes(
 
 /// One remedy for each option change that `fencepost advise` suggests, with the resulting advice file.
 fn other_options(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advice)> {
-    let apply = |change: SuggestedChange| {
-        let changed = advice.with_settings(with_option(advice, &change.option, change.then.clone())?);
-        Some((RemedyChange::Option(change), changed))
+    let apply = |Proposal { changes, .. }| {
+        let changed = with_changes(advice, &changes)?;
+        match &changes[..] {
+            // Skip the changes that other remedies cover.
+            [one] if one.is_of_program() || one.option == "persistence" => None,
+            [one] => Some((RemedyChange::Option(one.clone()), changed)),
+            _ => Some((RemedyChange::Options(changes), changed)),
+        }
     };
-    // Skip `persistence`, which the `Durable` remedy already covers.
-    let all = advised.suggested_changes().into_iter().filter(|change| change.option != "persistence");
-    all.filter_map(apply).collect()
+    let against_harm = advised.proposals().into_iter().filter(|it| it.cures_long_work || !it.rows.is_empty());
+    against_harm.filter_map(apply).collect()
 }
 
 /// Remedies that turn on features of the lock that its current settings leave unused.

@@ -1,10 +1,12 @@
 //! Proposed changes: options of the user's library as code, and other measures.
 
 use super::headline::noun;
-use super::{AdviceResult, HazardResult, Headroom, words};
-use crate::formatting::{either, list};
+use super::{AdviceResult, Hazard, HazardResult, Headroom, words};
+use crate::formatting::{distinct, either, list};
 use crate::width::hanging;
-use fencepost_explore::advise::SuggestedChange;
+use fencepost_explore::advise::{
+    HeadroomLossReason, Proposal, Remedy, SuggestedChange, headroom_losses, may_idle_out,
+};
 use fencepost_explore::store::quoted;
 use fencepost_model::{Commit, Gate, SettingValue, Span};
 use fencepost_scenario::{Advice, HoldFigures};
@@ -19,22 +21,26 @@ pub(super) struct Suggestion {
 }
 
 pub(super) fn suggestions(advice: &Advice, advised: &AdviceResult) -> Vec<Suggestion> {
-    let changes = advised.suggested_changes().into_iter();
-    let suggest = |change: SuggestedChange| Suggestion {
-        code: code(advice, &change),
-        reason: reason(advice, advised, &change),
+    let suggest = |proposal: Proposal<'_>| {
+        let lines = proposal.changes.iter().map(|change| code(advice, &proposal.changes, change));
+        Suggestion { code: distinct(lines).join("\n"), reason: reason(advised, &proposal) }
     };
-    changes.map(suggest).collect()
+    advised.proposals().into_iter().map(suggest).collect()
 }
 
 /// Formats a suggested change as code for the user's lock library, or as a line of the advice file if no
-/// library was chosen.
-fn code(advice: &Advice, change: &SuggestedChange) -> String {
+/// library was chosen. `together` are all changes that it is made with.
+pub(super) fn code(advice: &Advice, together: &[SuggestedChange], change: &SuggestedChange) -> String {
+    if change.is_of_program() {
+        return assignment(change);
+    }
     let Some(chosen) = &advice.variant.preset else {
-        return format!("settings = {{ {} }}", assignment(change));
+        let settings: Vec<String> =
+            together.iter().filter(|it| !it.is_of_program()).map(assignment).collect();
+        return format!("settings = {{ {} }}", settings.join(", "));
     };
     let mut options = chosen.options.clone();
-    options.set(&change.option, change.then.clone());
+    together.iter().for_each(|change| options.set(&change.option, change.then.clone()));
     (chosen.preset.code)(&options, &change.option).unwrap_or_else(|| assignment(change))
 }
 
@@ -48,43 +54,67 @@ pub(crate) fn assignment(change: &SuggestedChange) -> String {
     }
 }
 
-fn reason(advice: &Advice, advised: &AdviceResult, change: &SuggestedChange) -> String {
-    let (option, now) = (&change.option, &change.now);
-    let mut effects: Vec<String> = Vec::new();
-    let cures = advised.long_work.iter().flat_map(|work| &work.cures);
-    if cures.into_iter().any(|cure| cure.option == *option) {
-        effects.push(match change.then {
-            SettingValue::Span(span) if span > Span::ZERO => "the lease outlasts the work".to_owned(),
+fn reason(advised: &AdviceResult, proposal: &Proposal<'_>) -> String {
+    let remedies: Vec<&Remedy> =
+        proposal.rows.iter().chain(&proposal.keeps_lock).filter_map(|row| row.remedy.as_ref()).collect();
+    let value = |change: &SuggestedChange| match change.now {
+        SettingValue::Span(Span::ZERO) => "not set".to_owned(),
+        _ => change.now.to_string(),
+    };
+    let (now, effects) =
+        (list(proposal.changes.iter().map(value)), effects(advised, proposal).join(", and "));
+    let is_confirmed = remedies.iter().all(|remedy| remedy.confirmed);
+    let doubt = if is_confirmed { "" } else { " by the formula, but the search did not confirm it" };
+    let mut text = format!("Now {now}. With the change, {effects}{doubt}.");
+    if remedies.iter().any(|remedy| remedy.is_doubled && remedy.tolerance.is_some()) {
+        text += " The aim is twice your figure; `headroom = \"5s\"` sets another headroom.";
+    }
+    if let Some(wait) = remedies.iter().filter_map(|remedy| remedy.longer_takeover).max() {
+        let _ = write!(text, " A dead holder's lock is then free again in {}.", words::value(None, wait));
+    }
+    let weakened = distinct(remedies.iter().flat_map(|remedy| &remedy.weakens));
+    if !weakened.is_empty() {
+        let hazards = list(weakened.iter().map(|hazard| format!("a {}", noun(**hazard))));
+        let _ =
+            write!(text, " But it weakens the lock against {hazards}; no change was found that does not.");
+    }
+    if remedies.iter().any(|remedy| remedy.is_of_server) {
+        text += " This is a setting of the server, which a hosted one may not offer.";
+    }
+    text
+}
+
+/// Lists what a proposal achieves.
+fn effects(advised: &AdviceResult, proposal: &Proposal<'_>) -> Vec<String> {
+    let mut effects = Vec::new();
+    if let Some(work) = advised.long_work.as_ref().filter(|_| proposal.cures_long_work) {
+        effects.push(match proposal.changes[0].then {
+            SettingValue::Span(span) if span > work.lease => "the lease outlasts the work".to_owned(),
             _ => "the lock is renewed while the work lasts".to_owned(),
         });
     }
-    let remedied = |row: &&HazardResult| row.remedy.as_ref().is_some_and(|one| one.change.option == *option);
-    let rows: Vec<&HazardResult> = advised.rows.iter().filter(remedied).collect();
-    if !rows.is_empty() {
-        let is_confirmed = rows.iter().all(|row| row.remedy.as_ref().is_some_and(|remedy| remedy.confirmed));
-        let doubt = if is_confirmed { "" } else { " by the formula, but the search did not confirm it" };
-        effects.push(format!("it tolerates {}{doubt}", list(rows.iter().map(|row| tolerated_hazard(row)))));
+    let after = |row: &HazardResult| Some(words::value(row.axis, row.remedy.as_ref()?.tolerance?));
+    let of = |row: &HazardResult| after(row).map(|amount| format!(" of {amount}")).unwrap_or_default();
+    let (deaths, others): (Vec<&HazardResult>, _) =
+        proposal.rows.iter().partition(|row| row.hazard == Hazard::Death);
+    if !others.is_empty() {
+        let hazards = others.iter().map(|row| format!("a {}{}", noun(row.hazard), of(row)));
+        effects.push(format!("it tolerates {}", list(hazards)));
     }
-    let is_doubled =
-        advice.headroom.is_none() && rows.iter().any(|row| tolerance_after_change(row).is_some());
-    let headroom = if is_doubled {
-        " The aim is twice your figure; `headroom = \"5s\"` sets another headroom."
-    } else {
-        ""
-    };
-    format!("Now {now}. With the change, {}.{headroom}", effects.join(", and "))
+    effects.extend(
+        deaths
+            .iter()
+            .filter_map(|row| Some(format!("a dead holder's lock is free again in {}", after(row)?))),
+    );
+    effects.extend(
+        proposal.keeps_lock.map(|row| format!("a healthy holder keeps its lock in an outage{}", of(row))),
+    );
+    effects
 }
 
-/// How much of the hazard the lock would tolerate after the suggested change. `None` if that is unlimited, or
-/// if the user did not state how large the hazard is.
-fn tolerance_after_change(row: &HazardResult) -> Option<u64> {
-    row.user_amount.and(row.remedy.as_ref()?.tolerance)
-}
-
-fn tolerated_hazard(row: &HazardResult) -> String {
-    let amount = tolerance_after_change(row).map(|amount| format!(" of {}", words::value(row.axis, amount)));
-    format!("a {}{}", noun(row.hazard), amount.unwrap_or_default())
-}
+const IDLE_CONNECTION: &str = "the lock's connection is idle while you work. Hosted databases, proxies and load \
+                               balancers close idle connections, some after a few minutes, and the lock ends \
+                               unnoticed: send a query such as `SELECT 1` on it every minute";
 
 const ONE_AFTER_THE_OTHER: &str = "a lock prevents two at once, but not one after the other: if the same job is due on \
                                    several machines, a second one may do it again. Keep the lock for longer than the clocks \
@@ -112,6 +142,8 @@ pub(super) fn remarks(advice: &Advice, advised: &AdviceResult) -> Vec<String> {
     }
     if advised.long_work.is_some() {
         remarks.extend(preset.map(|chosen| chosen.preset.for_long_work.to_owned()));
+    } else if may_idle_out(advice) {
+        remarks.push(IDLE_CONNECTION.to_owned());
     }
     if advice.variant.commit == Commit::AfterRelease && advised.is_safe() != Some(true) {
         remarks.push("commit the work first, and release the lock afterwards".to_owned());
@@ -120,17 +152,39 @@ pub(super) fn remarks(advice: &Advice, advised: &AdviceResult) -> Vec<String> {
         remarks.push(ONE_AFTER_THE_OTHER.to_owned());
     }
     remarks.extend(preset.map(|chosen| (chosen.preset.warnings)(&chosen.options)).unwrap_or_default());
+    remarks.extend(without_remedy(advice, advised));
+    remarks
+}
+
+/// Names the shortfalls and failed floors that no change of options was found for.
+fn without_remedy(advice: &Advice, advised: &AdviceResult) -> Vec<String> {
+    let of = advice.variant.preset.as_ref().map_or("this lock", |chosen| chosen.preset.name);
+    let (mut remarks, losses) = (Vec::new(), headroom_losses(advice, advised, None));
     let lacks_remedy = |row: &&HazardResult| {
         let is_short = matches!(row.headroom, Headroom::Short(_) | Headroom::None | Headroom::NotPromised);
-        is_short && row.remedy.is_none()
+        let is_below_floor = !matches!(row.headroom, Headroom::NotKnown(_))
+            && losses
+                .iter()
+                .any(|it| it.hazard == row.hazard && matches!(it.why, HeadroomLossReason::BelowFloor(_)));
+        (is_short || is_below_floor) && row.remedy.is_none()
     };
     let unremedied =
         either(advised.rows.iter().filter(lacks_remedy).map(|row| format!("a {}", noun(row.hazard))));
     if !unremedied.is_empty() {
-        let of = preset.map_or_else(|| "this lock".to_owned(), |chosen| chosen.preset.name.to_owned());
         remarks.push(format!(
             "no single option of {of} makes it safe against {unremedied}. To see what does, run `fencepost remedies {}`",
             quoted(&advice.path)
+        ));
+    }
+    let is_below_floor = losses.iter().any(|loss| matches!(loss.why, HeadroomLossReason::LosesLock(_)));
+    let is_lost = |row: &HazardResult| {
+        row.remedy.is_none()
+            && (words::is_exceeded(row) || is_below_floor && !matches!(row.headroom, Headroom::NotKnown(_)))
+    };
+    if advised.keeps_lock.as_ref().is_some_and(is_lost) {
+        remarks.push(format!(
+            "no option of {of} lets a holder keep its lock through such an outage without making it less safe: be \
+             ready to take the lock again, and to repeat the work"
         ));
     }
     remarks

@@ -1,6 +1,8 @@
 //! Reports of `fencepost advise --gate`, which fails if new settings tolerate too little.
 
-use super::{headline, tolerance, words};
+use super::changes::{Suggestion, suggestions};
+use super::words::KEEPS_LOCK;
+use super::{headline, named_rows, tolerance, words};
 use crate::ci::annotation_at;
 use crate::formatting::escape_markdown;
 use fencepost_explore::advise::{
@@ -25,7 +27,8 @@ pub fn verdict(advice: &Advice, old: Option<&Advice>, shortfalls: &[HeadroomLoss
 
 /// Lists what `advise --gate` checked, so that a pass is not mistaken for proof that the lock is safe.
 fn covered(advice: &Advice, has_old: bool) -> String {
-    let failures: Vec<&str> = advice.floor.iter().map(|floor| plural_name(floor.hazard)).collect();
+    let mut failures: Vec<&str> = advice.floor.iter().map(|floor| plural_name(floor.hazard)).collect();
+    failures.extend(advice.keeps_lock_floor.map(|_| "keeping the lock in outages"));
     let failures = failures.join(", ");
     match (failures.is_empty(), has_old) {
         (true, false) => "nothing, because `[floor]` is empty".to_owned(),
@@ -56,7 +59,7 @@ pub fn annotations(
     file: Option<&str>,
 ) -> String {
     let annotation = |shortfall: &HeadroomLoss| {
-        let title = format!("headroom for {} falls", shortfall.hazard);
+        let title = format!("headroom for {} falls", name(shortfall));
         annotation_at("error", file, shortfall.line, &title, &sentence(advice, old, shortfall))
     };
     shortfalls.iter().map(annotation).collect()
@@ -76,17 +79,29 @@ fn sentence(advice: &Advice, old: Option<&Advice>, shortfall: &HeadroomLoss) -> 
         _ => now,
     };
     let why = match shortfall.why {
-        HeadroomLossReason::BelowFloor(LeastTolerance::Hold) => ", floor: it has to hold".to_owned(),
-        HeadroomLossReason::BelowFloor(LeastTolerance::UpTo(least)) => {
-            format!(", floor {}", words::hazard_amount(shortfall.hazard, amount(least)))
-        }
+        HeadroomLossReason::BelowFloor(least) | HeadroomLossReason::LosesLock(least) => match least {
+            LeastTolerance::Hold => ", floor: it has to hold".to_owned(),
+            LeastTolerance::UpTo(least) => {
+                format!(", floor {}", words::hazard_amount(shortfall.hazard, amount(least)))
+            }
+        },
         HeadroomLossReason::NotEnoughAnyMore => ", which is not enough any more".to_owned(),
     };
-    format!("{what}{} {moved}{why}", tolerance_label(shortfall.hazard))
+    format!("{what}{} {moved}{why}", tolerance_label(shortfall))
 }
 
-fn tolerance_label(hazard: Hazard) -> String {
-    match hazard {
+/// The name of the table's row that failed.
+fn name(shortfall: &HeadroomLoss) -> &'static str {
+    if matches!(shortfall.why, HeadroomLossReason::LosesLock(_)) {
+        KEEPS_LOCK
+    } else {
+        shortfall.hazard.word()
+    }
+}
+
+fn tolerance_label(shortfall: &HeadroomLoss) -> String {
+    match shortfall.hazard {
+        _ if name(shortfall) == KEEPS_LOCK => "outage in which a holder keeps its lock".to_owned(),
         Hazard::Death => "free again after a death".to_owned(),
         hazard => format!("safe {hazard}"),
     }
@@ -124,17 +139,23 @@ pub fn markdown(
         Some(_) => "| hazard | before | tolerated | yours | headroom | floor |\n|---|---|---|---|---|---|\n",
         None => "| hazard | tolerated | yours | headroom | floor |\n|---|---|---|---|---|\n",
     };
-    for row in &advised.rows {
-        let has_failed = shortfalls.iter().any(|shortfall| shortfall.hazard == row.hazard);
-        let name = if has_failed { format!("**{}**", row.hazard) } else { row.hazard.to_string() };
-        let before = old.and_then(|(_, old)| old.rows.iter().find(|before| before.hazard == row.hazard));
-        let before = before.map(|before| format!(" {} |", tolerance(before))).unwrap_or_default();
-        let cells = [tolerance(row), headline::user_amount(row), super::headroom(row), floor(advice, row)];
+    for (word, row) in named_rows(advised) {
+        let has_failed = shortfalls.iter().any(|shortfall| name(shortfall) == word);
+        let name = if has_failed { format!("**{word}**") } else { word.to_owned() };
+        let before = old.map(|(_, old)| named_rows(old).find(|(known, _)| *known == word));
+        let before = before.map(|before| before.map_or_else(|| "-".to_owned(), |(_, row)| tolerance(row)));
+        let before = before.map(|before| format!(" {before} |")).unwrap_or_default();
+        let cells =
+            [tolerance(row), headline::user_amount(row), super::headroom(row), floor(advice, word, row)];
         let _ = writeln!(text, "| {name} |{before} {} |", cells.join(" | "));
     }
     for shortfall in shortfalls {
         let sentence = sentence(advice, old.map(|(advice, _)| advice), shortfall);
         let _ = writeln!(text, "\n{}", escape_markdown(&sentence));
+    }
+    for Suggestion { code, reason } in suggestions(advice, advised).iter().filter(|_| !shortfalls.is_empty())
+    {
+        let _ = writeln!(text, "\n```\n{code}\n```\n\n{}", escape_markdown(reason));
     }
     if shortfalls.is_empty() {
         let covered = covered(advice, old.is_some());
@@ -143,9 +164,9 @@ pub fn markdown(
     text + "\nThis guards settings, not the code of the library that reads them.\n"
 }
 
-fn floor(advice: &Advice, row: &HazardResult) -> String {
+fn floor(advice: &Advice, name: &str, row: &HazardResult) -> String {
     let floor = advice.floor.iter().find(|floor| floor.hazard == row.hazard);
-    match floor.map(|floor| floor.least) {
+    match if name == KEEPS_LOCK { advice.keeps_lock_floor } else { floor.map(|floor| floor.least) } {
         None => "-".to_owned(),
         Some(LeastTolerance::Hold) => "hold".to_owned(),
         Some(LeastTolerance::UpTo(least)) => words::hazard_amount(row.hazard, amount(least)),

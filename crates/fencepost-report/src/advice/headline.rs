@@ -1,6 +1,6 @@
 //! Says in one sentence whether the lock is safe, and lists the figures that the advice file lacks.
 
-use super::words::{exact, hazard_amount, tolerance, value};
+use super::words::{exact, hazard_amount, is_exceeded, tolerance, value};
 use super::{AdviceResult, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance};
 use crate::formatting::{counted, either, list};
 use fencepost_explore::advise::{LongWork, MissingFigure, deployment, environment_key};
@@ -59,32 +59,51 @@ fn answer(advice: &Advice, advised: &AdviceResult) -> String {
         let why = fault_free_reason(advice, advised).unwrap_or_else(|| hazard_reason(worst));
         return format!("No: {why}");
     }
-    let names = |is: fn(&HazardResult) -> bool| {
-        either(advised.rows.iter().filter(|row| is(row)).map(|row| format!("a {}", noun(row.hazard))))
-    };
-    let unpromised = names(|row| row.headroom == Headroom::NotPromised);
+    let unpromised = names(advised, |row| row.headroom == Headroom::NotPromised);
     if !unpromised.is_empty() {
         return format!(
             "No: nothing guarantees that this lock survives {unpromised}; one alone did no harm here, but two faults may."
         );
     }
 
+    match (unknown_reason(advice, advised), lost_lock(advised)) {
+        (Some(why), None) => format!("Not known: {why}."),
+        (Some(why), Some(lost)) => format!("Not known: {why}. But {lost}."),
+        (None, Some(lost)) => format!("Yes: this lock is safe, but {lost}."),
+        (None, None) => "Yes: this lock tolerates everything that the file gives.".to_owned(),
+    }
+}
+
+/// Names the hazards whose result satisfies `is`.
+fn names(advised: &AdviceResult, is: fn(&HazardResult) -> bool) -> String {
+    either(advised.rows.iter().filter(|row| is(row)).map(|row| format!("a {}", noun(row.hazard))))
+}
+
+/// Says that the user's outages cost a healthy holder its lock; `None` if they do not.
+fn lost_lock(advised: &AdviceResult) -> Option<String> {
+    let row = advised.keeps_lock.as_ref().filter(|row| is_exceeded(row))?;
+    let outage = match row.headroom {
+        Headroom::Short(_) => format!("an outage of more than {}", tolerance(row)),
+        _ => "any outage".to_owned(),
+    };
+    Some(format!("a healthy holder may lose its lock in {outage}, and yours last up to {}", user_amount(row)))
+}
+
+/// Says what is missing to call the lock safe; `None` if nothing is.
+fn unknown_reason(advice: &Advice, advised: &AdviceResult) -> Option<String> {
     if advised.rows.iter().any(|row| matches!(row.headroom, Headroom::NotKnown(_))) {
         let missing =
             list(missing_keys(advice, advised).iter().map(|question| format!("`{}`", question.key)));
-        return format!("Not known: it depends on {missing}, which the file does not give.");
+        return Some(format!("it depends on {missing}, which the file does not give"));
     }
-    let without_amount = names(lacks_user_amount);
+    let without_amount = names(advised, lacks_user_amount);
     if !without_amount.is_empty() {
-        return format!(
-            "Not known: nothing in the file breaks this lock, but it gives no figure for {without_amount}."
-        );
+        return Some(format!(
+            "nothing in the file breaks this lock, but it gives no figure for {without_amount}"
+        ));
     }
-    if let unread @ 1.. = unread_lines(advice) {
-        let lines = counted(unread, "line");
-        return format!("Not known: the log may report a longer pause in {lines} that could not be read.");
-    }
-    "Yes: this lock tolerates everything that the file gives.".to_owned()
+    let unread = Some(unread_lines(advice)).filter(|unread| *unread > 0)?;
+    Some(format!("the log may report a longer pause in {} that could not be read", counted(unread, "line")))
 }
 
 /// The number of lines in the log of pauses that may report one, but could not be read.

@@ -10,12 +10,15 @@ mod words;
 
 use crate::formatting::counted;
 use crate::width::hanging;
-use fencepost_explore::advise::{AdviceResult, Agreement, HazardResult, Headroom, MeasuredTolerance, amount};
+use fencepost_explore::advise::{
+    AdviceResult, Agreement, HazardResult, Headroom, MeasuredTolerance, Proposal, amount,
+};
 use fencepost_explore::margin::Axis;
 use fencepost_model::{Hazard, Span, ToleratedAmount, property_name};
 use fencepost_scenario::{Advice, TimeSample};
 use serde_json::{Value, json};
 use std::fmt::Write;
+use words::{KEEPS_LOCK, KEEPS_LOCK_MEANING};
 
 pub(crate) use changes::assignment;
 pub use gate::{annotations, markdown, verdict};
@@ -56,9 +59,9 @@ pub fn describe(advice: &Advice, advised: &AdviceResult) -> String {
 /// Shows where each tolerance comes from: its formula, and the value measured by simulation.
 pub fn derivation(advised: &AdviceResult) -> String {
     let mut text = "\nWhere the figures come from\n".to_owned();
-    for row in &advised.rows {
-        for (index, note) in notes(row).into_iter().enumerate() {
-            let name = if index == 0 { row.hazard.word() } else { "" };
+    for (name, row) in named_rows(advised) {
+        for (index, note) in notes(name, row).into_iter().enumerate() {
+            let name = if index == 0 { name } else { "" };
             let _ = writeln!(text, "  {name:<12} {}", hanging(&note, INDENT));
         }
     }
@@ -69,12 +72,20 @@ pub fn derivation(advised: &AdviceResult) -> String {
 /// The terminal column at which the text after a hazard's name begins.
 const INDENT: usize = 15;
 
+/// The rows of the table with their names: the hazards, and then the outage in which a holder keeps its lock.
+fn named_rows(advised: &AdviceResult) -> impl Iterator<Item = (&'static str, &HazardResult)> {
+    let hazards = advised.rows.iter().map(|row| (row.hazard.word(), row));
+    hazards.chain(advised.keeps_lock.iter().map(|row| (KEEPS_LOCK, row)))
+}
+
 fn table(advised: &AdviceResult) -> String {
     let mut text = format!("  {:<12} {:<22} {:<10} headroom\n", "hazard", "tolerated", "yours");
-    for row in &advised.rows {
-        let (name, tolerance, yours, headroom) =
-            (row.hazard.word(), tolerance(row), headline::user_amount(row), headroom(row));
+    for (name, row) in named_rows(advised) {
+        let (tolerance, yours, headroom) = (tolerance(row), headline::user_amount(row), headroom(row));
         let _ = writeln!(text, "  {name:<12} {tolerance:<22} {yours:<10} {headroom}");
+    }
+    if advised.keeps_lock.is_some() {
+        let _ = writeln!(text, "  ({KEEPS_LOCK}: {KEEPS_LOCK_MEANING})");
     }
     text
 }
@@ -168,7 +179,7 @@ fn log_summaries(advice: &Advice) -> Vec<String> {
 }
 
 /// Explains a hazard's result: the source of its figure, the broken property, and a setting that would help.
-fn notes(row: &HazardResult) -> Vec<String> {
+fn notes(name: &str, row: &HazardResult) -> Vec<String> {
     let mut notes: Vec<String> = Vec::new();
     if matches!(row.headroom, Headroom::NotKnown(_) | Headroom::BrokenAnyway) {
         return notes;
@@ -176,7 +187,7 @@ fn notes(row: &HazardResult) -> Vec<String> {
     if let Some(formula) = &row.formula {
         notes.push(format!("formula: {}{}", formula.arithmetic, formula_result(row, formula.limit)));
     }
-    notes.push(search_note(row));
+    notes.push(if name == KEEPS_LOCK { keeps_lock_note(row) } else { search_note(row) });
     if let Some((property, _)) = &row.failing_run {
         notes.push(format!("then {property} breaks: {}", property_name::plain_description(property)));
     }
@@ -187,6 +198,19 @@ fn formula_result(row: &HazardResult, limit: ToleratedAmount) -> String {
     match limit {
         ToleratedAmount::Nothing | ToleratedAmount::Everything => String::new(),
         ToleratedAmount::UpTo(limit) => format!(" = {}", words::value(row.axis, amount(limit))),
+    }
+}
+
+fn keeps_lock_note(row: &HazardResult) -> String {
+    let places = counted(row.placements as u64, "place");
+    match row.searched {
+        MeasuredTolerance::UpTo { safe, .. } => {
+            format!("search at {places}: a holder loses its lock beyond {}", words::value(None, safe))
+        }
+        MeasuredTolerance::Everything { tried } if tried > 0 => {
+            format!("search at {places}: every holder keeps its lock up to {}", words::value(None, tried))
+        }
+        _ => "search: not needed".to_owned(),
     }
 }
 
@@ -220,6 +244,15 @@ fn search_note(row: &HazardResult) -> String {
     format!("search at {places}: {found}{agree}")
 }
 
+/// The largest amount that is known to be tolerated; `None` if there is no such figure.
+fn safe_amount(row: &HazardResult) -> Option<u64> {
+    match row.measured {
+        MeasuredTolerance::UpTo { safe, .. } | MeasuredTolerance::Everything { tried: safe } => Some(safe),
+        MeasuredTolerance::Nothing => Some(0),
+        _ => None,
+    }
+}
+
 /// The advice as one JSON object.
 pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
     let rows = advised.rows.iter().map(|row| {
@@ -228,11 +261,7 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
             "axis": row.axis.map(Axis::word),
             "formula": row.formula,
             "stands": tolerance(row),
-            "safe": match row.measured {
-                MeasuredTolerance::UpTo { safe, .. } | MeasuredTolerance::Everything { tried: safe } => Some(safe),
-                MeasuredTolerance::Nothing => Some(0),
-                _ => None,
-            },
+            "safe": safe_amount(row),
             "free-again": match row.measured {
                 MeasuredTolerance::Within(longest) => Some(longest),
                 _ => None,
@@ -245,11 +274,14 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
             "placements": row.placements,
         })
     });
-    let suggested = advised.suggested_changes().into_iter().zip(changes::suggestions(advice, advised));
-    let suggested = suggested.map(|(change, suggestion)| {
-        let (now, then) = (change.now.to_string(), change.then.to_string());
-        json!({ "option": change.option, "now": now, "then": then, "code": suggestion.code })
-    });
+    let mut suggested = Vec::new();
+    for (number, Proposal { changes: together, .. }) in advised.proposals().iter().enumerate() {
+        suggested.extend(together.iter().map(|change| {
+            let (now, then) = (change.now.to_string(), change.then.to_string());
+            let code = changes::code(advice, together, change);
+            json!({ "option": change.option, "now": now, "then": then, "code": code, "proposal": number })
+        }));
+    }
     // Scripts take `null` in `worst` to mean that no hazard breaks the lock.
     let is_in_doubt = |row: &&fencepost_explore::advise::HazardResult| {
         use fencepost_explore::advise::Headroom::{NotKnown, NotPromised};
@@ -264,11 +296,18 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
         "safe": advised.is_safe().filter(|is_safe| !is_safe || headline::unread_lines(advice) == 0),
         "answer": headline(advice, advised),
         "say-first": headline::missing_keys(advice, advised).iter().map(|question| question.key).collect::<Vec<_>>(),
-        "changes": suggested.collect::<Vec<_>>(),
+        "changes": suggested,
         "hold": advised.calm.hold,
         "round-trip": advised.calm.round_trip,
         "assumed": ([advised.calm.assumed.clone(), advice.assumed_units()].concat()),
         "hazards": rows.collect::<Vec<_>>(),
+        "keeps-lock": advised.keeps_lock.as_ref().map(|row| json!({
+            "stands": tolerance(row),
+            "up-to": safe_amount(row),
+            "yours": row.user_amount,
+            "headroom": headroom(row),
+            "enough": row.user_amount.and(safe_amount(row)).map(|_| !words::is_exceeded(row)),
+        })),
         "worst": advised.worst().or_else(|| advised.rows.iter().find(is_in_doubt)).map(|row| row.hazard),
         "runs": advised.runs,
         "stopped": advised.stopped,

@@ -1,6 +1,9 @@
 //! The advice as a self-contained HTML page.
 
-use super::{changes, gate, headline, headroom, log_summaries, loss, map, notes, tolerance, usage, words};
+use super::words::{KEEPS_LOCK, KEEPS_LOCK_MEANING};
+use super::{
+    changes, gate, headline, headroom, log_summaries, loss, map, named_rows, notes, tolerance, usage, words,
+};
 use crate::page::{document, format};
 use crate::replay::{first_screen, narrative_of};
 use fencepost_explore::Replayed;
@@ -84,14 +87,15 @@ fn headrooms(advised: &AdviceResult) -> Markup {
                 (format::headings(&["hazard", "tolerated", "yours"]))
                 th.plot scope="col" { "" } th scope="col" { "headroom" }
             } }
-            tbody { @for row in &advised.rows { tr {
-                th scope="row" { (row.hazard.word()) }
+            tbody { @for (name, row) in named_rows(advised) { tr {
+                th scope="row" { (name) }
                 td data-label="tolerated" { (tolerance(row)) }
                 td data-label="yours" { (headline::user_amount(row)) }
                 td.plot { (bar(row)) }
                 td data-label="headroom" { @if matches!(row.headroom, Headroom::None | Headroom::Short(_) | Headroom::BrokenAnyway | Headroom::NotPromised) { strong.bad { (headroom(row)) } } @else { (headroom(row)) } }
             } } }
         } }
+        @if advised.keeps_lock.is_some() { p.note { (KEEPS_LOCK) ": " (KEEPS_LOCK_MEANING) "." } }
     }
 }
 
@@ -144,9 +148,10 @@ fn derivation(advised: &AdviceResult) -> Markup {
             @if advised.disagreements().next().is_none() { "They agree." }
             @else { "Where they differ, the worse value counts." }
         }
-        dl.words { @for row in &advised.rows {
-            dt { (row.hazard.word()) }
-            dd { @for note in notes(row) { (note) br; } span.note { (row.hazard.meaning()) } }
+        dl.words { @for (name, row) in named_rows(advised) {
+            dt { (name) }
+            @let meaning = if name == KEEPS_LOCK { KEEPS_LOCK_MEANING } else { row.hazard.meaning() };
+            dd { @for note in notes(name, row) { (note) br; } span.note { (meaning) } }
         } }
     }
 }

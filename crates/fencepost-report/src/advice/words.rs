@@ -54,6 +54,16 @@ fn time(nanos: u64) -> String {
     }
 }
 
+/// The name of the longest outage in which a healthy holder keeps its lock, in tables and under `[floor]`.
+pub(super) const KEEPS_LOCK: &str = "keeps-lock";
+pub(super) const KEEPS_LOCK_MEANING: &str = "the longest outage in which a healthy holder keeps its lock";
+
+/// Whether the user's own amount is more than the lock tolerates.
+pub(super) fn is_exceeded(row: &HazardResult) -> bool {
+    row.user_amount.is_some_and(|yours| yours > 0)
+        && matches!(row.headroom, Headroom::Short(_) | Headroom::None)
+}
+
 /// Says how much of the hazard the lock tolerates.
 pub fn tolerance(row: &HazardResult) -> String {
     match row.measured {

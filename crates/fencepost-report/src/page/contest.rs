@@ -33,6 +33,13 @@ pub struct Contestant<'a> {
     pub is_new_configuration: bool,
 }
 
+impl Contestant<'_> {
+    /// The id of the place on the page that has the commands for its runs.
+    pub fn anchor(&self) -> String {
+        format!("run-{}", self.rows[0])
+    }
+}
+
 impl<'a> Contest<'a> {
     /// Selects the lock variants to compare in a stored run. There may be none.
     pub fn of(loaded: &'a LoadedRun) -> Contest<'a> {

@@ -43,13 +43,18 @@ pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
         text += &match picks.first() {
             None => format!("- {question}: none of these will do.\n"),
             Some(record) => {
-                format!("- {question}: {}. {}\n", names(&picks), assumption_sentence(requirement, record))
+                format!(
+                    "- {question}: {}. {}\n",
+                    names(requirement, &picks),
+                    assumption_sentence(requirement, record)
+                )
             }
         };
     }
     text += "\n### Consequences\n\n";
     let mut seen = BTreeSet::new();
-    let picked = Requirement::ALL.iter().flat_map(|(requirement, _)| report.picks(*requirement));
+    let picked =
+        Requirement::ALL.iter().filter_map(|(requirement, _)| report.picks(*requirement).first().copied());
     for record in picked.filter(|record| seen.insert(record.name)) {
         text +=
             &format!("- {}: {}; {}.\n", escape_markdown(record.name), costs(record), failure_shares(record));

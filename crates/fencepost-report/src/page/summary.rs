@@ -1,11 +1,11 @@
 //! A short summary for pull requests, in Markdown.
 
-use super::format::{counted, either, list, rounded, share, thousands, time};
-use super::recommendation::{LockResults, Requirement, libraries_to_install};
+use super::format::{counted, list, rounded, share, thousands, time};
+use super::recommendation::{LockResults, Requirement};
 use super::safety::Safety;
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::comparison::change_in_words;
-use crate::formatting::{escape_markdown, inline_code, short_name};
+use crate::formatting::{either, escape_markdown, inline_code, short_name};
 use fencepost_explore::RowStatus;
 use fencepost_explore::store::quoted;
 use std::fmt::Write;
@@ -77,7 +77,7 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
             let picks = report.picks(requirement);
             let (name, cost, failures) = picks.first().map_or_else(
                 || ("none of these".to_owned(), String::new(), String::new()),
-                |record| (names(&picks), costs(record), failure_shares(record)),
+                |record| (names(requirement, &picks), costs(record), failure_shares(record)),
             );
             let _ = writeln!(text, "| {} | {name} | {cost} | {failures} |", question.to_lowercase());
         }
@@ -112,14 +112,23 @@ pub(super) const EXTERNAL_WORK: &str = "It charges a card, sends mail or calls a
 pub(super) const IDEMPOTENCY_ADVICE: &str =
     "send a key with each job that stays the same when it is tried again (`Idempotency-Key: order-4711`)";
 
-/// Formats a recommendation: the libraries to install, then the locks' names in the report. Equally good
-/// locks are joined with "or".
-pub(super) fn names(picks: &[&LockResults<'_>]) -> String {
-    let names = either(picks.iter().map(|pick| escape_markdown(pick.name)));
-    match libraries_to_install(picks) {
-        libraries if libraries.is_empty() => format!("**{names}**"),
-        libraries => format!("**{}** (in the report: {names})", either(&libraries)),
+/// Formats a recommendation: the lock to take with its libraries, what the runs show, and the alternatives.
+pub(super) fn names(requirement: Requirement, picks: &[&LockResults<'_>]) -> String {
+    let Some((pick, others)) = picks.split_first() else { return String::new() };
+    let libraries = pick.libraries.map(|all| format!(": {}", either(all))).unwrap_or_default();
+    let (headline, name) = (escape_markdown(&pick.headline(requirement)), escape_markdown(pick.name));
+    let mut text = format!("**{headline}**{libraries} (in the report: {name})");
+    if requirement != Requirement::Efficiency {
+        let _ = write!(text, "; {}", pick.evidence().1);
     }
+    if !others.is_empty() {
+        let _ = write!(
+            text,
+            ". Alternatives: {}",
+            either(others.iter().map(|it| escape_markdown(it.server_name())))
+        );
+    }
+    text
 }
 
 pub(super) fn costs(record: &LockResults<'_>) -> String {

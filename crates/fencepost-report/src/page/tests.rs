@@ -220,7 +220,7 @@ fn the_answer_is_computed() {
     let sheets = DataSheets::default();
     let report = super::ReportContext::of(&loaded, &sheets, None);
     let names = |requirement| report.picks(requirement).iter().map(|record| record.name).collect::<Vec<_>>();
-    assert_eq!(names(Requirement::Efficiency), [VARIANTS[0]], "the fewest messages");
+    assert_eq!(names(Requirement::Efficiency), [VARIANTS[0], VARIANTS[2]], "the fewest messages");
     assert_eq!(names(Requirement::Correctness), [VARIANTS[1]], "no damage");
     let record = report.picks(Requirement::Correctness)[0];
     assert_eq!((record.runs, record.damaged, record.believed_twice), (32, 0, 8));
@@ -229,37 +229,46 @@ fn the_answer_is_computed() {
     assert_eq!(record.server.quantile(50), Some(450_000));
 }
 
-/// Locks whose costs differ by only 5 % are both recommended, as a tie.
+/// A card recommends one thing with the libraries to install, and lists the alternatives below it.
 #[test]
-fn locks_that_cost_nearly_the_same_are_a_tie() {
-    let mut loaded = loaded();
-    let calm =
-        loaded.rows.iter().position(|row| row.head.scenario == "calm" && row.head.variant == VARIANTS[2]);
-    for run in &mut loaded.measured[calm.expect("the variant has a fault-free row")] {
-        run.measures.messages = 840;
-    }
-    let page = page(&loaded, None);
-    assert!(page.contains("plain or none|`less`"), "the plain one sends 800");
-    assert!(page.contains("They are a tie"));
-}
-
-/// A recommendation names the libraries to install, not just the variant.
-#[test]
-fn a_recommendation_names_what_to_install() {
+fn a_card_recommends_one_thing() {
     let (loaded, sheets) = (loaded(), DataSheets::default());
     let mut report = super::ReportContext::of(&loaded, &sheets, None);
     for record in &mut report.records {
         record.libraries = Some(&["`Lock` of redis-py", "redislock"]);
     }
-    let first = super::section::header(&report).into_string();
+    let header = super::section::header(&report).into_string();
+    let card = header.split("<article class=\"card\">").last().expect("there are cards");
+    assert_eq!(card.matches("class=\"pick\"").count(), 1, "{card}");
+    assert!(card.contains("<p class=\"pick\">plain</p>"), "{card}");
+    assert!(card.contains("<code>Lock</code> of redis-py or redislock"), "{card}");
+    assert!(card.contains("<dd class=\"other\"><a href=\"#run-2\">none|`less`</a>"), "{card}");
+}
+
+#[test]
+fn a_yes_needs_enough_runs_with_faults() {
+    let (loaded, sheets) = (loaded(), DataSheets::default());
+    let mut report = super::ReportContext::of(&loaded, &sheets, None);
+    assert_eq!(report.records[1].runs_with_faults, 24, "runs without faults do not count");
+    let mut header = |runs| {
+        report.records[1].runs_with_faults = runs;
+        super::section::header(&report).into_string().replace('\u{202f}', " ")
+    };
+    let (few, enough) = (header(599), header(600));
+    assert!(few.contains("Too few runs to say") && few.contains("a yes takes 600") && !few.contains("Yes"));
+    assert!(enough.contains("Yes, if your store checks") && enough.contains("less than 0.5 % of such runs"));
+}
+
+#[test]
+fn a_failure_in_the_table_links_to_its_replay() {
+    let page = whole_page();
+    assert!(page.contains("<a href=\"#run-0-0\">"));
+    let target = page.split("<div id=\"run-0-0\">").nth(1).and_then(|rest| rest.split("</div>").next());
     assert!(
-        first.contains(
-            "<code>Lock</code> of redis-py</p><p class=\"pick\"><span class=\"or\">or \
-                            </span>redislock</p>"
-        ),
-        "{first}"
+        target.is_some_and(|it| it.contains("fencepost replay ") && it.contains("/plain@1")),
+        "{target:?}"
     );
-    assert!(first.contains("In the table: plain."), "{first}");
+    assert!(!page.contains("run-1-0"), "the lock with a gate took no damage");
 }
 
 /// Every report recommends an idempotency key for external calls, because no lock prevents a double charge.

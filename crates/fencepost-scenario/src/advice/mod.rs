@@ -38,6 +38,8 @@ pub struct Advice {
     pub environment: Environment,
     /// The tolerances that the lock must keep, in the order of the file.
     pub floor: Vec<RequiredTolerance>,
+    /// The outage in which a healthy holder must keep its lock: `keeps-lock` under `[floor]`.
+    pub keeps_lock_floor: Option<LeastTolerance>,
     pub text: String,
     /// The 1-based line of each key, by its dotted path: see [`Advice::line_of`].
     pub lines: BTreeMap<String, usize>,
@@ -102,6 +104,7 @@ pub fn parse_advice(
     let environment =
         section.map(|section| environment::environment(&section, logs, found)).unwrap_or_default();
     let floor = top.section("floor", found);
+    let keeps_lock_floor = floor.as_ref().and_then(|section| floor::keeps_lock(section, found));
     let floor = floor.map(|section| floor::floor(&section, found)).unwrap_or_default();
     let Some(variant) = variant.filter(|_| errors.is_empty()) else { return Err(errors.sorted()) };
     let use_case = if variant.is_semaphore() { Some(UseCase::Pool) } else { use_case };
@@ -114,6 +117,7 @@ pub fn parse_advice(
         headroom,
         environment,
         floor,
+        keeps_lock_floor,
         text: text.to_owned(),
         lines: key_lines(text, "", document.get_ref()),
     })

@@ -167,6 +167,12 @@ pub const FLOOR: TableSpec = TableSpec {
             ABSENT,
             "the longest time without contact to the store that must do no harm",
         ),
+        key(
+            "keeps-lock",
+            TIME,
+            ABSENT,
+            "the longest time without contact to the store in which a healthy holder must not lose its lock",
+        ),
         key("failover", WHOLE, ABSENT, "a failover of the store must do no harm at any time"),
         key("clock-step", TIME, ABSENT, "the largest correction of a wall clock that must do no harm"),
         key(

@@ -1,5 +1,6 @@
 //! Report section: verdicts and costs that changed since an earlier run.
 
+use super::repeat::lock_heading;
 use crate::comparison::change_in_words;
 use crate::page::ReportContext;
 use crate::page::contest::Contest;
@@ -53,7 +54,7 @@ fn cost_changes(contest: &Contest<'_>, baseline: &Contest<'_>) -> Vec<Markup> {
             let change = now / before - 1.0;
             if before > 0.0 && change.abs() > 0.05 {
                 rows.push(html! { tr {
-                    th scope="row" { (one.name) }
+                    (lock_heading(one))
                     td data-label="what" { (what) }
                     td data-label="then" { (rounded(before)) }
                     td data-label="now" { (rounded(now)) }

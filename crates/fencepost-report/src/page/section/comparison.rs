@@ -33,7 +33,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
                 th.more scope="col" { "grants" }
             } }
             tbody { @for record in &records { @if let Some(cost) = record.cost { tr {
-                th scope="row" { (record.name) }
+                th scope="row" { a href={ "#" (record.anchor) } { (record.name) } }
                 td { (rounded(cost.messages)) }
                 td.plot { (PreEscaped(bar("messages for a grant", &[cost.messages / messages]))) }
                 td { (rounded(cost.syncs)) }
@@ -58,7 +58,7 @@ fn fairness(records: &[&LockResults<'_>]) -> Markup {
             thead { tr { (headings(&["lock", "index"])) th.plot scope="col" { "0 to 1" } } }
             tbody { @for record in records {
                 @if let Some(ppm) = record.cost.and_then(|cost| cost.fairness_ppm) { tr {
-                    th scope="row" { (record.name) }
+                    th scope="row" { a href={ "#" (record.anchor) } { (record.name) } }
                     td { (format!("{:.3}", ppm as f64 / 1e6)) }
                     td.plot { (PreEscaped(bar("fairness", &[ppm as f64 / 1e6]))) }
                 } }

@@ -25,7 +25,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             tbody { @for scenario in &report.loaded.head.scenarios {
                 @let rows = report.loaded.rows_of(&scenario.id).collect::<Vec<_>>();
                 tr {
-                    th scope="row" { (scenario.id) }
+                    th scope="row" { a href={ "#s-" (scenario.id) } { (scenario.id) } }
                     td data-label="runs" { (thousands(rows.iter().map(|row| row.runs).sum())) }
                     td.words data-label="faults" { (fired(&rows)) }
                     td.words data-label="events" { (seen(&rows)) }

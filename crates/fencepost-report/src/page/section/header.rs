@@ -2,9 +2,9 @@
 
 use crate::page::ReportContext;
 use crate::page::format::{
-    capitalised, counted, either, headings, list, sentence, share, thousands, time, time_cell, yes_or_no,
+    capitalised, counted, either, headings, list, sentence, share, thousands, time, yes_or_no,
 };
-use crate::page::recommendation::{LockResults, Requirement, libraries_to_install};
+use crate::page::recommendation::{LockResults, Requirement};
 use crate::page::safety::Safety;
 use crate::page::summary::EXTERNAL_WORK;
 use fencepost_explore::Exit;
@@ -118,50 +118,54 @@ fn card(report: &ReportContext<'_>, requirement: Requirement, question: &str) ->
     html! {
         article.card {
             h2 { (question) }
-            @match picks.first() {
-                Some(record) => (answer(requirement, record, &picks)),
+            @match picks.split_first() {
+                Some((record, others)) => (answer(requirement, record, others)),
                 None => {
                     p.pick { "None of these" }
-                    p { "Each of them damaged data or got stuck in some run, or cannot be installed." }
+                    p { "Each of them damaged data or got stuck in some run, or cannot be installed free of charge." }
                 },
             }
         }
     }
 }
 
-fn answer(requirement: Requirement, record: &LockResults<'_>, picks: &[&LockResults<'_>]) -> Markup {
-    let names: Vec<&str> = picks.iter().map(|pick| pick.name).collect();
-    let libraries = libraries_to_install(picks);
+fn answer(requirement: Requirement, record: &LockResults<'_>, others: &[&LockResults<'_>]) -> Markup {
+    let libraries = |record: &LockResults<'_>| record.libraries.map(|all| sentence(&either(all)));
     html! {
-        @if libraries.is_empty() { p.pick { (either(&names)) } }
-        @else { @for (index, library) in libraries.iter().enumerate() {
-            p.pick { @if index > 0 { span.or { "or " } } (sentence(library)) }
-        } }
+        p.pick { (record.headline(requirement)) }
         dl {
+            @if let Some(libraries) = libraries(record) { dt { "Use" } dd { (libraries) "." } }
             dt { "Is it safe?" } dd { (is_safe(requirement, record)) }
             dt { "Cost" } dd { (costs(record)) }
             dt { "If its server dies" } dd { (recovery(record)) }
+            @if !others.is_empty() { dt { (requirement.otherwise()) } }
+            @for other in others { dd.other {
+                a href={ "#" (other.anchor) } { (other.server_name()) }
+                @if let Some(libraries) = libraries(other) { ": " (libraries) }
+            } }
         }
         p.about {
-            "In the table: " (either(&names)) "."
-            @if names.len() > 1 { " They are a tie: the differences may be chance." }
+            "Rule: free of charge, " (requirement.rule()) ". In the table: "
+            a href={ "#" (record.anchor) } { (record.name) } "."
         }
     }
 }
 
 fn is_safe(requirement: Requirement, record: &LockResults<'_>) -> Markup {
+    let (is_enough, evidence) = record.evidence();
     let twice = share(record.believed_twice, record.runs);
     html! {
         @if requirement == Requirement::Efficiency {
             strong { "No." } " Two clients held it at once in " (twice) " of the runs. Here that only costs time."
         } @else {
-            strong { "Yes, if your store checks" } ": "
+            @if is_enough { strong { "Yes, if your store checks" } ": " }
+            @else { strong { "Too few runs to say." } " Your store has to check: " }
             @match record.gate {
                 Some("if-version") => "it refuses a write that was computed from an old version.",
                 Some("once-per-key") => "it accepts each job once.",
                 _ => "it refuses a write whose token is older than one it has seen.",
             }
-            " With that, no data was damaged in " (counted(record.runs, "run")) "."
+            " With that, " (evidence) "."
             @if record.machines == Some(1) && record.gate.is_some_and(|gate| gate.starts_with("token")) {
                 " The lock's server has to sync every write to disk, or its tokens may repeat after a crash."
             }
@@ -195,6 +199,7 @@ fn recovery(record: &LockResults<'_>) -> Markup {
 fn all_locks(report: &ReportContext<'_>) -> Markup {
     html! {
         h2 #all { "All locks" }
+        p.note { "Each cell links to the command that repeats it." }
         div.scroll { table {
             thead { tr {
                 (headings(&["lock", "data damaged", "two held it at once"]))
@@ -203,17 +208,23 @@ fn all_locks(report: &ReportContext<'_>) -> Markup {
                 th scope="col" { "free again after its server dies" }
             } }
             tbody { @for record in &report.records { tr {
-                th scope="row" { (record.name) }
-                td { (harm(record.damaged, record.runs)) }
-                td { (harm(record.believed_twice, record.runs)) }
-                td.more { (harm(record.stuck, record.runs)) }
-                td.more { @if let Some(cost) = record.cost { (cost.messages.round()) } }
-                (time_cell(record.server.quantile(50), if record.server.count() == 0 { "not tried" } else { "not in time" }))
+                @let runs = |text: Markup| html! { a href={ "#" (record.anchor) } { (text) } };
+                th scope="row" { (runs(html! { (record.name) })) }
+                td { (harm(record, 0, record.damaged)) }
+                td { (harm(record, 1, record.believed_twice)) }
+                td.more { (harm(record, 2, record.stuck)) }
+                td.more { @if let Some(cost) = record.cost { (runs(html! { (cost.messages.round()) })) } }
+                @let never = if record.server.count() == 0 { "not tried" } else { "not in time" };
+                td { (runs(html! { (record.server.quantile(50).map_or_else(|| never.to_owned(), time)) })) }
             } } }
         } }
     }
 }
 
-fn harm(runs: u64, of: u64) -> Markup {
-    html! { @if runs == 0 { span.good { "no" } } @else { (share(runs, of)) } }
+/// The share of runs with one of the `FAILURES`. It links to the replay of one, or to all runs if there is none.
+fn harm(record: &LockResults<'_>, failure: usize, runs: u64) -> Markup {
+    html! {
+        @if runs == 0 { a.good href={ "#" (record.anchor) } { "0 of " (thousands(record.runs)) } }
+        @else { a href={ "#" (record.anchor) "-" (failure) } { (share(runs, record.runs)) } }
+    }
 }

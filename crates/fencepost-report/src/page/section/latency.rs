@@ -1,5 +1,6 @@
 //! Report section: the duration of an acquire, also with faults and with many contenders.
 
+use super::repeat::lock_heading;
 use crate::page::ReportContext;
 use crate::page::contest::{Contest, Contestant};
 use crate::page::cost::quantile;
@@ -146,7 +147,7 @@ fn served(contest: &Contest<'_>, scenarios: &[&str]) -> Markup {
             div.scroll { table.grid {
                 thead { tr { th scope="col" { "lock" } @for (owners, _) in &columns { th scope="col" { (owners) } } } }
                 tbody { @for one in contest.configurations() { tr {
-                    th scope="row" { (one.name) }
+                    (lock_heading(one))
                     @for (_, scenario) in &columns { td { (throughput(contest, one, scenario)) } }
                 } } }
             } }

@@ -5,7 +5,7 @@ use crate::page::ReportContext;
 use crate::page::format::{counted, list, thousands};
 use crate::page::recommendation::LockResults;
 use fencepost_explore::PropertyResult;
-use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow};
+use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow, quoted};
 use fencepost_model::{Assumption, property_name};
 use maud::{Markup, html};
 
@@ -56,6 +56,8 @@ fn scenario_table(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup
     let all = rows.iter().flat_map(|row| &row.properties).map(|one| one.property.as_str());
     let shown = distinct(always.into_iter().chain(all.filter(|name| notable.contains(name))));
     let runs = rows.iter().map(|row| row.runs).max().unwrap_or(0);
+    let seeds = rows.first().map(|row| format!(" --seeds {}..{}", row.head.seeds.from, row.head.seeds.to));
+    let seeds = seeds.unwrap_or_default();
     let broken = rows.iter().filter(|row| row.properties.iter().any(|one| one.broken > 0)).count();
     html! {
         details id={ "s-" (scenario.id) } {
@@ -64,6 +66,7 @@ fn scenario_table(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup
                 " " span.tally { @if broken == 0 { "no failure" } @else { "failures of " (broken) " of " (counted(rows.len() as u64, "lock")) } ", " (thousands(runs)) " runs each" }
             }
             @if !scenario.about.is_empty() { p { (scenario.about) } }
+            p.note { "Repeat a row: " code { "fencepost run " (quoted(&format!("{}/LOCK", scenario.called))) (seeds) } }
             div.scroll { table.grid {
                 thead { tr {
                     th scope="col" { "lock" }

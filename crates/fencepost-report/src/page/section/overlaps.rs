@@ -1,5 +1,6 @@
 //! Report section: how long two owners held the lock at once, and writes by outdated owners.
 
+use super::repeat::lock_heading;
 use crate::page::ReportContext;
 use crate::page::contest::Contestant;
 use crate::page::cost::quantile;
@@ -69,7 +70,7 @@ fn lengths(report: &ReportContext<'_>, one: &Contestant<'_>, of: Lengths) -> Opt
     let position = |us: u64| (us.max(100) as f64 / 100.0).log10() / DECADES;
     let (low, middle, high, most) = (at(10)?, at(50)?, at(90)?, *lengths.last()?);
     Some(html! { tr {
-        th scope="row" { (one.name) }
+        (lock_heading(one))
         td { (thousands(lengths.len() as u64)) }
         td { (time(middle)) }
         td.plot { (PreEscaped(range("length of overlaps", position(low), position(middle), position(high)))) }

@@ -1,6 +1,7 @@
 //! Report section: the time until the lock is held again after a crash.
 
 use super::latency::figure;
+use super::repeat::lock_heading;
 use crate::page::ReportContext;
 use crate::page::contest::{Contest, Contestant};
 use crate::page::cost::RecoveryTimes;
@@ -68,7 +69,7 @@ fn recoveries(
                 (headings(&["10th percentile", "90th percentile", "not in time"]))
             } }
             tbody { @for (one, took) in &rows { tr {
-                th scope="row" { (one.name) }
+                (lock_heading(one))
                 (time_cell(took.quantile(50), "not in time"))
                 td.plot {
                     (PreEscaped(range("time to the next grant", position(took.quantile(10)), position(took.quantile(50)), position(took.quantile(90)))))
@@ -175,7 +176,7 @@ fn time_shares_row(contest: &Contest<'_>, one: &Contestant<'_>) -> Markup {
     let all = (sum.held_us + sum.free_us + sum.blocked_us).max(1);
     let parts = [sum.held_us as f64 / all as f64, sum.blocked_us as f64 / all as f64];
     html! { tr {
-        th scope="row" { (one.name) }
+        (lock_heading(one))
         td.plot { (PreEscaped(bar("held, and waited for in vain", &parts))) }
         td { (share(sum.held_us, all)) }
         td { (share(sum.blocked_us, all)) }

@@ -2,7 +2,10 @@
 
 use crate::formatting::distinct;
 use crate::page::ReportContext;
+use crate::page::contest::Contestant;
 use crate::page::format::{headings, thousands};
+use crate::page::recommendation::{FAILURES, LockResults};
+use fencepost_explore::store::StoredRequest;
 use fencepost_model::Settings;
 use maud::{Markup, html};
 
@@ -19,6 +22,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             "scenarios and seeds give the same runs on any machine, with any number of threads. "
             @if repeated > 0 { (thousands(repeated)) " runs were repeated to check that." }
         }
+        dl.words { @for record in &report.records { (commands(&head.asked, record)) } }
         details {
             summary { "Digests of the scenarios" }
             div.scroll { table.stack {
@@ -42,6 +46,24 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             } }
         }
     })
+}
+
+/// Lists the command for all runs of a lock, and one that replays each kind of failure.
+fn commands(asked: &StoredRequest, record: &LockResults<'_>) -> Markup {
+    html! {
+        dt id=(record.anchor) { (record.name) }
+        dd {
+            "all runs: " code { (StoredRequest { lock: Some(record.lock.to_owned()), ..asked.clone() }.command()) }
+            @for (index, ((failure, _), replay)) in FAILURES.iter().zip(&record.replays).enumerate() {
+                @if let Some(replay) = replay { div id={ (record.anchor) "-" (index) } { (failure) ": " code { (replay) } } }
+            }
+        }
+    }
+}
+
+/// A table's heading for the row of a lock, which links to the commands for its runs.
+pub(super) fn lock_heading(one: &Contestant<'_>) -> Markup {
+    html! { th scope="row" { a href={ "#" (one.anchor()) } { (one.name) } } }
 }
 
 fn assignments(settings: &Settings) -> String {

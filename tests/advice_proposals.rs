@@ -1,0 +1,162 @@
+//! Tests the outage in which a healthy holder keeps its lock, and the changes that `fencepost advise` proposes.
+
+use crate::support::advice::{Advised, THOROUGH};
+use fencepost::advise::{AdviseOptions, Headroom, HeadroomLossReason, MeasuredTolerance, PlaceSample};
+use fencepost::{StopFlag, report};
+use fencepost_model::{Hazard, SettingValue};
+
+/// Runs `advise` at every fourth place.
+fn sampled(file: &str) -> Advised {
+    let options = AdviseOptions { places: PlaceSample::Some { nth: 4, from: 0 }, ..THOROUGH };
+    Advised::with(file, options, &StopFlag::new())
+}
+
+fn proposed(advised: &Advised) -> Vec<String> {
+    advised.result.suggested_changes().into_iter().map(|change| change.option).collect()
+}
+
+/// The file with the proposed values in place of `OPTIONS`, which stands in the table of its preset.
+fn mended(file: &str, advised: &Advised) -> String {
+    let changes = advised.result.suggested_changes();
+    let options: String =
+        changes.iter().map(|it| format!(", {} = {}", it.option, it.then.to_toml())).collect();
+    file.replace("OPTIONS", &options)
+}
+
+fn kept_millis(advised: &Advised) -> u64 {
+    match advised.result.keeps_lock.as_ref().map(|row| row.measured) {
+        Some(MeasuredTolerance::UpTo { safe, .. }) => safe / 1_000_000,
+        other => panic!("there is no limit: {other:?}"),
+    }
+}
+
+/// A leader of client-go gives up at its renew deadline. That is safe, but it ends the leader.
+#[test]
+fn a_leader_that_gives_up_is_safe_and_loses_its_lock() {
+    let file = "lock = { preset = 'client-go'OPTIONS }\nsettings.members = 1\nheadroom = '0s'\n\
+                floor.keeps-lock = '15s'\n[environment]\npause.max = '500ms'\nunreachable.max = '15s'";
+    let short = sampled(&file.replace("OPTIONS", ""));
+    assert_eq!(
+        (short.result.is_safe(), short.row(Hazard::Unreachable).headroom),
+        (Some(true), Headroom::Unlimited)
+    );
+    assert!((5_000..12_000).contains(&kept_millis(&short)));
+    assert!(short.headline().starts_with("Yes: this lock is safe, but a healthy holder may lose its lock"));
+    assert_eq!(report::advice::to_json(&short.file, &short.result)["keeps-lock"]["enough"], false);
+    let losses = short.losses(None);
+    assert!(
+        matches!(losses[..], [ref one] if matches!(one.why, HeadroomLossReason::LosesLock(_)) && one.line == 4)
+    );
+    assert_eq!(proposed(&short), ["LeaseDuration", "RenewDeadline"]);
+    let long = sampled(&mended(file, &short));
+    assert_eq!(long.headline(), "Yes: this lock tolerates everything that the file gives.");
+    assert_eq!(long.losses(None), []);
+}
+
+/// A fencing token makes every outage safe, but the lease still ends.
+#[test]
+fn a_token_does_not_keep_the_lock() {
+    let of = |hold: &str| {
+        sampled(&format!(
+            "lock = 'redis'\nsettings = {{ ttl = '3s', renew = '1s', fencing = true }}\ngate = 'token-seq'\n\
+             [environment]\nholds.max = '{hold}'"
+        ))
+    };
+    let long = of("1m");
+    assert_eq!(long.row(Hazard::Unreachable).headroom, Headroom::Unlimited);
+    assert!((1..2_000).contains(&kept_millis(&long)));
+    assert_eq!(of("100ms").result.keeps_lock.map(|row| row.headroom), Some(Headroom::Unlimited));
+}
+
+#[test]
+fn a_failed_floor_gets_a_proposal_that_meets_it() {
+    for (preset, floor, hold, options) in [
+        ("redisson-rlock", "pause = '25s'", "1m", &["lockWatchdogTimeout"][..]),
+        ("redisson-rlock", "death = '10s'", "1m", &["lockWatchdogTimeout"]),
+        ("redis-py", "death = 'hold'", "1s", &["timeout"]),
+        ("redis-py", "lost-reply = 'hold'", "1s", &["timeout"]),
+        // A fixed lease of 10 s would end during the work.
+        ("python-redis-lock", "death = '10s'", "1m", &["auto_renewal", "expire"]),
+    ] {
+        let file = format!(
+            "lock = {{ preset = '{preset}'OPTIONS }}\nfloor.{floor}\nenvironment.holds.max = '{hold}'"
+        );
+        let failed = sampled(&file.replace("OPTIONS", ""));
+        assert_eq!(failed.losses(None).len(), 1);
+        assert_eq!(proposed(&failed), options);
+        let passed = sampled(&mended(&file, &failed));
+        assert!(
+            passed.losses(None).is_empty()
+                && passed.result.long_work.is_none()
+                && proposed(&passed).is_empty()
+        );
+    }
+}
+
+#[test]
+fn a_proposal_says_what_it_weakens() {
+    let of = |floors: &str| {
+        sampled(&format!(
+            "lock = {{ preset = 'redis-py', timeout = '30s' }}\nenvironment.holds.max = '1s'\n[floor]\n{floors}"
+        ))
+    };
+    let weakens = |advised: Advised| advised.row(Hazard::Death).remedy.clone().map(|remedy| remedy.weakens);
+    assert_eq!(weakens(of("death = '10s'\npause = '5s'")), Some(vec![]));
+    assert_eq!(
+        weakens(of("death = '2s'\npause = '5s'\nclock-step = '5s'")),
+        Some(vec![Hazard::Pause, Hazard::ClockStep])
+    );
+    // No lease tolerates every pause, and without one a dead holder keeps the lock.
+    assert_eq!(proposed(&of("pause = 'hold'")), ["gate"]);
+}
+
+#[test]
+fn long_sweep_a_session_without_the_node_check_is_proposed() {
+    let file = "lock = { preset = 'consul-lock', SessionTTL = '30s', LockDelay = '0s', members = 1OPTIONS }\n\
+                environment.unreachable.max = '10s'";
+    let tied = sampled(&file.replace("OPTIONS", ""));
+    assert_eq!(proposed(&tied), ["agent-fails-too"]);
+    assert!(tied.text.contains("CreateNoChecks"));
+    assert!(kept_millis(&sampled(&mended(file, &tied))) > 10_000);
+}
+
+/// The idle time-out may belong to the host, so the proposal is a query on the lock's connection.
+#[test]
+fn an_idle_connection_is_kept_alive() {
+    let of =
+        |lock: &str, hold: &str| sampled(&format!("lock = {{ {lock} }}\nenvironment.holds.max = '{hold}'"));
+    let pg = "preset = 'pg-advisory-lock', xact = true";
+    let closed = format!("{pg}, idle_in_transaction_session_timeout = '30m'");
+    let changes = of(&closed, "70m").result.suggested_changes();
+    assert!(matches!(&changes[..], [one] if one.option == "keep-alive" && one.then.to_string() == "10m"));
+    let kept = of(&format!("{closed}, keep-alive = '10m'"), "70m");
+    assert!(
+        kept.result.long_work.is_none()
+            && matches!(kept.row(Hazard::Pause).measured, MeasuredTolerance::UpTo { .. })
+    );
+    assert_eq!(proposed(&of("preset = 'pymysqllock', wait_timeout = '6s'", "1m")), ["refresh_interval_secs"]);
+    let warns = |advised: &Advised| advised.text.contains("connection is idle while you work");
+    assert!(warns(&of(pg, "70m")) && !warns(&of(pg, "1s")) && !warns(&kept));
+}
+
+/// go-redis waits for a silent server as long as its own time-out says, unless it is told to obey redsync's.
+#[test]
+fn a_silent_server_uses_up_the_lease_of_redsync() {
+    let of = |more: &str| {
+        Advised::of(&format!(
+            "lock = {{ preset = 'redsync', servers = 3, persistence = 'aof-always'{more} }}\n\
+             [environment]\nholds.max = '4s'\nfailover.detect = '10s'"
+        ))
+    };
+    let (ignored, obeyed) = (of(""), of(", ContextTimeoutEnabled = true"));
+    assert_eq!(
+        ignored.file.variant.settings.get("node-timeout").map(SettingValue::to_string).as_deref(),
+        Some("5s")
+    );
+    assert!(matches!(ignored.row(Hazard::Failover).headroom, Headroom::Short(_)));
+    assert!(
+        ignored.row(Hazard::Failover).failing_run.is_some() && ignored.text.contains("ContextTimeoutEnabled")
+    );
+    assert_eq!(obeyed.row(Hazard::Failover).headroom, Headroom::Unlimited);
+    assert!(!obeyed.text.contains("ContextTimeoutEnabled"));
+}
