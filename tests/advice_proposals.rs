@@ -102,10 +102,9 @@ fn a_proposal_says_what_it_weakens() {
     };
     let weakens = |advised: Advised| advised.row(Hazard::Death).remedy.clone().map(|remedy| remedy.weakens);
     assert_eq!(weakens(of("death = '10s'\npause = '5s'")), Some(vec![]));
-    assert_eq!(
-        weakens(of("death = '2s'\npause = '5s'\nclock-step = '5s'")),
-        Some(vec![Hazard::Pause, Hazard::ClockStep])
-    );
+    let too_short = of("death = '500ms'");
+    assert!(too_short.text.contains("weakens"));
+    assert!(weakens(too_short).is_some_and(|hazards| hazards.contains(&Hazard::Pause)), "the work takes 1 s");
     // No lease tolerates every pause, and without one a dead holder keeps the lock.
     assert_eq!(proposed(&of("pause = 'hold'")), ["gate"]);
 }

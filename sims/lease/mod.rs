@@ -126,6 +126,8 @@ impl LeaseTiming {
             // The loss notice arrives around the end of the lease, so by luck it may stop the owner in time.
             // In such a run, an outage of any length is harmless.
             Hazard::Unreachable if self.is_told_late => Span::LONGEST,
+            // Only an outage that begins between the answers of two servers lets an acquire succeed so late.
+            Hazard::Unreachable if self.succeeds_too_late() => Span::LONGEST,
             // The formula assumes the longest pauses between retries, but the random ones may be shorter.
             Hazard::Unreachable => self.renewals.as_ref().map_or(Span::ZERO, |renewals| {
                 renewals.pauses.iter().fold(renewals.interval, |sum, pause| sum + *pause)
@@ -135,6 +137,16 @@ impl LeaseTiming {
             Hazard::Death => self.retry,
             _ => Span::ZERO,
         }
+    }
+
+    /// Whether an acquire may succeed after the time-out of a silent server.
+    fn succeeds_at_timeout(&self) -> bool {
+        self.waits_for_silent_server && self.request_timeout <= self.acquire_timeout
+    }
+
+    /// Whether such an acquire leaves too little of the lease for the work.
+    fn succeeds_too_late(&self) -> bool {
+        self.succeeds_at_timeout() && self.ttl.is_some_and(|ttl| self.request_timeout > self.slack(ttl))
     }
 
     /// The longest time, without faults, from the start of the lease until the owner renews it, finishes or
@@ -206,7 +218,7 @@ impl LeaseTiming {
         let mut tries: Vec<Span> =
             attempts.flat_map(|sent| self.transmission_times().map(move |after| sent + after)).collect();
         tries.retain(|after| *after < self.acquire_timeout);
-        if self.waits_for_silent_server && self.request_timeout <= self.acquire_timeout {
+        if self.succeeds_at_timeout() {
             tries.push(self.request_timeout);
         }
         tries.sort_unstable();

@@ -86,7 +86,7 @@ pub(super) fn limit_of(bound: Option<&Tolerance>) -> u64 {
 /// Whether the holder survives each of these outages with this length.
 pub(super) fn survives(study: &Study<'_>, outages: &[Outage], length: u64) -> Result<bool, String> {
     for outage in outages {
-        if !outage.is_survived(&study.contended_target(outage.axis)?, length)? {
+        if !outage.is_survived(&study.contended(outage.axis, false)?, length)? {
             return Ok(false);
         }
     }
@@ -150,7 +150,8 @@ impl KeptLock {
     /// Tries an outage of length `safe` at each point, and shortens it wherever it costs the lock. Returns the
     /// length that is left.
     fn shorten(&mut self, study: &Study<'_>, axis: Axis, mut safe: u64) -> Result<u64, String> {
-        let target = study.contended_target(axis)?;
+        // With several members, their election would make the outage longer than it is said to be.
+        let target = study.contended(axis, false)?;
         let baseline = Arc::new(target.fault_free_plan(0));
         let recorded = target.history_with_places(&baseline)?;
         let mut places = axis.placements(&baseline, &recorded, Some(&first_holder(&recorded)), safe);

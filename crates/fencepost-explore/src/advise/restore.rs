@@ -5,7 +5,7 @@ use super::hazard::user_amount;
 use super::headroom::amount;
 use super::keeps_lock::{self, Outage};
 use super::long_work::{long_work, outlives_lease};
-use super::missing::{is_renewed, lease_of};
+use super::missing::{is_renewed, lease_of, span_of};
 use super::options::{SuggestedChange, is_server_option, with_changes};
 use super::regression::meets_floor;
 use super::simplified::with_rare_heartbeats;
@@ -128,18 +128,24 @@ impl Goal<'_> {
     /// The scores to aim at, the highest first. Empty if nothing has to change.
     fn needs(&self) -> Vec<u64> {
         let (row, wanted) = (self.row, self.wanted());
+        // If the file gives no amount for a hazard that the lock does not tolerate at all, aim at a small one.
+        let least = match row.hazard {
+            Hazard::Failover | Hazard::LostReply | Hazard::Death => Some(1),
+            Hazard::Unreachable if self.outages.is_none() => Some(Span::from_secs(1).0),
+            _ => None,
+        };
         let is_short = match (row.headroom, row.measured) {
             (Headroom::Left(_), MeasuredTolerance::UpTo { safe, .. }) => {
                 self.advice.headroom.is_some() && Some(safe) < wanted
             }
-            (Headroom::Short(_) | Headroom::None, _) => wanted.is_some() || row.hazard == Hazard::Failover,
+            (Headroom::Short(_) | Headroom::None, _) => wanted.or(least).is_some(),
             _ => false,
         };
         let floor = self.own_floor().map_or(1, |least| floor_score(row.hazard, least));
         let is_exceeded = is_short && !matches!(row.headroom, Headroom::Left(_));
         let needs = [
-            is_short.then(|| wanted.unwrap_or(1).max(floor)),
-            is_exceeded.then(|| row.user_amount.unwrap_or(1).max(floor)),
+            is_short.then(|| wanted.or(least).unwrap_or(1).max(floor)),
+            is_exceeded.then(|| row.user_amount.or(least).unwrap_or(1).max(floor)),
             self.failed_floor().map(|_| floor),
         ];
         let mut needs: Vec<u64> = needs.into_iter().flatten().collect();
@@ -182,13 +188,16 @@ impl Goal<'_> {
     /// The hazards for which a change takes away tolerance that the file asks for, or that was unlimited.
     fn weakened(&self, changed: &Advice) -> Vec<Hazard> {
         // A lock that has to become free needs a lease, and no lease tolerates every amount.
-        let needs_lease = matches!(self.row.hazard, Hazard::Death | Hazard::LostReply);
+        let needs_lease = self.row.hazard == Hazard::Death || lease_of(&self.advice.variant).is_none();
+        let goes_idle = span_of(&changed.variant, "idle-timeout").is_some()
+            && is_renewed(&self.advice.variant)
+            && !is_renewed(&changed.variant);
         let is_weakened = |hazard: &Hazard| {
             let (before, after) = (self.score(self.advice, *hazard), self.score(changed, *hazard));
             let floor = self.floor(*hazard).map(|least| floor_score(*hazard, least));
             let required = floor.max(user_amount(*hazard, &self.advice.environment, &changed.variant));
-            let is_too_long =
-                *hazard == Hazard::Pause && outlives_lease(changed) && !outlives_lease(self.advice);
+            let is_too_long = *hazard == Hazard::Pause
+                && (goes_idle || outlives_lease(changed) && !outlives_lease(self.advice));
             is_too_long
                 || after < before && (after < required.unwrap_or(1) || before == u64::MAX && !needs_lease)
         };
@@ -246,7 +255,7 @@ impl Goal<'_> {
         let Ok(study) = Study::begin(catalogue, &changed, options, stop) else { return Ok(None) };
         let (mut score, mut weakens) = (self.score(&changed, hazard), self.weakened(&changed));
         let kept = || keeps_lock::measure(&study).map_err(ReplayError::Internal);
-        let floor = self.failed_floor();
+        let floor = self.failed_floor().or((hazard == Hazard::Death).then_some(LeastTolerance::Hold));
         let confirmed = if let Some(outages) = &mut self.outages {
             let Some(kept) = kept()? else { return Ok(None) };
             outages.extend(kept.worst);
@@ -257,8 +266,7 @@ impl Goal<'_> {
             let long_work = long_work(&study).map_err(ReplayError::Internal)?;
             meets_floor(&study.row(hazard, long_work.as_ref()).map_err(ReplayError::Internal)?.0, least)
         } else {
-            let amount =
-                if self.wanted().is_some() && need < u64::MAX { need } else { study.amount(hazard, 0) };
+            let amount = if (2..u64::MAX).contains(&need) { need } else { study.amount(hazard, 0) };
             study.tolerates(hazard, amount).map_err(ReplayError::Internal)?.iter().all(|it| *it == Some(true))
         };
         if let (Hazard::Death, Some(least)) = (hazard, self.advice.keeps_lock_floor)

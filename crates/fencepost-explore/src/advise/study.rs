@@ -432,7 +432,12 @@ impl<'a> Study<'a> {
     pub fn contended_target(&self, axis: Axis) -> Result<SearchTarget<'_>, String> {
         let is_client_fault =
             matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::LossCount | Axis::JumpBy);
-        let target = self.target(!is_client_fault)?;
+        self.contended(axis, !is_client_fault)
+    }
+
+    /// Like [`Study::contended_target`]. Unless `members_fail` is set, a replicated log is reduced to one member.
+    pub fn contended(&self, axis: Axis, members_fail: bool) -> Result<SearchTarget<'_>, String> {
+        let target = self.target(members_fail)?;
         let mut settings = target.variant.settings.clone();
         let mut set = |name: &str, value: SettingValue| {
             if settings.get(name).is_some() {

@@ -65,7 +65,8 @@ fn reason(advised: &AdviceResult, proposal: &Proposal<'_>) -> String {
         (list(proposal.changes.iter().map(value)), effects(advised, proposal).join(", and "));
     let is_confirmed = remedies.iter().all(|remedy| remedy.confirmed);
     let doubt = if is_confirmed { "" } else { " by the formula, but the search did not confirm it" };
-    let mut text = format!("Now {now}. With the change, {effects}{doubt}.");
+    let with = if proposal.changes.len() > 1 { "With these changes together" } else { "With the change" };
+    let mut text = format!("Now {now}. {with}, {effects}{doubt}.");
     if remedies.iter().any(|remedy| remedy.is_doubled && remedy.tolerance.is_some()) {
         text += " The aim is twice your figure; `headroom = \"5s\"` sets another headroom.";
     }
