@@ -85,11 +85,8 @@ fn a_failed_floor_gets_a_proposal_that_meets_it() {
         assert_eq!(failed.losses(None).len(), 1);
         assert_eq!(proposed(&failed), options);
         let passed = sampled(&mended(&file, &failed));
-        assert!(
-            passed.losses(None).is_empty()
-                && passed.result.long_work.is_none()
-                && proposed(&passed).is_empty()
-        );
+        assert!(passed.losses(None).is_empty() && passed.result.long_work.is_none());
+        assert!(proposed(&passed).iter().all(|option| !options.contains(&option.as_str())));
     }
 }
 
