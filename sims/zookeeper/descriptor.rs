@@ -11,7 +11,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "zookeeper",
     about: "Curator's mutex on ZooKeeper: an ephemeral sequential node for each contender, served in their order",
     not_modelled: "followers that serve clients, containers and other kinds of nodes",
-    libraries: |_| &["`InterProcessMutex` of Apache Curator"],
+    libraries: |_| &["`InterProcessMutex` of Apache Curator (its token is the `czxid` of its node)"],
     features,
     settings: ZooKeeperSettings::SPECS,
     defects: ZooKeeperDefect::SPECS,
