@@ -106,6 +106,18 @@ fn a_proposal_says_what_it_weakens() {
     assert_eq!(proposed(&of("pause = 'hold'")), ["gate"]);
 }
 
+/// Curator reports SUSPENDED as soon as a connection breaks. Ignoring every state is no cure for that.
+#[test]
+fn a_holder_is_never_told_to_ignore_a_loss() {
+    let advised = sampled(
+        "lock = { preset = 'curator-leader-latch', members = 1, stops-at = 'SUSPENDED' }\n\
+         [environment]\nholds.max = '1s'\nunreachable.max = '2s'",
+    );
+    assert_eq!(kept_millis(&advised), 0);
+    let changes = advised.result.suggested_changes();
+    assert!(matches!(&changes[..], [one] if one.then.to_string() == "LOST"), "{changes:?}");
+}
+
 #[test]
 fn long_sweep_a_session_without_the_node_check_is_proposed() {
     let file = "lock = { preset = 'consul-lock', SessionTTL = '30s', LockDelay = '0s', members = 1OPTIONS }\n\

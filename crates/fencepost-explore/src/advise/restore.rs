@@ -192,13 +192,15 @@ impl Goal<'_> {
         let goes_idle = span_of(&changed.variant, "idle-timeout").is_some()
             && is_renewed(&self.advice.variant)
             && !is_renewed(&changed.variant);
+        let is_told = |advice: &Advice| advice.variant.features().loss_notice;
+        let goes_unnoticed = is_told(self.advice) && !is_told(changed);
         let is_weakened = |hazard: &Hazard| {
             let (before, after) = (self.score(self.advice, *hazard), self.score(changed, *hazard));
             let floor = self.floor(*hazard).map(|least| floor_score(*hazard, least));
             let required = floor.max(user_amount(*hazard, &self.advice.environment, &changed.variant));
-            let is_too_long = *hazard == Hazard::Pause
-                && (goes_idle || outlives_lease(changed) && !outlives_lease(self.advice));
-            is_too_long
+            let is_exposed = *hazard == Hazard::Pause
+                && (goes_idle || goes_unnoticed || outlives_lease(changed) && !outlives_lease(self.advice));
+            is_exposed
                 || after < before && (after < required.unwrap_or(1) || before == u64::MAX && !needs_lease)
         };
         Hazard::ALL.iter().map(|(hazard, ..)| *hazard).filter(is_weakened).collect()

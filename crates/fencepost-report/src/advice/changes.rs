@@ -107,9 +107,10 @@ fn effects(advised: &AdviceResult, proposal: &Proposal<'_>) -> Vec<String> {
             .iter()
             .filter_map(|row| Some(format!("a dead holder's lock is free again in {}", after(row)?))),
     );
-    effects.extend(
-        proposal.keeps_lock.map(|row| format!("a healthy holder keeps its lock in an outage{}", of(row))),
-    );
+    effects.extend(proposal.keeps_lock.map(|row| {
+        let outage = after(row).map_or("any outage".to_owned(), |amount| format!("an outage of {amount}"));
+        format!("a healthy holder keeps its lock in {outage}")
+    }));
     effects
 }
 
