@@ -29,6 +29,8 @@ pub(crate) struct LeaseTiming {
     pub acquire_timeout: Span,
     /// Time-out of a single acquire request.
     pub request_timeout: Span,
+    /// Whether an acquire waits for the time-out of a silent server, and then succeeds with the others.
+    pub waits_for_silent_server: bool,
     /// The pause before each retry of an acquire request; empty if there are no retries.
     pub retry_pauses: Vec<Span>,
     /// Whether an acquire of unknown outcome is undone in the background.
@@ -62,6 +64,7 @@ impl LeaseTiming {
             is_told_late: false,
             acquire_timeout: command_timeout,
             request_timeout: command_timeout,
+            waits_for_silent_server: false,
             retry_pauses: Vec::new(),
             cleans_up: true,
             hold: inputs.context.workload.hold.max(),
@@ -123,6 +126,8 @@ impl LeaseTiming {
             // The loss notice arrives around the end of the lease, so by luck it may stop the owner in time.
             // In such a run, an outage of any length is harmless.
             Hazard::Unreachable if self.is_told_late => Span::LONGEST,
+            // Only an outage that begins between the answers of two servers lets an acquire succeed so late.
+            Hazard::Unreachable if self.succeeds_too_late() => Span::LONGEST,
             // The formula assumes the longest pauses between retries, but the random ones may be shorter.
             Hazard::Unreachable => self.renewals.as_ref().map_or(Span::ZERO, |renewals| {
                 renewals.pauses.iter().fold(renewals.interval, |sum, pause| sum + *pause)
@@ -132,6 +137,16 @@ impl LeaseTiming {
             Hazard::Death => self.retry,
             _ => Span::ZERO,
         }
+    }
+
+    /// Whether an acquire may succeed after the time-out of a silent server.
+    fn succeeds_at_timeout(&self) -> bool {
+        self.waits_for_silent_server && self.request_timeout <= self.acquire_timeout
+    }
+
+    /// Whether such an acquire leaves too little of the lease for the work.
+    fn succeeds_too_late(&self) -> bool {
+        self.succeeds_at_timeout() && self.ttl.is_some_and(|ttl| self.request_timeout > self.slack(ttl))
     }
 
     /// The longest time, without faults, from the start of the lease until the owner renews it, finishes or
@@ -176,7 +191,7 @@ impl LeaseTiming {
     /// The longest harmless outage during an acquire. The outage delays the reply while the lease is already
     /// running, and an owner without a deadline starts its work however late the reply is. `None` if the
     /// owner has a deadline, or if no reply can arrive too late.
-    fn answer_delay_tolerance(&self, ttl: Span) -> Option<(Span, String)> {
+    pub fn answer_delay_tolerance(&self, ttl: Span) -> Option<(Span, String)> {
         if self.validity.is_some() {
             return None;
         }
@@ -193,7 +208,7 @@ impl LeaseTiming {
     }
 
     /// The times at which a delayed reply to an acquire can arrive, measured from the first request. Each is
-    /// the time of a retry or of a TCP retransmission.
+    /// the time of a retry, of a TCP retransmission, or of the time-out of a silent server.
     fn answer_times(&self) -> Vec<Span> {
         let next_send = |sent: &mut Span, pause: &Span| {
             *sent = *sent + self.request_timeout + *pause;
@@ -203,6 +218,9 @@ impl LeaseTiming {
         let mut tries: Vec<Span> =
             attempts.flat_map(|sent| self.transmission_times().map(move |after| sent + after)).collect();
         tries.retain(|after| *after < self.acquire_timeout);
+        if self.succeeds_at_timeout() {
+            tries.push(self.request_timeout);
+        }
         tries.sort_unstable();
         tries
     }
