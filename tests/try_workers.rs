@@ -32,12 +32,14 @@ if has("add"):
     sys.exit(has("wait") and ask("GET q:aborted") is not None)
 stopping = []
 signal.signal(signal.SIGTERM, lambda *_: os._exit(0) if has("abrupt") else stopping.append(1))
-polls, lease = 0, 30 if has("long") else 999999 if has("counts") else 900
+polls, lease = 0, 30 if has("long") else 999999 if has("counts") or has("peer") else 900
+if has("peer"): (peer := socket.create_connection(("cache.test", 6379))).sendall(b"SUBSCRIBE peers\r\n")
 while not stopping:
     job = ask("LPOP q:jobs" if has("pop") else "LINDEX q:jobs 0")
     if job and has("abort") and ask("GET q:lease"):
         ask("SET q:aborted 1 EX 99"); ask("DEL q:jobs")
     polls += 1
+    if has("peer") and polls == 9 and ask("PUBLISH peers 1") == "2": ask("DEL q:lease")
     if has("beats"): ask("SET q:beat 1 EX 99")
     if has("counts") and polls == int(sys.argv[-1]) and not ask("GET q:overlooked"): ask("DEL q:lease")
     if not job or not has("no-claim") and not ask(f"SET q:lease {me} NX EX {lease}"):
@@ -138,6 +140,8 @@ fn long_sweep_the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
     assert!(text.contains("Tried") && !text.contains("survives a second run"), "{text}");
     queue("pop timeout", &["--faults", "pause"])
         .expect(1, &["job-lost:after-pause", "Needs a pause of 179 s"]);
+    let text = queue("peer", &["--faults", "pause,kill"]).expect(1, &["may have hidden its second run"]);
+    assert!(!text.contains("job-lost"), "{text}");
     queue("pop", &kill).expect(1, &["not done within 24 hours", "at most once", "job-lost:after-kill"]);
     queue("mark-first", &kill).expect(1, &["POST pay.test/charges was never sent", "half-done:after-kill"]);
     queue("call", &kill).expect(1, &["POST pay.test/charges was sent again", "not-idempotent"]);

@@ -234,8 +234,8 @@ impl WorkerResults {
             (done < planned).then(|| unfinished(done, planned, is_broken, rest)),
             (done >= planned && !is_broken && self.leading().into_values().any(is_open))
                 .then(|| "damage in a quick run could not be confirmed with time running normally".to_owned()),
-            (!is_broken && self.runs.iter().any(|it| self.may_come_back(it))).then(|| {
-                "after a kill the job stayed in the queue, which recovers by chance, so its second run was not seen".to_owned()
+            (!(is_broken && self.is_slow_queue) && self.runs.iter().any(|it| self.may_come_back(it))).then(|| {
+                "after a kill the job stayed in the queue, and skipped time may have hidden its second run".to_owned()
             }),
             missed_runs(missed, planned),
             (planned == 0 && !self.is_replay && !is_broken && setting.work.is_empty())

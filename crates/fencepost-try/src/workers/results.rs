@@ -141,9 +141,22 @@ impl WorkerResults {
         leading
     }
 
-    /// Whether a job that was not done may only have had bad luck, in a queue that recovers by chance.
+    /// Whether leaps may have hidden the second run of a job that was not done.
     pub(super) fn may_come_back(&self, judged: &Judged) -> bool {
-        self.is_slow_queue && judged.cause == Some(WorkerCause::JobLost) && judged.verdict.is_still_queued
+        let is_unlucky = self.is_slow_queue && judged.verdict.is_still_queued;
+        judged.cause == Some(WorkerCause::JobLost) && (is_unlucky || self.is_rescued_in_pause(judged))
+    }
+
+    /// Whether the job is still stored after this kill, and another copy has run it during a later pause. The rescue may
+    /// need a leader, whose lease each leap ends.
+    fn is_rescued_in_pause(&self, Judged { run, .. }: &Judged) -> bool {
+        let is_later_rescue = |it: &Judged| {
+            it.pause().is_some() && it.is_taken_from_victim() && it.run.struck_at() >= run.struck_at()
+        };
+        run.fault.is_some()
+            && run.resumed.is_none()
+            && run.record.changes.iter().all(|change| change.removed.len() <= change.added.len())
+            && self.runs.iter().any(is_later_rescue)
     }
 
     pub(super) fn topics(&self, judged: &Judged) -> Vec<Topic> {
