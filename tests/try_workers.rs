@@ -157,7 +157,7 @@ fn long_sweep_a_takeover_that_counts_polls_is_not_hidden_by_skipped_time() {
 
 #[test]
 fn long_sweep_a_job_that_waits_in_a_queue_which_recovers_by_chance_is_not_called_lost() {
-    queue("once overlooks counts 300", &["--faults", "kill"]).expect(2, &["recovers by chance"]);
+    queue("once overlooks counts 300", &["--faults", "kill"]).expect(2, &["may have hidden its second run"]);
 }
 
 #[test]
