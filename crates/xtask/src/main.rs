@@ -1,5 +1,5 @@
-//! The project's own tasks: `cargo xtask test`, `tidy`, `programs`, `libraries`, `gallery`,
-//! `bench`, `slurm`, `conformance`, `arm` and `dist`.
+//! The project's own tasks: `cargo xtask test`, `tidy`, `programs`, `libraries`, `packages`,
+//! `gallery`, `bench`, `slurm`, `conformance`, `arm` and `dist`.
 //!
 //! This crate depends on no other crate of the project, so it works even if they do not compile.
 
@@ -13,6 +13,7 @@ mod gate;
 mod head_start;
 mod libraries;
 mod outcome;
+mod packages;
 mod process;
 mod programs;
 mod slurm;
@@ -68,6 +69,8 @@ enum Task {
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
         args: Vec<String>,
     },
+    /// Run `fencepost try` on other people's packages, and recreate the pages about known bugs, new bugs and queues
+    Packages(packages::Options),
     /// Recreate the example report in reports/gallery
     Gallery,
     /// Measure times, instructions and memory; fail if instructions or memory exceed their limits
@@ -113,6 +116,7 @@ fn main() -> ExitCode {
             if lint { programs::services::lint(&root, selection) } else { programs::run(&root, selection) }
         }
         Task::Libraries { args } => libraries::run(&root, &args),
+        Task::Packages(options) => packages::run(&root, &options).into(),
         Task::Gallery => gallery::run(&root).into(),
         Task::Bench { only } => bench::run(&root, only),
         Task::Slurm { runs, binary } => slurm::run(&root, runs, binary),

@@ -1,0 +1,238 @@
+//! Reads the cases from the `package.toml` files in `scenarios/packages`.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use serde::Deserialize;
+use walkdir::WalkDir;
+
+/// The folder of the packages, relative to the root of the repository.
+pub const FOLDER: &str = "scenarios/packages/";
+const MANIFEST: &str = "package.toml";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+pub enum Language {
+    Go,
+    Java,
+    JavaScript,
+    Python,
+}
+
+/// The report that shows a case.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Page {
+    KnownBugs,
+    NewBugs,
+    Queues,
+}
+
+impl Page {
+    /// The folder of the page and its results, relative to the root of the repository.
+    pub fn folder(self) -> &'static str {
+        match self {
+            Page::KnownBugs => "reports/known-bugs",
+            Page::NewBugs => "reports/new-bugs",
+            Page::Queues => "reports/queues",
+        }
+    }
+}
+
+/// The content of a `package.toml`.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+pub struct Package {
+    #[serde(rename = "package")]
+    pub name: String,
+    pub language: Language,
+    pub kind: String,
+    pub repository: String,
+    install: String,
+    python: Option<String>,
+    #[serde(default)]
+    known_bug: Vec<CaseKeys>,
+    #[serde(default)]
+    current: Vec<CaseKeys>,
+    #[serde(default)]
+    queue: Vec<CaseKeys>,
+}
+
+/// The keys of a case. `scenarios/packages/README.md` describes them.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
+pub struct CaseKeys {
+    pub id: String,
+    #[serde(rename = "try")]
+    pub options: String,
+    install: Option<String>,
+    python: Option<String>,
+    pub env: BTreeMap<String, String>,
+    pub note: String,
+    pub files: Vec<String>,
+
+    pub broken: String,
+    pub fixed: String,
+    pub source: String,
+    pub bug: Bugs,
+    pub finding: String,
+    pub also_true: Vec<Explanation>,
+    pub seen_before: bool,
+
+    pub version: String,
+    pub no_bug: Vec<Explanation>,
+    pub false_alarm: Vec<Explanation>,
+    pub settings: String,
+}
+
+/// The key `bug`: a sentence for a known bug, and a list for a current release.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(untagged, expecting = "a sentence, or tables with finding, summary, reproduction and observed")]
+pub enum Bugs {
+    Known(String),
+    New(Vec<NewBug>),
+}
+
+impl Default for Bugs {
+    fn default() -> Bugs {
+        Bugs::New(Vec::new())
+    }
+}
+
+/// A bug in a current release that was confirmed without fencepost.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NewBug {
+    pub finding: String,
+    pub summary: String,
+    /// The file that shows the bug in real time.
+    pub reproduction: String,
+    /// The output of the reproduction.
+    pub observed: String,
+    /// The address of an existing report; `None` if none was found.
+    pub report: Option<String>,
+}
+
+/// A judgement of a finding, with its reason.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Explanation {
+    pub finding: String,
+    pub why: String,
+}
+
+/// One program and command, which runs with one version of a package or with two.
+#[derive(Clone, Debug)]
+pub struct Case {
+    pub page: Page,
+    pub package: Package,
+    pub folder: PathBuf,
+    pub keys: CaseKeys,
+}
+
+impl Case {
+    /// Each version with its role: `broken` and `fixed`, or `current`.
+    pub fn versions(&self) -> Vec<(&'static str, &str)> {
+        match self.page {
+            Page::KnownBugs => vec![("broken", &self.keys.broken), ("fixed", &self.keys.fixed)],
+            Page::NewBugs | Page::Queues => vec![("current", &self.keys.version)],
+        }
+    }
+
+    pub fn install(&self) -> &str {
+        self.keys.install.as_ref().unwrap_or(&self.package.install)
+    }
+
+    pub fn python(&self) -> Option<&str> {
+        self.keys.python.as_deref().or(self.package.python.as_deref())
+    }
+
+    pub fn folder_name(&self) -> String {
+        self.folder.file_name().unwrap_or_default().to_string_lossy().into_owned()
+    }
+
+    pub fn new_bugs(&self) -> &[NewBug] {
+        if let Bugs::New(bugs) = &self.keys.bug { bugs } else { &[] }
+    }
+
+    /// The files of the folder except `package.toml`, as sorted relative paths.
+    pub fn files(&self) -> io::Result<Vec<String>> {
+        let is_cache = |name: &str| name.starts_with('.') || ["__pycache__", "node_modules"].contains(&name);
+        let entries = WalkDir::new(&self.folder).min_depth(1).sort_by_file_name().into_iter();
+        let mut files = Vec::new();
+        for entry in entries.filter_entry(|entry| !is_cache(&entry.file_name().to_string_lossy())) {
+            let entry = entry?;
+            if let Ok(path) = entry.path().strip_prefix(&self.folder)
+                && entry.file_type().is_file()
+                && path != Path::new(MANIFEST)
+            {
+                files.push(path.to_string_lossy().into_owned());
+            }
+        }
+        Ok(files)
+    }
+
+    fn check(&self) -> Result<(), String> {
+        let keys = &self.keys;
+        let mut required = vec![("id", keys.id.as_str()), ("try", &keys.options)];
+        match self.page {
+            Page::KnownBugs => required.extend([
+                ("broken", keys.broken.as_str()),
+                ("fixed", &keys.fixed),
+                ("source", &keys.source),
+                ("finding", &keys.finding),
+                ("bug", if let Bugs::Known(bug) = &keys.bug { bug } else { "" }),
+            ]),
+            Page::NewBugs => required.push(("version", &keys.version)),
+            Page::Queues => required.extend([("version", &*keys.version), ("settings", &keys.settings)]),
+        }
+        if let Some((key, _)) = required.iter().find(|(_, value)| value.is_empty()) {
+            return Err(format!("the case `{}` has no `{key}`", keys.id));
+        }
+        let is_plain = keys.id.chars().all(|it| it.is_ascii_alphanumeric() || "-_.".contains(it));
+        is_plain.then_some(()).ok_or(format!("the id `{}` cannot be the name of a file", keys.id))
+    }
+}
+
+/// Returns the cases of all folders, and a message for each folder that could not be read.
+pub fn all(root: &Path) -> io::Result<(Vec<Case>, Vec<String>)> {
+    let (mut cases, mut problems) = (Vec::<Case>::new(), Vec::new());
+    for entry in WalkDir::new(root.join(FOLDER)).min_depth(1).max_depth(1).sort_by_file_name() {
+        let entry = entry?;
+        let name = entry.file_name().to_string_lossy();
+        if entry.file_type().is_dir() && !name.starts_with('.') {
+            match read(entry.path()) {
+                Ok(more) => cases.extend(more),
+                Err(problem) => problems.push(format!("{FOLDER}{name}/{MANIFEST}: {problem}")),
+            }
+        }
+    }
+    for (index, case) in cases.iter().enumerate() {
+        if cases[..index].iter().any(|earlier| earlier.keys.id == case.keys.id) {
+            problems.push(format!("two cases have the id `{}`", case.keys.id));
+        }
+    }
+    Ok((cases, problems))
+}
+
+fn read(folder: &Path) -> Result<Vec<Case>, String> {
+    parse(folder, &fs::read_to_string(folder.join(MANIFEST)).map_err(|error| error.to_string())?)
+}
+
+pub fn parse(folder: &Path, text: &str) -> Result<Vec<Case>, String> {
+    let package: Package = toml::from_str(text).map_err(|error| error.to_string())?;
+    let lists = [
+        (Page::KnownBugs, &package.known_bug),
+        (Page::NewBugs, &package.current),
+        (Page::Queues, &package.queue),
+    ];
+    let mut cases = Vec::new();
+    for (page, list) in lists {
+        for keys in list {
+            let case = Case { page, package: package.clone(), folder: folder.to_owned(), keys: keys.clone() };
+            case.check()?;
+            cases.push(case);
+        }
+    }
+    Ok(cases)
+}
