@@ -5,6 +5,7 @@ use std::path::Path;
 
 use crate::head_start;
 use crate::outcome::TaskOutcome;
+use crate::packages;
 use crate::process::{self, BuildRuntime};
 use crate::programs;
 use crate::steps::{COMPONENTS, STEPS, StepAction};
@@ -47,6 +48,7 @@ fn run_steps(root: &Path, tier: Tier) -> TaskOutcome {
             }
             (_, StepAction::Programs) => programs::run(root, programs::ProgramSelection::Tested),
             (_, StepAction::Cargo(runtime, args)) => cargo(root, *runtime, &tier.arguments(args), &mut tests),
+            (_, StepAction::KnownBugs) => packages::repeat(root).into(),
             (_, StepAction::ServiceLints) => {
                 programs::services::lint(root, programs::ProgramSelection::Tested)
             }

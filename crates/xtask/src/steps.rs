@@ -9,6 +9,8 @@ pub enum StepAction {
     Programs,
     /// Runs the linters and type checkers of the example services.
     ServiceLints,
+    /// Repeats a few runs on other people's packages, and compares them with the stored results.
+    KnownBugs,
     /// Runs cargo with these arguments. `cargo test` fails if no test ran.
     Cargo(BuildRuntime, &'static [&'static str]),
 }
@@ -21,6 +23,7 @@ pub const STEPS: &[(&str, StepAction)] = &[
     ("lints", StepAction::Cargo(Madsim, &["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"])),
     ("tidy", StepAction::Tidy),
     ("tests", StepAction::Cargo(Madsim, &["test", "--workspace", "--no-fail-fast"])),
+    ("known bugs", StepAction::KnownBugs),
     (
         "object stores",
         StepAction::Cargo(Bare, &["test", "--manifest-path", "crates/fencepost-copy/Cargo.toml"]),
@@ -38,6 +41,7 @@ impl StepAction {
             StepAction::Tidy => "cargo xtask tidy".into(),
             StepAction::Programs => "cargo xtask programs".into(),
             StepAction::ServiceLints => "cargo xtask programs --lint".into(),
+            StepAction::KnownBugs => crate::packages::repeat_command(),
             StepAction::Cargo(Madsim, args) => format!("cargo {}", args.join(" ")),
             StepAction::Cargo(Bare, args) => format!("cargo {} (without madsim)", args.join(" ")),
         }

@@ -61,6 +61,7 @@ impl Tier {
                 Tier::Fast,
                 StepAction::Programs
                 | StepAction::ServiceLints
+                | StepAction::KnownBugs
                 | StepAction::Cargo(Bare, _)
                 | StepAction::Cargo(Madsim, ["doc", ..]),
             ) => Some("--fast"),
@@ -97,7 +98,10 @@ mod tests {
         };
         assert_eq!(skipped(Tier::Whole), [""; 0]);
         assert_eq!(skipped(Tier::Quick), ["object stores"]);
-        assert_eq!(skipped(Tier::Fast), ["programs", "service lints", "object stores", "documentation"]);
+        assert_eq!(
+            skipped(Tier::Fast),
+            ["programs", "service lints", "known bugs", "object stores", "documentation"]
+        );
     }
 
     #[test]

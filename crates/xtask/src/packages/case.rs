@@ -11,6 +11,8 @@ use walkdir::WalkDir;
 /// The folder of the packages, relative to the root of the repository.
 pub const FOLDER: &str = "scenarios/packages/";
 const MANIFEST: &str = "package.toml";
+/// The files that package managers write.
+const GENERATED: [&str; 3] = ["go.mod", "go.sum", "package-lock.json"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 pub enum Language {
@@ -121,6 +123,13 @@ pub struct Explanation {
     pub why: String,
 }
 
+impl Explanation {
+    /// Whether this is about the finding with this name, or with this sentence if it has no name.
+    pub fn explains(&self, label: &str) -> bool {
+        label.contains(&self.finding)
+    }
+}
+
 /// One program and command, which runs with one version of a package or with two.
 #[derive(Clone, Debug)]
 pub struct Case {
@@ -172,6 +181,19 @@ impl Case {
         Ok(files)
     }
 
+    /// The files that a user would have to write, and the reproductions of the case's bugs, by name.
+    pub fn sources(&self) -> io::Result<BTreeMap<String, String>> {
+        let mut names = if self.keys.files.is_empty() { self.files()? } else { self.keys.files.clone() };
+        names.retain(|name| !GENERATED.contains(&name.as_str()));
+        names.extend(self.new_bugs().iter().map(|bug| bug.reproduction.clone()));
+        let read = |name: String| {
+            let path = self.folder.join(&name);
+            let text = fs::read_to_string(&path);
+            Ok((name, text.map_err(|error| io::Error::other(format!("{}: {error}", path.display())))?))
+        };
+        names.into_iter().map(read).collect()
+    }
+
     fn check(&self) -> Result<(), String> {
         let keys = &self.keys;
         let mut required = vec![("id", keys.id.as_str()), ("try", &keys.options)];
@@ -216,11 +238,8 @@ pub fn all(root: &Path) -> io::Result<(Vec<Case>, Vec<String>)> {
 }
 
 fn read(folder: &Path) -> Result<Vec<Case>, String> {
-    parse(folder, &fs::read_to_string(folder.join(MANIFEST)).map_err(|error| error.to_string())?)
-}
-
-pub fn parse(folder: &Path, text: &str) -> Result<Vec<Case>, String> {
-    let package: Package = toml::from_str(text).map_err(|error| error.to_string())?;
+    let text = fs::read_to_string(folder.join(MANIFEST)).map_err(|error| error.to_string())?;
+    let package: Package = toml::from_str(&text).map_err(|error| error.to_string())?;
     let lists = [
         (Page::KnownBugs, &package.known_bug),
         (Page::NewBugs, &package.current),

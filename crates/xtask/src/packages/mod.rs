@@ -1,9 +1,13 @@
 //! `cargo xtask packages` runs `fencepost try` on other people's packages, and writes the pages about known
 //! bugs, new bugs and job queues.
 
-pub mod case;
+mod case;
 mod install;
+pub mod lints;
+mod pages;
 mod result;
+#[cfg(test)]
+mod tests;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -13,7 +17,10 @@ use case::Case;
 use install::Installation;
 use result::{CaseResult, Run};
 
-#[derive(clap::Args)]
+/// The cases that the gate repeats, because they take only a few seconds.
+const REPEATED: [&str; 1] = ["node-pg-migrate-830"];
+
+#[derive(Default, clap::Args)]
 pub struct Options {
     /// Select this case; `ID/broken` or `ID/fixed` selects one version of a pair [default: all]
     #[arg(long, value_name = "ID")]
@@ -50,12 +57,32 @@ pub fn run(root: &Path, options: &Options) -> io::Result<()> {
         return paths.filter(|path| path.exists()).try_for_each(std::fs::remove_file);
     }
     if options.pages {
-        return Err(io::Error::other("the pages are not written yet"));
+        return pages::write(root, &cases);
     }
     let fencepost = if options.install { PathBuf::new() } else { fencepost(root)? };
+    run_versions(root, options, &fencepost, selected)?;
+    let has_run_all = options.only.is_empty() && !options.install && !options.check;
+    if has_run_all { pages::write(root, &cases) } else { Ok(()) }
+}
+
+/// Repeats a few cases with the program that the tests have built, and compares their results with the stored ones.
+pub fn repeat(root: &Path) -> io::Result<()> {
+    let (cases, _) = case::all(root)?;
+    let options = Options { check: true, ..Options::default() };
+    let selected = select(&cases, &REPEATED.map(str::to_owned))?;
+    run_versions(root, &options, &process::target(root).join("debug/fencepost"), selected)
+}
+
+/// The command that does the same as [`repeat`].
+pub fn repeat_command() -> String {
+    format!("cargo xtask packages --check --only {}", REPEATED.join(" --only "))
+}
+
+/// Goes on after a failure, and reports all failures at the end.
+fn run_versions(root: &Path, options: &Options, fencepost: &Path, selected: Vec<Selected>) -> io::Result<()> {
     let mut failures = Vec::new();
     for (case, role, version) in selected {
-        if let Err(error) = run_version(root, options, &fencepost, (case, role, version)) {
+        if let Err(error) = run_version(root, options, fencepost, (case, role, version)) {
             failures.push(format!("{}/{role}: {error}", case.keys.id));
         }
     }
@@ -112,7 +139,10 @@ fn run_version(root: &Path, options: &Options, fencepost: &Path, selected: Selec
     let stored = CaseResult::load(root, case)?.latest.get(role).map_or("missing".to_owned(), Run::outline);
     if stored != run.outline() {
         run.print();
-        return Err(io::Error::other(format!("the result is {}, but the stored one is {stored}", run.outline())));
+        return Err(io::Error::other(format!(
+            "the result is {}, but the stored one is {stored}",
+            run.outline()
+        )));
     }
     Ok(())
 }

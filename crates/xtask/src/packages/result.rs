@@ -98,6 +98,11 @@ impl Finding {
         self.names.iter().any(|it| it.starts_with(name)) || self.names.is_empty() && self.what.contains(name)
     }
 
+    /// The names of the finding, or its sentence if it has none.
+    pub fn labels(&self) -> Vec<&str> {
+        if self.names.is_empty() { vec![&self.what] } else { self.names.iter().map(String::as_str).collect() }
+    }
+
     fn shorten(&mut self) {
         let wrong = self.story.iter().position(|step| step.wrong.is_some());
         let end = wrong.map_or(usize::MAX, |wrong| MAX_STEPS.max(wrong + 4)).min(self.story.len());
@@ -120,13 +125,19 @@ impl Run {
         let [text, errors] = [&output.stdout, &output.stderr]
             .map(|bytes| without_paths(&String::from_utf8_lossy(bytes), fencepost, &installation.folder));
         let (verdict, mut report): (Verdict, Report) = match output.status.code() {
-            Some(code @ 0..=2) if !text.is_empty() => {
-                ([Verdict::Ok, Verdict::Broken, Verdict::Unclear][code as usize], serde_json::from_str(&text)?)
-            }
+            Some(code @ 0..=2) if !text.is_empty() => (
+                [Verdict::Ok, Verdict::Broken, Verdict::Unclear][code as usize],
+                serde_json::from_str(&text)?,
+            ),
             Some(254 | 255) => {
                 (Verdict::Refused, Report { unclear: vec![errors.trim().to_owned()], ..Report::default() })
             }
-            _ => return Err(io::Error::other(format!("fencepost gave no result ({}):\n{errors}", output.status))),
+            _ => {
+                return Err(io::Error::other(format!(
+                    "fencepost gave no result ({}):\n{errors}",
+                    output.status
+                )));
+            }
         };
         report.findings.iter_mut().for_each(Finding::shorten);
         Ok(Run {
@@ -144,11 +155,18 @@ impl Run {
 
     /// The verdict and the names of all findings. A repeat of the run has to give the same.
     pub fn outline(&self) -> String {
-        let names = self.report.findings.iter().map(|it| match it.names.as_slice() {
-            [] => it.what.clone(),
-            names => names.join(", "),
-        });
-        format!("{:?} [{}]", self.verdict, names.collect::<Vec<_>>().join("; "))
+        let names: Vec<&str> = self.report.findings.iter().flat_map(Finding::labels).collect();
+        format!("{:?} [{}]", self.verdict, names.join(", "))
+    }
+
+    /// The labels of all findings that did damage.
+    pub fn damage(&self) -> Vec<&str> {
+        self.report.findings.iter().filter(|it| it.is_harm).flat_map(Finding::labels).collect()
+    }
+
+    /// Whether the search was finished and left nothing open. Only then does a missing finding mean something.
+    pub fn is_clear(&self) -> bool {
+        self.report.unclear.is_empty()
     }
 
     pub fn print(&self) {
@@ -201,6 +219,16 @@ impl CaseResult {
         (result.version == VERSION).then_some(result).ok_or_else(unknown)
     }
 
+    /// Whether each version of the case has run, with the commands that the case has now.
+    pub fn is_current(&self, case: &Case) -> bool {
+        case.versions().into_iter().all(|(role, version)| {
+            self.latest.get(role).is_some_and(|run| {
+                (&*run.package_version, &*run.install, &run.options, &run.env)
+                    == (version, case.install(), &case.keys.options, &case.keys.env)
+            })
+        })
+    }
+
     /// Adds a run to the stored result. The first run of a known bug is kept.
     pub fn store(root: &Path, case: &Case, role: &str, run: Run) -> io::Result<()> {
         let mut result = CaseResult { version: VERSION, ..CaseResult::load(root, case)? };
@@ -216,7 +244,8 @@ impl CaseResult {
 pub fn write_atomically(path: &Path, text: &str) -> io::Result<()> {
     let folder = path.parent().expect("a file is in a folder");
     fs::create_dir_all(folder)?;
-    let mut file = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o644)).tempfile_in(folder)?;
+    let mut file =
+        tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o644)).tempfile_in(folder)?;
     file.write_all(text.as_bytes())?;
     file.persist(path)?;
     Ok(())

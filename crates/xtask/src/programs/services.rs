@@ -45,7 +45,8 @@ pub fn install(root: &Path, name: &str) -> io::Result<Service> {
     }
 }
 
-/// Runs the linters and type checkers of the selected services and of the plug-ins. Installs the services first if necessary.
+/// Runs the linters and type checkers of the selected services, the plug-ins and the programs in `scenarios/packages`.
+/// Installs the services first if necessary.
 pub fn lint(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     let mut projects = match selected(root, selection) {
         Ok(projects) => projects,
@@ -62,6 +63,7 @@ pub fn lint(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     }
     if problems.is_empty() {
         failures.extend(super::plugins::lint(root));
+        failures.extend(crate::packages::lints::lint(root));
     }
     problems.iter().for_each(|problem| println!("not ready: {problem}"));
     if !failures.is_empty() {

@@ -34,7 +34,9 @@ fn is_generated(path: &str) -> bool {
         || path.starts_with("target-")
         || programs::is_built(path)
         || report.is_some_and(|name| {
-            !["README.md", "gallery", "libraries"].iter().any(|kept| name.starts_with(kept))
+            !["README.md", "gallery", "libraries", "known-bugs", "new-bugs", "queues"]
+                .iter()
+                .any(|kept| name.starts_with(kept))
         })
 }
 

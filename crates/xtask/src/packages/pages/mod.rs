@@ -1,0 +1,85 @@
+//! Writes the pages from the stored results: a table for each report, and a page for each case.
+
+mod known_bugs;
+mod new_bugs;
+mod parts;
+mod queues;
+mod runs;
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use super::case::{Case, Page};
+use super::result::{CaseResult, Run, write_atomically};
+
+const PAGES: [Page; 3] = [Page::KnownBugs, Page::NewBugs, Page::Queues];
+
+/// A case that has a stored run for each of its versions.
+struct Row<'a> {
+    case: &'a Case,
+    result: CaseResult,
+    /// The programs of the case and the reproductions of its bugs, by file name.
+    sources: BTreeMap<String, String>,
+}
+
+impl Row<'_> {
+    fn run(&self, role: &str) -> &Run {
+        &self.result.latest[role]
+    }
+
+    /// The file name of the case's own page.
+    fn file(&self) -> String {
+        format!("{}.html", self.case.keys.id)
+    }
+}
+
+/// Returns the text of every page by its path, and the ids of the cases that lack a result.
+pub fn render(root: &Path, cases: &[Case]) -> io::Result<(BTreeMap<PathBuf, String>, Vec<String>)> {
+    let (mut files, mut missing) = (BTreeMap::new(), Vec::new());
+    for page in PAGES {
+        let mut rows = Vec::new();
+        for case in cases.iter().filter(|case| case.page == page) {
+            let result = CaseResult::load(root, case)?;
+            if result.is_current(case) {
+                rows.push(Row { case, result, sources: case.sources()? });
+            } else {
+                missing.push(case.keys.id.clone());
+            }
+        }
+        let (index, summary): (_, fn(&Row) -> _) = match page {
+            Page::KnownBugs => (known_bugs::index(&rows), known_bugs::summary),
+            Page::NewBugs => (new_bugs::index(&rows), new_bugs::summary),
+            Page::Queues => (queues::index(&rows), queues::summary),
+        };
+        let folder = root.join(page.folder());
+        files.insert(folder.join("index.html"), index);
+        files.extend(rows.iter().map(|row| (folder.join(row.file()), runs::page(row, &summary(row)))));
+    }
+    Ok((files, missing))
+}
+
+/// The pages that exist now.
+pub fn existing(root: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut paths = Vec::new();
+    for folder in PAGES.iter().map(|page| root.join(page.folder())).filter(|folder| folder.exists()) {
+        for entry in fs::read_dir(folder)? {
+            paths.push(entry?.path());
+        }
+    }
+    paths.retain(|path| path.extension().is_some_and(|it| it == "html"));
+    paths.sort();
+    Ok(paths)
+}
+
+/// Writes all pages, and deletes those of cases that no longer exist. Fails afterwards if a case has no result.
+pub fn write(root: &Path, cases: &[Case]) -> io::Result<()> {
+    let (files, missing) = render(root, cases)?;
+    existing(root)?.iter().filter(|path| !files.contains_key(*path)).try_for_each(fs::remove_file)?;
+    files.iter().try_for_each(|(path, text)| write_atomically(path, text))?;
+    println!("wrote {} pages", files.len());
+    let problem =
+        || format!("the pages lack these cases, which have no current result: {}", missing.join(", "));
+    missing.is_empty().then_some(()).ok_or_else(|| io::Error::other(problem()))
+}

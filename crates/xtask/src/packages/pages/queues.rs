@@ -1,0 +1,237 @@
+//! The page about what job queues and schedulers do after a kill, in a pause and in a deployment.
+
+use maud::{Markup, html};
+
+use super::Row;
+use super::parts::{cards, cell, columns, document, navigation, package, packages, prose};
+use super::runs::anchor;
+use crate::packages::result::{Finding, Run};
+
+/// The causes of work that is not done.
+const LOSSES: [&str; 4] = ["job-lost", "half-done", "no-leader", "stuck-lock"];
+const UNCLEAR: &str = "unclear";
+
+const QUEUE_COLUMNS: [&str; 5] = [
+    "Queue",
+    "Does a kill lose the job?",
+    "It runs again after",
+    "Which pause doubles it?",
+    "What does a deployment do?",
+];
+const SCHEDULER_COLUMNS: [&str; 5] = [
+    "Scheduler",
+    "Does a kill lose a tick?",
+    "The tick runs again after",
+    "Which pause doubles it?",
+    "What does a deployment do?",
+];
+
+/// A cell of the table.
+#[derive(Debug, Default, PartialEq)]
+struct Answer {
+    short: String,
+    /// The place of the fault, or the number of faults that were tried.
+    detail: String,
+    /// The index of the finding with the story; `None` if there is only the search as a whole.
+    finding: Option<usize>,
+}
+
+/// The findings of one search, by the value of `--faults` that they need.
+struct Answers<'a>(&'a Run);
+
+impl Answers<'_> {
+    fn findings(&self, fault: &str) -> impl Iterator<Item = (usize, &Finding)> {
+        self.0.report.findings.iter().enumerate().filter(move |(_, it)| it.faults == [fault])
+    }
+
+    fn from(short: &str, (index, finding): (usize, &Finding)) -> Answer {
+        Answer { short: short.to_owned(), detail: finding.after.join("; "), finding: Some(index) }
+    }
+
+    /// The answer if there is no finding. It needs a clear search in which this fault was tried.
+    fn otherwise(&self, short: &str, fault: &str) -> Answer {
+        let tried = self.0.report.tried.iter().find(|it| it.contains(fault));
+        let detail = tried.map_or(format!("no {fault} was tried"), |tried| format!("{tried} tried"));
+        let short = if tried.is_some() && self.0.is_clear() { short } else { UNCLEAR };
+        Answer { short: short.to_owned(), detail, finding: None }
+    }
+
+    fn kill(&self) -> Answer {
+        let lost = self.findings("kill").find(|(_, it)| is_loss(it));
+        lost.map_or_else(
+            || self.otherwise("no", "kill"),
+            |it| Self::from(&format!("yes: {}", effect(it.1)), it),
+        )
+    }
+
+    fn recovery(&self) -> Answer {
+        let times = self.0.report.tolerance.as_deref().unwrap_or_default();
+        let Some(time) = between(times, "runs again in ", ". ") else {
+            return self.otherwise("it did not run again", "kill");
+        };
+        let finding = self.findings("kill").find(|(_, it)| !is_loss(it)).map(|it| it.0);
+        let detail = if times.contains("vary a lot") { "this time varies a lot" } else { "" };
+        Answer { short: time.trim_end_matches('.').to_owned(), detail: detail.to_owned(), finding }
+    }
+
+    fn pause(&self) -> Answer {
+        let Some((index, finding)) = self.findings("pause").find(|(_, it)| it.is_harm && !is_loss(it)) else {
+            return self.otherwise("none", "pause");
+        };
+        let needs = finding.after.concat();
+        let words: Vec<&str> =
+            between(&needs, "a pause of ", ",").unwrap_or_default().split(' ').take(2).collect();
+        Self::from(&words.join(" "), (index, finding))
+    }
+
+    fn deployment(&self) -> Answer {
+        let effects: Vec<&str> = self.findings("term").map(|(_, it)| effect(it)).collect();
+        match self.findings("term").next() {
+            Some(first) => Self::from(&effects.join(", or "), first),
+            None if self
+                .0
+                .report
+                .untried
+                .as_ref()
+                .is_some_and(|it| it.contains("each deployment is a kill")) =>
+            {
+                Answer {
+                    short: "the same as a kill".into(),
+                    detail: "SIGTERM ends the program at once".into(),
+                    finding: None,
+                }
+            }
+            None => self.otherwise("the work is done once", "deployment"),
+        }
+    }
+}
+
+fn is_loss(finding: &Finding) -> bool {
+    finding.is("skipped-tick") || LOSSES.iter().any(|name| finding.is(name))
+}
+
+/// The headline of a finding without the quoted line, such as `the job runs twice`.
+fn effect(finding: &Finding) -> &str {
+    finding.what.split_once(": ").filter(|_| finding.is_harm).map_or(&finding.what, |it| it.0)
+}
+
+/// The text after `start`, up to `end` if that follows.
+fn between<'a>(text: &'a str, start: &str, end: &str) -> Option<&'a str> {
+    text.split_once(start)?.1.split(end).next()
+}
+
+fn is_scheduler(row: &Row) -> bool {
+    row.case.package.kind == "scheduler"
+}
+
+pub fn index(rows: &[Row]) -> String {
+    let queues: Vec<Answers> =
+        rows.iter().filter(|it| !is_scheduler(it)).map(|it| Answers(it.run("current"))).collect();
+    let share = |is_counted: fn(&&Answers) -> bool| {
+        format!("{} of {}", queues.iter().filter(is_counted).count(), queues.len())
+    };
+    let body = html! {
+        p {
+            "We ran " (packages(rows)) ", unmodified and against real servers. Each row names its settings. "
+            "Each result links to its story, and to the command that repeats it."
+        }
+        (cards(&[
+            (share(|it| it.kill().finding.is_some()), "queue configurations lost a job to a kill at some place".to_owned()),
+            (share(|it| it.pause().finding.is_some()), "ran a job twice after a long pause".to_owned()),
+            (share(|it| !it.0.is_clear()), "searches were unclear or incomplete".to_owned()),
+        ]))
+        p.note {
+            "These results are contracts, and not defects. A queue that promises at least once runs a job again, and one that promises "
+            "at most once may lose it. Our job prints a line each time it runs, so that every repeat shows. A job is lost if it does not "
+            "run again in the time that the cell names. A deployment is SIGTERM, SIGKILL after 30 s, and a new worker. Each time is that of "
+            "one run in virtual time; with sweeps on a timer, yours will differ. The notes were written by a model, from the linked pages."
+        }
+        @for (title, names, wanted) in [("Job queues", QUEUE_COLUMNS, false), ("Schedulers", SCHEDULER_COLUMNS, true)] {
+            @if rows.iter().any(|row| is_scheduler(row) == wanted) {
+                section {
+                    h2 { (title) }
+                    table.stack.even {
+                        (columns(&names))
+                        tbody { @for row in rows.iter().filter(|row| is_scheduler(row) == wanted) { (table_row(row, &names)) } }
+                    }
+                }
+            }
+        }
+    };
+    document("What job queues and schedulers do when something goes wrong", &navigation(), &body)
+}
+
+fn table_row(row: &Row, names: &[&str]) -> Markup {
+    let (keys, run) = (&row.case.keys, row.run("current"));
+    let answers = Answers(run);
+    let answers = [answers.kill(), answers.recovery(), answers.pause(), answers.deployment()];
+    let is_elsewhere = |it: &&Finding| {
+        it.is_harm
+            && (it.faults.len() != 1 || it.after == ["no fault"] || it.faults == ["pause"] && is_loss(it))
+    };
+    html! {
+        tr {
+            th scope="row" { (package(row, &keys.version)) small { (prose(&keys.settings)) } }
+            @for (name, answer) in names[1..].iter().zip(answers) {
+                @let target = answer.finding.map_or("current".to_owned(), |index| anchor("current", index));
+                (cell(row, name.trim_end_matches('?'), &target, &html! { b.open[answer.short == UNCLEAR] { (answer.short) } small { (answer.detail) } }))
+            }
+        }
+        tr.more { td colspan="5" { small {
+            @for other in run.report.findings.iter().filter(is_elsewhere) { "Also: " (effect(other)) ", after " (other.after.concat()) ". " }
+            @for unclear in &run.report.unclear { span.open { "Unclear: " } (prose(unclear)) ". " }
+            (prose(&keys.note))
+        } } }
+    }
+}
+
+pub fn summary(row: &Row) -> Markup {
+    html! {
+        p { "Settings: " (prose(&row.case.keys.settings)) "." }
+        p.note { "fencepost calls a lost or repeated job damage. For a queue, that is usually its contract and no defect." }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn finding(name: &str, fault: &str, what: &str, needs: &str) -> Finding {
+        let (names, faults, after) = (vec![name.into()], vec![fault.into()], vec![needs.into()]);
+        Finding { names, faults, after, what: what.into(), is_harm: true, ..Finding::default() }
+    }
+
+    fn answers(run: &Run) -> [String; 4] {
+        let all = Answers(run);
+        [all.kill(), all.recovery(), all.pause(), all.deployment()].map(|answer| answer.short)
+    }
+
+    #[test]
+    fn each_cell_comes_from_the_findings_of_its_fault() {
+        let mut run = Run::default();
+        run.report.tried = vec!["2 deployments".into(), "2 kills".into(), "4 pauses".into()];
+        run.report.tolerance =
+            Some("After a kill, the job runs again in 15.5 s. These times vary a lot.".into());
+        run.report.findings = vec![
+            finding("job-lost:after-kill", "kill", "the job was not done within 24 hours: x", "a kill"),
+            finding(
+                "lease-ran-out:after-pause",
+                "pause",
+                "the job runs twice: x",
+                "a pause of 15 minutes before: a, b",
+            ),
+        ];
+        let expected =
+            ["yes: the job was not done within 24 hours", "15.5 s", "15 minutes", "the work is done once"];
+        assert_eq!(answers(&run), expected);
+    }
+
+    #[test]
+    fn a_fault_that_was_not_searched_to_the_end_is_unclear() {
+        let mut run = Run::default();
+        run.report.tried = vec!["2 kills".into()];
+        assert_eq!(answers(&run), ["no", "it did not run again", UNCLEAR, UNCLEAR]);
+        run.report.unclear = vec!["no damage in 2 of 9 runs".into()];
+        assert_eq!(answers(&run), [UNCLEAR; 4]);
+    }
+}
