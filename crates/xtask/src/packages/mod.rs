@@ -18,7 +18,7 @@ use install::Installation;
 use result::{CaseResult, Run};
 
 /// The cases that the gate repeats, because they take only a few seconds.
-const REPEATED: [&str; 1] = ["node-pg-migrate-830"];
+const REPEATED: [&str; 1] = ["ratelimiter-6"];
 
 #[derive(Default, clap::Args)]
 pub struct Options {

@@ -36,18 +36,6 @@ fn every_result_has_its_case() {
 }
 
 #[test]
-fn a_confirmed_bug_is_among_the_findings_of_its_run() {
-    let root = crate::root();
-    for case in case::all(&root).expect("the folder can be read").0 {
-        let result = CaseResult::load(&root, &case).expect("the result can be read");
-        for bug in case.new_bugs() {
-            let mut findings = result.latest.values().flat_map(|run| &run.report.findings);
-            assert!(findings.any(|it| it.is(&bug.finding)), "{}: {}", case.keys.id, bug.finding);
-        }
-    }
-}
-
-#[test]
 fn the_first_result_is_kept_and_a_failed_installation_is_no_result() {
     let checkout = tempfile::tempdir().expect("a folder");
     let (root, fencepost) = (checkout.path(), checkout.path().join("fencepost"));

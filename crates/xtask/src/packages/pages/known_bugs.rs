@@ -106,7 +106,7 @@ fn figures(rows: &[Row]) -> Markup {
         (
             format!("{} of {}", alarms(latest), rows.len()),
             format!(
-                "fixed versions get a false alarm; {} in the first run. Not clear: {unclear}",
+                "fixed versions get a false alarm; {} in the first run. Unclear results: {unclear}",
                 alarms(first)
             ),
         ),
@@ -145,7 +145,7 @@ pub fn index(rows: &[Row]) -> String {
         p.note {
             "A bug is found for the right reason if the expected finding appears with the broken version, and a complete search of the "
             "fixed version lacks it. Other damage in the fixed version is a false alarm, unless the page of the pair says why it is true. "
-            "The expected findings and these reasons are model-labelled. The pairs are no random sample: each needs an installable "
+            "The expected findings and these reasons are model-labelled, and some reasons were added after the run. The pairs are no random sample: each needs an installable "
             "package, and a server that fencepost supports. Times include waiting for a processor that other work uses too."
         }
         @for (is_seen, title, meaning) in groups {

@@ -36,6 +36,7 @@ fn judgements<'a>(row: &'a Row) -> Vec<(usize, &'a str, &'static str, &'a str)> 
 pub fn index(rows: &[Row]) -> String {
     let bugs: Vec<(&Row, &NewBug)> =
         rows.iter().flat_map(|row| row.case.new_bugs().iter().map(move |bug| (row, bug))).collect();
+    let found = bugs.iter().filter(|(row, bug)| is_found(row, bug)).count();
     let unreported = bugs.iter().filter(|(_, bug)| bug.report.is_none()).count();
     let share = |is_counted: fn(&&Row) -> bool| {
         format!("{} of {}", rows.iter().filter(is_counted).count(), rows.len())
@@ -46,7 +47,7 @@ pub fn index(rows: &[Row]) -> String {
             "A finding counts as a bug only if a second program shows it without fencepost, in real time."
         }
         (cards(&[
-            (count(bugs.len(), "confirmed bug"), format!("for {unreported} of them, we found no earlier report")),
+            (count(bugs.len(), "confirmed bug"), format!("fencepost reported {found} of them. For {unreported}, we found no earlier report")),
             (share(|row| row.run("current").verdict == Verdict::Ok), "searches found no damage".to_owned()),
             (share(|row| judgements(row).iter().any(|it| it.2 == FALSE_ALARM)), "searches raised a false alarm".to_owned()),
             (share(|row| !row.run("current").is_clear()), "searches were unclear or incomplete".to_owned()),
@@ -61,7 +62,7 @@ pub fn index(rows: &[Row]) -> String {
                 (columns(&["Package", "Bug", "Without fencepost", "Earlier report"]))
                 tbody { @for (row, bug) in &bugs { tr {
                     th scope="row" { (package(row, &row.case.keys.version)) }
-                    td { (prose(&bug.summary)) }
+                    td { (description(row, bug)) }
                     td data-label="Without fencepost" { a href=(row.file()) { u { (bug.reproduction) } } }
                     td data-label="Earlier report" { (report(bug)) }
                 } } }
@@ -78,6 +79,14 @@ pub fn index(rows: &[Row]) -> String {
     document("What fencepost finds in current releases", &navigation(), &body)
 }
 
+fn is_found(row: &Row, bug: &NewBug) -> bool {
+    row.run("current").report.findings.iter().any(|it| it.is(&bug.finding))
+}
+
+fn description(row: &Row, bug: &NewBug) -> Markup {
+    html! { (prose(&bug.summary)) @if !is_found(row, bug) { " " b { "fencepost missed this bug." } } }
+}
+
 fn report(bug: &NewBug) -> Markup {
     prose(bug.report.as_deref().unwrap_or("none found"))
 }
@@ -87,7 +96,10 @@ fn table_row(row: &Row) -> Markup {
     let verdict = html! {
         @match run.verdict {
             Verdict::Ok => { span.good { "✓" } "\u{a0}no damage" },
-            Verdict::Broken => { span.bad { "✗" } "\u{a0}damage" @if !run.is_clear() { small { "incomplete search" } } },
+            Verdict::Broken => {
+                @if row.case.new_bugs().is_empty() { span.open { "△" } } @else { span.bad { "✗" } }
+                "\u{a0}damage" @if !run.is_clear() { small { "incomplete search" } }
+            },
             Verdict::Unclear => { span.open { "△" } "\u{a0}unclear" },
             Verdict::Refused => { span.open { "△" } "\u{a0}no result" },
         }
@@ -115,7 +127,7 @@ fn findings(row: &Row) -> Markup {
 pub fn summary(row: &Row) -> Markup {
     html! {
         @for bug in row.case.new_bugs() {
-            p { b.bad { "Confirmed bug. " } (prose(&bug.summary)) " Earlier report: " (report(bug)) }
+            p { b.bad { "Confirmed bug. " } (description(row, bug)) " Earlier report: " (report(bug)) }
             details {
                 summary { code { (bug.reproduction) } " shows it without fencepost" }
                 pre { (row.sources.get(&bug.reproduction).map_or("", String::as_str)) }

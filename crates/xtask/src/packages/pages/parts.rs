@@ -42,8 +42,8 @@ pub fn prose(text: &str) -> Markup {
             @if index % 2 == 1 { code { (part) } } @else {
                 @for word in part.split_inclusive(char::is_whitespace) {
                     @let address = word.trim_end_matches(|it: char| it.is_whitespace() || ".,;)".contains(it));
-                    @if address.starts_with("https://") {
-                        a href=(address) { (&address["https://".len()..]) } (&word[address.len()..])
+                    @if let Some(shown) = address.strip_prefix("https://") {
+                        a href=(address) { (shown) } (&word[address.len()..])
                     } @else { (word) }
                 }
             }

@@ -141,7 +141,7 @@ pub fn index(rows: &[Row]) -> String {
             (share(|it| !it.0.is_clear()), "searches were unclear or incomplete".to_owned()),
         ]))
         p.note {
-            "These results are contracts, and not defects. A queue that promises at least once runs a job again, and one that promises "
+            "A lost or repeated job is usually a contract, and no defect. A queue that promises at least once runs a job again, and one that promises "
             "at most once may lose it. Our job prints a line each time it runs, so that every repeat shows. A job is lost if it does not "
             "run again in the time that the cell names. A deployment is SIGTERM, SIGKILL after 30 s, and a new worker. Each time is that of "
             "one run in virtual time; with sweeps on a timer, yours will differ. The notes were written by a model, from the linked pages."
