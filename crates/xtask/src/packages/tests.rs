@@ -7,12 +7,15 @@ use super::result::Verdict;
 use super::*;
 
 #[test]
-fn every_case_has_a_result_and_the_pages_are_current() {
+fn every_case_is_on_its_page_and_the_pages_are_current() {
     let root = crate::root();
     let (cases, problems) = case::all(&root).expect("the folder can be read");
     assert_eq!(problems, [""; 0]);
-    let (pages, missing) = pages::render(&root, &cases).expect("the results can be read");
-    assert_eq!(missing, [""; 0], "run `cargo xtask packages --only ID`");
+    let pages = pages::render(&root, &cases).expect("the results can be read");
+    for case in &cases {
+        let index = &pages[&root.join(case.page.folder()).join("index.html")];
+        assert!(index.contains(&case.keys.id), "{}", case.keys.id);
+    }
     let help = "run `cargo xtask packages --pages`";
     assert!(pages.keys().eq(&pages::existing(&root).expect("the pages can be listed")), "{help}");
     for (path, text) in &pages {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use maud::{Markup, html};
 
 use super::Row;
-use super::parts::{cards, cell, columns, count, document, navigation, package, packages, prose};
+use super::parts::{cards, cell, columns, count, package, packages, prose};
 use super::runs::anchor;
 use crate::packages::case::{Bugs, CaseKeys};
 use crate::packages::result::Run;
@@ -122,7 +122,8 @@ fn figures(rows: &[Row]) -> Markup {
     ])
 }
 
-pub fn index(rows: &[Row]) -> String {
+/// The title and the body of the page.
+pub fn index(rows: &[Row]) -> (&'static str, Markup) {
     let groups = [
         (
             false,
@@ -159,7 +160,7 @@ pub fn index(rows: &[Row]) -> String {
             }
         }
     };
-    document("Does fencepost find known bugs?", &navigation(), &body)
+    ("Does fencepost find known bugs?", body)
 }
 
 fn table_row(row: &Row) -> Markup {

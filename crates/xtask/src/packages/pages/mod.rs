@@ -11,6 +11,8 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use maud::html;
+
 use super::case::{Case, Page};
 use super::result::{CaseResult, Run, write_atomically};
 
@@ -35,29 +37,39 @@ impl Row<'_> {
     }
 }
 
-/// Returns the text of every page by its path, and the ids of the cases that lack a result.
-pub fn render(root: &Path, cases: &[Case]) -> io::Result<(BTreeMap<PathBuf, String>, Vec<String>)> {
-    let (mut files, mut missing) = (BTreeMap::new(), Vec::new());
+/// Returns the text of every page by its path.
+pub fn render(root: &Path, cases: &[Case]) -> io::Result<BTreeMap<PathBuf, String>> {
+    let mut files = BTreeMap::new();
     for page in PAGES {
-        let mut rows = Vec::new();
+        let (mut rows, mut missing) = (Vec::new(), Vec::new());
         for case in cases.iter().filter(|case| case.page == page) {
             let result = CaseResult::load(root, case)?;
             if result.is_current(case) {
                 rows.push(Row { case, result, sources: case.sources()? });
             } else {
-                missing.push(case.keys.id.clone());
+                missing.push(case.keys.id.as_str());
             }
         }
-        let (index, summary): (_, fn(&Row) -> _) = match page {
+        let ((title, body), summary): (_, fn(&Row) -> _) = match page {
             Page::KnownBugs => (known_bugs::index(&rows), known_bugs::summary),
             Page::NewBugs => (new_bugs::index(&rows), new_bugs::summary),
             Page::Queues => (queues::index(&rows), queues::summary),
         };
+        let body = html! {
+            (body)
+            @if !missing.is_empty() {
+                section {
+                    h2 { "Not measured" }
+                    p { "These cases have a program, but no result for it, and count in no figure: " (missing.join(", ")) "." }
+                }
+            }
+        };
+        let index = parts::document(title, &parts::navigation(), &body);
         let folder = root.join(page.folder());
         files.insert(folder.join("index.html"), index);
         files.extend(rows.iter().map(|row| (folder.join(row.file()), runs::page(row, &summary(row)))));
     }
-    Ok((files, missing))
+    Ok(files)
 }
 
 /// The pages that exist now.
@@ -73,13 +85,11 @@ pub fn existing(root: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-/// Writes all pages, and deletes those of cases that no longer exist. Fails afterwards if a case has no result.
+/// Writes all pages, and deletes those of cases that no longer exist.
 pub fn write(root: &Path, cases: &[Case]) -> io::Result<()> {
-    let (files, missing) = render(root, cases)?;
+    let files = render(root, cases)?;
     existing(root)?.iter().filter(|path| !files.contains_key(*path)).try_for_each(fs::remove_file)?;
     files.iter().try_for_each(|(path, text)| write_atomically(path, text))?;
     println!("wrote {} pages", files.len());
-    let problem =
-        || format!("the pages lack these cases, which have no current result: {}", missing.join(", "));
-    missing.is_empty().then_some(()).ok_or_else(|| io::Error::other(problem()))
+    Ok(())
 }

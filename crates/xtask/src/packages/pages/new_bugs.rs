@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 
 use super::Row;
-use super::parts::{cards, cell, columns, count, document, navigation, package, packages, prose};
+use super::parts::{cards, cell, columns, count, package, packages, prose};
 use super::runs::anchor;
 use crate::packages::case::{Explanation, NewBug};
 use crate::packages::result::{Finding, Verdict};
@@ -33,7 +33,8 @@ fn judgements<'a>(row: &'a Row) -> Vec<(usize, &'a str, &'static str, &'a str)> 
     all
 }
 
-pub fn index(rows: &[Row]) -> String {
+/// The title and the body of the page.
+pub fn index(rows: &[Row]) -> (&'static str, Markup) {
     let bugs: Vec<(&Row, &NewBug)> =
         rows.iter().flat_map(|row| row.case.new_bugs().iter().map(move |bug| (row, bug))).collect();
     let found = bugs.iter().filter(|(row, bug)| is_found(row, bug)).count();
@@ -76,7 +77,7 @@ pub fn index(rows: &[Row]) -> String {
             }
         }
     };
-    document("What fencepost finds in current releases", &navigation(), &body)
+    ("What fencepost finds in current releases", body)
 }
 
 fn is_found(row: &Row, bug: &NewBug) -> bool {

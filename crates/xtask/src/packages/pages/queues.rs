@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 
 use super::Row;
-use super::parts::{cards, cell, columns, document, navigation, package, packages, prose};
+use super::parts::{cards, cell, columns, package, packages, prose};
 use super::runs::anchor;
 use crate::packages::result::{Finding, Run};
 
@@ -124,7 +124,8 @@ fn is_scheduler(row: &Row) -> bool {
     row.case.package.kind == "scheduler"
 }
 
-pub fn index(rows: &[Row]) -> String {
+/// The title and the body of the page.
+pub fn index(rows: &[Row]) -> (&'static str, Markup) {
     let queues: Vec<Answers> =
         rows.iter().filter(|it| !is_scheduler(it)).map(|it| Answers(it.run("current"))).collect();
     let share = |is_counted: fn(&&Answers) -> bool| {
@@ -158,7 +159,7 @@ pub fn index(rows: &[Row]) -> String {
             }
         }
     };
-    document("What job queues and schedulers do when something goes wrong", &navigation(), &body)
+    ("What job queues and schedulers do when something goes wrong", body)
 }
 
 fn table_row(row: &Row, names: &[&str]) -> Markup {
