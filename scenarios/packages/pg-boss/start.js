@@ -3,6 +3,7 @@ const PgBoss = require('pg-boss');
 
 async function main() {
   const boss = new PgBoss('postgres://shop@localhost/shop');
+  boss.on('error', console.error);
   await boss.start();
   for (const queue of process.argv.slice(2)) await boss.createQueue(queue);
   await boss.stop();
