@@ -1,0 +1,2 @@
+def remind(user: int) -> None:
+    print(f"reminded user {user}", flush=True)
