@@ -11,7 +11,8 @@ const QUICK: u64 = 3;
 const GENTLE: u64 = 16;
 /// A thorough leap is also at most this fraction of the time since the fault.
 const THOROUGH: u64 = 200;
-/// The time after which a thorough run goes on like a quick one.
+/// The same fraction after [`THOROUGH_FOR`], so that a day stays affordable.
+const THOROUGH_LATER: u64 = 32;
 const THOROUGH_FOR: Span = Span::from_secs(2 * 3600);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -34,8 +35,12 @@ impl Pace {
             Pace::Hasty => 1,
             Pace::Quick | Pace::Thorough => QUICK,
         };
-        let is_thorough = self == Pace::Thorough && since_fault < THOROUGH_FOR;
-        Span((quiet.0 / fraction).min(if is_thorough { since_fault.0 / THOROUGH } else { u64::MAX }))
+        let bound = match self {
+            Pace::Thorough if since_fault < THOROUGH_FOR => since_fault.0 / THOROUGH,
+            Pace::Thorough => since_fault.0 / THOROUGH_LATER,
+            Pace::Quick | Pace::Hasty => u64::MAX,
+        };
+        Span((quiet.0 / fraction).min(bound))
     }
 }
 
@@ -60,6 +65,6 @@ mod tests {
             [15, 16, 1000, 90_000].map(|it| leap(Pace::Quick, it)),
             [None, Some(1), Some(200), Some(7200)]
         );
-        assert_eq!([199, 3600, 7200].map(|it| leap(Pace::Thorough, it)), [None, Some(15), Some(1800)]);
+        assert_eq!([199, 3600, 7200].map(|it| leap(Pace::Thorough, it)), [None, Some(15), Some(180)]);
     }
 }
