@@ -12,8 +12,9 @@ use std::path::{Path, PathBuf};
 /// The scenario folder of a checkout.
 pub const SCENARIO_FOLDER: &str = "scenarios";
 
-/// The subfolders with example programs. They are skipped, because their TOML files are not scenarios.
-const EXAMPLES: [&str; 2] = ["programs", "services"];
+/// The subfolders with example programs, each with a path in it that tells it from a user's folder of that name. They are
+/// skipped, because their TOML files are not scenarios.
+const EXAMPLES: [(&str, &str); 2] = [("programs", "."), ("services", "django/cases.toml")];
 
 /// The scenarios that can be named without a path: those on disk, then the other built-in ones.
 #[derive(Clone, Debug, Default)]
@@ -145,7 +146,8 @@ fn built_in(path: &str, text: &'static str) -> ScenarioSource {
 /// Lists the scenario files under `root`, sorted by path.
 pub(crate) fn scenario_files_in(root: &Path) -> Result<Vec<ScenarioSource>, Refused> {
     let mut paths = Vec::new();
-    let examples = EXAMPLES.map(|name| root.join(name));
+    let examples = EXAMPLES.iter().filter(|(name, sign)| root.join(name).join(sign).exists());
+    let examples: Vec<PathBuf> = examples.map(|(name, _)| root.join(name)).collect();
     collect(root, &examples, &mut paths).map_err(|error| cannot_read(root, &error))?;
     paths.sort();
     let source = |path: PathBuf| {

@@ -1,4 +1,4 @@
-//! Reads the cases from the `package.toml` files in `scenarios/packages`.
+//! Reads the cases from the `package.toml` files in `tests/packages`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -9,7 +9,7 @@ use serde::Deserialize;
 use walkdir::WalkDir;
 
 /// The folder of the packages, relative to the root of the repository.
-pub const FOLDER: &str = "scenarios/packages/";
+pub const FOLDER: &str = "tests/packages/";
 const MANIFEST: &str = "package.toml";
 /// The files that package managers write.
 const GENERATED: [&str; 3] = ["go.mod", "go.sum", "package-lock.json"];
@@ -60,7 +60,7 @@ pub struct Package {
     queue: Vec<CaseKeys>,
 }
 
-/// The keys of a case. `scenarios/packages/README.md` describes them.
+/// The keys of a case. `tests/packages/README.md` describes them.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "kebab-case")]
 pub struct CaseKeys {

@@ -1,4 +1,4 @@
-//! Lints the programs in `scenarios/packages` without installing their packages. The tools are those of the
+//! Lints the programs in `tests/packages` without installing their packages. The tools are those of the
 //! example services.
 
 use std::fs;
@@ -11,10 +11,10 @@ use crate::process;
 
 /// The checks. They run in the folder of the packages, and `$1` is a scratch folder with a copy of the Python files.
 const CHECKS: [&str; 5] = [
-    "../services/django/.venv/bin/ruff check --no-cache",
-    "../services/django/.venv/bin/ruff format --no-cache --check",
-    "../services/django/.venv/bin/mypy --config-file mypy.ini --cache-dir \"$1-cache\" \"$1\"",
-    "../services/express/node_modules/.bin/eslint --max-warnings 0",
+    "../../scenarios/services/django/.venv/bin/ruff check --no-cache",
+    "../../scenarios/services/django/.venv/bin/ruff format --no-cache --check",
+    "../../scenarios/services/django/.venv/bin/mypy --config-file mypy.ini --cache-dir \"$1-cache\" \"$1\"",
+    "../../scenarios/services/express/node_modules/.bin/eslint --max-warnings 0",
     "! gofmt -l . 2>&1 | grep .",
 ];
 

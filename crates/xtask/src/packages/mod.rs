@@ -70,7 +70,7 @@ pub fn repeat(root: &Path) -> io::Result<()> {
     let (cases, _) = case::all(root)?;
     let options = Options { check: true, ..Options::default() };
     let selected = select(&cases, &REPEATED.map(str::to_owned))?;
-    run_versions(root, &options, &process::target(root).join("debug/fencepost"), selected)
+    run_versions(root, &options, &process::target(root).join("debug/fencepost-under-test"), selected)
 }
 
 /// The command that does the same as [`repeat`].

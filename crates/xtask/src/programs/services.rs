@@ -45,7 +45,7 @@ pub fn install(root: &Path, name: &str) -> io::Result<Service> {
     }
 }
 
-/// Runs the linters and type checkers of the selected services, the plug-ins and the programs in `scenarios/packages`.
+/// Runs the linters and type checkers of the selected services, the plug-ins and the programs in `tests/packages`.
 /// Installs the services first if necessary.
 pub fn lint(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     let mut projects = match selected(root, selection) {

@@ -33,7 +33,7 @@ pub fn page(row: &Row, summary: &Markup) -> String {
         }
         section id="programs" {
             h2 { "The programs" }
-            p { (prose(&format!("They are in `scenarios/packages/{}`, and use {}.", case.folder_name(), case.package.repository))) }
+            p { (prose(&format!("They are in `tests/packages/{}`, and use {}.", case.folder_name(), case.package.repository))) }
             @for (name, text) in &row.sources { details { summary { code { (name) } } pre { (text) } } }
         }
     };

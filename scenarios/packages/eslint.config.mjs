@@ -1,2 +1,0 @@
-// The rules and the tools are those of the example service.
-export { default } from '../services/express/eslint.config.js';
