@@ -77,7 +77,7 @@ fn request(text: &str, options: &Options) -> Result<Work, String> {
     let pieces = if own.is_empty() { options.data.iter().collect() } else { own };
     let body = pieces.iter().map(|piece| read_body(piece)).collect::<Result<Vec<_>, _>>()?.join(&b'&');
     let is_json = |(name, value): &(String, String)| {
-        name.eq_ignore_ascii_case("content-type") && value.starts_with("application/json")
+        name.eq_ignore_ascii_case("content-type") && value.split(';').next() == Some("application/json")
     };
     if !body.is_empty()
         && headers.iter().any(is_json)
