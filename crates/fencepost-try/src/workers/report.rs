@@ -170,7 +170,7 @@ impl WorkerResults {
             leading.iter().find(|it| it.0 == topic).map(|it| &self.runs[it.1]).filter(|it| it.is_exact())
         };
         // Some queues only mark the job of a silent copy as failed.
-        let runs_again = self.runs.iter().any(|it| it.verdict.has_claim && it.verdict.rerun.is_some());
+        let runs_again = self.runs.iter().any(Judged::is_taken_from_victim);
         let pause = of(Topic::Takeover).filter(|_| runs_again).and_then(|it| it.time_to(it.verdict.takeover));
         let kill = of(Topic::Recovery).and_then(|it| it.time_to(it.verdict.rerun));
         let is_harmless =
