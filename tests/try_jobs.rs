@@ -232,7 +232,7 @@ fn a_copy_that_succeeds_without_its_usual_write_is_noted() {
 if [ $1 = read ]; then ask "HSETNX title text default"; elif exists; then ask "HSET title text new"; else {create}; fi"#
         ));
         let arguments = "try --faults none --server model -- bash job.sh read // bash job.sh write";
-        unwrapped(&mut project.command(arguments)).stdout.contains("dropped-write:title")
+        unwrapped(&mut project.command(arguments)).expect(0, &["Tried"]).contains("dropped-write:title")
     };
     assert!(notes(r#"exists || ask "HSET title text new""#));
     assert!(!notes(r#"ask "HSET title text new""#));
