@@ -71,7 +71,7 @@ fn code(options: &Settings, option: &str) -> Option<String> {
     Some(format!("mutex := rs.NewMutex(\"orders\", redsync.{option}({value}))"))
 }
 
-/// How long go-redis waits for a server that does not answer.
+/// The time for which go-redis waits for a server that does not answer.
 fn silent_for(options: &Settings) -> Span {
     let read = time_if_set(options, "ReadTimeout").unwrap_or(NO_TIMEOUT);
     if options.flag("ContextTimeoutEnabled") { read.min(context_timeout(options)) } else { read }

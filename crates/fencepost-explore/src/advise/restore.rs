@@ -46,7 +46,7 @@ impl Remedy {
 /// The number of candidates that are simulated before the search gives up.
 const ATTEMPTS: usize = 3;
 
-/// What a change has to achieve.
+/// The condition that a change has to meet.
 pub(super) struct Goal<'a> {
     pub study: &'a Study<'a>,
     /// The advice file as the user wrote it. That of the study may be simplified.
