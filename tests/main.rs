@@ -52,6 +52,7 @@ mod try_parts;
 mod try_seal;
 mod try_services;
 mod try_stores;
+mod try_tables;
 mod try_workers;
 mod workflows;
 mod world;

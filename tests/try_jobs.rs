@@ -225,15 +225,35 @@ fn an_event_loop_that_waits_as_long_as_a_key_lasts_finds_it_gone() {
 }
 
 #[test]
-fn a_copy_that_succeeds_without_its_usual_write_is_noted() {
-    let notes = |create: &str| {
+fn a_copy_that_succeeds_without_its_usual_write_has_lost_it() {
+    let run = |create: &str| {
         let project = job(&format!(
             r#"exists() {{ [ "$(ask "EXISTS title")" = :1 ]; }}
 if [ $1 = read ]; then ask "HSETNX title text default"; elif exists; then ask "HSET title text new"; else {create}; fi"#
         ));
         let arguments = "try --faults none --server model -- bash job.sh read // bash job.sh write";
-        unwrapped(&mut project.command(arguments)).expect(0, &["Tried"]).contains("dropped-write:title")
+        unwrapped(&mut project.command(arguments))
     };
-    assert!(notes(r#"exists || ask "HSET title text new""#));
-    assert!(!notes(r#"ask "HSET title text new""#));
+    run(r#"exists || ask "HSET title text new""#).expect(1, &["no-lock:title"]);
+    run(r#"ask "HSET title text new""#).expect(0, &["Tried"]);
+}
+
+#[test]
+fn a_copy_that_leaves_the_same_work_to_another_is_only_noted() {
+    let project = job(
+        r#"n=$(ask "GET busy"); [ $n = 1 ] && exit; ask "SET busy 1 EX 9"; ask "INCR n"; ask "SET busy 0 EX 9""#,
+    );
+    try_with(&project, &["--faults", "none", "--server", "model"]).expect(0, &["dropped-write:n"]);
+}
+
+#[test]
+fn an_entry_of_a_cache_is_no_lock() {
+    let project = job(
+        r#"cached() { n=$(ask "GET cache"); [ $n != 0 ] || { n=$(ask "GET n"); ask "SET cache $n NX EX 60"; }; }
+case $1 in read) cached ;; write) ask "SET n 2"; ask "DEL cache" ;; check) cached; [ $n = $(ask "GET n") ] ;; *) ask "SET n 1" ;; esac"#,
+    );
+    let mut command = project.command("try --faults none --server model");
+    command.args(["--before", "bash job.sh", "--after", "bash job.sh check"]);
+    let report = unwrapped(command.args("-- bash job.sh read // bash job.sh write".split(' ')));
+    assert!(!report.expect(1, &["no-lock:check"]).contains("removed-lock"), "{}", report.stdout);
 }

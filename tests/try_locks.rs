@@ -85,6 +85,28 @@ fn a_renewal_that_removes_the_lock_is_told_from_a_crash() {
 }
 
 #[test]
+fn a_renewal_that_fails_must_keep_the_lock() {
+    // The copy goes on after a failed renewal, unless the one before has failed too.
+    let step = |on_error: &str| {
+        format!("step() {{ renew && return; [ $failed ] && exit 1; failed=1; {on_error}; }}")
+    };
+    let work = long_work("step").replace("0.6", "0.3");
+    tell_apart([&step("release"), &step("true")], &work, "error", "renewal-drops-lock:n");
+}
+
+#[test]
+fn a_signal_for_waiters_must_outlast_the_release() {
+    let lock = |end: &str| {
+        format!(
+            r#"acquire() {{ until take; do ask "BLPOP signal 0"; for _ in 1 2 3 4; do read -r <&3; done; done; }}
+release() {{ script "c('del', k, 'signal') c('lpush', 'signal', 1) c('pexpire', 'signal', 1000)"; {end}; }}"#
+        )
+    };
+    let work = format!("acquire; {ADD}; release");
+    tell_apart([&lock("ask 'DEL signal'"), &lock("true")], &work, "none", "lost-wakeup:hang");
+}
+
+#[test]
 fn a_reentrant_lock_needs_an_owner_for_each_copy() {
     let lock = r#"
 take() { [ "$(script "if c('exists', k) > c('hexists', k, me) then return 0 end c('hincrby', k, me, 1) return c('pexpire', k, 1000)")" = :1 ]; }

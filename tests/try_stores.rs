@@ -30,7 +30,7 @@ while True:
 "#;
 const CLIENT: &str = r#"exec 4<>/dev/tcp/store.test/7000; store() { echo "$*" >&4; read -r old <&4; }"#;
 /// The interpreter itself. A wrapper, such as that of pyenv, would take longer than the rest of a run.
-static PYTHON: LazyLock<String> = LazyLock::new(|| {
+pub static PYTHON: LazyLock<String> = LazyLock::new(|| {
     let output = CommandOutput::of(Command::new("python3").args(["-c", "import sys; print(sys.executable)"]));
     output.stdout.trim().to_owned()
 });

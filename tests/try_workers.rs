@@ -252,22 +252,7 @@ fn long_sweep_a_copy_that_removes_or_renews_the_lock_of_another_is_named() {
 
 /// A queue in PostgreSQL whose tables only its stored functions touch. It never takes a job back.
 const STORED_QUEUE: &str = r#"
-import signal, socket, struct, sys, time
-database = socket.create_connection(("db.test", 5432))
-answers = database.makefile("rb")
-
-def send(kind, body):
-    database.sendall(kind + struct.pack(">I", len(body) + 4) + body)
-    value = None
-    while kind != b"Z":
-        kind, length = struct.unpack(">cI", answers.read(5))
-        body = answers.read(length - 4)
-        if kind == b"D": value = body[6:].decode()
-    return value
-
-sql = lambda text: send(b"Q", text.encode() + b"\0")
-committed = lambda *texts: [sql(text) for text in ["begin", *texts, "commit"]][1]
-send(b"", b"\0\3\0\0user\0postgres\0\0")
+import signal
 if "add" in sys.argv:
     sql("""create table jobs(id int, state text); create table beats(n int); create table charges(job int);
         insert into jobs values (1, 'new'); insert into beats values (0);
@@ -288,7 +273,7 @@ while not stopping:
 #[test]
 fn the_tables_behind_the_stored_functions_of_a_queue_are_not_judged() {
     let project = TempProject::new();
-    project.write("w.py", STORED_QUEUE);
+    project.write("w.py", format!("{}{STORED_QUEUE}", crate::try_tables::CLIENT));
     let options = ["--before", "python3 -S w.py add", "--faults", "term,kill"];
     let text = run(&project, &options, "w.py")
         .expect(1, &["it changes charges.", "own: beats and jobs", "job-lost:after-kill"]);

@@ -89,7 +89,8 @@ pub enum Variant {
     Waiting,
     /// The next copy takes over and is held at this place. The first ends its work, and then does it again.
     Third(Place),
-    /// The first copy goes on after its fault, and the others begin when this rest of its lease has passed.
+    /// The first copy goes on after its fault, and the others begin when this rest of its lease has passed, or
+    /// when it has let go of the lock.
     AfterLease(Span),
     /// The others wait, and the fault hits the first of them instead of the copy that is stopped.
     Waiter,

@@ -43,6 +43,8 @@ pub enum Cause {
     NoOverlap,
     /// Both copies took the same lock, and it did not keep them apart.
     NotCovered,
+    /// A copy waits for ever for a lock that has been released.
+    LostWakeup,
 }
 
 /// The cause of damage, with the step that shows it best.
@@ -80,6 +82,7 @@ impl Cause {
             Cause::StuckLock => "stuck-lock",
             Cause::NoOverlap => "no-overlap",
             Cause::NotCovered => "not-covered",
+            Cause::LostWakeup => "lost-wakeup",
         }
     }
 
@@ -109,7 +112,10 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
         Symptom::Hung(_) if hung > 1 && (hung == run.attempts.len() || run.schedule.fault().is_none()) => {
             return Cause::Deadlock.at(None);
         }
-        Symptom::Hung(_) => return Cause::StuckLock.at(None),
+        Symptom::Hung(attempt) => {
+            let release = defects::missed_release(&events, *attempt);
+            return if release.is_some() { Cause::LostWakeup } else { Cause::StuckLock }.at(release);
+        }
         _ if matches!(run.schedule, Schedule::Serial(_)) => return Cause::NoOverlap.at(None),
         Symptom::Failed { .. } if deadlock.is_some() => return Cause::Deadlock.at(deadlock),
         Symptom::Failed { attempt, .. } => {
@@ -195,7 +201,9 @@ fn late_write(
     // A late write matters only if it is the damaged one, or if another copy decides by it.
     let mut shared = touched_by_others(run, event.attempt, |step| damaged.is_none() || is_read(step));
     shared.extend(damaged.cloned());
-    let is_late = |it: &&Effect| it.index > event.index && !it.parts.is_disjoint(&shared);
+    // The release of a lock in a table takes effect only with its own commit.
+    let is_release = |it: &Effect| event.change == LockChange::Released && it.parts.contains(&event.lock);
+    let is_late = |it: &&Effect| it.index > event.index && !is_release(it) && !it.parts.is_disjoint(&shared);
     reference.effects(run, event.attempt).iter().find(is_late).map(|effect| effect.index)
 }
 

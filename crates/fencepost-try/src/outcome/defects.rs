@@ -7,6 +7,7 @@ use crate::locks::round_lease;
 use crate::record::{Answer, RunRecord, Step};
 use crate::schedule::Variant;
 use fencepost_model::{Instant, Span};
+use fencepost_wire::{Fact, Failure};
 use std::collections::BTreeSet;
 
 /// The words by which the message of a failing program shows that it concerns the lock.
@@ -32,8 +33,9 @@ fn later_writes<'a>(run: &'a RunRecord, event: &'a LockEvent) -> impl Iterator<I
 
 /// Finds a renewal that removes the lock, or that leaves less than half of the remaining lease.
 ///
-/// A command that removes the key counts as a renewal if it names a lease. Some releases do that too, so the
-/// attempt also has to show that it wanted to keep the lock: it uses the lock again, or fails because of it.
+/// A command that removes the key counts as a renewal if it names a lease, or follows a failed command. Some releases
+/// do that too, so the attempt also has to show that it wanted to keep the lock: it uses the lock again, or fails
+/// because of it.
 pub(super) fn dropping_renewal(run: &RunRecord, attempt: usize, locks: &KnownLocks) -> Option<LockEvent> {
     let events = locks.events(run);
     let line = run.attempts[attempt].last_line.as_deref().unwrap_or_default().to_lowercase();
@@ -58,8 +60,12 @@ pub(super) fn dropping_renewal(run: &RunRecord, attempt: usize, locks: &KnownLoc
         let finds_it_gone = later
             .next()
             .is_some_and(|(_, step)| step.keys.iter().any(|key| key.name == event.lock && !key.is_written));
+        let before = run.steps(attempt).take_while(|(index, _)| *index < event.index).last();
+        let follows_error = before.is_some_and(|(_, step)| {
+            step.facts.iter().any(|fact| matches!(fact, Fact::Failed { kind: Failure::Injected, .. }))
+        });
         let ends_it = match event.change {
-            LockChange::Released => names_lease,
+            LockChange::Released => names_lease || follows_error,
             LockChange::Renewed { expires: Some(new) } => new.since(at).saturating_mul(2) < expires.since(at),
             _ => false,
         };
@@ -76,6 +82,13 @@ pub(super) fn fails_by_renewal(run: &RunRecord, locks: &KnownLocks) -> Option<Lo
         .answer()
         .is_some_and(|it| it.is_crash() || matches!(it, Answer::Exit(_)) && !it.is_success());
     dropping_renewal(run, 0, locks).filter(|_| has_failed)
+}
+
+/// The index of the release that has freed the lock for which an attempt still waits; `None` if the lock is taken.
+pub(super) fn missed_release(events: &[LockEvent], attempt: usize) -> Option<usize> {
+    let refusal = on_keys(events, attempt).next_back().filter(|it| it.change == LockChange::Refused)?;
+    let last = events.iter().rfind(|event| event.lock == refusal.lock)?;
+    (last.change == LockChange::Released).then_some(last.index)
 }
 
 /// Explains damage after a lease has ended, if the lock is to blame and not the delay. `lost` is the event in

@@ -192,8 +192,13 @@ impl Driver<'_> {
     fn strike(&mut self, overlap: &Overlap, lead: Span) -> io::Result<()> {
         let (copy, variant) = (overlap.place.copy, &overlap.variant);
         if let (Some(fault), Variant::AfterLease(lease)) = (overlap.fault, variant) {
-            self.inject(copy, fault)?;
-            return self.testbed.wait(lease.saturating_sub(lead));
+            self.testbed.inject(copy, fault)?;
+            let locks = &self.profile.locks;
+            let is_free = |it: &Testbed| locks::held(&locks.events(&it.record)).is_empty();
+            if self.testbed.run_until(lease.saturating_sub(lead) + SLACK, is_free)? {
+                self.testbed.set_gate(copy, Some(Gate::NextWrite));
+            }
+            return Ok(());
         }
         match overlap.fault.filter(|_| *variant != Variant::Waiter) {
             None => {}
@@ -244,7 +249,7 @@ impl Driver<'_> {
                 }
                 Ok(())
             }
-            Variant::AfterLease(_) => Ok(()),
+            Variant::AfterLease(_) if !self.left_locks().is_empty() => Ok(()),
             Variant::Again => {
                 self.until_blocked(copy, |_| false)?;
                 if !self.testbed.is_working(copy) {
@@ -252,7 +257,7 @@ impl Driver<'_> {
                 }
                 self.until_blocked(copy, |_| false)
             }
-            Variant::TakenOver => {
+            Variant::TakenOver | Variant::AfterLease(_) => {
                 let (locks, attempt) = (&self.profile.locks, self.testbed.record.attempts.len() - 1);
                 self.until_blocked(copy, |it| {
                     let mut locked =

@@ -44,8 +44,10 @@ pub(super) fn follow_ups(run: &RunRecord, reference: &Reference) -> Vec<Schedule
     match (overlap.fault, &overlap.variant) {
         (None, Variant::Plain) => {
             let again = removal.filter(|index| *index < resumed).map(|_| origin.with(None, Variant::Again));
-            [again.into_iter().collect(), origin.second_holds(), origin.with_waiter(), origin.in_store()]
-                .concat()
+            let mut holds = origin.second_holds();
+            let late: Vec<_> = origin.late_waiters().into_iter().filter(|it| !holds.contains(it)).collect();
+            holds.extend(late);
+            [again.into_iter().collect(), holds, origin.with_waiter(), origin.in_store()].concat()
         }
         (Some(pause @ InjectedFault::Pause(_)), Variant::TakenOver) if removal.is_some() => {
             origin.third_attempt(pause).into_iter().collect()
@@ -111,6 +113,22 @@ impl Origin<'_> {
         let has_queue = waiting.any(|key| key.is_written) || run.attempts.len() > 2;
         let killed = has_queue.then(|| self.with(Some(InjectedFault::Kill), Variant::Waiter));
         [self.with(Some(pause), Variant::Waiting)].into_iter().chain(killed).collect()
+    }
+
+    /// Holds the waiter before each statement that only a waiter sends, such as the wait for a signal, until the
+    /// first copy has released the lock.
+    fn late_waiters(&self) -> Vec<Schedule> {
+        let Origin { run, reference, resumed, .. } = *self;
+        let next = run.steps(0).find(|(index, _)| *index > resumed).map(|(index, _)| index);
+        if !self.is_next_blocked() || next != reference.effects(run, 0).last().map(|effect| effect.index) {
+            return Vec::new();
+        }
+        let usual = reference.pace().counts;
+        let waiting = run.steps(1).map(|(_, step)| step).filter(|step| step.sent < run.events[resumed].at);
+        let own = waiting.filter(|step| step.count == 1 && !usual.contains_key(&step.statement.name));
+        own.filter(|step| !stores::is_handshake(run, step))
+            .map(|step| self.with(None, Variant::SecondHold(self.of_next(step))))
+            .collect()
     }
 
     /// Pauses the first copy if it has kept the next from its work, because it may hold a lease in a store.

@@ -165,6 +165,14 @@ fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> 
                 .symptoms
                 .extend((is_repeated && has_lost_reply && is_cut).then_some(Symptom::RepeatedWrite));
             verdict.unclear.extend(hidden_work(run, reference));
+            let mut of_whole = known.iter().filter(|(serial, _)| whole.contains(serial)).map(|it| &it.1);
+            if let Some(name) = lost_work(run, reference)
+                && of_whole.clone().all(|expected| wrong(expected).contains(&name))
+                && let Some(expected) = of_whole.next()
+            {
+                verdict.symptoms.push(Symptom::WrongData(Difference::of(&name, &found, expected)));
+                return Ok(());
+            }
         }
         if run.schedule.fault().is_none_or(|fault| matches!(fault, InjectedFault::Pause(_))) {
             verdict.symptoms.extend(notes(run, &found, &known, reference));
@@ -321,7 +329,9 @@ fn notes(run: &RunRecord, found: &Parts, known: &[(&Serial, Parts)], reference: 
         notes.push(Symptom::OtherAnswers);
     }
     notes.extend(
-        dropped_write(run, reference).or_else(|| skipped_work(run, reference)).map(Symptom::DroppedWrite),
+        dropped_write(run, reference)
+            .or_else(|| Some(skipped_work(run, reference)?.1))
+            .map(Symptom::DroppedWrite),
     );
     let stale =
         found.iter().filter(|(name, part)| part.kind == PartKind::ExpiringKeys && is_unexplained(name));
@@ -357,8 +367,8 @@ fn dropped_write(run: &RunRecord, reference: &Reference) -> Option<String> {
     })
 }
 
-/// A part that a copy writes in every order without overlap, if here it succeeds without any effect, and met no lock.
-fn skipped_work(run: &RunRecord, reference: &Reference) -> Option<String> {
+/// An attempt that succeeds without any effect and has met no lock, with a part that it writes in every usual run.
+fn skipped_work(run: &RunRecord, reference: &Reference) -> Option<(usize, String)> {
     let is_idle = |it: &usize| {
         run.attempts[*it].is_success()
             && reference.effects(run, *it).is_empty()
@@ -366,13 +376,25 @@ fn skipped_work(run: &RunRecord, reference: &Reference) -> Option<String> {
     };
     (0..run.attempts.len()).filter(is_idle).find_map(|attempt| {
         let first_part = |path: Vec<Effect>| path.into_iter().flat_map(|effect| effect.parts).next();
-        reference
-            .paths(run.attempts[attempt].copy)
-            .into_iter()
-            .map(first_part)
-            .collect::<Option<Vec<_>>>()?
-            .pop()
+        let paths = reference.paths(run.attempts[attempt].copy);
+        Some((attempt, paths.into_iter().map(first_part).collect::<Option<Vec<_>>>()?.pop()?))
     })
+}
+
+/// The part whose write was skipped, if no other copy does that work, no lock was in use, and the answer is the usual
+/// one. A copy that skips work which another one does may have seen that the other is at it.
+fn lost_work(run: &RunRecord, reference: &Reference) -> Option<String> {
+    let (attempt, part) = skipped_work(run, reference).filter(|_| run.schedule.fault().is_none())?;
+    let (copy, answer) = (run.attempts[attempt].copy, run.attempts[attempt].answer());
+    let writes = |copy: usize| -> BTreeSet<String> {
+        reference.paths(copy).into_iter().flatten().flat_map(|effect| effect.statements).collect()
+    };
+    let mut others = run.attempts.iter().filter(|other| other.copy != copy);
+    let mut usual = reference.usual().flat_map(|run| &run.attempts);
+    let is_lost = others.all(|other| !writes(copy).is_subset(&writes(other.copy)))
+        && reference.locks.events(run).iter().all(|event| event.kind == LockKind::Row)
+        && usual.any(|it| it.copy == copy && it.answer() == answer);
+    is_lost.then_some(part)
 }
 
 /// Whether a lock, a condition or a constraint has turned the attempt away.

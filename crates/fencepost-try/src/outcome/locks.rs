@@ -65,14 +65,25 @@ impl KnownLocks {
     pub fn learn<'a>(runs: impl Iterator<Item = &'a RunRecord>, named: &[String]) -> KnownLocks {
         let mut locks =
             KnownLocks { keys: named.iter().map(|key| shape(key)).collect(), ..KnownLocks::default() };
+        let mut attempts: Vec<Vec<&Step>> = Vec::new();
         for run in runs {
             locks.data_tables.extend(run.changes.iter().filter(|it| !it.is_key).map(|it| it.object.clone()));
-            for attempt in 0..run.attempts.len() {
-                let steps: Vec<&Step> = run.steps(attempt).map(|(_, step)| step).collect();
-                locks.keys.extend(lock_keys(&steps));
-                locks.consumed.extend(lock_table(&steps).filter(|table| is_consumed(&steps, table)));
-                locks.tables.extend(lock_table(&steps));
+            attempts.extend((0..run.attempts.len()).map(|it| run.steps(it).map(|(_, step)| step).collect()));
+        }
+        for steps in &attempts {
+            let is_cache = |key: &String| attempts.iter().any(|other| invalidates(other, key));
+            locks.keys.extend(lock_keys(steps).into_iter().filter(|key| !is_cache(key)));
+            let Some(table) = lock_table(steps) else { continue };
+            let own = writes_to(steps, &table);
+            // If an attempt makes the last write without the first, then the first only creates a missing row.
+            if attempts.iter().any(|other| writes_to(other, &table) == own[1..]) {
+                continue;
             }
+            if matches!(own[..], [first, .., last] if first.starts_with("update") && last.starts_with("delete"))
+            {
+                locks.consumed.insert(table.clone());
+            }
+            locks.tables.insert(table);
         }
         locks
     }
@@ -176,6 +187,12 @@ fn lock_keys(steps: &[&Step]) -> Vec<String> {
     locks
 }
 
+/// Whether an attempt removes a key with this shape, and does nothing else with it. That is how a cache is cleared.
+fn invalidates(steps: &[&Step], key: &str) -> bool {
+    let uses = || steps.iter().flat_map(|step| &step.keys).filter(|it| shape(&it.name) == key);
+    uses().all(|it| it.after.is_none()) && uses().any(|it| it.before.is_some())
+}
+
 /// The table whose rows an attempt writes first and last, in transactions of their own, with other work
 /// between. The last write has to change or delete a row, because a new row would be a record of the work.
 fn lock_table(steps: &[&Step]) -> Option<String> {
@@ -196,12 +213,12 @@ fn lock_table(steps: &[&Step]) -> Option<String> {
     (first == last && has_work && !first.is_empty() && !ends_with_insert).then(|| (*first).to_owned())
 }
 
-fn is_consumed(steps: &[&Step], table: &str) -> bool {
+/// The names of the statements that have written to a table.
+fn writes_to<'a>(steps: &[&'a Step], table: &str) -> Vec<&'a str> {
     let writes = |step: &&&Step| {
         step.facts.iter().any(|it| matches!(it, Fact::Wrote { object, .. } if object == table))
     };
-    let names: Vec<&str> = steps.iter().filter(writes).map(|step| step.statement.name.as_str()).collect();
-    matches!(names[..], [first, .., last] if first.starts_with("update") && last.starts_with("delete"))
+    steps.iter().filter(writes).map(|step| step.statement.name.as_str()).collect()
 }
 
 #[derive(Default)]

@@ -29,6 +29,8 @@ struct Site<'a> {
     is_grant: bool,
     /// Whether the statement is the first renewal of a lease that would end before the last effect.
     is_needed_renewal: bool,
+    /// Whether the statement renews a lease, and an effect is still to come.
+    is_renewal: bool,
     /// Whether the statement before this one was an effect or took a lock.
     follows_change: bool,
     is_last: bool,
@@ -86,7 +88,8 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
         let is_grant = |index: usize| events.iter().any(|event| event.index == index && event.is_grant());
         let commits =
             |index: usize| run.events[index].step().is_some_and(|step| step.facts.contains(&Fact::Committed));
-        let first_renewal = events.iter().find(|it| defects::is_renewal(run, it)).map(|event| event.index);
+        let renewals: Vec<usize> =
+            events.iter().filter(|it| defects::is_renewal(run, it)).map(|event| event.index).collect();
         let last_effect = effects.last().map(|effect| run.events[effect.index].at);
         for (position, (index, step)) in steps.iter().copied().enumerate() {
             let previous = position.checked_sub(1).map(|previous| steps[previous]);
@@ -102,8 +105,9 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
                     .iter()
                     .any(|event| event.index == index && event.change != LockChange::Refused),
                 is_grant: is_grant(index),
-                is_needed_renewal: first_renewal == Some(index)
+                is_needed_renewal: renewals.first() == Some(&index)
                     && held.iter().any(|lock| lock.expires().is_some_and(|end| Some(end) < last_effect)),
+                is_renewal: renewals.contains(&index) && effects.iter().any(|effect| effect.index > index),
                 follows_change: previous.is_some_and(|(index, _)| is_effect(index) || is_grant(index)),
                 is_last: position + 1 == steps.len(),
                 holds_lock: !held.is_empty(),
@@ -163,8 +167,9 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
         all.push(site.overlap(Before, Some(Pause(lease)), Variant::Plain));
     }
     let lease = site.leases.last().copied();
-    if let Some(lease) = lease.filter(|_| site.is_needed_renewal) {
-        all.extend([Error, Cut].map(|fault| site.overlap(Before, Some(fault), Variant::AfterLease(lease))));
+    for (fault, is_useful) in [(Error, site.is_renewal), (Cut, site.is_needed_renewal)] {
+        let lease = lease.filter(|_| is_useful);
+        all.extend(lease.map(|lease| site.overlap(Before, Some(fault), Variant::AfterLease(lease))));
     }
     let step =
         Span::from_secs(lease.unwrap_or_else(|| reference.table_lease()).as_millis().div_ceil(1000) + 1).0

@@ -226,7 +226,7 @@ pub(crate) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
         ),
         Cause::RenewalDropsLock => (
             "The command that should extend the lease removes the lock, or shortens the lease.",
-            "Correct the renewal: check that it runs the right script, and the unit of its lease.",
+            "Correct the renewal: check its script and the unit of its lease, and keep the lock if a renewal fails.",
         ),
         Cause::Deadlock => (
             "Each copy waits for a lock that the other holds.",
@@ -265,6 +265,10 @@ pub(crate) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
             "Both copies take the same lock, but it does not cover all the work from the first read to the last write.",
             "Hold one lock from the first read until after the commit, and on every path that writes these data.",
         ),
+        Cause::LostWakeup => (
+            "The lock is released before the waiter listens for that, and the waiter never looks again.",
+            "Listen first and try the lock afterwards, or keep the signal until it is read. Give the wait a time-out.",
+        ),
     }
 }
 
@@ -282,6 +286,7 @@ pub(super) const fn remark(cause: Cause) -> Option<&'static str> {
         Cause::LockLost => "its holder does not know",
         Cause::Deadlock => "each waited for the other",
         Cause::UnhandledConflict => "not retried",
+        Cause::LostWakeup => "the waiter misses this",
         _ => return None,
     })
 }

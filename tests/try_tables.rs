@@ -1,0 +1,56 @@
+//! Tests that `fencepost try` tells a lock in a table from data, and names what is wrong with it.
+
+#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
+
+use crate::support::{CommandOutput, TempProject};
+use crate::try_jobs::unwrapped;
+
+/// Defines `sql`, which runs a query in PostgreSQL and returns its value, and `committed` for a transaction.
+pub const CLIENT: &str = r#"
+import socket, struct, sys, time
+database = socket.create_connection(("db.test", 5432))
+answers = database.makefile("rb")
+
+def send(kind, body):
+    database.sendall(kind + struct.pack(">I", len(body) + 4) + body)
+    value = None
+    while kind != b"Z":
+        kind, length = struct.unpack(">cI", answers.read(5))
+        body = answers.read(length - 4)
+        if kind == b"D": value = body[6:].decode()
+    return value
+
+sql = lambda text: send(b"Q", text.encode() + b"\0")
+committed = lambda *texts: [sql(text) for text in ["begin", *texts, "commit"]][1]
+send(b"", b"\0\3\0\0user\0postgres\0\0")
+"#;
+
+fn try_orders(schema: &str, work: &str) -> CommandOutput {
+    let project = TempProject::new();
+    project.write("schema.py", format!("{CLIENT}sql({schema:?})\n"));
+    project.write("job.py", format!("{CLIENT}{work}\n"));
+    let python = &*crate::try_stores::PYTHON;
+    let mut command = project.command("try --faults none");
+    unwrapped(command.args(["--before", &format!("{python} -S schema.py"), "--", python, "-S", "job.py"]))
+}
+
+#[test]
+fn a_release_in_a_transaction_does_not_hide_a_read_before_the_lock() {
+    let schema = "create table turn as select false as taken; create table total as select 0 as n";
+    let read = r#"n = sql("select n from total")"#;
+    let take = r#"while not sql("update turn set taken = true where not taken returning 1"): time.sleep(1)"#;
+    let rest = r#"sql(f"update total set n = {n} + 1")
+committed("update turn set taken = false")"#;
+    try_orders(schema, &[read, take, rest].join("\n")).expect(1, &["read-before-lock:total"]);
+    try_orders(schema, &[take, read, rest].join("\n")).expect(0, &["Tried"]);
+}
+
+#[test]
+fn a_row_of_totals_that_the_first_copy_creates_is_no_lock() {
+    let schema = "create table total (id int primary key, n int); create table vote (id serial)";
+    let work = r#"if not sql("select id from total"): sql("insert into total values (1, 0) on conflict do nothing")
+sql("insert into vote default values")
+sql(f"update total set n = {sql('select count(*) from vote')}")"#;
+    let report = try_orders(schema, work);
+    assert!(!report.expect(1, &["no-lock:total"]).contains("the lock in"), "{}", report.stdout);
+}
