@@ -199,7 +199,7 @@ fn calls_to_the_outside_are_answered_by_a_stub_or_a_mock() {
     try_with(&project, &options).expect(2, &["KeyError", "--stub"]);
     let twice = "POST pay.test/charges was sent twice instead of once";
     let stub = ["--stub", r#"POST pay.test/charges -> 201 {"id": "c1"}"#];
-    try_with(&project, &[&options[..], &stub].concat()).expect(1, &[twice]);
+    try_with(&project, &[&options[..], &stub].concat()).expect(1, &[twice, "no-lock:POST"]);
     let mock = SERVICE
         .replace(r#"exec(open("handler.py").read())"#, "")
         .replace("self.end_headers()", r#"self.end_headers(); self.wfile.write(b'{"id": "c2"}')"#);

@@ -38,7 +38,8 @@ fn try_orders(schema: &str, work: &str) -> CommandOutput {
 fn a_release_in_a_transaction_does_not_hide_a_read_before_the_lock() {
     let schema = "create table turn as select false as taken; create table total as select 0 as n";
     let read = r#"n = sql("select n from total")"#;
-    let take = r#"while not sql("update turn set taken = true where not taken returning 1"): time.sleep(1)"#;
+    let take = r#"while sql("select taken from turn") == "t" or not sql("update turn set taken = true where not taken returning 1"):
+    time.sleep(1)"#;
     let rest = r#"sql(f"update total set n = {n} + 1")
 committed("update turn set taken = false")"#;
     try_orders(schema, &[read, take, rest].join("\n")).expect(1, &["read-before-lock:total"]);

@@ -103,7 +103,9 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
     }
     let hung = run.attempts.iter().filter(|attempt| attempt.answer.is_none()).count();
     match symptom {
-        Symptom::RepeatedCall(_) => return Cause::NotIdempotent.at(None),
+        Symptom::RepeatedCall(call) if !is_race(run, &call.name, reference) => {
+            return Cause::NotIdempotent.at(None);
+        }
         Symptom::Stuck(_) => return Cause::StuckLock.at(None),
         Symptom::DroppedLock(_) => {
             let renewal = defects::fails_by_renewal(run, &reference.locks);
@@ -160,6 +162,15 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
         Symptom::CheckFailed(_) if has_failure && !is_overlap => Cause::NoOverlap.at(None),
         _ => misused_lock(run, &events, damaged, reference),
     }
+}
+
+/// Whether a call was repeated by an overlap alone: nothing has failed, and no attempt has made it a second time.
+fn is_race(run: &RunRecord, call: &str, reference: &Reference) -> bool {
+    let calls = |run: &RunRecord, attempt: usize| {
+        reference.effects(run, attempt).iter().filter(|effect| effect.parts.contains(call)).count()
+    };
+    let usual = reference.usual().map(|run| calls(run, 0)).max();
+    run.schedule.fault().is_none() && (0..run.attempts.len()).all(|it| Some(calls(run, it)) <= usual)
 }
 
 /// Finds a lock that a copy lost while it still had work to do.

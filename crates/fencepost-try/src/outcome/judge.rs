@@ -24,7 +24,7 @@ pub enum Symptom {
     CheckFailed(String),
     /// No run without overlap leaves this part as it is.
     WrongData(Difference),
-    /// A call was made more often than the whole work ever makes it. That needed a failure, but no overlap.
+    /// A call was made more often than the whole work ever makes it, and the data are right.
     RepeatedCall(Difference),
     RepeatedJob(String),
     /// This attempt failed although nothing but the order was changed. `error` is the server's message.
