@@ -59,7 +59,41 @@ while not stopping:
     elif has("mark-first"): ask(f"SET paid:{job} 1 NX") and call(job)
     elif has("call"): call(job)
     elif not has("once") or ask(f"SET paid:{job} 1 NX"): print("charged", job)
+    if has("hasty") and stopping: redis.sendall(f"LREM q:jobs 1 {job}\r\n".encode()); os._exit(0)
     ask(f"LREM q:jobs 1 {job}")
+"#;
+
+/// A queue that prints its effect and acknowledges the job in one callback. SIGTERM ends it at once.
+const EVENT_LOOP: &str = r#"
+import select
+if has("add"): ask("RPUSH q:jobs 1"); sys.exit()
+signal.signal(signal.SIGTERM, lambda *_: os._exit(0))
+(loop := select.epoll()).register(redis, select.EPOLLIN)
+while True:
+    if ask("LLEN q:jobs") != "0" and ask(f"SET q:lease {me} NX EX 60"):
+        time.sleep(2)
+        print("charged 1")
+        redis.sendall(b"DEL q:jobs\r\n")
+        has("blocking") or loop.poll()
+        answers.readline()
+    time.sleep(30)
+"#;
+
+/// A queue whose leader frees old claims 2 s after its election, and then every minute. Its term is 15 s.
+const LED_QUEUE: &str = r#"
+if has("add"): ask("RPUSH q:jobs 1"); sys.exit()
+term = sweep = 0
+while True:
+    if time.time() > term: sweep = time.time() + 2
+    term = time.time() + 15
+    time.sleep(2.5)
+    if sweep < time.time() < term:
+        sweep += 60
+        if time.time() - float(ask("GET q:claim") or "inf") > 3600: ask("DEL q:claim")
+    if ask("LLEN q:jobs") != "0" and ask(f"SET q:claim {time.time()} NX"):
+        time.sleep(2)
+        print("charged 1")
+        ask("DEL q:jobs q:claim")
 "#;
 
 /// A scheduler that fires each minute under a lock.
@@ -163,6 +197,20 @@ fn long_sweep_a_job_that_waits_in_a_queue_which_recovers_by_chance_is_not_called
 #[test]
 fn a_write_counts_although_its_copy_ends_before_the_answer() {
     queue("once abrupt", &["--faults", "term"]).expect(0, &["deployments"]);
+}
+
+#[test]
+fn an_acknowledgement_arrives_although_its_copy_ends_right_after_sending_it() {
+    queue("hasty", &["--faults", "term"]).expect(0, &["deployments"]);
+    let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", "term"];
+    run(&project(EVENT_LOOP), &options, "w.py").expect(0, &["deployments"]);
+    run(&project(EVENT_LOOP), &options, "w.py blocking").expect(1, &["not-idempotent:after-deployment"]);
+}
+
+#[test]
+fn long_sweep_a_leader_whose_term_ends_in_each_leap_still_gets_to_its_sweep() {
+    let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", "pause"];
+    run(&project(LED_QUEUE), &options, "w.py").expect(1, &["lease-ran-out:after-pause"]);
 }
 
 #[test]

@@ -264,6 +264,11 @@ pub trait Host {
     /// Sends SIGTERM to the program's first process.
     fn terminate(&mut self, _: ProgramId) {}
 
+    /// Whether the program's first thread waits in an event loop, which handles a signal only between two callbacks.
+    fn is_in_event_loop(&self, _: ProgramId) -> bool {
+        false
+    }
+
     /// Kills a program, waits until its processes are gone, and frees its resources. Its id stays valid.
     fn forget(&mut self, _: ProgramId) -> io::Result<()> {
         Err(io::ErrorKind::Unsupported.into())

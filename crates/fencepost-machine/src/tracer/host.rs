@@ -138,6 +138,11 @@ impl Host for Tracer {
         }
     }
 
+    fn is_in_event_loop(&self, program: ProgramId) -> bool {
+        let process = self.programs[program.0].main_process();
+        self.threads.get(&process).is_some_and(|thread| thread.is_in_event_loop())
+    }
+
     fn forget(&mut self, program: ProgramId) -> io::Result<()> {
         Ok(self.remove_program(program)?)
     }

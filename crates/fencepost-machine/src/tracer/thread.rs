@@ -142,6 +142,13 @@ impl Thread {
         has_signal(self.id, "SigCgt:", signal)
     }
 
+    /// Whether the thread waits with `epoll`. A runtime that catches SIGURG, as Go does, preempts its tasks with it and
+    /// is no event loop.
+    pub fn is_in_event_loop(&self) -> bool {
+        let is_epoll = |wait: &Wait| super::table::name_of(wait.entered.number).starts_with("epoll");
+        matches!(&self.state, State::Waiting(wait) if is_epoll(wait)) && !self.catches(libc::SIGURG)
+    }
+
     /// The descriptor from which the thread is reading in an untraced call; `None` if it is not.
     pub fn blocked_read(&self) -> Option<i32> {
         let call = std::fs::read_to_string(format!("/proc/{}/syscall", self.id)).ok()?;

@@ -87,13 +87,7 @@ impl Testbed {
             InjectedFault::SlowWork(_) => {}
             InjectedFault::Pause(_) => self.copies[copy].paused_until = Instant::NEVER,
             InjectedFault::Kill => self.kill(copy)?,
-            InjectedFault::Terminate => {
-                self.host.terminate(program);
-                // A program that ends at once has not sent the statement at which it is held.
-                if self.run_until(WAKING, |it| it.host.exit_of(program).is_some())? {
-                    self.kill(copy)?;
-                }
-            }
+            InjectedFault::Terminate => self.terminate(copy)?,
             InjectedFault::Error => self.release(copy, Handling::Fail)?,
             InjectedFault::Cut => {
                 if let Some(Hold::Connection(id)) = self.copies[copy].hold {
@@ -133,6 +127,33 @@ impl Testbed {
             }
         }
         Ok(())
+    }
+
+    /// Sends SIGTERM. A program that ends at once has not sent the statement at which it is held. An event loop that
+    /// handles the signal has sent it, unless it had to wait for something since its last line.
+    fn terminate(&mut self, copy: usize) -> io::Result<()> {
+        let program = self.programs[&Role::Copy(copy)].id;
+        let just_printed = self.copies[copy].printed_at.is_some_and(|at| self.now().since(at) <= LATENCY);
+        let is_sent = just_printed && self.host.is_in_event_loop(program);
+        self.host.terminate(program);
+        if !self.run_until(WAKING, |it| it.host.exit_of(program).is_some())? {
+            return Ok(());
+        }
+        if is_sent && matches!(self.host.exit_of(program), Some(ProgramExit::Code(_))) {
+            self.resume(copy)?;
+            return self.clean_up(copy);
+        }
+        self.kill(copy)
+    }
+
+    /// Ends what is left of a copy that has ended by itself. The requests that it has sent still arrive.
+    pub fn clean_up(&mut self, copy: usize) -> io::Result<()> {
+        let is_under_way = |it: &Testbed| {
+            let mut connections = it.messages.values().filter_map(|(id, _)| it.connections.get(id));
+            connections.any(|connection| connection.role == Role::Copy(copy))
+        };
+        self.run_until(LATENCY, |it| !is_under_way(it))?;
+        self.kill(copy)
     }
 
     /// Kills the primary of Redis, so that its replica takes over.

@@ -133,6 +133,8 @@ struct CopyState {
     hold: Option<Hold>,
     /// The time of the copy's latest statement, answer or resumption.
     active_at: Instant,
+    /// The time of the copy's latest line; `None` if it has printed none.
+    printed_at: Option<Instant>,
     /// The copy's timers and messages wait until this time.
     paused_until: Instant,
     /// The copy's traffic with Redis waits until this time.
@@ -333,6 +335,7 @@ impl Testbed {
             self.report(role, &fencepost_machine::host::UncontrolledAction::LostOutput);
         }
         for line in lines {
+            self.copies[copy].printed_at = Some(self.now());
             match self.subject.setup.lines.meaning(&line) {
                 LineMeaning::Effect { job } => self.note(copy, Happening::Printed { line, job }),
                 _ if self.has_workers && is_message(&line) => self.note(copy, Happening::Logged { line }),

@@ -149,7 +149,7 @@ impl Driver<'_> {
         let end = session.now() + HORIZON;
         if session.run.resumed.is_none() && !job.is_settled(&session.run) {
             let victim = session.run.victim();
-            session.watch(HORIZON, |event| job.settles(event, victim))?;
+            session.watch_to_the_end(HORIZON, |event| job.settles(event, victim))?;
         }
         session.pace = if job.is_periodic() { Pace::Quick } else { Pace::Hasty };
         let Some(ticks) = job.ticks.first() else { return outlast(session, job, end) };
@@ -234,8 +234,8 @@ fn pause(session: &mut Session, job: &Job, end: PauseEnd) -> io::Result<()> {
         takeover.is(event)
     };
     match end {
-        PauseEnd::After(length) => session.wait(length),
-        _ if !session.watch(HORIZON, &mut takes_over)? => Ok(()),
+        PauseEnd::After(length) => session.watch_to_the_end(length, |_| false).map(drop),
+        _ if !session.watch_to_the_end(HORIZON, &mut takes_over)? => Ok(()),
         PauseEnd::TakenOver => session.wait(SLACK),
         PauseEnd::Finished if has_begun || session.watch(HOUR, is_job)? => {
             session.awake_until = session.now() + job.duration().min(MINUTE);

@@ -18,6 +18,8 @@ pub const MINUTE: Span = Span::from_secs(62);
 const LONGEST_JOB: Span = Span::from_secs(600);
 /// The longest time that runs normally before a leap is considered again.
 const STEP: Span = Span::from_millis(500);
+/// The time that runs normally before a wait for a takeover is given up. It is enough to elect a leader.
+const LAST_STRETCH: Span = Span::from_secs(20);
 /// The delay of a first restart. It doubles with each further one.
 const RESTART_DELAY: Span = Span::from_secs(1);
 const MAX_RESTARTS: u32 = 10;
@@ -141,6 +143,21 @@ impl Session {
         }
     }
 
+    /// Like [`Session::watch`], but time runs normally at the end. Leaps may end the lease of a leader again and again,
+    /// and then it never gets to its sweep.
+    pub fn watch_to_the_end(
+        &mut self,
+        longest: Span,
+        mut is_awaited: impl FnMut(&RunEvent) -> bool,
+    ) -> io::Result<bool> {
+        let end = self.now() + longest;
+        if self.watch(longest.saturating_sub(LAST_STRETCH), &mut is_awaited)? {
+            return Ok(true);
+        }
+        self.awake_until = self.awake_until.max(end);
+        self.watch(end.since(self.now()), is_awaited)
+    }
+
     fn is_over(&self) -> bool {
         let stuck_at = self.leases.stuck().map(|(index, _)| self.run.record.events[index].at);
         self.event_count > MAX_EVENTS || stuck_at.is_some_and(|at| self.now() >= at + STUCK_WATCH)
@@ -186,7 +203,7 @@ impl Session {
             if event.what == Happening::Answered {
                 let copy = self.testbed.record.attempts[event.attempt].copy;
                 // The other processes of a copy end with its first one, as in a container.
-                self.testbed.kill(copy)?;
+                self.testbed.clean_up(copy)?;
                 let is_client =
                     self.may_have_clients && is_client(&self.testbed.record.attempts[event.attempt]);
                 let restarts = self.restarts.entry(copy).or_default();
