@@ -28,6 +28,10 @@ def call(key):
 const QUEUE: &str = r#"
 if has("add"):
     ask("RPUSH q:jobs 1")
+    while reads := has("status") and sys.argv[-1].split(","):
+        status = {key: ask(f"EXISTS {key}") == "1" for key in reads}
+        status["q:jobs"] or sys.exit(0 if status["paid:1"] else "the job is lost")
+        time.sleep(1)
     while has("wait") and ask("LLEN q:jobs") != "0": time.sleep(0.5)
     sys.exit(has("wait") and ask("GET q:aborted") is not None)
 stopping = []
@@ -211,6 +215,14 @@ fn an_acknowledgement_arrives_although_its_copy_ends_right_after_sending_it() {
 fn long_sweep_a_leader_whose_term_ends_in_each_leap_still_gets_to_its_sweep() {
     let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", "pause"];
     run(&project(LED_QUEUE), &options, "w.py").expect(1, &["lease-ran-out:after-pause"]);
+}
+
+#[test]
+fn a_client_must_not_miss_a_job_that_ends_between_two_of_its_reads() {
+    let options = ["--faults", "pause", "--effect", r"charged (\d+)"];
+    let reads = |keys| run(&project(QUEUE), &options, &format!("w.py add status {keys} // w.py once"));
+    reads("paid:1,q:jobs").expect(1, &["job-aborted:after-pause", "the job is lost"]);
+    reads("q:jobs,paid:1").expect(0, &["pauses"]);
 }
 
 #[test]

@@ -51,7 +51,7 @@ impl Site<'_> {
     }
 }
 
-pub(super) fn place(copy: usize, step: &Step, moment: Moment) -> Place {
+pub(crate) fn place(copy: usize, step: &Step, moment: Moment) -> Place {
     Place { copy, name: step.statement.name.clone(), count: step.count, moment }
 }
 

@@ -130,7 +130,8 @@ impl WorkerCause {
             ],
             WorkerCause::JobAborted => [
                 "job-aborted",
-                "The queue gives up a job whose copy is only slow, and that copy does it all the same.",
+                "The job is done, and its client is told otherwise. Either the queue gives up a copy that is only slow, or \
+                 the job ends while the client reads its status in several steps.",
                 "Do not take this failure as proof that nothing happened: look at the data, or retry with the same key.",
             ],
             WorkerCause::JobLost => [

@@ -8,6 +8,7 @@ use super::events::{is_change, mark};
 use super::job::{Job, SLEEP};
 use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
 use crate::fault::InjectedFault;
+use crate::outcome::plan;
 use crate::record::{Answer, Happening, RunEvent, Step};
 use crate::schedule::{Moment, Place};
 use fencepost_machine::host::ProgramExit;
@@ -17,6 +18,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The repeats of one statement or line that are spots.
 pub const MAX_REPEATS: usize = 2;
+/// The most reads of a client that are spots.
+const MAX_CLIENT_READS: usize = 4;
 /// The distance of a spot from the event at either end of a sleep.
 const JUST: Span = Span::from_millis(2);
 /// The most by which the time in the name of a run may differ from that of its spot.
@@ -61,8 +64,34 @@ pub fn trials(job: &Job, lengths: Lengths) -> Vec<Trial> {
         .flat_map(|(fault, spots)| {
             spots.iter().map(move |spot| Trial { spot: spot.clone(), fault, redeployed: None })
         })
+        .chain(slow_clients(job))
         .filter(|trial| names.insert(trial.to_string()))
         .collect()
+}
+
+/// Pauses each client between two reads that follow each other directly, until the job has ended.
+fn slow_clients(job: &Job) -> Vec<Trial> {
+    let record = &job.source.record;
+    let mut trials = Vec::new();
+    for (index, attempt) in
+        record.attempts.iter().enumerate().filter(|(_, it)| job.clients.contains(&it.copy))
+    {
+        let steps = record.steps(index).map(|(_, step)| step).skip_while(|step| !is_change(step));
+        let steps: Vec<&Step> = steps.filter(|step| step.sent < job.end()).collect();
+        let reads = steps.windows(2).filter_map(|pair| {
+            let is_direct =
+                pair[1].sent.since(pair[0].sent) <= SLEEP && pair[1].count as usize <= MAX_REPEATS;
+            (is_direct && !pair.iter().any(|step| is_change(step))).then_some(pair[1])
+        });
+        trials.extend(reads.take(MAX_CLIENT_READS).map(|step| Trial {
+            spot: Spot::Statement(plan::place(attempt.copy, step, Moment::Before)),
+            fault: WorkerFault::Pause(PauseEnd::After(Span::from_millis(
+                (job.end().since(step.sent) + SLEEP).as_millis(),
+            ))),
+            redeployed: None,
+        }));
+    }
+    trials
 }
 
 /// Whether SIGTERM ended the copy at once, so that a deployment is nothing but a kill.
@@ -160,9 +189,7 @@ impl Spots {
     fn add(&mut self, job: &Job, index: usize, previous: Option<&RunEvent>) {
         let (events, event) = (&job.source.record.events, &job.source.record.events[index]);
         let copy = job.source.record.attempts[event.attempt].copy;
-        let place = |step: &Step, moment| {
-            Spot::Statement(Place { copy, name: step.statement.name.clone(), count: step.count, moment })
-        };
+        let place = |step: &Step, moment| Spot::Statement(plan::place(copy, step, moment));
         let own_step = |other: &'_ RunEvent| other.step().filter(|_| other.attempt == event.attempt).cloned();
         let after_sleep = previous.filter(|previous| event.at.since(previous.at) > SLEEP);
         let asleep = after_sleep.map(|previous| Spot::Time { copy, at: previous.at + JUST });
