@@ -86,9 +86,9 @@ fn a_renewal_that_removes_the_lock_is_told_from_a_crash() {
 
 #[test]
 fn a_renewal_that_fails_must_keep_the_lock() {
-    // The copy goes on after a failed renewal, unless the one before has failed too.
+    // The client retries at once. The copy goes on after a failed renewal, unless the one before has failed too.
     let step = |on_error: &str| {
-        format!("step() {{ renew && return; [ $failed ] && exit 1; failed=1; {on_error}; }}")
+        format!("step() {{ renew || renew && return; [ $failed ] && exit 1; failed=1; {on_error}; }}")
     };
     let work = long_work("step").replace("0.6", "0.3");
     tell_apart([&step("release"), &step("true")], &work, "error", "renewal-drops-lock:n");

@@ -18,6 +18,8 @@ const SLACK: Span = Span::from_millis(5);
 const PATIENCE: Span = Span::from_secs(60);
 /// The time that a copy gets to react to a fault.
 const REACTION: Span = Span::from_secs(5);
+/// The time within which a client library repeats a failed command by itself.
+const RETRIES: Span = Span::from_millis(500);
 /// Longer waits are skipped by setting the clocks, because idle servers and services cost time too.
 pub(super) const LONGEST_WAIT: Span = Span::from_secs(60);
 /// A copy that takes longer than this to send its first statement is started early.
@@ -192,13 +194,7 @@ impl Driver<'_> {
     fn strike(&mut self, overlap: &Overlap, lead: Span) -> io::Result<()> {
         let (copy, variant) = (overlap.place.copy, &overlap.variant);
         if let (Some(fault), Variant::AfterLease(lease)) = (overlap.fault, variant) {
-            self.testbed.inject(copy, fault)?;
-            let locks = &self.profile.locks;
-            let is_free = |it: &Testbed| locks::held(&locks.events(&it.record)).is_empty();
-            if self.testbed.run_until(lease.saturating_sub(lead) + SLACK, is_free)? {
-                self.testbed.set_gate(copy, Some(Gate::NextWrite));
-            }
-            return Ok(());
+            return self.fail_renewal(&overlap.place, fault, lease.saturating_sub(lead));
         }
         match overlap.fault.filter(|_| *variant != Variant::Waiter) {
             None => {}
@@ -222,6 +218,28 @@ impl Driver<'_> {
                     self.testbed.wait(PROMOTION)?;
                 }
             }
+        }
+        Ok(())
+    }
+
+    /// Lets a renewal fail, and the quick retries of a client library too. Then waits for at most `lease`. A copy that
+    /// lets go of its lock meanwhile is held at its next write.
+    fn fail_renewal(&mut self, place: &Place, fault: InjectedFault, lease: Span) -> io::Result<()> {
+        let (copy, locks, end) = (place.copy, &self.profile.locks, self.testbed.now() + lease + SLACK);
+        let is_free = |it: &Testbed| locks::held(&locks.events(&it.record)).is_empty();
+        let retries_end = self.testbed.now() + RETRIES.min(Span(lease.0 / 8));
+        for count in place.count + 1.. {
+            self.testbed.inject(copy, fault)?;
+            self.testbed.set_gate(copy, Some(Gate::At(Place { count, ..place.clone() })));
+            self.testbed
+                .run_until(retries_end.since(self.testbed.now()), |it| it.is_held(copy) || is_free(it))?;
+            if !self.testbed.is_held(copy) {
+                break;
+            }
+        }
+        self.testbed.set_gate(copy, None);
+        if self.testbed.run_until(end.since(self.testbed.now()), is_free)? {
+            self.testbed.set_gate(copy, Some(Gate::NextWrite));
         }
         Ok(())
     }
