@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import Redis from "ioredis";
 import Redlock from "redlock";
 
-const work = Number(process.argv[2] ?? 0.5); // in seconds
+const work = Number(process.argv.slice(2).find((word) => !word.startsWith("--")) ?? 0.5); // in seconds
 const redis = new Redis({ host: "127.0.0.1", port: 6379 });
-const redlock = new Redlock([redis]);
+const redlock = new Redlock([redis], process.argv.includes("--retry-for-ever") ? { retryCount: -1 } : {});
 
 function fail(label, error) {
   console.log(`${label}: ${error.message.split("\n")[0]}`);
@@ -25,16 +25,23 @@ async function addOne(signal) {
   console.log(`stock: ${stock + 1}`);
 }
 
-let releasing = false;
+let stage = "waiting";
+async function underLock(signal) {
+  stage = "working";
+  signal.addEventListener("abort", () => console.log(`lock lost: ${signal.error.message}`));
+  await addOne(signal).catch((error) => fail("error", error));
+  stage = "releasing";
+}
+
 try {
-  // Waits for up to ten minutes, and extends the lock while the function runs.
-  await redlock.using(["lock:stock"], 30_000, { retryCount: 3000 }, async (signal) => {
-    signal.addEventListener("abort", () => console.log(`lock lost: ${signal.error.message}`));
-    await addOne(signal).catch((error) => fail("error", error));
-    releasing = true;
-  });
+  // `retryCount` also applies to renewals, so the program waits in its own loop, for about ten minutes.
+  for (let round = 1; stage === "waiting"; round++) {
+    await redlock.using(["lock:stock"], 30_000, underLock).catch((error) => {
+      if (stage !== "waiting" || round === 300) throw error;
+    });
+  }
 } catch (error) {
-  fail(releasing ? "release failed" : "error", error);
+  fail(stage === "releasing" ? "release failed" : "error", error);
 } finally {
   redis.disconnect();
 }

@@ -21,8 +21,19 @@ async function addOne() {
   console.log(`stock: ${stock + 1}`);
 }
 
+// The default `retryCount` gives up after 2 s, so the program waits in its own loop, for about ten minutes.
+async function acquire() {
+  for (let round = 1; ; round++) {
+    try {
+      return await redlock.acquire(["lock:stock"], 30_000);
+    } catch (error) {
+      if (round === 300) throw error;
+    }
+  }
+}
+
 try {
-  const lock = await redlock.acquire(["lock:stock"], 30_000, { retryCount: 3000 }); // wait for up to ten minutes
+  const lock = await acquire();
   await addOne().catch((error) => fail("error", error));
   await lock.release().catch((error) => fail("release failed", error));
 } catch (error) {

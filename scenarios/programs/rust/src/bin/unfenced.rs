@@ -23,10 +23,9 @@ async fn run() -> Result<(), Box<dyn Error>> {
     let work = Duration::from_secs_f64(seconds);
     let client = redis::Client::open("redis://127.0.0.1:6379/")?;
     let mut redis = client.get_multiplexed_async_connection().await?;
-    let mut locks = LockManager::from_clients(vec![client]);
-    locks.set_retry(3000, Duration::from_millis(400)); // 200 ms on average, so about ten minutes
+    let locks = LockManager::from_clients(vec![client]);
 
-    let lock = locks.lock("lock:stock", Duration::from_secs(30)).await;
+    let lock = locks.acquire("lock:stock", Duration::from_secs(30)).await;
     let lock = lock.map_err(|error| format!("lock:stock: {error}"))?;
     let result = add_one(&mut redis, work).await;
     lock.release().await;
