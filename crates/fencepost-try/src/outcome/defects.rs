@@ -33,7 +33,7 @@ fn later_writes<'a>(run: &'a RunRecord, event: &'a LockEvent) -> impl Iterator<I
 
 /// Finds a renewal that removes the lock, or that leaves less than half of the remaining lease.
 ///
-/// A command that removes the key counts as a renewal if it names a lease, or follows a failed command. Some releases
+/// A command that removes the key counts as a renewal if it names a lease, or follows a failed renewal. Some releases
 /// do that too, so the attempt also has to show that it wanted to keep the lock: it uses the lock again, or fails
 /// because of it.
 pub(super) fn dropping_renewal(run: &RunRecord, attempt: usize, locks: &KnownLocks) -> Option<LockEvent> {
@@ -42,6 +42,8 @@ pub(super) fn dropping_renewal(run: &RunRecord, attempt: usize, locks: &KnownLoc
     let complains = line
         .split(|c: char| !c.is_alphabetic())
         .any(|word| LOCK_WORDS.iter().any(|wanted| word.starts_with(wanted)));
+    let has_failed_renewal =
+        run.schedule.overlap().is_some_and(|it| matches!(it.variant, Variant::AfterLease(_)));
     let is_dropping = |event: &&LockEvent| {
         let mut earlier =
             on_keys(&events, attempt).filter(|it| it.index < event.index && it.lock == event.lock);
@@ -61,7 +63,7 @@ pub(super) fn dropping_renewal(run: &RunRecord, attempt: usize, locks: &KnownLoc
             .next()
             .is_some_and(|(_, step)| step.keys.iter().any(|key| key.name == event.lock && !key.is_written));
         let before = run.steps(attempt).take_while(|(index, _)| *index < event.index).last();
-        let follows_error = before.is_some_and(|(_, step)| {
+        let follows_error = before.filter(|_| has_failed_renewal).is_some_and(|(_, step)| {
             step.facts.iter().any(|fact| matches!(fact, Fact::Failed { kind: Failure::Injected, .. }))
         });
         let ends_it = match event.change {

@@ -90,6 +90,11 @@ impl Origin<'_> {
         place(self.run.attempts[1].copy, step, Moment::Before)
     }
 
+    /// The index of the step at which the first attempt was held.
+    fn held_step(&self) -> Option<usize> {
+        self.run.steps(0).map(|(index, _)| index).find(|index| *index > self.resumed)
+    }
+
     fn is_next_blocked(&self) -> bool {
         self.run.attempts[1].answer.as_ref().is_none_or(|(at, _)| *at > self.run.events[self.resumed].at)
     }
@@ -98,7 +103,7 @@ impl Origin<'_> {
     /// go on without the lock. If it has joined a queue, its death may block the queue or let another copy in.
     fn with_waiter(&self) -> Vec<Schedule> {
         let Origin { run, reference, held, resumed, .. } = *self;
-        let next = run.steps(0).find(|(index, _)| *index > resumed).map(|(index, _)| index);
+        let next = self.held_step();
         let effects = reference.effects(run, 0);
         if !self.is_next_blocked() || !effects.is_empty() && effects.iter().all(|it| Some(it.index) != next) {
             return Vec::new();
@@ -119,8 +124,8 @@ impl Origin<'_> {
     /// first copy has released the lock.
     fn late_waiters(&self) -> Vec<Schedule> {
         let Origin { run, reference, resumed, .. } = *self;
-        let next = run.steps(0).find(|(index, _)| *index > resumed).map(|(index, _)| index);
-        if !self.is_next_blocked() || next != reference.effects(run, 0).last().map(|effect| effect.index) {
+        let last_effect = reference.effects(run, 0).last().map(|effect| effect.index);
+        if !self.is_next_blocked() || self.held_step() != last_effect {
             return Vec::new();
         }
         let usual = reference.pace().counts;
