@@ -2,7 +2,7 @@
 
 The object is read without a lock, merged, and written whole.
 
-python reproduce.py http://127.0.0.1:8888/v1/buckets/shop    # a bucket that everybody may change, on PostgreSQL
+python reproduce.py http://127.0.0.1:8888/v1/buckets/shop    # an open bucket on PostgreSQL
 """
 
 import json

@@ -15,7 +15,9 @@ from urllib.request import Request, urlopen
 def create(title: str) -> int:
     login = {"Authorization": "Basic " + base64.b64encode(sys.argv[2].encode()).decode()}
     try:
-        return int(urlopen(Request(f"{sys.argv[1]}/v1/categories", f'{{"title": "{title}"}}'.encode(), login)).status)
+        return int(
+            urlopen(Request(f"{sys.argv[1]}/v1/categories", f'{{"title": "{title}"}}'.encode(), login)).status
+        )
     except HTTPError as error:
         return error.code
 
