@@ -40,7 +40,8 @@ fn a_release_in_a_transaction_does_not_hide_a_read_before_the_lock() {
     let read = r#"n = sql("select n from total")"#;
     let take = r#"while sql("select taken from turn") == "t" or not sql("update turn set taken = true where not taken returning 1"):
     time.sleep(1)"#;
-    let rest = r#"sql(f"update total set n = {n} + 1")
+    let rest = r#"sql("select count(*) from total")
+sql(f"update total set n = {n} + 1")
 committed("update turn set taken = false")"#;
     try_orders(schema, &[read, take, rest].join("\n")).expect(1, &["read-before-lock:total"]);
     try_orders(schema, &[take, read, rest].join("\n")).expect(0, &["Tried"]);

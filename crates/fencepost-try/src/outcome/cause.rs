@@ -271,8 +271,27 @@ fn misused_lock(
             return Cause::ReadBeforeLock.at(Some(index));
         }
     }
-    let is_locked = taken.len() > 1 && attempts.into_iter().all(|it| takes_lock(run.attempts[it].copy));
-    if is_locked { Cause::NotCovered.at(None) } else { Cause::NoLock.at(None) }
+    if taken.len() < 2 || !attempts.clone().all(|it| takes_lock(run.attempts[it].copy)) {
+        return Cause::NoLock.at(None);
+    }
+    let early = attempts.rev().find_map(|it| unrepeated_read(run, own(it).find(is_proper)?, reference));
+    if early.is_some() { Cause::ReadBeforeLock } else { Cause::NotCovered }.at(early)
+}
+
+/// The last read before a grant that is not sent again, and whose data another attempt changes before that grant.
+/// Other reads of the same table may follow under the lock.
+fn unrepeated_read(run: &RunRecord, grant: &LockEvent, reference: &Reference) -> Option<usize> {
+    let is_stale = |(index, step): &(usize, &Step)| {
+        let others = (0..run.attempts.len()).filter(|it| *it != grant.attempt);
+        let mut effects = others.flat_map(|it| reference.effects(run, it));
+        let mut later = run.steps(grant.attempt).filter(|(other, _)| *other > grant.index);
+        is_read(step)
+            && !reference.locks.is_lock_step(step)
+            && effects
+                .any(|it| (*index..grant.index).contains(&it.index) && !it.parts.is_disjoint(&objects(step)))
+            && !later.any(|(_, it)| it.statement.name == step.statement.name)
+    };
+    run.steps(grant.attempt).filter(is_stale).last().map(|(index, _)| index)
 }
 
 /// The step at which an attempt reads before it has its lock, without reading the same again afterwards.
