@@ -13,6 +13,10 @@ use crate::story::{copy_name, shorten, time};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::Span;
 
+const DECIDE_IN_ONE_STEP: &str = "Let the database decide in one step: a unique constraint, an increment in SQL, or a condition in the write \
+    whose result you check. Or read and write in one transaction, with an advisory lock or FOR UPDATE on a row \
+    that exists.";
+
 /// The end of an attempt, such as `answers 200`. With `is_past`, such as `answered 200`.
 pub(crate) fn answered(answer: &Answer, is_past: bool) -> String {
     let [present, past] = match answer {
@@ -178,12 +182,7 @@ pub(super) fn cure(cause: Cause, finding: &OutcomeFinding) -> &'static str {
 /// The reason for the damage, and what usually prevents it.
 pub(crate) const fn why_and_cure(cause: Cause) -> (&'static str, &'static str) {
     match cause {
-        Cause::NoLock => (
-            "Nothing keeps the copies apart between reading and writing.",
-            "Let the database decide in one step: a unique constraint, an increment in SQL, or a condition in the write \
-             whose result you check. Or read and write in one transaction, with an advisory lock or FOR UPDATE on a row \
-             that exists.",
-        ),
+        Cause::NoLock => ("Nothing keeps the copies apart between reading and writing.", DECIDE_IN_ONE_STEP),
         Cause::WrongKey => (
             "The copies work on the same data under different locks.",
             "Name the lock after the data that it protects, not after the request or the process.",
