@@ -115,7 +115,8 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
             return Cause::Deadlock.at(None);
         }
         Symptom::Hung(attempt) => {
-            let release = defects::missed_release(&events, *attempt);
+            let release =
+                defects::missed_release(&events, *attempt).filter(|_| run.schedule.fault().is_none());
             return if release.is_some() { Cause::LostWakeup } else { Cause::StuckLock }.at(release);
         }
         _ if matches!(run.schedule, Schedule::Serial(_)) => return Cause::NoOverlap.at(None),
@@ -213,7 +214,10 @@ fn late_write(
     let mut shared = touched_by_others(run, event.attempt, |step| damaged.is_none() || is_read(step));
     shared.extend(damaged.cloned());
     // The release of a lock in a table takes effect only with its own commit.
-    let is_release = |it: &Effect| event.change == LockChange::Released && it.parts.contains(&event.lock);
+    let is_release = |it: &Effect| {
+        (event.kind, event.change) == (LockKind::Table, LockChange::Released)
+            && it.parts.contains(&event.lock)
+    };
     let is_late = |it: &&Effect| it.index > event.index && !is_release(it) && !it.parts.is_disjoint(&shared);
     reference.effects(run, event.attempt).iter().find(is_late).map(|effect| effect.index)
 }
