@@ -199,7 +199,7 @@ fn calls_to_the_outside_are_answered_by_a_stub_or_a_mock() {
     try_with(&project, &options).expect(2, &["KeyError", "--stub"]);
     let twice = "POST pay.test/charges was sent twice instead of once";
     let stub = ["--stub", r#"POST pay.test/charges -> 201 {"id": "c1"}"#];
-    try_with(&project, &[&options[..], &stub].concat()).expect(1, &[twice, "no-lock:POST"]);
+    try_with(&project, &[&options[..], &stub].concat()).expect(1, &[twice]);
     let mock = SERVICE
         .replace(r#"exec(open("handler.py").read())"#, "")
         .replace("self.end_headers()", r#"self.end_headers(); self.wfile.write(b'{"id": "c2"}')"#);
@@ -256,4 +256,15 @@ case $1 in read) cached ;; write) ask "SET n 2"; ask "DEL cache" ;; check) cache
     command.args(["--before", "bash job.sh", "--after", "bash job.sh check"]);
     let report = unwrapped(command.args("-- bash job.sh read // bash job.sh write".split(' ')));
     assert!(!report.expect(1, &["no-lock:check"]).contains("removed-lock"), "{}", report.stdout);
+}
+
+#[test]
+fn a_call_that_only_an_overlap_repeats_needs_a_lock() {
+    let project = job(r#"[ $1 ] && { ask "SET due 1"; exit; }
+[ $(ask "GET due") = 1 ] || exit 0
+exec 4<>/dev/tcp/pay.test/80; printf "POST /charges HTTP/1.0\r\nContent-Length: 0\r\n\r\n" >&4; read -r <&4
+ask "DEL due""#);
+    let options = ["--faults", "none", "--server", "model", "--before", "bash job.sh prepare"];
+    let text = try_with(&project, &options).expect(1, &["sent twice", "no-lock:POST"]);
+    assert!(!text.contains("not-idempotent"), "{text}");
 }
