@@ -21,6 +21,9 @@ const PRIMARY: usize = 0;
 const REPLICA: usize = 1;
 /// The number of nodes. A connection's id modulo this is the index of its node.
 const NODES: usize = 3;
+/// The time after which the sentinel takes a silent server for dead. It may need a second and one tick of
+/// 100 ms to connect to a new primary, so a shorter time makes it report a healthy server as down.
+const DOWN_AFTER_MILLIS: u32 = 1200;
 
 impl Replication {
     /// The ports at which programs reach the primary, the replica and the sentinel directly.
@@ -60,7 +63,7 @@ impl ReplicatedRedis {
         }
         if let Replication::Sentinel { name, .. } = replication {
             let monitor = format!("sentinel monitor {name} 127.0.0.1 {primary} 1\n");
-            let time_out = format!("sentinel down-after-milliseconds {name} 1000\n");
+            let time_out = format!("sentinel down-after-milliseconds {name} {DOWN_AFTER_MILLIS}\n");
             redis.add(host, "--sentinel", Some(monitor + &time_out))?;
         }
         Ok(redis)

@@ -99,6 +99,33 @@ fn a_failover_loses_the_lock_only_if_the_replica_is_behind() {
     assert_eq!(up_to_date.judged.findings, []);
 }
 
+/// The sentinel's timer has a random jitter, and a time-out that is too short shows in one run of five.
+#[test]
+fn long_sweep_of_failovers_in_which_the_sentinel_trusts_the_new_primary() {
+    if is_missing(ServerKind::Redis) {
+        return;
+    }
+    let mut search = on_real_redis(shell(
+        r#"
+exec 4<>/dev/tcp/127.0.0.1/26379
+printf 'SUBSCRIBE +sdown\r\n' >&4
+ask "SET lock $$ NX EX 60"
+timeout 6 cat <&4
+true
+"#,
+    ));
+    search.setup.copies.truncate(1);
+    search.setup.replication = Some(Replication::Sentinel { port: 26379, name: "main".to_owned() });
+    (search.locks, search.kinds) = (vec!["lock".to_owned()], vec![FaultType::Failover]);
+    let baseline = search.baseline().expect("the run succeeds");
+    for _ in 0..25 {
+        let run = search.attempt(&baseline, &search.plan(&baseline)[..1]).expect("the run succeeds");
+        let seen = transcript(&run.outcome.log).concat();
+        let is_down = |port| seen.contains(&format!("\nmaster main 127.0.0.1 {port}"));
+        assert!(is_down(16379) && !is_down(16380), "{seen}");
+    }
+}
+
 /// A lock on three servers survives a lost request or a restart without data, but both together lose an
 /// update.
 #[test]
