@@ -22,6 +22,18 @@ pub enum Language {
     Python,
 }
 
+impl Language {
+    /// The tools that install a package of this language.
+    pub fn tools(self) -> &'static [&'static str] {
+        match self {
+            Language::Go => &["go"],
+            Language::Java => &["javac", "mvn"],
+            Language::JavaScript => &["node", "npm"],
+            Language::Python => &["python3"],
+        }
+    }
+}
+
 /// The report that shows a case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Page {

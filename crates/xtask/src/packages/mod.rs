@@ -13,12 +13,15 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::process::{self, BuildRuntime};
+use crate::programs::tools::Tools;
 use case::Case;
 use install::Installation;
 use result::{CaseResult, Run};
 
 /// The cases that the gate repeats, because they take only a few seconds.
 const REPEATED: [&str; 1] = ["ratelimiter-6"];
+/// The servers that the cases start.
+const SERVERS: [&str; 4] = ["redis-server", "postgres", "mariadbd", "zookeeper"];
 
 #[derive(Default, clap::Args)]
 pub struct Options {
@@ -58,6 +61,12 @@ pub fn run(root: &Path, options: &Options) -> io::Result<()> {
     }
     if options.pages {
         return pages::write(root, &cases);
+    }
+    let needed = selected.iter().flat_map(|(case, ..)| case.package.language.tools());
+    let missing = Tools::find_or_install(needed.chain(&SERVERS)).problem(&SERVERS);
+    // Without its server, a case would replace its stored result by a refusal.
+    if let Some(missing) = missing.filter(|_| !options.check && !options.install && options.exec.is_none()) {
+        return Err(io::Error::other(format!("a measurement {missing}")));
     }
     let fencepost = if options.install { PathBuf::new() } else { fencepost(root)? };
     run_versions(root, options, &fencepost, selected)?;
