@@ -35,7 +35,18 @@ pub fn statement(call: &Call) -> Statement {
 }
 
 pub fn is_read(call: &Call) -> bool {
-    matches!(call.method.as_str(), "GET" | "HEAD" | "OPTIONS")
+    matches!(call.method.as_str(), "GET" | "HEAD" | "OPTIONS") || call.method == "POST" && is_query(call)
+}
+
+/// Whether a standard says that this POST may be repeated freely: a GraphQL query, the introspection of a token
+/// (RFC 7662), or a client's request for a token of its own (RFC 6749, section 4.4).
+fn is_query(call: &Call) -> bool {
+    let field = |name: &str| call.body.get(name).and_then(Value::as_str);
+    let is_at = |word: &str| path(&call.target).to_ascii_lowercase().contains(word);
+    let only_asks = |document: &str| document.contains('{') && !document.contains("mutation");
+    is_at("graphql") && field("query").is_some_and(only_asks)
+        || is_at("introspect") && field("token").is_some()
+        || field("grant_type") == Some("client_credentials")
 }
 
 /// The target without its query.
@@ -100,4 +111,28 @@ fn percent_decode(text: &str) -> String {
         bytes.extend(part.bytes().skip(if byte.is_some() { 2 } else { 0 }));
     }
     String::from_utf8_lossy(&bytes).into_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn a_post_is_a_read_only_if_a_standard_says_so() {
+        let cases = [
+            ("/graphql", json!({"query": "query Q { order { id } }"}), true),
+            ("/graphql", json!({"query": "query Q { id } mutation M { pay }"}), false),
+            ("/graphql", json!({"query": "", "id": "stored-operation"}), false),
+            ("/sql", json!({"query": "insert into t values ('{}')"}), false),
+            ("/oauth/introspect", json!({"token": "abc"}), true),
+            ("/charges?after=introspect", json!({"token": "abc"}), false),
+            ("/token", json!({"grant_type": "client_credentials"}), true),
+            ("/token", json!({"grant_type": "refresh_token"}), false),
+        ];
+        for (target, body, expected) in cases {
+            let call = Call { method: "POST".into(), target: target.into(), body, ..Call::default() };
+            assert_eq!(is_read(&call), expected, "{call:?}");
+        }
+    }
 }
