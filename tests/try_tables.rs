@@ -26,12 +26,18 @@ send(b"", b"\0\3\0\0user\0postgres\0\0")
 "#;
 
 fn try_orders(schema: &str, work: &str) -> CommandOutput {
+    try_copies(schema, work, "--faults none -- JOB")
+}
+
+/// Runs `try` with these arguments, in which `JOB` is the command of the work.
+fn try_copies(schema: &str, work: &str, arguments: &str) -> CommandOutput {
     let project = TempProject::new();
     project.write("schema.py", format!("{CLIENT}sql({schema:?})\n"));
     project.write("job.py", format!("{CLIENT}{work}\n"));
     let python = &*crate::try_stores::PYTHON;
-    let mut command = project.command("try --faults none");
-    unwrapped(command.args(["--before", &format!("{python} -S schema.py"), "--", python, "-S", "job.py"]))
+    let words =
+        arguments.split(' ').flat_map(|it| if it == "JOB" { vec![python, "-S", "job.py"] } else { vec![it] });
+    unwrapped(project.command("try").args(["--before", &format!("{python} -S schema.py")]).args(words))
 }
 
 #[test]
@@ -55,4 +61,20 @@ sql("insert into vote default values")
 sql(f"update total set n = {sql('select count(*) from vote')}")"#;
     let report = try_orders(schema, work);
     assert!(!report.expect(1, &["no-lock:total"]).contains("the lock in"), "{}", report.stdout);
+}
+
+#[test]
+fn two_statements_deadlock_unless_they_write_their_rows_in_the_same_order() {
+    let schema = "create table item (id int primary key, n int); insert into item values (1, 0), (2, 0);
+        create function sell(a int, b int) returns int language sql as
+        'update item set n = n + 1 where id = a; update item set n = n + 1 where id = b returning n'";
+    let upsert = "insert into item values ({a}, 1), ({b}, 1) on conflict (id) do update set n = item.n + 1 returning n";
+    for statement in ["select sell({a}, {b})", upsert] {
+        let sell = |order: &str| {
+            let work = format!("a, b = {order}(sys.argv[1:])\nassert sql(f'{statement}')");
+            try_copies(schema, &work, "--faults none -- JOB 1 2 // JOB 2 1")
+        };
+        sell("list").expect(1, &["deadlock:failure", "two statements that run at the same time"]);
+        sell("sorted").expect(0, &["Tried"]);
+    }
 }

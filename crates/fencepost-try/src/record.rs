@@ -5,7 +5,7 @@ use crate::footprint::Touched;
 use crate::schedule::{Moment, Schedule};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
-use fencepost_wire::{Change, Fact, Statement};
+use fencepost_wire::{Change, Fact, Statement, StatementKind};
 use serde::{Deserialize, Serialize};
 
 /// Everything that a run did and left behind. Its times count from the start of the run.
@@ -100,6 +100,14 @@ pub struct Step {
     pub keys: Vec<KeyUse>,
     /// Whether the statement can be stopped between its work and its commit.
     pub can_hold_commit: bool,
+}
+
+impl Step {
+    /// Whether the step may write tables that it does not name, as the call of a stored function does.
+    pub fn is_function_call(&self) -> bool {
+        let Statement { kind, objects, .. } = &self.statement;
+        *kind == StatementKind::Write && objects.is_empty() && self.keys.is_empty() && self.server.is_some()
+    }
 }
 
 /// A Redis key before and after a command.

@@ -81,6 +81,8 @@ pub enum Variant {
     Plain,
     /// The next copy is held at this place too, until the first has finished or is blocked.
     SecondHold(Place),
+    /// The next copy is held at this place too. Then both statements run at once, and take turns row by row.
+    Lockstep(Place),
     /// The next copy does its work twice.
     Again,
     /// The pause ends as soon as the next copy has taken over.
@@ -94,6 +96,16 @@ pub enum Variant {
     AfterLease(Span),
     /// The others wait, and the fault hits the first of them instead of the copy that is stopped.
     Waiter,
+}
+
+impl Variant {
+    /// The place at which the next copy is held; `None` if it is not held.
+    pub const fn second_place(&self) -> Option<&Place> {
+        match self {
+            Variant::SecondHold(place) | Variant::Lockstep(place) | Variant::Third(place) => Some(place),
+            _ => None,
+        }
+    }
 }
 
 impl Serial {
@@ -173,6 +185,7 @@ impl fmt::Display for Schedule {
         match &overlap.variant {
             Variant::Plain => Ok(()),
             Variant::SecondHold(place) => write!(f, ":{place}"),
+            Variant::Lockstep(place) => write!(f, ":{place}:lockstep"),
             Variant::Again => f.write_str(":again"),
             Variant::TakenOver => f.write_str(":taken-over"),
             Variant::Waiting => f.write_str(":waiting"),

@@ -54,6 +54,12 @@ pub trait Contents: Debug {
     /// `shift`. Returns false if that is impossible, as after a change of the schema.
     fn restore(&mut self, server: &mut dyn Transport, shift: u32) -> io::Result<bool>;
 
+    /// Makes each statement wait briefly before each of the first rows that it writes, so that two statements take
+    /// turns. That cannot be undone, and is no change of the data. Returns false if the server cannot do it.
+    fn slow_down_writes(&mut self, _server: &mut dyn Transport) -> io::Result<bool> {
+        Ok(false)
+    }
+
     /// Forgets the connections and all that depends on them, because the server has restarted.
     fn reconnect(&mut self);
 }

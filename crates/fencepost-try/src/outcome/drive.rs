@@ -14,6 +14,8 @@ use std::io;
 
 /// The time that covers a few messages between a copy and its servers.
 const SLACK: Span = Span::from_millis(5);
+/// The time between the starts of two statements in lockstep. It is half of the delay for a row.
+const HEAD_START: Span = Span::from_micros(500);
 /// The time after which an attempt hangs, on top of its usual duration and its leases.
 const PATIENCE: Span = Span::from_secs(60);
 /// The time that a copy gets to react to a fault.
@@ -144,7 +146,10 @@ impl Driver<'_> {
         let others: Vec<usize> = (1..count).map(|distance| (copy + distance) % count).collect();
         let lead = others.first().map_or(Span::ZERO, |next| self.lead(*next));
         self.testbed.set_gate(copy, Some(Gate::At(overlap.place.clone())));
-        if let (Variant::SecondHold(place) | Variant::Third(place), Some(next)) = (variant, others.first()) {
+        if let Variant::Lockstep(_) = variant {
+            self.testbed.slow_down_writes()?;
+        }
+        if let (Some(place), Some(next)) = (variant.second_place(), others.first()) {
             self.testbed.set_gate(*next, Some(Gate::At(place.clone())));
         }
         self.testbed.begin(copy)?;
@@ -173,10 +178,13 @@ impl Driver<'_> {
             self.kill_waiter(*first, *last)?;
         }
         self.resume(copy)?;
-        if let (Variant::SecondHold(_) | Variant::Third(_), Some(next)) = (variant, others.first()) {
+        if let (Some(_), Some(next)) = (variant.second_place(), others.first()) {
             // A third attempt is only an extra: if the next copy does not take over, the lock has held.
             self.testbed.record.is_reached &= self.testbed.is_held(*next) || fault.is_some();
-            self.until_blocked(copy, |_| false)?;
+            match variant {
+                Variant::Lockstep(_) => self.testbed.wait(HEAD_START)?,
+                _ => self.until_blocked(copy, |_| false)?,
+            }
             if fault.is_some() && !self.testbed.is_working(copy) {
                 self.testbed.begin(copy)?;
                 self.until_blocked(copy, |_| false)?;
@@ -259,7 +267,9 @@ impl Driver<'_> {
     /// Lets a copy work while the first one stands still.
     fn overtake(&mut self, copy: usize, overlap: &Overlap) -> io::Result<()> {
         match overlap.variant {
-            Variant::Plain | Variant::SecondHold(_) | Variant::Waiter => self.until_blocked(copy, |_| false),
+            Variant::Plain | Variant::SecondHold(_) | Variant::Lockstep(_) | Variant::Waiter => {
+                self.until_blocked(copy, |_| false)
+            }
             Variant::Third(_) => {
                 self.until_blocked(copy, |_| false)?;
                 if self.testbed.is_held(copy) {

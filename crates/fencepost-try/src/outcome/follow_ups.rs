@@ -47,7 +47,8 @@ pub(super) fn follow_ups(run: &RunRecord, reference: &Reference) -> Vec<Schedule
             let mut holds = origin.second_holds();
             let late: Vec<_> = origin.late_waiters().into_iter().filter(|it| !holds.contains(it)).collect();
             holds.extend(late);
-            [again.into_iter().collect(), holds, origin.with_waiter(), origin.in_store()].concat()
+            [again.into_iter().collect(), holds, origin.locksteps(), origin.with_waiter(), origin.in_store()]
+                .concat()
         }
         (Some(pause @ InjectedFault::Pause(_)), Variant::TakenOver) if removal.is_some() => {
             origin.third_attempt(pause).into_iter().collect()
@@ -84,6 +85,26 @@ impl Origin<'_> {
             has_met |= !objects.is_disjoint(shared) && (is_same(step) || !sends_same);
         }
         schedules
+    }
+
+    /// Runs the held statement at the same time as one of the next copy, if each writes in several steps. They may take
+    /// their locks in different orders, and no hold between two statements would show that.
+    fn locksteps(&self) -> Vec<Schedule> {
+        let is_compound =
+            |step: &&Step| step.count == 1 && (step.is_function_call() || rows_written(step) > 1);
+        let mut rest = self.run.steps(0).filter(|(index, _)| *index > self.resumed).map(|(_, step)| step);
+        let held = rest.find(|it| place(self.overlap.place.copy, it, Moment::Before) == self.overlap.place);
+        let Some(held) = held.filter(is_compound) else { return Vec::new() };
+        let may_collide = |step: &&Step| {
+            let is_same = step.statement.text == held.statement.text && !held.statement.text.contains('…');
+            step.is_function_call()
+                || held.is_function_call()
+                || !is_same && !objects(step).is_disjoint(&objects(held))
+        };
+        let meanwhile = self.run.steps(1).filter(|(index, _)| *index < self.resumed).map(|(_, step)| step);
+        let rivals =
+            meanwhile.filter(|step| step.server == held.server).filter(is_compound).filter(may_collide);
+        rivals.map(|step| self.with(None, Variant::Lockstep(self.of_next(step)))).collect()
     }
 
     fn of_next(&self, step: &Step) -> Place {
@@ -153,6 +174,12 @@ impl Origin<'_> {
         let step = alone.events[self.reference.effects(alone, 0).first()?.index].step()?;
         Some(self.with(Some(pause), Variant::Third(self.of_next(step))))
     }
+}
+
+/// The number of rows that a statement wrote in tables, as far as its answer shows.
+fn rows_written(step: &Step) -> u64 {
+    let facts = step.facts.iter().filter(|_| step.keys.is_empty());
+    facts.map(|fact| if let Fact::Wrote { rows, .. } = fact { *rows } else { 0 }).sum()
 }
 
 /// A step with whether it can write, and the data that it uses. A commit uses the data of its transaction.

@@ -123,6 +123,7 @@ pub(super) fn needs(finding: &OutcomeFinding) -> String {
         (None, Variant::SecondHold(_)) => {
             "no fault, only an unlucky order in which each copy is late once".to_owned()
         }
+        (None, Variant::Lockstep(_)) => "no fault, only two statements that run at the same time".to_owned(),
         (None, Variant::Again) => "no fault, only an unlucky order of three attempts".to_owned(),
         (None, _) => format!("no fault, only an unlucky order: a delay of {} is enough", time(delay)),
         (Some(InjectedFault::SlowWork(_)), _) => {

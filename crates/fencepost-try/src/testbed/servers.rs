@@ -285,6 +285,15 @@ impl Testbed {
         Ok(true)
     }
 
+    /// Lets statements that run at the same time take turns, row by row, in each server that can do so.
+    pub fn slow_down_writes(&mut self) -> io::Result<()> {
+        for server in 0..self.servers.len() {
+            self.is_spent |=
+                self.ask(server, |contents, transport| contents.slow_down_writes(transport))? == Some(true);
+        }
+        Ok(())
+    }
+
     /// The changes of all servers' data in this run.
     pub(super) fn changes(&mut self) -> io::Result<Vec<Change>> {
         let mut all = Vec::new();

@@ -43,12 +43,6 @@ pub fn mark(event: &RunEvent) -> Option<String> {
     }
 }
 
-/// Whether a step may write tables that it does not name, as the call of a stored function does.
-pub fn is_function_call(step: &Step) -> bool {
-    let Statement { kind, objects, .. } = &step.statement;
-    *kind == StatementKind::Write && objects.is_empty() && step.keys.is_empty() && step.server.is_some()
-}
-
 /// The calls of stored functions in the open transaction of each connection. Their writes show only at the commit.
 #[derive(Default)]
 pub struct OpenCalls(BTreeMap<usize, Vec<Statement>>);
@@ -57,7 +51,7 @@ impl OpenCalls {
     /// Takes the next step of a copy. A commit that has written gets the names of its calls as its objects.
     pub fn follow(&mut self, step: &mut Step) {
         if !step.facts.iter().any(|fact| matches!(fact, Fact::Committed | Fact::RolledBack)) {
-            if is_function_call(step) {
+            if step.is_function_call() {
                 self.0.entry(step.connection).or_default().push(step.statement.clone());
             }
         } else if let Some(calls) = self.0.remove(&step.connection)

@@ -3,7 +3,7 @@
 //! The queue's data are those that a copy also uses when it has no work, and those that it writes in one statement
 //! with them. A stored function that it calls without work stands for the tables that the function writes.
 
-use super::events::{is_addition, is_change, is_function_call, written};
+use super::events::{is_addition, is_change, written};
 use super::trial::WorkerRun;
 use crate::outcome::locks::KnownLocks;
 use crate::outcome::parts::{Noise, PartKind};
@@ -26,7 +26,7 @@ pub fn of_job(run: &WorkerRun, [busy, idle, fresh]: [&[RunEvent]; 3]) -> BTreeSe
     // A commit reports all writes of its transaction, also those of the job's own statements.
     let is_commit = |step: &Step| step.statement.kind == StatementKind::Commit && step.keys.is_empty();
     let stated: BTreeSet<String> =
-        steps(busy).filter(|step| !is_commit(step) && !is_function_call(step)).flat_map(written).collect();
+        steps(busy).filter(|step| !is_commit(step) && !step.is_function_call()).flat_map(written).collect();
     loop {
         let joined = steps(busy).filter(|step| match &step.statement.objects[..] {
             calls @ [_, ..] if is_commit(step) => calls.iter().all(|call| queue.contains(call)),
@@ -88,7 +88,7 @@ fn steps(events: &[RunEvent]) -> impl Iterator<Item = &Step> {
 /// The tables, keys and stored functions that a step names or writes.
 fn named(step: &Step) -> impl Iterator<Item = String> {
     let objects = step.statement.objects.iter().flat_map(|name| [name.clone(), shape(name)]);
-    objects.chain(written(step)).chain(is_function_call(step).then(|| step.statement.name.clone()))
+    objects.chain(written(step)).chain(step.is_function_call().then(|| step.statement.name.clone()))
 }
 
 /// Whether a step of a fresh copy looks for work or registers the copy. Programs also read the user's tables at

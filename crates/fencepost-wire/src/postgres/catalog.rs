@@ -282,7 +282,8 @@ const SCHEMA: &str = "
             FROM pg_constraint c JOIN ns ON ns.oid = connamespace LEFT JOIN rel ON conrelid = rel.oid
         UNION ALL SELECT 'trigger', name, tgname,
                 concat_ws(' ', pg_get_triggerdef(t.oid), nullif(tgenabled, 'O'))
-            FROM rel JOIN pg_trigger t ON tgrelid = rel.oid WHERE NOT tgisinternal OR tgenabled <> 'O'
+            FROM rel JOIN pg_trigger t ON tgrelid = rel.oid
+            WHERE (NOT tgisinternal OR tgenabled <> 'O') AND tgname <> 'fencepost_delay'
         UNION ALL SELECT 'rule', name, rulename,
                 concat_ws(' ', pg_get_ruledef(r.oid), nullif(ev_enabled, 'O'))
             FROM rel JOIN pg_rewrite r ON ev_class = rel.oid

@@ -1,6 +1,6 @@
 //! Saves, compares and restores all databases of a PostgreSQL server.
 
-use super::catalog::{Database, Details, Lock};
+use super::catalog::{Database, Details, Lock, RELATIONS};
 use super::client::{Client, identifier, literal};
 use super::restore::{Script, Sequence, read_sequences};
 use crate::rows::{Record, Rows, fields};
@@ -41,6 +41,18 @@ const STATE: &str = "
     UNION ALL SELECT 'snapshot', pg_current_snapshot()::text, NULL, NULL
     UNION ALL SELECT 'lock', mode, database::text, relation::text FROM pg_locks
         WHERE locktype = 'relation' AND mode <> 'SIReadLock' AND pid IS DISTINCT FROM pg_backend_pid()";
+
+/// A trigger function that waits a millisecond for each row, during the first 20 ms of a statement. The catalog leaves
+/// out the triggers with this name.
+const DELAY: &str = "
+    CREATE FUNCTION pg_catalog.fencepost_delay() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+        PERFORM pg_sleep(0.001) WHERE clock_timestamp() < statement_timestamp() + '20 ms';
+        RETURN CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;
+    END $$";
+/// Lists the statements that add this trigger to each table.
+const DELAY_TRIGGERS: &str = "
+    SELECT format('CREATE TRIGGER fencepost_delay BEFORE INSERT OR UPDATE OR DELETE ON %s
+        FOR EACH ROW EXECUTE FUNCTION pg_catalog.fencepost_delay();', name) FROM rel WHERE relkind = 'r'";
 
 /// The row of the schema for a database or a role.
 fn schema_row(kind: &str, name: &str) -> String {
@@ -213,6 +225,15 @@ impl Contents for PostgresContents {
             survey = self.compare(server)?;
         }
         Ok(self.saved.accept_marks())
+    }
+
+    fn slow_down_writes(&mut self, server: &mut dyn Transport) -> io::Result<bool> {
+        for Database { client, .. } in self.cluster.databases.values() {
+            let triggers = client.query(server, &format!("{RELATIONS} {DELAY_TRIGGERS}"))?;
+            let triggers: String = triggers.concat().into_iter().flatten().collect();
+            client.query(server, &format!("{DELAY}; {triggers}"))?;
+        }
+        Ok(true)
     }
 
     fn reconnect(&mut self) {
