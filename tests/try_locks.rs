@@ -162,3 +162,9 @@ fn an_order_does_not_deliver_a_write_that_its_copy_has_timed_out_and_sent_again(
     let work = r#"until take; do sleep 0.1; done; n=$(ask "GET n"); sleep 0.3; write $((n + 1)); release"#;
     try_lock(write, work, "none").expect(0, &[]);
 }
+
+#[test]
+fn a_write_counts_although_its_copy_has_timed_out_and_ended() {
+    let add = r#"add() { printf "INCR n\r\n" >&3; read -rt 0.1 <&3 || exit 1; }"#;
+    try_lock(add, "add; sleep 0.3; add", "none").expect(0, &["Tried"]);
+}

@@ -148,8 +148,14 @@ impl Testbed {
         // The copy has timed out and sent the statement again. A copy that was merely late would have sent only one.
         let is_closed = !connection.socket.is_open();
         first.take_if(|it| is_closed && it.step.as_ref().is_some_and(|step| was_resent(&self.record, step)));
+        // A statement that arrives after its copy has given up still takes effect. Its answer has to be recorded first.
+        let closes = connection.waiting.iter().any(Option::is_none);
+        connection.waiting.retain(Option::is_some);
         for reply in std::mem::take(&mut connection.held_replies) {
             self.transmit(id, Message::Reply(reply));
+        }
+        if closes {
+            self.transmit(id, Message::Hangup);
         }
         if is_commit_held {
             let output = self.session(id).commit_held();
