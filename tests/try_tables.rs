@@ -78,3 +78,18 @@ fn two_statements_deadlock_unless_they_write_their_rows_in_the_same_order() {
         sell("sorted").expect(0, &["Tried"]);
     }
 }
+
+#[test]
+fn heartbeats_in_a_table_must_go_on_after_an_error() {
+    let schema = "create table lease as select now() as until; create table total as select 0 as n";
+    let work = r#"if not sql("update lease set until = now() + '2.5 s' where until <= now() returning 1"): sys.exit()
+n, beats = int(sql("select n from total")), True
+for _ in range(4):
+    time.sleep(1)
+    if beats and not sql("update lease set until = now() + '2.5 s' returning 1"): beats = GOES_ON
+sql(f"update total set n = {n} + 1")
+sql("update lease set until = now()")"#;
+    let run = |goes_on| try_copies(schema, &work.replace("GOES_ON", goes_on), "--faults error -- JOB");
+    run("False").expect(1, &["renewal-stopped:total", "one renewal that fails"]);
+    run("True").expect(0, &["Tried"]);
+}

@@ -195,6 +195,9 @@ fn broken_lock(run: &RunRecord, events: &[LockEvent], reference: &Reference) -> 
     Some(match run.schedule.fault() {
         _ if defect.is_some() => return defect,
         _ if expired.is_some() || is_timed => Explanation { cause: Cause::LeaseRanOut, index: None, margin },
+        Some(_) if defects::has_stopped_renewing(run, first, &reference.locks) => {
+            Cause::RenewalStopped.at(None)
+        }
         Some(_) => Cause::LockLost.at(Some(first.index)),
         None if first.kind == LockKind::Table && reference.locks.tables.contains(&first.lock) => {
             Cause::LockNotAtomic.at(Some(first.index))

@@ -1,10 +1,12 @@
 //! Recognises the defects of a lock itself, which must not pass as the weakness of every lease.
 
 use super::cause::{Cause, Explanation, objects};
+use super::drive::RETRIES;
 use super::locks::{KnownLocks, LockChange, LockEvent, LockKind};
 use super::reference::Reference;
+use crate::fault::InjectedFault;
 use crate::locks::round_lease;
-use crate::record::{Answer, RunRecord, Step};
+use crate::record::{Answer, Happening, RunEvent, RunRecord, Step};
 use crate::schedule::Variant;
 use fencepost_model::{Instant, Span};
 use fencepost_wire::{Fact, Failure};
@@ -121,6 +123,21 @@ pub(super) fn after_expiry(
         .then(|| Explanation { margin, ..cause.at(Some(index)) })
 }
 
+/// Whether an attempt has lost its lock in a table because it sent no renewal after a failure, although it was free to.
+pub(super) fn has_stopped_renewing(run: &RunRecord, lost: &LockEvent, locks: &KnownLocks) -> bool {
+    let own = run.events[..lost.index].iter().filter(|event| event.attempt == lost.attempt);
+    let mut rest =
+        own.skip_while(|it| !matches!(it.what, Happening::Fault(InjectedFault::Error | InjectedFault::Cut)));
+    let Some(failure) = rest.next() else { return false };
+    let goes_on = |event: &RunEvent| match &event.what {
+        Happening::Step(step) => {
+            step.sent > failure.at + RETRIES && locks.renewals.contains(&step.statement.name)
+        }
+        what => matches!(what, Happening::Held { .. }),
+    };
+    lost.kind == LockKind::Table && !locks.renewals.is_empty() && !rest.any(goes_on)
+}
+
 /// Whether the copy of this attempt, when it works alone, renews its lock with this statement just before a write.
 /// Then it waits for the answer, which a renewal in the background does not.
 fn checks_before_write(run: &RunRecord, attempt: usize, renewal: &Step, reference: &Reference) -> bool {
@@ -151,7 +168,8 @@ fn outlasts_lease(run: &RunRecord, attempt: usize, reference: &Reference) -> Opt
 pub(super) fn is_renewal(run: &RunRecord, event: &LockEvent) -> bool {
     let mut before =
         run.events[event.index].step().into_iter().flat_map(|it| &it.keys).flat_map(|it| &it.before);
-    matches!(event.change, LockChange::Renewed { .. }) && before.any(|value| value.expires.is_some())
+    matches!(event.change, LockChange::Renewed { .. })
+        && (event.kind == LockKind::Table || before.any(|value| value.expires.is_some()))
 }
 
 /// Explains the work of an attempt that was never granted the lock. `refusal` is its first try, and `write` the

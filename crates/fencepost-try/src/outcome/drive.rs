@@ -21,7 +21,7 @@ const PATIENCE: Span = Span::from_secs(60);
 /// The time that a copy gets to react to a fault.
 const REACTION: Span = Span::from_secs(5);
 /// The time within which a client library repeats a failed command by itself.
-const RETRIES: Span = Span::from_millis(500);
+pub(super) const RETRIES: Span = Span::from_millis(500);
 /// Longer waits are skipped by setting the clocks, because idle servers and services cost time too.
 pub(super) const LONGEST_WAIT: Span = Span::from_secs(60);
 /// A copy that takes longer than this to send its first statement is started early.

@@ -19,7 +19,7 @@ pub struct Effect {
 
 /// The effects of an attempt, in their order.
 pub fn of(run: &RunRecord, attempt: usize, locks: &KnownLocks) -> Vec<Effect> {
-    let (mut effects, mut open) = (Vec::new(), BTreeMap::<usize, Effect>::new());
+    let (mut effects, mut open) = (Vec::<Effect>::new(), BTreeMap::<usize, Effect>::new());
     for (index, event) in run.events.iter().enumerate().filter(|(_, event)| event.attempt == attempt) {
         let single =
             |statement: &str, parts| Effect { index, statements: [statement.to_owned()].into(), parts };
@@ -41,6 +41,10 @@ pub fn of(run: &RunRecord, attempt: usize, locks: &KnownLocks) -> Vec<Effect> {
         }
         for fact in &step.facts {
             match fact {
+                // The number of heartbeats depends on the time, and says nothing about the work.
+                Fact::Wrote { object, .. }
+                    if locks.renewals.contains(name)
+                        && effects.iter().any(|it| it.parts.contains(object)) => {}
                 Fact::Wrote { object, .. } => {
                     let effect = open.entry(step.connection).or_default();
                     effect.statements.insert(name.clone());

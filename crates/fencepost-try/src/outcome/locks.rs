@@ -16,6 +16,8 @@ pub struct KnownLocks {
     data_tables: BTreeSet<String>,
     /// The lock tables in which the work updates a row and then deletes it, as with a job or a single-use token.
     pub consumed: BTreeSet<String>,
+    /// The names of the statements that renew a lock in a table.
+    pub renewals: BTreeSet<String>,
     /// Whether keys with an expiry count as data. They do if the program writes nothing else.
     pub counts_expiring: bool,
 }
@@ -83,6 +85,11 @@ impl KnownLocks {
             {
                 locks.consumed.insert(table.clone());
             }
+            // In a table with data, only a statement that repeats itself is a heartbeat. Others may record progress.
+            let is_heartbeat =
+                |name: &str| !locks.data_tables.contains(&table) || own.windows(2).any(|it| it == [name; 2]);
+            let between = own[1..].iter().filter(|name| own.last() != Some(name) && is_heartbeat(name));
+            locks.renewals.extend(between.map(|name| (*name).to_owned()));
             locks.tables.insert(table);
         }
         locks
@@ -119,7 +126,9 @@ impl KnownLocks {
                     Fact::Granted { lock, is_row: false } => tracker.grant(lock, LockKind::Named, None),
                     Fact::Refused { lock } => tracker.push(lock, LockKind::Named, LockChange::Refused),
                     Fact::Released { lock } => tracker.release(lock),
-                    Fact::Wrote { object, .. } if self.tables.contains(object) => tracker.table(object),
+                    Fact::Wrote { object, .. } if self.tables.contains(object) => {
+                        tracker.table(object, self.renewals.contains(&step.statement.name))
+                    }
                     Fact::Unmatched { .. } | Fact::Failed { kind: Failure::Duplicate, .. } => {
                         let tables = step.statement.objects.iter().filter(|it| self.tables.contains(*it));
                         tables.for_each(|table| tracker.refuse(table, LockKind::Table));
@@ -284,8 +293,12 @@ impl Tracker {
         self.push(lock, kind, LockChange::Released);
     }
 
-    fn table(&mut self, table: &str) {
-        if self.believes(table) { self.release(table) } else { self.grant(table, LockKind::Table, None) }
+    fn table(&mut self, table: &str, is_renewal: bool) {
+        match self.believes(table) {
+            true if is_renewal => self.push(table, LockKind::Table, LockChange::Renewed { expires: None }),
+            true => self.release(table),
+            false => self.grant(table, LockKind::Table, None),
+        }
     }
 
     fn key(&mut self, key: &KeyUse) {

@@ -31,6 +31,8 @@ struct Site<'a> {
     is_needed_renewal: bool,
     /// Whether the statement renews a lease, and an effect is still to come.
     is_renewal: bool,
+    /// The time from the first renewal of a lock in a table to the last effect elsewhere; `None` for other statements.
+    work_after_renewal: Option<Span>,
     /// Whether the statement before this one was an effect or took a lock.
     follows_change: bool,
     is_last: bool,
@@ -91,6 +93,7 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
         let renewals: Vec<usize> =
             events.iter().filter(|it| defects::is_renewal(run, it)).map(|event| event.index).collect();
         let last_effect = effects.last().map(|effect| run.events[effect.index].at);
+        let last_work = effects.iter().rfind(|effect| effect.parts.is_disjoint(&reference.locks.tables));
         for (position, (index, step)) in steps.iter().copied().enumerate() {
             let previous = position.checked_sub(1).map(|previous| steps[previous]);
             let held = locks::held(events.iter().copied().filter(|event| event.index < index));
@@ -108,6 +111,9 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
                 is_needed_renewal: renewals.first() == Some(&index)
                     && held.iter().any(|lock| lock.expires().is_some_and(|end| Some(end) < last_effect)),
                 is_renewal: renewals.contains(&index) && effects.iter().any(|effect| effect.index > index),
+                work_after_renewal: last_work
+                    .filter(|it| renewals.first() == Some(&index) && step.keys.is_empty() && it.index > index)
+                    .map(|it| run.events[it.index].at.since(step.sent)),
                 follows_change: previous.is_some_and(|(index, _)| is_effect(index) || is_grant(index)),
                 is_last: position + 1 == steps.len(),
                 holds_lock: !held.is_empty(),
@@ -168,7 +174,8 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
     }
     let lease = site.leases.last().copied();
     for (fault, is_useful) in [(Error, site.is_renewal), (Cut, site.is_needed_renewal)] {
-        let lease = lease.filter(|_| is_useful);
+        // The end of a lease in a table cannot be seen, so the next copy begins shortly before the end of the work.
+        let lease = lease.filter(|_| is_useful).or(site.work_after_renewal.map(|rest| Span(rest.0 / 10 * 9)));
         all.extend(lease.map(|lease| site.overlap(Before, Some(fault), Variant::AfterLease(lease))));
     }
     let step =
