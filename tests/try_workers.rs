@@ -271,6 +271,14 @@ fn a_late_copy_fires_a_tick_again_unless_the_lock_names_the_tick() {
 }
 
 #[test]
+fn a_leader_must_get_its_lock_and_its_expiry_in_one_step() {
+    let program = LEADER.replace("if has('for-ever') else", "if has('two-steps') else");
+    let leader = |flags| run(&project(&program), &["--effect", "fired", "--faults", "kill"], flags);
+    leader("w.py checks two-steps").expect(1, &["no-leader:after-kill", "EXPIRE leader"]);
+    leader("w.py checks").expect(0, &["ticks are skipped"]);
+}
+
+#[test]
 fn long_sweep_two_leaders_and_no_leader_are_found() {
     let leader = |flags: &str, faults| {
         run(&project(LEADER), &["--effect", "fired", "--faults", faults], &format!("w.py {flags}"))

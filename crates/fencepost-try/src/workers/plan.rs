@@ -9,7 +9,7 @@ use super::job::{Job, SLEEP};
 use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
 use crate::fault::InjectedFault;
 use crate::outcome::plan;
-use crate::record::{Answer, Happening, RunEvent, Step};
+use crate::record::{Answer, Condition, Happening, RunEvent, Step};
 use crate::schedule::{Moment, Place};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
@@ -48,7 +48,8 @@ struct Spots {
 
 /// All runs that are known in advance, in the order of the bad luck that they need.
 pub fn trials(job: &Job, lengths: Lengths) -> Vec<Trial> {
-    let Spots { pauses, kills, mut deployments } = spots(job);
+    let Spots { pauses, mut kills, mut deployments } = spots(job);
+    kills.extend(late_expiries(job));
     deployments.extend(idle_copies(job).map(|copy| Spot::Time { copy, at: IDLE_DEPLOYMENT }));
     // In a backlog, the work of the others on other jobs may look like a takeover.
     let has_backlog = !job.is_periodic() && job.effects(&job.source.record.events).len() > job.kinds.len();
@@ -67,6 +68,31 @@ pub fn trials(job: &Job, lengths: Lengths) -> Vec<Trial> {
         .chain(slow_clients(job))
         .filter(|trial| names.insert(trial.to_string()))
         .collect()
+}
+
+/// The spots at which a copy has taken a key, and not yet given it its expiry. They may lie before the job, as in an
+/// election. A key that a kill leaves there stays for ever.
+fn late_expiries(job: &Job) -> Vec<Spot> {
+    let record = &job.source.record;
+    let (mut taken, mut spots) = (BTreeSet::new(), BTreeMap::new());
+    for event in record.events.iter().take_while(|event| event.at <= job.end()) {
+        let copy = record.attempts[event.attempt].copy;
+        let Some(step) = event.step().filter(|_| !job.clients.contains(&copy)) else { continue };
+        for key in &step.keys {
+            match [&key.before, &key.after].map(|value| value.as_ref().map(|it| it.expires.is_some())) {
+                [None, Some(false)] if key.condition != Condition::None => {
+                    taken.insert((copy, &key.name));
+                }
+                [Some(false), Some(true)] if taken.contains(&(copy, &key.name)) => {
+                    spots
+                        .entry(&step.statement.name)
+                        .or_insert_with(|| plan::place(copy, step, Moment::Before));
+                }
+                _ => {}
+            }
+        }
+    }
+    spots.into_values().map(Spot::Statement).collect()
 }
 
 /// Pauses each client between two reads that follow each other directly, until the job has ended.
