@@ -28,6 +28,7 @@ def call(key):
 const QUEUE: &str = r#"
 if has("add"):
     ask("RPUSH q:jobs 1")
+    if has("listed"): ask("RPUSH q:new 1")
     while reads := has("status") and sys.argv[-1].split(","):
         status = {key: ask(f"EXISTS {key}") == "1" for key in reads}
         status["q:jobs"] or sys.exit(0 if status["paid:1"] else "the job is lost")
@@ -43,12 +44,14 @@ while not stopping:
     if job and has("abort") and ask("GET q:lease"):
         ask("SET q:aborted 1 EX 99"); ask("DEL q:jobs")
     polls += 1
+    if has("listed"): ask("LLEN q:new")
     if has("peer") and polls == 9 and ask("PUBLISH peers 1") == "2": ask("DEL q:lease")
     if has("beats"): ask("SET q:beat 1 EX 99")
     if has("counts") and polls == int(sys.argv[-1]) and not ask("GET q:overlooked"): ask("DEL q:lease")
     if not job or not has("no-claim") and not ask(f"SET q:lease {me} NX EX {lease}"):
         time.sleep(15)
         continue
+    if has("listed"): ask("LPOP q:new")
     print("start", job)
     for _ in range(10 if has("long") else 0):
         time.sleep(10)
@@ -178,8 +181,10 @@ fn long_sweep_the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
     assert!(text.contains("Tried") && !text.contains("survives a second run"), "{text}");
     queue("pop timeout", &["--faults", "pause"])
         .expect(1, &["job-lost:after-pause", "Needs a pause of 179 s"]);
-    let text = queue("peer", &["--faults", "pause,kill"]).expect(1, &["may have hidden its second run"]);
-    assert!(!text.contains("job-lost"), "{text}");
+    for flags in ["peer", "peer listed"] {
+        let text = queue(flags, &["--faults", "pause,kill"]).expect(1, &["may have hidden its second run"]);
+        assert!(!text.contains("job-lost"), "{text}");
+    }
     queue("pop", &kill).expect(1, &["not done within 24 hours", "at most once", "job-lost:after-kill"]);
     queue("mark-first", &kill).expect(1, &["POST pay.test/charges was never sent", "half-done:after-kill"]);
     queue("call", &kill).expect(1, &["POST pay.test/charges was sent again", "not-idempotent"]);

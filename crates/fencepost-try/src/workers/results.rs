@@ -149,13 +149,14 @@ impl WorkerResults {
 
     /// Whether the job is still stored after this kill, and another copy has run it during a later pause. The rescue may
     /// need a leader, whose lease each leap ends.
-    fn is_rescued_in_pause(&self, Judged { run, .. }: &Judged) -> bool {
+    fn is_rescued_in_pause(&self, Judged { run, verdict, .. }: &Judged) -> bool {
         let is_later_rescue = |it: &Judged| {
             it.pause().is_some() && it.is_taken_from_victim() && it.run.struck_at() >= run.struck_at()
         };
         run.fault.is_some()
             && run.resumed.is_none()
-            && run.record.changes.iter().all(|change| change.removed.len() <= change.added.len())
+            && (verdict.is_still_queued
+                || run.record.changes.iter().all(|change| change.removed.len() <= change.added.len()))
             && self.runs.iter().any(is_later_rescue)
     }
 
