@@ -74,14 +74,20 @@ impl Answers<'_> {
         Answer { short: time.trim_end_matches('.').to_owned(), detail: detail.to_owned(), finding }
     }
 
+    /// The length of each pause that doubles the work, in the order of the findings.
     fn pause(&self) -> Answer {
-        let Some((index, finding)) = self.findings("pause").find(|(_, it)| it.is_harm && !is_loss(it)) else {
-            return self.otherwise("none", "pause");
+        let doubling = || self.findings("pause").filter(|(_, it)| it.is_harm && !is_loss(it));
+        let Some(first) = doubling().next() else { return self.otherwise("none", "pause") };
+        let length = |(_, finding): (usize, &Finding)| {
+            let needs = finding.after.concat();
+            between(&needs, "a pause of ", ",")
+                .unwrap_or_default()
+                .split(' ')
+                .take(2)
+                .collect::<Vec<_>>()
+                .join(" ")
         };
-        let needs = finding.after.concat();
-        let words: Vec<&str> =
-            between(&needs, "a pause of ", ",").unwrap_or_default().split(' ').take(2).collect();
-        Self::from(&words.join(" "), (index, finding))
+        Self::from(&doubling().map(length).collect::<Vec<_>>().join(", or elsewhere "), first)
     }
 
     fn deployment(&self) -> Answer {
