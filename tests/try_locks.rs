@@ -168,3 +168,18 @@ fn a_write_counts_although_its_copy_has_timed_out_and_ended() {
     let add = r#"add() { printf "INCR n\r\n" >&3; read -rt 0.1 <&3 || exit 1; }"#;
     try_lock(add, "add; sleep 0.3; add", "none").expect(0, &["Tried"]);
 }
+
+#[test]
+fn a_waiter_must_take_the_lock_once_it_is_free() {
+    let only_waits = r#"acquire() { take || until [ "$(ask "EXISTS lock")" = :0 ]; do sleep 0.5; done; }"#;
+    tell_apart([only_waits, ""], &format!("acquire; {ADD}; release"), "none", "result-ignored:n")
+        .expect(1, &["three attempts"]);
+}
+
+#[test]
+fn an_error_is_no_grant() {
+    let fails_open = r#"take() { [[ "$(ask "SET lock $me NX PX 1000")" = [+-]* ]]; }"#;
+    let work = format!("for _ in 1 2; do acquire; {ADD}; release; done");
+    let found = tell_apart([fails_open, ""], &work, "error", "result-ignored:n");
+    assert!(!found.stdout.contains("-before-"), "{}", found.stdout);
+}

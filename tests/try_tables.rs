@@ -93,3 +93,13 @@ sql("update lease set until = now()")"#;
     run("False").expect(1, &["renewal-stopped:total", "one renewal that fails"]);
     run("True").expect(0, &["Tried"]);
 }
+
+#[test]
+fn a_lock_in_the_script_of_a_migration_is_not_blamed() {
+    let schema = "create table version (n int primary key); create table item (id int)";
+    let work = r#"if not sql("select n from version"):
+    committed("lock table item; alter table item add if not exists name text")
+    assert sql("insert into version values (1) returning n")"#;
+    let text = try_orders(schema, work).expect(1, &["no-lock:failure"]);
+    assert!(!text.contains("-before-"), "{text}");
+}

@@ -83,6 +83,8 @@ pub enum Variant {
     SecondHold(Place),
     /// The next copy is held at this place too. Then both statements run at once, and take turns row by row.
     Lockstep(Place),
+    /// The next copy waits for the first, and is then held at this place while the first does its work again.
+    AfterWait(Place),
     /// The next copy does its work twice.
     Again,
     /// The pause ends as soon as the next copy has taken over.
@@ -102,7 +104,10 @@ impl Variant {
     /// The place at which the next copy is held; `None` if it is not held.
     pub const fn second_place(&self) -> Option<&Place> {
         match self {
-            Variant::SecondHold(place) | Variant::Lockstep(place) | Variant::Third(place) => Some(place),
+            Variant::SecondHold(place)
+            | Variant::Lockstep(place)
+            | Variant::AfterWait(place)
+            | Variant::Third(place) => Some(place),
             _ => None,
         }
     }
@@ -186,6 +191,7 @@ impl fmt::Display for Schedule {
             Variant::Plain => Ok(()),
             Variant::SecondHold(place) => write!(f, ":{place}"),
             Variant::Lockstep(place) => write!(f, ":{place}:lockstep"),
+            Variant::AfterWait(place) => write!(f, ":{place}:again"),
             Variant::Again => f.write_str(":again"),
             Variant::TakenOver => f.write_str(":taken-over"),
             Variant::Waiting => f.write_str(":waiting"),

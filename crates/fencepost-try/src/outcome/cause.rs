@@ -10,7 +10,7 @@ use crate::fault::InjectedFault;
 use crate::record::{RunRecord, Step};
 use crate::schedule::{Schedule, Variant};
 use fencepost_model::Span;
-use fencepost_wire::{Fact, Failure, shape};
+use fencepost_wire::{Fact, Failure, StatementKind, shape};
 use std::collections::BTreeSet;
 
 /// The reason for damage. Each has its own cure.
@@ -96,7 +96,7 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
     let step_where =
         |is_wanted: &dyn Fn(&Step) -> bool| run.events.iter().position(|it| it.step().is_some_and(is_wanted));
     let deadlock = step_where(&|step| has_deadlock(&step.facts));
-    let mut events = reference.locks.events(run);
+    let mut events = guarding_locks(run, reference);
     if run.schedule.fault().is_none() {
         // If an order is enough for two copies to use one row up, its first update was never a lock.
         events.retain(|event| !reference.locks.consumed.contains(&event.lock));
@@ -165,6 +165,18 @@ pub fn explain(run: &RunRecord, symptom: &Symptom, reference: &Reference) -> Exp
     }
 }
 
+/// The events of the locks that are meant to guard the work. A lock on a table that is only ever taken by a statement
+/// that writes, such as the script of a migration, guards nothing but that statement.
+fn guarding_locks(run: &RunRecord, reference: &Reference) -> Vec<LockEvent> {
+    let events = reference.locks.events(run);
+    let only_locks = |it: &&LockEvent| {
+        it.is_grant()
+            && run.events[it.index].step().is_some_and(|step| step.statement.kind != StatementKind::Write)
+    };
+    let guards: BTreeSet<String> = events.iter().filter(only_locks).map(|event| event.lock.clone()).collect();
+    events.into_iter().filter(|event| event.kind != LockKind::Row || guards.contains(&event.lock)).collect()
+}
+
 /// Whether a call was repeated by an overlap alone: nothing has failed, and no attempt has made it a second time.
 fn is_race(run: &RunRecord, call: &str, reference: &Reference) -> bool {
     let calls = |run: &RunRecord, attempt: usize| {
@@ -225,19 +237,23 @@ fn late_write(
     reference.effects(run, event.attempt).iter().find(is_late).map(|effect| effect.index)
 }
 
-/// Finds an attempt that writes although it found the lock taken and never got it, with the index of that write.
+/// Finds an attempt that writes although it has asked for the lock in vain, with the index of that write.
 fn unlocked_work(
     run: &RunRecord,
     events: &[LockEvent],
     damaged: Option<&String>,
     reference: &Reference,
 ) -> Option<(usize, Explanation)> {
-    (0..run.attempts.len()).find_map(|attempt| {
-        let own = || events.iter().filter(move |event| event.attempt == attempt);
-        let refusal = own().find(|event| event.change == LockChange::Refused)?;
+    let own = |attempt: usize| events.iter().filter(move |event| event.attempt == attempt);
+    let failed = defects::failed_acquire(run, reference);
+    let refusals =
+        (0..run.attempts.len()).filter_map(|it| own(it).find(|event| event.change == LockChange::Refused));
+    failed.iter().chain(refusals).find_map(|refusal| {
         let write = late_write(run, refusal, damaged, reference)?;
-        let is_granted = own().any(|event| event.is_grant() && event.kind != LockKind::Row);
-        (!is_granted).then(|| (write, defects::without_grant(run, events, refusal, write, reference)))
+        let mut grants = own(refusal.attempt).filter(|event| event.is_grant() && event.kind != LockKind::Row);
+        // An attempt may take the lock for other pieces of its work.
+        let is_unlocked = grants.next().is_none() || defects::lacks_usual_lock(run, write, reference);
+        is_unlocked.then(|| (write, defects::without_grant(run, events, refusal, write, reference)))
     })
 }
 
@@ -269,7 +285,7 @@ fn misused_lock(
     let takes_lock = |copy: usize| {
         reference
             .led_by(copy)
-            .flat_map(|run| reference.locks.events(run))
+            .flat_map(|run| guarding_locks(run, reference))
             .any(|it| it.attempt == 0 && it.is_grant() && !reference.locks.consumed.contains(&it.lock))
     };
     for attempt in attempts.clone().filter(|attempt| takes_lock(run.attempts[*attempt].copy)) {

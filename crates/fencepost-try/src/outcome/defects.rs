@@ -2,7 +2,7 @@
 
 use super::cause::{Cause, Explanation, objects};
 use super::drive::RETRIES;
-use super::locks::{KnownLocks, LockChange, LockEvent, LockKind};
+use super::locks::{self, KnownLocks, LockChange, LockEvent, LockKind};
 use super::reference::Reference;
 use crate::fault::InjectedFault;
 use crate::locks::round_lease;
@@ -126,8 +126,7 @@ pub(super) fn after_expiry(
 /// Whether an attempt has lost its lock in a table because it sent no renewal after a failure, although it was free to.
 pub(super) fn has_stopped_renewing(run: &RunRecord, lost: &LockEvent, locks: &KnownLocks) -> bool {
     let own = run.events[..lost.index].iter().filter(|event| event.attempt == lost.attempt);
-    let mut rest =
-        own.skip_while(|it| !matches!(it.what, Happening::Fault(InjectedFault::Error | InjectedFault::Cut)));
+    let mut rest = own.skip_while(|it| !is_failure(it));
     let Some(failure) = rest.next() else { return false };
     let goes_on = |event: &RunEvent| match &event.what {
         Happening::Step(step) => {
@@ -172,7 +171,44 @@ pub(super) fn is_renewal(run: &RunRecord, event: &LockEvent) -> bool {
         && (event.kind == LockKind::Table || before.any(|value| value.expires.is_some()))
 }
 
-/// Explains the work of an attempt that was never granted the lock. `refusal` is its first try, and `write` the
+/// Whether the effect with this index is made without a lock, although its copy holds one for it when it works alone.
+pub(super) fn lacks_usual_lock(run: &RunRecord, index: usize, reference: &Reference) -> bool {
+    let is_locked = |run: &RunRecord, index: usize| {
+        let (events, attempt) = (reference.locks.events(run), run.events[index].attempt);
+        let own =
+            events.iter().filter(|it| it.attempt == attempt && it.index < index && it.kind != LockKind::Row);
+        !locks::held(own).is_empty()
+    };
+    let attempt = run.events[index].attempt;
+    let effect = reference.effects(run, attempt).into_iter().find(|effect| effect.index == index);
+    let Some((effect, alone)) = effect.zip(reference.led_by(run.attempts[attempt].copy).next()) else {
+        return false;
+    };
+    let usual = reference.effects(alone, 0).into_iter().find(|it| it.statements == effect.statements);
+    !is_locked(run, index) && usual.is_some_and(|usual| is_locked(alone, usual.index))
+}
+
+/// The error or broken connection that met the first attempt as it asked for its lock, in the form of a refusal.
+pub(super) fn failed_acquire(run: &RunRecord, reference: &Reference) -> Option<LockEvent> {
+    let place = &run.schedule.overlap()?.place;
+    let alone = reference.led_by(place.copy).next()?;
+    let is_hit = |step: &Step| (&step.statement.name, step.count) == (&place.name, place.count);
+    let (usual, _) = alone.steps(0).find(|(_, step)| is_hit(step))?;
+    let grant = reference
+        .locks
+        .events(alone)
+        .into_iter()
+        .find(|it| it.index == usual && it.is_grant() && it.kind != LockKind::Row)?;
+    let fault = run.events.iter().position(is_failure)?;
+    let index = run.steps(0).find(|(_, step)| is_hit(step)).map_or(fault, |(index, _)| index.max(fault));
+    Some(LockEvent { index, change: LockChange::Refused, ..grant })
+}
+
+const fn is_failure(event: &RunEvent) -> bool {
+    matches!(event.what, Happening::Fault(InjectedFault::Error | InjectedFault::Cut))
+}
+
+/// Explains the work of an attempt that was not granted the lock. `refusal` is its first try, and `write` the
 /// index of its late write.
 pub(super) fn without_grant(
     run: &RunRecord,

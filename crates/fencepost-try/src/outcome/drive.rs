@@ -179,23 +179,32 @@ impl Driver<'_> {
         }
         self.resume(copy)?;
         if let (Some(_), Some(next)) = (variant.second_place(), others.first()) {
-            // A third attempt is only an extra: if the next copy does not take over, the lock has held.
-            self.testbed.record.is_reached &= self.testbed.is_held(*next) || fault.is_some();
-            match variant {
-                Variant::Lockstep(_) => self.testbed.wait(HEAD_START)?,
-                _ => self.until_blocked(copy, |_| false)?,
-            }
-            if fault.is_some() && !self.testbed.is_working(copy) {
-                self.testbed.begin(copy)?;
-                self.until_blocked(copy, |_| false)?;
-            }
-            self.resume(*next)?;
+            self.pass_second_hold(copy, *next, variant)?;
         }
         self.finish_all()?;
         if *fault == Some(InjectedFault::Terminate) {
             self.testbed.kill(copy)?;
         }
         others.first().filter(|_| *variant != Variant::Waiter).map_or(Ok(()), |next| self.come_back(*next))
+    }
+
+    /// Lets the first copy work while the next one is held, and then lets that one go on.
+    fn pass_second_hold(&mut self, copy: usize, next: usize, variant: &Variant) -> io::Result<()> {
+        if let Variant::AfterWait(_) = variant {
+            self.reach(next)?;
+        }
+        // A third attempt is only an extra: if the next copy does not take over, the lock has held.
+        let has_third = matches!(variant, Variant::Third(_) | Variant::AfterWait(_));
+        self.testbed.record.is_reached &= self.testbed.is_held(next) || has_third;
+        match variant {
+            Variant::Lockstep(_) => self.testbed.wait(HEAD_START)?,
+            _ => self.until_blocked(copy, |_| false)?,
+        }
+        if has_third && !self.testbed.is_working(copy) {
+            self.testbed.begin(copy)?;
+            self.until_blocked(copy, |_| false)?;
+        }
+        self.resume(next)
     }
 
     /// Injects the fault of a copy that has reached its place. `lead` is the time that the next copy takes to start.
@@ -267,9 +276,11 @@ impl Driver<'_> {
     /// Lets a copy work while the first one stands still.
     fn overtake(&mut self, copy: usize, overlap: &Overlap) -> io::Result<()> {
         match overlap.variant {
-            Variant::Plain | Variant::SecondHold(_) | Variant::Lockstep(_) | Variant::Waiter => {
-                self.until_blocked(copy, |_| false)
-            }
+            Variant::Plain
+            | Variant::SecondHold(_)
+            | Variant::Lockstep(_)
+            | Variant::AfterWait(_)
+            | Variant::Waiter => self.until_blocked(copy, |_| false),
             Variant::Third(_) => {
                 self.until_blocked(copy, |_| false)?;
                 if self.testbed.is_held(copy) {

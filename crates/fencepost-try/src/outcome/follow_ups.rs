@@ -1,6 +1,7 @@
 //! Chooses further schedules from what a harmless run has shown.
 
 use super::cause::objects;
+use super::defects;
 use super::locks::{self, LockChange};
 use super::plan::place;
 use super::reference::Reference;
@@ -46,7 +47,7 @@ pub(super) fn follow_ups(run: &RunRecord, reference: &Reference) -> Vec<Schedule
             let again = removal.filter(|index| *index < resumed).map(|_| origin.with(None, Variant::Again));
             let mut holds = origin.second_holds();
             let late: Vec<_> = origin.late_waiters().into_iter().filter(|it| !holds.contains(it)).collect();
-            holds.extend(late);
+            holds.extend(late.into_iter().chain(origin.unlocked_waiter()));
             [again.into_iter().collect(), holds, origin.locksteps(), origin.with_waiter(), origin.in_store()]
                 .concat()
         }
@@ -155,6 +156,16 @@ impl Origin<'_> {
         own.filter(|step| !stores::is_handshake(run, step))
             .map(|step| self.with(None, Variant::SecondHold(self.of_next(step))))
             .collect()
+    }
+
+    /// Holds a waiter that has seen the lock free, and works without taking it. Only a third attempt can meet it.
+    fn unlocked_waiter(&self) -> Option<Schedule> {
+        let Origin { run, reference, resumed, .. } = *self;
+        reference.effects(run, 0).last().filter(|effect| Some(effect.index) == self.held_step())?;
+        let mut effects = reference.effects(run, 1).into_iter().map(|effect| effect.index);
+        let write =
+            effects.find(|index| *index > resumed && defects::lacks_usual_lock(run, *index, reference))?;
+        Some(self.with(None, Variant::AfterWait(self.of_next(run.events[write].step()?))))
     }
 
     /// Pauses the first copy if it has kept the next from its work, because it may hold a lease in a store.

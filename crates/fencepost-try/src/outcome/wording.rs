@@ -124,7 +124,9 @@ pub(super) fn needs(finding: &OutcomeFinding) -> String {
             "no fault, only an unlucky order in which each copy is late once".to_owned()
         }
         (None, Variant::Lockstep(_)) => "no fault, only two statements that run at the same time".to_owned(),
-        (None, Variant::Again) => "no fault, only an unlucky order of three attempts".to_owned(),
+        (None, Variant::Again | Variant::AfterWait(_)) => {
+            "no fault, only an unlucky order of three attempts".to_owned()
+        }
         (None, _) => format!("no fault, only an unlucky order: a delay of {} is enough", time(delay)),
         (Some(InjectedFault::SlowWork(_)), _) => {
             format!("a pause of {shortest}, or work that takes that much longer")
