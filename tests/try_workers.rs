@@ -289,6 +289,8 @@ fn long_sweep_two_leaders_and_no_leader_are_found() {
         run(&project(LEADER), &["--effect", "fired", "--faults", faults], &format!("w.py {flags}"))
     };
     leader("plain", "pause").expect(1, &["two-leaders:after-pause"]);
+    let slow = project(&LEADER.replace("40", "400").replace("sleep(10)", "sleep(120)"));
+    run(&slow, &["--effect", "fired", "--faults", "pause"], "w.py").expect(1, &["two-leaders:after-pause"]);
     let checked = leader("checks", "pause").expect(1, &["lease-ran-out:after-pause"]);
     assert!(!checked.contains("two-leaders"), "{checked}");
     leader("for-ever", "kill").expect(1, &["did not go on within 24 hours", "no-leader:after-kill"]);

@@ -2,6 +2,7 @@
 
 use super::events::mark;
 use super::job::Job;
+use super::judge::REPEATS_OF_TWO_LEADERS;
 use super::pace::Pace;
 use super::session::{MINUTE, Session};
 use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
@@ -153,13 +154,26 @@ impl Driver<'_> {
         }
         session.pace = if job.is_periodic() { Pace::Quick } else { Pace::Hasty };
         let Some(ticks) = job.ticks.first() else { return outlast(session, job, end) };
-        let mut left = 2 * job.ticks.iter().map(|ticks| ticks.size).sum::<usize>() + 1;
-        session.watch(end.since(session.now()) + ticks.period.saturating_mul(3), |event| {
-            left = left.saturating_sub(job.effects(std::slice::from_ref(event)).len());
-            left == 0
-        })?;
-        session.wait(session.awake_until.since(session.now()).max(SLACK))
+        await_ticks(session, job, 2, end.since(session.now()) + ticks.period.saturating_mul(3))?;
+        // One repeat may be a late tick. Two leaders go on repeating each other.
+        if session.run.resumed.is_some()
+            && !ticks.repeats(&job.effects(&session.run.record.events)).is_empty()
+        {
+            let periods = ticks.period.saturating_mul(REPEATS_OF_TWO_LEADERS as u64);
+            await_ticks(session, job, 2 * REPEATS_OF_TWO_LEADERS, periods)?;
+        }
+        Ok(())
     }
+}
+
+/// Waits until more effects have come than this many ticks have, for at most `longest`.
+fn await_ticks(session: &mut Session, job: &Job, count: usize, longest: Span) -> io::Result<()> {
+    let mut left = count * job.ticks.iter().map(|ticks| ticks.size).sum::<usize>() + 1;
+    session.watch(longest, |event| {
+        left = left.saturating_sub(job.effects(std::slice::from_ref(event)).len());
+        left == 0
+    })?;
+    session.wait(session.awake_until.since(session.now()).max(SLACK))
 }
 
 /// Waits for late repeats until `end`. The first effect too many ends that.

@@ -13,7 +13,7 @@ use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Copies that repeat this many ticks of each other both lead.
-const REPEATS_OF_TWO_LEADERS: usize = 3;
+pub const REPEATS_OF_TWO_LEADERS: usize = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Damage {
