@@ -183,3 +183,13 @@ fn an_error_is_no_grant() {
     let found = tell_apart([fails_open, ""], &work, "error", "result-ignored:n");
     assert!(!found.stdout.contains("-before-"), "{}", found.stdout);
 }
+
+#[test]
+fn a_waiter_that_never_sleeps_outlasts_the_lease_of_a_dead_holder() {
+    let spin = |lease| {
+        format!(
+            r#"acquire() {{ until ask "SET lock $me NX {lease}" >/dev/null; [[ $answer = +* ]]; do :; done; }}"#
+        )
+    };
+    tell_apart([&spin(""), &spin("EX 20")], &format!("acquire; {ADD}; release"), "kill", "stuck-lock");
+}

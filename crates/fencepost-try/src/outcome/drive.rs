@@ -77,6 +77,7 @@ struct Driver<'a> {
 /// Runs a schedule on a testbed that has been reset for it.
 pub(super) fn drive(testbed: &mut Testbed, subject: &Subject, profile: &Profile) -> io::Result<RunRecord> {
     let schedule = testbed.record.schedule.clone();
+    testbed.expect_counts(&profile.pace.counts);
     let mut driver = Driver { testbed, subject, profile };
     match &schedule {
         Schedule::Together => driver.together()?,

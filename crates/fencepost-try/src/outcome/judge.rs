@@ -10,6 +10,7 @@ use super::stores;
 use crate::fault::InjectedFault;
 use crate::record::{Answer, Happening, RunRecord, Step};
 use crate::schedule::{Moment, Schedule, Serial, Variant};
+use crate::testbed::MAX_EVENTS;
 use fencepost_model::Span;
 use fencepost_wire::{Fact, Failure, shape};
 use std::collections::BTreeSet;
@@ -109,7 +110,13 @@ pub fn judge(run: &RunRecord, reference: &Reference) -> Result<RunVerdict, Vec<S
     let mut verdict = RunVerdict { symptoms: Vec::new(), unclear: run.troubles.clone() };
     verdict.symptoms.extend(failed_check(run, reference)?);
     verdict.symptoms.extend(repeated_jobs(run));
-    verdict.symptoms.extend(progress(run, reference));
+    if run.events.len() > MAX_EVENTS {
+        verdict
+            .unclear
+            .push(format!("a run ended early, after {MAX_EVENTS} statements; let it poll less for the test"));
+    } else {
+        verdict.symptoms.extend(progress(run, reference));
+    }
     if !matches!(run.schedule, Schedule::Serial(_)) {
         compare(run, reference, &mut verdict)?;
         verdict.symptoms.extend(failures(run, reference));

@@ -10,6 +10,7 @@ mod keys;
 mod leap;
 mod network;
 mod servers;
+mod spinning;
 mod steps;
 mod stores;
 mod subject;
@@ -123,6 +124,7 @@ enum Hold {
 
 #[derive(Default)]
 struct CopyState {
+    spinning: spinning::Spinning,
     /// The index of the copy's latest attempt; `None` if it has had none in this run.
     attempt: Option<usize>,
     /// The request that the copy works on, if it is a service.

@@ -26,7 +26,11 @@ impl Testbed {
         let Some(connection) = self.connections.get(&connection) else { return Instant::START };
         let Some(copy) = self.copy_of(connection.role) else { return Instant::START };
         let silent_until = if connection.speaks(&REDIS) { copy.silent_until } else { Instant::START };
-        if matches!(message, Message::Reply(_)) { silent_until.max(copy.paused_until) } else { silent_until }
+        if matches!(message, Message::Reply(_)) {
+            silent_until.max(copy.paused_until).max(copy.spinning.delayed_until)
+        } else {
+            silent_until
+        }
     }
 
     /// Accepts a program's connections and sends its requests on their way. Returns whether the program got

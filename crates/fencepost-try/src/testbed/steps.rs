@@ -28,11 +28,14 @@ impl Testbed {
         }
         let (sent, state) = (self.now(), &mut self.copies[copy]);
         state.attempt?;
-        state.active_at = sent;
+        let answered = std::mem::replace(&mut state.active_at, sent);
         let count = state.counts.entry(statement.name.clone()).or_default();
         *count += 1;
         let (statement, can_hold_commit) = (statement.clone(), request.can_hold_commit);
-        Some(Step { statement, count: *count, sent, connection, server, can_hold_commit, ..Step::default() })
+        let step =
+            Step { statement, count: *count, sent, connection, server, can_hold_commit, ..Step::default() };
+        state.spinning.follow(&step, answered, self.host.now());
+        Some(step)
     }
 
     /// Passes on the requests that wait on a connection, up to the first that has to be held.
