@@ -235,7 +235,7 @@ fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> 
 }
 
 impl Difference {
-    fn of(name: &str, found: &Parts, expected: &Parts) -> Difference {
+    pub(super) fn of(name: &str, found: &Parts, expected: &Parts) -> Difference {
         let [found, expected] = [found, expected].map(|parts| parts.get(name));
         let kind = found.or(expected).map(|part| part.kind).unwrap_or_default();
         let [found, expected] =

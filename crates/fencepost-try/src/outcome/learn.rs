@@ -1,6 +1,7 @@
 //! Runs the work without overlap, and checks that a search can build on these runs.
 
 use super::drive::Profile;
+use super::judge::Difference;
 use super::locks::{KnownLocks, LockKind};
 use super::parts::differing;
 use super::pool::{Job, Pool};
@@ -181,9 +182,10 @@ fn without_basis(subject: &Subject, reference: &Reference) -> Option<Unjudgeable
         (message, "check that request, and prepare its data with `--before COMMAND`")
     } else if !repeats(reference) {
         let parts = unstable(reference).into_iter().collect::<Vec<_>>().join(", ");
+        let example = example_difference(reference).map(|it| format!(" ({it})")).unwrap_or_default();
         let what = if parts.is_empty() { "the answers or the check".to_owned() } else { parts };
         let help = "make the work the same each time, and keep its data in the servers and not in files";
-        (format!("the same work without overlap gave different results, in {what}"), help)
+        (format!("the same work without overlap gave different results, in {what}{example}"), help)
     } else {
         return None;
     };
@@ -220,6 +222,16 @@ fn unstable(reference: &Reference) -> BTreeSet<String> {
         .filter(|(name, part)| part.kind.is_data() && reference.noise.unstable.contains(name))
         .map(|(name, _)| name)
         .collect()
+}
+
+/// Describes one way in which the data of two repeats differ; `None` if they agree.
+fn example_difference(reference: &Reference) -> Option<String> {
+    let name = unstable(reference).pop_first()?;
+    reference.usual().find_map(|run| {
+        let first = reference.led_by(run.attempts[0].copy).next()?;
+        let difference = Difference::of(&name, &reference.parts(run), &reference.parts(first));
+        (difference.found != difference.expected).then(|| super::difference::describe(&difference, 1))
+    })
 }
 
 /// Whether the repeats of each order agree, apart from noise.
