@@ -95,6 +95,10 @@ impl<'a> Installation<'a> {
             }
             // Otherwise npm would look for a project in the folders above.
             Language::JavaScript => fs::create_dir_all(self.folder.join("node_modules"))?,
+            // `go mod init` refuses the module that an interrupted installation has left.
+            Language::Go if !self.case.folder.join("go.mod").exists() => {
+                drop(fs::remove_file(self.folder.join("go.mod")))
+            }
             _ => {}
         }
         process::output_of(&mut self.shell(self.case.install())).map(drop)

@@ -18,8 +18,8 @@ use case::Case;
 use install::Installation;
 use result::{CaseResult, Run};
 
-/// The cases that the gate repeats, because they take only a few seconds.
-const REPEATED: [&str; 1] = ["ratelimiter-6"];
+/// The cases that the gate repeats: one of each page, which takes only a few seconds.
+const REPEATED: [&str; 3] = ["ratelimiter-6", "redis-collections-pop", "gocron-queue"];
 /// The servers that the cases start.
 const SERVERS: [&str; 4] = ["redis-server", "postgres", "mariadbd", "zookeeper"];
 
