@@ -193,3 +193,11 @@ fn a_waiter_that_never_sleeps_outlasts_the_lease_of_a_dead_holder() {
     };
     tell_apart([&spin(""), &spin("EX 20")], &format!("acquire; {ADD}; release"), "kill", "stuck-lock");
 }
+
+#[test]
+fn a_write_goes_on_although_a_renewal_was_held_after_it() {
+    let renewals = "(exec 3<>/dev/tcp/cache.test/6379; while sleep 0.012 && renew; do :; done) &";
+    let text = try_lock("", &format!("acquire; {renewals} {ADD}; kill $!; release"), "clock")
+        .expect(1, &["lock-lost:n"]);
+    assert!(!text.contains(":hang") && !text.contains("no-answer"), "{text}");
+}

@@ -104,6 +104,11 @@ impl KnownLocks {
         self.tables.contains(table) && !self.data_tables.contains(table)
     }
 
+    /// Whether this table is surely a lock: it holds nothing else, or it gets heartbeats.
+    fn is_lease_table(&self, table: &str) -> bool {
+        self.is_only_lock(table) || self.tables.contains(table) && !self.renewals.is_empty()
+    }
+
     /// Whether a step does nothing but take, test or release a lock.
     pub fn is_lock_step(&self, step: &Step) -> bool {
         let is_lock_fact =
@@ -122,6 +127,9 @@ impl KnownLocks {
             step.keys.iter().filter(|key| self.is_key(&key.name)).for_each(|key| tracker.key(key));
             for fact in &step.facts {
                 match fact {
+                    // A lock in a table outlasts the lock on its row, which has the same name.
+                    Fact::Granted { lock, is_row: true } | Fact::Released { lock }
+                        if self.is_lease_table(lock) => {}
                     Fact::Granted { lock, is_row: true } => tracker.push(lock, LockKind::Row, GRANTED),
                     Fact::Granted { lock, is_row: false } => tracker.grant(lock, LockKind::Named, None),
                     Fact::Refused { lock } => tracker.push(lock, LockKind::Named, LockChange::Refused),

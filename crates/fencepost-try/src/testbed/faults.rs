@@ -1,5 +1,6 @@
 //! Holds and resumes copies, and injects faults.
 
+use super::connection::Connection;
 use super::network::LATENCY;
 use super::{Gate, Hold, Role, Testbed};
 use crate::fault::InjectedFault;
@@ -47,7 +48,16 @@ impl Testbed {
         state.active_at = now;
         state.paused_until = state.paused_until.min(self.host.now() + WAKING);
         match (state.hold.take(), self.programs.get(&Role::Copy(copy))) {
-            (Some(Hold::Connection(id)), _) => self.resume_connection(id, handling),
+            (Some(Hold::Connection(id)), _) => {
+                // A second thread may have been held after the first, whose statement then still waits.
+                let waits = |(other, it): &(&usize, &Connection)| {
+                    **other != id && it.role == Role::Copy(copy) && !it.waiting.is_empty()
+                };
+                let earlier: Vec<usize> =
+                    self.connections.iter().filter(waits).map(|(other, _)| *other).collect();
+                earlier.into_iter().try_for_each(|other| self.forward_waiting(other))?;
+                self.resume_connection(id, handling)
+            }
             (Some(Hold::Thread), Some(program)) => self.host.release(program.id),
             _ => Ok(()),
         }
