@@ -161,6 +161,7 @@ fn an_order_does_not_deliver_a_write_that_its_copy_has_timed_out_and_sent_again(
     let write = r#"write() { printf "SET n $1\r\n" >&3; read -rt 0.1 <&3 || { exec 3<>/dev/tcp/cache.test/6379; ask "SET n $1"; }; }"#;
     let work = r#"until take; do sleep 0.1; done; n=$(ask "GET n"); sleep 0.3; write $((n + 1)); release"#;
     try_lock(write, work, "none").expect(0, &[]);
+    try_lock(&write.replace(r#"ask "SET n $1""#, "release; exit 1"), work, "none").expect(0, &[]);
 }
 
 #[test]

@@ -148,9 +148,14 @@ impl Testbed {
         let was_answered = connection.holds_answer_to.take().is_some();
         let is_commit_held = connection.holds_commit_of.take().is_some();
         let mut first = if was_answered { None } else { connection.waiting.pop_front().flatten() };
-        // The copy has timed out and sent the statement again. A copy that was merely late would have sent only one.
+        // The copy has timed out and moved on. A copy that was merely late would not have overtaken its own statement.
         let is_closed = !connection.socket.is_open();
-        first.take_if(|it| is_closed && it.step.as_ref().is_some_and(|step| was_resent(&self.record, step)));
+        first.take_if(|it| {
+            let Some(held) = it.step.as_ref().filter(|_| is_closed) else { return false };
+            steps_since_hold(&self.record, held).any(|step| {
+                step.statement.text == held.statement.text || !self.has_workers && may_release(step)
+            })
+        });
         // A statement that arrives after its copy has given up still takes effect. Its answer has to be recorded first.
         let closes = connection.waiting.iter().any(Option::is_none);
         connection.waiting.retain(Option::is_some);
@@ -171,14 +176,22 @@ impl Testbed {
     }
 }
 
-/// Whether the attempt that is held before this step has sent the same statement since then.
-fn was_resent(record: &RunRecord, held: &Step) -> bool {
+/// The steps that the attempt which is held before this step has made since then.
+fn steps_since_hold<'a>(record: &'a RunRecord, held: &Step) -> impl Iterator<Item = &'a Step> {
     let is_hold =
         |it: &RunEvent| matches!(&it.what, Happening::Held { statement, .. } if *statement == held.statement);
-    record.events.iter().rposition(is_hold).is_some_and(|hold| {
-        let mut own = record.steps(record.events[hold].attempt);
-        own.any(|(index, step)| index > hold && step.statement.text == held.statement.text)
+    record.events.iter().rposition(is_hold).into_iter().flat_map(|hold| {
+        record
+            .steps(record.events[hold].attempt)
+            .filter(move |(index, _)| *index > hold)
+            .map(|(_, step)| step)
     })
+}
+
+/// Whether a step removes a key, or releases a lock of the database.
+fn may_release(step: &Step) -> bool {
+    step.keys.iter().any(|key| key.before.is_some() && key.after.is_none())
+        || step.facts.iter().any(|fact| matches!(fact, Fact::Released { .. }))
 }
 
 impl Gate {
