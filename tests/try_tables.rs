@@ -82,7 +82,7 @@ fn two_statements_deadlock_unless_they_write_their_rows_in_the_same_order() {
 #[test]
 fn heartbeats_in_a_table_must_go_on_after_an_error() {
     let schema = "create table lease as select now() as until; create table total as select 0 as n";
-    let work = r#"if not committed("update lease set until = now() + '2.5 s' where until <= now() returning 1", "select from lease for update"):
+    let work = r#"if not sql("select from lease where until <= now() for update; update lease set until = now() + '2.5 s' where until <= now() returning 1"):
     sys.exit()
 n, beats = int(sql("select n from total")), True
 for _ in range(4):
