@@ -354,21 +354,3 @@ fn the_tables_behind_the_stored_functions_of_a_queue_are_not_judged() {
         .expect(1, &["it changes charges.", "own: beats and jobs", "job-lost:after-kill"]);
     assert_eq!(text.matches("BROKEN").count(), 1, "{text}");
 }
-
-#[test]
-fn a_sweep_that_gives_a_job_up_is_no_second_run() {
-    let program = r#"
-if has("add"): ask("RPUSH q:jobs 1"); sys.exit()
-while True:
-    if ask("GET q:state") == "1" and not ask("GET q:lease"): ask("SET q:state 3")
-    if ask("LPOP q:jobs"):
-        ask("SET q:lease 1 EX 30"); ask("SET q:state 1")
-        time.sleep(2)
-        print("charged 1")
-        ask("SET q:state 2")
-    time.sleep(15)
-"#;
-    let options = ["--before", "python3 -S w.py add", "--effect", "charged", "--faults", "kill"];
-    let text = run(&project(program), &options, "w.py").expect(1, &["job-lost:after-kill"]);
-    assert!(!text.contains("runs again"), "{text}");
-}

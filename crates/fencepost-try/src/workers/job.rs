@@ -186,10 +186,7 @@ impl Job {
         let own: Vec<&RunEvent> =
             self.events.iter().map(|index| &self.source.record.events[*index]).collect();
         let first_effect = own.iter().position(|it| self.is_effect(it)).unwrap_or(0);
-        let position = own.iter().position(|it| mark(it) == mark(event)).filter(|_| self.has(event));
-        // A statement that also ends the job may set any state, as when a sweep gives the job up.
-        let also_ends = own.iter().skip(first_effect + 1).any(|it| mark(it) == mark(event));
-        position.is_some_and(|it| it == 0 || it == first_effect || it < first_effect && !also_ends)
+        self.has(event) && own.iter().take(first_effect + 1).any(|it| mark(it) == mark(event))
     }
 
     /// The marks that only idle copies leave.
