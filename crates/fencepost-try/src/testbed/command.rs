@@ -22,6 +22,8 @@ const ID_SHIFT: u32 = 100;
 const CLOCK_SHIFT: Span = Span::from_millis(1_100);
 /// The time for which a service that has started is watched for statements that it sends by itself.
 const IDLE: Span = Span::from_secs(3);
+/// The unit in which event loops count time.
+const TIMER_RESOLUTION: Span = Span::from_millis(1);
 
 impl Testbed {
     /// Runs the user's `--before` command, and returns the data that it leaves.
@@ -109,6 +111,11 @@ impl Testbed {
         let variation = schedule.variation();
         if self.is_spent {
             return Ok(false);
+        }
+        if !self.subject.is_service() {
+            // Runtimes round their timers, so the monotonic clock has to be at the same fraction in each run.
+            let now = self.host.now().0;
+            self.host.advance(Instant(now.next_multiple_of(TIMER_RESOLUTION.0)));
         }
         self.step_all_clocks(-(self.skipped.0 as i64));
         self.skipped = Span::ZERO;
