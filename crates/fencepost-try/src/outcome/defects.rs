@@ -129,12 +129,10 @@ pub(super) fn has_stopped_renewing(run: &RunRecord, lost: &LockEvent, locks: &Kn
     let mut rest = own.skip_while(|it| !is_failure(it));
     let Some(failure) = rest.next() else { return false };
     let goes_on = |event: &RunEvent| match &event.what {
-        Happening::Step(step) => {
-            step.sent > failure.at + RETRIES && locks.renewals.contains(&step.statement.name)
-        }
+        Happening::Step(step) => step.sent > failure.at + RETRIES && locks.renews(step, &lost.lock),
         what => matches!(what, Happening::Held { .. }),
     };
-    lost.kind == LockKind::Table && !locks.renewals.is_empty() && !rest.any(goes_on)
+    lost.kind == LockKind::Table && locks.is_renewed(&lost.lock) && !rest.any(goes_on)
 }
 
 /// Whether the copy of this attempt, when it works alone, renews its lock with this statement just before a write.

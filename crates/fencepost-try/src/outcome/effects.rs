@@ -43,8 +43,7 @@ pub fn of(run: &RunRecord, attempt: usize, locks: &KnownLocks) -> Vec<Effect> {
             match fact {
                 // The number of heartbeats depends on the time, and says nothing about the work.
                 Fact::Wrote { object, .. }
-                    if locks.renewals.contains(name)
-                        && effects.iter().any(|it| it.parts.contains(object)) => {}
+                    if locks.renews(step, object) && effects.iter().any(|it| it.parts.contains(object)) => {}
                 Fact::Wrote { object, .. } => {
                     let effect = open.entry(step.connection).or_default();
                     effect.statements.insert(name.clone());

@@ -16,8 +16,8 @@ pub struct KnownLocks {
     data_tables: BTreeSet<String>,
     /// The lock tables in which the work updates a row and then deletes it, as with a job or a single-use token.
     pub consumed: BTreeSet<String>,
-    /// The names of the statements that renew a lock in a table.
-    pub renewals: BTreeSet<String>,
+    /// The names of the statements that renew a lock in a table, by table. No set is empty.
+    renewals: BTreeMap<String, BTreeSet<String>>,
     /// Whether keys with an expiry count as data. They do if the program writes nothing else.
     pub counts_expiring: bool,
 }
@@ -89,7 +89,9 @@ impl KnownLocks {
             let is_heartbeat =
                 |name: &str| !locks.data_tables.contains(&table) || own.windows(2).any(|it| it == [name; 2]);
             let between = own[1..].iter().filter(|name| own.last() != Some(name) && is_heartbeat(name));
-            locks.renewals.extend(between.map(|name| (*name).to_owned()));
+            for name in between {
+                locks.renewals.entry(table.clone()).or_default().insert((*name).to_owned());
+            }
             locks.tables.insert(table);
         }
         locks
@@ -106,7 +108,16 @@ impl KnownLocks {
 
     /// Whether this table is surely a lock: it holds nothing else, or it gets heartbeats.
     fn is_lease_table(&self, table: &str) -> bool {
-        self.is_only_lock(table) || self.tables.contains(table) && !self.renewals.is_empty()
+        self.is_only_lock(table) || self.is_renewed(table)
+    }
+
+    pub fn is_renewed(&self, table: &str) -> bool {
+        self.renewals.contains_key(table)
+    }
+
+    /// Whether a step is a heartbeat of the lock in this table.
+    pub fn renews(&self, step: &Step, table: &str) -> bool {
+        self.renewals.get(table).is_some_and(|names| names.contains(&step.statement.name))
     }
 
     /// Whether a step does nothing but take, test or release a lock.
@@ -135,7 +146,7 @@ impl KnownLocks {
                     Fact::Refused { lock } => tracker.push(lock, LockKind::Named, LockChange::Refused),
                     Fact::Released { lock } => tracker.release(lock),
                     Fact::Wrote { object, .. } if self.tables.contains(object) => {
-                        tracker.table(object, self.renewals.contains(&step.statement.name))
+                        tracker.table(object, self.renews(step, object))
                     }
                     Fact::Unmatched { .. } | Fact::Failed { kind: Failure::Duplicate, .. } => {
                         let tables = step.statement.objects.iter().filter(|it| self.tables.contains(*it));
