@@ -104,3 +104,23 @@ fn a_lock_in_the_script_of_a_migration_is_not_blamed() {
     let text = try_orders(schema, work).expect(1, &["no-lock:failure"]);
     assert!(!text.contains("-before-"), "{text}");
 }
+
+#[test]
+fn long_sweep_a_time_stamp_that_only_a_late_copy_sets_is_no_damage() {
+    let schema = "create table total as select 0 as n, null::timestamptz as tidied";
+    let work = r#"began = time.time()
+sql("select n from total")
+time.sleep(0.1)
+sql(f"update total set n = {OLD} + 1")
+if time.time() > began + 0.102: sql("update total set tidied = now()")"#;
+    try_orders(schema, &work.replace("OLD", "'n'")).expect(0, &["without overlap too: total.tidied"]);
+    try_orders(schema, &work.replace("OLD", "sql('select n from total')")).expect(1, &["total.n is 1"]);
+}
+
+#[test]
+fn a_time_stamp_that_only_a_race_sets_is_damage() {
+    let schema = "create table item as select null::timestamptz as sold, null::timestamptz as withdrawn";
+    let work = r#"if sql("select 1 from item where sold is null and withdrawn is null"):
+    sql(f"update item set {sys.argv[1]} = now()")"#;
+    try_copies(schema, work, "--faults none -- JOB sold // JOB withdrawn").expect(1, &["no-lock:item"]);
+}

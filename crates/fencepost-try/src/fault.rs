@@ -104,6 +104,11 @@ impl InjectedFault {
         )
     }
 
+    /// Whether the fault only makes the program late.
+    pub const fn is_delay(&self) -> bool {
+        matches!(self, InjectedFault::Pause(_) | InjectedFault::SlowWork(_))
+    }
+
     /// The duration of the fault; `None` if it has none.
     pub const fn length(&self) -> Option<Span> {
         match self {

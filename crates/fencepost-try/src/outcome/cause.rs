@@ -198,10 +198,7 @@ fn broken_lock(run: &RunRecord, events: &[LockEvent], reference: &Reference) -> 
         LockChange::Overwrote => return Some(Cause::LockNotAtomic.at(Some(first.index))),
         _ => return Some(Cause::ForeignRelease.at(Some(first.index))),
     };
-    let is_timed = run
-        .schedule
-        .fault()
-        .is_some_and(|fault| matches!(fault, InjectedFault::Pause(_) | InjectedFault::SlowWork(_)));
+    let is_timed = run.schedule.fault().is_some_and(|fault| fault.is_delay());
     let margin = expired.map(|expired| run.delay().map_or(Span::ZERO, |(at, _)| expired.since(at)));
     let defect = expired.and_then(|_| defects::after_expiry(run, events, first, margin, reference));
     Some(match run.schedule.fault() {

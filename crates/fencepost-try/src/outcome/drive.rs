@@ -353,6 +353,7 @@ impl Driver<'_> {
                 self.testbed.refuse(false)
             }
             InjectedFault::Failover => self.testbed.resume(copy),
+            InjectedFault::Pause(length) | InjectedFault::SlowWork(length) => self.pass(length, copy),
             _ => self.testbed.wait(SLACK),
         }
     }

@@ -6,7 +6,7 @@ use super::locks::{self, LockChange, LockKind};
 use super::parts::{self, Part, PartKind, Parts, differing};
 use super::reference::Reference;
 use super::serial::{self, AcceptedWork};
-use super::stores;
+use super::{stores, timers};
 use crate::fault::InjectedFault;
 use crate::record::{Answer, Happening, RunRecord, Step};
 use crate::schedule::{Moment, Schedule, Serial, Variant};
@@ -186,11 +186,13 @@ fn compare(run: &RunRecord, reference: &Reference, verdict: &mut RunVerdict) -> 
         }
         return Ok(());
     }
+    let late = reference.first().and_then(|usual| timers::late_alone(run, usual.attempts.len()));
+    let late = late.filter(|_| known.iter().any(|(_, expected)| timers::fills_more(&found, expected)));
     // Before anything is called wrong, run every schedule, and repeat it to learn its noise.
     for (runs, variation) in [(0, 0), (1, 1)] {
         let mut missing: Vec<Serial> = Vec::new();
-        for serial in schedules.iter().filter(|serial| reference.runs(serial).len() == runs) {
-            let serial = Serial { variation, ..(*serial).clone() };
+        for serial in schedules.iter().copied().chain(&late).filter(|it| reference.runs(it).len() == runs) {
+            let serial = Serial { variation, ..serial.clone() };
             missing.extend((!missing.contains(&serial)).then_some(serial));
         }
         if !missing.is_empty() {

@@ -23,4 +23,5 @@ pub mod search;
 mod serial;
 mod stores;
 pub mod story;
+mod timers;
 pub(crate) mod wording;

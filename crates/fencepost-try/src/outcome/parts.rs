@@ -18,7 +18,7 @@ pub const KEY_COLUMN: &str = "(key)";
 pub const MASKED: &str = "*";
 /// The name under which a database reports new and altered tables.
 pub const SCHEMA: &str = "schema";
-const NULL: &str = "NULL";
+pub(super) const NULL: &str = "NULL";
 
 /// The columns of a row with their values, sorted. Fields of nested JSON are columns of their own.
 pub type Cells = Vec<(String, String)>;
@@ -51,6 +51,8 @@ pub type Parts = BTreeMap<String, Part>;
 pub struct Noise {
     /// Each masked column with the name of its part.
     pub columns: BTreeSet<(String, String)>,
+    /// The masked columns that a timer fills. In them, NULL is masked too.
+    pub stamps: BTreeSet<(String, String)>,
     /// The parts that differ between repeats even with these masks.
     pub unstable: BTreeSet<String>,
 }
@@ -83,7 +85,7 @@ impl Part {
     }
 
     /// The count of each value in each column, with the sign of its row.
-    fn values(&self) -> BTreeMap<(&str, &str), i64> {
+    pub(super) fn values(&self) -> BTreeMap<(&str, &str), i64> {
         let mut values = BTreeMap::new();
         for (row, count) in &self.rows {
             row.iter().for_each(|(column, value)| *values.entry((&**column, &**value)).or_default() += count);
@@ -127,8 +129,9 @@ impl Noise {
         let mut add = |name: &str, kind: PartKind, value: &Value, count: i64| {
             let mut row = Cells::new();
             flatten("", value, &mut row);
-            for (column, value) in row.iter_mut().filter(|(_, value)| value != NULL) {
-                if self.columns.contains(&(name.to_owned(), column.clone())) {
+            for (column, value) in &mut row {
+                let masked = if value == NULL { &self.stamps } else { &self.columns };
+                if masked.contains(&(name.to_owned(), column.clone())) {
                     MASKED.clone_into(value);
                 }
             }

@@ -119,11 +119,10 @@ impl Worker<'_> {
             self.testbed = None;
             record = self.run_once(&job.schedule, profile)?;
         }
-        let is_delay = |fault| matches!(fault, InjectedFault::Pause(_) | InjectedFault::SlowWork(_));
         let is_whole = !matches!(&job.schedule, Schedule::Serial(serial) if !serial.is_whole());
         let has_crash = record.attempts.iter().any(|it| it.answer().is_none_or(|answer| answer.is_crash()));
         self.may_be_hurt =
-            !is_whole || has_crash || job.schedule.fault().is_some_and(|fault| !is_delay(fault));
+            !is_whole || has_crash || job.schedule.fault().is_some_and(|fault| !fault.is_delay());
         Ok(record)
     }
 

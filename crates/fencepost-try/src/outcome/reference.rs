@@ -70,6 +70,7 @@ impl Reference {
             |run: &RunRecord| (0..run.attempts.len()).any(|it| !effects::of(run, it, &locks).is_empty());
         locks.counts_expiring = !self.usual().any(has_effects);
         self.noise = Noise::learn(&self.runs.values().map(Vec::as_slice).collect::<Vec<_>>(), &locks);
+        self.noise.stamps = super::timers::stamps(&self.runs, &self.noise, &locks);
         self.locks = locks;
     }
 

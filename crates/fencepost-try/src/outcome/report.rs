@@ -209,7 +209,12 @@ impl Findings {
         let keeps_data = self.reference.longest_lease().is_some() && keeps_data_in_redis(&self.reference);
         let unused: Vec<String> = self.unused_names().into_iter().map(|name| format!("`{name}`")).collect();
         let store = "The store never restarted, and only `--after COMMAND` can check its data.";
+        let stamps: Vec<String> =
+            self.reference.noise.stamps.iter().map(|(part, column)| format!("{part}.{column}")).collect();
         let sentences = [
+            (!stamps.is_empty()).then(|| {
+                format!("Not compared, because a late copy sets them without overlap too: {}.", list(stamps))
+            }),
             self.reference.usual().any(super::stores::is_used).then(|| store.to_owned()),
             has_loop.then(|| {
                 format!(

@@ -28,6 +28,14 @@ impl Testbed {
         self.copies[copy].hold.is_some()
     }
 
+    /// Whether the copy is held at a statement that has not taken effect yet.
+    fn is_statement_held(&self, copy: usize) -> bool {
+        let Some(Hold::Connection(id)) = self.copies[copy].hold else { return false };
+        self.connections
+            .get(&id)
+            .is_some_and(|it| it.holds_answer_to.is_none() || it.holds_commit_of.is_some())
+    }
+
     /// Stops the timers of a held copy until [`Testbed::resume`], so that none of its time-outs ends.
     pub fn freeze(&mut self, copy: usize) {
         self.copies[copy].paused_until = Instant::NEVER;
@@ -83,7 +91,7 @@ impl Testbed {
     /// slow work and silence last until [`Testbed::resume`].
     pub fn inject(&mut self, copy: usize, fault: InjectedFault) -> io::Result<()> {
         let program = self.programs[&Role::Copy(copy)].id;
-        if let InjectedFault::SlowWork(_) = fault {
+        if matches!(fault, InjectedFault::SlowWork(_)) && !self.is_statement_held(copy) {
             // Stop the thread itself before its next send, so that no time-out of a socket is running.
             self.host.places(program).hold_from = Some(0);
             self.release(copy, Handling::Normal)?;
