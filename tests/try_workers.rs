@@ -354,3 +354,48 @@ fn the_tables_behind_the_stored_functions_of_a_queue_are_not_judged() {
         .expect(1, &["it changes charges.", "own: beats and jobs", "job-lost:after-kill"]);
     assert_eq!(text.matches("BROKEN").count(), 1, "{text}");
 }
+
+/// A queue in PostgreSQL. The first copy sweeps in a thread, and gives up or frees a job that started long ago.
+const SWEPT_QUEUE: &str = r#"
+import threading
+if "add" in sys.argv:
+    sql("create table jobs as select 'new' as state, 0.0::float as started")
+    sys.exit()
+save = lambda sql, state: sql(f"update jobs set state = '{state}', started = {time.time()}")
+
+def sweep():
+    exec(open("client.py").read(), own := {})
+    while not time.sleep(60):
+        is_stale = f"select 1 from jobs where state = 'taken' and started < {time.time() - 600}"
+        if own["sql"]("select pg_try_advisory_lock(1)") == "t" and own["sql"](is_stale):
+            save(own["sql"], "failed" if "gives-up" in sys.argv else "new")
+
+threading.Thread(target=sweep).start()
+while not time.sleep(70):
+    started = time.time() if "atomic" in sys.argv else 0
+    if sql(f"update jobs set started = {started}, state = 'taken' where state = 'new' returning 1"):
+        save(sql, "taken")
+        time.sleep(1)
+        print("charged 1")
+        sql("delete from jobs")
+"#;
+
+fn swept_queue(flags: &str, faults: &str) -> CommandOutput {
+    let project = TempProject::new();
+    project.write("client.py", crate::try_tables::CLIENT);
+    project.write("w.py", format!("from client import *{SWEPT_QUEUE}"));
+    let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", faults];
+    run(&project, &options, &format!("w.py {flags}"))
+}
+
+#[test]
+fn long_sweep_a_late_statement_meets_the_sweep_of_its_own_copy() {
+    swept_queue("plain", "pause").expect(1, &["lease-ran-out:after-delay", "is 125 s late"]);
+    swept_queue("atomic", "pause").expect(0, &["delays"]);
+}
+
+#[test]
+fn long_sweep_a_job_that_a_sweep_gives_up_has_not_run_again() {
+    let text = swept_queue("gives-up", "kill").expect(1, &["job-lost:after-kill"]);
+    assert!(!text.contains("half-done") && !text.contains("runs again"), "{text}");
+}

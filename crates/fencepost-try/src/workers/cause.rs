@@ -39,8 +39,7 @@ impl WorkerCause {
             later.any(|event| Some(event.attempt) == run.victim() && job.is_effect(event))
         };
         let damage = verdict.damage.as_ref()?;
-        let first_step =
-            job.events.iter().map(|it| &job.source.record.events[*it]).find(|it| it.step().is_some());
+        let first_step = job.first_step();
         let begins_anew = events[..damage.index().unwrap_or(0)].iter().any(|event| {
             Some(event.attempt) == run.victim()
                 && Some(event.at) >= run.resumed
@@ -69,6 +68,7 @@ impl WorkerCause {
             (_, Some(WorkerFault::Pause(_))) if !is_at_once || verdict.has_claim => WorkerCause::LeaseRanOut,
             (_, Some(WorkerFault::Pause(_))) if job.is_periodic() => WorkerCause::LateCopy,
             (_, Some(WorkerFault::Pause(_))) => WorkerCause::NoLock,
+            (_, Some(WorkerFault::Delay)) => WorkerCause::LeaseRanOut,
             _ if verdict.takeover.is_some_and(works_on) => WorkerCause::RenewalStopped,
             _ => WorkerCause::NotIdempotent,
         })

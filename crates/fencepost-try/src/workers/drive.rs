@@ -28,6 +28,8 @@ const SHORT_SURVEY: Span = Span::from_secs(1800);
 const IDLE_WATCH: Span = Span::from_secs(300);
 /// The time between the starts of two copies, unless the user has set it.
 const STAGGER: Span = Span::from_secs(1);
+/// The delay of one statement. A sweep that comes every minute or two falls into it.
+const DELAY: Span = Span::from_secs(125);
 /// The time that covers a few messages between a copy and its servers.
 const SLACK: Span = Span::from_millis(5);
 
@@ -124,6 +126,7 @@ impl Driver<'_> {
             WorkerFault::Deployment { .. } => InjectedFault::Terminate,
             WorkerFault::Kill => InjectedFault::Kill,
             WorkerFault::Pause(_) => InjectedFault::Pause(Span::ZERO),
+            WorkerFault::Delay => InjectedFault::SlowWork(Span::ZERO),
         };
         // After a kill, the restarted copy plays the part of the twins, which saves a start.
         let has_twins = !job.is_periodic() && trial.fault != WorkerFault::Kill;
@@ -140,9 +143,11 @@ impl Driver<'_> {
         match trial.fault {
             WorkerFault::Pause(end) => {
                 pause(session, job, end)?;
-                session.testbed.resume(copy)?;
-                session.run.resumed = Some(session.now());
-                wake_up(session, job);
+                resume(session, job, copy)?;
+            }
+            WorkerFault::Delay => {
+                session.wait(DELAY)?;
+                resume(session, job, copy)?;
             }
             WorkerFault::Deployment { grace } => end_within(session, copy, grace)?,
             WorkerFault::Kill => {}
@@ -257,4 +262,11 @@ fn pause(session: &mut Session, job: &Job, end: PauseEnd) -> io::Result<()> {
         }
         PauseEnd::Finished => Ok(()),
     }
+}
+
+fn resume(session: &mut Session, job: &Job, copy: usize) -> io::Result<()> {
+    session.testbed.resume(copy)?;
+    session.run.resumed = Some(session.now());
+    wake_up(session, job);
+    Ok(())
 }

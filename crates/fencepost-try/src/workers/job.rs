@@ -4,7 +4,7 @@ use super::events::{self, Effect, is_change, mark, written};
 use super::ownership;
 use super::session;
 use super::ticks::Ticks;
-use super::trial::WorkerRun;
+use super::trial::{WorkerFault, WorkerRun};
 use crate::outcome::parts::{LINES, Noise};
 use crate::record::{Condition, RunEvent};
 use fencepost_model::{Instant, Span};
@@ -47,6 +47,8 @@ pub struct Takeover<'a> {
     job: &'a Job,
     victim: Option<usize>,
     counts: BTreeMap<String, usize>,
+    /// The end of the time in which only a statement of the victim is late, so that its own sweep can take over.
+    delay_ends: Instant,
     /// Whether the victim had begun the job before the fault.
     pub has_claim: bool,
 }
@@ -189,6 +191,19 @@ impl Job {
         self.has(event) && own.iter().take(first_effect + 1).any(|it| mark(it) == mark(event))
     }
 
+    /// Whether a copy gets hold of the job with this event, or shows that it has it. The job's other statements prove
+    /// nothing, because a sweep may give the job up with the same ones.
+    pub fn is_taken_with(&self, event: &RunEvent) -> bool {
+        let is_claim = self.first_step().and_then(mark) == mark(event);
+        self.is_unusual(event)
+            || self.has(event) && (is_claim || event.step().is_none() || self.is_effect(event))
+    }
+
+    /// The job's first statement; `None` if it only prints.
+    pub fn first_step(&self) -> Option<&RunEvent> {
+        self.events.iter().map(|index| &self.source.record.events[*index]).find(|it| it.step().is_some())
+    }
+
     /// The marks that only idle copies leave.
     pub fn routine(&self) -> BTreeSet<String> {
         self.idle.iter().filter(|mark| !self.marks.contains_key(*mark)).cloned().collect()
@@ -243,11 +258,19 @@ impl Job {
         let before = run.record.events[..run.fault.unwrap_or(0)].iter();
         let before =
             before.filter(|event| self.has(event) && (!self.is_periodic() || event.at >= self.begin()));
-        let mut takeover =
-            Takeover { job: self, victim: run.victim(), counts: BTreeMap::new(), has_claim: false };
+        let mut takeover = Takeover {
+            job: self,
+            victim: run.victim(),
+            counts: BTreeMap::new(),
+            delay_ends: Instant::START,
+            has_claim: false,
+        };
         for event in before {
             takeover.has_claim |= Some(event.attempt) == takeover.victim;
             takeover.is(event);
+        }
+        if run.fault() == Some(WorkerFault::Delay) {
+            takeover.delay_ends = run.resumed.unwrap_or(Instant::NEVER);
         }
         takeover
     }
@@ -258,6 +281,9 @@ impl Takeover<'_> {
     /// counts.
     pub fn is(&mut self, event: &RunEvent) -> bool {
         let is_other = Some(event.attempt) != self.victim;
+        if !is_other && event.at < self.delay_ends {
+            return self.job.is_unusual(event) || event.step().is_some() && self.job.has(event);
+        }
         let Some((mark, usual)) = mark(event).and_then(|mark| self.job.marks.get_key_value(&mark)) else {
             return is_other && self.job.is_unusual(event);
         };

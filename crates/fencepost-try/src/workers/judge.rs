@@ -3,7 +3,7 @@
 use super::events::Effect;
 use super::job::Job;
 use super::leases::Leases;
-use super::trial::WorkerRun;
+use super::trial::{WorkerFault, WorkerRun};
 use crate::outcome::judge::Difference;
 use crate::outcome::locks::KnownLocks;
 use crate::outcome::parts::Part;
@@ -83,8 +83,9 @@ pub fn judge(job: &Job, run: &WorkerRun) -> Verdict {
     };
     let rest = verdict.takeover.map_or(0..0, |takeover| takeover..events.len());
     verdict.rerun = rest
-        .into_iter()
-        .find(|it| Some(events[*it].attempt) != run.victim() && job.begins_with(&events[*it]));
+        .filter(|it| Some(events[*it].attempt) != run.victim())
+        .skip_while(|it| !job.is_taken_with(&events[*it]))
+        .find(|it| job.begins_with(&events[*it]));
     let effects = job.effects(events);
     if let Some(ticks) = job.ticks.first() {
         // The next tick is no second run of this one.
@@ -97,7 +98,10 @@ pub fn judge(job: &Job, run: &WorkerRun) -> Verdict {
     verdict.gap = job.ticks.first().and_then(|ticks| ticks.longest_gap(&effects, run.struck_at()));
     let damage =
         if job.is_periodic() { wrong_ticks(job, run, &effects) } else { wrong_work(job, run, &effects) };
-    let damage = damage.or_else(|| failed_client(job, run, verdict.takeover?));
+    // A sweep may have to wait for the transaction of a late statement.
+    let delayed_until = run.resumed.filter(|_| run.fault() == Some(WorkerFault::Delay));
+    let swept = verdict.takeover.or(delayed_until.map(|end| events.partition_point(|event| event.at < end)));
+    let damage = damage.or_else(|| failed_client(job, run, swept?));
     verdict.damage = damage.or_else(|| run.record.failed_check.clone().map(Damage::CheckFailed));
     verdict
 }

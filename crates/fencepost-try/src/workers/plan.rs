@@ -6,6 +6,7 @@
 use super::drive::GRACE;
 use super::events::{is_change, mark};
 use super::job::{Job, SLEEP};
+use super::judge::Verdict;
 use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
 use crate::fault::InjectedFault;
 use crate::outcome::plan;
@@ -129,19 +130,31 @@ pub fn is_like_kill(run: &WorkerRun) -> bool {
         .is_some_and(|(at, answer)| *answer == signalled && *at <= run.struck_at() + JUST)
 }
 
-/// The runs that a run suggests. `has_removed_lock` says whether a copy removed the lock of another in it.
-pub fn follow_ups(job: &Job, lengths: Lengths, run: &WorkerRun, has_removed_lock: bool) -> Vec<Trial> {
+/// The runs that a run suggests.
+pub fn follow_ups(job: &Job, lengths: Lengths, run: &WorkerRun, verdict: &Verdict) -> Vec<Trial> {
     let Some(trial @ Trial { fault: WorkerFault::Deployment { grace: GRACE }, .. }) = &run.trial else {
-        return Vec::new();
+        return delay(job, run, verdict).into_iter().collect();
     };
     let was_killed = run.record.events.iter().any(|it| it.what == Happening::Fault(InjectedFault::Kill));
     match trial.spot {
-        Spot::Time { copy, at: IDLE_DEPLOYMENT } if has_removed_lock => after_deployment(job, copy),
+        Spot::Time { copy, at: IDLE_DEPLOYMENT } if verdict.removed_lock.is_some() => {
+            after_deployment(job, copy)
+        }
         _ if was_killed && lengths.grace.is_none() => {
             vec![trial.with(WorkerFault::Deployment { grace: LONG_GRACE })]
         }
         _ => Vec::new(),
     }
+}
+
+/// Delays only the statement, if a pause before it may have stopped the only sweep. That is so if the paused copy has
+/// a lock of the database for which the others ask in vain.
+fn delay(job: &Job, run: &WorkerRun, verdict: &Verdict) -> Option<Trial> {
+    let trial = run.trial.as_ref().filter(|it| it.fault == WorkerFault::Pause(PauseEnd::Finished))?;
+    let is_before = matches!(trial.spot, Spot::Statement(Place { moment: Moment::Before, .. }));
+    let is_kept = verdict.has_claim && verdict.takeover.is_none() && !job.is_periodic();
+    let is_locked_out = run.record.facts().any(|fact| matches!(fact, Fact::Refused { .. }));
+    (is_before && is_kept && is_locked_out).then(|| trial.with(WorkerFault::Delay))
 }
 
 /// The run with this name, among the planned ones and those that can follow from them.
@@ -153,6 +166,7 @@ pub fn named(job: &Job, planned: &[Trial], name: &str) -> Option<Trial> {
     let candidates = trials.iter().flat_map(|trial| {
         let others = match (trial.fault, length) {
             (WorkerFault::Deployment { .. }, Some(grace)) => WorkerFault::Deployment { grace },
+            (WorkerFault::Pause(_), _) if name.ends_with(":delay") => WorkerFault::Delay,
             (WorkerFault::Pause(_), length) => {
                 WorkerFault::Pause(length.map_or(PauseEnd::TakenOver, PauseEnd::After))
             }

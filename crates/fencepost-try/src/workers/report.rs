@@ -196,7 +196,7 @@ impl WorkerResults {
     fn tried_kinds(&self) -> Vec<String> {
         let count =
             |name| self.runs.iter().filter(|it| it.run.fault().is_some_and(|it| it.name() == name)).count();
-        let counts = ["deployment", "kill", "pause"].map(|name| (name, count(name))).into_iter();
+        let counts = ["deployment", "kill", "pause", "delay"].map(|name| (name, count(name))).into_iter();
         let counts = counts.filter(|(_, count)| *count > 0);
         counts.map(|(name, count)| format!("{count} {name}{}", if count == 1 { "" } else { "s" })).collect()
     }

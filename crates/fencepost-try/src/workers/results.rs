@@ -97,6 +97,7 @@ impl WorkerResults {
         let is_probe = matches!(trial.fault, WorkerFault::Pause(PauseEnd::After(_)));
         if !matches!(judged.cause, Some(WorkerCause::LeaseRanOut | WorkerCause::JobLost))
             || harmful < SHORT_PAUSE
+            || trial.fault == WorkerFault::Delay
             || !is_probe && judged.repeat().is_some()
         {
             return Vec::new();

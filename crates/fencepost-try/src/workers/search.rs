@@ -117,8 +117,7 @@ impl Search<'_, '_> {
         let runs: Vec<_> = trials.iter().map(|trial| (Some(trial.clone()), Pace::Quick)).collect();
         self.try_all(&runs, &mut |results, _, run| {
             let Some(judged) = run.map(|run| results.add(run)) else { return };
-            let mut more =
-                plan::follow_ups(&job, options.lengths, &judged.run, judged.verdict.removed_lock.is_some());
+            let mut more = plan::follow_ups(&job, options.lengths, &judged.run, &judged.verdict);
             more.retain(|trial| options.kinds.contains(&trial.fault.kind()));
             results.planned += more.len();
             follow_ups.extend(more);

@@ -94,6 +94,9 @@ fn fault_or_end(job: &Job, judged: &Judged, index: usize, event: &RunEvent) -> O
         Happening::Fault(InjectedFault::Pause(_)) => {
             Some(format!("is paused for {}{place}", long_time(judged.pause()?)))
         }
+        Happening::Fault(InjectedFault::SlowWork(_)) => {
+            Some(format!("is {} late{place}", long_time(judged.pause()?)))
+        }
         Happening::Fault(InjectedFault::Terminate) => Some(format!("gets SIGTERM{place}")),
         Happening::Fault(_) => Some(format!("is killed{place}")),
         Happening::Answered => {

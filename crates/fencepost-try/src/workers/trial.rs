@@ -37,6 +37,8 @@ pub enum WorkerFault {
     /// SIGKILL, and a restart as by a supervisor.
     Kill,
     Pause(PauseEnd),
+    /// One statement is late, while the copy's timers and its other connections go on.
+    Delay,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -57,7 +59,7 @@ pub struct WorkerRun {
     pub record: RunRecord,
     /// The index of the fault among the events; `None` if none was injected.
     pub fault: Option<usize>,
-    /// The end of the pause; `None` if there was none.
+    /// The end of the pause or the delay; `None` if there was none.
     pub resumed: Option<Instant>,
     /// The start of the first leap after the fault; `None` if time ran normally from there on.
     pub first_leap: Option<Instant>,
@@ -84,7 +86,7 @@ impl WorkerFault {
         match self {
             WorkerFault::Deployment { .. } => FaultType::Terminate,
             WorkerFault::Kill => FaultType::Kill,
-            WorkerFault::Pause(_) => FaultType::Pause,
+            WorkerFault::Pause(_) | WorkerFault::Delay => FaultType::Pause,
         }
     }
 
@@ -93,6 +95,7 @@ impl WorkerFault {
             WorkerFault::Deployment { .. } => "deployment",
             WorkerFault::Kill => "kill",
             WorkerFault::Pause(_) => "pause",
+            WorkerFault::Delay => "delay",
         }
     }
 }
@@ -147,7 +150,7 @@ impl fmt::Display for Trial {
                 write!(f, ":{}ms", length.as_millis())
             }
             WorkerFault::Pause(PauseEnd::TakenOver) => f.write_str(":taken-over"),
-            WorkerFault::Pause(PauseEnd::Finished) | WorkerFault::Kill => Ok(()),
+            WorkerFault::Pause(PauseEnd::Finished) | WorkerFault::Kill | WorkerFault::Delay => Ok(()),
         }
     }
 }

@@ -133,6 +133,12 @@ pub fn needs(job: &Job, judged: &Judged) -> String {
                 None => format!("a pause of {pause}"),
             }
         }
+        WorkerFault::Delay => {
+            format!(
+                "a delay ({} in this run) while the rest of the copy goes on,",
+                long_time(judged.pause().unwrap_or(Span::ZERO))
+            )
+        }
         WorkerFault::Kill => "a kill".to_owned(),
         WorkerFault::Deployment { grace } if was_killed => {
             format!("a deployment whose grace period of {} ends too early, with SIGTERM", long_time(grace))
