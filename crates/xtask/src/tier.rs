@@ -35,6 +35,7 @@ const SLOW_TESTS: &[&str] = &[
     "try_seal::",
     "try_stores::",
     "try_services::",
+    "try_tables::",
     "try_workers::",
     "workflows::",
     // They make long sweeps or searches.
