@@ -202,3 +202,10 @@ fn a_write_goes_on_although_a_renewal_was_held_after_it() {
         .expect(1, &["lock-lost:n"]);
     assert!(!text.contains(":hang") && !text.contains("no-answer"), "{text}");
 }
+
+#[test]
+fn a_waiter_that_only_counts_has_done_no_work() {
+    let work = r#"until [ "$(ask "INCR calls")" = :1 ]; do sleep 0.6; done; ask "EXPIRE calls 1"; ask "RPUSH outbox 1""#;
+    let text = try_lock("", work, "kill").expect(1, &["stuck-lock:hang"]);
+    assert!(!text.contains("two-holders"), "{text}");
+}

@@ -4,7 +4,7 @@ use super::effects::Effect;
 use super::locks::{LockChange, LockKind};
 use super::reference::Reference;
 use crate::fault::InjectedFault;
-use crate::record::RunRecord;
+use crate::record::{Happening, RunRecord};
 use crate::schedule::{Extent, Serial, Turn};
 use fencepost_model::Span;
 use std::collections::BTreeSet;
@@ -108,6 +108,12 @@ pub fn partial(run: &RunRecord, work: &AcceptedWork, reference: &Reference) -> V
         let mut turns = vec![Turn { copy, extent: Extent::Fault(overlap.place.clone(), fault) }];
         turns.extend(work.turns().into_iter().filter(|turn| turn.copy != copy));
         all.extend(orders(&turns).into_iter().filter(|_| is_failure));
+    }
+    if run.schedule.hits_waiter() {
+        // A waiter may write, as to a counter, but it has not begun its work.
+        let killed = run.events.iter().find(|it| matches!(it.what, Happening::Fault(_))).map(|it| it.attempt);
+        let survivors = run.attempts.iter().enumerate().filter(|(index, _)| Some(*index) != killed);
+        all.extend(orders(&Serial::whole(survivors.map(|(_, attempt)| attempt.copy)).turns));
     }
     with_gaps(&all, run, reference)
 }
