@@ -399,3 +399,22 @@ fn long_sweep_a_job_that_a_sweep_gives_up_has_not_run_again() {
     let text = swept_queue("gives-up", "kill").expect(1, &["job-lost:after-kill"]);
     assert!(!text.contains("half-done") && !text.contains("runs again"), "{text}");
 }
+
+/// A queue in PostgreSQL whose poll writes to two tables in `WITH` clauses, if it finds a job.
+const LOGGED_QUEUE: &str = r#"
+if "add" in sys.argv:
+    sql("create table jobs as select 1 as id; create table log (id int); create table charges (id int)")
+    sys.exit()
+while not time.sleep(30):
+    if sql("with job as (delete from jobs returning id), logged as (insert into log table job) select id from job"):
+        time.sleep(2)
+        sql("insert into charges values (1)")
+"#;
+
+#[test]
+fn long_sweep_a_claim_in_a_with_clause_is_told_from_an_empty_poll() {
+    let project = TempProject::new();
+    project.write("w.py", format!("{}{LOGGED_QUEUE}", crate::try_tables::CLIENT));
+    let options = ["--before", "python3 -S w.py add", "--faults", "kill"];
+    run(&project, &options, "w.py").expect(1, &["the job takes 2 s: it changes charges", "w1 with job as"]);
+}

@@ -2,6 +2,7 @@
 
 use super::{Role, Testbed};
 use crate::footprint::Touched;
+use crate::record::Step;
 use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, StoreLink, TestServer};
 use fencepost_machine::files::{FileSource, Files};
 use fencepost_machine::host::{Host, Woken};
@@ -25,6 +26,8 @@ pub(super) struct Server {
     versions: Option<BTreeMap<String, String>>,
     /// Whether an answer has left it open what a statement changed.
     has_uncertain_writes: bool,
+    /// Whether tables have been written since `versions` were read.
+    are_versions_old: bool,
     /// Bytes for programs that arrived while fencepost waited for an answer of its own.
     pub unread: Received,
     /// Whether something was sent to the server since its replies were last collected.
@@ -153,6 +156,7 @@ impl Testbed {
             contents: protocol::named(kind.name()).and_then(|it| it.contents).map(|new| new()),
             versions: None,
             has_uncertain_writes: false,
+            are_versions_old: false,
             unread: Received::new(),
             was_spoken_to: false,
             commands: None,
@@ -175,12 +179,21 @@ impl Testbed {
     /// The tables that have changed since the last call.
     pub(super) fn changed_objects(&mut self, server: usize) -> io::Result<Vec<String>> {
         let now = self.ask(server, |contents, transport| contents.versions(transport))?.unwrap_or_default();
+        self.servers[server].are_versions_old = false;
         let Some(before) = self.servers[server].versions.replace(now.clone()) else { return Ok(Vec::new()) };
         Ok(now
             .into_iter()
             .filter(|(name, version)| before.get(name) != Some(version))
             .map(|(name, _)| name)
             .collect())
+    }
+
+    /// Reads the versions before a step whose answer may hide its writes, so that it is not blamed for earlier ones.
+    pub(super) fn prepare_to_clarify(&mut self, step: &Step) -> io::Result<()> {
+        let Statement { kind, name, .. } = &step.statement;
+        let may_hide = step.is_function_call() || *kind == StatementKind::Write && name.starts_with("with ");
+        let server = step.server.filter(|server| may_hide && self.servers[*server].are_versions_old);
+        server.map_or(Ok(()), |server| self.changed_objects(server).map(drop))
     }
 
     /// Asks the database what a transaction has changed, if the answers to its statements leave that open.
@@ -205,6 +218,8 @@ impl Testbed {
         let commit = facts.iter().position(|fact| *fact == Fact::Committed);
         let is_over = commit.is_some() || facts.contains(&Fact::RolledBack);
         let is_uncertain = is_over && std::mem::take(&mut connection.is_uncertain);
+        connection.has_written |= facts.iter().any(|fact| matches!(fact, Fact::Wrote { .. }));
+        self.servers[server].are_versions_old |= is_over && std::mem::take(&mut connection.has_written);
         if let Some(commit) = commit.filter(|_| self.servers[server].has_uncertain_writes) {
             let changed = self.changed_objects(server)?.into_iter().filter(|_| is_uncertain);
             facts.splice(commit..commit, changed.map(|object| Fact::Wrote { object, rows: 0 }));
@@ -278,6 +293,7 @@ impl Testbed {
             if self.ask(server, |contents, transport| contents.restore(transport, shift))? != Some(true) {
                 return Ok(false);
             }
+            self.servers[server].are_versions_old = true;
             if self.servers[server].has_uncertain_writes || self.servers[server].kind == ServerKind::Redis {
                 self.changed_objects(server)?;
             }

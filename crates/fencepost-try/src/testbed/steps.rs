@@ -93,6 +93,7 @@ impl Testbed {
         if let Some((server, login)) = self.connections[&id].server().zip(request.login.as_ref()) {
             self.ask(server, |contents, transport| contents.admit(transport, login))?;
         }
+        step.iter().try_for_each(|step| self.prepare_to_clarify(step))?;
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
         connection.unanswered.extend(step.map(|step| (number, step)));
         connection.holds_answer_to = connection.holds_answer_to.or(hold.map(|_| number));

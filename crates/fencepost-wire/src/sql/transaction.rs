@@ -109,13 +109,15 @@ impl Transaction {
             let result = if *action == Action::DeclareCursor { "a cursor".into() } else { outcome.summary() };
             facts.push(Fact::Read { object, result });
         }
-        for object in access.writes.iter().cloned() {
+        // Without a row, only the server knows whether a `WITH` clause has written. A queue's poll looks like that.
+        let is_unknown = access.hides_count && outcome.rows == 0 && !is_mysql && !self.is_open;
+        for object in access.writes.iter().filter(|_| !is_unknown).cloned() {
             let rows = if *action == Action::Define { 0 } else { outcome.rows };
             let wrote = rows > 0 || *action == Action::Define || access.hides_count;
             self.has_written |= wrote;
             facts.push(if wrote { Fact::Wrote { object, rows } } else { Fact::Unmatched { object } });
         }
-        if access.is_opaque {
+        if access.is_opaque || is_unknown {
             self.has_written = true;
             facts.push(Fact::Opaque);
         }
