@@ -124,3 +124,12 @@ fn a_time_stamp_that_only_a_race_sets_is_damage() {
     sql(f"update item set {sys.argv[1]} = now()")"#;
     try_copies(schema, work, "--faults none -- JOB sold // JOB withdrawn").expect(1, &["no-lock:item"]);
 }
+
+#[test]
+fn long_sweep_a_lock_that_ends_with_its_statement_is_told_so() {
+    let work = r#"sql("select pg_advisory_xact_lock(1)")
+sql(f"with ignored as (update total set n = {sql('select n from total')} + 1) select where false")"#;
+    let run = |work: &str| try_orders("create table total as select 0 as n", work);
+    run(work).expect(1, &["release-before-commit:total", "takes and releases advisory lock 1"]);
+    run(&work.replace("_xact", "")).expect(0, &["they change total"]);
+}

@@ -235,6 +235,11 @@ impl Teller<'_> {
             .filter(|it| it.index == index && it.attempt == event.attempt && it.kind != LockKind::Row);
         let is_implied =
             step.statement.kind == StatementKind::Commit || step.statement.kind == StatementKind::Rollback;
+        if let Some(grant) = own.clone().find(|it| it.is_grant() && !is_implied)
+            && own.clone().any(|it| it.change == LockChange::Released && it.lock == grant.lock)
+        {
+            return Some(format!("takes and releases {}", shorten(&grant.lock, 36)));
+        }
         if let Some(text) = own.filter(|_| !is_implied).find_map(|lock| lock_line(lock, event.at)) {
             return Some(text);
         }
