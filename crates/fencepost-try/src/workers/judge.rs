@@ -89,7 +89,8 @@ pub fn judge(job: &Job, run: &WorkerRun) -> Verdict {
     let effects = job.effects(events);
     if let Some(ticks) = job.ticks.first() {
         // The next tick is no second run of this one.
-        let tick = ticks.second_tick(&effects[..]).unwrap_or(Instant::START).min(job.end());
+        let usual = ticks.second_tick(&job.effects(&job.source.record.events));
+        let tick = ticks.second_tick(&effects).min(usual).unwrap_or(Instant::START);
         let is_in_tick = |it: &Effect| it.at > run.struck_at() && it.at < tick + Span(ticks.period.0 / 8 * 7);
         verdict
             .rerun
