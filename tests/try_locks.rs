@@ -186,7 +186,7 @@ fn an_error_is_no_grant() {
 }
 
 #[test]
-fn a_waiter_that_never_sleeps_outlasts_the_lease_of_a_dead_holder() {
+fn long_sweep_a_waiter_that_never_sleeps_outlasts_the_lease_of_a_dead_holder() {
     let spin = |lease| {
         format!(
             r#"acquire() {{ until ask "SET lock $me NX {lease}" >/dev/null; [[ $answer = +* ]]; do :; done; }}"#

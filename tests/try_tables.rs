@@ -64,7 +64,7 @@ sql(f"update total set n = {sql('select count(*) from vote')}")"#;
 }
 
 #[test]
-fn two_statements_deadlock_unless_they_write_their_rows_in_the_same_order() {
+fn long_sweep_two_statements_deadlock_unless_they_write_their_rows_in_the_same_order() {
     let schema = "create table item (id int primary key, n int); insert into item values (1, 0), (2, 0);
         create function sell(a int, b int) returns int language sql as
         'update item set n = n + 1 where id = a; update item set n = n + 1 where id = b returning n'";

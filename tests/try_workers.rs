@@ -223,7 +223,7 @@ fn long_sweep_a_leader_whose_term_ends_in_each_leap_still_gets_to_its_sweep() {
 }
 
 #[test]
-fn a_client_must_not_miss_a_job_that_ends_between_two_of_its_reads() {
+fn long_sweep_a_client_must_not_miss_a_job_that_ends_between_two_of_its_reads() {
     let options = ["--faults", "pause", "--effect", r"charged (\d+)"];
     let reads = |keys| run(&project(QUEUE), &options, &format!("w.py add status {keys} // w.py once"));
     reads("paid:1,q:jobs").expect(1, &["job-aborted:after-pause", "the job is lost"]);
