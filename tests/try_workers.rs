@@ -276,6 +276,14 @@ fn a_late_copy_fires_a_tick_again_unless_the_lock_names_the_tick() {
 }
 
 #[test]
+fn long_sweep_the_tick_after_a_skipped_one_is_no_second_run() {
+    let project = project(&format!("{CRON}    time.sleep(20); ask('SET beat 1 EX 99')\n"));
+    let text = run(&project, &["--effect", r"fired (\d+)", "--faults", "kill"], "w.py call per-tick")
+        .expect(0, &["a tick is skipped"]);
+    assert!(!text.contains("runs again"), "{text}");
+}
+
+#[test]
 fn a_leader_must_get_its_lock_and_its_expiry_in_one_step() {
     let program = LEADER.replace("if has('for-ever') else", "if has('two-steps') else");
     let leader = |flags| run(&project(&program), &["--effect", "fired", "--faults", "kill"], flags);
@@ -380,23 +388,26 @@ while not time.sleep(70):
         sql("delete from jobs")
 "#;
 
-fn swept_queue(flags: &str, faults: &str) -> CommandOutput {
+fn swept_queue(flags: &str, options: &[&str]) -> CommandOutput {
     let project = TempProject::new();
     project.write("client.py", crate::try_tables::CLIENT);
     project.write("w.py", format!("from client import *{SWEPT_QUEUE}"));
-    let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", faults];
-    run(&project, &options, &format!("w.py {flags}"))
+    let usual = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)"];
+    run(&project, &[&usual, options].concat(), &format!("w.py {flags}"))
 }
 
 #[test]
 fn long_sweep_a_late_statement_meets_the_sweep_of_its_own_copy() {
-    swept_queue("plain", "pause").expect(1, &["lease-ran-out:after-delay", "is 125 s late"]);
-    swept_queue("atomic", "pause").expect(0, &["delays"]);
+    let text = swept_queue("plain", &["--faults", "pause", "--floor", "60s"])
+        .expect(1, &["lease-ran-out:after-delay"]);
+    let name = text.split("--replay ").nth(1).and_then(|rest| rest.split(' ').next()).unwrap();
+    swept_queue("plain", &["--replay", name]).expect(1, &["is 125 s late", "Tried 1 delay"]);
+    swept_queue("atomic", &["--faults", "pause"]).expect(0, &["delays"]);
 }
 
 #[test]
 fn long_sweep_a_job_that_a_sweep_gives_up_has_not_run_again() {
-    let text = swept_queue("gives-up", "kill").expect(1, &["job-lost:after-kill"]);
+    let text = swept_queue("gives-up", &["--faults", "kill"]).expect(1, &["job-lost:after-kill"]);
     assert!(!text.contains("half-done") && !text.contains("runs again"), "{text}");
 }
 

@@ -89,15 +89,15 @@ impl WorkerResults {
         if cause.is_some() && !judged.is_exact() && judged.verdict.damage.as_ref()?.index().is_none() {
             return None;
         }
-        let is_harm =
-            match (cause, self.policy.floor.zip(judged.pause().map(|pause| judged.lease().unwrap_or(pause))))
-            {
-                (None, _) => is_named_in(name, &self.policy.forbidden),
-                (Some(WorkerCause::LeaseRanOut | WorkerCause::JobAborted), Some((floor, pause))) => {
-                    pause <= floor
-                }
-                (Some(_), _) => !is_named_in(name, &self.policy.accepted),
-            };
+        // The shortest harmful delay is not searched, so no floor excuses one.
+        let floor = self.policy.floor.filter(|_| judged.run.fault() != Some(WorkerFault::Delay));
+        let is_harm = match (cause, floor.zip(judged.pause().map(|pause| judged.lease().unwrap_or(pause)))) {
+            (None, _) => is_named_in(name, &self.policy.forbidden),
+            (Some(WorkerCause::LeaseRanOut | WorkerCause::JobAborted), Some((floor, pause))) => {
+                pause <= floor
+            }
+            (Some(_), _) => !is_named_in(name, &self.policy.accepted),
+        };
         let what = match (&judged.verdict.removed_lock, judged.verdict.gap) {
             _ if cause.is_some() => headline(&self.job, judged),
             (Some((index, key)), _) if name.starts_with("removed-lock") => removal(&judged.run, *index, key),
