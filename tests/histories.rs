@@ -117,6 +117,7 @@ fn ordinary_logs_are_read() {
         (format!("t;who;op\r\n{}", overlap("MS;WHO;OP\r")), "CSV"),
         (overlap(r#"2025-11-20 13:00:SS INFO {"who": "WHO", "op": "OP"}"#), "time stamp before each event"),
         (plain.replace('\n', "\r"), "lines 2, 4 and 5"),
+        (overlap("t=MS host=h thread=WHO op=OP"), "process or thread is taken"),
     ] {
         check(text, "").expect(1, &[OVERLAP, note]);
     }
@@ -137,8 +138,8 @@ fn what_is_not_certain_is_asked() {
             .concat(),
     );
     for (text, cause, answer, code) in [
-        (overlap("t=MS pod=WHO op=OP"), "no `who`", "--field who=pod", 1),
-        (overlap("t=MS host=h thread=WHO op=OP"), "no `who`", "--field who=host+thread", 1),
+        (overlap("t=MS agent=WHO op=OP"), "no `who`", "--field who=agent", 1),
+        (overlap("t=MS site=h slot=WHO op=OP"), "no `who`", "--field who=site+slot", 1),
         (overlap("t=MS client=x worker=WHO op=OP"), "may be its `who`", "--field who=worker", 1),
         (overlap("t=MS who=WHO op=OP token=f3a9"), "not a whole number", "--field token=none", 1),
         (overlap(JSON).replace("acquired", "got"), "no op `got`", "--op acquired=got", 1),
@@ -172,7 +173,7 @@ fn a_line_that_may_be_an_event_prevents_holds() {
         (format!("{turns}{{\"op\": \"acquired\", \"who\": \"c"), "cut off"),
         (format!("{turns}1763640002000,c,orders,acquired\n"), "may be an event"),
         (format!("{turns}{{:process 0, :type :ok, :f :acquire}}\n"), "Jepsen"),
-        (format!("{{\"events\": [{}]}}", turns.trim().replace('\n', ",")), "several ops"),
+        (format!("{turns}who=c op=acquired op=released\n"), "several ops"),
         (format!("t,who,op\n1,a,\"acquiring\n{}", in_turns("MS,WHO,OP")), "never closed"),
         (format!("t,who,op\n{}", in_turns("MS,5,WHO,OP")), "4 cells"),
         (format!("{turns}{}", turns.replace('"', "\"\0")), "zero bytes"),

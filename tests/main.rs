@@ -35,6 +35,7 @@ mod outside_provider;
 mod own_locks;
 mod patterns;
 mod pictures;
+mod plain_logs;
 mod raft;
 mod redis;
 mod redis_failover;

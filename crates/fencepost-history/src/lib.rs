@@ -58,5 +58,7 @@ pub fn judge_all(reader: &mut Reader<'_>, rules: HistoryRules) -> Result<Report,
         }
         judge.take(&event);
     }
-    Ok(judge.finish())
+    let mut report = judge.finish();
+    reader.count_lines_in(&mut report);
+    Ok(report)
 }

@@ -42,6 +42,12 @@ impl NameTable {
         Some(number)
     }
 
+    /// Changes how a name is shown. It is still found under its old text.
+    pub(crate) fn show_as(&mut self, number: u32, text: &str) {
+        self.names[number as usize] = text.into();
+        self.numbers.entry(text.into()).or_insert(number);
+    }
+
     pub(crate) fn contains(&self, name: &str) -> bool {
         self.numbers.contains_key(name)
     }

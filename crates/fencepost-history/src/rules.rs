@@ -23,6 +23,12 @@ pub struct HistoryRules {
     /// Whether the event order is reliable enough to tell if two owners thought they held the lock at once.
     /// This needs a single recorder or a known clock error.
     pub order_shows_beliefs: bool,
+    /// The longest time from the end of a call to its line. It counts for calls whose start was not logged. With
+    /// `None`, such a line may be late by any time.
+    pub log_delay: Option<Span>,
+    /// Whether owners use the lock until they log its end, whatever their lease is. An overlap that ends with
+    /// such a line then breaks `exclusive-belief`, also without `order_shows_beliefs`.
+    pub trusts_logged_ends: bool,
     /// The step limit of the search for a linearization. If it is reached, the verdict is *unclear*.
     pub max_search_steps: u64,
     /// Whether to search for a linearization when the fast one-pass check cannot decide. This keeps the whole
@@ -38,12 +44,26 @@ impl HistoryRules {
             lease: LeaseTerm::Unknown,
             clock_error: None,
             order_shows_beliefs: false,
+            log_delay: None,
+            trusts_logged_ends: false,
             max_search_steps: 5_000_000,
             search: false,
         }
     }
 
     pub(super) fn error(&self) -> i64 {
-        self.clock_error.map_or(0, |span| i64::try_from(span.as_nanos()).unwrap_or(i64::MAX))
+        self.clock_error.map_or(0, nanos)
     }
+
+    pub(super) fn delay(&self) -> i64 {
+        self.log_delay.map_or(i64::MAX, nanos)
+    }
+
+    pub(super) fn judges_beliefs(&self) -> bool {
+        self.order_shows_beliefs || self.trusts_logged_ends
+    }
+}
+
+pub(super) fn nanos(span: Span) -> i64 {
+    i64::try_from(span.as_nanos()).unwrap_or(i64::MAX)
 }

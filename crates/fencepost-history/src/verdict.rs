@@ -75,7 +75,7 @@ pub enum Uncertainty {
     /// The first owner's tenure may have ended unnoticed before the second one began, because its
     /// lease is unknown or had run out.
     SilentOwner(CounterExample),
-    /// The clock error may explain the overlap, or the start of a release was not logged.
+    /// The clock error may explain the overlap, or a line that was written after its call.
     Possible(CounterExample),
     /// An owner made further calls after an unknown outcome, or two calls at once. Only a search of the whole
     /// history can decide.
@@ -159,7 +159,7 @@ impl Report {
 }
 
 impl HistoryVerdict {
-    fn rank(&self) -> u8 {
+    pub(super) fn rank(&self) -> u8 {
         match self {
             HistoryVerdict::NotOffered => 0,
             HistoryVerdict::Holds => 1,

@@ -9,15 +9,15 @@
 //! an overlap is *unclear* if the first owner's lease had run out, if its release did not succeed and the
 //! lease is unknown, or if it fell silent and may have died. A later read or write shows that it still
 //! thought it held the lock. A history that includes the service's grants is taken to be complete: there, a
-//! belief lasts until its end is logged.
+//! belief lasts until its end is logged. With `trusts_logged_ends`, so does every belief whose end is logged.
 //!
 //! Takes one pass; memory grows with the number of owners.
 
 use super::flaw::{Flaw, FlawChoice};
 use super::idle::{IdleLock, is_long_ago};
 use super::tenure_state::{
-    Intruder, LeaseState, cited_end, is_surely_between, is_within_clock_error, lease_state, may_be_reversed,
-    renewal, span,
+    Intruder, LeaseState, Renewal, cited_end, is_before_late_line, is_surely_between, is_within_clock_error,
+    lease_state, may_be_reversed, renewal, span,
 };
 use super::tenures::TenureRules;
 use crate::{
@@ -46,7 +46,7 @@ struct Belief {
     shared: bool,
     count: u32,
     acquired: CitedEvent,
-    renewed: Option<i64>,
+    renewed: Option<Renewal>,
     /// The owner's call of release, or the notice that it had lost the lock.
     ended: Option<CitedEvent>,
     /// The owner's last read or write under the lock.
@@ -220,24 +220,27 @@ impl<F: FlawChoice> Beliefs<F> {
     fn judge_ended(&mut self, belief: &Belief, key: ObjectId, how: EndEvidence) {
         let Some(intruder) = belief.intruder else { return };
         let (intruded, error) = (intruder.acquired.stamp, self.rules.error());
-        let until = belief.ended.map(|ended| ended.stamp);
+        let late_line = match how {
+            EndEvidence::ReturnOnly(stamp) => Some(stamp),
+            _ => None,
+        };
+        let until = late_line.or(belief.ended.map(|ended| ended.stamp));
         let used = belief.used.filter(|used| !may_be_reversed(intruded, used.stamp, error));
+        if until.is_none() && !self.rules.order_shows_beliefs {
+            return;
+        }
         if until.is_some_and(|until| intruded.n > until.n && !is_within_clock_error(until, intruded, error)) {
             return;
         }
         let is_certain = is_surely_between(belief.acquired.stamp, intruded, until, error)
-            && !matches!(how, EndEvidence::ReturnOnly(_));
+            && late_line.is_none_or(|logged| is_before_late_line(intruded, logged, &self.rules));
         let lasted = span(intruded, until.or(used.map(|used| used.stamp)));
-        let end = match how {
-            EndEvidence::ReturnOnly(stamp) => {
-                Some(cited_end(belief.acquired.who, stamp, Action::Release, Phase::Ok))
-            }
-            _ => belief.ended,
-        };
+        let released = |stamp| cited_end(belief.acquired.who, stamp, Action::Release, Phase::Ok);
+        let end = late_line.map(released).or(belief.ended);
         let events = [belief.acquired, intruder.acquired].into_iter().chain(used).chain(end).collect();
         let example = CounterExample::overlap(key, is_certain, lasted, events);
         let may_have_known = match (how, belief.ended.map(|ended| ended.action)) {
-            _ if self.is_complete => false,
+            _ if self.is_complete || self.rules.trusts_logged_ends && end.is_some() => false,
             _ if !intruder.is_later => true,
             _ if used.is_some() => false,
             (EndEvidence::Silent, _) => true,

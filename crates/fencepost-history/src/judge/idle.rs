@@ -79,7 +79,7 @@ impl<F: FlawChoice> LockJudge<F> {
     pub(super) fn wake(&mut self, rules: &HistoryRules) {
         let Algorithm::Idle(idle) = &mut self.judge else { return };
         let kind = tenure_rules(rules.model).expect("only locks with an owner become idle");
-        self.beliefs = rules.order_shows_beliefs.then(|| Box::new(Beliefs::restored(kind, *rules, idle)));
+        self.beliefs = rules.judges_beliefs().then(|| Box::new(Beliefs::restored(kind, *rules, idle)));
         self.judge = Algorithm::Tenures(Box::new(Tenures::restored(kind, *rules, idle)));
     }
 }

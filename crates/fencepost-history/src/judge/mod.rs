@@ -168,12 +168,14 @@ impl<F: FlawChoice> LockJudge<F> {
         let kind = tenure_rules(rules.model);
         let judge = match (rules.model, kind) {
             (_, Some(kind)) => Algorithm::Tenures(Box::new(Tenures::new(kind, *rules))),
-            (Model::Semaphore(permits), _) => Algorithm::Semaphore(Box::new(Semaphore::new(permits.get()))),
+            (Model::Semaphore(permits), _) => {
+                Algorithm::Semaphore(Box::new(Semaphore::new(permits.get(), *rules)))
+            }
             (Model::SetFull, _) => Algorithm::Set(Box::default()),
             _ => Algorithm::Whole(Box::default()),
         };
         let is_one_pass = matches!(judge, Algorithm::Tenures(_) | Algorithm::Semaphore(_));
-        let belief_rules = kind.filter(|_| rules.order_shows_beliefs);
+        let belief_rules = kind.filter(|_| rules.judges_beliefs());
         LockJudge {
             judge,
             beliefs: belief_rules.map(|kind| Box::new(Beliefs::new(kind, *rules))),
@@ -230,7 +232,10 @@ impl<F: FlawChoice> LockJudge<F> {
         let service = self.service.filter(|_| rules.model.is_exclusive());
         set_verdict(&mut rows, 0, property_name::EXCLUSIVE_GRANT, service.map(|service| service.finish(key)));
         if rules.model.has_tenures() {
-            let belief = self.beliefs.map_or(HistoryVerdict::NotOffered, |beliefs| beliefs.finish(key));
+            // Logged ends alone cannot show that no two owners believed at once, so they only add bad news.
+            let is_shown =
+                |belief: &HistoryVerdict| rules.order_shows_beliefs || belief.rank() > rows[0].opinion.rank();
+            let belief = self.beliefs.map(|beliefs| beliefs.finish(key)).filter(is_shown).unwrap_or_default();
             set_verdict(&mut rows, 1, property_name::EXCLUSIVE_BELIEF, Some(belief));
         }
         let fencing = self

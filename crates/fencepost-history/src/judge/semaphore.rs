@@ -14,16 +14,20 @@
 //! tracked until it returns. If it is refused, its permit was held all along, so the true peak was one
 //! higher.
 //!
+//! **Late lines.** If only the return of a release is logged, its permit may have been back for `log_delay`. So
+//! one permit too many counts only when that time has passed without such a line.
+//!
 //! Source: our own argument. Tests compare it with a complete search.
 
 use super::flaw::{Flaw, FlawChoice};
 use super::owner_table::OwnerTable;
+use super::tenure_state::{cited_end, is_before_late_line};
 use crate::{
-    Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryVerdict, Phase, PropertyVerdict,
-    Uncertainty, ViolationKind,
+    Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryRules, HistoryVerdict, Phase,
+    PropertyVerdict, Stamp, Uncertainty, ViolationKind,
 };
 use fencepost_model::property_name;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::marker::PhantomData;
 
 #[derive(Clone, Debug, Default)]
@@ -44,8 +48,19 @@ struct Peak {
     at: Option<CitedEvent>,
 }
 
+/// A moment at which too many permits were out, unless late lines follow.
+struct Excess {
+    at: Stamp,
+    /// The number of late lines from which on they explain it.
+    explained_at: u64,
+    example: CounterExample,
+}
+
 pub(super) struct Semaphore<F> {
     permits: u32,
+    rules: HistoryRules,
+    excesses: VecDeque<Excess>,
+    late_lines: u64,
     owners: OwnerTable<Owner>,
     out: u32,
     /// The last acquire of each owner that has a permit.
@@ -61,9 +76,12 @@ pub(super) struct Semaphore<F> {
 }
 
 impl<F: FlawChoice> Semaphore<F> {
-    pub fn new(permits: u32) -> Semaphore<F> {
+    pub fn new(permits: u32, rules: HistoryRules) -> Semaphore<F> {
         Semaphore {
             permits: permits + u32::from(F::has(Flaw::OnePermitTooMany)),
+            rules,
+            excesses: VecDeque::new(),
+            late_lines: 0,
             owners: OwnerTable::default(),
             out: 0,
             holders: BTreeMap::new(),
@@ -86,6 +104,11 @@ impl<F: FlawChoice> Semaphore<F> {
     }
 
     pub fn take(&mut self, event: &HistoryEvent) {
+        while self.excesses.front().is_some_and(|it| is_before_late_line(it.at, event.stamp, &self.rules))
+            && let Some(excess) = self.excesses.pop_front()
+        {
+            self.report(excess.example);
+        }
         let owner = self.owners.of(event.who);
         match (event.phase, event.invoked) {
             (Phase::Invoke, _) => {
@@ -143,6 +166,13 @@ impl<F: FlawChoice> Semaphore<F> {
             // The start of this release was not logged, so treat it as starting and finishing now.
             self.releasing(event);
             self.releasing.remove(&event.who);
+            self.late_lines += 1;
+            while self.excesses.front().is_some_and(|it| it.explained_at <= self.late_lines)
+                && let Some(mut excess) = self.excesses.pop_front()
+            {
+                excess.example.events.push(cited_end(event.who, event.stamp, Action::Release, Phase::Ok));
+                self.capacity.keep_worse(HistoryVerdict::Unclear(Uncertainty::Possible(excess.example)));
+            }
             return;
         }
         if F::has(Flaw::ForgivesPermits) {
@@ -172,16 +202,30 @@ impl<F: FlawChoice> Semaphore<F> {
     }
 
     fn too_many(&mut self, event: &HistoryEvent, last: CitedEvent) {
+        if matches!(self.capacity, HistoryVerdict::Violated(_)) && self.rules.log_delay.is_some() {
+            return;
+        }
         let mut events: Vec<CitedEvent> =
             self.holders.values().filter(|holder| **holder != last).copied().collect();
         events.push(last);
         events.sort_by_key(|event| event.stamp.n);
         let story = ViolationKind::TooMany { permits: self.permits };
         let example = CounterExample { key: event.key, story, events };
+        if self.rules.log_delay.is_none() || last.stamp.at.is_none() || !event.action.is_acquire() {
+            return self.report(example);
+        }
+        let explained_at = self.late_lines + u64::from(self.out - self.permits);
+        self.excesses.push_back(Excess { at: last.stamp, explained_at, example });
+    }
+
+    fn report(&mut self, example: CounterExample) {
         self.capacity.keep_worse(example.verdict(self.has_overlapping_calls, Uncertainty::NeedsSearch));
     }
 
-    pub fn finish(self) -> Vec<PropertyVerdict> {
+    pub fn finish(mut self) -> Vec<PropertyVerdict> {
+        for excess in std::mem::take(&mut self.excesses) {
+            self.report(excess.example);
+        }
         vec![
             PropertyVerdict { property: property_name::CAPACITY, opinion: self.capacity },
             PropertyVerdict { property: property_name::OWNERSHIP, opinion: self.ownership },

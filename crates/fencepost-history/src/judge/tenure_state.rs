@@ -2,6 +2,7 @@
 
 use super::fencing::BadToken;
 use super::flaw::{Flaw, FlawChoice};
+use crate::rules::nanos;
 use crate::{
     Action, CitedEvent, CounterExample, HistoryEvent, HistoryOwnerId, HistoryRules, LeaseTerm, Phase, Stamp,
 };
@@ -26,8 +27,7 @@ pub(super) struct Tenure {
     pub shared: bool,
     pub count: u32,
     pub acquired: CitedEvent,
-    /// When the last successful acquire or extension was called, in nanoseconds.
-    pub renewed: Option<i64>,
+    pub renewed: Option<Renewal>,
     pub token: Option<u64>,
     pub releasing: Option<Stamp>,
     pub intruder: Option<Intruder>,
@@ -42,6 +42,14 @@ pub(super) struct Tenure {
     /// Suspected violations that involve this tenure. They are reported only if later events prove that it
     /// had not already expired when its acquire returned.
     pub possible_violations: Vec<PossibleViolation>,
+}
+
+/// The start of a lease: the last successful acquire or extension.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Renewal {
+    at: i64,
+    /// Whether this is the time of the call. Otherwise it is that of the line after it.
+    is_exact: bool,
 }
 
 /// A suspected violation that later events may confirm.
@@ -86,12 +94,12 @@ pub(super) enum End {
     Silent,
 }
 
-pub(super) fn lease_state(rules: &HistoryRules, renewed: Option<i64>, now: Stamp) -> LeaseState {
+pub(super) fn lease_state(rules: &HistoryRules, renewed: Option<Renewal>, now: Stamp) -> LeaseState {
     let LeaseTerm::Of(lease) = rules.lease else { return LeaseState::Running };
     let (Some(renewed), Some(now)) = (renewed, now.at) else { return LeaseState::Unknown };
-    let lease = i64::try_from(lease.as_nanos()).unwrap_or(i64::MAX);
-    let since = now.saturating_sub(renewed);
-    if since < lease.saturating_sub(rules.error()) {
+    let (lease, since) = (nanos(lease), now.saturating_sub(renewed.at));
+    let delay = if renewed.is_exact { 0 } else { rules.delay() };
+    if since < lease.saturating_sub(rules.error()).saturating_sub(delay) {
         LeaseState::Running
     } else if since >= lease.saturating_add(rules.error()) {
         LeaseState::Expired
@@ -100,9 +108,15 @@ pub(super) fn lease_state(rules: &HistoryRules, renewed: Option<i64>, now: Stamp
     }
 }
 
-/// The time from which a lease counts: the call of the acquire or extension, not its return.
-pub(super) fn renewal<F: FlawChoice>(event: &HistoryEvent) -> Option<i64> {
-    if F::has(Flaw::LeaseFromReply) { event.stamp.at } else { event.invoked.and_then(|invoked| invoked.at) }
+/// The time from which a lease counts: the call of the acquire or extension if it was logged, not its return.
+pub(super) fn renewal<F: FlawChoice>(event: &HistoryEvent) -> Option<Renewal> {
+    let from = event.invoked.filter(|_| !F::has(Flaw::LeaseFromReply)).unwrap_or(event.stamp);
+    Some(Renewal { at: from.at?, is_exact: event.invoked.is_some() })
+}
+
+/// Whether `event` came before the release that was logged at `logged`, however late that line is.
+pub(super) fn is_before_late_line(event: Stamp, logged: Stamp, rules: &HistoryRules) -> bool {
+    rules.log_delay.is_some() && !may_be_reversed(event, logged, rules.delay().saturating_add(rules.error()))
 }
 
 /// Whether the clock error could reverse the order of two events.

@@ -48,6 +48,8 @@ const ZONES: [(&str, i64); 18] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Date {
     Missing,
+    /// The hour is missing too, as in the `mm:ss.0` of spreadsheets.
+    NoHour,
     Known {
         year: Option<i32>,
         month: u32,
@@ -91,7 +93,7 @@ impl Date {
     /// year is put into a leap year.
     pub fn midnight(self) -> Option<i64> {
         match self {
-            Date::Missing => Some(0),
+            Date::Missing | Date::NoHour => Some(0),
             Date::Known { year, month, day } => {
                 let date = NaiveDate::from_ymd_opt(year.unwrap_or(2000), month, day)?;
                 i64::from(date.to_epoch_days()).checked_mul(DAY)
@@ -106,6 +108,9 @@ pub(super) fn parse(text: &str) -> Option<CalendarTime> {
     if let Some(expanded) = expand_compact(text) {
         return find(&expanded).map(|(time, _)| time);
     }
+    if let Some(time) = without_hour(text) {
+        return Some(time);
+    }
     let (time, rest) = find(text)?;
     // Java appends `[Europe/Paris]`, and Go `CET m=+0.1`.
     let is_remark =
@@ -114,6 +119,27 @@ pub(super) fn parse(text: &str) -> Option<CalendarTime> {
     // Digits before the time that form no date must not be ignored.
     let has_lost_date = time.date == Date::Missing && time_start(text) != Some(0);
     (is_whole && !has_lost_date).then_some(time)
+}
+
+/// Parses `08:12.5`. Only seconds have a fraction, so these are minutes and seconds.
+fn without_hour(text: &str) -> Option<CalendarTime> {
+    let (minute, rest) = digits(text, 1..=2)?;
+    let seconds = rest.strip_prefix(':').filter(|it| it.find(['.', ',']) == Some(2))?;
+    let nanos = i64::try_from(super::number::scaled(&seconds.replace(',', "."))?).ok()?;
+    let time_of_day = minute * 60 * SECOND + nanos;
+    Some(CalendarTime { date: Date::NoHour, time_of_day, has_seconds: true, offset: None })
+}
+
+/// The first time in a text as it is written there, with its date and its zone.
+pub(super) fn written(text: &str) -> Option<&str> {
+    let ((time, rest), hour) = (find(text)?, time_start(text)?);
+    let stamp = &text[..text.len() - rest.len()];
+    let begins_word = |at: &usize| {
+        stamp.is_char_boundary(*at) && !stamp[..*at].ends_with(|it: char| it.is_ascii_alphanumeric())
+    };
+    let mut starts = (hour.saturating_sub(40)..=hour).rev().filter(begins_word);
+    let start = starts.find(|at| find(&stamp[*at..]).is_some_and(|(same, _)| same == time));
+    Some(&stamp[start.unwrap_or(hour)..])
 }
 
 /// Finds the first time in a text. Returns it and the text after it.
@@ -169,6 +195,9 @@ fn expand_compact(text: &str) -> Option<String> {
 
 /// Reads the date at the end of a text.
 fn date(text: &str) -> Date {
+    if let Some(date) = iso_date(text) {
+        return date;
+    }
     let text = text.trim_end_matches([' ', '\t', 'T', 't', '_', ':', ',', '-', '@', ';']);
     let mut parts =
         text.rsplit(|letter: char| !letter.is_ascii_alphanumeric()).filter(|part| !part.is_empty());
@@ -201,6 +230,16 @@ fn date(text: &str) -> Date {
     let split =
         |n: u32| known((n > 9_999).then_some((n / 10_000) as i32), Some(n / 100 % 100), Some(n % 100));
     date.or_else(|| split(compact?)).unwrap_or(Date::Missing)
+}
+
+/// Reads the usual `2025-11-20T` at the end of a text, which is faster than trying every form.
+fn iso_date(text: &str) -> Option<Date> {
+    let text = text.strip_suffix(['T', ' '])?;
+    let (before, date) = text.split_at_checked(text.len().checked_sub(10)?)?;
+    let (year, rest) = digits(date, 4..=4).filter(|_| !before.ends_with(char::is_alphanumeric))?;
+    let (month, rest) = digits(rest.strip_prefix('-')?, 2..=2)?;
+    let (day, _) = digits(rest.strip_prefix('-')?, 2..=2)?;
+    Some(Date::Known { year: Some(year as i32), month: month as u32, day: day as u32 })
 }
 
 /// Reads a zone at the start of a text. Returns its seconds ahead of UTC, and the text after it.

@@ -17,7 +17,10 @@ const DATES: Range<i128> = 1_000_000_000 * SCALE..4_102_444_800 * SCALE;
 const FASTEST_CALL: i128 = 30_000;
 /// The longest time between the first events of a history whose times are dates.
 const LONGEST_SAMPLE: i128 = 3_650 * DAY as i128;
-const UNIT_HELP: &str = "say which with --time-unit s, ms, us or ns";
+/// The years from 2001 to 2100 in a spreadsheet's days, and its day for 1 January 1970.
+const SHEET_DATES: Range<i128> = 36_892 * SCALE..73_051 * SCALE;
+const SHEET_EPOCH: i128 = 25_569 * SCALE;
+const UNIT_HELP: &str = "say which with --time-unit s, ms, us, ns or days";
 
 /// A time as a line gives it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,10 +44,17 @@ impl RawTime {
 
     /// Finds the time stamp that a logger put before a record.
     pub fn in_prefix(prefix: &str) -> Option<RawTime> {
-        let mut words = prefix.split([' ', '\t', '[', ']', '|']).filter(|word| !word.is_empty());
         let stamp = calendar::find(prefix).filter(|(time, _)| time.has_seconds || time.date != Date::Missing);
-        let number = || words.find_map(|word| RawTime::date(word.trim_end_matches([':', ','])));
-        stamp.map(|(time, _)| RawTime::Calendar(time)).or_else(number)
+        stamp.map(|(time, _)| RawTime::Calendar(time)).or_else(|| words(prefix).find_map(RawTime::date))
+    }
+
+    /// The part of a text that gives this time.
+    pub fn written(self, text: &str) -> &str {
+        let part = match self {
+            RawTime::Calendar(time) if time.date != Date::NoHour => calendar::written(text),
+            _ => words(text).find(|word| RawTime::parse(word, None) == Some(self)),
+        };
+        part.unwrap_or(text)
     }
 
     /// Parses a text only if it looks like a date with a time.
@@ -55,9 +65,16 @@ impl RawTime {
     pub fn is_date(&self) -> bool {
         match self {
             RawTime::Number(number, _) => date_unit(*number).is_some(),
-            RawTime::Calendar(time) => time.date != Date::Missing,
+            RawTime::Calendar(time) => !matches!(time.date, Date::Missing | Date::NoHour),
         }
     }
+}
+
+fn words(prefix: &str) -> impl Iterator<Item = &str> {
+    prefix
+        .split([' ', '\t', '[', ']', '|'])
+        .map(|word| word.trim_end_matches([':', ',']))
+        .filter(|it| !it.is_empty())
 }
 
 pub(super) fn no_time(line: u64, text: &str) -> ReadError {
@@ -73,7 +90,10 @@ fn date_unit(number: i128) -> Option<TimeUnit> {
 }
 
 fn nanos(number: i128, unit: TimeUnit) -> i128 {
-    number / i128::from(SECOND / unit.facts().0)
+    match unit {
+        TimeUnit::Days => (number - SHEET_EPOCH) * i128::from(DAY / SECOND),
+        _ => number / i128::from(SECOND / unit.facts().0),
+    }
 }
 
 /// The origin of a time. Times of different kinds cannot be compared.
@@ -84,6 +104,7 @@ enum TimeKind {
     NoZone,
     NoYear,
     NoDate,
+    NoHour,
 }
 
 impl TimeKind {
@@ -94,6 +115,7 @@ impl TimeKind {
             TimeKind::NoZone => "has no zone",
             TimeKind::NoYear => "has no year",
             TimeKind::NoDate => "has no date",
+            TimeKind::NoHour => "has no hour",
         }
     }
 }
@@ -107,6 +129,8 @@ pub(super) struct Sample {
     pub calls: Vec<i128>,
     /// Whether the file's format says that times are nanoseconds.
     pub declares_nanoseconds: bool,
+    /// Whether the file is a table, which a spreadsheet may have written.
+    pub is_table: bool,
 }
 
 pub(super) struct Clock {
@@ -152,6 +176,14 @@ impl Clock {
             self.unit = None;
             return;
         }
+        if sample.is_table && has_fractions && numbers.iter().all(|number| SHEET_DATES.contains(number)) {
+            self.unit = Some(TimeUnit::Days);
+            notes.add(None, "times are a spreadsheet's days since 1900 (--time-unit changes it)");
+            if fastest.is_none_or(|as_seconds| as_seconds >= FASTEST_CALL) {
+                notes.doubt_unit(sample.line, UNIT_HELP);
+            }
+            return;
+        }
         let are_seconds = has_fractions && numbers.iter().all(|number| number.abs() < DATES.start);
         let unit = if are_seconds { TimeUnit::Seconds } else { TimeUnit::Nanoseconds };
         self.unit = Some(unit);
@@ -159,8 +191,7 @@ impl Clock {
             let name = unit.facts().1;
             notes
                 .add(None, format!("the unit of the times is not certain: {name} are assumed (--time-unit)"));
-            let message = "the unit of the times is not certain, and the verdict depends on it";
-            notes.unit_doubt.get_or_insert(ReadError::new(sample.line, message, UNIT_HELP));
+            notes.doubt_unit(sample.line, UNIT_HELP);
         } else if may_be_dates || is_too_fast {
             notes.add(None, "times are nanoseconds, as the format says (--time-unit changes it)");
         }
@@ -176,8 +207,12 @@ impl Clock {
                 let unit = stated.or_else(|| date_unit(number));
                 let unit =
                     unit.ok_or_else(|| ReadError::new(line, message, "correct the line, or --skip it"))?;
-                let at = nanos(number, unit);
-                let kind = if DATES.contains(&at) { TimeKind::Instant } else { TimeKind::Counter };
+                let (at, kind) = match (nanos(number, unit), unit, self.options.time_zone) {
+                    (at, TimeUnit::Days, None) => (at, TimeKind::NoZone),
+                    (at, TimeUnit::Days, Some(zone)) => (at - i128::from(zone.0) * SCALE, TimeKind::Instant),
+                    (at, ..) if DATES.contains(&at) => (at, TimeKind::Instant),
+                    (at, ..) => (at, TimeKind::Counter),
+                };
                 (at, kind, Some(unit).filter(|unit| stated.is_none() && *unit != TimeUnit::Nanoseconds))
             }
         };
@@ -193,6 +228,9 @@ impl Clock {
                 (TimeKind::NoZone, _) => notes.add(None, "times have no zone: one zone is assumed for all"),
                 (TimeKind::NoYear, _) => notes.add(None, "times have no year: one year is assumed for all"),
                 (TimeKind::NoDate, _) => notes.add(None, "times have no date: one day is assumed for all"),
+                (TimeKind::NoHour, _) => {
+                    notes.add(None, "times are minutes and seconds: one hour is assumed for all")
+                }
                 _ => {}
             }
         }
@@ -204,6 +242,7 @@ impl Clock {
         let date = time.date.decided(self.options.date_order);
         let kind = match date {
             Date::Missing => TimeKind::NoDate,
+            Date::NoHour => TimeKind::NoHour,
             Date::Known { year: None, .. } => TimeKind::NoYear,
             Date::Known { .. } if offset.is_none() => TimeKind::NoZone,
             Date::Known { .. } => TimeKind::Instant,
@@ -239,12 +278,13 @@ impl Clock {
                 format!("its time {}, but an earlier one {}", kind.description(), last_kind.description());
             return Err(ReadError::new(line, message, help));
         }
-        let period = match kind {
-            TimeKind::NoDate => DAY,
-            TimeKind::NoYear => 366 * DAY,
-            _ => return Ok(()),
+        let is_open = match kind {
+            TimeKind::NoHour => at < last,
+            TimeKind::NoDate => (at - last).abs() > DAY / 2,
+            TimeKind::NoYear => (at - last).abs() > 183 * DAY,
+            _ => false,
         };
-        if (at - last).abs() > period / 2 {
+        if is_open {
             let message = format!("its time {}, and may be before or after the last one", kind.description());
             return Err(ReadError::new(
                 line,

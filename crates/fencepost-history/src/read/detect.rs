@@ -3,7 +3,9 @@
 use super::lines::LineFeeds;
 use super::options::ReadOptions;
 use super::{File, Format, LINE_BITS, ReadError, log, own, unreadable};
+use std::cell::Cell;
 use std::io::{BufReader, Cursor, Read};
+use std::rc::Rc;
 
 /// The numbers of bytes that are looked at, until they show the format.
 const PEEK_BYTES: [usize; 3] = [4 << 10, 256 << 10, 8 << 20];
@@ -13,9 +15,11 @@ pub(super) fn open<'a>(
     source: Box<dyn Read + 'a>,
     index: usize,
     options: &ReadOptions,
+    lines: &Rc<Cell<u64>>,
 ) -> Result<(File<'a>, Option<Format>), ReadError> {
     let first_line = ((index as u64) << LINE_BITS) + 1;
-    let (mut source, mut head, mut format) = (LineFeeds::new(source), Vec::new(), options.format);
+    let (mut source, mut head, mut format) =
+        (LineFeeds::new(source, Rc::clone(lines)), Vec::new(), options.format);
     for length in PEEK_BYTES {
         let peeked = source.by_ref().take((length - head.len()) as u64).read_to_end(&mut head);
         peeked.map_err(|error| unreadable(first_line, &error))?;
@@ -33,7 +37,8 @@ pub(super) fn open<'a>(
         line.trim() == "{" || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('{'))
     };
     let text = String::from_utf8_lossy(&head);
-    let first = text.lines().find(|line| opens_document(line) || own::recognises(line, options));
+    let is_event = |line: &str| own::recognises(line, options) || own::mentions_lock(line);
+    let first = text.lines().find(|line| opens_document(line) || is_event(line));
     let is_document = first.is_some_and(opens_document);
     let source =
         BufReader::with_capacity(1 << 16, Box::new(Cursor::new(head).chain(source)) as Box<dyn Read>);

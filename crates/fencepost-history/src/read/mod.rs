@@ -2,7 +2,7 @@
 //!
 //! | format | looks like |
 //! | --- | --- |
-//! | [`Format::Lines`] | `{"t": 1, "who": "pod-3", "lock": "orders", "op": "acquired", "token": 33}`, or the same fields in logfmt or CSV |
+//! | [`Format::Lines`] | `{"t": 1, "who": "pod-3", "lock": "orders", "op": "acquired", "token": 33}`, the same fields in logfmt or CSV, or sentences |
 //! | [`Format::Edn`] | `{:process 0, :type :invoke, :f :acquire, :value nil}`, in a vector, a list, or bare |
 //! | [`Format::Json`] | `{"process": 0, "type": "invoke", "f": "acquire", "value": null}`, in an array, or bare |
 //! | [`Format::Log`] | `INFO jepsen.util - 0 :invoke :acquire nil` |
@@ -14,6 +14,7 @@
 mod calendar;
 mod clock;
 mod detect;
+mod document;
 mod form;
 mod jepsen;
 mod lexer;
@@ -28,14 +29,17 @@ mod sorting;
 
 pub use notes::{ReadNote, printable};
 pub use options::{DateOrder, EventOrder, FieldName, OpName, ReadOptions, TimeUnit, UtcOffset};
+pub use own::{LinePattern, OtherGuess};
 
-use super::{Action, HistoryEvent, Model, NameTable};
+use super::{Action, HistoryEvent, Model, NameTable, Report};
 use jepsen::JepsenReader;
 use notes::Notes;
 use own::OwnReader;
+use std::cell::Cell;
 use std::collections::VecDeque;
 use std::fmt;
 use std::io::{BufReader, Read};
+use std::rc::Rc;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
@@ -88,6 +92,16 @@ pub struct Skipped {
     pub other_lines: u64,
 }
 
+/// The time of an event as its line has it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct WrittenTime {
+    pub line: u64,
+    pub at: i64,
+    /// The text, in which control characters are escaped.
+    pub text: String,
+}
+
 /// The input of a reader. It is boxed instead of generic, so that the parsers are compiled only once, at this
 /// crate's optimisation level.
 type Source<'a> = BufReader<Box<dyn Read + 'a>>;
@@ -115,6 +129,7 @@ pub struct Reader<'a> {
     is_out_of_order: bool,
     /// Events that were read in advance, to guess the model or to sort them.
     ahead: VecDeque<HistoryEvent>,
+    lines: Rc<Cell<u64>>,
 }
 
 /// Number of events that are looked at to guess the model and the unit of time.
@@ -139,9 +154,9 @@ impl<'a> Reader<'a> {
         sources: Vec<Box<dyn Read + 'a>>,
         options: &ReadOptions,
     ) -> Result<Reader<'a>, ReadError> {
-        let (mut files, mut format) = (Vec::new(), None);
+        let (mut files, mut format, lines) = (Vec::new(), None, Rc::default());
         for (index, source) in sources.into_iter().enumerate() {
-            let (file, found) = detect::open(source, index, options)?;
+            let (file, found) = detect::open(source, index, options, &lines)?;
             if let Some(found) = found
                 && *format.get_or_insert(found) != found
             {
@@ -170,6 +185,7 @@ impl<'a> Reader<'a> {
             trusts_lines: options.order == Some(EventOrder::Lines),
             is_out_of_order: false,
             ahead: VecDeque::new(),
+            lines,
         };
         if options.sort {
             reader.sort(options)?;
@@ -194,13 +210,55 @@ impl<'a> Reader<'a> {
     /// Whether the lines so far are not in the order of their times. The history then has to be read again
     /// with [`ReadOptions::sort`].
     pub fn needs_sorting(&self) -> bool {
-        let misses_start = matches!(&self.inner, FormatReader::Own(own) if own.misses_start);
-        !self.trusts_lines && (self.is_out_of_order || misses_start)
+        let is_disordered = self.own().is_some_and(|own| own.misses_start || own.is_out_of_order);
+        !self.trusts_lines && (self.is_out_of_order || is_disordered)
+    }
+
+    fn own(&self) -> Option<&OwnReader<'a>> {
+        match &self.inner {
+            FormatReader::Own(own) => Some(own),
+            FormatReader::Jepsen(_) => None,
+        }
+    }
+
+    /// The number of lines that were taken from the files so far.
+    pub fn lines(&self) -> u64 {
+        self.lines.get()
+    }
+
+    /// Whether the history is an ordinary log, which has no line for each start and end of a call. Fails if its
+    /// first records cannot be read.
+    pub fn is_plain_log(&mut self) -> Result<bool, ReadError> {
+        self.look_ahead(|_| Some(()))?;
+        Ok(self.own().is_some_and(OwnReader::is_plain_log))
+    }
+
+    /// Whether two owners of a log with messages have held the same lock so far.
+    pub fn changes_hands(&self) -> bool {
+        self.own().is_some_and(OwnReader::changes_hands)
+    }
+
+    /// The other ways to read the history that could change its verdict, which `is_broken` or else holds.
+    pub fn other_guesses(&self, is_broken: bool) -> Vec<OtherGuess> {
+        self.own().map(|own| own.other_guesses(is_broken)).unwrap_or_default()
+    }
+
+    /// Reads the history only for the times in these lines. The reader must be new, and must not sort. Jepsen's
+    /// times are shown as they are anyway.
+    pub fn written_times(mut self, lines: &[u64]) -> Result<Vec<WrittenTime>, ReadError> {
+        match &mut self.inner {
+            FormatReader::Own(own) => own.written_times(lines),
+            FormatReader::Jepsen(_) => Ok(Vec::new()),
+        }
+    }
+
+    pub(crate) fn count_lines_in(&self, report: &mut Report) {
+        self.own().inspect(|own| own.count_lines_in(report));
     }
 
     /// Whether a lock changes hands between sorted lines with equal times, whose order is unknown.
     pub fn has_tied_handover(&self) -> bool {
-        matches!(&self.inner, FormatReader::Own(own) if own.has_tied_handover)
+        self.own().is_some_and(|own| own.has_tied_handover)
     }
 
     pub fn require_times(&mut self, clocks: TimeRequirements) {

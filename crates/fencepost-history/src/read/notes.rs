@@ -39,6 +39,11 @@ impl Notes {
         self.other_lines += 1;
     }
 
+    pub fn doubt_unit(&mut self, line: u64, help: &str) {
+        let message = "the unit of the times is not certain, and the verdict depends on it";
+        self.unit_doubt.get_or_insert(ReadError::new(line, message, help));
+    }
+
     pub fn doubt(&mut self, doubt: ReadError) {
         if self.doubt.is_none() {
             self.add(Some(doubt.line), doubt.message.clone());

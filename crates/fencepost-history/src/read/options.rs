@@ -1,7 +1,8 @@
 //! The user's answers to what a history does not say itself.
 
 use super::Format;
-use super::own::{Op, Role};
+use super::own::{LinePattern, Op, Role};
+use std::fmt;
 use std::str::FromStr;
 
 /// The options of a [`Reader`](super::Reader). By default it infers what is certain, and refuses the rest.
@@ -18,6 +19,10 @@ pub struct ReadOptions {
     pub order: Option<EventOrder>,
     pub fields: Vec<FieldName>,
     pub ops: Vec<OpName>,
+    /// Patterns for lines that are not read otherwise, or read wrongly. The first one that matches counts.
+    pub patterns: Vec<LinePattern>,
+    /// The names of the files. Where a line names no owner, its file does.
+    pub file_names: Vec<String>,
     /// Lines that contain one of these texts are no events.
     pub skip: Vec<String>,
     /// Whether to load all events and sort them by their times, instead of reading one at a time.
@@ -28,6 +33,11 @@ impl ReadOptions {
     pub(super) fn skips(&self, line: &str) -> bool {
         self.skip.iter().any(|text| line.contains(text))
     }
+
+    /// The user's name for the field with this role.
+    pub(super) fn given(&self, role: Role) -> Option<&FieldName> {
+        self.fields.iter().find(|given| given.role == role)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,6 +47,8 @@ pub enum TimeUnit {
     Milliseconds,
     Microseconds,
     Nanoseconds,
+    /// Days since 30 December 1899, as spreadsheets count them.
+    Days,
 }
 
 impl TimeUnit {
@@ -50,12 +62,13 @@ impl TimeUnit {
             TimeUnit::Milliseconds => (1_000_000, "milliseconds"),
             TimeUnit::Microseconds => (1_000, "microseconds"),
             TimeUnit::Nanoseconds => (1, "nanoseconds"),
+            TimeUnit::Days => (86_400_000_000_000, "days"),
         }
     }
 
     pub(super) fn named(name: &[u8]) -> Option<TimeUnit> {
         Some(match name {
-            b"s" | b"sec" | b"secs" | b"seconds" => TimeUnit::Seconds,
+            b"s" | b"sec" | b"secs" | b"second" | b"seconds" => TimeUnit::Seconds,
             b"ms" | b"milli" | b"millis" | b"milliseconds" => TimeUnit::Milliseconds,
             b"us" | b"\xc2\xb5s" | b"micro" | b"micros" | b"microseconds" => TimeUnit::Microseconds,
             b"ns" | b"nano" | b"nanos" | b"nanoseconds" => TimeUnit::Nanoseconds,
@@ -68,7 +81,8 @@ impl FromStr for TimeUnit {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<TimeUnit, Self::Err> {
-        TimeUnit::named(text.as_bytes()).ok_or("give s, ms, us or ns")
+        let days = matches!(text, "d" | "days").then_some(TimeUnit::Days);
+        days.or(TimeUnit::named(text.as_bytes())).ok_or("give s, ms, us, ns or days")
     }
 }
 
@@ -129,6 +143,19 @@ impl FromStr for EventOrder {
 pub struct FieldName {
     pub(super) role: Role,
     pub(super) names: Vec<String>,
+}
+
+impl FieldName {
+    /// Whether it names the field of the owner.
+    pub fn is_owner(&self) -> bool {
+        self.role == Role::Who
+    }
+}
+
+impl fmt::Display for FieldName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}={}", Role::NAMES[self.role as usize], self.names.join("+"))
+    }
 }
 
 impl FromStr for FieldName {

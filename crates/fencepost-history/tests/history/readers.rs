@@ -358,7 +358,7 @@ fn a_refusal_names_the_line_and_what_to_do() {
     for (text, line, part) in [
         ("{\"who\": \"a\", \"op\": \"acquired\"}\n{\"who\": \"a\" \"op\"}", 2, "column"),
         ("{\"who\": \"a\", \"op\": \"grabbed\"}", 1, "grabbed"),
-        ("{\"who\": \"a\", \"op\": \"refused\"}", 1, "never made"),
+        ("who=b op=acquiring\nwho=a op=refused", 2, "never made"),
         ("{\"op\": \"acquired\"}", 1, "who"),
         ("{\"history\": \"fencepost\", \"version\": 2}", 1, "newer than this fencepost"),
         ("{:process 0 :type :invoke :f :txn}", 1, "txn"),

@@ -26,6 +26,9 @@
 //! an intruder is *unclear*, unless a later success (a release or an extension) shows that it still
 //! existed.
 //!
+//! **Late lines.** If only the return of a release was logged, the core ends `log_delay` before that line. An
+//! overlap with the rest is *unclear*. Likewise, a lease may have begun that long before `acquired`.
+//!
 //! Source: our own argument; Wing and Gong 1993 for the definition. `tests/history/differential.rs`
 //! compares it with a complete search.
 

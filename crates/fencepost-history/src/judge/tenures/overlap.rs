@@ -7,7 +7,7 @@
 
 use super::super::flaw::{Flaw, FlawChoice};
 use super::super::tenure_state::{
-    End, Intruder, LeaseState, PossibleViolation, Tenure, cited_end, is_surely_between,
+    End, Intruder, LeaseState, PossibleViolation, Tenure, cited_end, is_before_late_line, is_surely_between,
     is_within_clock_error, lease_state, may_be_reversed, span,
 };
 use super::Tenures;
@@ -85,7 +85,7 @@ impl<F: FlawChoice> Tenures<F> {
 
     /// Judges a tenure that has ended against those that began while it was open.
     pub(super) fn judge_ended(&mut self, key: ObjectId, tenure: &Tenure, end: End) {
-        if let End::Released(_) = end {
+        if let End::Released(_) | End::ReturnOnly(_) = end {
             self.confirm(&tenure.acquired, tenure.possible_violations.clone(), &tenure.overlaps_with);
         } else {
             for violation in tenure.possible_violations.iter().cloned() {
@@ -158,10 +158,11 @@ impl<F: FlawChoice> Tenures<F> {
                 return None;
             }
             _ if intruder.lease_state == LeaseState::Expired => return None,
-            End::Released(stamp) | End::Tried(stamp) => Some(stamp),
-            End::ReturnOnly(_) | End::Silent => None,
+            End::Released(stamp) | End::Tried(stamp) | End::ReturnOnly(stamp) => Some(stamp),
+            End::Silent => None,
         };
-        let certain = is_surely_between(tenure.acquired.stamp, intruded, until, self.rules.error());
+        let certain = is_surely_between(tenure.acquired.stamp, intruded, until, self.rules.error())
+            && !matches!(end, End::ReturnOnly(logged) if !is_before_late_line(intruded, logged, &self.rules));
         match end {
             End::Released(stamp) | End::Tried(stamp) => {
                 events.push(cited_end(tenure.acquired.who, stamp, Action::Release, Phase::Invoke));
@@ -176,9 +177,7 @@ impl<F: FlawChoice> Tenures<F> {
             (End::Silent | End::Tried(_), LeaseTerm::Unknown, _) | (End::Silent, _, LeaseState::Unknown) => {
                 HistoryVerdict::Unclear(Uncertainty::SilentOwner(example))
             }
-            (End::ReturnOnly(_), ..) | (End::Released(_) | End::Tried(_), _, LeaseState::Unknown) => {
-                HistoryVerdict::Unclear(Uncertainty::Possible(example))
-            }
+            (_, _, LeaseState::Unknown) => HistoryVerdict::Unclear(Uncertainty::Possible(example)),
             _ if !certain => HistoryVerdict::Unclear(Uncertainty::Possible(example)),
             _ => self.violation_by(&[tenure.acquired.who, intruder.acquired.who], example),
         })

@@ -25,13 +25,15 @@ pub(super) enum QuoteError {
 impl Table {
     /// Reads a header: a line that names the column of the op, and another one of ours.
     pub fn of_header(line: &str, options: &ReadOptions) -> Option<Table> {
-        if line.contains(['{', '=']) {
+        // A line with a time is no header.
+        let has_time = || line.as_bytes().windows(3).any(|it| matches!(it, [b'0'..=b'9', b':', b'0'..=b'9']));
+        if line.starts_with(|it: char| it.is_ascii_digit()) || has_time() || line.contains(['{', '=']) {
             return None;
         }
         SEPARATORS.into_iter().filter(|separator| line.contains(*separator)).find_map(|separator| {
             let cells = split(line.trim_start_matches('#'), separator).ok()?;
             let roles: Vec<Role> = cells.iter().filter_map(|cell| Some(Role::of(cell, options)?.0)).collect();
-            let has = |wanted: [Role; 2]| roles.iter().any(|role| wanted.contains(role));
+            let has = |wanted: &[Role]| roles.iter().any(|role| wanted.contains(role));
             // A row or a sentence may contain such words too.
             let are_names =
                 cells.iter().all(|cell| !cell.starts_with(|letter: char| letter.is_ascii_digit()))
@@ -39,7 +41,8 @@ impl Table {
                     && cells.iter().all(|cell| {
                         super::Op::of(cell, options).is_none_or(|op| op.is_none_or(|op| op.start().is_none()))
                     });
-            let is_header = are_names && has([Role::Op, Role::Message]) && has([Role::Who, Role::Time]);
+            let is_header =
+                are_names && has(&[Role::Op, Role::Message]) && has(&[Role::Who, Role::Time, Role::Date]);
             is_header.then(|| Table { separator, columns: cells.into_iter().map(Cow::into_owned).collect() })
         })
     }

@@ -1,7 +1,10 @@
 //! Decides whether the fields of a line are an event, and finds its owner, lock and time.
 
 use super::fields::Field;
-use super::names::{Match, Op, Role, is_called, unit_in_name};
+use super::guesses::SENTENCE;
+use super::names::{Letters, Match, Op, Role, is_called, unit_in_name};
+use super::record::Traits;
+use super::sentence::{Origin, Said, mentions_lock};
 use crate::read::ReadError;
 use crate::read::clock::{RawTime, no_time};
 use crate::read::notes::shortened;
@@ -12,24 +15,46 @@ use std::borrow::Cow;
 /// An event, as its line gives it.
 pub(super) struct Entry<'a> {
     pub op: Op,
-    pub who: Cow<'a, str>,
+    /// `None` if only its origin tells the owner.
+    pub who: Option<Cow<'a, str>>,
+    pub origin: Origin,
     pub lock: Option<Cow<'a, str>>,
+    pub lock_source: LockSource<'a>,
     pub time: Option<RawTime>,
+    /// The text that contains the time.
+    pub time_text: Cow<'a, str>,
+    /// The name of another field that is as likely to be the time.
+    pub other_time: Option<&'a str>,
     pub token: Option<u64>,
     pub tenure: Option<u64>,
-    pub is_shared: bool,
-    pub is_accepted: bool,
+    pub traits: Traits,
+    /// The name of the field that says that the call failed.
+    pub failure: Option<&'a str>,
     /// The names of the fields that gave the time, the owner, the lock, the op and the token.
     pub sources: [Option<&'a str>; 5],
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum LockSource<'a> {
+    Certain,
+    /// A field whose name often means something else.
+    Field(&'a str),
+    /// A word of a sentence that may be something else.
+    Sentence,
 }
 
 #[expect(clippy::large_enum_variant, reason = "most lines are events, and a box would cost time")]
 pub(super) enum Meaning<'a> {
     Event(Entry<'a>),
-    /// The user said that this op is no event.
+    /// The line is known to be no event.
     Skipped,
+    /// A sentence in the line may tell of an event.
+    Unreadable,
     Other,
 }
+
+/// The texts before the fields of a line: in its message, and before that message.
+pub(super) type Prefixes<'a> = [&'a str; 2];
 
 /// The fields of a line that have a role.
 pub(super) struct Roles<'a> {
@@ -38,6 +63,7 @@ pub(super) struct Roles<'a> {
     fields: Vec<(Role, Match, &'a Field<'a>)>,
     /// The objects that hold the op and the owner. Other nested objects are about something else.
     scopes: [usize; 2],
+    is_informal: bool,
 }
 
 impl<'a> Roles<'a> {
@@ -46,7 +72,11 @@ impl<'a> Roles<'a> {
         known.extend(
             fields.iter().filter_map(|it| Role::of(&it.name, options).map(|(role, sure)| (role, sure, it))),
         );
-        Roles { line, options, fields: known, scopes: [0; 2] }
+        Roles { line, options, fields: known, scopes: [0; 2], is_informal: false }
+    }
+
+    pub fn line(&self) -> u64 {
+        self.line
     }
 
     pub fn all(&self, role: Role) -> impl Iterator<Item = (Match, &'a Field<'a>)> {
@@ -59,50 +89,172 @@ impl<'a> Roles<'a> {
 
     /// Whether a field has this role under our own name.
     pub fn has_named(&self, role: Role) -> bool {
-        self.all(role).any(|(sure, _)| sure != Match::Alias)
+        self.all(role).any(|(sure, _)| sure < Match::Alias)
     }
 
     fn refuse(&self, message: String, help: impl Into<String>) -> ReadError {
         ReadError::new(self.line, message, help)
     }
 
-    /// Reads the line. `prefix` is the text before its fields.
-    pub fn meaning(&mut self, prefix: &str) -> Result<Meaning<'a>, ReadError> {
+    /// The fields that may hold a sentence. structlog calls its message `event`.
+    pub fn messages(&self) -> impl Iterator<Item = &'a Field<'a>> {
+        let events = self.all(Role::Op).filter(|(sure, it)| *sure == Match::Alias && it.value.contains(' '));
+        self.all(Role::Message).chain(events).map(|(_, field)| field)
+    }
+
+    /// Whether a field says if the call succeeded.
+    pub fn has_outcome(&self) -> bool {
+        self.all(Role::Success).chain(self.all(Role::Status)).any(|(_, it)| outcome(&it.value).is_some())
+    }
+
+    /// Reads a line in which a field is just an op; `None` if there is no such field.
+    pub fn by_op(&mut self, prefixes: Prefixes<'a>) -> Result<Option<Meaning<'a>>, ReadError> {
         let (op, sure, op_field) = match self.op()? {
             Some((Some(op), sure, field)) => (op, sure, field),
-            Some((None, ..)) => return Ok(Meaning::Skipped),
-            None => return self.without_op(),
+            Some((None, ..)) => return Ok(Some(Meaning::Skipped)),
+            None => return Ok(None),
         };
         self.scopes = [op_field.scope; 2];
-        let Some(who) = self.pick(Role::Who)? else {
-            let is_of_lock =
-                op.start().is_some() || matches!(op, Op::Acquiring | Op::Releasing | Op::Extending);
-            if sure.is_some() && is_of_lock || self.has_named(Role::Lock) {
-                let help = "name the field of the owner, as in --field who=pod or --field who=host+thread";
-                return Err(self.refuse("there is no `who`".to_owned(), help));
-            }
-            return Ok(Meaning::Other);
+        let is_message = sure.is_none_or(|sure| sure == Match::Alias && op_field.value.contains(' '));
+        let op =
+            if is_message && op == Op::Granted && !self.has_named(Role::Who) { Op::Acquired } else { op };
+        self.is_informal = is_message && op.is_of_owner();
+        let mut entry = self.entry(Said::new(op, prefixes[0]), prefixes)?;
+        entry.sources[3] = Some(&op_field.name);
+        if entry.who.is_some() {
+            return Ok(Some(Meaning::Event(entry)));
+        }
+        let is_call = op.start().is_some() || matches!(op, Op::Acquiring | Op::Releasing | Op::Extending);
+        let is_of_lock = match is_message {
+            true => op.is_of_owner() && mentions_lock(&op_field.value),
+            false => is_call,
         };
-        self.scopes[1] = who.scope;
-        let (lock, token, mode) = (self.pick(Role::Lock)?, self.pick(Role::Token)?, self.pick(Role::Mode)?);
-        let lock = lock.filter(|lock| !lock.value.is_empty());
-        let (time, time_source) = self.time(prefix)?;
+        let has_origin =
+            self.has(Role::Process) || self.has(Role::Thread) || self.options.file_names.len() > 1;
+        match is_of_lock || self.has_named(Role::Lock) {
+            true if op.is_of_owner() && (is_message || has_origin) => Ok(Some(Meaning::Event(entry))),
+            true => {
+                let help = "name the field of the owner, as in --field who=pod or --field who=host+thread";
+                Err(self.refuse("there is no `who`".to_owned(), help))
+            }
+            false => Ok(Some(Meaning::Other)),
+        }
+    }
+
+    /// Completes what a text has said with the fields of its line. `scope` is that of the text.
+    pub fn by_text(
+        &mut self,
+        said: Said<'a>,
+        scope: usize,
+        prefixes: Prefixes<'a>,
+    ) -> Result<Meaning<'a>, ReadError> {
+        self.scopes = [scope; 2];
+        self.is_informal = said.op.is_of_owner();
+        self.entry(said, prefixes).map(Meaning::Event)
+    }
+
+    fn entry(&mut self, said: Said<'a>, prefixes: Prefixes<'a>) -> Result<Entry<'a>, ReadError> {
+        let who_field = if said.is_given && said.who.is_some() { None } else { self.pick(Role::Who)? };
+        self.scopes[1] = who_field.map_or(self.scopes[0], |(_, who)| who.scope);
+        let who = who_field.map(|(_, who)| self.joined(Role::Who, who)).transpose()?;
+        let (lock, lock_source, lock_field) = self.lock(&said)?;
+        let token_field = self.field(Role::Token)?;
+        let token = match said.token {
+            Some(text) => self.natural(Role::Token, Some(text))?,
+            None => self.natural(Role::Token, token_field.map(|it| &*it.value))?,
+        };
+        let time = self.time(&said, prefixes)?;
+        let failure = self.failure(said.op)?;
+        let mut traits = Traits::empty();
+        let is_shared = self.choice(Role::Mode, self.field(Role::Mode)?, [&["exclusive"], &["shared"]])?;
+        traits.set(Traits::SHARED, is_shared || said.is_shared);
+        traits.set(Traits::FAILED, failure.is_some() || said.has_failed);
+        traits.set(Traits::INFORMAL, self.is_informal);
+        traits.set(Traits::LEADERSHIP, said.is_leadership);
+        traits.set(Traits::TIMED, time.time.is_some());
+        let op = match (said.op, failure) {
+            (Op::Acquired | Op::Extended, Some(_)) => Op::Refused,
+            (Op::Released, Some(_)) if self.is_informal => Op::Lost,
+            (op, _) => op,
+        };
         let name = |field: Option<&'a Field<'a>>| field.map(|field| &*field.name);
-        Ok(Meaning::Event(Entry {
+        Ok(Entry {
             op,
-            who: self.joined(Role::Who, who)?,
-            lock: lock.map(|lock| self.joined(Role::Lock, lock)).transpose()?,
-            time,
-            token: self.natural(Role::Token, token)?.filter(|token| *token > 0),
-            tenure: self.natural(Role::Tenure, self.pick(Role::Tenure)?)?,
-            is_shared: self.choice(Role::Mode, mode, [&["exclusive"], &["shared"]])?,
-            is_accepted: !self.choice(
-                Role::Accepted,
-                self.pick(Role::Accepted)?,
-                [&["true", "1", "yes", "t", "wahr"], &["false", "0", "no", "f", "falsch"]],
-            )?,
-            sources: [time_source, name(Some(who)), name(lock), name(Some(op_field)), name(token)],
-        }))
+            origin: self.origin(&said, who_field, prefixes),
+            who: who.or(said.who.map(Cow::Borrowed)),
+            lock,
+            lock_source,
+            time: time.time,
+            time_text: time.text,
+            other_time: time.rival,
+            token: token.filter(|token| *token > 0),
+            tenure: self.natural(Role::Tenure, self.field(Role::Tenure)?.map(|it| &*it.value))?,
+            traits,
+            failure,
+            sources: [time.source, name(who_field.map(|it| it.1)), name(lock_field), None, name(token_field)],
+        })
+    }
+
+    /// The process and the thread, as far as they may tell two owners of one name apart.
+    fn origin(&self, said: &Said<'_>, who: Option<(Match, &Field<'_>)>, [_, outer]: Prefixes<'_>) -> Origin {
+        let mut origin = Origin::default();
+        if who.is_some() && self.options.given(Role::Who).is_some() {
+            return origin;
+        }
+        self.all(Role::Process).for_each(|(_, field)| origin.add_process(&field.value));
+        if who.is_some_and(|(sure, _)| sure == Match::Exact) {
+            return origin;
+        }
+        origin.add_header(outer);
+        origin.add_header(said.header);
+        self.all(Role::Thread).for_each(|(_, field)| origin.add_thread(&field.value));
+        said.thread.into_iter().chain(said.who.filter(|_| who.is_some())).for_each(|it| origin.add_mark(it));
+        origin
+    }
+
+    /// The name of the lock, how certain it is, and its field.
+    #[expect(clippy::type_complexity, reason = "the one caller takes it apart at once")]
+    fn lock(
+        &self,
+        said: &Said<'a>,
+    ) -> Result<(Option<Cow<'a, str>>, LockSource<'a>, Option<&'a Field<'a>>), ReadError> {
+        let given = self.options.given(Role::Lock);
+        let in_text =
+            said.lock.filter(|_| said.is_given || given.is_none_or(|given| given.names == [SENTENCE]));
+        if in_text.is_some() && (said.is_given || said.is_lock_certain && !self.has_named(Role::Lock)) {
+            return Ok((in_text.map(Cow::Borrowed), LockSource::Certain, None));
+        }
+        Ok(match self.pick(Role::Lock)?.filter(|(_, lock)| !lock.value.is_empty()) {
+            Some((sure, field)) => {
+                let source =
+                    if sure == Match::Guess { LockSource::Field(&field.name) } else { LockSource::Certain };
+                (Some(self.joined(Role::Lock, field)?), source, Some(field))
+            }
+            None if in_text.is_some() => (in_text.map(Cow::Borrowed), LockSource::Sentence, None),
+            None => (None, LockSource::Certain, None),
+        })
+    }
+
+    /// The name of a field that says that this call or operation failed.
+    fn failure(&self, op: Op) -> Result<Option<&'a str>, ReadError> {
+        let accepted = self.field(Role::Accepted)?;
+        let words = [&["true", "1", "yes", "t", "wahr"][..], &["false", "0", "no", "f", "falsch"]];
+        let refused = accepted.filter(|_| op.start().is_some() || !op.is_of_owner());
+        if self.choice(Role::Accepted, accepted, words)? && refused.is_some() {
+            return Ok(refused.map(|field| &*field.name));
+        }
+        let has_failed = |(role, _, field): &&(Role, Match, &Field<'_>)| match role {
+            Role::Success => outcome(&field.value) == Some(false) || field.value == "0",
+            // When a lock is released, these tell how the work under it went.
+            Role::Status if matches!(op, Op::Acquired | Op::Extended) => outcome(&field.value) == Some(false),
+            Role::Error if matches!(op, Op::Acquired | Op::Extended) => {
+                !["", "0", "nil", "none", "false"].iter().any(|it| field.value.eq_ignore_ascii_case(it))
+            }
+            _ => false,
+        };
+        let is_result = op.start().is_some() || matches!(op, Op::Read | Op::Write | Op::Charge);
+        let mut near = self.fields.iter().filter(|(.., field)| is_result && self.is_near(field));
+        Ok(near.find(has_failed).map(|(.., field)| &*field.name))
     }
 
     /// Finds the field whose value is an op. Its match is `None` if it is the line's message.
@@ -113,11 +265,11 @@ impl<'a> Roles<'a> {
         let mut ops = self.all(Role::Op).filter_map(with_op);
         let Some(mut best) = ops.next() else {
             let message = self.all(Role::Message).filter(|_| !self.has_named(Role::Op)).find_map(with_op);
-            return Ok(message.map(|(op, _, field)| (op, None, field)));
+            return Ok(message.map(|(op, _, field)| (op, None, field)).or_else(|| self.op_with_outcome()));
         };
         for other in ops {
             if other.1 == best.1 {
-                let help = "give one event in each line, or a plain array: `jq '.events' FILE` unwraps one";
+                let help = "give one event in each line, or in each element of a list";
                 return Err(self.refuse("it has several ops".to_owned(), help));
             }
             best = if other.1 < best.1 { other } else { best };
@@ -125,13 +277,28 @@ impl<'a> Roles<'a> {
         Ok(Some((best.0, Some(best.1), best.2)))
     }
 
-    fn without_op(&self) -> Result<Meaning<'a>, ReadError> {
+    /// Reads `event=acquire success=true`.
+    fn op_with_outcome(&self) -> Option<(Option<Op>, Option<Match>, &'a Field<'a>)> {
+        self.all(Role::Op).filter(|_| self.has_outcome()).find_map(|(sure, field)| {
+            let letters = Letters::of(&field.value);
+            let op = match letters.bytes().strip_prefix(b"lock").unwrap_or(letters.bytes()) {
+                b"acquire" | b"acquirelock" | b"trylock" | b"" if !letters.bytes().is_empty() => Op::Acquired,
+                b"release" | b"releaselock" | b"unlock" => Op::Released,
+                b"extend" | b"renew" => Op::Extended,
+                _ => return None,
+            };
+            Some((Some(op), Some(sure), field))
+        })
+    }
+
+    /// Reads a line in which neither a field nor a sentence gives an op.
+    pub fn without_op(&self) -> Result<Meaning<'a>, ReadError> {
         let is_of_lock = self.has_named(Role::Who)
             || self.has_named(Role::Lock)
             || self.has(Role::Who) && self.has(Role::Lock);
         // structlog calls the message of every line `event`.
         let is_word =
-            |(sure, field): &(Match, &Field<'_>)| *sure != Match::Alias || !field.value.contains(' ');
+            |(sure, field): &(Match, &Field<'_>)| *sure < Match::Alias || !field.value.contains(' ');
         match self.all(Role::Op).filter(is_word).min_by_key(|(sure, _)| *sure) {
             Some((_, field)) if is_of_lock => {
                 let word = shortened(&field.value);
@@ -149,13 +316,34 @@ impl<'a> Roles<'a> {
         }
     }
 
+    /// Whether a field is about the event, and not about something else in a nested object.
+    fn is_near(&self, field: &Field<'_>) -> bool {
+        field.scope == 0 || self.scopes.contains(&field.scope) || self.is_informal && is_in_bag(&field.name)
+    }
+
+    fn field(&self, role: Role) -> Result<Option<&'a Field<'a>>, ReadError> {
+        Ok(self.pick(role)?.map(|(_, field)| field))
+    }
+
     /// The surest field with this role. Fails if another one is as sure and has another value.
-    fn pick(&self, role: Role) -> Result<Option<&'a Field<'a>>, ReadError> {
+    fn pick(&self, role: Role) -> Result<Option<(Match, &'a Field<'a>)>, ReadError> {
+        let (Some((sure, best)), rival) = self.surest(role) else { return Ok(None) };
+        let is_joined = || self.options.given(role).is_some_and(|given| given.names.len() > 1);
+        let Some(rival) = rival.filter(|_| !is_joined()) else { return Ok(Some((sure, best))) };
+        let [first, second] = [best, rival].map(|it| shortened(&format!("{}={}", it.name, it.value)));
+        let ours = Role::NAMES[role as usize];
+        let help = format!("give one value, or say which field counts with --field {ours}=NAME");
+        Err(self.refuse(format!("both `{first}` and `{second}` may be its `{ours}`"), help))
+    }
+
+    /// The surest field with this role, and one that is as sure and has another value.
+    fn surest(&self, role: Role) -> (Option<(Match, &'a Field<'a>)>, Option<&'a Field<'a>>) {
         let ranked = self.all(role).filter_map(|(sure, field)| {
-            let is_near = field.scope == 0 || self.scopes.contains(&field.scope);
+            let is_near = self.is_near(field);
             let may_be_far = sure == Match::Exact
                 || matches!(role, Role::Who | Role::Lock | Role::Time)
-                    && (sure == Match::Similar || is_lock_path(&field.name));
+                    && (sure == Match::Similar || is_lock_path(&field.name))
+                || role == Role::Time && self.is_informal;
             (is_near || may_be_far).then_some(((sure, field.scope != self.scopes[0], !is_near), field))
         });
         let (mut best, mut rival) = (None, None);
@@ -166,17 +354,8 @@ impl<'a> Roles<'a> {
                 _ => (best, rival) = (Some((rank, field)), None),
             }
         }
-        let Some((_, best)) = best else { return Ok(None) };
-        let is_joined = self.options.fields.iter().any(|given| given.role == role && given.names.len() > 1);
-        match rival.filter(|rival| rival.value != best.value && role != Role::Time && !is_joined) {
-            None => Ok(Some(best)),
-            Some(rival) => {
-                let [first, second] = [best, rival].map(|it| shortened(&format!("{}={}", it.name, it.value)));
-                let ours = Role::NAMES[role as usize];
-                let help = format!("give one value, or say which field counts with --field {ours}=NAME");
-                Err(self.refuse(format!("both `{first}` and `{second}` may be its `{ours}`"), help))
-            }
-        }
+        let rival = rival.filter(|rival| best.is_some_and(|(_, best)| best.value != rival.value));
+        (best.map(|(rank, field)| (rank.0, field)), rival)
     }
 
     /// The value of a field, joined with those that the user named together with it.
@@ -195,33 +374,46 @@ impl<'a> Roles<'a> {
         Ok(parts.collect::<Result<Vec<_>, _>>()?.join(if role == Role::Time { " " } else { "/" }).into())
     }
 
-    fn time(&self, prefix: &str) -> Result<(Option<RawTime>, Option<&'a str>), ReadError> {
+    fn time(&self, said: &Said<'a>, [_, outer]: Prefixes<'a>) -> Result<FoundTime<'a>, ReadError> {
+        let found = |time, text, source| FoundTime { time, text, source, rival: None };
+        if let Some(text) = said.time {
+            let time = RawTime::parse(text, None).ok_or_else(|| no_time(self.line, text))?;
+            return Ok(found(Some(time), text.into(), None));
+        }
+        let date_in = |field: &'a Field<'a>| {
+            Some(found(Some(RawTime::date(&field.value)?), (&*field.value).into(), Some(&*field.name)))
+        };
+        let stamp = || {
+            let in_prefix =
+                |text: &'a str| Some(found(Some(RawTime::in_prefix(text)?), text.into(), Some("")));
+            in_prefix(said.header).or_else(|| in_prefix(outer))
+        };
         let date = self.all(Role::Date).next().map(|(_, date)| date);
-        let stamp = || (RawTime::in_prefix(prefix), Some(""));
-        let Some(field) = self.pick(Role::Time)? else {
-            let dated = date.and_then(|date| Some((Some(RawTime::date(&date.value)?), Some(&*date.name))));
-            return Ok(dated.unwrap_or_else(stamp));
+        let (Some((_, field)), rival) = self.surest(Role::Time) else {
+            return Ok(date.and_then(date_in).or_else(stamp).unwrap_or(found(None, "".into(), Some(""))));
         };
         let text = self.joined(Role::Time, field)?;
         let time = RawTime::parse(&text, unit_in_name(&field.name));
         if (date.is_some() || field.name != "t") && !time.is_some_and(|time| time.is_date()) {
-            if let Some(time) = date.and_then(|date| RawTime::date(&format!("{} {text}", date.value))) {
-                return Ok((Some(time), Some(&field.name)));
+            if let Some(text) = date.map(|date| format!("{} {text}", date.value))
+                && let Some(time) = RawTime::date(&text)
+            {
+                return Ok(found(Some(time), text.into(), Some(&field.name)));
             }
             // A field such as `time=12ms` is a duration if the line has a real time too.
-            if !self.has_named(Role::Time) {
-                let dates = self.all(Role::Time).map(|(_, it)| (RawTime::date(&it.value), Some(&*it.name)));
-                if let Some(found) = dates.chain([stamp()]).find(|(time, _)| time.is_some()) {
-                    return Ok(found);
-                }
+            if !self.has_named(Role::Time)
+                && let Some(dated) = self.all(Role::Time).find_map(|(_, it)| date_in(it)).or_else(stamp)
+            {
+                return Ok(dated);
             }
         }
-        Ok((Some(time.ok_or_else(|| no_time(self.line, &text))?), Some(&field.name)))
+        let time = time.ok_or_else(|| no_time(self.line, &text))?;
+        Ok(FoundTime { rival: rival.map(|it| &*it.name), ..found(Some(time), text, Some(&field.name)) })
     }
 
-    fn natural(&self, role: Role, field: Option<&Field<'_>>) -> Result<Option<u64>, ReadError> {
-        let Some(field) = field.filter(|field| !field.value.is_empty()) else { return Ok(None) };
-        number::natural(&field.value).map(Some).ok_or_else(|| self.wrong(role, field, "a whole number"))
+    fn natural(&self, role: Role, value: Option<&str>) -> Result<Option<u64>, ReadError> {
+        let Some(value) = value.filter(|value| !value.is_empty()) else { return Ok(None) };
+        number::natural(value).map(Some).ok_or_else(|| self.wrong(role, value, "a whole number"))
     }
 
     /// Whether a field has a value of the second list. The first list has the default.
@@ -229,15 +421,56 @@ impl<'a> Roles<'a> {
         let Some(field) = field else { return Ok(false) };
         let found =
             lists.iter().position(|list| list.iter().any(|word| field.value.eq_ignore_ascii_case(word)));
-        let wrong = || self.wrong(role, field, &format!("`{}` or `{}`", lists[0][0], lists[1][0]));
+        let wrong = || self.wrong(role, &field.value, &format!("`{}` or `{}`", lists[0][0], lists[1][0]));
         found.map(|list| list == 1).ok_or_else(wrong)
     }
 
-    fn wrong(&self, role: Role, field: &Field<'_>, expected: &str) -> ReadError {
+    fn wrong(&self, role: Role, value: &str, expected: &str) -> ReadError {
         let ours = Role::NAMES[role as usize];
-        let message = format!("its `{ours}` is `{}`, which is not {expected}", shortened(&field.value));
+        let message = format!("its `{ours}` is `{}`, which is not {expected}", shortened(value));
         self.refuse(message, format!("if the field means something else, add --field {ours}=none"))
     }
+}
+
+struct FoundTime<'a> {
+    time: Option<RawTime>,
+    text: Cow<'a, str>,
+    /// The name of its field; empty for a time stamp before the fields.
+    source: Option<&'a str>,
+    rival: Option<&'a str>,
+}
+
+/// Whether a value says that a call succeeded; `None` if it says neither.
+fn outcome(value: &str) -> Option<bool> {
+    match Letters::of(value).bytes() {
+        b"true" | b"yes" | b"ok" | b"success" | b"successful" | b"succeeded" | b"acquired" => Some(true),
+        b"false" | b"no" | b"fail" | b"failed" | b"failure" | b"error" | b"denied" | b"refused"
+        | b"rejected" | b"timeout" | b"timedout" | b"busy" | b"conflict" | b"contended" | b"notacquired"
+        | b"skipped" => Some(false),
+        _ => None,
+    }
+}
+
+/// Whether a nested field is in an object in which loggers put the fields of a message.
+fn is_in_bag(name: &str) -> bool {
+    let bag = Letters::of(name.rsplit('.').nth(1).unwrap_or_default());
+    matches!(
+        bag.bytes(),
+        b"properties"
+            | b"attributes"
+            | b"extra"
+            | b"fields"
+            | b"context"
+            | b"contextmap"
+            | b"mdc"
+            | b"state"
+            | b"span"
+            | b"spans"
+            | b"data"
+            | b"labels"
+            | b"metadata"
+            | b"payload"
+    )
 }
 
 /// Whether a nested field belongs to an object that describes the lock, as `lock.name` does.

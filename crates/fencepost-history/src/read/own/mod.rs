@@ -1,70 +1,48 @@
 //! Reads the events that programs log themselves: as JSON, logfmt or CSV, among other lines.
 //! `docs/histories.md` describes them for users.
 
+mod calls;
+mod collector;
 mod csv;
 mod entry;
 mod fields;
+mod guesses;
+mod holders;
+mod lists;
 mod names;
 mod order;
+mod owners;
 mod parser;
+mod record;
+mod sentence;
 mod spelling;
+mod texts;
+mod unread;
 
+pub use guesses::OtherGuess;
 pub(super) use names::{Op, Role};
+pub use sentence::LinePattern;
+pub(super) use sentence::mentions_lock;
 
 use super::clock::{Clock, RawTime, Sample};
 use super::limits::SORTED_EVENTS;
 use super::lines::Lines;
-use super::notes::{Notes, too_many};
+use super::notes::{Notes, shortened, too_many};
 use super::options::{EventOrder, ReadOptions};
-use super::{File, LOOKAHEAD_EVENTS, ReadError, place};
-use crate::{Action, CallValue, HistoryEvent, HistoryOwnerId, NameTable, ObjectId, Phase, Stamp};
+use super::{File, LOOKAHEAD_EVENTS, ReadError, WrittenTime, place};
+use crate::{HistoryEvent, NameTable, Report};
+use calls::Calls;
+use collector::Pending;
+use holders::Holders;
+use order::Period;
 use parser::{Input, Parser};
-use std::collections::VecDeque;
-use std::collections::btree_map::{BTreeMap, Entry};
-use std::num::NonZero;
+use record::{Numbers, Record, Style};
+use std::collections::{BTreeMap, VecDeque};
 
-/// An event before it is paired with the start of its call. It is small, because sorting keeps all of them.
-#[derive(Clone, Copy, Debug)]
-struct Record {
-    line: u64,
-    at: Option<i64>,
-    token: Option<NonZero<u64>>,
-    tenure: Option<u64>,
-    who: HistoryOwnerId,
-    key: ObjectId,
-    /// The number of the stretch of lines, in order of their times, that it belongs to.
-    run: u32,
-    op: Op,
-    is_shared: bool,
-    is_accepted: bool,
-}
-
-impl Record {
-    /// The action and the phase. The action is `None` if it is that of the open call.
-    fn meaning(&self) -> (Option<Action>, Phase) {
-        let (acquire, granted) = match self.is_shared {
-            true => (Action::AcquireShared, Action::GrantedShared),
-            false => (Action::Acquire, Action::Granted),
-        };
-        let at_resource = if self.is_accepted { Phase::Ok } else { Phase::Fail };
-        let (action, phase) = match self.op {
-            Op::Refused => return (None, Phase::Fail),
-            Op::Unknown => return (None, Phase::Info),
-            Op::Acquiring => (acquire, Phase::Invoke),
-            Op::Acquired => (acquire, Phase::Ok),
-            Op::Releasing => (Action::Release, Phase::Invoke),
-            Op::Released => (Action::Release, Phase::Ok),
-            Op::Extending => (Action::Extend, Phase::Invoke),
-            Op::Extended => (Action::Extend, Phase::Ok),
-            Op::Lost => (Action::Lost, Phase::Ok),
-            Op::Granted => (granted, Phase::Ok),
-            Op::Ended => (Action::Ended, Phase::Ok),
-            Op::Read => (Action::GuardedRead, at_resource),
-            Op::Write => (Action::GuardedWrite, at_resource),
-            Op::Charge => (Action::Charge, at_resource),
-        };
-        (Some(action), phase)
-    }
+/// All records in the order of their times, and the numbers of those that have any, by their index.
+struct Sorted {
+    records: std::vec::IntoIter<Record>,
+    numbers: Vec<(u32, Numbers)>,
 }
 
 pub(super) struct OwnReader<'a> {
@@ -72,10 +50,15 @@ pub(super) struct OwnReader<'a> {
     input: Option<Input<'a>>,
     parser: Parser,
     clock: Clock,
-    /// All records, if they were sorted.
-    sorted: Option<std::vec::IntoIter<Record>>,
-    open: BTreeMap<(HistoryOwnerId, ObjectId), (Stamp, Action)>,
-    events: u64,
+    /// The style of each file that was begun.
+    styles: Vec<Style>,
+    sorted: Option<Sorted>,
+    holders: Holders,
+    calls: Calls,
+    /// The latest time so far.
+    newest: Option<i64>,
+    /// Whether the times go back, also in lines that give no event.
+    pub is_out_of_order: bool,
     /// Whether a call ended that had not begun. Its start may come later in the file.
     pub misses_start: bool,
     /// Whether a lock changes hands between lines whose order is unknown.
@@ -89,52 +72,78 @@ impl<'a> OwnReader<'a> {
             input: None,
             parser: Parser::new(options),
             clock: Clock::new(options),
+            styles: Vec::new(),
             sorted: None,
-            open: BTreeMap::new(),
-            events: 0,
+            holders: Holders::default(),
+            calls: Calls::default(),
+            newest: None,
+            is_out_of_order: false,
             misses_start: false,
             has_tied_handover: false,
         }
     }
 
     pub fn next_event(&mut self) -> Result<Option<HistoryEvent>, ReadError> {
-        let record = match &mut self.sorted {
-            Some(sorted) => sorted.next(),
-            None => self.next_record()?,
-        };
-        let Some(record) = record else {
-            self.sorted = None;
-            return Ok(None);
-        };
-        let Record { line, at, who, key, token, tenure, .. } = record;
-        let stamp = Stamp { n: self.events, line, at };
-        let (action, phase) = record.meaning();
-        let (action, invoked) = match (action, self.open.entry((who, key))) {
-            (Some(action), call) if phase == Phase::Invoke => {
-                *call.or_insert((stamp, action)) = (stamp, action);
-                (action, None)
+        while self.calls.events.is_empty() {
+            let next = match &mut self.sorted {
+                Some(Sorted { records, numbers }) => records.next().map(|record| {
+                    let found = numbers.binary_search_by_key(&record.index, |(index, _)| *index);
+                    (record, found.map(|at| numbers[at].1).unwrap_or_default())
+                }),
+                None => self.next_record()?.map(|Pending { record, numbers, .. }| (record, numbers)),
+            };
+            let Some((record, numbers)) = next else {
+                self.sorted = None;
+                return self.finish().map(|()| None);
+            };
+            self.is_out_of_order |= record.time().is_some() && record.time() < self.newest;
+            self.newest = self.newest.max(record.time());
+            let (style, found) = (self.styles[place(record.line).0], &mut self.parser.found);
+            let attributed = match style.needs_holders() || record.key == record::UNNAMED {
+                true => self.holders.take(record, style, &mut found.names, &mut found.notes),
+                false => Some(record),
+            };
+            if let Some(record) = attributed {
+                self.calls
+                    .take(&record, numbers, style)
+                    .inspect_err(|_| self.misses_start = record.time().is_some())?;
             }
-            (_, Entry::Occupied(call)) if action.is_none_or(|action| action == call.get().1) => {
-                let (invoked, action) = call.remove();
-                (action, Some(invoked))
-            }
-            (Some(action), _) => (action, None),
-            (None, _) => {
-                self.misses_start = at.is_some();
-                let help = "log `acquiring`, `releasing` or `extending` before the call";
-                return Err(ReadError::new(line, "it ends a call that was never made", help));
-            }
-        };
-        self.events += 1;
-        let (token, value) = (token.map(NonZero::get), CallValue::None);
-        Ok(Some(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value }))
+        }
+        Ok(self.calls.events.pop_front())
     }
 
-    fn next_record(&mut self) -> Result<Option<Record>, ReadError> {
+    /// Reports what shows only at the end of the history.
+    fn finish(&mut self) -> Result<(), ReadError> {
+        self.parser.check_patterns(1)?;
+        let found = &mut self.parser.found;
+        if let Some(line) = self.holders.unnamed.filter(|_| found.names_locks) {
+            found.notes.doubt(collector::mixed_locks(line));
+        }
+        let is_informal = self.styles.iter().all(Style::needs_holders) && found.has_messages;
+        if is_informal && !self.holders.has_acquisition && found.notes.doubt.is_none() {
+            let help = self.parser.unread.help();
+            found.notes.doubt(ReadError::new(1, "no line is known to say that a lock was acquired", help));
+        }
+        if let Some(name) = found.names.shared_name() {
+            found.notes.add(
+                None,
+                format!("`{}` is used in several processes, and is an owner in each", shortened(name)),
+            );
+        }
+        if self.styles.iter().any(|style| style.ends_at_releasing) {
+            found.notes.add(None, "no line says how a release ended, so each is taken to have succeeded");
+        }
+        Ok(())
+    }
+
+    fn next_record(&mut self) -> Result<Option<Pending>, ReadError> {
         loop {
-            if let Some((record, time)) = self.parser.records.pop_front() {
-                let at = time.map(|time| self.clock.read(record.line, time, &mut self.parser.notes));
-                return Ok(Some(Record { at: at.transpose()?, ..record }));
+            if let Some(mut pending) = self.parser.found.records.pop_front() {
+                if let Some(time) = pending.time {
+                    pending.record.at =
+                        self.clock.read(pending.record.line, time, &mut self.parser.found.notes)?;
+                }
+                return Ok(Some(pending));
             }
             if let Some(input) = &mut self.input
                 && self.parser.read_line(input)?
@@ -154,21 +163,28 @@ impl<'a> OwnReader<'a> {
         let lines = Lines::new(file.source, file.first_line, file.is_document);
         let input = self.input.insert(Input { lines, table: None, text: String::new() });
         let (headers, parser) = (self.parser.headers, &mut self.parser);
-        while parser.records.len() < LOOKAHEAD_EVENTS && parser.read_line(input)? {}
+        let is_skimming = std::mem::take(&mut parser.is_skimming);
+        (parser.found.has_op_fields, parser.found.is_foreign) = (false, false);
+        while parser.found.records.len() < LOOKAHEAD_EVENTS && parser.read_line(input)? {}
+        parser.is_skimming = is_skimming;
         let declares_nanoseconds = parser.headers > headers;
-        let Some((first, _)) = parser.records.front() else {
+        self.styles.push(style_of(&parser.found.records, parser.found.is_foreign && !declares_nanoseconds));
+        let Some(first) = parser.found.records.front() else {
             if declares_nanoseconds || file.is_empty {
-                parser.notes.add(Some(file.first_line), "the file has no event");
+                parser.found.notes.add(Some(file.first_line), "the file has no event");
                 return Ok(());
             }
-            let help = r#"an event is {"who": "a", "op": "acquired"}, who=a op=acquired, or a row below a header; --field names your fields"#;
-            let error = ReadError::new(file.first_line, "there is no event of a history in it", help);
-            let doubt = parser.notes.doubt.clone().filter(|it| it.line >= file.first_line);
+            parser.check_patterns(file.first_line)?;
+            let error =
+                ReadError::new(file.first_line, "there is no event of a history in it", parser.unread.help());
+            let doubt = parser.found.notes.doubt.clone().filter(|it| it.line >= file.first_line);
             return Err(doubt.unwrap_or(error));
         };
-        let mut sample = Sample { line: first.line, declares_nanoseconds, ..Sample::default() };
+        let is_table = input.table.is_some();
+        let mut sample =
+            Sample { line: first.record.line, declares_nanoseconds, is_table, ..Sample::default() };
         let mut last = BTreeMap::new();
-        for (record, time) in &parser.records {
+        for Pending { record, time, .. } in &parser.found.records {
             let Some(RawTime::Number(number, None)) = *time else { continue };
             sample.numbers.push(number);
             let before = last.insert((record.who, record.key), (record.op, number));
@@ -177,30 +193,32 @@ impl<'a> OwnReader<'a> {
             });
             sample.calls.extend(start.map(|(_, start)| number - start));
         }
-        self.clock.calibrate(&sample, &mut parser.notes);
+        self.clock.calibrate(&sample, &mut parser.found.notes);
         Ok(())
     }
 
     /// Reads all files, and sorts their records by time.
     pub fn sort(&mut self, stated: Option<EventOrder>, has_zone: bool) -> Result<(), ReadError> {
-        let (mut records, files) = (Vec::new(), self.files.len());
-        while let Some(record) = self.next_record()? {
-            super::check_sortable(record.line, record.at)?;
+        let (mut records, mut numbers, files) = (Vec::new(), Vec::new(), self.files.len());
+        while let Some(Pending { mut record, numbers: its_numbers, .. }) = self.next_record()? {
+            super::check_sortable(record.line, record.time())?;
             if records.len() == SORTED_EVENTS {
                 return Err(too_many(record.line, "events to sort", SORTED_EVENTS));
             }
+            record.index = records.len() as u32;
+            numbers.extend((its_numbers != Numbers::default()).then_some((record.index, its_numbers)));
             records.push(record);
         }
-        let (mut periods, mut run) = (vec![(i64::MAX, i64::MIN); files], 0);
+        let (mut periods, mut run) = (vec![Period::EMPTY; files], 0);
         for file in records.chunk_by_mut(|a, b| place(a.line).0 == place(b.line).0) {
             let number = place(file[0].line).0;
-            periods[number] = order::prepare(file, &mut run, &mut self.parser.notes);
+            periods[number] = order::prepare(file, &mut run, &mut self.parser.found.notes);
         }
         order::sort(&mut records, &periods);
         if stated.is_none() {
             order::check_calls(&records)?;
         }
-        let notes = &mut self.parser.notes;
+        let notes = &mut self.parser.found.notes;
         if let Some(last) = records.last().filter(|_| order::are_apart(&periods)) {
             match self.clock.is_absolute() || stated.is_some() || has_zone {
                 true => notes.add(None, "one file ends before another one begins"),
@@ -219,8 +237,51 @@ impl<'a> OwnReader<'a> {
             );
         }
         self.parser.is_one_clock &= files == 1 && self.parser.headers == 1;
-        self.sorted = Some(records.into_iter());
+        self.sorted = Some(Sorted { records: records.into_iter(), numbers });
         Ok(())
+    }
+
+    /// Whether the history has messages, or lines that stand for a whole call, and no header of our format.
+    pub fn is_plain_log(&self) -> bool {
+        self.parser.headers == 0 && self.styles.iter().any(|style| style.has_messages || !style.logs_attempts)
+    }
+
+    pub fn changes_hands(&self) -> bool {
+        self.holders.changes_hands
+    }
+
+    pub fn other_guesses(&self, is_broken: bool) -> Vec<OtherGuess> {
+        let (found, holders) = (&self.parser.found, &self.holders);
+        match is_broken {
+            true if found.has_messages => found.guesses.milder(&found.options),
+            true => Vec::new(),
+            false => {
+                let has_locks = found.names.keys.len() > 1;
+                found.guesses.stricter(
+                    has_locks,
+                    holders.changes_hands,
+                    holders.has_inferred_lock,
+                    &found.options,
+                )
+            }
+        }
+    }
+
+    /// Makes a report count the lines that were read, instead of the events that were derived from them.
+    pub fn count_lines_in(&self, report: &mut Report) {
+        let (ended, refused) = self.calls.implied;
+        report.events = self.parser.found.events;
+        (report.ended, report.refused) =
+            (report.ended.saturating_sub(ended), report.refused.saturating_sub(refused));
+    }
+
+    pub fn written_times(&mut self, lines: &[u64]) -> Result<Vec<WrittenTime>, ReadError> {
+        (self.parser.found.wanted, self.parser.is_skimming) = (lines.iter().copied().collect(), true);
+        let mut times = Vec::new();
+        while let Some(Pending { record: Record { line, at, .. }, written, .. }) = self.next_record()? {
+            times.extend(written.map(|text| WrittenTime { line, at, text }));
+        }
+        Ok(times)
     }
 
     pub fn is_one_clock(&self) -> bool {
@@ -232,22 +293,40 @@ impl<'a> OwnReader<'a> {
         match (self.parser.has_table, self.parser.has_json) {
             (true, false) => Some("CSV"),
             (true, true) => Some("CSV and JSON"),
-            (false, false) if self.parser.events > 0 => Some("log lines"),
+            (false, false) if self.parser.found.events > 0 => Some("log lines"),
             (false, _) => None,
         }
     }
 
     pub fn names(&self) -> [&NameTable; 2] {
-        [&self.parser.owners, &self.parser.keys]
+        [&self.parser.found.names.owners, &self.parser.found.names.keys]
     }
 
     pub fn into_names(self) -> [NameTable; 2] {
-        [self.parser.owners, self.parser.keys]
+        [self.parser.found.names.owners, self.parser.found.names.keys]
     }
 
     pub fn notes(&self) -> &Notes {
-        &self.parser.notes
+        &self.parser.found.notes
     }
+}
+
+fn style_of(records: &VecDeque<Pending>, is_foreign: bool) -> Style {
+    let mut style = Style { is_foreign, ..Style::default() };
+    let (mut last, mut has_releasing, mut has_outcome) = (BTreeMap::new(), false, false);
+    for Pending { record, .. } in records {
+        let is_releasing = last.insert((record.who, record.key), record.op) == Some(Op::Releasing);
+        let has_failed =
+            matches!(record.op, Op::Refused | Op::Unknown) && is_releasing && !record.is_informal();
+        has_outcome |= record.op == Op::Released || has_failed;
+        has_releasing |= record.op == Op::Releasing;
+        style.has_messages |= record.is_informal();
+        style.has_processes |= record.process != 0 || record.thread != 0;
+        style.logs_attempts |= record.op == Op::Acquiring;
+    }
+    // A log of whole calls may just end before its first release does.
+    let logs_calls = style.logs_attempts && !style.has_messages;
+    Style { ends_at_releasing: has_releasing && !has_outcome && !logs_calls, ..style }
 }
 
 /// Whether a line is an event or a header of this format.

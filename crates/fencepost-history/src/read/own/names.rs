@@ -17,6 +17,15 @@ pub(in crate::read) enum Role {
     Date,
     /// Free text, which may be an op or hold a whole record.
     Message,
+    /// The host, pod or process that wrote the line.
+    Process,
+    Thread,
+    /// Whether the call succeeded.
+    Success,
+    /// The result of the call, or of the work under the lock.
+    Status,
+    /// An error of the call, or of the work under the lock.
+    Error,
 }
 
 /// The certainty that a field has its role. The surest field of a line counts.
@@ -27,6 +36,8 @@ pub(super) enum Match {
     /// The name is ours, in another case or inside an object.
     Similar,
     Alias,
+    /// The name often means something else.
+    Guess,
 }
 
 impl Role {
@@ -61,19 +72,47 @@ impl Role {
     }
 
     fn guess(name: &str) -> Option<(Role, Match)> {
-        let name = letters(name);
-        let alias = match name.as_str() {
-            "owner" | "ownerid" | "holder" | "client" | "clientid" | "worker" | "workerid" => Role::Who,
-            "key" | "lockname" | "lockkey" | "resource" => Role::Lock,
-            "event" | "action" | "operation" => Role::Op,
-            "fence" | "fencetoken" | "fencingtoken" => Role::Token,
-            "date" => Role::Date,
-            "msg" | "message" | "log" | "line" | "text" | "body" | "textpayload" => Role::Message,
-            name if Role::named(name).is_none() && time_suffix(name).is_some() => Role::Time,
-            name => return Some((Role::named(name)?, Match::Similar)),
+        let letters = Letters::of(name);
+        let alias = match letters.bytes() {
+            b"owner" | b"ownerid" | b"holder" | b"client" | b"clientid" | b"worker" | b"workerid" => {
+                Role::Who
+            }
+            b"ownername" | b"holderid" | b"holderidentity" | b"identity" | b"lockowner" | b"lockholder"
+            | b"workername" => return Some((Role::Who, Match::Guess)),
+            b"lockname" | b"lockkey" | b"lockpath" | b"lockfile" | b"lockresource" | b"mutex"
+            | b"mutexname" | b"leasename" => Role::Lock,
+            b"key" | b"resource" | b"resourcename" | b"resourcekey" => {
+                return Some((Role::Lock, Match::Guess));
+            }
+            b"event" | b"action" | b"operation" => Role::Op,
+            b"fence" | b"fencetoken" | b"fencingtoken" => Role::Token,
+            b"date" => Role::Date,
+            b"msg" | b"message" | b"log" | b"line" | b"text" | b"body" | b"textpayload" | b"content"
+            | b"m" | b"mt" | b"messagetemplate" | b"renderedmessage" | b"shortmessage" => Role::Message,
+            b"host" | b"hostname" | b"machine" | b"machinename" | b"node" | b"nodename" | b"nodeid"
+            | b"pod" | b"podname" | b"container" | b"containername" | b"containerid" | b"instance"
+            | b"instanceid" | b"replica" | b"logstream" | b"logstreamname" | b"pid" | b"process"
+            | b"processid" | b"processname" => Role::Process,
+            b"thread" | b"threadname" | b"threadid" | b"tid" | b"goroutine" => Role::Thread,
+            b"success" | b"successful" | b"succeeded" | b"ok" | b"acquired" | b"obtained" => Role::Success,
+            b"result" | b"status" | b"outcome" => Role::Status,
+            b"error" | b"err" => Role::Error,
+            b"t" => return Some((Role::Time, Match::Similar)),
+            name if time_suffix(name).is_some() => Role::Time,
+            _ => return Some((Role::named(letters.text())?, Match::Similar)),
         };
         Some((alias, Match::Alias))
     }
+}
+
+/// Whether loggers use this name for something that is neither a lock nor an owner.
+pub(super) fn is_context(name: &str) -> bool {
+    const NAMES: &str = "level levelname levelno lvl l loglevel severity severitytext severitynumber priority logger \
+        loggername caller file filename lineno func funcname function module source sourcecontext category target \
+        stream v version env environment app application service servicename namespace region traceid spanid \
+        requestid correlationid ttl timeout lease expiry duration elapsed attempt";
+    let last = name.rsplit('.').next().unwrap_or(name);
+    NAMES.split(' ').any(|known| [name, last].iter().any(|it| Letters::of(it).text() == known))
 }
 
 /// Whether a field has this name, with or without the names of the objects around it.
@@ -81,23 +120,51 @@ pub(super) fn is_called(field: &str, name: &str) -> bool {
     field.strip_suffix(name).is_some_and(|path| path.is_empty() || path.ends_with('.'))
 }
 
-/// The letters and digits of a name, in lower case.
-fn letters(name: &str) -> String {
-    name.chars().filter(|letter| letter.is_alphanumeric()).map(|letter| letter.to_ascii_lowercase()).collect()
+/// The letters and digits of a word, in lower case. Empty if it is too long or too foreign to be one of ours.
+pub(super) struct Letters {
+    letters: [u8; 24],
+    length: usize,
+}
+
+impl Letters {
+    pub fn of(word: &str) -> Letters {
+        let mut kept = Letters { letters: [0; 24], length: 0 };
+        for byte in word.bytes().filter(|byte| !byte.is_ascii() || byte.is_ascii_alphanumeric()) {
+            match kept.letters.get_mut(kept.length).filter(|_| byte.is_ascii()) {
+                Some(letter) => (*letter, kept.length) = (byte.to_ascii_lowercase(), kept.length + 1),
+                None => return Letters { length: 0, ..kept },
+            }
+        }
+        kept
+    }
+
+    pub fn bytes(&self) -> &[u8] {
+        &self.letters[..self.length]
+    }
+
+    fn text(&self) -> &str {
+        std::str::from_utf8(self.bytes()).unwrap_or_default()
+    }
 }
 
 /// For the name of a time, returns the unit that it ends with.
-fn time_suffix(letters: &str) -> Option<Option<TimeUnit>> {
-    let stems = "ts t timestamp time datetime asctime unixtime timeunix unix epoch eventtime created when at";
-    stems.split(' ').find_map(|stem| match letters.strip_prefix(stem)? {
-        "" | "utc" => Some(None),
-        unit => TimeUnit::named(unit.as_bytes()).map(Some),
+fn time_suffix(letters: &[u8]) -> Option<Option<TimeUnit>> {
+    #[rustfmt::skip]
+    const STEMS: [&[u8]; 15] = [
+        b"ts", b"t", b"timestamp", b"time", b"datetime", b"asctime", b"unixtime", b"timeunix", b"unix", b"epoch",
+        b"eventtime", b"created", b"when", b"at", b"realtimetimestamp",
+    ];
+    STEMS.iter().filter(|stem| stem.first() == letters.first()).find_map(|stem| {
+        match letters.strip_prefix(*stem)? {
+            b"" | b"utc" => Some(None),
+            unit => TimeUnit::named(unit).map(Some),
+        }
     })
 }
 
 /// The unit in the name of a field, such as `time_ms`.
 pub(super) fn unit_in_name(name: &str) -> Option<TimeUnit> {
-    (name != "t").then(|| time_suffix(&letters(name.rsplit('.').next()?))?)?
+    (name != "t").then(|| time_suffix(Letters::of(name.rsplit('.').next()?).bytes()))??
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -148,11 +215,22 @@ impl Op {
             return Some(given.op);
         }
         let spelled = || {
-            let word = letters(word);
+            let letters = Letters::of(word);
+            let word = letters.text();
             let without_lock = word.strip_prefix("lock").or(word.strip_suffix("lock"));
-            Op::named(&word).or_else(|| Op::named(without_lock?))
+            Op::named(word).or_else(|| Op::named(without_lock?))
         };
         Op::named(word).or_else(spelled).map(Some)
+    }
+
+    /// Our word for the op.
+    pub(super) fn name(self) -> &'static str {
+        Op::NAMES.split(", ").nth(self as usize).unwrap_or_default()
+    }
+
+    /// Whether an owner logs it, and not the service or the resource.
+    pub(super) fn is_of_owner(self) -> bool {
+        !matches!(self, Op::Granted | Op::Ended | Op::Read | Op::Write | Op::Charge)
     }
 
     /// The op that begins the call which this op completes.

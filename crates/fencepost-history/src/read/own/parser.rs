@@ -1,20 +1,21 @@
 //! Turns the lines of a log into records. Each line is an event, is certainly none, or is reported.
 
-use super::Record;
+use super::collector::{Collector, presence};
 use super::csv::{self, QuoteError, Table};
-use super::entry::{Entry, Meaning, Roles};
+use super::entry::{Meaning, Roles};
 use super::fields::{Damage, Field, Scanned, scan};
+use super::lists::{self, Part};
 use super::names::{Op, Role};
-use super::spelling::Spellings;
-use crate::read::clock::{Clock, RawTime};
-use crate::read::limits::{KEYS, LINE_BYTES, OWNERS};
+use super::sentence::mentions_lock;
+use super::texts::Texts;
+use super::unread::{Unread, quotes_our_field, words};
+use crate::NameTable;
+use crate::read::limits::LINE_BYTES;
 use crate::read::lines::Lines;
-use crate::read::notes::{Notes, shortened, too_many};
-use crate::read::options::{EventOrder, ReadOptions};
-use crate::read::{ReadError, Source, log, number};
-use crate::{HistoryOwnerId, NameTable, ObjectId};
+use crate::read::notes::shortened;
+use crate::read::options::ReadOptions;
+use crate::read::{ReadError, Source};
 use fencepost_model::format_number;
-use std::collections::VecDeque;
 use std::rc::Rc;
 
 const VERSION: u32 = 1;
@@ -24,24 +25,16 @@ const MAX_WRAPPINGS: u32 = 3;
 
 pub(super) struct Parser {
     options: Rc<ReadOptions>,
-    pub owners: NameTable,
-    pub keys: NameTable,
-    pub notes: Notes,
-    pub records: VecDeque<(Record, Option<RawTime>)>,
-    pub events: u64,
+    pub found: Collector,
+    pub unread: Unread,
     pub headers: u64,
     pub is_one_clock: bool,
     pub has_table: bool,
     pub has_json: bool,
-    /// Whether the first event named its lock, and whether it had a time.
-    first: Option<(bool, bool)>,
-    /// The names of the fields that the user was last told about.
-    sources: [String; 5],
-    /// The length of the last value in the previous event.
-    last_length: usize,
-    /// In a history without times, the last value of a field that looks like one.
-    other_time: Option<(String, i64)>,
-    spellings: Spellings,
+    /// For each pattern of the user, whether it has matched.
+    pub matched: Vec<bool>,
+    /// Whether lines are passed over unless their times are wanted.
+    pub is_skimming: bool,
 }
 
 /// One record of a line.
@@ -54,6 +47,11 @@ struct Piece<'a> {
     /// Whether the file ends without a line break after it.
     is_unterminated: bool,
     is_row: bool,
+    /// The number of bytes at its start that repeat what was read before.
+    repeated: usize,
+    /// The innermost message that was unwrapped, and the text before the fields around it.
+    wrapped: Option<(&'a str, &'a str)>,
+    wrappings: u32,
 }
 
 /// A file that is being read.
@@ -65,36 +63,31 @@ pub(super) struct Input<'a> {
 
 impl Parser {
     pub fn new(options: &ReadOptions) -> Parser {
+        let options = Rc::new(options.clone());
         Parser {
-            options: Rc::new(options.clone()),
-            owners: NameTable::new(OWNERS),
-            keys: NameTable::new(KEYS),
-            notes: Notes::default(),
-            records: VecDeque::new(),
-            events: 0,
+            found: Collector::new(Rc::clone(&options)),
+            unread: Unread::default(),
             headers: 0,
             is_one_clock: false,
             has_table: false,
             has_json: false,
-            first: None,
-            sources: Default::default(),
-            last_length: 0,
-            other_time: None,
-            spellings: Spellings::default(),
+            matched: vec![false; options.patterns.len()],
+            is_skimming: false,
+            options,
         }
     }
 
-    /// Reads a line, and appends its events to `records`. Returns `false` at the end of the file.
+    /// Reads a line, and passes its events to `found`. Returns `false` at the end of the file.
     pub fn read_line(&mut self, input: &mut Input<'_>) -> Result<bool, ReadError> {
         let Input { lines, table, text } = input;
         let Some(line) = lines.next_line(text)? else { return Ok(false) };
         if text.trim_start().is_empty() {
             return Ok(true);
         }
-        if self.options.skips(text)
-            || text.starts_with(['|', '-', '+']) && !text.contains(char::is_alphanumeric)
-        {
-            self.notes.other_line(line);
+        // A long document is one text, and only its parts can be skipped.
+        let is_skipped = self.options.skips(text) && !(text.starts_with('{') && has_list(text));
+        if is_skipped || text.starts_with(['|', '-', '+']) && !text.contains(char::is_alphanumeric) {
+            self.found.notes.other_line(line);
             return Ok(true);
         }
         let is_json = text.trim_start().starts_with('{');
@@ -106,8 +99,21 @@ impl Parser {
         if table.is_some_and(|table| table.cells(text) == Err(QuoteError::Open)) {
             complete_row(line, text, lines, table)?;
         }
-        let (is_unterminated, is_last) = (!lines.is_terminated, lines.is_at_end()?);
-        let mut piece = Piece { line, text, is_last, is_unterminated, is_row: false };
+        if self.is_skimming && !self.found.wants(line, text) {
+            return Ok(true);
+        }
+        let (is_unterminated, is_last, repeated) =
+            (!lines.is_terminated, lines.is_at_end()?, lines.repeated());
+        let mut piece = Piece {
+            line,
+            text,
+            is_last,
+            is_unterminated,
+            is_row: false,
+            repeated,
+            wrapped: None,
+            wrappings: 0,
+        };
         if let Some(table) = table
             && self.row(piece, table)?
         {
@@ -116,12 +122,25 @@ impl Parser {
         while !piece.text.is_empty() {
             let scanned = scan(piece.text);
             let (rest, text) = (scanned.rest, &piece.text[..piece.text.len() - scanned.rest.len()]);
-            let events = self.events;
-            self.record(Piece { text, ..piece }, scanned, 0)?;
-            self.has_json = self.has_json || self.events > events && text.contains("{\"");
+            let events = self.found.events;
+            self.value(Piece { text, ..piece }, scanned)?;
+            self.has_json = self.has_json || self.found.events > events && (is_json || text.contains("{\""));
             piece.text = rest;
         }
         Ok(true)
+    }
+
+    /// Fails if the user has given patterns, and none has matched. Notes those that have not.
+    pub fn check_patterns(&mut self, line: u64) -> Result<(), ReadError> {
+        for (pattern, _) in self.options.patterns.iter().zip(&self.matched).filter(|(_, matched)| !**matched)
+        {
+            let message = format!("the pattern `{}` matches no line", shortened(&pattern.to_string()));
+            if !self.matched.contains(&true) {
+                return Err(ReadError::new(line, message, self.unread.help()));
+            }
+            self.found.notes.add(None, message);
+        }
+        Ok(())
     }
 
     /// Reads a row of a table. Returns `false` if the line does not look like one.
@@ -163,38 +182,85 @@ impl Parser {
             cells.pop();
         }
         let scanned = Scanned { fields: table.fields(cells), damage, ..Scanned::default() };
-        self.record(Piece { is_row: true, ..piece }, scanned, 0)?;
+        self.record(Piece { is_row: true, ..piece }, scanned)?;
         Ok(true)
     }
 
-    fn record(&mut self, piece: Piece<'_>, scanned: Scanned<'_>, wrappings: u32) -> Result<(), ReadError> {
-        let Scanned { fields, prefix, damage, .. } = scanned;
-        let options = Rc::clone(&self.options);
-        let mut roles = Roles::of(piece.line, &fields, &options);
-        if damage.is_none() && !roles.has(Role::Op) && is_header(piece.line, &fields)? {
+    /// Reads a record, or each record in its lists.
+    fn value(&mut self, piece: Piece<'_>, scanned: Scanned<'_>) -> Result<(), ReadError> {
+        let text = piece.wrapped.map_or(piece.text, |(message, _)| message);
+        let parts = (!scanned.elements.is_empty()).then(|| lists::split(text, &scanned, &self.options));
+        let Some(parts) = parts.flatten() else {
+            if piece.wrappings == 0 && !scanned.elements.is_empty() && self.options.skips(text) {
+                self.found.notes.other_line(piece.line);
+                return Ok(());
+            }
+            return self.record(piece, scanned);
+        };
+        let (mut line, mut counted) = (piece.line, 0);
+        for Part { start, text: part, fields, is_record } in parts {
+            if piece.wrappings == 0 {
+                line += text[counted..start].matches('\n').count() as u64;
+                counted = start;
+            }
+            if start < piece.repeated {
+                continue;
+            }
+            let joined = || fields.iter().flat_map(|it| [&*it.name, "=", &it.value, " "]).collect::<String>();
+            let text = part.map_or_else(|| joined().into(), std::borrow::Cow::Borrowed);
+            let wrapped = piece.wrapped.map(|(_, outer)| (&*text, outer));
+            let piece = Piece { line, text: &text, is_unterminated: false, repeated: 0, wrapped, ..piece };
+            if self.options.skips(&text) {
+                self.found.notes.other_line(line);
+            } else if is_record {
+                self.record(piece, Scanned { fields, prefix: scanned.prefix, ..Scanned::default() })?;
+            } else {
+                self.unread.check(line, &text, &text, false, &mut self.found);
+            }
+        }
+        if scanned.damage.is_some() {
+            let message = "a list of records is cut off or damaged after this one";
+            self.found.notes.doubt(ReadError::new(
+                line,
+                message,
+                "give the whole list, or close its brackets",
+            ));
+        }
+        Ok(())
+    }
+
+    fn record(&mut self, piece: Piece<'_>, scanned: Scanned<'_>) -> Result<(), ReadError> {
+        let Scanned { fields, prefix, damage, .. } = &scanned;
+        let (options, damage) = (Rc::clone(&self.options), *damage);
+        let mut roles = Roles::of(piece.line, fields, &options);
+        if damage.is_none() && !roles.has(Role::Op) && is_header(piece.line, fields)? {
             let is_one = fields.iter().any(|field| field.name == "clocks" && field.value == "one");
-            self.is_one_clock |= is_one && self.events == 0;
+            self.is_one_clock |= is_one && self.found.events == 0;
             self.headers += 1;
             return Ok(());
         }
-        let meaning = roles.meaning(prefix);
-        if !matches!(meaning, Ok(Meaning::Event(_) | Meaning::Skipped))
-            && damage.is_none()
-            && wrappings < MAX_WRAPPINGS
-        {
-            for message in fields.iter().filter(|field| field.value.contains(['{', '='])) {
-                let inner = scan(&message.value);
-                let inner_roles = Roles::of(piece.line, &inner.fields, &self.options);
-                let is_message = roles.all(Role::Message).any(|(_, it)| std::ptr::eq(it, message));
-                let is_wrapped =
-                    [Role::Op, Role::Who, Role::Message].into_iter().any(|role| inner_roles.has(role));
-                if inner.rest.is_empty() && (is_message && is_wrapped || inner_roles.has_named(Role::Op)) {
-                    return self.record(piece, unwrapped(inner, &fields, message, prefix), wrappings + 1);
-                }
-            }
+        let (raw, outer) = piece.wrapped.unwrap_or((piece.text, ""));
+        let texts = Texts::new(piece.text, raw, [prefix, outer]);
+        let mut meaning = texts.by_patterns(&scanned, &mut roles, &options, &mut self.matched);
+        if matches!(meaning, Ok(None)) {
+            meaning = roles.by_op([prefix, outer]);
         }
+        if !matches!(meaning, Ok(Some(Meaning::Event(_) | Meaning::Skipped)))
+            && damage.is_none()
+            && piece.wrappings < MAX_WRAPPINGS
+            && let Some((message, inner)) = wrapped_record(piece.line, fields, &roles, &options)?
+        {
+            let outer = if outer.is_empty() { prefix } else { outer };
+            let piece =
+                Piece { wrapped: Some((&message.value, outer)), wrappings: piece.wrappings + 1, ..piece };
+            return self.value(piece, unwrapped(inner, fields, message, &options));
+        }
+        if matches!(meaning, Ok(None)) && !self.found.has_op_fields && !roles.has_named(Role::Op) {
+            meaning = texts.by_sentence(&scanned, &mut roles);
+        }
+        let meaning = meaning.and_then(|meaning| meaning.map_or_else(|| roles.without_op(), Ok));
         let is_bare_end = piece.is_unterminated && !piece.text.trim_end().ends_with(['}', '"', ']']);
-        if is_bare_end && damage.is_none() && self.events > 0 && self.is_shortened(&meaning, &fields) {
+        if is_bare_end && damage.is_none() && self.found.events > 0 && self.is_shortened(&meaning, fields) {
             return self.cut(piece);
         }
         let is_cut = damage == Some(Damage::CutAndJoined) || damage == Some(Damage::Cut) && piece.is_last;
@@ -212,47 +278,27 @@ impl Parser {
             return Err(ReadError::new(piece.line, message, SKIP_HELP));
         }
         match meaning {
-            Ok(Meaning::Event(entry)) if !is_cut => self.event(piece, &entry, &fields),
-            Ok(Meaning::Event(entry)) if self.first == Some(presence(&entry)) => {
-                self.notes.add(Some(piece.line), "a line is cut off; its complete fields are read");
-                self.event(piece, &entry, &fields)
+            Ok(Meaning::Event(entry)) if !is_cut => self.found.add(piece.line, piece.is_row, &entry, fields),
+            Ok(Meaning::Event(entry)) if self.found.first == Some(presence(&entry)) => {
+                self.found.notes.add(Some(piece.line), "a line is cut off; its complete fields are read");
+                self.found.add(piece.line, piece.is_row, &entry, fields)
             }
             _ if is_cut => self.cut(piece),
+            Ok(Meaning::Unreadable) => {
+                self.unread.doubt(piece.line, texts.message(&scanned, &roles), &mut self.found);
+                Ok(())
+            }
             Ok(Meaning::Other) => {
                 let has_ours =
                     roles.has(Role::Who) || roles.has_named(Role::Lock) || roles.has_named(Role::Op);
-                self.other(piece, has_ours || piece.is_row, fields.is_empty())
+                super::unread::check_format(piece.line, piece.text, fields.is_empty())?;
+                self.found.notes.other_line(piece.line);
+                let message = texts.message(&scanned, &roles);
+                self.unread.check(piece.line, piece.text, message, has_ours || piece.is_row, &mut self.found);
+                Ok(())
             }
-            skipped => skipped.map(|_| self.notes.other_line(piece.line)),
+            skipped => skipped.map(|_| self.found.notes.other_line(piece.line)),
         }
-    }
-
-    fn event(&mut self, piece: Piece<'_>, entry: &Entry<'_>, fields: &[Field<'_>]) -> Result<(), ReadError> {
-        let (line, lock, known_locks) =
-            (piece.line, entry.lock.as_deref().unwrap_or("lock"), self.keys.len());
-        check_precision(piece, entry, fields, &self.options)?;
-        let who = self.owners.number(&entry.who).ok_or_else(|| too_many(line, "owners", OWNERS))?;
-        let key = self.keys.number(lock).ok_or_else(|| too_many(line, "locks", KEYS))?;
-        if self.keys.len() > known_locks {
-            self.spellings.add(line, lock, &mut self.notes);
-        }
-        note_sources(&mut self.sources, entry, self.first.is_none().then_some(fields), &mut self.notes);
-        if self.first.get_or_insert(presence(entry)).0 != entry.lock.is_some() && self.keys.len() > 1 {
-            let help = "name the lock in each event; --field lock=NAME names its field, and --field lock=none \
-                        ignores it";
-            return Err(ReadError::new(line, "some events name their lock, and others do not", help));
-        }
-        if entry.time.is_none() && self.options.order != Some(EventOrder::Lines) {
-            check_other_time(line, fields, &self.options, &mut self.other_time)?;
-        }
-        self.last_length = fields.last().map_or(0, |field| field.value.len());
-        let Entry { op, is_shared, is_accepted, tenure, .. } = *entry;
-        let (who, key, token) =
-            (HistoryOwnerId(who), ObjectId(key), entry.token.and_then(std::num::NonZero::new));
-        let record = Record { line, at: None, who, key, op, token, tenure, is_shared, is_accepted, run: 0 };
-        self.records.push_back((record, entry.time));
-        self.events += 1;
-        Ok(())
     }
 
     /// Whether the last value of a file without a final line break seems to have lost its end.
@@ -266,11 +312,11 @@ impl Parser {
                     |it: &Field<'_>| it.name == "op" && Op::of(&it.value, &self.options).is_none();
                 !fields.iter().any(is_unknown)
             }
-            (Ok(Meaning::Event(entry)), _) if self.first.is_some_and(|it| it != presence(entry)) => true,
-            (Ok(Meaning::Event(_)), Some(Role::Who)) => begins_name(&self.owners),
-            (Ok(Meaning::Event(_)), Some(Role::Lock)) => begins_name(&self.keys),
+            (Ok(Meaning::Event(entry)), _) if self.found.lacks_fields(entry) => true,
+            (Ok(Meaning::Event(_)), Some(Role::Who)) => begins_name(&self.found.names.owners),
+            (Ok(Meaning::Event(_)), Some(Role::Lock)) => begins_name(&self.found.names.keys),
             (Ok(Meaning::Event(entry)), Some(Role::Time)) => {
-                last.value.len() < self.last_length && !entry.time.is_some_and(|time| time.is_date())
+                last.value.len() < self.found.last_length && !entry.time.is_some_and(|time| time.is_date())
             }
             _ => false,
         }
@@ -286,56 +332,10 @@ impl Parser {
             )
         };
         match words(piece.text).any(is_use) {
-            true => self.notes.doubt(ReadError::new(piece.line, message, "complete the line, or remove it")),
-            false => self.notes.add(Some(piece.line), message),
-        }
-        Ok(())
-    }
-
-    /// Leaves out a line that has no event, unless it may be one.
-    fn other(&mut self, piece: Piece<'_>, is_about_lock: bool, is_plain: bool) -> Result<(), ReadError> {
-        let Piece { line, text, .. } = piece;
-        if is_plain && quotes_our_field(text) {
-            return Err(ReadError::new(
-                line,
-                "it looks like a part of an event",
-                "give one event in each line",
-            ));
-        }
-        if log::is_operation(text) || log::mentions_record(text) {
-            let message = "it is an operation of Jepsen, among events in another format";
-            return Err(ReadError::new(line, message, "check each format by itself"));
-        }
-        self.notes.other_line(line);
-        if self.notes.doubt.is_some() {
-            return Ok(());
-        }
-        let lower = text.to_ascii_lowercase();
-        let says_taken = words(&lower).any(|word| {
-            word.contains("acquired")
-                || ["granted", "obtained", "locked"].contains(&word.trim_start_matches("lock_"))
-        }) || self
-            .options
-            .ops
-            .iter()
-            .any(|given| given.op == Some(Op::Acquired) && text.contains(&given.word));
-        let is_ours = |word: &str| {
-            let lower = word.to_ascii_lowercase();
-            let is_term = lower.split('_').any(|it| ["lock", "lease", "mutex", "who", "op"].contains(&it));
-            is_term
-                || lower.contains("lockacquired")
-                || self.keys.contains(word)
-                || self.owners.contains(word)
-        };
-        let is_cell = || {
-            text.split([',', ';', '\t', '|']).skip(1).any(|cell| cell.trim_matches([' ', '"']) == "acquired")
-        };
-        if says_taken && (is_about_lock || is_cell() || words(text).chain(text.split(' ')).any(is_ours)) {
-            let message =
-                format!("this may be an event, but cannot be read as one: `{}`", shortened(text.trim()));
-            let help = "an event has `who` and `op`, and a table has a header; --field names your fields, \
-                        and --skip TEXT leaves out lines that contain the text";
-            self.notes.doubt(ReadError::new(line, message, help));
+            true => {
+                self.found.notes.doubt(ReadError::new(piece.line, message, "complete the line, or remove it"))
+            }
+            false => self.found.notes.add(Some(piece.line), message),
         }
         Ok(())
     }
@@ -363,32 +363,50 @@ fn complete_row(
     }
 }
 
+fn has_list(text: &str) -> bool {
+    !scan(text).elements.is_empty()
+}
+
+/// Finds the field that holds a whole record, and returns it with that record's fields. Fails if there are several.
+#[expect(clippy::type_complexity, reason = "the one caller takes it apart at once")]
+fn wrapped_record<'a>(
+    line: u64,
+    fields: &'a [Field<'a>],
+    roles: &Roles<'a>,
+    options: &ReadOptions,
+) -> Result<Option<(&'a Field<'a>, Scanned<'a>)>, ReadError> {
+    let mut records = fields.iter().filter(|field| field.value.contains(['{', '='])).filter_map(|message| {
+        let inner = scan(&message.value);
+        let inner_roles = Roles::of(line, &inner.fields, options);
+        let is_message = roles.messages().any(|it| std::ptr::eq(it, message));
+        let is_wrapped = [Role::Op, Role::Who, Role::Message].into_iter().any(|role| inner_roles.has(role))
+            || !inner.fields.is_empty() && inner.damage.is_none() && mentions_lock(&message.value);
+        let is_record =
+            inner.rest.is_empty() && (is_message && is_wrapped || inner_roles.has_named(Role::Op));
+        is_record.then_some((message, inner))
+    });
+    let Some(first) = records.next() else { return Ok(None) };
+    match records.any(|(other, _)| other.name == first.0.name) {
+        true => Err(super::texts::several_messages(line)),
+        false => Ok(Some(first)),
+    }
+}
+
 /// Joins a record with the fields of the line whose message it is. The inner fields count first.
 fn unwrapped<'a>(
     mut inner: Scanned<'a>,
     outer: &[Field<'a>],
     message: &Field<'_>,
-    prefix: &'a str,
+    options: &ReadOptions,
 ) -> Scanned<'a> {
     inner.fields.iter_mut().for_each(|field| field.scope += 1);
-    let around = outer.iter().filter(|field| field.scope == 0 && !std::ptr::eq(*field, message));
-    inner.fields.extend(around.cloned());
-    if RawTime::in_prefix(inner.prefix).is_none() {
-        inner.prefix = prefix;
-    }
+    inner.elements.iter_mut().for_each(|element| element.scope += 1);
+    let is_around = |field: &&Field<'_>| {
+        let is_process = || matches!(Role::of(&field.name, options), Some((Role::Process, _)));
+        !std::ptr::eq(*field, message) && ([0, message.scope].contains(&field.scope) || is_process())
+    };
+    inner.fields.extend(outer.iter().filter(is_around).map(|field| Field { scope: 0, ..field.clone() }));
     inner
-}
-
-fn presence(entry: &Entry<'_>) -> (bool, bool) {
-    (entry.lock.is_some(), entry.time.is_some())
-}
-
-fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|letter: char| !letter.is_alphanumeric() && letter != '_').filter(|word| !word.is_empty())
-}
-
-fn quotes_our_field(text: &str) -> bool {
-    ["\"op\"", "\"who\"", "'op'", "'who'", "\\\"op\\\""].iter().any(|name| text.contains(name))
 }
 
 /// Whether the fields are the header of our format. Fails if it is of another version.
@@ -406,87 +424,4 @@ fn is_header(line: u64, fields: &[Field<'_>]) -> Result<bool, ReadError> {
         }
         _ => Ok(false),
     }
-}
-
-/// Fails if a spreadsheet has rounded the time of a row, because then the order of the rows cannot be checked.
-fn check_precision(
-    piece: Piece<'_>,
-    entry: &Entry<'_>,
-    fields: &[Field<'_>],
-    options: &ReadOptions,
-) -> Result<(), ReadError> {
-    if !piece.is_row || options.order.is_some() {
-        return Ok(());
-    }
-    let Some(field) = fields.iter().find(|field| entry.sources[0] == Some(&field.name)) else {
-        return Ok(());
-    };
-    let lacks_seconds = matches!(entry.time, Some(RawTime::Calendar(time)) if !time.has_seconds && !field.value.contains('T'));
-    if lacks_seconds || number::is_rounded(&field.value) {
-        let message = format!("its time `{}` is rounded, as spreadsheets do it", shortened(&field.value));
-        return Err(ReadError::new(
-            piece.line,
-            message,
-            "export the times with all digits, or add --order lines",
-        ));
-    }
-    Ok(())
-}
-
-/// Tells the user which fields were taken for ours. `first` has the fields of the first event.
-fn note_sources(noted: &mut [String; 5], entry: &Entry<'_>, first: Option<&[Field<'_>]>, notes: &mut Notes) {
-    for ((source, noted), ours) in entry.sources.iter().zip(noted).zip(Role::NAMES) {
-        match *source {
-            Some(name) if name == ours || name == noted => {}
-            Some("") | None => {}
-            Some(name) => {
-                name.clone_into(noted);
-                notes.add(None, format!("`{}` is read as `{ours}`", shortened(name)));
-            }
-        }
-    }
-    let Some(fields) = first else { return };
-    match entry.sources[0] {
-        Some("") if entry.time.is_some() => {
-            notes.add(None, "the time stamp before each event is read as `t`")
-        }
-        _ if entry.time.is_none() => {
-            notes.add(None, "events have no time, so the order of the lines cannot be checked")
-        }
-        _ => {}
-    }
-    let is_unused = |name: &&str| Role::named(name).is_none() && !entry.sources.contains(&Some(name));
-    let unused: Vec<&str> = fields.iter().map(|field| &*field.name).filter(is_unused).collect();
-    if entry.lock.is_none() && !unused.is_empty() {
-        let unused = shortened(&unused.join(", "));
-        notes.add(
-            None,
-            format!("all events are about one lock, unless --field lock=NAME names one of: {unused}"),
-        );
-    }
-}
-
-/// Fails if an event has no time, but a field that looks like one contradicts the order of the lines.
-fn check_other_time(
-    line: u64,
-    fields: &[Field<'_>],
-    options: &ReadOptions,
-    last: &mut Option<(String, i64)>,
-) -> Result<(), ReadError> {
-    let mut unused = fields.iter().filter(|field| Role::of(&field.name, options).is_none());
-    let Some((name, time)) = unused.find_map(|field| Some((&field.name, RawTime::date(&field.value)?)))
-    else {
-        return Ok(());
-    };
-    let Ok(at) = Clock::new(options).read(line, time, &mut Notes::default()) else { return Ok(()) };
-    if last.replace((name.to_string(), at)).is_some_and(|(last_name, last)| last_name == *name && at < last) {
-        let message =
-            format!("`{}` looks like a time, and is earlier than in the line before", shortened(name));
-        return Err(ReadError::new(
-            line,
-            message,
-            "if it is the time, add --field t=NAME; if not, add --order lines",
-        ));
-    }
-    Ok(())
 }

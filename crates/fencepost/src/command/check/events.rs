@@ -18,6 +18,7 @@ pub(super) fn list(checked: &Checked, example: &CounterExample) -> String {
 }
 
 fn place(checked: &Checked, event: &CitedEvent) -> String {
-    let at = event.stamp.at.map(|at| format!("  t {at}")).unwrap_or_default();
-    checked.position(event.stamp.line) + &at
+    let label = |time: &str| if time.contains(':') { "  " } else { "  t " };
+    let time = checked.time(event.stamp).map(|time| [label(&time), &time].concat());
+    checked.position(event.stamp.line) + &time.unwrap_or_default()
 }

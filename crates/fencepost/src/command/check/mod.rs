@@ -4,6 +4,7 @@ mod diagram;
 mod events;
 mod input;
 mod json;
+mod judging;
 mod junit;
 mod story;
 mod text;
@@ -13,20 +14,21 @@ use crate::output_file::{check_writable, is_stdout, save_and_say};
 use clap::{Args, ValueEnum};
 use fencepost_explore::{Exit, Refused};
 use fencepost_history::read::{
-    DateOrder, EventOrder, FieldName, Format, OpName, ReadError, ReadNote, ReadOptions, Reader, Skipped,
-    TimeUnit, UtcOffset, place, printable,
+    DateOrder, EventOrder, FieldName, Format, LinePattern, OpName, OtherGuess, ReadError, ReadNote,
+    ReadOptions, Reader, Skipped, TimeUnit, UtcOffset, WrittenTime, place, printable,
 };
 use fencepost_history::{
-    HistoryOwnerId, HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, ObjectId, Report, judge_all,
+    HistoryOwnerId, HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, ObjectId, Report, Stamp,
 };
 use fencepost_model::Span;
 use input::Input;
+use judging::judge;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct CheckArgs {
-    /// History as JSON, logfmt, CSV or Jepsen EDN; `-` reads standard input. Several files are merged by
-    /// their times
+    /// Log with messages such as "lock acquired", or history as JSON, logfmt, CSV or Jepsen EDN; `-` reads
+    /// standard input. Several files are merged by their times
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<String>,
     /// Kind of lock or object: mutex, owned-mutex, fenced, reentrant[:DEPTH],
@@ -40,6 +42,9 @@ pub(crate) struct CheckArgs {
     /// Largest difference between two clocks, such as `50ms` [default: clocks are exact]
     #[arg(long, value_name = "DUR")]
     pub clock_error: Option<Span>,
+    /// Longest time from the end of a call to its line, if no line is written before the call
+    #[arg(long, value_name = "DUR", default_value = "1s")]
+    pub log_delay: Span,
     /// Maximum number of search steps before the answer is `unclear`
     #[arg(long, value_name = "N", default_value_t = 5_000_000)]
     pub budget: u64,
@@ -62,10 +67,14 @@ pub(crate) struct ReadingArgs {
     /// Your word for an op, such as `acquired=got`, or `skip=ping` if it is not an event; can be repeated
     #[arg(long, value_name = "OP=WORD")]
     pub op: Vec<OpName>,
+    /// Regular expression for your lines, such as `(?<who>\S+) (?<acquired>entered) (?<lock>\S+)`; can be
+    /// repeated
+    #[arg(long, value_name = "REGEX", allow_hyphen_values = true)]
+    pub pattern: Vec<LinePattern>,
     /// Leave out lines that contain this text; can be repeated
     #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     pub skip: Vec<String>,
-    /// Unit of times that are numbers: s, ms, us or ns [default: inferred for dates, otherwise ns]
+    /// Unit of times that are numbers: s, ms, us, ns or days [default: inferred for dates, otherwise ns]
     #[arg(long, value_name = "UNIT")]
     pub time_unit: Option<TimeUnit>,
     /// Zone of times that name none, such as `UTC` or `+01:00`
@@ -84,6 +93,7 @@ impl ReadingArgs {
         let mut options = ReadOptions::default();
         (options.fields, options.ops, options.skip) =
             (self.field.clone(), self.op.clone(), self.skip.clone());
+        options.patterns = self.pattern.clone();
         (options.time_unit, options.time_zone) = (self.time_unit, self.time_zone);
         (options.date_order, options.order) = (self.date_order, self.order);
         options
@@ -115,6 +125,14 @@ struct Checked {
     notes: Vec<ReadNote>,
     /// The reason why the history is not known to hold, even if no violation is found.
     doubt: Option<ReadError>,
+    /// Whether the times might be in another unit.
+    is_unit_open: bool,
+    /// The other ways to read the history that could change its verdict.
+    other_guesses: Vec<OtherGuess>,
+    changes_hands: bool,
+    lines: u64,
+    /// The times of the events that are shown.
+    written: Vec<WrittenTime>,
     guessed: bool,
     owners: NameTable,
     keys: NameTable,
@@ -144,67 +162,6 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
     Ok(checked.exit())
 }
 
-/// Judges the history in one pass if that is enough. Reads it again if it has to be sorted or searched.
-fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, Refused> {
-    input::check_distinct(&args.files)?;
-    let (mut options, mut search) = (args.reading.options(), false);
-    options.sort = inputs.len() > 1 && options.order != Some(EventOrder::Lines);
-    loop {
-        let sources = inputs.iter_mut().map(Input::text).collect::<Result<_, _>>()?;
-        let mut reader = Reader::open_all(sources, &options).map_err(|error| refused(args, &error))?;
-        let judged = judge_events(args, &mut reader, search);
-        if reader.needs_sorting() && !options.sort {
-            options.sort = true;
-            continue;
-        }
-        let (rules, report) = judged?;
-        if report.needs_search() && !search {
-            search = true;
-            continue;
-        }
-        let checked = Checked::new(args, reader, rules, report, options.sort);
-        return match &checked.doubt {
-            Some(doubt) if matches!(checked.exit(), Exit::AsExpected | Exit::NothingSelected) => {
-                Err(refused(args, doubt))
-            }
-            _ => Ok(checked),
-        };
-    }
-}
-
-/// Judges the events of a reader. With `search`, it also searches for a valid order of operations, which
-/// keeps the whole history in memory.
-fn judge_events(
-    args: &CheckArgs,
-    reader: &mut Reader<'_>,
-    search: bool,
-) -> Result<(HistoryRules, Report), Refused> {
-    let unreadable = |refusal: ReadError| refused(args, &refusal);
-    let model = match args.model {
-        Some(model) => model,
-        None => reader.guess_model().map_err(unreadable)?.ok_or_else(|| unknown_model(&args.files[0]))?,
-    };
-    let rules = HistoryRules {
-        lease: args.lease.unwrap_or(LeaseTerm::Unknown),
-        clock_error: args.clock_error,
-        order_shows_beliefs: args.clock_error.is_some() || reader.is_one_clock().map_err(unreadable)?,
-        max_search_steps: args.budget,
-        search,
-        ..HistoryRules::of(model)
-    };
-    // The smallest clock error leaves the order of equal times open.
-    let clock_error = rules.clock_error.max(reader.has_tied_handover().then_some(Span(1)));
-    let report = judge_all(reader, HistoryRules { clock_error, ..rules }).map_err(unreadable)?;
-    // Durations this short are meant for times that count steps.
-    let is_real = |span: Span| span.as_nanos() >= 1_000_000;
-    let uses_unit =
-        args.clock_error.is_some_and(is_real) || matches!(rules.lease, LeaseTerm::Of(it) if is_real(it));
-    match reader.unit_doubt() {
-        Some(doubt) if uses_unit => Err(refused(args, doubt)),
-        _ => Ok((rules, report)),
-    }
-}
-
 fn refused(args: &CheckArgs, refusal: &ReadError) -> Refused {
     let (file, line) = place(refusal.line);
     let file = display_name(&args.files[file]);
@@ -214,14 +171,6 @@ fn refused(args: &CheckArgs, refusal: &ReadError) -> Refused {
 /// The name of the input in messages.
 fn display_name(file: &str) -> String {
     if file == "-" { "standard input".to_owned() } else { printable(file) }
-}
-
-fn unknown_model(file: &str) -> Refused {
-    Refused::bad(
-        format!("`{}` does not say which kind of lock it is about", printable(file)),
-        "add --model with mutex (anybody may release it), owned-mutex, fenced, reentrant, reentrant-fenced, \
-               semaphore:K or rw",
-    )
 }
 
 impl Checked {
@@ -234,7 +183,9 @@ impl Checked {
     ) -> Checked {
         let (format, syntax, skipped) = (reader.format(), reader.syntax(), reader.skipped());
         let (notes, doubt) = (reader.notes().to_vec(), reader.doubt().cloned());
-        let has_tied_handover = reader.has_tied_handover();
+        let (has_tied_handover, is_unit_open) = (reader.has_tied_handover(), reader.unit_doubt().is_some());
+        let other_guesses = reader.other_guesses(matches!(report.worst(), HistoryVerdict::Violated(_)));
+        let (changes_hands, lines) = (reader.changes_hands(), reader.lines());
         let [owners, keys] = reader.into_names();
         Checked {
             files: args.files.clone(),
@@ -246,6 +197,11 @@ impl Checked {
             has_tied_handover,
             notes,
             doubt,
+            is_unit_open,
+            other_guesses,
+            changes_hands,
+            lines,
+            written: Vec::new(),
             guessed: args.model.is_none(),
             owners,
             keys,
@@ -275,6 +231,13 @@ impl Checked {
             ((_, line), 1) => format!("line {line}"),
             ((file, line), _) => format!("{}:{line}", display_name(&self.files[file])),
         }
+    }
+
+    /// The time of an event as its line has it; `None` if it has none.
+    fn time(&self, stamp: Stamp) -> Option<String> {
+        let at = stamp.at?;
+        let written = self.written.iter().find(|time| (time.line, time.at) == (stamp.line, at));
+        Some(written.map_or_else(|| at.to_string(), |time| time.text.clone()))
     }
 
     /// Returns what was inferred or left out while the history was read.
@@ -308,7 +271,7 @@ impl Checked {
     /// Returns notes on what could not be checked because the history lacks the necessary data.
     fn not_shown(&self) -> Vec<&'static str> {
         let mut notes = Vec::new();
-        if !self.rules.order_shows_beliefs && self.rules.model.has_tenures() {
+        if self.report.of("exclusive-belief") == Some(&HistoryVerdict::NotOffered) {
             notes.push(
                 "belief: whether two owners believed at once needs clocks that can be trusted (--clock-error)",
             );
@@ -322,128 +285,4 @@ impl Checked {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    const DOUBLE: &str = r#"{"t": 1000000000, "who": "a", "lock": "orders", "op": "acquired", "token": 1}
-{"t": 3000000000, "who": "b<", "lock": "orders", "op": "acquired", "token": 2}
-{"t": 8000000000, "who": "a", "lock": "orders", "op": "releasing"}
-{"t": 8000000001, "who": "a", "lock": "orders", "op": "released"}
-"#;
-
-    fn args(model: Option<&str>) -> CheckArgs {
-        CheckArgs {
-            files: vec!["history.jsonl".to_owned()],
-            model: model.map(|model| model.parse().unwrap()),
-            lease: None,
-            clock_error: None,
-            budget: 1_000,
-            format: CheckFormat::Pretty,
-            svg: None,
-            reading: ReadingArgs::default(),
-        }
-    }
-
-    fn checked(text: &str, args: &CheckArgs) -> Result<Checked, Refused> {
-        judge(args, &mut [Input::stream("history.jsonl", Box::new(std::io::Cursor::new(text.to_owned())))])
-    }
-
-    #[test]
-    fn a_double_grant_is_told_and_drawn() {
-        let checked = checked(DOUBLE, &args(None)).unwrap();
-        let expected = "\
-history.jsonl · JSON Lines, version 1 · 2 owners · 1 object · 4 events
-model fenced (guessed; --model changes it) · lease unknown · lines in their true order
-`refused` did not happen; `unknown`, and calls that never ended, may happen at any time or never
-
-How the history was read
-  the unit of the times is not certain: nanoseconds are assumed (--time-unit)
-
-  exclusive-grant    BROKEN      a and b< overlap for 5s, lines 1, 2 and 3
-  exclusive-belief   not offered
-  fencing            holds
-  ownership          holds
-
-exclusive-grant
-           service  a           b<          resource
-   line 1           ┐ holds #1
-   line 2           │           ┐ holds #2   ✗ grant
-   line 3           ┘ releases  │
-
-  line 1  t 1000000000  a   acquired, token 1
-  line 2  t 3000000000  b<  acquired, token 2
-  line 3  t 8000000000  a   releasing
-
-Not shown by this history
-  belief: whether two owners believed at once needs clocks that can be trusted (--clock-error)
-  effect: what reached the resource needs its own `read` and `write` lines, with tokens or tenures
-
-Next  fencepost explain exclusive-grant
-";
-        let text = anstream::adapter::strip_str(&text::text(&checked, 100)).to_string();
-        assert_eq!(text, expected);
-        let narrow = anstream::adapter::strip_str(&text::text(&checked, 80)).to_string();
-        assert!(narrow.lines().all(|line| line.chars().count() <= 80), "{narrow}");
-        let picture = diagram::svg(&checked).unwrap();
-        assert!(picture.starts_with("<svg") && picture.contains("line 2"), "{picture}");
-        assert!(picture.contains("a and b&lt; overlap for 5s"), "{picture}");
-        assert_eq!(checked.exit(), Exit::Unexpected);
-    }
-
-    /// Sometimes only an old holder's late write reveals that two owners thought they held the lock. The
-    /// diagram must then show both the writer and the owner that got the lock meanwhile.
-    #[test]
-    fn a_belief_that_a_write_shows_is_drawn_with_both_owners() {
-        let text = r#"{"history": "fencepost", "version": 1, "clocks": "one"}
-{"t": 1000000000, "who": "a", "lock": "orders", "op": "acquired"}
-{"t": 3000000000, "who": "b", "lock": "orders", "op": "acquired"}
-{"t": 8000000000, "who": "a", "lock": "orders", "op": "write"}
-"#;
-        let checked = checked(text, &args(Some("owned-mutex"))).unwrap();
-        let text = anstream::adapter::strip_str(&text::text(&checked, 100)).to_string();
-        assert!(
-            text.contains("exclusive-belief   BROKEN      a and b overlap for 5s, lines 2, 3 and 4"),
-            "{text}"
-        );
-        assert!(text.contains("✗ belief") && !text.contains("not shown: "), "{text}");
-    }
-
-    #[test]
-    fn json_and_junit_report_the_same_violation() {
-        let checked = checked(DOUBLE, &args(None)).unwrap();
-        let json: serde_json::Value = serde_json::from_str(&json::line(&checked)).unwrap();
-        assert_eq!(json["properties"][0]["verdict"], "broken");
-        assert_eq!(json["properties"][0]["events"][1]["line"], 2);
-        assert_eq!(json["exit"], 1);
-        let junit = junit::document(&checked);
-        assert!(junit.contains(r#"failures="1" errors="0""#), "{junit}");
-        assert!(junit.contains("a and b&lt; overlap"), "{junit}");
-    }
-
-    #[test]
-    fn the_exit_code_is_the_worst_of_the_verdicts() {
-        let exit = |text: &str, change: fn(&mut CheckArgs)| {
-            let mut args = args(Some("owned-mutex"));
-            change(&mut args);
-            checked(text, &args).unwrap().exit()
-        };
-        let silent: String = DOUBLE.lines().take(2).map(|line| format!("{line}\n")).collect();
-        assert_eq!(exit(&silent, |_| {}), Exit::Unclear);
-        assert_eq!(exit(&silent, |args| args.lease = Some(LeaseTerm::Never)), Exit::Unexpected);
-        assert_eq!(exit(&DOUBLE[..DOUBLE.find('\n').unwrap()], |_| {}), Exit::AsExpected);
-        assert_eq!(exit(r#"{"history": "fencepost", "version": 1}"#, |_| {}), Exit::NothingSelected);
-    }
-
-    #[test]
-    fn what_cannot_be_judged_is_refused_with_its_line() {
-        let message = |text: &str, model| {
-            let Err(refused) = checked(text, &args(model)) else { panic!("{text} was judged") };
-            assert_eq!(refused.exit(), Exit::Usage);
-            refused.to_string()
-        };
-        let lock = "{:process 0 :type :invoke :f :acquire}";
-        assert!(message(lock, None).contains("owned-mutex"));
-        assert!(message(lock, Some("cas-register")).contains("history.jsonl:1: `acquire`"));
-        assert!(message("{\"who\": \"a\"}", None).contains("history.jsonl:1: there is no `op`"));
-    }
-}
+mod tests;

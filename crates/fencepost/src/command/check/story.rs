@@ -5,6 +5,7 @@ use fencepost_history::{
     Action, Certainty, CitedEvent, CounterExample, HistoryVerdict, LeaseTerm, Phase, PropertyVerdict,
     Uncertainty, ViolationKind,
 };
+use fencepost_model::Span;
 use fencepost_report::formatting::list;
 
 /// The label printed for a verdict, such as `holds` or `BROKEN`.
@@ -38,26 +39,10 @@ pub(super) fn why(checked: &Checked, row: &PropertyVerdict) -> String {
 fn explain_uncertainty(checked: &Checked, doubt: &Uncertainty) -> String {
     match doubt {
         Uncertainty::SilentOwner(example) => {
-            let text = describe_violation(checked, example);
-            match checked.rules.lease {
-                LeaseTerm::Unknown => format!(
-                    "{text}, or a lease ran out: add `--lease 30s` with your lease, or `--lease none`"
-                ),
-                _ => format!("{text}, or one of them had stopped without a line in the log"),
-            }
+            format!("{}, or {}", describe_violation(checked, example), why_silent(checked, example))
         }
         Uncertainty::Possible(example) => {
-            let text = describe_violation(checked, example);
-            match checked.rules.clock_error {
-                Some(error) => format!("possibly {text}; clocks may be {error} apart"),
-                None if checked.has_tied_handover => {
-                    format!("possibly {text}; equal times do not show the order")
-                }
-                None if matches!(checked.rules.lease, LeaseTerm::Of(_)) => {
-                    format!("possibly {text}; a reply came after its lease")
-                }
-                None => format!("possibly {text}; the history has no start of the acquire"),
-            }
+            format!("possibly {}; {}", describe_violation(checked, example), why_possible(checked, example))
         }
         Uncertainty::NeedsSearch(example) => {
             let text = describe_violation(checked, example);
@@ -72,6 +57,76 @@ fn explain_uncertainty(checked: &Checked, doubt: &Uncertainty) -> String {
         }
         Uncertainty::NothingKnown => "nothing was ever stable".to_owned(),
     }
+}
+
+/// What else may have happened, if no line shows that a holding lasted until the next one began.
+fn why_silent(checked: &Checked, example: &CounterExample) -> String {
+    let LeaseTerm::Of(lease) = checked.rules.lease else {
+        return match checked.rules.lease {
+            LeaseTerm::Unknown => "a lease ran out: add `--lease 30s` with your lease, or `--lease none`",
+            _ => "one of them had stopped without a line in the log: log `lost` or `releasing` then",
+        }
+        .to_owned();
+    };
+    let slack =
+        checked.rules.clock_error.unwrap_or_default().0 + checked.rules.log_delay.unwrap_or_default().0;
+    let is_near_end = |it: &[CitedEvent]| gap(it).is_some_and(|gap| gap.abs_diff(lease.0) <= slack);
+    match example.events.get(..2).is_some_and(is_near_end) && checked.rules.trusts_logged_ends {
+        true => format!("the lease had just run out: {}", late_start(checked)),
+        false => {
+            "one of them had stopped without a line in the log: log `lost` or `releasing` then".to_owned()
+        }
+    }
+}
+
+/// What the lines of a counter-example leave open, and what would settle it.
+fn why_possible(checked: &Checked, example: &CounterExample) -> String {
+    let (rules, events) = (checked.rules, &example.events[..]);
+    let error = rules.clock_error.unwrap_or_default().0;
+    let last_gap = events.len().checked_sub(2).and_then(|at| gap(&events[at..]));
+    let is_late_line = events.last().is_some_and(|it| (it.action, it.phase) == (Action::Release, Phase::Ok));
+    let delay = rules.log_delay.unwrap_or_default();
+    let advice = "log `releasing` before the call";
+    let is_near = |pair: &[CitedEvent]| pair[0].who != pair[1].who && gap(pair).is_some_and(|it| it <= error);
+    match last_gap {
+        None if is_late_line => format!(
+            "`released` is logged after the call, and has no time: {advice}, or give each line a time"
+        ),
+        Some(gap) if is_late_line && gap <= delay.0 && checked.is_unit_open => {
+            format!(
+                "`released` may be logged {delay} after the call, and the unit of the times is not certain: add --time-unit, or {advice}"
+            )
+        }
+        Some(gap) if is_late_line && gap <= delay.0.saturating_add(error) && gap > error => {
+            format!("`released` may be logged {delay} after the call: {advice}, or lower --log-delay")
+        }
+        _ if error > 0 && (events.windows(2).any(is_near) || !matches!(rules.lease, LeaseTerm::Of(_))) => {
+            format!("clocks may be {} apart: a lower --clock-error would settle it", Span(error))
+        }
+        _ if events.windows(2).any(is_near) && (checked.has_tied_handover || is_late_line) => {
+            "equal times do not show the order: log finer times".to_owned()
+        }
+        _ if matches!(rules.lease, LeaseTerm::Of(_)) && rules.trusts_logged_ends => {
+            format!("the lease may just have run out: {}", late_start(checked))
+        }
+        _ if matches!(rules.lease, LeaseTerm::Of(_)) => {
+            "a lease may have run out before the reply or the next acquire: log `lost` when it does"
+                .to_owned()
+        }
+        _ => "a reply may have come after its lease: add --lease".to_owned(),
+    }
+}
+
+fn late_start(checked: &Checked) -> String {
+    let delay = checked.rules.log_delay.unwrap_or_default();
+    format!(
+        "`acquired` may be logged {delay} after its start. Log `acquiring` before the call, or lower --log-delay"
+    )
+}
+
+/// The nanoseconds between the first two events; `None` if they have no times.
+fn gap(events: &[CitedEvent]) -> Option<u64> {
+    Some(events[1].stamp.at?.abs_diff(events[0].stamp.at?))
 }
 
 fn describe_violation(checked: &Checked, example: &CounterExample) -> String {

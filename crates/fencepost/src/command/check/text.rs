@@ -59,9 +59,10 @@ fn head(checked: &Checked) -> String {
     let counted = |count: u64, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
     let mut facts = vec![
         checked.syntax.to_owned(),
+        counted(checked.lines, "line"),
+        counted(report.events, "event"),
         counted(owners.len() as u64, "owner"),
         counted(keys.len() as u64, "object"),
-        counted(report.events, "event"),
     ];
     for (count, what) in [
         (report.refused, "refused"),
@@ -85,9 +86,11 @@ fn head(checked: &Checked) -> String {
         None => "lines in their true order".to_owned(),
         Some(error) => format!("clocks at most {error} apart"),
     };
+    let delay = rules.log_delay.filter(|_| rules.trusts_logged_ends);
+    let delay = delay.map(|delay| format!(" · lines at most {delay} late (--log-delay)")).unwrap_or_default();
     let searched = if rules.search { " · searched as a whole, because of unknown outcomes" } else { "" };
     format!(
-        "{file} · {}\nmodel {}{model} · {lease} · {clocks}{searched}\n{}\n\n",
+        "{file} · {}\nmodel {}{model} · {lease} · {clocks}{delay}{searched}\n{}\n\n",
         facts.join(" · "),
         rules.model,
         format.outcome_note()

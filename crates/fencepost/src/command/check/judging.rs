@@ -1,0 +1,147 @@
+//! Reads and judges a history, as often as it takes to be sure of the verdict.
+
+use super::input::{self, Input};
+use super::{CheckArgs, Checked, display_name, refused};
+use fencepost_explore::{Exit, Refused};
+use fencepost_history::read::{
+    EventOrder, OtherGuess, ReadError, ReadOptions, Reader, WrittenTime, printable,
+};
+use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, Report, judge_all};
+use fencepost_model::{Span, property_name};
+
+/// Judges the history. Refuses it if the verdict rests on a line that was not read, or on a guess.
+pub(super) fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, Refused> {
+    input::check_distinct(&args.files)?;
+    let mut options = args.reading.options();
+    options.file_names = args.files.iter().map(|file| display_name(file)).collect();
+    options.sort = inputs.len() > 1 && options.order != Some(EventOrder::Lines);
+    let mut checked = judge_once(args, inputs, &mut options)?;
+    let exit = checked.exit();
+    let is_doubtful = match exit {
+        Exit::AsExpected | Exit::NothingSelected => true,
+        // A line that was not read is the likelier cause than any that the verdict names.
+        Exit::Unclear => checked.rules.trusts_logged_ends,
+        _ => false,
+    };
+    if let Some(doubt) = checked.doubt.as_ref().filter(|_| is_doubtful) {
+        return Err(refused(args, doubt));
+    }
+    let is_reentrant = matches!(checked.rules.model, Model::Reentrant(_) | Model::ReentrantFenced(_));
+    let guesses = checked.other_guesses.iter().filter(|guess| is_reentrant || !guess.other.is_owner());
+    for guess in guesses.filter(|_| matches!(exit, Exit::AsExpected | Exit::Unexpected)) {
+        let mut options = options.clone();
+        options.fields.push(guess.other.clone());
+        // A guess under which the history cannot be read is wrong.
+        let Ok(other) = judge_once(args, inputs, &mut options) else { continue };
+        let differs = match exit {
+            Exit::AsExpected => has_overlap(&other.report),
+            // A field that no two owners share, such as the id of a request, would excuse any overlap.
+            _ => other.exit() == Exit::AsExpected && other.changes_hands && other.doubt.is_none(),
+        };
+        if differs {
+            return Err(refused(args, &question(guess, exit == Exit::AsExpected)));
+        }
+    }
+    // Without the written times, the verdict stands, and times are shown as numbers.
+    checked.written = written_times(inputs, options, &checked.report).unwrap_or_default();
+    Ok(checked)
+}
+
+fn has_overlap(report: &Report) -> bool {
+    let rows = report.rows.iter().filter(|row| row.property != property_name::OWNERSHIP);
+    rows.into_iter()
+        .any(|row| matches!(row.opinion, HistoryVerdict::Violated(_) | HistoryVerdict::Unclear(_)))
+}
+
+fn question(guess: &OtherGuess, holds: bool) -> ReadError {
+    let [taken, other] = [&guess.taken, &guess.other].map(|it| quoted(printable(&it.to_string())));
+    let [good, bad] = if holds { [&taken, &other] } else { [&other, &taken] };
+    ReadError {
+        line: guess.line,
+        message: format!(
+            "the verdict depends on a guess: the history holds with `{good}`, but not with `{bad}`"
+        ),
+        help: format!("say which is right: --field {other} or --field {taken}"),
+    }
+}
+
+fn quoted(option: String) -> String {
+    let is_plain = option.chars().all(|it| it.is_alphanumeric() || "=+._-@".contains(it));
+    shlex::try_quote(&option).ok().filter(|_| !is_plain).map(String::from).unwrap_or(option)
+}
+
+fn written_times(
+    inputs: &mut [Input],
+    mut options: ReadOptions,
+    report: &Report,
+) -> Option<Vec<WrittenTime>> {
+    let events = report.rows.iter().filter_map(|row| row.opinion.example()).flat_map(|it| &it.events);
+    let lines: Vec<u64> = events.filter(|it| it.stamp.at.is_some()).map(|it| it.stamp.line).collect();
+    lines.first()?;
+    (options.sort, options.order) = (false, Some(EventOrder::Lines));
+    let sources = inputs.iter_mut().map(Input::text).collect::<Result<_, _>>().ok()?;
+    Reader::open_all(sources, &options).ok()?.written_times(&lines).ok()
+}
+
+/// Judges the history in one pass if that is enough. Reads it again if it has to be sorted or searched.
+fn judge_once(args: &CheckArgs, inputs: &mut [Input], options: &mut ReadOptions) -> Result<Checked, Refused> {
+    let mut search = false;
+    loop {
+        let sources = inputs.iter_mut().map(Input::text).collect::<Result<_, _>>()?;
+        let mut reader = Reader::open_all(sources, options).map_err(|error| refused(args, &error))?;
+        let judged = judge_events(args, &mut reader, search);
+        if reader.needs_sorting() && !options.sort {
+            options.sort = true;
+            continue;
+        }
+        let (rules, report) = judged?;
+        if report.needs_search() && !search {
+            search = true;
+            continue;
+        }
+        return Ok(Checked::new(args, reader, rules, report, options.sort));
+    }
+}
+
+/// Judges the events of a reader. With `search`, it also searches for a valid order of operations, which
+/// keeps the whole history in memory.
+fn judge_events(
+    args: &CheckArgs,
+    reader: &mut Reader<'_>,
+    search: bool,
+) -> Result<(HistoryRules, Report), Refused> {
+    let unreadable = |refusal: ReadError| refused(args, &refusal);
+    let model = match args.model {
+        Some(model) => model,
+        None => reader.guess_model().map_err(unreadable)?.ok_or_else(|| unknown_model(&args.files[0]))?,
+    };
+    let rules = HistoryRules {
+        lease: args.lease.unwrap_or(LeaseTerm::Unknown),
+        clock_error: args.clock_error,
+        order_shows_beliefs: args.clock_error.is_some() || reader.is_one_clock().map_err(unreadable)?,
+        log_delay: Some(args.log_delay),
+        trusts_logged_ends: reader.is_plain_log().map_err(unreadable)?,
+        max_search_steps: args.budget,
+        search,
+        ..HistoryRules::of(model)
+    };
+    // The smallest clock error leaves the order of equal times open.
+    let clock_error = rules.clock_error.max(reader.has_tied_handover().then_some(Span(1)));
+    let report = judge_all(reader, HistoryRules { clock_error, ..rules }).map_err(unreadable)?;
+    // Durations this short are meant for times that count steps.
+    let is_real = |span: Span| span.as_nanos() >= 1_000_000;
+    let uses_unit =
+        args.clock_error.is_some_and(is_real) || matches!(rules.lease, LeaseTerm::Of(it) if is_real(it));
+    match reader.unit_doubt() {
+        Some(doubt) if uses_unit => Err(refused(args, doubt)),
+        _ => Ok((rules, report)),
+    }
+}
+
+fn unknown_model(file: &str) -> Refused {
+    Refused::bad(
+        format!("`{}` does not say which kind of lock it is about", printable(file)),
+        "add --model with mutex (anybody may release it), owned-mutex, fenced, reentrant, reentrant-fenced, \
+               semaphore:K or rw",
+    )
+}
