@@ -116,6 +116,10 @@ fn a_field_may_say_that_a_call_failed() {
         let name = flag.split('=').next().unwrap();
         check(&(log(FIELDS, "released", 13_000) + &failed), "").expect(0, &[&format!("`{name}` says that")]);
     }
+    for word in ["Denied", "lock_acquire_failed"] {
+        let failed = format!("ts=2026-03-10T12:00:05Z who=b lock=orders event={word}\n");
+        check(&(log(FIELDS, "released", 13_000) + &failed), "").expect(0, &["7 events"]);
+    }
     let of_the_work = log(FIELDS, "released", 8_000).replace("released", "released status=failed");
     check(&of_the_work, "").expect(1, &[OVERLAP]);
 }

@@ -142,6 +142,39 @@ fn read_and_judge(criterion: &mut Criterion) {
     group.finish();
 }
 
+/// The same holdings as our own JSON Lines, which is the baseline, and in the forms of other loggers.
+fn logs(criterion: &mut Criterion) {
+    let mut group = criterion.benchmark_group("logs");
+    group.sample_size(10).measurement_time(std::time::Duration::from_millis(1_500));
+    for (name, form) in [
+        ("own", r#"{"t": "TIME", "who": "WHO", "lock": "orders", "op": "OP"}"#),
+        (
+            "pino",
+            r#"{"level": 30, "time": "TIME", "pid": 7, "hostname": "WHO", "key": "orders", "msg": "lock OP"}"#,
+        ),
+        ("python", "TIME - shop.locks - INFO - WHO OP lock orders"),
+        (
+            "spring",
+            "TIME  INFO 4121 --- [shop] [nio-8080-exec-1] c.e.shop.OrderLock   : Lock OP: key=orders, owner=WHO",
+        ),
+    ] {
+        let line = |n: usize| {
+            let time = format!("2026-03-10T12:{:02}:{:02}.{:03}Z", n / 60_000, n / 1_000 % 60, n % 1_000);
+            let line = form.replace("TIME", &time).replace("WHO", &format!("worker-{}", n / 2 % 8));
+            line.replace("OP", ["acquired", "released"][n % 2]) + "\n"
+        };
+        let text: String = (0..100_000).map(line).collect();
+        group.throughput(Throughput::Bytes(text.len() as u64));
+        group.bench_function(name, |bencher| {
+            bencher.iter(|| {
+                let mut reader = Reader::open(black_box(text.as_bytes()), None).unwrap();
+                assert_eq!(judge_all(&mut reader, HistoryRules::of(Model::Fenced)).unwrap().events, 100_000);
+            });
+        });
+    }
+    group.finish();
+}
+
 #[derive(Clone, Debug, Default)]
 struct Lock {
     holder: Option<u32>,
@@ -219,5 +252,5 @@ fn baseline(criterion: &mut Criterion) {
     group.finish();
 }
 
-criterion_group!(benches, fenced, ownerless, read_and_judge, baseline);
+criterion_group!(benches, fenced, ownerless, read_and_judge, logs, baseline);
 criterion_main!(benches);

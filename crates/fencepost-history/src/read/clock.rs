@@ -91,7 +91,10 @@ fn date_unit(number: i128) -> Option<TimeUnit> {
 
 fn nanos(number: i128, unit: TimeUnit) -> i128 {
     match unit {
-        TimeUnit::Days => (number - SHEET_EPOCH) * i128::from(DAY / SECOND),
+        // Spreadsheets keep no more than milliseconds.
+        TimeUnit::Days => {
+            ((number - SHEET_EPOCH) * i128::from(DAY / SECOND) + 500_000) / 1_000_000 * 1_000_000
+        }
         _ => number / i128::from(SECOND / unit.facts().0),
     }
 }
@@ -150,6 +153,12 @@ impl Clock {
     /// Whether times of different machines can be compared without knowing more about them.
     pub fn is_absolute(&self) -> bool {
         self.last.is_some_and(|(kind, _)| kind == TimeKind::Instant)
+    }
+
+    /// Whether times are those of a wall clock in an unknown zone.
+    pub fn is_local(&self) -> bool {
+        self.last
+            .is_some_and(|(kind, _)| matches!(kind, TimeKind::NoZone | TimeKind::NoYear | TimeKind::NoDate))
     }
 
     /// Decides the unit of a file's numbers.

@@ -4,7 +4,7 @@ use super::reading::told;
 use fencepost_history::read::{LinePattern, ReadOptions};
 
 /// The line of each logger. `SS` stands for the seconds.
-const LOGGERS: [&str; 20] = [
+const LOGGERS: [&str; 21] = [
     "2026-03-10 12:00:SS,004 - shop.locks - INFO - TEXT",
     "INFO:shop.locks:TEXT",
     "[2026-03-10 12:00:SS,004: INFO/ForkPoolWorker-1] TEXT",
@@ -18,6 +18,7 @@ const LOGGERS: [&str; 20] = [
     "2026-03-10T12:00:SS.004Z\tinfo\tlock/lock.go:41\tTEXT\t{\"region\": \"eu\"}",
     r#"{"level":"info","ts":17731440SS.004,"caller":"lock/lock.go:41","msg":"TEXT"}"#,
     "[12:00:SS INF] TEXT",
+    "2026-03-10 12:00:SS.004 info: Shop.Worker[0]\n      TEXT",
     r#"{"@t":"2026-03-10T12:00:SS.0040000Z","@mt":"TEXT","SourceContext":"Shop.Locks"}"#,
     "2026-03-10T12:00:SS.004Z  INFO request{path=/buy}: shop::lock: TEXT retries=0",
     r#"{"timestamp":"2026-03-10T12:00:SS.004Z","level":"INFO","fields":{"message":"TEXT"},"target":"shop"}"#,

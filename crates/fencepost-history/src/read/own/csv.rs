@@ -52,7 +52,12 @@ impl Table {
     }
 
     pub fn fields<'a>(&'a self, cells: Vec<Cow<'a, str>>) -> Vec<Field<'a>> {
-        let named = self.columns.iter().zip(cells);
+        // Datadog puts a second pair of quotes around names.
+        let unquoted = |cell: Cow<'a, str>| match cell.strip_prefix('"').and_then(|it| it.strip_suffix('"')) {
+            Some(name) if !name.contains('"') => name.to_owned().into(),
+            _ => cell,
+        };
+        let named = self.columns.iter().zip(cells.into_iter().map(unquoted));
         let filled = named.filter(|(_, cell)| {
             !matches!(&**cell, "" | "NULL" | "null" | "None" | "NA" | "N/A" | "NaN" | "\\N" | "-")
         });

@@ -121,13 +121,17 @@ impl<'a> Roles<'a> {
         self.is_informal = is_message && op.is_of_owner();
         let mut entry = self.entry(Said::new(op, prefixes[0]), prefixes)?;
         entry.sources[3] = Some(&op_field.name);
+        // Unlike our own word, a word of failure needs no line before it.
+        if op == Op::Refused && sure == Some(Match::Alias) {
+            entry.traits |= Traits::FAILED;
+        }
         if entry.who.is_some() {
             return Ok(Some(Meaning::Event(entry)));
         }
         let is_call = op.start().is_some() || matches!(op, Op::Acquiring | Op::Releasing | Op::Extending);
         let is_of_lock = match is_message {
             true => op.is_of_owner() && mentions_lock(&op_field.value),
-            false => is_call,
+            false => is_call || op == Op::Refused && self.has(Role::Lock),
         };
         let has_origin =
             self.has(Role::Process) || self.has(Role::Thread) || self.options.file_names.len() > 1;
@@ -265,7 +269,10 @@ impl<'a> Roles<'a> {
         let mut ops = self.all(Role::Op).filter_map(with_op);
         let Some(mut best) = ops.next() else {
             let message = self.all(Role::Message).filter(|_| !self.has_named(Role::Op)).find_map(with_op);
-            return Ok(message.map(|(op, _, field)| (op, None, field)).or_else(|| self.op_with_outcome()));
+            return Ok(message
+                .map(|(op, _, field)| (op, None, field))
+                .or_else(|| self.op_with_outcome())
+                .or_else(|| self.failed_op()));
         };
         for other in ops {
             if other.1 == best.1 {
@@ -289,6 +296,15 @@ impl<'a> Roles<'a> {
             };
             Some((Some(op), Some(sure), field))
         })
+    }
+
+    /// Reads `event=lock_busy lock=orders`.
+    fn failed_op(&self) -> Option<(Option<Op>, Option<Match>, &'a Field<'a>)> {
+        let has_failed =
+            |value: &str| value.rsplit(['_', '-', '.']).take(2).any(|it| outcome(it) == Some(false));
+        let mut ops = self.all(Role::Op).filter(|(sure, _)| *sure == Match::Alias && self.has(Role::Lock));
+        let (sure, field) = ops.find(|(_, it)| !it.value.contains(' ') && has_failed(&it.value))?;
+        Some((Some(Op::Refused), Some(sure), field))
     }
 
     /// Reads a line in which neither a field nor a sentence gives an op.

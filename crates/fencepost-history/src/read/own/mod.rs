@@ -161,7 +161,8 @@ impl<'a> OwnReader<'a> {
     /// Reads the first records of a file, and infers the unit of its times from them.
     fn begin(&mut self, file: File<'a>) -> Result<(), ReadError> {
         let lines = Lines::new(file.source, file.first_line, file.is_document);
-        let input = self.input.insert(Input { lines, table: None, text: String::new() });
+        let input =
+            self.input.insert(Input { lines, table: None, text: String::new(), heading: String::new() });
         let (headers, parser) = (self.parser.headers, &mut self.parser);
         let is_skimming = std::mem::take(&mut parser.is_skimming);
         (parser.found.has_op_fields, parser.found.is_foreign) = (false, false);
@@ -220,7 +221,11 @@ impl<'a> OwnReader<'a> {
         }
         let notes = &mut self.parser.found.notes;
         if let Some(last) = records.last().filter(|_| order::are_apart(&periods)) {
-            match self.clock.is_absolute() || stated.is_some() || has_zone {
+            match self.clock.is_absolute()
+                || self.clock.is_local() && order::fit_one_zone(&periods)
+                || stated.is_some()
+                || has_zone
+            {
                 true => notes.add(None, "one file ends before another one begins"),
                 false => notes.doubt(ReadError::new(
                     last.line,

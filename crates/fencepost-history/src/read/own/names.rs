@@ -59,7 +59,7 @@ impl Role {
 
     /// The role of a field with this name; `None` if it is ignored.
     pub(super) fn of(name: &str, options: &ReadOptions) -> Option<(Role, Match)> {
-        let name = name.trim_end_matches("[]");
+        let name = if name.ends_with(']') { name.trim_end_matches("[]") } else { name };
         if let Some(given) =
             options.fields.iter().find(|it| it.names.iter().any(|given| is_called(name, given)))
         {
@@ -91,8 +91,8 @@ impl Role {
             | b"m" | b"mt" | b"messagetemplate" | b"renderedmessage" | b"shortmessage" => Role::Message,
             b"host" | b"hostname" | b"machine" | b"machinename" | b"node" | b"nodename" | b"nodeid"
             | b"pod" | b"podname" | b"container" | b"containername" | b"containerid" | b"instance"
-            | b"instanceid" | b"replica" | b"logstream" | b"logstreamname" | b"pid" | b"process"
-            | b"processid" | b"processname" => Role::Process,
+            | b"instanceid" | b"replica" | b"server" | b"logstream" | b"logstreamname" | b"pid"
+            | b"process" | b"processid" | b"processname" => Role::Process,
             b"thread" | b"threadname" | b"threadid" | b"tid" | b"goroutine" => Role::Thread,
             b"success" | b"successful" | b"succeeded" | b"ok" | b"acquired" | b"obtained" => Role::Success,
             b"result" | b"status" | b"outcome" => Role::Status,

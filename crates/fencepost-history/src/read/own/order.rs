@@ -2,6 +2,7 @@
 
 use super::Op;
 use super::record::Record;
+use crate::read::calendar::SECOND;
 use crate::read::notes::Notes;
 use crate::read::{ReadError, place};
 use std::collections::BTreeMap;
@@ -53,6 +54,12 @@ pub(super) fn sort(records: &mut [Record], periods: &[Period]) {
 pub(super) fn are_apart(periods: &[Period]) -> bool {
     let used = || periods.iter().filter(|period| period.first <= period.last);
     used().map(|period| period.last).min() < used().map(|period| period.first).max()
+}
+
+/// Whether all files lie within a quarter of an hour. A difference of zones would then only move them apart.
+pub(super) fn fit_one_zone(periods: &[Period]) -> bool {
+    let (first, last) = (periods.iter().map(|it| it.first).min(), periods.iter().map(|it| it.last).max());
+    first.zip(last).is_some_and(|(first, last)| last.saturating_sub(first) < 900 * SECOND)
 }
 
 /// Finds a lock that changes hands at one time in lines whose order is unknown. Returns one of the lines.

@@ -59,6 +59,8 @@ pub(super) struct Input<'a> {
     pub lines: Lines<Source<'a>>,
     pub table: Option<Table>,
     pub text: String,
+    /// The last line that was not indented, if it has only a logger's words. .NET puts the message below them.
+    pub heading: String,
 }
 
 impl Parser {
@@ -79,7 +81,7 @@ impl Parser {
 
     /// Reads a line, and passes its events to `found`. Returns `false` at the end of the file.
     pub fn read_line(&mut self, input: &mut Input<'_>) -> Result<bool, ReadError> {
-        let Input { lines, table, text } = input;
+        let Input { lines, table, text, heading } = input;
         let Some(line) = lines.next_line(text)? else { return Ok(false) };
         if text.trim_start().is_empty() {
             return Ok(true);
@@ -99,21 +101,19 @@ impl Parser {
         if table.is_some_and(|table| table.cells(text) == Err(QuoteError::Open)) {
             complete_row(line, text, lines, table)?;
         }
+        let is_indented = text.starts_with([' ', '\t']);
+        if !is_indented {
+            heading.clear();
+            heading.extend(Some(text.as_str()).filter(|it| it.ends_with(']')));
+        }
+        let wrapped = (is_indented && !heading.is_empty()).then_some((text.as_str(), heading.as_str()));
         if self.is_skimming && !self.found.wants(line, text) {
             return Ok(true);
         }
         let (is_unterminated, is_last, repeated) =
             (!lines.is_terminated, lines.is_at_end()?, lines.repeated());
-        let mut piece = Piece {
-            line,
-            text,
-            is_last,
-            is_unterminated,
-            is_row: false,
-            repeated,
-            wrapped: None,
-            wrappings: 0,
-        };
+        let mut piece =
+            Piece { line, text, is_last, is_unterminated, is_row: false, repeated, wrapped, wrappings: 0 };
         if let Some(table) = table
             && self.row(piece, table)?
         {
@@ -123,7 +123,10 @@ impl Parser {
             let scanned = scan(piece.text);
             let (rest, text) = (scanned.rest, &piece.text[..piece.text.len() - scanned.rest.len()]);
             let events = self.found.events;
-            self.value(Piece { text, ..piece }, scanned)?;
+            self.value(
+                Piece { text, wrapped: piece.wrapped.map(|(_, heading)| (text, heading)), ..piece },
+                scanned,
+            )?;
             self.has_json = self.has_json || self.found.events > events && (is_json || text.contains("{\""));
             piece.text = rest;
         }

@@ -95,7 +95,7 @@ fn may_be_event(text: &str, message: &str, has_our_fields: bool, found: &Collect
     };
     // In a log of messages, the logger's words name a lock or a process whatever the line is about.
     let body = body(message);
-    if !found.has_op_fields && body.len() < text.trim().len() && says_taken(body) {
+    if (found.is_foreign || !found.has_op_fields) && body.len() < text.trim().len() && says_taken(body) {
         return names_in(body).any(is_ours);
     }
     let is_cell =

@@ -8,12 +8,13 @@ use fencepost_history::read::{
 };
 use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, Report, judge_all};
 use fencepost_model::{Span, property_name};
+use std::collections::BTreeSet;
 
 /// Judges the history. Refuses it if the verdict rests on a line that was not read, or on a guess.
 pub(super) fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, Refused> {
     input::check_distinct(&args.files)?;
     let mut options = args.reading.options();
-    options.file_names = args.files.iter().map(|file| display_name(file)).collect();
+    options.file_names = short_names(&args.files);
     options.sort = inputs.len() > 1 && options.order != Some(EventOrder::Lines);
     let mut checked = judge_once(args, inputs, &mut options)?;
     let exit = checked.exit();
@@ -47,10 +48,18 @@ pub(super) fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, R
     Ok(checked)
 }
 
+/// The names of the files without their folders, unless two would then be equal.
+fn short_names(files: &[String]) -> Vec<String> {
+    let short = |file: &String| display_name(file.rsplit('/').next().unwrap_or(file));
+    match files.iter().map(short).collect::<BTreeSet<_>>().len() == files.len() {
+        true => files.iter().map(short).collect(),
+        false => files.iter().map(|file| display_name(file)).collect(),
+    }
+}
+
 fn has_overlap(report: &Report) -> bool {
-    let rows = report.rows.iter().filter(|row| row.property != property_name::OWNERSHIP);
-    rows.into_iter()
-        .any(|row| matches!(row.opinion, HistoryVerdict::Violated(_) | HistoryVerdict::Unclear(_)))
+    let mut rows = report.rows.iter().filter(|row| row.property != property_name::OWNERSHIP);
+    rows.any(|row| matches!(row.opinion, HistoryVerdict::Violated(_) | HistoryVerdict::Unclear(_)))
 }
 
 fn question(guess: &OtherGuess, holds: bool) -> ReadError {

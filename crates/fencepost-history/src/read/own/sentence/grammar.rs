@@ -26,7 +26,8 @@ pub(in crate::read::own) fn read(text: &str, context: Context) -> Reading<'_> {
         let start = clause_start(&tokens, verb);
         let header = &text[..tokens[message_start(&tokens, start)].start];
         let clause = Clause::of(text, &tokens, start.max(from), verb);
-        let is_about_lock = context.names_lock || mentions_lock(&text[..tokens[start].start]);
+        let is_about_lock =
+            context.names_lock || !clause.has_noun && mentions_lock(&text[..tokens[start].start]);
         from = verb + 1;
         best = match (best, clause.reading(token, (act, tense), header, is_about_lock, context)) {
             // What follows a failure is its reason.
@@ -48,9 +49,9 @@ pub(in crate::read::own) fn read(text: &str, context: Context) -> Reading<'_> {
         };
     }
     let is_remark = |token: &Token<'_>| matches!(token.word, Word::Failure | Word::Intent | Word::Hedge);
-    let has_act = tokens.iter().any(|token| matches!(token.word, Word::Verb(_, Tense::Done)));
+    let has_act = || tokens.iter().any(|token| matches!(token.word, Word::Verb(_, Tense::Done)));
     match best {
-        Reading::Unrelated if !has_act && tokens.iter().any(is_remark) => Reading::NoEvent,
+        Reading::Unrelated if !has_act() && tokens.iter().any(is_remark) => Reading::NoEvent,
         best => best,
     }
 }
@@ -58,7 +59,7 @@ pub(in crate::read::own) fn read(text: &str, context: Context) -> Reading<'_> {
 /// The index of the first word of the clause with this verb.
 fn clause_start(tokens: &[Token<'_>], verb: usize) -> usize {
     let near = (verb.saturating_sub(MAX_NAME_WORDS)..verb).rev();
-    let mut near = near.take_while(|at| !tokens[*at].is_separator() && !tokens[*at].ends_clause());
+    let mut near = near.take_while(|at| !tokens[*at].is_separator() && !tokens[*at].ends_clause);
     let noun =
         near.find(|at| tokens[*at].is_noun() && !tokens[*at].has_colon() && !tokens[at + 1].follows_tab);
     let mut start = noun.unwrap_or(verb);
@@ -69,7 +70,7 @@ fn clause_start(tokens: &[Token<'_>], verb: usize) -> usize {
             && first.raw.starts_with(char::is_uppercase)
             && before.word == Word::Other;
         if first.follows_tab
-            || before.ends_clause()
+            || before.ends_clause
             || !is_labelled && (before.is_of_logger() || begins_sentence)
         {
             break;
@@ -81,7 +82,7 @@ fn clause_start(tokens: &[Token<'_>], verb: usize) -> usize {
 
 /// The index of the first word of the message, which may have other clauses before that at `clause`.
 fn message_start(tokens: &[Token<'_>], clause: usize) -> usize {
-    if clause > 0 && !tokens[clause - 1].ends_clause() {
+    if clause > 0 && !tokens[clause - 1].ends_clause {
         return clause;
     }
     (1..=clause).rfind(|at| tokens[*at].follows_tab || tokens[at - 1].is_of_logger()).unwrap_or(0)
@@ -127,7 +128,7 @@ impl<'a> Clause<'a> {
         let is_state = ["taken", "locked"].contains(&tokens[verb].text);
         clause.is_hedged = is_state && verb > start && ["is", "was"].contains(&tokens[verb - 1].text);
         while let Some(token) = tokens.get(at) {
-            let next = tokens.get(at + 1).filter(|_| !token.ends_clause());
+            let next = tokens.get(at + 1).filter(|_| !token.ends_clause);
             let has_value = next.is_some_and(|next| next.word == Word::Other && !next.text.is_empty());
             let counts = !is_over && (at < verb || slot != Slot::Ignored);
             let is_label = has_value && (counts || token.has_colon());
@@ -161,7 +162,7 @@ impl<'a> Clause<'a> {
                 Word::Detail => slot = Slot::Ignored,
                 _ => {}
             }
-            if at >= verb && tokens[at].ends_clause() {
+            if at >= verb && tokens[at].ends_clause {
                 (is_over, slot) = (true, Slot::Ignored);
             } else if at >= verb && !is_over && slot == Slot::Subject && tokens[at].has_colon() {
                 slot = Slot::Object;
@@ -177,7 +178,7 @@ impl<'a> Clause<'a> {
     /// Puts the name that begins `tokens` into its slot. Returns the number of further words in it.
     fn take_name(&mut self, text: &'a str, tokens: &[Token<'a>], slot: Slot, is_before_verb: bool) -> usize {
         let first = &tokens[0];
-        let next = tokens.get(1).filter(|_| !first.ends_clause() && !first.has_colon());
+        let next = tokens.get(1).filter(|_| !first.ends_clause && !first.has_colon());
         let unit = first.text.trim_start_matches(|it: char| it.is_ascii_digit() || it == '.');
         let is_unit = |word: &str| super::vocabulary::meaning(word, "") == Word::Unit;
         if unit.len() < first.text.len() && (is_unit(unit) || next.is_some_and(|it| it.word == Word::Unit)) {
@@ -201,9 +202,9 @@ impl<'a> Clause<'a> {
             None => first.text,
         };
         let taken = usize::from(second.is_some());
-        let precedes_noun = !last.ends_clause() && tokens.get(taken + 1).is_some_and(Token::is_noun);
-        let names_a_lock =
-            name.split(|it: char| !it.is_alphabetic()).any(|it| ["lock", "locks"].contains(&it));
+        let precedes_noun = !last.ends_clause && tokens.get(taken + 1).is_some_and(Token::is_noun);
+        let names_a_lock = mentions_lock(name)
+            && name.split(|it: char| !it.is_alphabetic()).any(|it| ["lock", "locks"].contains(&it));
         match slot {
             Slot::Subject if !is_before_verb => {}
             Slot::Subject if precedes_noun || names_a_lock => self.object = Some(name),
@@ -231,8 +232,8 @@ impl<'a> Clause<'a> {
         // Without a noun, only a verb that needs none, or the plainest sentence, is about a lock.
         let is_plain =
             self.subject.is_none_or(is_instance) && (self.object.is_none() || self.is_object_quoted);
-        let is_joined = verb.text.len() > "unlocking".len() && mentions_lock(&verb.text[..4]);
-        let says_lock = verb.text.to_ascii_lowercase().contains("lock");
+        let is_joined = verb.text.len() > "unlocking".len() && verb.text[..4].eq_ignore_ascii_case("lock");
+        let says_lock = verb.text.as_bytes().windows(4).any(|it| it.eq_ignore_ascii_case(b"lock"));
         let is_core = says_lock || verb.text.get(1..6).is_some_and(|it| ["cquir", "eleas"].contains(&it));
         let is_implied =
             is_core && is_about_lock && is_plain || says_lock && (self.object.is_some() || self.is_hedged);

@@ -3,7 +3,8 @@
 
 use super::{LinePattern, Reading};
 use crate::read::options::ReadOptions;
-use std::sync::OnceLock;
+use regex::Regex;
+use std::sync::{LazyLock, OnceLock};
 
 /// A text that the message contains, one that its whole line contains, and its pattern.
 const MESSAGES: [(&str, &str, &str); 17] = [
@@ -58,6 +59,13 @@ const MESSAGES: [(&str, &str, &str); 17] = [
 /// Reads a message of a known library; `None` if it is none. `line` is the whole line that it is part of.
 pub(in crate::read::own) fn read<'a>(message: &'a str, line: &str) -> Option<Reading<'a>> {
     static PATTERNS: [OnceLock<LinePattern>; MESSAGES.len()] = [const { OnceLock::new() }; MESSAGES.len()];
+    static HINTS: LazyLock<Regex> = LazyLock::new(|| {
+        let hints = MESSAGES.map(|(in_message, in_line, _)| {
+            regex::escape(if in_line.is_empty() { in_message } else { in_line })
+        });
+        Regex::new(&hints.join("|")).expect("the hints are escaped")
+    });
+    HINTS.is_match(line).then_some(())?;
     MESSAGES.iter().zip(&PATTERNS).find_map(|((in_message, in_line, text), pattern)| {
         (message.contains(in_message) && line.contains(in_line)).then_some(())?;
         pattern

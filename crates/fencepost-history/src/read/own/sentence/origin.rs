@@ -1,7 +1,7 @@
 //! Finds the process and the thread that wrote a line, in the words that its logger put before the message.
 
 use super::vocabulary::is_level;
-use super::words::{has_time, is_code, is_instance};
+use super::words::{bare, has_time, is_code, is_instance};
 
 /// Where a line comes from. A holding may end in another thread, but only a named owner ends it in another process.
 #[derive(Default)]
@@ -41,20 +41,16 @@ impl Origin {
     pub fn add_header(&mut self, header: &str) {
         let mut words = header.split_ascii_whitespace().peekable();
         while let Some(word) = words.next() {
-            let bare = word.trim_matches(|it: char| it.is_ascii_punctuation());
-            let head = bare.split(['[', ':']).next().unwrap_or_default();
-            let is_date = || {
-                let number = bare.trim_start_matches(['I', 'W', 'E', 'F', 'D']);
-                number.starts_with(|it: char| it.is_ascii_digit())
-                    && words.peek().is_some_and(|next| has_time(next))
-            };
-            let is_fixed = bare.is_empty() || is_level(head) || is_code(bare) || is_code(head);
-            if is_fixed
-                || word.starts_with(['+', '-'])
-                || word.contains('=')
-                || has_time(word)
-                || { is_date }()
-            {
+            let is_value = matches!(word.as_bytes()[0], b'+' | b'-') || word.bytes().any(|byte| byte == b'=');
+            if is_value || has_time(word) {
+                continue;
+            }
+            let bare = bare(word).trim_start_matches('/');
+            let head = &bare[..bare.bytes().position(|it| matches!(it, b'[' | b':')).unwrap_or(bare.len())];
+            let number = bare.strip_prefix(['I', 'W', 'E', 'F', 'D']).unwrap_or(bare);
+            let is_date = number.starts_with(|it: char| it.is_ascii_digit())
+                && words.peek().is_some_and(|it| has_time(it));
+            if bare.is_empty() || is_date || is_level(head) || is_code(head) || is_code(bare) {
                 continue;
             }
             for part in bare.split(['[', ']', '(', ')', '{', '}', '/', ':', ',', '|']) {

@@ -51,8 +51,12 @@ pub(super) enum Word {
 /// The meaning of a word. `next` is the word after it.
 pub(super) fn meaning(word: &str, next: &str) -> Word {
     use {Act::*, Tense::*};
-    if !word.bytes().all(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'\'' | b'_' | b'.')) {
-        return Word::Other;
+    let mut is_compound = false;
+    for byte in word.bytes().filter(|byte| !byte.is_ascii_alphabetic() && *byte != b'\'') {
+        is_compound = matches!(byte, b'_' | b'.');
+        if !is_compound {
+            return Word::Other;
+        }
     }
     let letters = Letters::of(word);
     let is_before = |word: &str| next.eq_ignore_ascii_case(word);
@@ -60,7 +64,7 @@ pub(super) fn meaning(word: &str, next: &str) -> Word {
         return Word::Verb(act, tense);
     }
     match letters.bytes() {
-        _ if word.contains(['_', '.']) => Word::Other,
+        _ if is_compound || word.is_empty() => Word::Other,
         b"gave" | b"given" if is_before("up") => Word::Verb(Release, Done),
         b"stepped" if is_before("down") => Word::Verb(Release, Done),
         b"stepping" if is_before("down") => Word::Verb(Release, Doing),
@@ -132,7 +136,7 @@ fn joined_verb(letters: &[u8]) -> Option<(Act, Tense)> {
 
 /// Whether a word is the level of a line, as loggers write it.
 pub(super) fn is_level(word: &str) -> bool {
-    word.len() <= 11
+    (3..=11).contains(&word.len())
         && matches!(
             Letters::of(word).bytes(),
             b"trace"

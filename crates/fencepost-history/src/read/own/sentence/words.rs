@@ -17,14 +17,11 @@ pub(super) struct Token<'a> {
     /// Whether it stands in quotes or brackets, which makes it a name.
     pub is_enclosed: bool,
     pub follows_tab: bool,
+    /// Whether punctuation after it ends a part of the sentence.
+    pub ends_clause: bool,
 }
 
 impl Token<'_> {
-    /// Whether punctuation after it ends a part of the sentence.
-    pub fn ends_clause(&self) -> bool {
-        self.text.is_empty() || self.raw.trim_end_matches(QUOTES).ends_with([',', ';', '.', '!', '?'])
-    }
-
     pub fn has_colon(&self) -> bool {
         self.raw.ends_with(':')
     }
@@ -43,7 +40,7 @@ impl Token<'_> {
     /// Whether it looks like something that loggers put before a message.
     pub fn is_of_logger(&self) -> bool {
         self.is_separator()
-            || self.raw.ends_with([']', ':', '|', '>'])
+            || matches!(self.raw.as_bytes().last(), Some(b']' | b':' | b'|' | b'>'))
             || !self.is_enclosed && is_code(self.text)
     }
 }
@@ -61,13 +58,19 @@ pub(super) fn tokens(text: &str) -> Option<Vec<Token<'_>>> {
         }
         let (length, enclosed) = next_word(&text[start..]);
         let raw = &text[start..start + length];
-        let (text, follows_tab) = (enclosed.unwrap_or_else(|| bare(raw)), text[at..start].contains('\t'));
+        let (text, follows_tab) = (
+            enclosed.unwrap_or_else(|| bare(raw)),
+            text.as_bytes()[at..start].iter().any(|byte| *byte == b'\t'),
+        );
+        let last = raw.bytes().rfind(|byte| !matches!(byte, b'\'' | b'"' | b'`'));
+        let ends_clause = text.is_empty() || matches!(last, Some(b',' | b';' | b'.' | b'!' | b'?'));
         tokens.push(Token {
             start,
             raw,
             text,
             word: Word::Other,
             is_enclosed: enclosed.is_some(),
+            ends_clause,
             follows_tab,
         });
         at = start + length;
@@ -108,9 +111,10 @@ pub(in crate::read::own) fn body(text: &str) -> &str {
     text[start.unwrap_or(0)..].trim()
 }
 
-fn bare(raw: &str) -> &str {
-    raw.trim_start_matches(|it: char| it.is_ascii_punctuation() && !matches!(it, '/' | '_'))
-        .trim_end_matches(|it: char| it.is_ascii_punctuation() && it != '_')
+pub(super) fn bare(raw: &str) -> &str {
+    let is_punctuation = |byte: &u8| byte.is_ascii_punctuation() && *byte != b'_';
+    let raw = &raw[raw.bytes().take_while(|byte| is_punctuation(byte) && *byte != b'/').count()..];
+    &raw[..raw.len() - raw.bytes().rev().take_while(is_punctuation).count()]
 }
 
 /// The length of the first word, and its content if it is in quotes or brackets.
@@ -153,18 +157,17 @@ fn enclosed(text: &str) -> Option<(&str, usize)> {
 }
 
 pub(super) fn has_time(word: &str) -> bool {
-    let bytes = word.as_bytes();
-    let is_digit = |at: Option<usize>| at.and_then(|at| bytes.get(at)).is_some_and(u8::is_ascii_digit);
-    (0..bytes.len()).any(|at| bytes[at] == b':' && is_digit(at.checked_sub(1)) && is_digit(Some(at + 1)))
+    word.as_bytes().windows(3).any(|it| it[1] == b':' && it[0].is_ascii_digit() && it[2].is_ascii_digit())
 }
 
 /// Whether a word names a place in a program: `shop.locks`, `shop::lock`, `lock.go:41`.
 pub(super) fn is_code(word: &str) -> bool {
-    let name = word.trim_end_matches(|it: char| it.is_ascii_digit());
-    let has_line = name.len() < word.len() && name.ends_with(':');
+    let bytes = word.as_bytes();
+    let digits = bytes.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
+    let has_line = digits > 0 && bytes[..bytes.len() - digits].ends_with(b":");
     has_line
-        || word.contains("::")
-        || word.contains('.') && !word.contains(|it: char| it.is_ascii_digit() || it == '-')
+        || bytes.windows(2).any(|it| it == b"::")
+        || word.bytes().any(|it| it == b'.') && !is_instance(word)
 }
 
 /// Whether a word looks like the name of one of many: `worker-a`, `web3`.
