@@ -209,7 +209,7 @@ pub(crate) const fn joined_without<const N: usize>(
     const fn contains(names: &[&str], name: &str) -> bool {
         matches!(names, [first, rest @ ..] if is_same(first.as_bytes(), name.as_bytes()) || contains(rest, name))
     }
-    let (mut kept, mut count, mut index) = ([first[0]; N], 0, 0);
+    let (mut kept, mut count, mut index) = ([second[0]; N], 0, 0);
     while index < first.len() + second.len() {
         let spec = if index < first.len() { first[index] } else { second[index - first.len()] };
         if !contains(names, spec.name) {

@@ -4,7 +4,7 @@ use crate::SystemParts;
 use crate::redis::{Keys, RedisSettings};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Descriptor, Plan, Roster, SettingSpec};
+use fencepost_model::{Descriptor, Plan, Roster, SettingSpec, UnusedSettings};
 use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
 use std::rc::Rc;
 
@@ -57,7 +57,7 @@ impl ExternalSystem {
         self.keeping(|name| BASIC.contains(&name) || !has(RedisSettings::SPECS, name))
     }
 
-    fn keeping(mut self, is_kept: impl Fn(&str) -> bool) -> ExternalSystem {
+    pub(crate) fn keeping(mut self, is_kept: impl Fn(&str) -> bool) -> ExternalSystem {
         let all = self.shipped.descriptor.settings.iter().copied();
         // The leak is harmless, because a process builds only one small catalogue.
         self.descriptor.settings = Vec::from_iter(all.filter(|spec| is_kept(spec.name))).leak();
@@ -118,6 +118,10 @@ impl SimSystem for ExternalSystem {
 
     fn properties(&self) -> Vec<Box<dyn Property>> {
         self.shipped.properties()
+    }
+
+    fn unused_settings(&self) -> UnusedSettings {
+        self.shipped.unused_settings
     }
 
     fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {

@@ -35,6 +35,7 @@ mod recipe;
 mod session;
 pub mod stores;
 mod system_parts;
+mod unused;
 pub mod workloads;
 
 // Every module from here on is a folder of locks. `build.rs` adds them to the catalogue in this order.

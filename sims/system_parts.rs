@@ -4,7 +4,7 @@ use crate::contender_queue::{Admission, ContenderQueue};
 use crate::stores::log::properties;
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Descriptor, Plan, Roster};
+use fencepost_model::{Descriptor, Plan, Roster, UnusedSettings};
 use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
 use std::rc::Rc;
 
@@ -19,6 +19,7 @@ pub struct SystemParts {
     pub lock: fn(ClientContext) -> Rc<dyn AnyLock>,
     pub projection: fn(&Plan, &Roster) -> Box<dyn Projection>,
     pub properties: fn() -> Vec<Box<dyn Property>>,
+    pub unused_settings: UnusedSettings,
     pub is_self_contained: bool,
 }
 
@@ -38,6 +39,7 @@ impl SystemParts {
             lock,
             projection,
             properties: properties::all,
+            unused_settings: crate::unused::by_common_rules,
             is_self_contained: false,
         }
     }
@@ -62,6 +64,10 @@ impl SimSystem for SystemParts {
 
     fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {
         (self.projection)(plan, roster)
+    }
+
+    fn unused_settings(&self) -> UnusedSettings {
+        self.unused_settings
     }
 
     fn is_self_contained(&self) -> bool {

@@ -367,7 +367,7 @@ fn a_death_does_harm_at_a_provider_without_keys() {
 /// The run that shows the worst hazard shrinks to a scenario with a single fault.
 #[test]
 fn the_worst_hazard_shrinks_to_one_fault() {
-    let advised = Advised::ordinary(r#"lock = { preset = "redsync" }"#);
+    let advised = Advised::ordinary(r#"lock = { preset = "redsync", replicas = 0 }"#);
     let worst = advised.result.worst().expect("4s of work and a pause of 4.1s outlast the lease of 8s");
     assert_eq!(worst.hazard, Hazard::Pause);
     let (property, failing_run) = worst.failing_run.as_ref().expect("a failing run was found");

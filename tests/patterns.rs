@@ -76,7 +76,7 @@ fn advice_depends_on_what_the_lock_is_for() {
         ("lock = 'redis'\nworkload = 'cache-refill'\nsettings.expiry = false", "No", "nobody gets"),
         ("lock = 'redis-semaphore'\nsettings = { ttl = '2s', permits = 9 }", "No", "too many clients"),
         (
-            "lock = 'redis-semaphore'\nsettings = { ttl = '2m', persistence = 'aof-always' }",
+            "lock = 'redis-semaphore'\nsettings = { ttl = '2m', persistence = 'aof-always', replicas = 0 }",
             "Yes",
             "tolerates",
         ),

@@ -204,3 +204,39 @@ fn a_cancelled_acquire_is_undone_everywhere() {
     assert_eq!(run.times_of("orders removed: Deleted").len(), 6, "c1's and the probe's keys");
     run.assert_all_hold();
 }
+
+/// A promoted replica that lacks the key votes again, however durable each node is. That takes a majority of
+/// nodes, and the lock does not claim to survive it.
+#[test]
+fn failovers_of_a_majority_grant_the_lock_twice_if_the_replicas_lag() {
+    let failed_over = |nodes: &[&str], is_lagging: bool| {
+        let failover = "promotion = 'managed', detect = '100ms', promote = '1ms', redirect = '0s'";
+        let mut run =
+            with_redlock(&format!("ttl = '8s', persistence = 'aof-always', replicas = 1, {failover}"))
+                .client_after("100ms", "c1", async |me| {
+                    me.must_acquire().await;
+                    me.sleep("1h").await;
+                })
+                .client_after("200ms", "c2", async |me| {
+                    me.acquire_with_retry().await;
+                    me.sleep("1h").await;
+                });
+        for node in nodes {
+            if is_lagging {
+                let cut = format!("who = '{node}', from = '{node}-replica-1', hold = '1h'");
+                run = run.fault(&format!("at = '50ms'\npartition = {{ {cut} }}"));
+            }
+            run = run.fault(&format!("at = '500ms'\npower-cut = {{ who = '{node}' }}"));
+        }
+        run.run()
+    };
+    let majority = ["node-1", "node-2"];
+    let lost = failed_over(&majority, true);
+    assert!(lost.time_of("c2: has it") < Instant(2_000_000_000));
+    let blame = format!("{:?}", lost.violations(property_name::EXCLUSIVE_GRANT)[0]);
+    assert!(blame.contains("SynchronousReplication"), "{blame}");
+    for twin in [failed_over(&majority, false), failed_over(&majority[..1], true)] {
+        assert!(twin.time_of("c2: has it") > Instant(8_000_000_000));
+        assert_eq!(twin.violations(property_name::EXCLUSIVE_GRANT), []);
+    }
+}

@@ -158,7 +158,8 @@ fn a_lock_that_tolerates_everything_needs_no_remedy() {
 /// helps, and so does a resource that checks.
 #[test]
 fn no_other_lock_cures_a_commit_that_comes_too_late() {
-    let lock = "lock = { preset = \"redis-py\", timeout = \"10s\" }\ncommit = \"after-release\"";
+    let lock =
+        "lock = { preset = \"redis-py\", timeout = \"10s\", replicas = 0 }\ncommit = \"after-release\"";
     let tried = remedies_for(lock);
     let loses = |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).harm().contains(&NO_LOST_UPDATE);
     assert!(loses(&is_unchanged));

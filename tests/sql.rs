@@ -35,11 +35,15 @@ fn shedlock_runs_a_task_twice_that_outlasts_its_lock() {
 #[test]
 fn a_lock_table_is_safe_only_if_its_replication_is_known_to_be() {
     for (replication, is_safe) in
-        [("", None), (", replication = 'async'", Some(false)), (", replication = 'sync'", Some(true))]
+        [("", Some(false)), (", replication = 'async'", Some(false)), (", replication = 'sync'", Some(true))]
     {
         let advised = advice(&format!("'shedlock', lockAtMostFor = '30s', usingDbTime = true{replication}"));
         assert_eq!(advised.result.is_safe(), is_safe);
     }
+    let without_lag = "lock = { preset = 'shedlock', lockAtMostFor = '30s', usingDbTime = true }\n[environment]\n\
+                       holds.max = '500ms'\npause.max = '2s'\nunreachable.max = '2s'\nclock.step = '1s'\n\
+                       failover.detect = '5s'";
+    assert_eq!(Advised::of(without_lag).result.is_safe(), None);
 }
 
 #[test]
@@ -60,7 +64,7 @@ fn the_lock_of_a_session_survives_a_pause_but_no_restart() {
         "'pymysqllock'",
         "'quartz'",
     ] {
-        let advised = advice(preset);
+        let advised = advice(&format!("{preset}, replication = 'none'"));
         assert!(matches!(advised.row(Hazard::Pause).headroom, Headroom::Unlimited | Headroom::Left(_)));
         assert_eq!(advised.row(Hazard::Failover).headroom, Headroom::None);
         assert!(advised.row(Hazard::Failover).failing_run.is_some());

@@ -37,11 +37,12 @@ pub fn system<L: Lock>(
 
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> SystemParts {
-    SystemParts::on_a_log(
+    let parts = SystemParts::on_a_log(
         DESCRIPTOR,
         |plan, index| {
             LogServer::boxed(ConsulSettings::of_plan(plan).log(), plan, index, ConsulState::default())
         },
         |client| connect(client, ConsulSettings::of_plan, ConsulLock::new),
-    )
+    );
+    SystemParts { unused_settings: |settings| settings::unused(settings).list(), ..parts }
 }

@@ -5,7 +5,8 @@ use crate::declare::{DRIFT, HOUR, LEASE, SERVERS, TIMEOUT, number, span};
 use crate::session::{SessionRules, SilenceLimit};
 use crate::stores::consul::SessionOptions;
 use crate::stores::log::{LogDefects, LogSettings, ReadMode};
-use fencepost_model::Span;
+use crate::unused::Unused;
+use fencepost_model::{Settings, Span};
 
 words! {
     /// What happens to the key of a session that has ended without a release.
@@ -128,4 +129,16 @@ impl ConsulSettings {
             defects: LogDefects::default(),
         }
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(super) fn unused(settings: &Settings) -> Unused {
+    let consul = ConsulSettings::of(settings);
+    let unused = Unused::of(settings).idle(
+        consul.monitor_retries == 0,
+        &["monitor-retry-time"],
+        "there are no `monitor-retries`",
+    );
+    let of_monitor = ["monitor-retries", "monitor-retry-time"];
+    unused.idle(!consul.loss_notice, &of_monitor, "the program does not stop when the lock is lost")
 }

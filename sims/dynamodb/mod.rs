@@ -31,6 +31,7 @@ pub fn shipped() -> SystemParts {
             Box::new(HolderRows::on_one_server(roster, Some(DynamoDbSettings::of_plan(plan).ttl)))
         },
         properties: Vec::new,
+        unused_settings: crate::unused::by_common_rules,
         is_self_contained: true,
     }
 }

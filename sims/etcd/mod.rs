@@ -15,6 +15,7 @@ pub use defects::EtcdDefect;
 pub use descriptor::DESCRIPTOR;
 pub use lock::{EtcdLock, EtcdProof};
 pub use settings::EtcdSettings;
+pub(crate) use settings::USUAL_RENEWAL;
 
 use crate::stores::etcd::EtcdKeyspace;
 use crate::stores::log::{LogServer, SimMembers, connect};
@@ -39,7 +40,7 @@ pub fn system<L: Lock>(
 
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> SystemParts {
-    SystemParts::on_a_log(
+    let parts = SystemParts::on_a_log(
         DESCRIPTOR,
         |plan, index| {
             let settings = EtcdSettings::of_plan(plan);
@@ -47,5 +48,6 @@ pub fn shipped() -> SystemParts {
             LogServer::boxed(settings.log(), plan, index, keys)
         },
         |client| connect(client, EtcdSettings::of_plan, EtcdLock::new),
-    )
+    );
+    SystemParts { unused_settings: settings::unused, ..parts }
 }

@@ -4,7 +4,8 @@ use super::EtcdDefect;
 use crate::declare::{DRIFT, HOUR, LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, number, span};
 use crate::session::{SessionRules, SilenceLimit};
 use crate::stores::log::{LogDefects, LogSettings, ReadMode};
-use fencepost_model::Span;
+use crate::unused::Unused;
+use fencepost_model::{Settings, Span, UnusedValue};
 
 words! {
     /// When a client renews its lease, and when it takes it for lost.
@@ -24,8 +25,8 @@ settings! {
         members: u64 = 3, SERVERS;
         /// length of the lease: how long a session lasts without a keep-alive
         ttl: Span = Span::from_secs(10), LEASE;
-        /// longest interval between keep-alives; at most a third of `ttl`, as in etcd's clients
-        renew: Span = HOUR, TIMEOUT;
+        /// interval between keep-alives; the default stands for a third of `ttl`, as in etcd's clients, up to an hour
+        renew: Span = USUAL_RENEWAL, LEASE;
         /// whether the owner is told when its lease ends; the package `concurrency` does not tell it
         deadline: bool = true;
         /// whether the owner is told when its session has ended; in Go, whether the program watches `Done()`
@@ -54,6 +55,8 @@ settings! {
     }
 }
 
+/// The default of `renew`. Stored plans contain it, so it keeps its meaning: a third of the lease, up to this time.
+pub(crate) const USUAL_RENEWAL: Span = HOUR;
 /// Interval at which etcd's Go client checks whether a keep-alive is due.
 const KEEP_ALIVE_CHECK_INTERVAL: Span = Span::from_millis(500);
 /// Interval at which etcd's Go client checks whether a lease has expired.
@@ -66,9 +69,9 @@ impl EtcdSettings {
         self.ttl.saturating_sub(self.ttl.millionths(self.drift_allowance)).saturating_sub(self.reserve)
     }
 
-    /// The interval between keep-alives: a third of the lease, or the `renew` setting if that is shorter.
+    /// The interval between keep-alives: `renew`, or a third of the lease if it has its default.
     pub fn renewal(&self) -> Span {
-        Span(self.ttl.0 / 3).min(self.renew)
+        if self.renew == USUAL_RENEWAL { Span(self.ttl.0 / 3).min(USUAL_RENEWAL) } else { self.renew }
     }
 
     /// The longest interval between two keep-alives if the servers answer immediately.
@@ -113,4 +116,13 @@ impl EtcdSettings {
             },
         }
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
+    let etcd = EtcdSettings::of(settings);
+    let why = format!(
+        "{USUAL_RENEWAL} is the default, and stands for a third of `ttl` here; write a slightly shorter time"
+    );
+    Unused::of(settings).replaced(etcd.renewal() != etcd.renew, "renew", &why).list()
 }

@@ -32,6 +32,7 @@ pub fn shipped() -> SystemParts {
         },
         projection: |_, roster| Box::new(HolderRows::on_one_server(roster, None)),
         properties: Vec::new,
+        unused_settings: settings::unused,
         is_self_contained: true,
     }
 }

@@ -3,7 +3,8 @@
 use super::FileDefect;
 use crate::declare::{LEASE, TIMEOUT};
 use crate::stores::files::{FileSystemRules, Mount};
-use fencepost_model::Span;
+use crate::unused::Unused;
+use fencepost_model::{Settings, Span, UnusedValue};
 
 words! {
     /// How a process takes the lock.
@@ -58,4 +59,10 @@ impl FileSettings {
     pub fn poll(&self) -> (Span, Span) {
         (self.retry_min, self.retry_max.max(self.retry_min))
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
+    let file = FileSettings::of(settings);
+    Unused::of(settings).idle(!file.has_lease(), &["ttl"], "only `flock` on NFS has a lease").list()
 }

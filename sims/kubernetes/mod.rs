@@ -34,6 +34,7 @@ pub fn shipped() -> SystemParts {
             Box::new(HolderRows::on_a_log(roster, KubernetesSettings::of_plan(plan).renew_deadline))
         },
         properties: properties::all,
+        unused_settings: crate::unused::by_common_rules,
         is_self_contained: false,
     }
 }

@@ -35,6 +35,7 @@ pub fn shipped() -> SystemParts {
         },
         projection: |_, roster| Box::new(NaiveProjection::new(roster)),
         properties: Vec::new,
+        unused_settings: settings::unused,
         is_self_contained: true,
     }
 }

@@ -2,7 +2,8 @@
 
 use crate::declare::{SERVERS, TIMEOUT};
 use crate::stores::kv::Persistence;
-use fencepost_model::{SettingKind, Span};
+use crate::unused::Unused;
+use fencepost_model::{SettingKind, Settings, Span, UnusedValue};
 
 const PERSISTENCE: SettingKind = SettingKind::Word(&[
     ("none", "a restarted node has lost every name"),
@@ -58,4 +59,11 @@ impl NaiveSettings {
     pub fn majority(&self) -> usize {
         self.nodes / 2 + 1
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
+    let is_wanted = settings.get("fresh-name") == Some(&true.into());
+    let why = "without `undo`, every attempt writes the same value; write `fresh-name = false`";
+    Unused::of(settings).replaced(is_wanted && !NaiveSettings::of(settings).undo, "fresh-name", why).list()
 }

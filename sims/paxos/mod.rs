@@ -49,6 +49,7 @@ pub fn shipped() -> SystemParts {
         lock: |client| lock(client, PaxosLock::new),
         projection: |plan, roster| Box::new(PaxosProjection::new(roster, &PaxosSettings::of_plan(plan))),
         properties: Vec::new,
+        unused_settings: crate::unused::with_background_renewal,
         is_self_contained: true,
     }
 }

@@ -1,12 +1,11 @@
 //! Preset options that describe how Redis is deployed, rather than how the client library is configured.
 
-use super::option::conflict;
 use crate::declare::number;
-use fencepost_model::{MappedSettings, OptionConflict, PresetOption, SettingKind, SettingValue, Settings};
+use fencepost_model::{MappedSettings, PresetOption, SettingKind, SettingValue, Settings};
 
 pub(super) const REPLICAS: PresetOption = option! {
-    /// not an option of the library: number of replicas of the server
-    "replicas" = 0, number(0, 2) => "0: the lock `redis`; otherwise `redis-failover` with as many `replicas`"
+    /// not an option of the library: number of replicas of each server
+    "replicas" = 0, number(0, 2) => "replicas; one server with replicas is the lock `redis-failover`"
 };
 
 pub(super) const PROMOTION: PresetOption = option! {
@@ -56,17 +55,14 @@ pub(super) fn deployed(
     MappedSettings { lock: "redis-failover", settings }
 }
 
-/// Maps the settings to the lock `redlock`. Fails if the servers have replicas, which that model does not
-/// support.
+/// Maps the settings to the lock `redlock`.
 pub(super) fn on_independent_servers(
     options: &Settings,
     mut settings: Vec<(&'static str, SettingValue)>,
-) -> Result<MappedSettings, OptionConflict> {
-    if options.number("replicas") > 0 {
-        let why = "independent servers have no replicas in the model";
-        return Err(conflict("replicas", why, "write `replicas = 0`, or `servers = 1`"));
-    }
+) -> MappedSettings {
+    settings.push(("replicas", options.number("replicas").into()));
+    settings.push(("promotion", options.word("promotion").into()));
     settings.push(("persistence", options.word("persistence").into()));
     settings.push(("nodes", options.number("servers").into()));
-    Ok(MappedSettings { lock: "redlock", settings })
+    MappedSettings { lock: "redlock", settings }
 }

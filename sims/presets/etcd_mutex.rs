@@ -94,7 +94,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         Some(time) => (time + options.span("DialKeepAliveTimeout")).clamp(Span::from_millis(1), NO_TIMEOUT),
         None => NO_TIMEOUT,
     };
-    let settings = vec![
+    let mut settings = vec![
         ("ttl", ttl.max(shortest).into()),
         ("deadline", false.into()),
         ("loss-notice", options.flag("watches-done").into()),
@@ -104,6 +104,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("election-timeout", election.into()),
         ("heartbeat", Span(election.0 / 10).into()),
     ];
+    let third = Span(ttl.0 / 3);
+    settings.extend((third > crate::etcd::USUAL_RENEWAL).then(|| ("renew", third.into())));
     Ok(MappedSettings { lock: "etcd", settings })
 }
 

@@ -131,7 +131,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
             ]);
         }
         settings.push(("node-timeout", timeout));
-        return on_independent_servers(options, settings);
+        return Ok(on_independent_servers(options, settings));
     }
     settings.extend([
         ("command-timeout", timeout),

@@ -117,5 +117,5 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         return Ok(deployed(options, settings));
     }
     settings.push(("node-timeout", timeout));
-    on_independent_servers(options, settings)
+    Ok(on_independent_servers(options, settings))
 }

@@ -44,6 +44,7 @@ pub fn system<L: Lock>(
 pub fn shipped() -> SystemParts {
     SystemParts {
         projection: |_, roster| Box::new(RaftProjection::new(roster)),
+        unused_settings: settings::unused,
         ..SystemParts::on_a_log(DESCRIPTOR, server, |client| lock(client, RaftLock::new))
     }
 }

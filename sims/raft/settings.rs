@@ -3,7 +3,8 @@
 use super::RaftDefect;
 use crate::declare::{DRIFT, HOUR, LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, number, span};
 use crate::stores::log::{LogDefects, LogSettings, ReadMode};
-use fencepost_model::{Mono, Span};
+use crate::unused::Unused;
+use fencepost_model::{Mono, Settings, Span, UnusedValue};
 
 words! {
     /// What the length of a lease is counted in.
@@ -121,4 +122,15 @@ impl RaftSettings {
             },
         }
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
+    let raft = RaftSettings::of(settings);
+    Unused::of(settings)
+        .idle_without_renewal(settings, &["loss-notice"])
+        .idle(raft.lease_in == LeaseUnit::Time, &["ttl-entries"], "the lease is counted in time")
+        .idle(raft.lease_in == LeaseUnit::Entries, &["ttl", "reserve"], "the lease is counted in log entries")
+        .idle(raft.waiting == Waiting::Polling, &["waiter-timeout"], "clients poll, so there is no queue")
+        .list()
 }

@@ -23,6 +23,7 @@ pub(crate) use descriptor::libraries;
 pub use keys::Keys;
 pub use lock::{RedisLock, RedisProof};
 pub(crate) use projection::RedisProjection;
+pub(crate) use settings::unused;
 pub use settings::{FailedRenewal, RedisSettings, WaitBy};
 
 use crate::ExternalSystem;
@@ -57,6 +58,7 @@ pub fn shipped() -> SystemParts {
         lock: |client| lock(client, RedisLock::new),
         projection: |plan, roster| projection(plan, roster, Keys::SHIPPED),
         properties: Vec::new,
+        unused_settings: |settings| unused(settings).list(),
         is_self_contained: true,
     }
 }

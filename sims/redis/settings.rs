@@ -3,7 +3,8 @@
 use super::RedisDefect;
 use crate::declare::{DRIFT, LEASE, PART_OF_LEASE, PAUSE, TIMEOUT, number};
 use crate::stores::kv::{Eviction, Persistence};
-use fencepost_model::Span;
+use crate::unused::Unused;
+use fencepost_model::{Settings, Span};
 
 words! {
     /// The client's reaction when a renewal and all its retries get no answer.
@@ -130,4 +131,28 @@ impl RedisSettings {
     pub fn key_ttl(&self) -> Option<Span> {
         self.expiry.then_some(self.ttl)
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(crate) fn unused(settings: &Settings) -> Unused {
+    let redis = RedisSettings::of(settings);
+    let is_retried = redis.command_retries > 0;
+    let is_below_cap = redis.pause_before(redis.command_retries) < redis.command_retry_interval;
+    let of_retries = ["command-retry-interval", "command-retry-first", "refused-again", "acquire-again"];
+    let too_long = format!(
+        "no pause is longer than `command-retry-interval`, which is {}; raise that",
+        redis.command_retry_interval
+    );
+    Unused::of(settings)
+        .idle(!redis.expiry, &["deadline", "drift-allowance"], "the key has no expiry")
+        .idle_without_renewal(settings, &["loss-notice", "failed-renewal"])
+        .idle(
+            redis.failed_renewal == FailedRenewal::Stop,
+            &["loss-notice"],
+            "renewal stops without telling the owner",
+        )
+        .idle(!is_retried, &of_retries, "no command is retried")
+        .idle(is_below_cap, &["command-retry-interval"], "the pauses of so few retries stay shorter")
+        .idle(redis.reentrant, &["acquire-again"], "the acquire of a re-entrant lock is never retried")
+        .replaced(redis.command_retry_first > redis.command_retry_interval, "command-retry-first", &too_long)
 }

@@ -62,6 +62,9 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
         }
         if self.lock.settings.failed_renewal == FailedRenewal::Repeat {
             self.repeat().await;
+            if self.lock.settings.loss_notice {
+                self.lease.lose();
+            }
             return;
         }
         if !self.lock.settings.loss_notice {
@@ -74,7 +77,7 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
         self.lease.lose();
     }
 
-    /// Retries a failed renewal, and reports the loss only if it still fails after the lease has expired.
+    /// Retries a failed renewal, and returns only if it still fails after the lease has expired.
     /// There is no timer, so the owner keeps working while a renewal waits for its reply.
     async fn repeat(&self) {
         let settings = &self.lock.settings;
@@ -86,7 +89,7 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
             }
             loop {
                 if self.lock.env.mono() >= ends_at() {
-                    return self.lease.lose();
+                    return;
                 }
                 match self.lock.extend_lease(&self.held).await {
                     Extended::Until(deadline) => {
@@ -98,7 +101,7 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
                     Extended::NotHeld => {
                         let pauses = (1..=settings.command_retries).map(|retry| settings.pause_before(retry));
                         self.lock.env.sleep(pauses.fold(Span::ZERO, |sum, pause| sum + pause)).await;
-                        return self.lease.lose();
+                        return;
                     }
                     Extended::Unreachable | Extended::Unknown => {}
                 }

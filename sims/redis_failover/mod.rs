@@ -8,6 +8,7 @@ mod settings;
 mod tolerance;
 
 pub use descriptor::DESCRIPTOR;
+pub(crate) use settings::unused;
 pub use settings::{FailoverSettings, PromotedBy, ReplicaSettings};
 
 use crate::ExternalSystem;
@@ -16,7 +17,7 @@ use crate::stores::kv::KvServer;
 use crate::stores::kv::failover::{FailoverManager, Sentinel, SimFailoverKeyValue};
 use crate::system_parts::{SystemParts, Systems};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
-use fencepost_model::{Plan, ProcessId, Roster};
+use fencepost_model::{MachineSpec, Plan, ProcessId, Roster};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv};
 pub(crate) use projection::FailoverProjection;
 use std::rc::Rc;
@@ -46,28 +47,37 @@ pub fn shipped() -> SystemParts {
         lock: |client| lock(client, RedisLock::new),
         projection: |plan, roster| projection(plan, roster, Keys::SHIPPED),
         properties: Vec::new,
+        unused_settings: |settings| unused(settings).list(),
         is_self_contained: true,
     }
 }
 
 fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
     let settings = FailoverSettings::of_plan(plan);
-    let machines = processes_of(plan);
-    let (servers, monitors) = machines.split_at(settings.replicas.servers());
+    let store = KvServer::new(settings.redis.persistence, settings.redis.eviction);
+    group_member(&settings.replicas, &processes(plan), index, store)
+}
+
+/// Creates the process at `index` of `group`: the primary, its replicas, and then their monitors. The primary
+/// and each replica is made from `store`.
+pub(crate) fn group_member(
+    settings: &ReplicaSettings,
+    group: &[ProcessId],
+    index: usize,
+    store: KvServer,
+) -> Box<dyn Server> {
+    let (servers, monitors) = group.split_at(settings.servers());
     if let Some(index) = index.checked_sub(servers.len()) {
-        return match settings.replicas.promotion {
-            PromotedBy::Managed => {
-                Box::new(FailoverManager::new(settings.replicas.failover_times(), servers))
-            }
+        return match settings.promotion {
+            PromotedBy::Managed => Box::new(FailoverManager::new(settings.failover_times(), servers)),
             PromotedBy::Sentinel => {
                 let others: Vec<_> = monitors.iter().filter(|it| **it != monitors[index]).copied().collect();
-                Box::new(Sentinel::new(settings.replicas.sentinel(), servers, &others))
+                Box::new(Sentinel::new(settings.sentinel(), servers, &others))
             }
         };
     }
     let follows = (index > 0).then_some(servers[0]);
-    let server = KvServer::new(settings.redis.persistence, settings.redis.eviction);
-    Box::new(server.with_replication(follows, settings.replicas.backlog, settings.replicas.fence_epoch))
+    Box::new(store.with_replication(follows, settings.backlog, settings.fence_epoch))
 }
 
 fn lock<L: Lock>(
@@ -90,8 +100,12 @@ pub(crate) fn connect(client: &ClientContext) -> SimFailoverKeyValue {
 }
 
 /// The system's processes, in the order of `Descriptor::machines`.
-fn processes_of(plan: &Plan) -> Vec<ProcessId> {
-    let machines = (DESCRIPTOR.machines)(&plan.variant.settings);
+fn processes(plan: &Plan) -> Vec<ProcessId> {
+    processes_of(plan, &(DESCRIPTOR.machines)(&plan.variant.settings))
+}
+
+/// The process on each of these machines.
+pub(crate) fn processes_of(plan: &Plan, machines: &[MachineSpec]) -> Vec<ProcessId> {
     let place = |name: &str| plan.machines.iter().position(|machine| machine.name == name);
     let places = machines.iter().map(|machine| place(&machine.name));
     places.map(|place| ProcessId(place.expect("every machine is in the plan") as u32)).collect()

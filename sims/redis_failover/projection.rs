@@ -5,7 +5,7 @@
 //! is answered, but its key is treated as rolled back from the start. No tenure ends when the primary dies,
 //! because only a restart or a promotion shows what was lost.
 
-use super::{FailoverSettings, processes_of};
+use super::{FailoverSettings, processes};
 use crate::redis::Keys;
 use crate::stores::{gone, granted, locks_of, removed};
 use fencepost_model::{
@@ -95,7 +95,22 @@ impl FailoverProjection {
     /// Creates a projection that watches no key yet.
     pub fn new(plan: &Plan) -> FailoverProjection {
         let resends = FailoverSettings::of_plan(plan).redis.command_retries > 0;
-        FailoverProjection { resends, locks: Vec::new(), primary: processes_of(plan)[0] }
+        FailoverProjection { resends, locks: Vec::new(), primary: processes(plan)[0] }
+    }
+
+    /// Like [`FailoverProjection::new`], for clients that never retry an acquire with the same value.
+    pub fn of_primary(primary: NodeId) -> FailoverProjection {
+        FailoverProjection { resends: false, locks: Vec::new(), primary }
+    }
+
+    /// The value that the acquire `created_by` has set on this server or, if that key is gone, the last one
+    /// that it set anywhere.
+    pub fn value_of(&self, node: NodeId, created_by: OpTag) -> Option<StoreValue> {
+        self.locks.iter().find_map(|watched| {
+            let own = || watched.creators.iter().rev().filter(|creator| creator.attempt == created_by);
+            let stored = watched.keys.get(&node).map(|held| held.value);
+            own().find(|creator| Some(creator.value) == stored).or(own().next()).map(|creator| creator.value)
+        })
     }
 
     /// Watches the key of each mutex.

@@ -5,6 +5,7 @@ use crate::declare::{PAUSE, TIMEOUT, number};
 use crate::redis::RedisSettings;
 use crate::stores::kv::RequiredCopies;
 use crate::stores::kv::failover::{FailoverTimes, SentinelSettings};
+use crate::unused::Unused;
 use fencepost_model::{Plan, SettingSpec, Settings, Span};
 
 words! {
@@ -83,8 +84,35 @@ impl ReplicaSettings {
         (self.wait > 0).then_some(RequiredCopies { replicas: self.wait, timeout: self.wait_timeout })
     }
 
+    /// Adds the settings for the other way of promotion.
+    pub(crate) fn add_unused(&self, unused: Unused) -> Unused {
+        let is_managed = self.promotion == PromotedBy::Managed;
+        unused
+            .idle(
+                is_managed,
+                &["sentinel-quorum", "down-after", "failover-timeout"],
+                "a hosted service promotes",
+            )
+            .idle(!is_managed, &["detect", "promote", "redirect"], "Sentinel promotes, and has `down-after`")
+    }
+
+    /// Adds every setting for replication, if there are no replicas.
+    pub(crate) fn add_all_unused(unused: Unused, applies: bool) -> Unused {
+        let names = ReplicaSettings::SPECS.iter().map(|spec| spec.name).filter(|name| *name != "replicas");
+        unused.idle(applies, &Vec::from_iter(names), "there are no `replicas`")
+    }
+
     /// The number of servers: the primary and its replicas.
     pub fn servers(&self) -> usize {
         1 + self.replicas
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(crate) fn unused(settings: &Settings) -> Unused {
+    let FailoverSettings { redis, replicas } = FailoverSettings::of(settings);
+    replicas
+        .add_unused(crate::redis::unused(settings))
+        .idle(replicas.wait == 0, &["wait-timeout"], "the lock waits for no replica")
+        .idle(settings.get("fencing").is_some() && !redis.fencing, &["fence-epoch"], "there is no `fencing`")
 }

@@ -5,7 +5,7 @@ use crate::owner_claims::{
     StopsInTime, Tokens, always, at_most, claim, drift_within, never, owner_claims_with,
 };
 use fencepost_model::property_name::*;
-use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext};
+use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Span};
 
 /// Returns Redlock's claims. It issues no fencing tokens, so a gate that checks them does not help.
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
@@ -21,7 +21,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         always(OWNERSHIP),
         // Truthful replies depend on the clocks. If the owner underestimates how long its acquire took, it
         // may report a grant although the first node's key expired before the last node voted.
-        claim(TRUTHFUL, clock_assumptions(&settings).to_vec()),
+        claim(TRUTHFUL, [clock_assumptions(&settings).to_vec(), replica_assumptions(&settings)].concat()),
         always(WELL_BEHAVED),
         claim(PROGRESS, progress_assumptions(&settings)),
     ]);
@@ -37,7 +37,23 @@ fn grant_assumptions(settings: &RedlockSettings) -> Alternative {
         NodePersistence::None | NodePersistence::EverySecond => vec![never(Assumption::DurableNodes)],
     };
     bounds.push(never(Assumption::NoWallStep));
+    if settings.replicas > 0 {
+        bounds.retain(|bound| bound.assumption != Assumption::DurableNodes);
+        bounds.extend(replica_assumptions(settings));
+        // After a failover, the clock of the promoted replica expires the key.
+        bounds.extend([at_most(Assumption::BoundedSkew, Span::ZERO), drift_within(0)]);
+    }
     bounds
+}
+
+/// Assumptions under which a promoted replica has the votes of its primary; none without replicas. A silent
+/// restart does not help, because the replicas copy the empty primary, and one of them may answer in its place.
+fn replica_assumptions(settings: &RedlockSettings) -> Alternative {
+    if settings.replicas == 0 {
+        return Vec::new();
+    }
+    let durable = (settings.persistence != NodePersistence::Always).then(|| never(Assumption::DurableNodes));
+    [never(Assumption::SynchronousReplication)].into_iter().chain(durable).collect()
 }
 
 /// Assumptions under which a lease that the owner measures ends before the nodes' leases do.

@@ -3,18 +3,23 @@
 use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{RedlockDefect, RedlockSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, ServiceLevel, Settings, Span};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "redlock",
     about: "Redlock: the same key on a majority of independent Redis servers",
-    not_modelled: "what the model of one Redis leaves out",
+    not_modelled: "what the model of one Redis leaves out; with `replicas`, what `redis-failover` leaves out, and `WAIT`",
     libraries: |_| &["redsync", "node-redlock"],
     features,
-    settings: RedlockSettings::SPECS,
+    settings: &super::settings::SPECS,
     defects: RedlockDefect::SPECS,
-    roles: &[("node", "one of the independent Redis processes that vote")],
-    machines: |settings| MachineSpec::numbered("node", "node", RedlockSettings::of(settings).nodes),
+    roles: &[
+        ("node", "one of the independent Redis processes that vote; with `replicas`, a first primary"),
+        ("replica", "a replica"),
+        ("sentinel", "a Sentinel process"),
+        ("manager", "the process of a hosted service that watches the primary"),
+    ],
+    machines: super::topology::machines,
     quorum: |settings| RedlockSettings::of(settings).quorum() as usize,
     // Only a release may end a grant before its promised time. If a wrong wall clock makes a node expire the
     // key early, the node's grant still counts.
@@ -29,10 +34,11 @@ fn features(settings: &Settings) -> Features {
     let recovery = settings.longest_acquire() + settings.silence().unwrap_or_default();
     let recovery = recovery + if settings.has_deadline() { Span::ZERO } else { settings.retry_max };
     let level = ServiceLevel::of_lease(settings.validity(), recovery);
+    let bounds_before_failover = bounds_before_failover(&settings).filter(|_| settings.replicas > 0);
     Features {
         deadline: settings.has_deadline(),
         extend: true,
-        service_level: Some(ServiceLevel { renewal: settings.renew, ..level }),
+        service_level: Some(ServiceLevel { renewal: settings.renew, bounds_before_failover, ..level }),
         loss_notice: settings.renew.is_some() && settings.loss_notice,
         ..Features::default()
     }
@@ -41,10 +47,14 @@ fn features(settings: &Settings) -> Features {
 /// The number of consecutive attempts that may fail because contenders split the votes.
 const TRIES: u64 = 10;
 
-/// Returns the time limits for progress. `None` if retries have no jitter, because contenders may then split
-/// the votes forever.
+/// Returns the time limits for progress. `None` with replicas, because a failover has no time limit.
 fn bounds(settings: &Settings) -> Option<Bounds> {
     let settings = RedlockSettings::of(settings);
+    bounds_before_failover(&settings).filter(|_| settings.replicas == 0)
+}
+
+/// `None` if retries have no jitter, because contenders may then split the votes forever.
+fn bounds_before_failover(settings: &RedlockSettings) -> Option<Bounds> {
     // Time for one attempt and its clean-up.
     let exchange = settings.node_timeout.saturating_mul(2);
     let asking = exchange.saturating_mul(settings.sequential_requests());

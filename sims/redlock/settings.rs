@@ -2,9 +2,11 @@
 
 use super::RedlockDefect;
 use crate::background_renewal::RenewalRetries;
-use crate::declare::{DRIFT, LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, number};
+use crate::declare::{DRIFT, LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, joined_without, number};
+use crate::redis_failover::ReplicaSettings;
 use crate::stores::kv::{Pace, Persistence};
-use fencepost_model::Span;
+use crate::unused::Unused;
+use fencepost_model::{SettingSpec, Settings, Span, UnusedValue};
 
 words! {
     /// The order in which nodes are asked.
@@ -35,6 +37,8 @@ settings! {
     pub struct RedlockSettings with RedlockDefect {
         /// number of independent servers; a majority of all of them is needed, whether they are up or not
         nodes: u64 = 3, SERVERS;
+        /// number of replicas of each of these servers; replication is asynchronous, and each server fails over by itself
+        replicas: u64 = 0, number(0, 2);
         /// in which order the servers are asked
         asks: RequestOrder = RequestOrder::AtOnce;
         /// length of the lease after an acquire or an extension
@@ -66,6 +70,14 @@ settings! {
     adjust RedlockSettings::with_ordered_pauses
 }
 
+/// The settings of `redis-failover` that apply to the replicas of each node.
+pub(super) const OF_REPLICAS: [SettingSpec; ReplicaSettings::SPECS.len() - 4] =
+    joined_without(&[], ReplicaSettings::SPECS, &["replicas", "wait", "wait-timeout", "fence-epoch"]);
+
+/// All settings for scenario files.
+pub(super) const SPECS: [SettingSpec; RedlockSettings::SPECS.len() + OF_REPLICAS.len()] =
+    joined_without(RedlockSettings::SPECS, &OF_REPLICAS, &[]);
+
 impl NodePersistence {
     pub const fn of_server(self) -> Persistence {
         match self {
@@ -87,6 +99,11 @@ impl RedlockSettings {
         let pause = Span((self.retry_min + self.retry_max).0 / 2);
         (!self.has_deadline())
             .then(|| RenewalRetries { lead, pauses: vec![pause; self.renewal_retries as usize] })
+    }
+
+    /// Whether the lease is renewed for as long as the work takes, and not stopped by `extensions` before.
+    pub(super) fn renews_for(&self, work: Span) -> bool {
+        self.renew.is_some_and(|every| work <= every.saturating_mul(self.extensions.saturating_add(1)))
     }
 
     pub(super) const fn has_deadline(&self) -> bool {
@@ -136,4 +153,17 @@ impl RedlockSettings {
     pub fn has_random_retries(&self) -> bool {
         self.retry_max > self.retry_min
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
+    let (redlock, replication) = (RedlockSettings::of(settings), super::topology::replication(settings));
+    let unused = ReplicaSettings::add_all_unused(Unused::of(settings), replication.is_none());
+    replication
+        .iter()
+        .fold(unused, |unused, replication| replication.add_unused(unused))
+        .idle_without_renewal(settings, &["loss-notice", "timer", "renewal-retries"])
+        .idle(redlock.timer, &["renewal-retries"], "a `timer` ends the lease")
+        .idle(redlock.nodes == 1, &["asks"], "there is only one node")
+        .list()
 }

@@ -9,7 +9,9 @@ use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext};
 
 pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = RedlockSettings::of(inputs.context.settings);
-    let renewals = settings.renew.map(|every| {
+    // Work of unknown length is taken to fit into the allowed extensions.
+    let hold = Some(inputs.context.workload.hold.max()).filter(|hold| *hold < Span::LONGEST);
+    let renewals = settings.renew.filter(|_| settings.renews_for(hold.unwrap_or_default())).map(|every| {
         let plain = Renewals::plain(every, settings.node_timeout, inputs.retransmit);
         match settings.retries() {
             Some(RenewalRetries { pauses, .. }) => {
@@ -58,6 +60,10 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
         None => restart(Everything, why),
     };
     tolerances.push(match settings.persistence {
+        _ if settings.replicas > 0 => restart(
+            Nothing,
+            "replication is asynchronous: a promoted replica without the key votes a second time",
+        ),
         NodePersistence::Always if needs_nodes => downtime,
         NodePersistence::Silent if needs_nodes => Tolerance {
             limit: Nothing,

@@ -40,6 +40,7 @@ fn system(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) ->
         lock,
         projection: |_, roster| Box::new(SessionProjection::new(roster)),
         properties: Vec::new,
+        unused_settings: settings::unused,
         is_self_contained: true,
     }
 }

@@ -4,7 +4,8 @@ use super::defects::SqlSessionDefect;
 use crate::declare::{DRIFT, PART_OF_LEASE, PAUSE, TIMEOUT};
 use crate::owner_claims::StopsInTime;
 use crate::stores::sql::{Dialect, LockScope, PoolMode, SqlSettings};
-use fencepost_model::{Settings, Span};
+use crate::unused::Unused;
+use fencepost_model::{Settings, Span, UnusedValue};
 
 settings! {
     /// The settings of the client.
@@ -78,4 +79,26 @@ impl Setup {
             self.client.drift_allowance,
         )
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
+    let Setup { client, server } = Setup::of(settings);
+    server
+        .add_unused(Unused::of(settings))
+        .idle_without_renewal(settings, &["loss-notice"])
+        .idle(client.scope != LockScope::Session, &["one-connection"], "the lock belongs to a transaction")
+        .idle(true, &["isolation"], "the locked row never changes")
+        .idle(client.lock_delay == Span::ZERO, &["drift-allowance"], "there is no `lock-delay`")
+        .idle(
+            client.renew.is_none() || !client.loss_notice,
+            &["drift-allowance"],
+            "the owner is not told of a loss",
+        )
+        .idle(
+            !client.one_connection,
+            &["one-lock-per-session"],
+            "without `one-connection`, each lock has its own session",
+        )
+        .list()
 }

@@ -30,6 +30,7 @@ fn system(descriptor: Descriptor) -> SystemParts {
         },
         projection: |plan, roster| Box::new(projection::TableProjection::new(roster, Setup::of_plan(plan))),
         properties: Vec::new,
+        unused_settings: settings::unused,
         is_self_contained: true,
     }
 }

@@ -4,7 +4,8 @@ use super::defects::SqlTableDefect;
 use crate::declare::{DRIFT, LEASE, PART_OF_LEASE, TIMEOUT};
 use crate::redis::{FailedRenewal, RedisSettings};
 use crate::stores::sql::SqlSettings;
-use fencepost_model::{Plan, Settings, Span};
+use crate::unused::Unused;
+use fencepost_model::{Plan, Settings, Span, UnusedValue};
 
 words! {
     /// The wall clock by which the expiry is written and compared.
@@ -88,4 +89,27 @@ impl Setup {
         }
         setup
     }
+}
+
+/// The settings that the lock ignores or replaces.
+pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
+    let (client, server) = (SqlTableSettings::of(settings), SqlSettings::of(settings));
+    let keeps_row = "with `fencing`, a release keeps the row, because it holds the token; remove one of them";
+    server
+        .add_unused(Unused::of(settings))
+        .idle_without_renewal(settings, &["renew-after-error", "loss-notice"])
+        .idle(!client.renew_after_error, &["loss-notice"], "renewal stops without telling the owner")
+        .idle(
+            client.clock == ExpiryClock::Server,
+            &["skew-allowance"],
+            "the server's clock decides the expiry",
+        )
+        .idle(true, &["pooler"], "each statement is a transaction of its own")
+        .idle(
+            settings.get("ttl").is_none(),
+            &["dialect", "isolation"],
+            "a second `INSERT` of the key is refused in any case",
+        )
+        .replaced(client.delete_row && client.fencing, "delete-row", keeps_row)
+        .list()
 }

@@ -35,6 +35,7 @@ pub(super) fn always() -> SystemParts {
         lock: |client| ErasedLock::boxed(FixedAnswerLock { env: client.env, server: client.servers[0] }),
         projection: |_, roster| Box::new(SessionProjection::new(roster)),
         properties: Vec::new,
+        unused_settings: |_| Vec::new(),
         is_self_contained: false,
     }
 }

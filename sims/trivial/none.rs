@@ -25,6 +25,7 @@ pub fn none() -> SystemParts {
         lock: |_| ErasedLock::boxed(NoLock),
         projection: |_, _| Box::new(NoProjection),
         properties: Vec::new,
+        unused_settings: |_| Vec::new(),
         is_self_contained: false,
     }
 }

@@ -130,10 +130,9 @@ impl ScriptedRun {
         );
         let vocabulary = Vocabulary {
             systems: vec![self.system.descriptor(), trivial::none().descriptor()],
-            lock_lists: Vec::new(),
             workloads: vec![ScriptWorkload::SPEC],
-            presets: Vec::new(),
             properties: property_name::PROPERTIES.iter().map(|(name, _)| *name).collect(),
+            ..Vocabulary::default()
         };
         let scenario = parse("test", "test.toml", &text, &vocabulary);
         scenario.unwrap_or_else(|diagnostics| panic!("{}", diagnostics.render(false))).plan("it", self.seed)

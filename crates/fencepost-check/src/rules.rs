@@ -15,6 +15,9 @@ pub struct Rules {
     pub rightful_ends: &'static [EndReason],
     /// Number of nodes that must promise a lock for it to be granted.
     pub quorum: usize,
+    /// A bit for each machine with the role `replica` if `quorum` is above one, and 0 otherwise. Such a replica
+    /// shares the vote of the last machine before it that has another role.
+    pub quorum_replicas: u64,
     /// The lock's claims under these settings, for the resource and the provider together.
     pub claims: Vec<Claim>,
     /// The lock's claims, listed separately for the resource and for the external provider (such as a payment
@@ -89,9 +92,13 @@ impl Rules {
                 .map(move |claim| (site, claim))
         };
         let gates = [(Site::Resource, Some(plan.variant.gate)), (Site::Provider, plan.workload.provider)];
+        let quorum = (descriptor.quorum)(settings);
+        let replicas =
+            (0..u64::BITS).zip(&plan.machines).filter(|(_, it)| quorum > 1 && it.role == "replica");
         Rules {
             rightful_ends: descriptor.rightful_ends,
-            quorum: (descriptor.quorum)(settings),
+            quorum,
+            quorum_replicas: replicas.map(|(index, _)| 1 << index).sum(),
             site_claims: sites.flat_map(of_site).collect(),
             claims,
             bounds,
@@ -158,6 +165,7 @@ impl Default for Rules {
             claims: Vec::new(),
             site_claims: Vec::new(),
             bounds: None,
+            quorum_replicas: 0,
             progress_bound: Span::from_secs(60),
             features: Features::default(),
             call_time: Span::ZERO,

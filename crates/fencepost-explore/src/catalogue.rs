@@ -101,7 +101,7 @@ impl Catalogue {
     }
 
     /// Whether the scenario has the text of one that was added before `mark_as_shipped`.
-    pub(crate) fn is_shipped_scenario(&self, scenario: &Scenario) -> bool {
+    pub fn is_shipped_scenario(&self, scenario: &Scenario) -> bool {
         self.scenarios[..self.shipped_scenarios].iter().any(|shipped| shipped.text == scenario.text())
     }
 
@@ -216,6 +216,7 @@ impl Catalogue {
             workloads: self.workloads().collect(),
             presets: self.presets.clone(),
             properties: self.properties(),
+            unused_settings: self.systems.iter().map(|it| (it.name, it.system.unused_settings())).collect(),
         }
     }
 }

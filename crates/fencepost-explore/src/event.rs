@@ -4,7 +4,7 @@
 
 use crate::expectation::PropertyExpectation;
 use crate::{ConditionResult, Exit, Partition, PropertyResult, PropertyTally, RowStatus, RunCounts, Seeds};
-use fencepost_model::{CaseId, Span};
+use fencepost_model::{CaseId, Span, UnusedValue};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -79,6 +79,9 @@ pub struct Row {
     pub opinions: Vec<PropertyResult>,
     /// Whether each of the scenario's `sometimes` conditions occurred, in file order.
     pub sights: Vec<(String, ConditionResult)>,
+    /// The values of the file that these runs did not use as given. One that matters makes the status unclear.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unused: Vec<UnusedValue>,
     pub tally: RunCounts,
 }
 
@@ -138,6 +141,11 @@ impl Row {
         let sights: Vec<_> =
             expect.sometimes.iter().map(|it| (it.clone(), tally.sight(it, complete))).collect();
         let parts = opinions.iter().map(|it| it.status()).chain(sights.iter().map(|(_, it)| it.status()));
+        let parts = parts.chain(RowStatus::of_unused(&variant.unused));
+        let mut unused = variant.unused.clone();
+        if tally.runs > 0 {
+            unused.extend(scenario.unused_in_runs(&|place| tally.fired.contains(&place), tally.syncs > 0));
+        }
         Row {
             scenario: scenario.id.clone(),
             variant: variant.name.clone(),
@@ -153,6 +161,7 @@ impl Row {
             status: RowStatus::of(parts, tally.crashes, ran_all),
             opinions,
             sights,
+            unused,
             tally,
         }
     }

@@ -13,6 +13,7 @@
 //! Rules 1 and 2 do not apply to a property that is newer than the file.
 
 use crate::{Exit, PropertyTally, RunCounts, StandingKind};
+use fencepost_model::UnusedValue;
 use serde::{Deserialize, Serialize};
 
 /// The result for one property of one variant, over all runs.
@@ -99,6 +100,11 @@ impl RowStatus {
     pub(crate) fn of(parts: impl Iterator<Item = RowStatus>, crashes: u64, ran_all: bool) -> RowStatus {
         let best = if ran_all { RowStatus::Ok } else { RowStatus::Deferred };
         if crashes > 0 { RowStatus::Crashed } else { parts.fold(best, RowStatus::max) }
+    }
+
+    /// Unclear if a value that matters was not used as given, and `None` otherwise.
+    pub fn of_unused(values: &[UnusedValue]) -> Option<RowStatus> {
+        values.iter().any(|unused| unused.matters).then_some(RowStatus::Unclear)
     }
 
     pub const fn exit(self) -> Exit {

@@ -10,6 +10,7 @@ use fencepost_model::{
 };
 use fencepost_sim::{FaultOutcome, RunResult};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The counts for all runs of one scenario and variant.
@@ -42,6 +43,9 @@ pub struct RunCounts {
     /// skipped.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lost: Option<u64>,
+    /// The faults that took effect in some run, by their 1-based places in the scenario file.
+    #[serde(skip)]
+    pub(crate) fired: BTreeSet<usize>,
     /// The runs that were selected to be repeated as a determinism check, with their digests and the threads
     /// that ran them.
     #[serde(skip)]
@@ -179,6 +183,9 @@ impl RunCounts {
             }
         }
         for (fault, outcome) in plan.faults.iter().zip(&result.fault_outcomes) {
+            if let FaultOutcome::Fired { .. } = outcome {
+                self.fired.extend(fault.name.split('.').next().and_then(|place| place.parse::<usize>().ok()));
+            }
             let tally = self.fault(fault.what.word());
             match outcome {
                 FaultOutcome::Fired { .. } => tally.fired += 1,
@@ -222,6 +229,7 @@ impl RunCounts {
         self.crashes += other.crashes;
         keep_smallest_seed(&mut self.first_crash, other.first_crash, |crash| crash.seed);
         self.samples.extend(other.samples);
+        self.fired.extend(other.fired);
         for (index, property) in other.properties.into_iter().enumerate() {
             match self.properties.get_mut(index) {
                 Some(known) => known.merge(property),

@@ -49,6 +49,7 @@ mod setting;
 mod site;
 mod stop;
 mod time;
+mod unused;
 mod use_case;
 mod verdict;
 mod workload_claims;
@@ -87,6 +88,7 @@ pub use setting::{SettingKind, SettingSpec, SettingValue, Settings};
 pub use site::Site;
 pub use stop::StopFlag;
 pub use time::{Instant, Mono, Span, Wall};
+pub use unused::{UnusedSettings, UnusedValue};
 pub use use_case::{DamageWording, UseCase};
 pub use verdict::{
     EndOfRun, Evidence, Judgement, LeaseFlaw, PropertyReport, UnclearReason, Verdict, Violation,

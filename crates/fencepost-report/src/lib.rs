@@ -32,6 +32,7 @@ mod terminal;
 #[cfg(test)]
 mod testing;
 mod text_renderer;
+pub mod unused;
 pub mod width;
 
 pub use comparison::{change_in_words, comparison};

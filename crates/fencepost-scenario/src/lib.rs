@@ -58,6 +58,7 @@ mod target_rules;
 mod times;
 mod timing;
 mod toml_text;
+mod unused;
 mod variants;
 mod words;
 mod workload;
@@ -83,7 +84,8 @@ pub use synonyms::synonyms_of;
 pub use toml_text::{MAX_FILE_BYTES, pasted_character};
 pub use words::{MESSAGE_KINDS, SOMETIMES_EVENTS, TRANSPORTS, nearest};
 
-use fencepost_model::{Descriptor, Preset, WorkloadSpec};
+use fencepost_model::{Descriptor, Preset, Settings, UnusedSettings, UnusedValue, WorkloadSpec};
+use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
 pub const SCENARIO_FORMAT: u32 = 2;
@@ -101,6 +103,8 @@ pub struct Vocabulary {
     pub presets: Vec<Preset>,
     /// The names of the properties, in the order in which tables list them.
     pub properties: Vec<&'static str>,
+    /// By the name of a lock: the function that lists the settings which it ignores or replaces.
+    pub unused_settings: BTreeMap<&'static str, UnusedSettings>,
 }
 
 /// Variants that several scenarios share, so that their results can be compared.
@@ -113,6 +117,14 @@ pub struct LockList {
 }
 
 impl Vocabulary {
+    /// The settings that a lock ignores or replaces, each with its first reason.
+    pub(crate) fn unused_of(&self, lock: &str, settings: &Settings) -> Vec<UnusedValue> {
+        let mut all = self.unused_settings.get(lock).map_or_else(Vec::new, |list| list(settings));
+        let mut seen = std::collections::BTreeSet::new();
+        all.retain(|unused| seen.insert(unused.key.clone()));
+        all
+    }
+
     pub fn preset(&self, name: &str) -> Option<&Preset> {
         self.presets.iter().find(|preset| preset.name == name)
     }

@@ -30,6 +30,21 @@ impl ChosenPreset {
         self.written.iter().find(|(name, _)| name == option).map(|(_, position)| position.clone())
     }
 
+    /// These options as if the file had another value for one of them.
+    pub(crate) fn with(&self, option: &str, value: SettingValue) -> ChosenPreset {
+        let mut other = self.clone();
+        let changing = self.preset.older_defaults.iter().flat_map(|older| older.defaults);
+        for (name, _) in changing.filter(|(name, _)| self.position(name).is_none()) {
+            let specs = self.preset.options.iter().map(|option| option.spec);
+            specs
+                .filter(|spec| spec.name == *name)
+                .for_each(|spec| other.options.set(name, (spec.default)()));
+        }
+        other.options.set(option, value);
+        other.take_older_defaults();
+        other
+    }
+
     /// If the file names an older version of the library, uses that version's defaults for options that the
     /// file does not set.
     fn take_older_defaults(&mut self) {
@@ -84,6 +99,11 @@ pub(crate) fn preset(
 fn listed(vocabulary: &Vocabulary) -> String {
     let names: Vec<String> = vocabulary.presets.iter().map(|preset| format!("`{}`", preset.name)).collect();
     if names.is_empty() { "none".to_owned() } else { names.join(", ") }
+}
+
+/// The lock and the settings that a library's options stand for; `None` if the preset does not accept them.
+pub(crate) fn converted(chosen: &ChosenPreset, vocabulary: &Vocabulary) -> Option<(Descriptor, Settings)> {
+    to_settings(chosen, vocabulary, &mut Diagnostics::none("", ""), &(0..0))
 }
 
 /// Translates a library's options into a lock and its settings. `position` is the byte range of the preset's

@@ -5,13 +5,14 @@ use crate::draft::Draft;
 use crate::preset::ChosenPreset;
 use crate::section::Section;
 use crate::target::Targets;
+use crate::unused::{self, Document, RunKeyLines};
 use crate::{
     Diagnostics, Expectations, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants, workload,
     world,
 };
 use fencepost_model::property_name::FENCING;
 use fencepost_model::{
-    Commit, Descriptor, Digest, Features, Gate, MachineSpec, Settings, UseCase, WorkloadPlan,
+    Commit, Descriptor, Digest, Features, Gate, MachineSpec, Settings, UnusedValue, UseCase, WorkloadPlan,
 };
 use std::hash::Hasher;
 
@@ -44,6 +45,7 @@ pub struct Scenario {
     pub(crate) own_variant_count: usize,
     /// The value of the key `format`; 1 if the file has none.
     pub(crate) format: u64,
+    pub(crate) run_key_lines: RunKeyLines,
     text: String,
 }
 
@@ -65,6 +67,8 @@ pub struct Variant {
     pub preset: Option<ChosenPreset>,
     /// The variant's own workload; `None` if it uses the scenario's.
     pub own_workload: Option<WorkloadPlan>,
+    /// The values that the file states for this variant, but that its runs do not use as given.
+    pub unused: Vec<UnusedValue>,
 }
 
 impl Variant {
@@ -81,6 +85,7 @@ impl Variant {
             provider: None,
             preset: None,
             own_workload: None,
+            unused: Vec::new(),
         }
     }
 
@@ -179,7 +184,8 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
         return Err(errors.sorted());
     }
     let (length, progress_bound) = (header.length, header.progress_bound);
-    Ok(Scenario {
+    let file = Document { table: document.get_ref(), text };
+    let mut scenario = Scenario {
         id: id.to_owned(),
         path: path.to_owned(),
         title: header.title,
@@ -206,8 +212,11 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
             drawn_as: header.drawn_as,
         },
         format,
+        run_key_lines: RunKeyLines::of(file),
         text: text.to_owned(),
-    })
+    };
+    unused::mark(&mut scenario, file, vocabulary);
+    Ok(scenario)
 }
 
 pub(crate) fn digest_of(text: &str) -> u64 {

@@ -4,7 +4,7 @@
 use crate::{ClientContext, Projection, Server, SimSystem};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Descriptor, Plan, Roster};
+use fencepost_model::{Descriptor, Plan, Roster, UnusedSettings};
 use std::rc::Rc;
 
 /// A simulated system with a modified data sheet. [`SimSystem::with_descriptor`] returns it.
@@ -37,6 +37,10 @@ impl<S: SimSystem> SimSystem for WithDescriptor<S> {
         self.system.properties()
     }
 
+    fn unused_settings(&self) -> UnusedSettings {
+        self.system.unused_settings()
+    }
+
     fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {
         self.system.projection(plan, roster)
     }
@@ -57,6 +61,10 @@ impl<S: SimSystem> SimSystem for WithProjection<S> {
 
     fn properties(&self) -> Vec<Box<dyn Property>> {
         self.system.properties()
+    }
+
+    fn unused_settings(&self) -> UnusedSettings {
+        self.system.unused_settings()
     }
 
     fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {

@@ -6,7 +6,7 @@ use fencepost_check::Property;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
     Descriptor, EndReason, LockId, Mode, NodeId, OpTag, Plan, ProcessId, Roster, Slot, Span, StoreEvent,
-    Token, Wall,
+    Token, UnusedSettings, Wall,
 };
 use std::rc::Rc;
 use std::sync::Arc;
@@ -35,6 +35,12 @@ pub trait SimSystem: Send + Sync {
     /// can restore a snapshot instead of restarting the run, which is about twice as fast.
     fn is_self_contained(&self) -> bool {
         false
+    }
+
+    /// The function that lists the settings which the lock ignores or replaces. Results name those that a file
+    /// states. By default, every setting is used as given.
+    fn unused_settings(&self) -> UnusedSettings {
+        |_| Vec::new()
     }
 
     /// Returns the same system with a changed descriptor. `change` may replace the description, the

@@ -34,6 +34,12 @@ pub(crate) fn system() -> SystemParts {
     SystemParts {
         descriptor,
         lock: lock::Semaphore::boxed,
+        unused_settings: |settings| {
+            let why = "no lock-delay protects a permit";
+            super::settings::unused(settings)
+                .idle(true, &["lock-delay", "delayed-retry", "drift-allowance"], why)
+                .list()
+        },
         projection: |_, roster| Box::new(projection::ListedSessions::new(roster)),
         ..super::shipped()
     }

@@ -10,13 +10,13 @@ use crate::owner_claims::always;
 use crate::recipe::{
     SemaphoreSettings, permits, read_write_features, semaphore_claims, semaphore_features, settings_with,
 };
-use crate::redis_failover::{self, FailoverProjection};
+use crate::redis_failover::{self, FailoverProjection, ReplicaSettings};
 use crate::stores::kv::KvServer;
 use crate::system_parts::SystemParts;
 use defects::RecipeDefect;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
-    Claim, ClaimContext, Descriptor, Features, SettingValue, Settings, Span, property_name,
+    Claim, ClaimContext, Descriptor, Features, SettingValue, Settings, Span, UnusedValue, property_name,
 };
 use fencepost_sim::{ClientContext, SimSystem};
 
@@ -93,6 +93,18 @@ fn read_write_claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     claims
 }
 
+/// The settings that the lock ignores or replaces.
+fn unused(settings: &Settings) -> Vec<UnusedValue> {
+    let of_mutex = match has_replicas(settings) {
+        true => redis_failover::unused(settings),
+        false => ReplicaSettings::add_all_unused(super::unused(settings), true),
+    };
+    let is_too_long = ReadWriteSettings::of(settings).short_ttl > Some(settings.span("ttl"));
+    of_mutex
+        .replaced(is_too_long, "short-ttl", "it is longer than `ttl`, which counts instead; lower it")
+        .list()
+}
+
 fn has_replicas(settings: &Settings) -> bool {
     ReplicaCount::of(settings).replicas > 0
 }
@@ -129,6 +141,7 @@ fn recipe(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) ->
             Box::new(projection::HolderKeys::new(roster, replicated))
         },
         properties: Vec::new,
+        unused_settings: unused,
         is_self_contained: false,
     }
 }

@@ -2,6 +2,7 @@
 
 use super::SqlRules;
 use crate::declare::{LEASE, PART_OF_LEASE, TIMEOUT, number};
+use crate::unused::Unused;
 use fencepost_model::{Descriptor, MachineSpec, Settings, Span};
 
 /// The commit duration that tolerance formulas assume: the longest sync of the default disk.
@@ -84,6 +85,11 @@ impl SqlSettings {
     pub(super) fn rules(&self) -> SqlRules {
         let SqlSettings { dialect, isolation, idle_timeout, one_lock_per_session, .. } = *self;
         SqlRules { dialect, isolation, idle_timeout, one_lock_per_session }
+    }
+
+    /// Adds the settings that the server ignores.
+    pub(crate) fn add_unused(&self, unused: Unused) -> Unused {
+        unused.idle(!self.has_standby(), &["detect"], "there is no `replication`")
     }
 
     pub(crate) fn has_standby(&self) -> bool {

@@ -104,7 +104,7 @@ impl LockState {
             machines: roster.machines.iter().map(MachineClocks::of).collect(),
             tail: None,
             health: Health::new(&roster),
-            roles: NodeRoles::new(rules.quorum),
+            roles: NodeRoles::of(&rules),
             roster,
             rules,
         }

@@ -17,19 +17,65 @@ pub struct NodeRoles {
     pub is_one_enough: bool,
     /// The server that was promoted last; `None` before the first failover.
     pub promoted: Option<NodeId>,
+    /// A bit for each replica of a quorum's member. It shares the vote of the last server before it that has no bit.
+    replicas: u64,
+    /// A bit for each server of a quorum's member in whose place another one was promoted.
+    replaced: u64,
 }
 
 impl NodeRoles {
     /// The roles at the start of a run in which a grant needs `quorum` nodes.
     pub const fn new(quorum: usize) -> NodeRoles {
-        NodeRoles { is_one_enough: quorum <= 1, promoted: None }
+        NodeRoles { is_one_enough: quorum <= 1, promoted: None, replicas: 0, replaced: 0 }
+    }
+
+    /// The roles at the start of a run with these rules.
+    pub const fn of(rules: &crate::Rules) -> NodeRoles {
+        NodeRoles { replicas: rules.quorum_replicas, ..NodeRoles::new(rules.quorum) }
+    }
+
+    /// Records that a server has become the primary of its replicas.
+    pub fn promote(&mut self, node: NodeId) {
+        self.promoted = Some(node);
+        if self.replicas != 0 {
+            let first = self.voter(node);
+            let size = 1 + (self.replicas >> first >> 1).trailing_ones();
+            self.replaced = (self.replaced | ((1 << size) - 1) << first) & !(1 << node.0);
+        }
+    }
+
+    /// The number of the first primary among the servers that share this server's vote.
+    fn voter(self, node: NodeId) -> u32 {
+        (0..=node.0).rev().find(|server| !has_bit(self.replicas, *server)).unwrap_or(0)
+    }
+
+    /// Whether two servers keep the same logical copy of each lock.
+    #[inline]
+    pub fn share_a_copy(self, one: NodeId, other: NodeId) -> bool {
+        self.is_one_enough || one == other || self.replicas != 0 && self.voter(one) == self.voter(other)
+    }
+
+    /// Counts the votes of these distinct servers. A primary and its replicas have one together.
+    #[inline]
+    pub fn votes(self, nodes: impl Iterator<Item = NodeId>) -> usize {
+        if self.replicas == 0 {
+            return nodes.count();
+        }
+        nodes.fold(0_u64, |voters, node| voters | 1 << self.voter(node)).count_ones() as usize
     }
 
     /// Whether another server was promoted in place of this one, which may not know it yet.
     #[inline]
     pub(crate) fn is_replaced(self, node: NodeId) -> bool {
+        if self.replicas != 0 {
+            return has_bit(self.replaced, node.0);
+        }
         self.promoted.is_some_and(|promoted| promoted != node)
     }
+}
+
+fn has_bit(bits: u64, index: u32) -> bool {
+    bits.checked_shr(index).is_some_and(|bits| bits & 1 == 1)
 }
 
 /// The grant that one server made for a tenure. A quorum lock needs several of them.
@@ -70,6 +116,12 @@ impl<T: Default> Promises<T> {
         self.iter().filter(|promise| promise.kept).count()
     }
 
+    /// Counts the votes of the nodes whose promise satisfies `counts`.
+    #[inline]
+    pub fn votes(&self, roles: NodeRoles, counts: impl Fn(&NodePromise<T>) -> bool) -> usize {
+        roles.votes(self.iter().filter(|promise| counts(promise)).map(|promise| promise.node))
+    }
+
     /// Starts or restarts a node's promise, and returns its details.
     pub fn granted(&mut self, node: NodeId) -> &mut T {
         let promise = self.of(node);
@@ -94,11 +146,12 @@ impl<T: Default> Promises<T> {
     }
 
     /// Records that a node no longer stores the lock. This ends its promise only if the reason was legitimate
-    /// (`rightful`), such as a release. If the node is the current primary, the change applies to all nodes;
-    /// for a deposed primary or a quorum member, only to that node.
+    /// (`rightful`), such as a release. If the node is the current primary, the change also applies to the
+    /// servers that share its copy; for a deposed primary, only to that node.
     pub fn gone(&mut self, node: NodeId, rightful: bool, roles: NodeRoles) {
-        let everywhere = roles.is_one_enough && !roles.is_replaced(node);
-        self.iter_mut().filter(|promise| everywhere || promise.node == node).for_each(|promise| {
+        let is_current = !roles.is_replaced(node);
+        let applies_to = |other| other == node || is_current && roles.share_a_copy(node, other);
+        self.iter_mut().filter(|promise| applies_to(promise.node)).for_each(|promise| {
             promise.kept = false;
             promise.is_valid &= !rightful;
         });
@@ -146,7 +199,7 @@ impl Promises {
 
     /// Whether dropping the lock at this node would break a promise.
     pub(crate) fn is_owed_by(&self, node: NodeId, roles: NodeRoles) -> bool {
-        self.iter().any(|promise| promise.is_valid && (roles.is_one_enough || promise.node == node))
+        self.iter().any(|promise| promise.is_valid && roles.share_a_copy(node, promise.node))
     }
 
     /// Counts a change as unreplicated if an old primary made it after a failover.
@@ -174,6 +227,20 @@ impl Promises {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_primary_and_its_replicas_have_one_vote_and_fail_over_alone() {
+        let [first, replica, monitor, second, other_replica] =
+            [0, 1, 2, 3, 4].map(fencepost_model::ProcessId);
+        let mut roles = NodeRoles { replicas: 0b10010, ..NodeRoles::new(2) };
+        assert_eq!(roles.votes([first, replica].into_iter()), 1);
+        assert_eq!(roles.votes([first, replica, other_replica].into_iter()), 2);
+        roles.promote(replica);
+        let replaced = [first, replica, monitor, second, other_replica].map(|node| roles.is_replaced(node));
+        assert_eq!(replaced, [true, false, false, false, false]);
+        roles.promote(first);
+        assert!(roles.is_replaced(replica) && !roles.is_replaced(first));
+    }
 
     /// A change that a deposed primary makes and later rolls back counts as one unreplicated change, not two.
     #[test]

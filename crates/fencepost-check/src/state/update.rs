@@ -102,7 +102,7 @@ impl LockState {
                 }
             }
             StoreEvent::Promoted { node } => {
-                self.roles.promoted = Some(*node);
+                self.roles.promote(*node);
                 // Count the time after a failover as faulty, up to the lock's hand-over limit, because
                 // clients must find the new primary.
                 self.health.disturb(at, self.rules.bounds_in_force().hand_over);
@@ -285,16 +285,16 @@ impl LockState {
     }
 
     fn update_grant(&mut self, id: TenureId) {
-        let quorum = self.rules.quorum.max(1);
+        let (quorum, roles) = (self.rules.quorum.max(1), self.roles);
         let Some(tenure) = self.tenure_mut(id) else { return };
-        let (lock, has_grant) = (tenure.lock, tenure.promises.nodes_promising() >= quorum);
+        let (lock, has_grant) = (tenure.lock, tenure.promises.votes(roles, |it| it.is_valid) >= quorum);
         let had_grant = std::mem::replace(&mut tenure.granted, has_grant);
         if has_grant && !had_grant {
             tenure.was_revived |=
                 tenure.was_granted || tenure.belief.since.is_some() && tenure.lapsed.is_some();
             (tenure.was_granted, tenure.lapsed) = (true, None);
         }
-        let keepers = tenure.promises.nodes_with_state();
+        let keepers = tenure.promises.votes(roles, |it| it.kept);
         self.lock_mut(lock);
         self.update_presence(id, lock, keepers > 0, keepers >= quorum);
         if has_grant != had_grant {

@@ -32,6 +32,11 @@ impl BaselineFigures {
         if environment.round_trip.is_none() {
             assumed.push(format!("`round-trip` is not given: taken as {ROUND_TRIP} at most"));
         }
+        if let Some((key, value)) = &advice.implied {
+            assumed.push(format!(
+                "`{key}` is not given: taken as {value}, because the file has a `failover.lag`"
+            ));
+        }
         let hold = environment.holds.as_ref().map(|holds| holds.sample.max);
         if hold.is_none() && !lease_can_end_mid_work(advice) {
             assumed.push("`holds` is not given: the work is taken to last longer than the lease".to_owned());
@@ -52,13 +57,16 @@ impl BaselineFigures {
         BaselineFigures { hold, round_trip, assumed }
     }
 
-    /// The time for which an owner works in a simulated run. If the lock has a lease, this is capped at 1.25
-    /// leases, because longer work would only repeat renewals.
+    /// The time for which an owner works in a simulated run. If the lock has a lease, this is capped at about
+    /// 1.25 leases, because longer work would only repeat renewals.
     pub(crate) fn work(&self, advice: &Advice) -> Span {
         let Some(lease) = blocked_for(advice) else {
             return self.hold.unwrap_or(Span::from_secs(1)).min(LONGEST_WORK);
         };
-        let longer = lease + Span(lease.0 / 4);
+        // A session that was opened during an election has time to spare at its first renewal, so wait for the second.
+        let of_session = span_of(&advice.variant, "renew").filter(|_| advice.variant.features().keep_alive);
+        let two_renewals = of_session.filter(|every| *every < lease).unwrap_or_default().saturating_mul(2);
+        let longer = lease.max(two_renewals) + Span(lease.0 / 4);
         match self.hold {
             Some(hold) => hold.min(longer),
             // The hold time is unknown, so simulate work that ends well before the lease expires.

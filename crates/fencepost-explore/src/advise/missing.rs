@@ -17,7 +17,10 @@ pub enum MissingFigure {
 /// The keys about the store's deployment that the advice file lacks, and that are needed to judge a failover.
 pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     let variant = &advice.variant;
-    let is_stated = |key: &str| advice.line_of(&format!("lock.{key}")).is_some() || advice.overrides(key);
+    let is_implied = |key: &str| advice.implied.as_ref().is_some_and(|(implied, _)| *implied == key);
+    let is_stated = |key: &str| {
+        advice.line_of(&format!("lock.{key}")).is_some() || advice.overrides(key) || is_implied(key)
+    };
     if variant.settings.get("replication").is_some() {
         // Ask about a connection pooler only if the lock is tied to the database session.
         let is_of_session = is_set_to(variant, "scope", "session");
@@ -39,7 +42,10 @@ pub fn deployment(advice: &Advice) -> Vec<&'static str> {
     };
     let is_one_server = (variant.descriptor.machines)(&variant.settings).len() == 1;
     let mut keys = Vec::new();
-    if is_one_server && option("replicas") && !is_stated("replicas") {
+    // Several servers are taken to have no replicas, unless the file speaks of a promotion.
+    let promotes = advice.line_of("environment.failover.promote").is_some();
+    let may_have_replicas = option("replicas") || variant.settings.get("replicas").is_some() && promotes;
+    if (is_one_server || promotes) && may_have_replicas && !is_stated("replicas") {
         keys.push("replicas");
     }
     if !is_stated("persistence") {

@@ -12,6 +12,7 @@ mod long_work;
 mod losses;
 mod missing;
 mod options;
+mod overlap;
 mod proposal;
 mod regression;
 mod restore;
@@ -21,6 +22,7 @@ mod simplified;
 mod study;
 mod takeover;
 mod tolerance_map;
+mod unused;
 
 pub use baseline::BaselineFigures;
 pub(crate) use baseline::lock;
@@ -34,6 +36,7 @@ pub use missing::{MissingFigure, deployment};
 pub(crate) use missing::{has_replicas, is_set_to, span_of};
 pub use options::SuggestedChange;
 pub(crate) use options::{DURABLE, with_changes};
+pub use overlap::TwoHolders;
 pub use proposal::Proposal;
 pub use regression::{HeadroomLoss, HeadroomLossReason, OptionDifference, changes, headroom_losses};
 pub use restore::Remedy;
@@ -44,7 +47,7 @@ pub use tolerance_map::{ToleranceCell, ToleranceMap, sweep};
 
 use crate::margin::{Axis, FailingRun};
 use crate::{Catalogue, ReplayError, StopFlag};
-use fencepost_model::{Hazard, Tolerance};
+use fencepost_model::{Hazard, Tolerance, UnusedValue};
 use fencepost_scenario::{Advice, Scenario};
 use fencepost_sim::Runtime;
 use restore::Goal;
@@ -65,6 +68,9 @@ pub struct AdviceResult {
     pub keeps_lock: Option<HazardResult>,
     /// The expected losses, as far as the user's figures allow an estimate.
     pub losses: Vec<ExpectedLoss>,
+    /// The values of the file that the answer does not rest on. With one that matters, the lock is not known to
+    /// be safe.
+    pub unused: Vec<UnusedValue>,
     pub runs: u64,
     pub stopped: bool,
 }
@@ -149,7 +155,12 @@ impl AdviceResult {
             Headroom::NotAsked => environment_key(row.hazard).is_some(),
             _ => false,
         });
-        (!self.stopped && !is_unknown).then_some(true)
+        (!self.stopped && !is_unknown && self.not_as_given().next().is_none()).then_some(true)
+    }
+
+    /// The values that could change the answer, but were left out or replaced.
+    pub fn not_as_given(&self) -> impl Iterator<Item = &UnusedValue> {
+        self.unused.iter().filter(|unused| unused.matters)
     }
 
     pub fn disagreements(&self) -> impl Iterator<Item = &HazardResult> {
@@ -216,6 +227,8 @@ pub fn advise(
         keeps_lock = Some(HazardResult { remedy: remedy(&kept.row, Some(kept.worst))?, ..kept.row });
     }
     let losses = losses::losses(advice, &rows);
-    let Study { calm, scenario, .. } = study;
-    Ok(AdviceResult { calm, scenario, long_work, rows, keeps_lock, losses, runs, stopped: stop.is_raised() })
+    let Study { calm, scenario, advice: simulated, .. } = study;
+    let (unused, stopped) = (Vec::new(), stop.is_raised());
+    let advised = AdviceResult { calm, scenario, long_work, rows, keeps_lock, losses, unused, runs, stopped };
+    Ok(AdviceResult { unused: unused::unused_values(advice, &simulated.variant, &advised), ..advised })
 }

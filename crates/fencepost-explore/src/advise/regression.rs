@@ -1,7 +1,7 @@
 //! Detects changes of settings that take away required headroom, for continuous integration.
 
 use super::{AdviceResult, HazardResult, Headroom, MeasuredTolerance, amount};
-use fencepost_model::{Hazard, SettingValue};
+use fencepost_model::{Hazard, SettingValue, UnusedValue};
 use fencepost_scenario::{Advice, LeastTolerance};
 use std::collections::BTreeMap;
 
@@ -16,6 +16,8 @@ pub struct HeadroomLoss {
     pub now: MeasuredTolerance,
     /// The 1-based line to blame in the advice file: the changed option, or else the `[floor]` entry.
     pub line: usize,
+    /// The value, if the reason is [`HeadroomLossReason::ValueNotUsed`].
+    pub unused: Option<UnusedValue>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,6 +28,9 @@ pub enum HeadroomLossReason {
     NotEnoughAnyMore,
     /// A healthy holder loses its lock in a shorter outage than `keeps-lock` under `[floor]` allows.
     LosesLock(LeastTolerance),
+    /// A value of the file was not used as given, so no tolerance is certain. The loss is listed under the
+    /// failover if the value describes one, and otherwise under the pause.
+    ValueNotUsed,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +43,7 @@ pub struct OptionDifference {
 }
 
 /// Lists the hazards whose tolerance is below the minimum in `[floor]`, or whose headroom is no longer
-/// sufficient compared with `old`.
+/// sufficient compared with `old`. Also lists each value that was not used as given.
 pub fn headroom_losses(
     advice: &Advice,
     advised: &AdviceResult,
@@ -57,6 +62,7 @@ pub fn headroom_losses(
                 before: before(floor.hazard),
                 now: row.measured,
                 line: line.or(of_floor).unwrap_or(1),
+                unused: None,
             });
         }
     }
@@ -70,6 +76,7 @@ pub fn headroom_losses(
             before: old.and_then(|(_, old)| kept(old)),
             now: kept(advised).unwrap_or(MeasuredTolerance::NotTried),
             line: line.or(advice.line_of("floor.keeps-lock")).unwrap_or(1),
+            unused: None,
         });
     }
     for now in &advised.rows {
@@ -82,9 +89,18 @@ pub fn headroom_losses(
                 before: before(now.hazard),
                 now: now.measured,
                 line: line.unwrap_or(1),
+                unused: None,
             });
         }
     }
+    all.extend(advised.not_as_given().map(|unused| HeadroomLoss {
+        hazard: if unused.key.starts_with("failover.") { Hazard::Failover } else { Hazard::Pause },
+        why: HeadroomLossReason::ValueNotUsed,
+        before: None,
+        now: MeasuredTolerance::NotTried,
+        line: unused.line,
+        unused: Some(unused.clone()),
+    }));
     all
 }
 

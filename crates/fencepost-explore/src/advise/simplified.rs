@@ -1,7 +1,7 @@
 //! Simplified deployments of a lock, whose runs need far fewer messages.
 
 use super::missing::lease_of;
-use fencepost_model::{Descriptor, SettingValue, Settings, Span};
+use fencepost_model::{Descriptor, SettingSpec, SettingValue, Settings, Span};
 use fencepost_scenario::{Advice, Variant};
 
 /// For leases longer than this, servers send heartbeats less often. Otherwise heartbeats would dominate a run
@@ -26,11 +26,14 @@ pub(super) fn on_one_member(advice: &Advice) -> Option<Advice> {
     Some(alone)
 }
 
-/// Moves the variant's settings to the single-server lock `descriptor`, and makes that server sync every
-/// write to disk.
-pub(super) fn without_replicas(variant: &Variant, descriptor: Descriptor) -> Variant {
+/// Removes the replicas, and makes the remaining servers sync every write to disk. A lock that needs replicas
+/// becomes the lock `single`.
+pub(super) fn without_replicas(variant: &Variant, single: Descriptor) -> Variant {
+    let may_lack = |spec: &SettingSpec| spec.name == "replicas" && spec.kind.check(&0.into()).is_ok();
+    let descriptor =
+        if variant.descriptor.settings.iter().any(may_lack) { variant.descriptor } else { single };
     let mut settings = Settings::defaults(descriptor.settings);
-    for spec in descriptor.settings {
+    for spec in descriptor.settings.iter().filter(|spec| !may_lack(spec)) {
         if let Some(value) = variant.settings.get(spec.name) {
             settings.set(spec.name, value.clone());
         }

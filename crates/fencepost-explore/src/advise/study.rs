@@ -266,6 +266,7 @@ impl<'a> Study<'a> {
         });
         let to =
             largest_amount(axis, &[limit, row.user_amount, floor], row.formula.is_some(), self.variant());
+        let to = to.max(row.user_amount.max(floor).unwrap_or(0));
         let slack = self.slack(row);
         let mut all: Vec<u64> =
             row.user_amount.map(|user_amount| amounts(axis, user_amount)).unwrap_or_default();

@@ -171,6 +171,9 @@ fn doubt(row: &StoredRow, is_repeatable: bool) -> Option<Doubt> {
     if row.runs < row.head.seeds.count() {
         return unclear(format!("only {} of {} runs are there", row.runs, row.head.seeds.count()));
     }
+    if let Some(unused) = row.head.unused.first() {
+        return unclear(format!("`{}` could not be used as given", unused.key));
+    }
     if !is_repeatable {
         return unclear("a run did not repeat exactly".to_owned());
     }

@@ -144,13 +144,12 @@ impl Axis {
             // A dying primary loses what it acknowledged but did not replicate yet, so kill it at
             // every message that anybody receives.
             Axis::ReplicationLag => {
-                let Some(primary) = machines(baseline, |role| role == "store").next() else {
-                    return Vec::new();
+                let die = |place, primary| {
+                    [replication_lag(baseline, Span(value)), vec![killed(place, primary)]].concat()
                 };
+                let primaries = || machines(baseline, |role| matches!(role, "store" | "node"));
                 let deliveries = places.points().filter(|place| is_delivery(&place.place.what));
-                let die =
-                    |place| [replication_lag(baseline, Span(value)), vec![killed(place, primary)]].concat();
-                deliveries.map(|place| die(place.placement())).collect()
+                deliveries.flat_map(|place| primaries().map(move |it| die(place.placement(), it))).collect()
             }
             Axis::Ttl | Axis::Renew => Vec::new(),
         }

@@ -192,7 +192,12 @@ impl RemedyTrial<'_> {
             }
         };
         let cells: Result<Vec<HazardOutcome>, String> = hazards.iter().map(outcome).collect();
-        let cells = cells.map_err(ReplayError::Internal)?;
+        let mut cells = cells.map_err(ReplayError::Internal)?;
+        // A value that was not used as given leaves every result in doubt, unless the lock is replaced.
+        let keeps_lock = !matches!(change, RemedyChange::Lock { .. } | RemedyChange::NoLock(_));
+        if keeps_lock && self.advised.not_as_given().next().is_some() {
+            cells.iter_mut().for_each(|cell| cell.doubt = cell.doubt.or(Some(ToleranceDoubt::NotPromised)));
+        }
         let crowd = |count| Contention::of(self.catalogue, advice, &study.calm, count, self.options);
         let (alone, all) = (crowd(1)?, crowd(CROWD)?);
         let cost = |crowd: &Contention<'_>| crowd.cost().map_err(ReplayError::Internal);

@@ -200,6 +200,7 @@ impl StoredRow {
         let parts = self.properties.iter().map(|property| property.opinion.status());
         let parts = parts.chain(self.sights.iter().map(|(_, opinion)| opinion.status()));
         let parts = parts.chain(self.unexpected_in_search().map(|_| RowStatus::Unexpected));
+        let parts = parts.chain(RowStatus::of_unused(&self.head.unused));
         self.status = RowStatus::of(parts, self.crashes, ran_all);
     }
 

@@ -19,12 +19,12 @@
 
 use crate::{Exit, NotRepeated, Partition, RunRequest, Seeds};
 use fencepost_check::measure::Measures;
-use fencepost_model::{Commit, Finding, Gate, Instant, Settings, Span, Standing};
+use fencepost_model::{Commit, Finding, Gate, Instant, Settings, Span, Standing, UnusedValue};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
 
 /// The version of all files in a folder of the store. Format 1 has only one of the keys `ground` and
-/// `runtime`, and no `unasked`. Format 2 has no search, no sizes of faults and no `story.html`.
+/// `runtime`, and no `unasked`. Format 2 has no search, no sizes of faults, no `unused` and no `story.html`.
 pub const STORE_FORMAT: u32 = 3;
 
 /// The file `run.json`, which says what was run.
@@ -117,6 +117,9 @@ pub struct RowHead {
     /// The properties that are judged, in the order in which tables show them.
     pub properties: Vec<String>,
     pub expect: StoredExpect,
+    /// The values of the file that matter, but are not used as given. They make the result unclear.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unused: Vec<UnusedValue>,
 }
 
 /// The scenario's expectations for one variant.

@@ -87,6 +87,7 @@ fn row_of(
         seeds: Seeds::of(&chosen.scenario, asked.seeds),
         expect: StoredExpect { ask: asked.ask, ..expected_of(chosen, variant, &judged) },
         properties: judged,
+        unused: variant.unused.iter().filter(|unused| unused.matters).cloned().collect(),
     }
 }
 

@@ -59,7 +59,10 @@ pub fn annotations(
     file: Option<&str>,
 ) -> String {
     let annotation = |shortfall: &HeadroomLoss| {
-        let title = format!("headroom for {} falls", name(shortfall));
+        let title = match &shortfall.unused {
+            Some(unused) => format!("{} is not used as given", unused.key),
+            None => format!("headroom for {} falls", name(shortfall)),
+        };
         annotation_at("error", file, shortfall.line, &title, &sentence(advice, old, shortfall))
     };
     shortfalls.iter().map(annotation).collect()
@@ -86,6 +89,9 @@ fn sentence(advice: &Advice, old: Option<&Advice>, shortfall: &HeadroomLoss) -> 
             }
         },
         HeadroomLossReason::NotEnoughAnyMore => ", which is not enough any more".to_owned(),
+        HeadroomLossReason::ValueNotUsed => {
+            return shortfall.unused.iter().map(ToString::to_string).collect();
+        }
     };
     format!("{what}{} {moved}{why}", tolerance_label(shortfall))
 }
@@ -140,7 +146,7 @@ pub fn markdown(
         None => "| hazard | tolerated | yours | headroom | floor |\n|---|---|---|---|---|\n",
     };
     for (word, row) in named_rows(advised) {
-        let has_failed = shortfalls.iter().any(|shortfall| name(shortfall) == word);
+        let has_failed = shortfalls.iter().any(|it| it.unused.is_none() && name(it) == word);
         let name = if has_failed { format!("**{word}**") } else { word.to_owned() };
         let before = old.map(|(_, old)| named_rows(old).find(|(known, _)| *known == word));
         let before = before.map(|before| before.map_or_else(|| "-".to_owned(), |(_, row)| tolerance(row)));
@@ -153,9 +159,15 @@ pub fn markdown(
         let sentence = sentence(advice, old.map(|(advice, _)| advice), shortfall);
         let _ = writeln!(text, "\n{}", escape_markdown(&sentence));
     }
+    for (cause, how_long) in super::overlap::causes(advice, advised) {
+        let _ = writeln!(text, "\nTwo holders ({cause}): {}.", escape_markdown(&how_long));
+    }
     for Suggestion { code, reason } in suggestions(advice, advised).iter().filter(|_| !shortfalls.is_empty())
     {
         let _ = writeln!(text, "\n```\n{code}\n```\n\n{}", escape_markdown(reason));
+    }
+    for sentence in crate::unused::without_effect(&advised.unused) {
+        let _ = writeln!(text, "\n{}.", escape_markdown(&sentence));
     }
     if shortfalls.is_empty() {
         let covered = covered(advice, old.is_some());

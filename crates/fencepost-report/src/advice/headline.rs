@@ -91,6 +91,10 @@ fn lost_lock(advised: &AdviceResult) -> Option<String> {
 
 /// Says what is missing to call the lock safe; `None` if nothing is.
 fn unknown_reason(advice: &Advice, advised: &AdviceResult) -> Option<String> {
+    let unused: Vec<String> = advised.not_as_given().map(|unused| format!("`{}`", unused.key)).collect();
+    if !unused.is_empty() {
+        return Some(format!("{} could not be used as given", list(unused)));
+    }
     if advised.rows.iter().any(|row| matches!(row.headroom, Headroom::NotKnown(_))) {
         let missing =
             list(missing_keys(advice, advised).iter().map(|question| format!("`{}`", question.key)));

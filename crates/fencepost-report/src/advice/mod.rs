@@ -5,6 +5,7 @@ mod gate;
 mod headline;
 mod loss;
 mod map;
+mod overlap;
 mod page;
 mod words;
 
@@ -14,7 +15,7 @@ use fencepost_explore::advise::{
     AdviceResult, Agreement, HazardResult, Headroom, MeasuredTolerance, Proposal, amount,
 };
 use fencepost_explore::margin::Axis;
-use fencepost_model::{Hazard, Span, ToleratedAmount, property_name};
+use fencepost_model::{Hazard, Span, ToleratedAmount, UnusedValue, property_name};
 use fencepost_scenario::{Advice, TimeSample};
 use serde_json::{Value, json};
 use std::fmt::Write;
@@ -41,7 +42,9 @@ pub fn describe(advice: &Advice, advised: &AdviceResult) -> String {
             format!("For `{}`, formula and search differ; the table shows the worse value.", row.hazard);
         let _ = writeln!(text, "  {}", hanging(&sentence, 2));
     }
+    text += &not_as_given(advice, advised);
     if !advised.stopped {
+        text += &overlap::describe(advice, advised);
         text += &missing_keys_text(advice, advised);
         text += &changes::describe(advice, advised);
     }
@@ -90,6 +93,18 @@ fn table(advised: &AdviceResult) -> String {
     text
 }
 
+/// Lists the values that could change the answer, but were left out or replaced. Empty if there are none.
+fn not_as_given(advice: &Advice, advised: &AdviceResult) -> String {
+    let line =
+        |unused: &UnusedValue| format!("  - {}\n", hanging(&format!("line {}: {unused}", unused.line), 4));
+    let lines: String = advised.not_as_given().map(line).collect();
+    if lines.is_empty() {
+        lines
+    } else {
+        format!("\nWhat this answer leaves out of {}\n{lines}", advice.path)
+    }
+}
+
 /// Lists, with examples, the keys that the advice file lacks. Empty if it lacks none.
 fn missing_keys_text(advice: &Advice, advised: &AdviceResult) -> String {
     let questions = headline::missing_keys(advice, advised);
@@ -115,7 +130,9 @@ fn assumptions(advice: &Advice, advised: &AdviceResult) -> String {
     lines.extend(advice.assumed_units());
     lines.extend(advised.calm.assumed.iter().cloned());
     lines.extend(data_during_outage(advised).filter(|_| !advice.variant.is_semaphore()));
-    for line in lines.into_iter().chain(log_summaries(advice)) {
+    lines.extend(log_summaries(advice));
+    lines.extend(crate::unused::without_effect(&advised.unused));
+    for line in lines {
         let _ = writeln!(text, "  - {}", hanging(&line, 4));
     }
     text
@@ -144,7 +161,8 @@ fn usage(advice: &Advice, advised: &AdviceResult) -> String {
         || "held for an unknown time".to_owned(),
         |hold| format!("held for up to {}", words::exact(hold)),
     );
-    let obeys = if advice.obeys_deadline { ", the owner stops at its deadline" } else { "" };
+    let stops = advice.obeys_deadline && advice.variant.features().deadline;
+    let obeys = if stops { ", the owner stops at its deadline" } else { "" };
     format!("{held}, round trips of up to {}{obeys}", calm.round_trip)
 }
 
@@ -300,6 +318,8 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
         "hold": advised.calm.hold,
         "round-trip": advised.calm.round_trip,
         "assumed": ([advised.calm.assumed.clone(), advice.assumed_units()].concat()),
+        "unused": advised.unused,
+        "two-holders": advised.two_holders(advice).iter().map(|it| json!({ "hazard": it.hazard, "up-to": it.longest })).collect::<Vec<_>>(),
         "hazards": rows.collect::<Vec<_>>(),
         "keeps-lock": advised.keeps_lock.as_ref().map(|row| json!({
             "stands": tolerance(row),

@@ -2,7 +2,8 @@
 
 use super::words::{KEEPS_LOCK, KEEPS_LOCK_MEANING};
 use super::{
-    changes, gate, headline, headroom, log_summaries, loss, map, named_rows, notes, tolerance, usage, words,
+    changes, gate, headline, headroom, log_summaries, loss, map, named_rows, notes, overlap, tolerance,
+    usage, words,
 };
 use crate::page::{document, format};
 use crate::replay::{first_screen, narrative_of};
@@ -28,10 +29,19 @@ pub struct PageExtras<'a> {
 
 pub fn page(advice: &Advice, advised: &AdviceResult, extras: &PageExtras<'_>) -> String {
     let title = advice.title.as_deref().unwrap_or(&advice.variant.name);
+    let two_holders = overlap::causes(advice, advised);
     let body = html! {
         main.story {
             (head(advice, advised, title))
             (headrooms(advised))
+            @if advised.not_as_given().next().is_some() { section #unused {
+                h2 { "What this answer leaves out" }
+                ul { @for unused in advised.not_as_given() { li { "Line " (unused.line) ": " (unused) } } }
+            } }
+            @if !two_holders.is_empty() { section #overlap {
+                h2 { (overlap::HEADING) }
+                dl.words { @for (name, text) in &two_holders { dt { (name) } dd { (text) } } }
+            } }
             (next_steps(advice, advised))
             @if let Some((replayed, path)) = &extras.story { section #story {
                 h2 { "How it breaks" } (story(advised, replayed, path))
@@ -191,6 +201,7 @@ fn modelled(advice: &Advice, advised: &AdviceResult) -> Markup {
             "The lock and its servers are models, with your settings. This page is about these settings, not about "
             "bugs in the code of a library. The lock is " (usage(advice, advised)) "."
             @for assumed in advised.calm.assumed.iter().chain(&advice.assumed_units()).chain(&log_summaries(advice)) { " " (format::capitalised(assumed)) "." }
+            @for sentence in crate::unused::without_effect(&advised.unused) { " " (sentence) "." }
         }
         dl.words {
             dt { (descriptor.name) } dd { (format::sentence(descriptor.about)) " Left out: " (descriptor.not_modelled) "." }

@@ -66,6 +66,13 @@ pub(super) fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFin
             format!("none of {} saw it, so what held may have held for want of it", counted(row.runs, "run"));
         finding(row, sight, RowStatus::Unclear, format!("no run saw {sight}"), text, None)
     }));
+    all.extend(row.head.unused.iter().map(|unused| {
+        let title = format!("{} is not used as given", unused.key);
+        CiFinding {
+            line: unused.line,
+            ..finding(row, &unused.key, RowStatus::Unclear, title, unused.why.clone(), None)
+        }
+    }));
     all
 }
 

@@ -79,6 +79,9 @@ fn cases(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<TestCase> {
         };
         cases.push(case(row, &format!("sometimes {sight}"), status));
     }
+    for finding in row.head.unused.iter().filter_map(|unused| finding(&unused.key)) {
+        cases.push(case(row, &format!("value of {}", finding.what), failed(finding)));
+    }
     cases
 }
 

@@ -51,6 +51,7 @@ fn head() -> Head {
             commit: Commit::AtOnce,
             provider: None,
             use_case: None,
+            unused: Vec::new(),
             seeds: Seeds::first(8),
             properties: property_name::PROPERTIES.iter().map(|(name, _)| (*name).to_owned()).collect(),
             expect: StoredExpect {

@@ -30,6 +30,7 @@ fn row(variant: &str, broken: &[(&'static str, u64)]) -> Row {
         status: RowStatus::Ok,
         opinions: broken.iter().map(|_| PropertyResult::Expected).collect(),
         sights: Vec::new(),
+        unused: Vec::new(),
         tally,
     }
 }

@@ -38,6 +38,11 @@ fn of_row(row: &Row) -> String {
         let (mark, words) = (paint(UNCLEAR, "UNCLEAR"), unseen.join(", "));
         text += &format!("\n{mark} {}/{}: this never happened: {words}\n", row.scenario, row.variant);
     }
+    for unused in row.unused.iter().filter(|unused| unused.matters) {
+        let mark = paint(UNCLEAR, "UNCLEAR");
+        text += &format!("\n{mark} {}/{}: {}:{}\n", row.scenario, row.variant, row.path, unused.line);
+        text += &wrapped("  ", "  ", &unused.to_string(), TEXT);
+    }
     text
 }
 

@@ -6,6 +6,7 @@
 
 mod environment;
 mod floor;
+mod replicas;
 mod sample;
 
 pub use environment::{ClockFigures, Environment, FailoverFigures, HoldFigures};
@@ -14,8 +15,8 @@ pub use sample::{LogSource, TimeSample};
 
 use crate::preset::{bare_number, library_unit};
 use crate::section::Section;
-use crate::{Diagnostics, Variant, Vocabulary, keys, toml_text, variants, words};
-use fencepost_model::{Settings, Span, UseCase};
+use crate::{Diagnostics, Variant, Vocabulary, keys, toml_text, unused, variants, words};
+use fencepost_model::{SettingValue, Settings, Span, UseCase};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use toml::de::{DeTable, DeValue};
@@ -40,6 +41,8 @@ pub struct Advice {
     pub floor: Vec<RequiredTolerance>,
     /// The outage in which a healthy holder must keep its lock: `keeps-lock` under `[floor]`.
     pub keeps_lock_floor: Option<LeastTolerance>,
+    /// The option or setting that gives the store a replica because the file states `failover.lag`.
+    pub implied: Option<(&'static str, SettingValue)>,
     pub text: String,
     /// The 1-based line of each key, by its dotted path: see [`Advice::line_of`].
     pub lines: BTreeMap<String, usize>,
@@ -55,6 +58,12 @@ impl Advice {
     /// Whether the file gives this setting under `settings`, rather than by a preset or a default.
     pub fn overrides(&self, setting: &str) -> bool {
         self.line_of(&format!("settings.{setting}")).is_some()
+    }
+
+    /// Whether the file says if the store has replicas.
+    pub fn states_replicas(&self) -> bool {
+        let is_stated = |key: &str| self.line_of(&format!("lock.{key}")).is_some() || self.overrides(key);
+        is_stated("replicas") || is_stated("replication")
     }
 
     /// Says for each option that the file gives as a bare number in which unit it was read.
@@ -108,7 +117,7 @@ pub fn parse_advice(
     let floor = floor.map(|section| floor::floor(&section, found)).unwrap_or_default();
     let Some(variant) = variant.filter(|_| errors.is_empty()) else { return Err(errors.sorted()) };
     let use_case = if variant.is_semaphore() { Some(UseCase::Pool) } else { use_case };
-    Ok(Advice {
+    let mut advice = Advice {
         path: path.to_owned(),
         title,
         variant,
@@ -118,9 +127,14 @@ pub fn parse_advice(
         environment,
         floor,
         keeps_lock_floor,
+        implied: None,
         text: text.to_owned(),
         lines: key_lines(text, "", document.get_ref()),
-    })
+    };
+    advice.implied = replicas::imply(&mut advice, vocabulary);
+    let line_of = |setting: &str| advice.line_of(&format!("settings.{setting}"));
+    advice.variant.unused = unused::of_lock(&advice.variant, vocabulary, text, &line_of);
+    Ok(advice)
 }
 
 /// The line of every key in a table and its subtables, by dotted path. Each path begins with `prefix`.

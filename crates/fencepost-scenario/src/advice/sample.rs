@@ -36,6 +36,8 @@ pub struct LogSource {
     /// The first few unreadable lines: their 1-based numbers, counted across all files, and their truncated
     /// text.
     pub examples: Vec<(usize, String)>,
+    /// The keys for lists, `unit` and `column`, if no file needed them.
+    pub unused_keys: Vec<&'static str>,
 }
 
 pub(super) fn sample(name: &str, section: &Section<'_>, errors: &mut Diagnostics) -> Option<TimeSample> {
@@ -89,6 +91,8 @@ pub(super) fn pauses(
         let message = format!("`over` is not needed: the log covers {covers} by its stamps");
         errors.add("exclusive-keys", section.key_span("over"), message, "beside `from`", "take it away");
     }
+    let needs = [("unit", sources.needs_unit), ("column", !sources.lists.is_empty())];
+    let unused_keys = needs.into_iter().filter(|(_, is_needed)| !is_needed).map(|(key, _)| key).collect();
     // A list has only the times of pauses, so `over` may be longer than they cover.
     let listed = sources.lists.iter().filter_map(|list| list.covered_time).max();
     for list in sources.lists {
@@ -107,8 +111,12 @@ pub(super) fn pauses(
         errors.add("no-pauses", from.span(), message, label, help);
         return None;
     }
-    let from =
-        LogSource { file: names, unreadable_lines: log.unreadable_lines, examples: log.examples.clone() };
+    let from = LogSource {
+        file: names,
+        unreadable_lines: log.unreadable_lines,
+        examples: log.examples.clone(),
+        unused_keys,
+    };
     Some(TimeSample { over: log.covered_time.or(over).or(listed), from: Some(from), ..of_log(&log) })
 }
 
@@ -145,6 +153,8 @@ struct Sources {
     /// The parts of a log, joined, because an entry may continue in the next part.
     log: Vec<u8>,
     lists: Vec<GcLog>,
+    /// Whether a list cannot be read without `unit`.
+    needs_unit: bool,
 }
 
 fn read_all(
@@ -168,7 +178,11 @@ fn read_all(
         };
         let list = if is_gc_log(&part) { Ok(None) } else { parse_pause_list(&part, options) };
         match list {
-            Ok(Some(list)) => sources.lists.push(list),
+            Ok(Some(list)) => {
+                let without_unit = || parse_pause_list(&part, PauseListOptions { unit: None, ..options });
+                sources.needs_unit |= options.unit.is_some() && without_unit().is_err();
+                sources.lists.push(list);
+            }
             Ok(None) => {
                 let is_torn = sources.log.last().is_some_and(|last| *last != b'\n');
                 sources.log.extend(is_torn.then_some(b'\n'));

@@ -11,13 +11,13 @@ use fencepost_scenario::Vocabulary;
 pub fn vocabulary() -> Vocabulary {
     Vocabulary {
         systems: vec![trivial("none"), trivial("always"), trivial("never"), redis(), cluster()],
-        lock_lists: Vec::new(),
         workloads: vec![
             WorkloadSpec { name: "register", about: "read, work, write" },
             WorkloadSpec { name: "idle", about: "does nothing" },
         ],
         presets: vec![LIBRARY],
         properties: property_name::PROPERTIES.iter().map(|(name, _)| *name).collect(),
+        ..Vocabulary::default()
     }
 }
 

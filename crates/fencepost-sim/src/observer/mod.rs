@@ -17,7 +17,7 @@ use crate::fault::trigger_of;
 use crate::machine::Machines;
 use crate::server::Requester;
 use crate::system::{Projection, TenureChange};
-use fencepost_check::Rules;
+use fencepost_check::{NodeRoles, Rules};
 use fencepost_model::{
     BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, LogChange, Mono, OwnerId, Plan, ProcessId,
     Roster, Span, StoreEvent, TenureEvent, TenureId, TriggerEvent,
@@ -75,7 +75,7 @@ impl Observer {
         roster: &Roster,
         plan: &Plan,
     ) -> Observer {
-        tenures.begin(roster.owners.len(), rules.quorum);
+        tenures.begin(roster.owners.len(), NodeRoles::of(rules));
         Observer {
             log,
             tenures,
@@ -131,7 +131,7 @@ impl Observer {
     pub fn emit_store(&mut self, moment: Moment<'_>, event: StoreEvent) {
         match event {
             StoreEvent::Promoted { node } => {
-                self.tenures.roles.promoted = Some(node);
+                self.tenures.roles.promote(node);
                 self.leader = Some(node);
             }
             StoreEvent::Log { node, change: LogChange::Elected { .. } } => self.leader = Some(node),

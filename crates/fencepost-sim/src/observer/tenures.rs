@@ -108,9 +108,9 @@ pub(crate) struct Tenures {
 }
 
 impl Tenures {
-    pub fn begin(&mut self, owners: usize, quorum: usize) {
+    pub fn begin(&mut self, owners: usize, roles: NodeRoles) {
         self.attempts.resize_with(owners, Attempts::default);
-        self.roles = NodeRoles::new(quorum);
+        self.roles = roles;
     }
 
     pub fn clear(&mut self) {
@@ -136,7 +136,8 @@ impl Tenures {
     /// The tenure that a successful acquire obtained. If retries created several, picks the one stored on the
     /// most nodes, then the newest. The newest alone could stem from a delayed message of an earlier try.
     pub fn tenure_won(&mut self, tag: OpTag) -> TenureId {
-        let copies = |tenure: &TenureId| self.tenures[tenure.index()].promises.nodes_with_state();
+        let copies =
+            |tenure: &TenureId| self.tenures[tenure.index()].promises.votes(self.roles, |it| it.kept);
         let won = self
             .tenures_of(tag)
             .reduce(|newer, older| if copies(&older) > copies(&newer) { older } else { newer });
@@ -173,7 +174,7 @@ impl Tenures {
             self.tenures_of(created_by).find(has)
         };
         let kept = newest(&|promise| promise.node == node && promise.kept);
-        let taken_over = || newest(&|promise| self.roles.is_one_enough && promise.kept);
+        let taken_over = || newest(&|promise| promise.kept && self.roles.share_a_copy(node, promise.node));
         let had = || newest(&|promise| promise.node == node);
         kept.or_else(taken_over).or_else(had).unwrap_or_else(|| self.tenure_of(created_by))
     }
@@ -336,7 +337,7 @@ mod tests {
 
     fn tenures() -> Tenures {
         let mut tenures = Tenures::default();
-        tenures.begin(1, 2);
+        tenures.begin(1, NodeRoles::new(2));
         tenures
     }
 

@@ -133,7 +133,7 @@ impl<'a> AdviseCommand<'a> {
                 if let Some(map) = &map {
                     print(&format!("\n{}\n", report::map(map)));
                 }
-                if is_checked || !advice.floor.is_empty() {
+                if is_checked || !advice.floor.is_empty() || advice.keeps_lock_floor.is_some() {
                     print(&report::verdict(advice, old, &shortfalls));
                 }
                 if let Some(path) = &path {

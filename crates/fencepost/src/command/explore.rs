@@ -110,13 +110,13 @@ pub(crate) enum Points {
 pub(crate) fn explore(catalogue: &Catalogue, args: &ExploreArgs, supervision: &Supervision) -> Outcome {
     let runtime = args.common.runtime()?;
     let request = RunRequest { what: args.what.clone(), lock: args.lock.clone(), scenario: None };
-    let selection = select(catalogue, &request)?;
+    let (selection, mut exit) = select(catalogue, &request)?;
     if args.strategy == StrategyArg::Random && args.budget.is_none() && args.runs.is_none() && !args.first {
         let help = "add `--for 1m`, `--runs 100000`, `--first` or `--strategy systematic`";
         return Err(Refused::bad("a random search has no end of its own", help).into());
     }
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
-    let (stop, mut exit) = (supervision.stop_on_ctrl_c(), Exit::AsExpected);
+    let stop = supervision.stop_on_ctrl_c();
     for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
         let target = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
         let resumes = supervision.is_restart() || !args.anew;

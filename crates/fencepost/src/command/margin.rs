@@ -66,7 +66,7 @@ pub(crate) struct MarginArgs {
 pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Supervision) -> Outcome {
     let runtime = args.common.runtime()?;
     let request = RunRequest { what: vec![args.scenario.clone()], lock: args.lock.clone(), scenario: None };
-    let selection = select(catalogue, &request)?;
+    let (selection, exit) = select(catalogue, &request)?;
     let axis = axis(&args.axis)?;
     let properties = properties(catalogue, args)?;
     let stop = supervision.stop_on_ctrl_c();
@@ -75,7 +75,7 @@ pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Sup
         let command = MarginCommand { catalogue, args, axis, properties: &properties, stop: &stop };
         command.measure(&target)?;
     }
-    Ok(if stop.is_raised() { Exit::Stopped } else { Exit::AsExpected })
+    Ok(if stop.is_raised() { Exit::Stopped } else { exit })
 }
 
 struct MarginCommand<'a> {

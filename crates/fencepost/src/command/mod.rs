@@ -184,11 +184,20 @@ pub(crate) fn index(catalogue: &Catalogue) -> Result<ScenarioIndex, Refused> {
     ScenarioIndex::open(catalogue, Path::new(SCENARIO_FOLDER))
 }
 
-/// Finds the requested scenarios, and prints a note for each that replaces a built-in one.
-fn select(catalogue: &Catalogue, request: &RunRequest) -> Result<Selection, Refused> {
-    select_with(Selection::resolve, catalogue, request)
+/// Finds the requested scenarios for a search, and names the values that it will not use. The exit code is the
+/// best one that the search can still have.
+fn select(catalogue: &Catalogue, request: &RunRequest) -> Result<(Selection, Exit), Refused> {
+    let selection = select_with(Selection::resolve, catalogue, request)?;
+    let own = selection.variants().filter(|(scenario, _)| !catalogue.is_shipped_scenario(scenario));
+    let unused: Vec<_> = own
+        .flat_map(|(scenario, variant)| variant.unused.iter().map(|it| (&*scenario.path, &*variant.name, it)))
+        .collect();
+    let exit = if unused.iter().any(|(.., it)| it.matters) { Exit::Unclear } else { Exit::AsExpected };
+    print_stderr(&fencepost_report::unused::notes(unused));
+    Ok((selection, exit))
 }
 
+/// Finds the requested scenarios, and prints a note for each that replaces a built-in one.
 fn select_with(
     resolve: fn(&Catalogue, &ScenarioIndex, &RunRequest) -> Result<Selection, Refused>,
     catalogue: &Catalogue,

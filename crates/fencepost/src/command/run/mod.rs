@@ -23,7 +23,9 @@ use fencepost_explore::{
     Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, Selection, StopFlag, Summary, SweepOptions,
     find_fatal_run, sweep_and_store,
 };
+use fencepost_model::UnusedValue;
 use fencepost_report::page::LoadedRun;
+use fencepost_report::unused::notes as unused_notes;
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
 use storage::Storage;
 use time_taken::TimeTaken;
@@ -148,6 +150,7 @@ impl PreparedRun {
         let mut table =
             SweepReport::new(verbosity(&self.args)).with_titles(&self.selection).asking(self.args.ask);
         let (mut rows, mut not_repeated, mut taken) = (Vec::new(), Vec::new(), TimeTaken::default());
+        let mut unused = Vec::new();
         let mut notes = std::collections::BTreeSet::new();
         let progress = Progress::start(!self.args.quiet);
         let summary = sweep_and_store(catalogue, &self.selection, self.options, stop, store, &mut |event| {
@@ -156,6 +159,7 @@ impl PreparedRun {
                 RunEvent::Row(row) => {
                     taken.add(row, &self.selection);
                     notes.extend(self.unasked_notes(row));
+                    unused.extend(self.without_effect(catalogue, row));
                     if self.wants_rows() || self.options.measure {
                         rows.push((**row).clone());
                     }
@@ -180,6 +184,7 @@ impl PreparedRun {
         });
         let took = progress.finish();
         notes.iter().for_each(|note| print_stderr(note));
+        print_stderr(&unused_notes(unused.iter().map(|(path, variant, it)| (&**path, &**variant, it))));
         if !self.args.quiet && !self.args.grid {
             print_stderr(&taken.describe(&self.args, self.options.threads(), &summary, took));
         }
@@ -201,6 +206,17 @@ impl PreparedRun {
         };
         let newer = broken.filter(|it| !fencepost_model::property_name::ON_REQUEST.contains(&it.property));
         newer.map(|it| note(it.property)).collect()
+    }
+
+    /// The values without an effect on this row, each with its file and variant. Shipped scenarios run many locks
+    /// under the same faults on purpose, so theirs are named only with `--verbose`.
+    fn without_effect(&self, catalogue: &Catalogue, row: &Row) -> Vec<(String, String, UnusedValue)> {
+        let is_own = || {
+            let chosen = self.selection.scenarios.iter().find(|chosen| chosen.scenario.id == row.scenario);
+            chosen.is_some_and(|chosen| !catalogue.is_shipped_scenario(&chosen.scenario))
+        };
+        let named = row.unused.iter().filter(|it| !it.matters && (self.args.verbose || is_own()));
+        named.map(|it| (row.path.clone(), row.variant.clone(), it.clone())).collect()
     }
 
     fn wants_rows(&self) -> bool {

@@ -1,0 +1,165 @@
+//! Finds the values of a file that its results do not rest on.
+//!
+//! A lock says which of its settings it ignores or replaces. For a preset, `options` finds that out by trying
+//! other values. Only values that the file states are listed.
+
+mod options;
+
+use crate::section::Value;
+use crate::{Scenario, Variant, Vocabulary, words};
+use fencepost_model::{UnusedValue, UseCase};
+use toml::de::DeTable;
+
+/// A parsed file, for looking up which keys it states.
+#[derive(Clone, Copy)]
+pub(crate) struct Document<'a> {
+    pub(crate) table: &'a DeTable<'a>,
+    pub(crate) text: &'a str,
+}
+
+impl<'a> Document<'a> {
+    fn get(self, path: &[&str]) -> Option<&'a Value<'a>> {
+        let (first, rest) = path.split_first()?;
+        rest.iter().try_fold(self.table.get(*first)?, |value, key| value.get_ref().get(*key))
+    }
+
+    fn has(self, path: &[&str]) -> bool {
+        self.get(path).is_some()
+    }
+
+    /// The line of the value under this path; `None` if the file does not state it.
+    pub(crate) fn line(self, path: &[&str]) -> Option<usize> {
+        Some(words::line_at(self.text, self.get(path)?.span().start))
+    }
+
+    fn keys(self, path: &[&str]) -> impl Iterator<Item = &'a str> + use<'a> {
+        let table = self.get(path).and_then(|value| value.get_ref().as_table());
+        table.into_iter().flat_map(|table| table.keys()).map(|key| key.get_ref().as_ref())
+    }
+}
+
+/// The unused options and settings of a variant. `line_of` finds the line on which the file states a setting.
+pub(crate) fn of_lock(
+    variant: &Variant,
+    vocabulary: &Vocabulary,
+    text: &str,
+    line_of: &dyn Fn(&str) -> Option<usize>,
+) -> Vec<UnusedValue> {
+    let mut all = options::unused(variant, vocabulary, text, &|setting| line_of(setting).is_some());
+    let of_settings = vocabulary.unused_of(variant.descriptor.name, &variant.settings);
+    all.extend(
+        of_settings
+            .into_iter()
+            .filter_map(|unused| Some((line_of(&unused.key)?, unused)))
+            .map(|(line, unused)| unused.at_line(line)),
+    );
+    all
+}
+
+/// Fills in [`Variant::unused`] for each variant of a scenario.
+pub(crate) fn mark(scenario: &mut Scenario, file: Document<'_>, vocabulary: &Vocabulary) {
+    let is_listed = |name: &str| {
+        let locks = file.get(&["locks"]).and_then(|locks| locks.get_ref().as_array());
+        locks.is_some_and(|locks| locks.iter().any(|lock| lock.get_ref().as_str() == Some(name)))
+    };
+    let inherits = |name: &str| match file.has(&["variant", name]) {
+        true => !file.has(&["variant", name, "lock"]),
+        false => is_listed(name) && !file.has(&["lock"]),
+    };
+    let takes = |variant: &Variant, key: &str| {
+        inherits(&variant.name) && !file.has(&["variant", &variant.name, "settings", key])
+    };
+    let taken: Vec<&str> =
+        file.keys(&["settings"]).filter(|key| scenario.variants.iter().any(|it| takes(it, key))).collect();
+    let of_variant = |variant: &Variant| {
+        let (name, inherits) = (variant.name.as_str(), inherits(&variant.name));
+        let own = |key: &str| file.line(&["variant", name, "settings", key]);
+        let line_of = |key: &str| own(key).or_else(|| file.line(&["settings", key]).filter(|_| inherits));
+        let mut all = of_lock(variant, vocabulary, file.text, &line_of);
+        for key in file.keys(&["settings"]).filter(|key| variant.settings.get(key).is_some()) {
+            let why = match (inherits, file.has(&["variant", name, "settings", key])) {
+                (false, false) => "the `settings` at the top are only for variants that name no lock",
+                (true, true) if !taken.contains(&key) => "every variant has its own",
+                _ => continue,
+            };
+            all.extend(
+                file.line(&["settings", key]).map(|line| UnusedValue::without_effect(key, why).at_line(line)),
+            );
+        }
+        all.extend(of_work(scenario, variant, file));
+        all.sort_by_key(|unused| unused.line);
+        all
+    };
+    let all: Vec<Vec<UnusedValue>> = scenario.variants.iter().map(of_variant).collect();
+    scenario.variants.iter_mut().zip(all).for_each(|(variant, unused)| variant.unused = unused);
+}
+
+/// The keys outside the lock's settings that mean nothing for this lock or this workload.
+fn of_work(scenario: &Scenario, variant: &Variant, file: Document<'_>) -> Vec<UnusedValue> {
+    let (work, features) = (variant.workload(&scenario.draft.workload), variant.features());
+    let of_workload = |key: &'static str| {
+        let line = file.line(&["variant", &variant.name, "workload", key]);
+        (key, line.or_else(|| file.line(&["workload", key])))
+    };
+    let of_variant = |key: &'static str| (key, file.line(&["variant", &variant.name, key]));
+    let touches_no_data = work.use_case() == Some(UseCase::Pool) && !work.has_readers();
+    let has_bounds = (variant.descriptor.bounds)(&variant.settings).is_some();
+    let no_data = "the workload `pool` reads and writes nothing";
+    let rules = [
+        (work.takes < 2, of_workload("ordered"), "no owner `takes` several locks"),
+        (!features.deadline, of_workload("obeys-deadline"), "the lock tells its owner no deadline"),
+        (touches_no_data, of_workload("resource-timeout"), no_data),
+        (touches_no_data, of_variant("gate"), no_data),
+        (touches_no_data, of_variant("provider"), no_data),
+        (
+            has_bounds,
+            ("progress-bound", file.line(&["progress-bound"])),
+            "the lock has time limits of its own",
+        ),
+    ];
+    let applying = rules.into_iter().filter(|(applies, ..)| *applies);
+    applying
+        .filter_map(|(_, (key, line), why)| Some(UnusedValue::without_effect(key, why).at_line(line?)))
+        .collect()
+}
+
+/// The lines of the keys whose effect only runs can show.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct RunKeyLines {
+    faults: Vec<usize>,
+    sync: Option<usize>,
+}
+
+impl RunKeyLines {
+    pub(crate) fn of(file: Document<'_>) -> RunKeyLines {
+        let faults = file.get(&["fault"]).and_then(|faults| faults.get_ref().as_array());
+        let (mut line, mut counted) = (1, 0);
+        let line_of = |fault: &Value<'_>| {
+            let start = fault.span().start.max(counted);
+            line += words::line_at(&file.text[counted..], start - counted) - 1;
+            counted = start;
+            line
+        };
+        let faults = faults.into_iter().flat_map(|faults| faults.iter()).map(line_of).collect();
+        RunKeyLines { faults, sync: file.line(&["disk", "sync"]) }
+    }
+}
+
+impl Scenario {
+    /// The values that had no effect in some runs of a variant. `has_fired` says whether the fault at this
+    /// 1-based place in the file took effect in any of them, and `has_synced` whether any disk was synced.
+    pub fn unused_in_runs(&self, has_fired: &dyn Fn(usize) -> bool, has_synced: bool) -> Vec<UnusedValue> {
+        let faults = self.draft.faults.iter().zip(&self.run_key_lines.faults);
+        let why = match self.within_claims {
+            true => "it hit nothing in these runs, or is outside the claims",
+            false => "it hit nothing in these runs",
+        };
+        let idle = faults.filter(|(fault, _)| !has_fired(fault.place));
+        let idle =
+            idle.map(|(fault, line)| UnusedValue::without_effect(fault.what.word(), why).at_line(*line));
+        let sync = self.run_key_lines.sync.filter(|_| !has_synced);
+        let sync =
+            sync.map(|line| UnusedValue::without_effect("sync", "no server syncs its disk").at_line(line));
+        sync.into_iter().chain(idle).collect()
+    }
+}

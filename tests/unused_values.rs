@@ -1,0 +1,163 @@
+//! Tests that a value is used as given, or that the result says so and is no pass. `every_key` tries all keys;
+//! these tests check the answers.
+
+use crate::support::advice::{Advised, THOROUGH};
+use crate::support::{TempProject, parse_scenario, run_plan};
+use fencepost::StopFlag;
+use fencepost::advise::{AdviseOptions, HeadroomLossReason, PlaceSample};
+use fencepost_model::property_name::EXCLUSIVE_BELIEF;
+use fencepost_model::{Evidence, Hazard, Span};
+
+/// Advice for a lock in a mild environment, with these figures for a failover.
+fn advised(lock: &str, failover: &str) -> Advised {
+    let environment = "pause.max = '200ms'\nunreachable.max = '200ms'\nclock.step = '50ms'\nholds.max = '1s'";
+    let file = format!(
+        "{lock}\n[environment]\n{environment}\nfailover = {{ {failover} }}\n[floor]\npause = '300ms'"
+    );
+    let options = AdviseOptions { places: PlaceSample::Some { nth: 8, from: 0 }, ..THOROUGH };
+    Advised::with(&file, options, &StopFlag::new())
+}
+
+const RESTART: &str = "detect = '1s'";
+const LAG: &str = "detect = '1s', lag = '50ms'";
+
+#[test]
+fn a_late_keep_alive_of_etcd_leaves_little_room_for_a_pause() {
+    let with = |settings: &str| {
+        let rest = "environment.holds.max = '24h'\nfloor.pause = '1s'";
+        Advised::of(&format!("lock = 'etcd'\nsettings = {{ members = 1, {settings} }}\n{rest}"))
+    };
+    let (late, early) = (with("ttl = '5s', renew = '4500ms'"), with("ttl = '10s', renew = '7s'"));
+    assert_eq!([&late, &early].map(|it| it.safe_millis(Hazard::Pause)), [494, 2_994]);
+    assert_eq!([&late, &early].map(|it| it.losses(None).len()), [1, 0]);
+}
+
+#[test]
+fn a_stated_lag_gives_the_store_a_replica_unless_the_file_denies_it() {
+    for (lock, denial) in [
+        ("{ preset = 'redsync', servers = 3, persistence = 'aof-always'_ }", ", replicas = 0"),
+        ("{ preset = 'redis-py', timeout = 10, persistence = 'aof-always'_ }", ", replicas = 0"),
+        ("'redlock'\nsettings = { persistence = 'silent'_ }", ", replicas = 0"),
+        ("{ preset = 'shedlock', lockAtMostFor = '30s'_ }", ", replication = 'none'"),
+    ] {
+        let [implied, denied] =
+            ["", denial].map(|it| advised(&format!("lock = {}", lock.replace('_', it)), LAG));
+        assert_eq!((implied.result.is_safe(), denied.result.is_safe()), (Some(false), Some(true)), "{lock}");
+        assert!(implied.text.contains("is not given: taken as") && !implied.text.contains("appendfsync"));
+        assert!(denied.text.contains("`failover.lag` has no effect"));
+    }
+}
+
+#[test]
+fn a_value_that_is_not_used_as_given_is_no_yes_and_fails_the_gate() {
+    let redis = |more: &str| format!("lock = 'redis'\nsettings = {{ persistence = 'aof-always', {more} }}");
+    let python = |more| {
+        format!(
+            "lock = {{ preset = 'redis-py', timeout = 30, replicas = 0, persistence = 'aof-always', {more} }}"
+        )
+    };
+    for (key, (lock, failover), twin) in [
+        ("failover.lag", (redis("ttl = '5s'"), LAG), redis("ttl = '5s'")),
+        ("retry-max", (redis("retry-max = '10ms'"), RESTART), redis("retry-max = '20ms'")),
+        ("eviction", (redis("eviction = 'volatile-random'"), RESTART), redis("eviction = 'noeviction'")),
+        ("socket_timeout", (python("socket_timeout = '2h'"), RESTART), python("socket_timeout = '1h'")),
+    ] {
+        let (dropped, twin) = (advised(&lock, failover), advised(&twin, RESTART));
+        assert_eq!(dropped.headline(), format!("Not known: `{key}` could not be used as given."));
+        let losses: Vec<_> = dropped.losses(None).iter().map(|loss| loss.why).collect();
+        assert_eq!((dropped.result.is_safe(), &losses[..]), (None, &[HeadroomLossReason::ValueNotUsed][..]));
+        assert_eq!((twin.result.is_safe(), twin.losses(None)), (Some(true), Vec::new()), "{key}");
+    }
+}
+
+#[test]
+fn an_option_without_an_effect_is_named_with_the_reason() {
+    for (lock, sentence) in [
+        ("{ preset = 'curator-mutex', sessionTimeoutMs = '60s' }", "limit it, so `ttl` is 40s"),
+        ("{ preset = 'redsync', WithTries = 3 }", "`WithTries` has no effect: the scenario says how long"),
+        ("{ preset = 'redsync', WithExpiry = '9s' }\nsettings.ttl = '5s'", "the setting `ttl` overrides it"),
+        ("{ preset = 'redis-py', base = 1 }", "`base` has no effect: no command is retried"),
+    ] {
+        let scenario = parse_scenario("named", &format!("title = 'Named'\n[variant.it]\nlock = {lock}"));
+        let [unused] = &scenario.variants[0].unused[..] else { panic!("{lock}") };
+        assert!(unused.to_string().contains(sentence) && !unused.matters && unused.line == 3, "{unused}");
+    }
+}
+
+#[test]
+fn redlock_stops_renewing_after_its_extensions() {
+    let is_safe = |extensions: u64| {
+        let settings = format!("renew = '2s', loss-notice = false, extensions = {extensions}");
+        let file = format!("lock = 'redlock'\nsettings = {{ {settings} }}\nenvironment.holds.max = '5m'");
+        let options = AdviseOptions { places: PlaceSample::Some { nth: 32, from: 0 }, ..THOROUGH };
+        Advised::with(&file, options, &StopFlag::new()).safe_millis(Hazard::Pause) > 0
+    };
+    assert!(is_safe(150) && !is_safe(100));
+}
+
+#[test]
+fn a_replaced_setting_makes_a_scenario_unclear_and_an_idle_key_is_only_named() {
+    let project = TempProject::new();
+    let file = |settings: &str| {
+        format!(
+            "title = 'Keys'\nlength = '1s'\nseeds = 2\nlocks = ['redis']\nsettings = {{ {settings} }}\n\
+             [variant.own]\nlock = 'redlock'\n\
+             [[fault]]\non = {{ event = 'failover' }}\npause = {{ who = 'c1', hold = '1s' }}\n"
+        )
+    };
+    project.write("keys.toml", file("loss-notice = false"));
+    let notes = [
+        "keys.toml:5, for redis\n  `loss-notice` has no effect: there is no `renew`",
+        "keys.toml:5, for own\n  `loss-notice` has no effect: the `settings` at the top",
+        "keys.toml:8, for redis and own\n  `pause` has no effect: it hit nothing",
+    ];
+    project.run("run keys.toml").expect(0, &notes);
+    project.write("keys.toml", file("retry-max = '10ms'"));
+    let unclear = ["UNCLEAR keys/redis", "retry-max", "is not used as given"];
+    project.run("run keys.toml --out stored --junit junit.xml").expect(2, &unclear);
+    assert!(project.read("junit.xml").contains("retry-max is not used as given"));
+    project.run("report stored --summary").expect(0, &["retry-max", "could not be used as given"]);
+    project.run("explore keys.toml/redis --runs 2").expect(2, &unclear[1..]);
+}
+
+/// The stated time with two holders is never exceeded in simulation, and some run comes close to it.
+#[test]
+fn the_time_with_two_holders_is_a_close_upper_bound() {
+    let replicas = "replicas = 1, promotion = 'managed', detect = '100ms', promote = '1ms', redirect = '0s'";
+    let pause = "pause = { who = 'holder', hold = '5s' }";
+    let failover = "kill = { who = 'node' }\n[[fault]]\nat = '0s'\ndelay = { who = 'node-1-replica-1', by = '50ms', hold = '100ms' }";
+    for (hazard, lock, settings, fault, after) in [
+        (Hazard::Pause, "redis", "ttl = '4s'".to_owned(), pause, "3s"),
+        (Hazard::Pause, "redis", "ttl = '2s', renew = '1s'".to_owned(), pause, "2s"),
+        (Hazard::Pause, "redis", "ttl = '2s', renew = '1s', loss-notice = false".to_owned(), pause, "2s"),
+        (Hazard::Failover, "redlock", format!("nodes = 1, {replicas}"), failover, "10ms"),
+    ] {
+        let lock = format!("lock = '{lock}'\nsettings = {{ {settings} }}");
+        let file = format!("{lock}\n[environment]\npause.max = '5s'\nholds.max = '3s'");
+        let Advised { file, result, text } = Advised::of(&file);
+        let stated = result.two_holders(&file).into_iter().find(|it| it.hazard == Some(hazard));
+        let stated = stated.and_then(|it| it.longest).expect("two holders are possible");
+        assert!(text.contains("How long two may hold the lock at once"));
+        let scenario = parse_scenario(
+            "two",
+            &format!(
+                "title = 'Two'\nlength = '9s'\nnetwork.latency = {{ min = '1ms', max = '2500us' }}\nclients.count = 3\n\
+             [workload]\nhold = '3s'\nthink = '0s'\npatience = '9s'\nobeys-deadline = false\n[variant.it]\n{lock}\n\
+             [[fault]]\non = {{ event = 'acquired', after = {{ min = '0s', max = '{after}' }} }}\n{fault}"
+            ),
+        );
+        let overlaps = |seed| -> Vec<Span> {
+            let run = run_plan(&scenario.plan("it", seed));
+            let violations = run.judgement.of(EXCLUSIVE_BELIEF).expect("it is judged").violations();
+            let length = |evidence: &Evidence| match evidence {
+                Evidence::Overlap { from, until, .. } => Some(until.as_ref()?.since(*from)),
+                _ => None,
+            };
+            violations.iter().filter_map(|it| length(&it.evidence)).collect()
+        };
+        let longest = (0..40).flat_map(overlaps).max().expect("some run has two holders");
+        // One pair of holders shows at most the work of the second, however many follow each other in a pause.
+        let visible = stated.min(Span::from_secs(3));
+        assert!(Span(visible.0 / 4 * 3) < longest && longest <= stated, "{lock}: {longest} of {stated}");
+    }
+}
