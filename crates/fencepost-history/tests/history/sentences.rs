@@ -4,7 +4,7 @@ use super::reading::told;
 use fencepost_history::read::{LinePattern, ReadOptions};
 
 /// The line of each logger. `SS` stands for the seconds.
-const LOGGERS: [&str; 21] = [
+const LOGGERS: [&str; 22] = [
     "2026-03-10 12:00:SS,004 - shop.locks - INFO - TEXT",
     "INFO:shop.locks:TEXT",
     "[2026-03-10 12:00:SS,004: INFO/ForkPoolWorker-1] TEXT",
@@ -23,6 +23,8 @@ const LOGGERS: [&str; 21] = [
     "2026-03-10T12:00:SS.004Z  INFO request{path=/buy}: shop::lock: TEXT retries=0",
     r#"{"timestamp":"2026-03-10T12:00:SS.004Z","level":"INFO","fields":{"message":"TEXT"},"target":"shop"}"#,
     r#"{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"timeUnixNano":"17731440SS004000000","body":{"stringValue":"TEXT"}}]}]}]}"#,
+    "2026-03-10T12:00:SS.004Z stdout P {\"level\":\"info\",\"m\n2026-03-10T12:00:SS.004Z stderr F slow\n\
+     2026-03-10T12:00:SS.004Z stdout F sg\":\"TEXT\"}",
     "Mar 10 12:00:SS app-1 shop[4121]: TEXT",
     r#"{"log":"2026-03-10 12:00:SS,004 INFO TEXT\n","stream":"stderr","time":"2026-03-10T12:00:SS.005Z"}"#,
     "I, [2026-03-10T12:00:SS.004000 #4121]  INFO -- : TEXT",
@@ -72,6 +74,14 @@ fn plain(text: &str) -> Result<Vec<String>, String> {
     told(text, &ReadOptions::default()).map_err(|error| format!("{error} ({})", error.help))
 }
 
+/// The options with the patterns that a refusal proposes.
+fn proposed(help: &str) -> ReadOptions {
+    let mut options = ReadOptions::default();
+    let patterns = help.split("--pattern '").skip(1).map(|it| it.split('\'').next().unwrap());
+    options.patterns = patterns.map(|it| it.parse().unwrap()).collect();
+    options
+}
+
 #[test]
 fn every_wording_is_read_in_every_format() {
     let mut wrong = Vec::new();
@@ -105,16 +115,14 @@ fn an_unknown_wording_is_a_doubt_with_a_pattern_that_reads_it() {
     for unknown in [
         ["w-2 seized lock orders", "w-2 ceded lock orders"],
         ["Lock 'orders' snatched by w-2", "Lock 'orders' surrendered by w-2"],
+        ["w-2 is now the holder of lock orders", "w-2 handed back lock orders"],
         ["w-2 entered the critical section orders", "w-2 left the critical section orders"],
     ] {
         let with_others = [HOLDINGS[0], unknown].concat();
         let logs = [&unknown[..], &with_others].into_iter().take(1 + usize::from(unknown[0].contains("ock")));
         for text in logs.flat_map(|messages| LOGGERS.map(|logger| log(logger, messages))) {
             let help = plain(&text).expect_err(&text);
-            let mut options = ReadOptions::default();
-            let patterns = help.split("--pattern '").skip(1).map(|it| it.split('\'').next().unwrap());
-            options.patterns = patterns.map(|it| it.parse().unwrap()).collect();
-            let read = told(&text, &options);
+            let read = told(&text, &proposed(&help));
             if !read
                 .as_ref()
                 .is_ok_and(|it| it.ends_with(&["w-2 acquire orders".into(), "w-2 release orders".into()]))
@@ -124,6 +132,16 @@ fn an_unknown_wording_is_a_doubt_with_a_pattern_that_reads_it() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+}
+
+#[test]
+fn the_pattern_for_a_call_takes_the_lock_from_its_argument() {
+    let text = log(LOGGERS[18], &["SELECT pg_advisory_lock(42)", "SELECT pg_advisory_unlock(42)"]);
+    let read = told(&text, &proposed(&plain(&text).unwrap_err())).unwrap();
+    assert!(
+        matches!(&read[..], [a, b] if a.ends_with("acquire 42") && b.ends_with("release 42")),
+        "{read:?}"
+    );
 }
 
 #[test]
@@ -242,6 +260,11 @@ fn the_messages_of_libraries_are_known() {
             "TEXT",
             &["Attempting lock acquisition", "Starting handler", "Lock lost, killing child"],
             &["the process acquire lock", "the process lost lock"],
+        ),
+        (
+            "Mar 10 12:00:SS app-1 consul[7]: TEXT",
+            &["Setting up lock at path: a/.lock", "Starting handler", "Child terminated, releasing lock"],
+            &["app-1/7 acquire a/.lock", "app-1/7 release a/.lock"],
         ),
     ] {
         let text = log(logger, messages);

@@ -311,7 +311,8 @@ impl<'a> Roles<'a> {
     pub fn without_op(&self) -> Result<Meaning<'a>, ReadError> {
         let is_of_lock = self.has_named(Role::Who)
             || self.has_named(Role::Lock)
-            || self.has(Role::Who) && self.has(Role::Lock);
+            || self.has(Role::Who) && self.has(Role::Lock)
+            || self.has(Role::Process) && self.all(Role::Lock).any(|(sure, _)| sure < Match::Guess);
         // structlog calls the message of every line `event`.
         let is_word =
             |(sure, field): &(Match, &Field<'_>)| *sure < Match::Alias || !field.value.contains(' ');

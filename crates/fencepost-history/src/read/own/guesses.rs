@@ -24,6 +24,9 @@ pub struct OtherGuess {
     pub other: FieldName,
 }
 
+/// An owner, its lock, its process and its thread.
+type Holding = (HistoryOwnerId, ObjectId, u32, u16);
+
 #[derive(Default)]
 pub(super) struct Guesses {
     first_line: u64,
@@ -37,7 +40,7 @@ pub(super) struct Guesses {
     times: Option<[String; 2]>,
     /// The fields without a meaning that stay the same throughout each of the first holdings.
     columns: Vec<String>,
-    held: BTreeMap<(HistoryOwnerId, ObjectId, u32, u16), Vec<(String, String)>>,
+    held: BTreeMap<Holding, Vec<(String, String)>>,
     events: usize,
 }
 

@@ -159,7 +159,7 @@ impl Holders {
         let is_end = matches!(record.op, Op::Releasing | Op::Released | Op::Lost | Op::Extended);
         let has_failed = record.traits.contains(Traits::FAILED);
         if !is_end || has_failed || !record.is_informal() && !style.is_foreign {
-            return (!record.op.is_of_owner() || !record.is_informal() && !(is_end && has_failed))
+            return (!record.op.is_of_owner() || !(record.is_informal() || is_end && has_failed))
                 .then_some(record);
         }
         if self.first_holder(record.key).is_none() {

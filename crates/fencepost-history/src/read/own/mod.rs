@@ -1,5 +1,5 @@
-//! Reads the events that programs log themselves: as JSON, logfmt or CSV, among other lines.
-//! `docs/histories.md` describes them for users.
+//! Reads the events that programs log themselves: as sentences, JSON, logfmt or CSV, among other lines.
+//! `docs/logs.md` describes them for users.
 
 mod calls;
 mod collector;
@@ -13,6 +13,7 @@ mod names;
 mod order;
 mod owners;
 mod parser;
+mod partial;
 mod record;
 mod sentence;
 mod spelling;
@@ -161,8 +162,7 @@ impl<'a> OwnReader<'a> {
     /// Reads the first records of a file, and infers the unit of its times from them.
     fn begin(&mut self, file: File<'a>) -> Result<(), ReadError> {
         let lines = Lines::new(file.source, file.first_line, file.is_document);
-        let input =
-            self.input.insert(Input { lines, table: None, text: String::new(), heading: String::new() });
+        let input = self.input.insert(Input::new(lines));
         let (headers, parser) = (self.parser.headers, &mut self.parser);
         let is_skimming = std::mem::take(&mut parser.is_skimming);
         (parser.found.has_op_fields, parser.found.is_foreign) = (false, false);

@@ -6,6 +6,7 @@ use super::entry::{Meaning, Roles};
 use super::fields::{Damage, Field, Scanned, scan};
 use super::lists::{self, Part};
 use super::names::{Op, Role};
+use super::partial::PartialLines;
 use super::sentence::mentions_lock;
 use super::texts::Texts;
 use super::unread::{Unread, quotes_our_field, words};
@@ -56,11 +57,24 @@ struct Piece<'a> {
 
 /// A file that is being read.
 pub(super) struct Input<'a> {
-    pub lines: Lines<Source<'a>>,
+    lines: Lines<Source<'a>>,
     pub table: Option<Table>,
-    pub text: String,
+    text: String,
     /// The last line that was not indented, if it has only a logger's words. .NET puts the message below them.
-    pub heading: String,
+    heading: String,
+    partial: PartialLines,
+}
+
+impl<'a> Input<'a> {
+    pub fn new(lines: Lines<Source<'a>>) -> Input<'a> {
+        Input {
+            lines,
+            table: None,
+            text: String::new(),
+            heading: String::new(),
+            partial: PartialLines::default(),
+        }
+    }
 }
 
 impl Parser {
@@ -81,8 +95,16 @@ impl Parser {
 
     /// Reads a line, and passes its events to `found`. Returns `false` at the end of the file.
     pub fn read_line(&mut self, input: &mut Input<'_>) -> Result<bool, ReadError> {
-        let Input { lines, table, text, heading } = input;
-        let Some(line) = lines.next_line(text)? else { return Ok(false) };
+        let Input { lines, table, text, heading, partial } = input;
+        let line = match lines.next_line(text)? {
+            Some(line) if !partial.complete(line, text) => return Ok(true),
+            Some(line) => line,
+            None => {
+                let Some((line, rest)) = partial.take_rest() else { return Ok(false) };
+                *text = rest;
+                line
+            }
+        };
         if text.trim_start().is_empty() {
             return Ok(true);
         }
@@ -371,7 +393,6 @@ fn has_list(text: &str) -> bool {
 }
 
 /// Finds the field that holds a whole record, and returns it with that record's fields. Fails if there are several.
-#[expect(clippy::type_complexity, reason = "the one caller takes it apart at once")]
 fn wrapped_record<'a>(
     line: u64,
     fields: &'a [Field<'a>],

@@ -64,7 +64,7 @@ impl<'a> Texts<'a> {
 
     /// Reads the messages of known libraries, and ordinary sentences.
     pub fn by_sentence(&'a self, scanned: &Scanned<'a>, roles: &mut Roles<'a>) -> Found<'a> {
-        if !mentions_lock(self.line) && !self.raw.starts_with("Starting") {
+        if !mentions_lock(self.line) && !self.raw.trim_end().ends_with("Starting handler") {
             return Ok(None);
         }
         let context = Context { names_lock: roles.has_named(Role::Lock), has_outcome: roles.has_outcome() };

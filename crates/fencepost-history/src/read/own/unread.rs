@@ -83,7 +83,7 @@ fn may_be_event(text: &str, message: &str, has_our_fields: bool, found: &Collect
             || options.ops.iter().any(|given| given.op == Some(Op::Acquired) && text.contains(&given.word))
     };
     let is_taken = says_taken(text);
-    if !is_taken && !(found.has_messages && mentions_lock(text)) {
+    if !(is_taken || found.has_messages && mentions_lock(text)) {
         return false;
     }
     let is_noun = |word: &str| ["lock", "lease", "mutex"].iter().any(|noun| word.eq_ignore_ascii_case(noun));

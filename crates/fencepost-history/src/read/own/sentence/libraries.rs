@@ -1,4 +1,4 @@
-//! The messages of libraries whose words alone would be read wrongly, or not at all. `docs/histories.md` says which
+//! The messages of libraries whose words alone would be read wrongly, or not at all. `docs/logs.md` says which
 //! libraries log what.
 
 use super::{LinePattern, Reading};
@@ -7,7 +7,7 @@ use regex::Regex;
 use std::sync::{LazyLock, OnceLock};
 
 /// A text that the message contains, one that its whole line contains, and its pattern.
-const MESSAGES: [(&str, &str, &str); 17] = [
+const MESSAGES: [(&str, &str, &str); 19] = [
     // client-go, tools/leaderelection: a leader that fails to renew stops. From 0.35 on, the lock is a field.
     ("to renew lease", "", r"(?<lost>failed to renew lease) (?<lock>[^ /]+/[^ :]+)"),
     ("to renew lease", "leaderelection", r#""?(?<lost>[Ff]ailed to renew lease)"#),
@@ -54,6 +54,8 @@ const MESSAGES: [(&str, &str, &str); 17] = [
     ("Stopping loop", "", r"(?<skip>Stopping loop because Lock)"),
     // `consul lock -verbose`.
     ("Starting handler", "", r"^(?<acquired>Starting handler)$"),
+    ("Starting handler", "consul", r"(?<acquired>Starting handler)$"),
+    ("Setting up lock at", "", r"(?<acquiring>Setting up lock) at path: (?<lock>.+)"),
 ];
 
 /// Reads a message of a known library; `None` if it is none. `line` is the whole line that it is part of.

@@ -1,6 +1,6 @@
 //! Proposes patterns for lines that could not be read.
 
-use super::vocabulary::{Act, Tense, Word};
+use super::vocabulary::{Act, Tense, Word, mentions_lock};
 use super::words::{Token, body_start, is_instance, tokens};
 use crate::read::own::Op;
 
@@ -54,14 +54,20 @@ impl Proposals {
 
 fn pattern(text: &str) -> Option<(Option<Op>, String)> {
     let tokens = tokens(text)?;
+    if !tokens.iter().any(|it| matches!(it.word, Word::Verb(..)))
+        && let Some(call) = tokens.iter().find_map(call)
+    {
+        return Some(call);
+    }
     let is_word =
         |it: &Token<'_>| !it.is_enclosed && !it.text.is_empty() && it.text.chars().all(char::is_alphabetic);
     let tokens = &tokens[body_start(&tokens)..];
     let tokens = &tokens[..tokens.len().min(MAX_WORDS)];
-    let is_unknown = |it: &Token<'_>| is_word(it) && it.word == Word::Other;
+    let is_labelled = |at: usize| at > 0 && matches!(tokens[at - 1].word, Word::Lock | Word::LockLabel);
+    let unknown = (0..tokens.len())
+        .filter(|at| is_word(&tokens[*at]) && tokens[*at].word == Word::Other && !is_labelled(*at));
     let verb = (tokens.iter().position(|it| matches!(it.word, Word::Verb(..))))
-        .or_else(|| tokens.iter().position(|it| is_unknown(it) && it.text.ends_with("ed")))
-        .or_else(|| tokens.iter().position(is_unknown))
+        .or_else(|| unknown.min_by_key(|at| !tokens[*at].text.ends_with("ed")))
         .or_else(|| tokens.iter().position(is_word))?;
     let is_name = |at: &usize| *at != verb && tokens[*at].word == Word::Other && !tokens[*at].text.is_empty();
     let is_value =
@@ -103,6 +109,14 @@ fn pattern(text: &str) -> Option<(Option<Op>, String)> {
         _ => None,
     };
     (pattern.len() <= 300).then_some((op, pattern))
+}
+
+/// The pattern for a call such as `pg_advisory_lock(42)`, whose first argument names the lock.
+fn call(token: &Token<'_>) -> Option<(Option<Op>, String)> {
+    let (name, _) = token.raw.split_once('(').filter(|(name, _)| mentions_lock(name))?;
+    let is_release = ["unlock", "release"].iter().any(|verb| name.to_lowercase().contains(verb));
+    let pattern = format!("\\b{OP}{})\\((?<lock>[^,)]+)", literal(name));
+    Some((Some(if is_release { Op::Released } else { Op::Acquired }), pattern))
 }
 
 /// A pattern for this text. It has no character that ends a shell's quotes, or that a terminal obeys.

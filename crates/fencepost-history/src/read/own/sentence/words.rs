@@ -58,10 +58,8 @@ pub(super) fn tokens(text: &str) -> Option<Vec<Token<'_>>> {
         }
         let (length, enclosed) = next_word(&text[start..]);
         let raw = &text[start..start + length];
-        let (text, follows_tab) = (
-            enclosed.unwrap_or_else(|| bare(raw)),
-            text.as_bytes()[at..start].iter().any(|byte| *byte == b'\t'),
-        );
+        let (text, follows_tab) =
+            (enclosed.unwrap_or_else(|| bare(raw)), text.as_bytes()[at..start].contains(&b'\t'));
         let last = raw.bytes().rfind(|byte| !matches!(byte, b'\'' | b'"' | b'`'));
         let ends_clause = text.is_empty() || matches!(last, Some(b',' | b';' | b'.' | b'!' | b'?'));
         tokens.push(Token {
