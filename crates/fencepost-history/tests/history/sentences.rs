@@ -174,99 +174,103 @@ fn without_a_name_the_process_is_the_owner_and_any_of_its_threads_may_release() 
     assert_eq!(owners, expected);
 }
 
+const KLOG: &str = "I0310 12:00:SS.004000       1 leaderelection.go:250] TEXT";
+const JAVA: &str = "2026-03-10 12:00:SS.004 DEBUG 1 --- [main] o.q.StdRowLockSemaphore : TEXT";
+const PYTHON: &str = "2026-03-10 12:00:SS,004 1 DEBUG redis_lock.acquire TEXT";
+
+/// A logger, the messages of a library, and the events that they give.
+const LIBRARIES: &[(&str, &[&str], &[&str])] = &[
+    (
+        KLOG,
+        &[
+            "attempting to acquire leader lease shop/l...",
+            "failed to acquire lease shop/l",
+            "successfully acquired lease shop/l",
+            "successfully renewed lease shop/l",
+            "error retrieving resource lock shop/l: context deadline exceeded",
+            "failed to renew lease shop/l: timed out waiting for the condition",
+            "leaderelection lost",
+        ],
+        &["pid 1 acquire shop/l", "pid 1 extend shop/l", "pid 1 lost shop/l"],
+    ),
+    (
+        KLOG,
+        &[
+            r#""Successfully acquired lease" lock="shop/l""#,
+            r#""Failed to renew lease" lock="shop/l" err="x""#,
+        ],
+        &["pid 1 acquire shop/l", "pid 1 lost shop/l"],
+    ),
+    (
+        JAVA,
+        &[
+            "Locked 'job', lock will be held at most until 2026-03-10T13:00:00Z",
+            "Not executing 'job'. It's locked.",
+            "Task finished, lock 'job' will be released at 2026-03-10T12:30:00Z",
+            "Locked 'job', lock will be held at most until 2026-03-10T13:00:00Z",
+            "Task finished, lock 'job' released",
+        ],
+        &["pid 1 acquire job", "pid 1 release job", "pid 1 acquire job", "pid 1 release job"],
+    ),
+    (
+        JAVA,
+        &[
+            "Lock 'STATE' is desired by: q",
+            "Lock 'STATE' is being obtained: q",
+            "Lock 'STATE' given to: q",
+            "Lock 'STATE' returned by: q",
+        ],
+        &["q acquire STATE", "q release STATE"],
+    ),
+    (
+        JAVA,
+        &[
+            "Acquiring the lock for LockContext{role=r, id=n1, isLeader=false}",
+            "DefaultCandidate{role=r, id=n1} has been granted leadership; context: LockContext{role=r, id=n1}",
+            "DefaultCandidate{role=r, id=n1} leadership has been revoked: LockContext{role=r, id=n1}",
+        ],
+        &["n1 acquire r", "n1 release r"],
+    ),
+    (
+        PYTHON,
+        &[
+            "Attempting to acquire lock 140237000 on /tmp/x.lock",
+            "Lock 140237000 not acquired on /tmp/x.lock, waiting 0.05 seconds ...",
+            "Lock 140237000 acquired on /tmp/x.lock",
+            "Attempting to release lock 140237000 on /tmp/x.lock",
+            "Lock 140237000 released on /tmp/x.lock",
+        ],
+        &["pid 1 acquire /tmp/x.lock", "pid 1 release /tmp/x.lock"],
+    ),
+    (
+        PYTHON,
+        &[
+            "Acquiring Lock('lock:x') ...",
+            "Acquired Lock('lock:x').",
+            "Starting renewal thread for Lock('lock:x'). Refresh interval: 2 seconds.",
+            "Refreshing Lock('lock:x').",
+            "Releasing Lock('lock:x').",
+            "Getting 'lock:x' ...",
+            "Got lock for 'lock:x'.",
+            "Releasing 'lock:x'.",
+        ],
+        &["pid 1 acquire lock:x", "pid 1 release lock:x", "pid 1 acquire lock:x", "pid 1 release lock:x"],
+    ),
+    (
+        "TEXT",
+        &["Attempting lock acquisition", "Starting handler", "Lock lost, killing child"],
+        &["the process acquire lock", "the process lost lock"],
+    ),
+    (
+        "Mar 10 12:00:SS app-1 consul[7]: TEXT",
+        &["Setting up lock at path: a/.lock", "Starting handler", "Child terminated, releasing lock"],
+        &["app-1/7 acquire a/.lock", "app-1/7 release a/.lock"],
+    ),
+];
+
 #[test]
 fn the_messages_of_libraries_are_known() {
-    let klog = "I0310 12:00:SS.004000       1 leaderelection.go:250] TEXT";
-    let java = "2026-03-10 12:00:SS.004 DEBUG 1 --- [main] o.q.StdRowLockSemaphore : TEXT";
-    let python = "2026-03-10 12:00:SS,004 1 DEBUG redis_lock.acquire TEXT";
-    for (logger, messages, expected) in [
-        (
-            klog,
-            &[
-                "attempting to acquire leader lease shop/l...",
-                "failed to acquire lease shop/l",
-                "successfully acquired lease shop/l",
-                "successfully renewed lease shop/l",
-                "error retrieving resource lock shop/l: context deadline exceeded",
-                "failed to renew lease shop/l: timed out waiting for the condition",
-                "leaderelection lost",
-            ][..],
-            &["pid 1 acquire shop/l", "pid 1 extend shop/l", "pid 1 lost shop/l"][..],
-        ),
-        (
-            klog,
-            &[
-                r#""Successfully acquired lease" lock="shop/l""#,
-                r#""Failed to renew lease" lock="shop/l" err="x""#,
-            ],
-            &["pid 1 acquire shop/l", "pid 1 lost shop/l"],
-        ),
-        (
-            java,
-            &[
-                "Locked 'job', lock will be held at most until 2026-03-10T13:00:00Z",
-                "Not executing 'job'. It's locked.",
-                "Task finished, lock 'job' will be released at 2026-03-10T12:30:00Z",
-                "Locked 'job', lock will be held at most until 2026-03-10T13:00:00Z",
-                "Task finished, lock 'job' released",
-            ],
-            &["pid 1 acquire job", "pid 1 release job", "pid 1 acquire job", "pid 1 release job"],
-        ),
-        (
-            java,
-            &[
-                "Lock 'STATE' is desired by: q",
-                "Lock 'STATE' is being obtained: q",
-                "Lock 'STATE' given to: q",
-                "Lock 'STATE' returned by: q",
-            ],
-            &["q acquire STATE", "q release STATE"],
-        ),
-        (
-            java,
-            &[
-                "Acquiring the lock for LockContext{role=r, id=n1, isLeader=false}",
-                "DefaultCandidate{role=r, id=n1} has been granted leadership; context: LockContext{role=r, id=n1}",
-                "DefaultCandidate{role=r, id=n1} leadership has been revoked: LockContext{role=r, id=n1}",
-            ],
-            &["n1 acquire r", "n1 release r"],
-        ),
-        (
-            python,
-            &[
-                "Attempting to acquire lock 140237000 on /tmp/x.lock",
-                "Lock 140237000 not acquired on /tmp/x.lock, waiting 0.05 seconds ...",
-                "Lock 140237000 acquired on /tmp/x.lock",
-                "Attempting to release lock 140237000 on /tmp/x.lock",
-                "Lock 140237000 released on /tmp/x.lock",
-            ],
-            &["pid 1 acquire /tmp/x.lock", "pid 1 release /tmp/x.lock"],
-        ),
-        (
-            python,
-            &[
-                "Acquiring Lock('lock:x') ...",
-                "Acquired Lock('lock:x').",
-                "Starting renewal thread for Lock('lock:x'). Refresh interval: 2 seconds.",
-                "Refreshing Lock('lock:x').",
-                "Releasing Lock('lock:x').",
-                "Getting 'lock:x' ...",
-                "Got lock for 'lock:x'.",
-                "Releasing 'lock:x'.",
-            ],
-            &["pid 1 acquire lock:x", "pid 1 release lock:x", "pid 1 acquire lock:x", "pid 1 release lock:x"],
-        ),
-        (
-            "TEXT",
-            &["Attempting lock acquisition", "Starting handler", "Lock lost, killing child"],
-            &["the process acquire lock", "the process lost lock"],
-        ),
-        (
-            "Mar 10 12:00:SS app-1 consul[7]: TEXT",
-            &["Setting up lock at path: a/.lock", "Starting handler", "Child terminated, releasing lock"],
-            &["app-1/7 acquire a/.lock", "app-1/7 release a/.lock"],
-        ),
-    ] {
+    for (logger, messages, expected) in LIBRARIES {
         let text = log(logger, messages);
         assert_eq!(plain(&text), Ok(expected.iter().map(|it| it.to_string()).collect()), "{text}");
     }

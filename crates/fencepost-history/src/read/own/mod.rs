@@ -19,6 +19,7 @@ mod sentence;
 mod spelling;
 mod texts;
 mod unread;
+mod wrapping;
 
 pub use guesses::OtherGuess;
 pub(super) use names::{Op, Role};

@@ -1,12 +1,15 @@
 //! Decides whether the fields of a line are an event, and finds its owner, lock and time.
 
+mod op;
+mod time;
+
 use super::fields::Field;
 use super::guesses::SENTENCE;
-use super::names::{Letters, Match, Op, Role, is_called, unit_in_name};
+use super::names::{Letters, Match, Op, Role, is_called};
 use super::record::Traits;
 use super::sentence::{Origin, Said, mentions_lock};
 use crate::read::ReadError;
-use crate::read::clock::{RawTime, no_time};
+use crate::read::clock::RawTime;
 use crate::read::notes::shortened;
 use crate::read::number;
 use crate::read::options::ReadOptions;
@@ -261,78 +264,6 @@ impl<'a> Roles<'a> {
         Ok(near.find(has_failed).map(|(.., field)| &*field.name))
     }
 
-    /// Finds the field whose value is an op. Its match is `None` if it is the line's message.
-    #[expect(clippy::type_complexity, reason = "the one caller takes it apart at once")]
-    fn op(&self) -> Result<Option<(Option<Op>, Option<Match>, &'a Field<'a>)>, ReadError> {
-        let with_op =
-            |(sure, field): (Match, &'a Field<'a>)| Some((Op::of(&field.value, self.options)?, sure, field));
-        let mut ops = self.all(Role::Op).filter_map(with_op);
-        let Some(mut best) = ops.next() else {
-            let message = self.all(Role::Message).filter(|_| !self.has_named(Role::Op)).find_map(with_op);
-            return Ok(message
-                .map(|(op, _, field)| (op, None, field))
-                .or_else(|| self.op_with_outcome())
-                .or_else(|| self.failed_op()));
-        };
-        for other in ops {
-            if other.1 == best.1 {
-                let help = "give one event in each line, or in each element of a list";
-                return Err(self.refuse("it has several ops".to_owned(), help));
-            }
-            best = if other.1 < best.1 { other } else { best };
-        }
-        Ok(Some((best.0, Some(best.1), best.2)))
-    }
-
-    /// Reads `event=acquire success=true`.
-    fn op_with_outcome(&self) -> Option<(Option<Op>, Option<Match>, &'a Field<'a>)> {
-        self.all(Role::Op).filter(|_| self.has_outcome()).find_map(|(sure, field)| {
-            let letters = Letters::of(&field.value);
-            let op = match letters.bytes().strip_prefix(b"lock").unwrap_or(letters.bytes()) {
-                b"acquire" | b"acquirelock" | b"trylock" | b"" if !letters.bytes().is_empty() => Op::Acquired,
-                b"release" | b"releaselock" | b"unlock" => Op::Released,
-                b"extend" | b"renew" => Op::Extended,
-                _ => return None,
-            };
-            Some((Some(op), Some(sure), field))
-        })
-    }
-
-    /// Reads `event=lock_busy lock=orders`.
-    fn failed_op(&self) -> Option<(Option<Op>, Option<Match>, &'a Field<'a>)> {
-        let has_failed =
-            |value: &str| value.rsplit(['_', '-', '.']).take(2).any(|it| outcome(it) == Some(false));
-        let mut ops = self.all(Role::Op).filter(|(sure, _)| *sure == Match::Alias && self.has(Role::Lock));
-        let (sure, field) = ops.find(|(_, it)| !it.value.contains(' ') && has_failed(&it.value))?;
-        Some((Some(Op::Refused), Some(sure), field))
-    }
-
-    /// Reads a line in which neither a field nor a sentence gives an op.
-    pub fn without_op(&self) -> Result<Meaning<'a>, ReadError> {
-        let is_of_lock = self.has_named(Role::Who)
-            || self.has_named(Role::Lock)
-            || self.has(Role::Who) && self.has(Role::Lock)
-            || self.has(Role::Process) && self.all(Role::Lock).any(|(sure, _)| sure < Match::Guess);
-        // structlog calls the message of every line `event`.
-        let is_word =
-            |(sure, field): &(Match, &Field<'_>)| *sure < Match::Alias || !field.value.contains(' ');
-        match self.all(Role::Op).filter(is_word).min_by_key(|(sure, _)| *sure) {
-            Some((_, field)) if is_of_lock => {
-                let word = shortened(&field.value);
-                let message = format!(
-                    "there is no op `{word}`: say what it means with --op OP=WORD, or --op skip=WORD"
-                );
-                Err(self.refuse(message, format!("one of {}", Op::NAMES)))
-            }
-            None if self.has_named(Role::Who) && !self.has(Role::Message) && !self.has(Role::Op) => {
-                let help = "each event has `who` and `op`; --field op=NAME names another field, and --skip \
-                            TEXT leaves lines out";
-                Err(self.refuse("there is no `op`".to_owned(), help))
-            }
-            _ => Ok(Meaning::Other),
-        }
-    }
-
     /// Whether a field is about the event, and not about something else in a nested object.
     fn is_near(&self, field: &Field<'_>) -> bool {
         field.scope == 0 || self.scopes.contains(&field.scope) || self.is_informal && is_in_bag(&field.name)
@@ -391,43 +322,6 @@ impl<'a> Roles<'a> {
         Ok(parts.collect::<Result<Vec<_>, _>>()?.join(if role == Role::Time { " " } else { "/" }).into())
     }
 
-    fn time(&self, said: &Said<'a>, [_, outer]: Prefixes<'a>) -> Result<FoundTime<'a>, ReadError> {
-        let found = |time, text, source| FoundTime { time, text, source, rival: None };
-        if let Some(text) = said.time {
-            let time = RawTime::parse(text, None).ok_or_else(|| no_time(self.line, text))?;
-            return Ok(found(Some(time), text.into(), None));
-        }
-        let date_in = |field: &'a Field<'a>| {
-            Some(found(Some(RawTime::date(&field.value)?), (&*field.value).into(), Some(&*field.name)))
-        };
-        let stamp = || {
-            let in_prefix =
-                |text: &'a str| Some(found(Some(RawTime::in_prefix(text)?), text.into(), Some("")));
-            in_prefix(said.header).or_else(|| in_prefix(outer))
-        };
-        let date = self.all(Role::Date).next().map(|(_, date)| date);
-        let (Some((_, field)), rival) = self.surest(Role::Time) else {
-            return Ok(date.and_then(date_in).or_else(stamp).unwrap_or(found(None, "".into(), Some(""))));
-        };
-        let text = self.joined(Role::Time, field)?;
-        let time = RawTime::parse(&text, unit_in_name(&field.name));
-        if (date.is_some() || field.name != "t") && !time.is_some_and(|time| time.is_date()) {
-            if let Some(text) = date.map(|date| format!("{} {text}", date.value))
-                && let Some(time) = RawTime::date(&text)
-            {
-                return Ok(found(Some(time), text.into(), Some(&field.name)));
-            }
-            // A field such as `time=12ms` is a duration if the line has a real time too.
-            if !self.has_named(Role::Time)
-                && let Some(dated) = self.all(Role::Time).find_map(|(_, it)| date_in(it)).or_else(stamp)
-            {
-                return Ok(dated);
-            }
-        }
-        let time = time.ok_or_else(|| no_time(self.line, &text))?;
-        Ok(FoundTime { rival: rival.map(|it| &*it.name), ..found(Some(time), text, Some(&field.name)) })
-    }
-
     fn natural(&self, role: Role, value: Option<&str>) -> Result<Option<u64>, ReadError> {
         let Some(value) = value.filter(|value| !value.is_empty()) else { return Ok(None) };
         number::natural(value).map(Some).ok_or_else(|| self.wrong(role, value, "a whole number"))
@@ -447,14 +341,6 @@ impl<'a> Roles<'a> {
         let message = format!("its `{ours}` is `{}`, which is not {expected}", shortened(value));
         self.refuse(message, format!("if the field means something else, add --field {ours}=none"))
     }
-}
-
-struct FoundTime<'a> {
-    time: Option<RawTime>,
-    text: Cow<'a, str>,
-    /// The name of its field; empty for a time stamp before the fields.
-    source: Option<&'a str>,
-    rival: Option<&'a str>,
 }
 
 /// Whether a value says that a call succeeded; `None` if it says neither.
