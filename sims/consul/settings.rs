@@ -139,6 +139,6 @@ pub(super) fn unused(settings: &Settings) -> Unused {
         &["monitor-retry-time"],
         "there are no `monitor-retries`",
     );
-    let of_monitor = ["monitor-retries", "monitor-retry-time"];
+    let of_monitor = ["monitor-retries", "monitor-retry-time", "drift-allowance"];
     unused.idle(!consul.loss_notice, &of_monitor, "the program does not stop when the lock is lost")
 }

@@ -64,5 +64,12 @@ impl FileSettings {
 /// The settings that the lock ignores or replaces.
 pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
     let file = FileSettings::of(settings);
-    Unused::of(settings).idle(!file.has_lease(), &["ttl"], "only `flock` on NFS has a lease").list()
+    Unused::of(settings)
+        .idle(!file.has_lease(), &["ttl"], "only `flock` on NFS has a lease")
+        .idle(
+            file.method == FileMethod::Exclusive,
+            &["close-after"],
+            "closing the file does not release the lock",
+        )
+        .list()
 }

@@ -130,7 +130,11 @@ pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
     Unused::of(settings)
         .idle_without_renewal(settings, &["loss-notice"])
         .idle(raft.lease_in == LeaseUnit::Time, &["ttl-entries"], "the lease is counted in time")
-        .idle(raft.lease_in == LeaseUnit::Entries, &["ttl", "reserve"], "the lease is counted in log entries")
+        .idle(
+            raft.lease_in == LeaseUnit::Entries,
+            &["ttl", "reserve", "drift-allowance"],
+            "the lease is counted in log entries",
+        )
         .idle(raft.waiting == Waiting::Polling, &["waiter-timeout"], "clients poll, so there is no queue")
         .list()
 }

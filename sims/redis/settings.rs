@@ -139,12 +139,13 @@ pub(crate) fn unused(settings: &Settings) -> Unused {
     let is_retried = redis.command_retries > 0;
     let is_below_cap = redis.pause_before(redis.command_retries) < redis.command_retry_interval;
     let of_retries = ["command-retry-interval", "command-retry-first", "refused-again", "acquire-again"];
+    let of_expiry = ["deadline", "reserve", "drift-allowance", "renew", "max-hold", "eviction"];
     let too_long = format!(
         "no pause is longer than `command-retry-interval`, which is {}; raise that",
         redis.command_retry_interval
     );
     Unused::of(settings)
-        .idle(!redis.expiry, &["deadline", "drift-allowance"], "the key has no expiry")
+        .idle(!redis.expiry, &of_expiry, "the key has no expiry")
         .idle_without_renewal(settings, &["loss-notice", "failed-renewal"])
         .idle(
             redis.failed_renewal == FailedRenewal::Stop,

@@ -41,7 +41,7 @@ pub fn system<L: Lock>(
 
 /// The built-in lock, whose defects scenarios can switch on.
 pub fn shipped() -> SystemParts {
-    SystemParts::on_a_log(
+    let parts = SystemParts::on_a_log(
         DESCRIPTOR,
         |plan, index| {
             let settings = ZooKeeperSettings::of_plan(plan);
@@ -49,5 +49,6 @@ pub fn shipped() -> SystemParts {
             LogServer::boxed(settings.log(), plan, index, tree)
         },
         |client| connect(client, ZooKeeperSettings::of_plan, ZooKeeperLock::new),
-    )
+    );
+    SystemParts { unused_settings: settings::unused, ..parts }
 }

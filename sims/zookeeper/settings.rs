@@ -4,7 +4,8 @@ use super::ZooKeeperDefect;
 use crate::declare::{DRIFT, HOUR, LEASE, SERVERS, TIMEOUT, number, span};
 use crate::session::{SessionRules, SilenceLimit};
 use crate::stores::log::{LogDefects, LogSettings, ReadMode};
-use fencepost_model::Span;
+use crate::unused::Unused;
+use fencepost_model::{Settings, Span, UnusedValue};
 
 words! {
     /// The state of Curator's connection at which the program stops its work.
@@ -95,4 +96,12 @@ impl ZooKeeperSettings {
 /// holder of a session of 40 s pings after 13.33 s. A client with other traffic may ping earlier.
 pub(crate) fn ping_interval(ttl: Span) -> Span {
     Span(ttl.0 / 3)
+}
+
+/// The settings that the lock ignores or replaces.
+pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
+    let is_late = ZooKeeperSettings::of(settings).stop_at != StopAt::Suspended;
+    Unused::of(settings)
+        .idle(is_late, &["drift-allowance"], "the program stops too late, whatever its clock does")
+        .list()
 }

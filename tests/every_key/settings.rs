@@ -45,6 +45,18 @@ const RUNS: usize = 90;
 /// Consul logs the end of a lock-delay also for a key that nobody asks for again. That changes the bytes of a run.
 const ONLY_LOGGED: (&str, &str) = ("consul-semaphore", "lock-delay");
 
+/// Pairs of a switch and a setting that the lock uses as given, but only where these runs do not get to.
+const OUT_OF_REACH: [(&str, &str); 5] = [
+    // The session ends before the first keepalive, or is not the client's own.
+    ("idle-timeout", "keepalive-"),
+    ("pooler", "keepalive-"),
+    // Nobody has to wait long, or at all.
+    ("lease-in", "retry-max"),
+    ("mount", "retry-min"),
+    // InnoDB's levels differ only in the locks on rows that a statement does not change.
+    ("dialect", "isolation"),
+];
+
 /// A lock, or a preset with its options.
 struct Subject {
     name: &'static str,
@@ -223,7 +235,9 @@ fn every_option_of_every_preset_has_an_effect_or_is_named() {
 
 #[test]
 fn long_sweep_every_setting_has_an_effect_or_is_named_beside_every_switch() {
-    check_all(false, |_, _, _| true);
+    check_all(false, |_, (switch, _), spec| {
+        !OUT_OF_REACH.iter().any(|(other, name)| other == switch && spec.name.starts_with(name))
+    });
 }
 
 #[test]

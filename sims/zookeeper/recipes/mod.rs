@@ -45,6 +45,7 @@ pub(crate) fn semaphore() -> SystemParts {
         projection: |plan, roster| {
             Box::new(ContenderQueue::new(roster, Admission::Permits(permits(&plan.variant.settings))))
         },
+        unused_settings: super::settings::unused,
         ..SystemParts::on_a_log(descriptor, server, |client| {
             SharedLock::boxed(Some(permits(&client.plan.variant.settings)), client)
         })
@@ -67,6 +68,7 @@ pub(crate) fn read_write() -> SystemParts {
         projection: |_, roster| {
             Box::new(ContenderQueue::new(roster, Admission::ReadWrite(node_name::mode_and_downgrade)))
         },
+        unused_settings: super::settings::unused,
         ..SystemParts::on_a_log(descriptor, server, |client| SharedLock::boxed(None, client))
     }
 }
