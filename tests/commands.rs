@@ -57,6 +57,8 @@ const EXIT_CODES: &[(&str, i32)] = &[
 fn sandbox() -> TempProject {
     let project = TempProject::new();
     project.write("history.jsonl", project.run("replay trivial/none@0 --export jsonl").stdout);
+    let logs = std::fs::read_to_string(format!("{ROOT}/docs/logs.md")).unwrap();
+    project.write("app.log", logs.split("```text\n").nth(1).unwrap().split("```").next().unwrap());
     project.run("new advice");
     project.run("new advice --out old.toml");
     project
@@ -230,7 +232,7 @@ fn documented_output_matches_the_real_output() {
 #[test]
 fn long_sweep_the_commands_that_explain_suggests_work() {
     let project = sandbox();
-    let all = project.run("explain").stdout;
+    let all = format!("\n{}", project.run("explain").stdout);
     let mut commands = BTreeSet::new();
     for family in ["Properties", "Assumptions", "Faults", "Locks", "Exit codes"] {
         let words = all.split_once(&format!("\n{family}\n")).expect("`explain` lists this family").1;
