@@ -64,12 +64,23 @@ pub(super) struct Lines<R> {
     lists: LongLists,
     /// Whether the last line had its line break.
     pub is_terminated: bool,
+    /// Whether the next line begins with white space, as of the last call of `is_at_end`.
+    pub is_next_indented: bool,
 }
 
 impl<R: BufRead> Lines<R> {
     pub fn new(source: R, number: u64, joins_objects: bool) -> Lines<R> {
         let (returned, bytes, lists) = Default::default();
-        Lines { source, returned, number, bytes, joins_objects, lists, is_terminated: true }
+        Lines {
+            source,
+            returned,
+            number,
+            bytes,
+            joins_objects,
+            lists,
+            is_terminated: true,
+            is_next_indented: false,
+        }
     }
 
     /// Puts the next line into `text`, and returns its number; `None` at the end. A JSON object that is too long
@@ -105,7 +116,9 @@ impl<R: BufRead> Lines<R> {
 
     /// Whether only white space is left.
     pub fn is_at_end(&mut self) -> Result<bool, ReadError> {
-        Ok(self.skip(b" \n")?.is_none())
+        let next = self.skip(b"\n")?;
+        self.is_next_indented = matches!(next, Some(b' ' | b'\t'));
+        Ok(next.is_none() || next == Some(b' ') && self.skip(b" \n")?.is_none())
     }
 
     /// Moves to the next line or JSON value, and returns whether it is a value.

@@ -23,7 +23,7 @@ const LOGGERS: [&str; 22] = [
     "2026-03-10T12:00:SS.004Z  INFO request{path=/buy}: shop::lock: TEXT retries=0",
     r#"{"timestamp":"2026-03-10T12:00:SS.004Z","level":"INFO","fields":{"message":"TEXT"},"target":"shop"}"#,
     r#"{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"timeUnixNano":"17731440SS004000000","body":{"stringValue":"TEXT"}}]}]}]}"#,
-    "2026-03-10T12:00:SS.004Z stdout P {\"level\":\"info\",\"m\n2026-03-10T12:00:SS.004Z stderr F slow\n\
+    "2026-03-10T12:00:SS.004Z stdout P {\"level\":\"info\",\"m\n\
      2026-03-10T12:00:SS.004Z stdout F sg\":\"TEXT\"}",
     "Mar 10 12:00:SS app-1 shop[4121]: TEXT",
     r#"{"log":"2026-03-10 12:00:SS,004 INFO TEXT\n","stream":"stderr","time":"2026-03-10T12:00:SS.005Z"}"#,
@@ -95,6 +95,16 @@ fn every_wording_is_read_in_every_format() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
 }
 
+/// Only lines with times can be sorted.
+#[test]
+fn the_time_of_every_format_is_read() {
+    let mut options = ReadOptions::default();
+    options.sort = true;
+    for logger in LOGGERS.iter().filter(|logger| logger.contains("SS")) {
+        assert_eq!(told(&log(logger, &HOLDINGS[0]), &options).map(|events| events.len()), Ok(2), "{logger}");
+    }
+}
+
 #[test]
 fn failures_and_remarks_neither_begin_nor_end_a_holding() {
     let mut wrong = Vec::new();
@@ -142,6 +152,19 @@ fn the_pattern_for_a_call_takes_the_lock_from_its_argument() {
         matches!(&read[..], [a, b] if a.ends_with("acquire 42") && b.ends_with("release 42")),
         "{read:?}"
     );
+}
+
+#[test]
+fn the_parts_of_a_long_line_are_joined_within_their_stream() {
+    let parts = [
+        "stdout P w-1 acqu",
+        "stderr F slow",
+        "stdout P ired lo",
+        "stdout F ck orders",
+        "stderr P w-1 released lock orders",
+    ];
+    let read = plain(&log("2026-03-10T12:00:SS.004Z TEXT", &parts));
+    assert_eq!(read, Ok(vec!["w-1 acquire orders".to_owned(), "w-1 release orders".to_owned()]));
 }
 
 #[test]

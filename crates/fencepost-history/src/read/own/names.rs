@@ -150,10 +150,14 @@ impl Letters {
 /// For the name of a time, returns the unit that it ends with.
 fn time_suffix(letters: &[u8]) -> Option<Option<TimeUnit>> {
     #[rustfmt::skip]
-    const STEMS: [&[u8]; 15] = [
+    const STEMS: [&[u8]; 14] = [
         b"ts", b"t", b"timestamp", b"time", b"datetime", b"asctime", b"unixtime", b"timeunix", b"unix", b"epoch",
-        b"eventtime", b"created", b"when", b"at", b"realtimetimestamp",
+        b"eventtime", b"created", b"when", b"at",
     ];
+    // journald's field has no unit in its name.
+    if letters == b"realtimetimestamp" {
+        return Some(TimeUnit::named(b"us"));
+    }
     STEMS.iter().filter(|stem| stem.first() == letters.first()).find_map(|stem| {
         match letters.strip_prefix(*stem)? {
             b"" | b"utc" => Some(None),

@@ -123,10 +123,10 @@ impl Parser {
         if table.is_some_and(|table| table.cells(text) == Err(QuoteError::Open)) {
             complete_row(line, text, lines, table)?;
         }
-        let is_indented = text.starts_with([' ', '\t']);
+        let is_indented = std::mem::take(&mut lines.is_next_indented) || text.starts_with([' ', '\t']);
         if !is_indented {
             heading.clear();
-            heading.extend(Some(text.as_str()).filter(|it| it.ends_with(']')));
+            heading.extend(Some(text.trim_end()).filter(|it| it.ends_with(']')));
         }
         let wrapped = (is_indented && !heading.is_empty()).then_some((text.as_str(), heading.as_str()));
         if self.is_skimming && !self.found.wants(line, text) {

@@ -7,18 +7,19 @@ use crate::read::limits::LINE_BYTES;
 pub(super) struct PartialLines([(u64, String); 2]);
 
 impl PartialLines {
-    /// Keeps a part, and returns `false`. Puts what was kept in front of the last part.
+    /// Keeps a part, and returns `false`. Puts what was kept in front of the last part, without the stream.
     pub fn complete(&mut self, line: u64, text: &mut String) -> bool {
         let Some((stream, is_last, start)) = part(text) else { return true };
         let (number, kept) = &mut self.0[stream];
-        if is_last && kept.is_empty() {
-            return true;
+        if kept.is_empty() {
+            *kept += &text[..start - "stdout P ".len()];
         }
         *number = line;
-        *kept += &text[if kept.is_empty() { 0 } else { start }..];
+        *kept += &text[start..];
         let is_complete = is_last || kept.len() > LINE_BYTES;
         if is_complete {
-            *text = std::mem::take(kept);
+            std::mem::swap(text, kept);
+            kept.clear();
         }
         is_complete
     }

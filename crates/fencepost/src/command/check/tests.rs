@@ -31,7 +31,8 @@ fn a_double_grant_is_told_and_drawn() {
     let checked = checked(DOUBLE, &args(None)).unwrap();
     let expected = "\
 history.jsonl · JSON Lines, version 1 · 4 lines · 4 events · 2 owners · 1 object
-model fenced (guessed; --model changes it) · lease unknown · lines in their true order
+model fenced (guessed; --model changes it) · lease unknown · lines in their true order · lines at
+  most 1s late (--log-delay)
 `refused` did not happen; `unknown`, and calls that never ended, may happen at any time or never
 
 How the history was read
