@@ -33,7 +33,10 @@ fn the_gallery_has_every_section_scenario_and_lock() {
         let path = format!("{ROOT}/reports/gallery/{file}");
         std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path} {stale} ({error})"))
     };
-    let pages = [("/four-locks/", read("index.html")), ("/comparison/", read("comparison.html"))];
+    let pages = [
+        ("/four-locks/", read("index.html")),
+        ("/comparison/", read("comparison.html") + &read("workloads.html")),
+    ];
     for (anchor, title) in sections().filter(|(anchor, _)| *anchor != "against") {
         let heading = format!("<h2>{title}</h2></summary><div id=\"{anchor}\">");
         assert!(pages.iter().any(|(_, page)| page.contains(&heading)), "the section `{title}` {stale}");

@@ -12,18 +12,33 @@ use std::path::Path;
 const DETECTION: &str = "reports/gallery/detection.jsonl";
 
 /// Runs the suites `four-locks` and `comparison`, and writes their pages to `reports/gallery`. The first also gets a
-/// summary and a decision record.
+/// summary and a decision record. The second is too large for one file, so it gets two pages.
 pub fn run(root: &Path) -> io::Result<()> {
     let folder = target(root).join("gallery");
     if folder.exists() {
         fs::remove_dir_all(&folder)?;
     }
-    let [four, all] = ["four-locks", "comparison"].map(|suite| folder.join(suite).display().to_string());
+    let four = folder.join("four-locks").display().to_string();
     fencepost(root, &["run", "four-locks", "--grid", "--seeds", "100", "--out", &four])?;
     fencepost(root, &["report", &four, "--out", "reports/gallery/index.html", "--detection", DETECTION])?;
     fencepost(root, &["report", &four, "--out", "reports/gallery/summary.md", "--summary"])?;
     fencepost(root, &["report", &four, "--out", "reports/gallery/decision.md", "--decision"])?;
-    fencepost(root, &["run", "comparison", "--grid", "--seeds", "8", "--out", &all])?;
-    fencepost(root, &["report", &all, "--out", "reports/gallery/comparison.html"])?;
+    let faults = fault_scenarios(root)?;
+    let faults: Vec<&str> = faults.iter().map(String::as_str).collect();
+    for (page, scenarios) in [("comparison", &faults[..]), ("workloads", &["contenders-*", "patterns"])] {
+        let stored = folder.join(page).display().to_string();
+        fencepost(root, &[&["run", "--grid", "--seeds", "8", "--out", &stored], scenarios].concat())?;
+        fencepost(root, &["report", &stored, "--out", &format!("reports/gallery/{page}.html")])?;
+    }
     add_navigation(root, "gallery")
+}
+
+/// The ids of the scenarios in `scenarios/comparison` that do not vary the number of clients.
+fn fault_scenarios(root: &Path) -> io::Result<Vec<String>> {
+    let files = fs::read_dir(root.join("scenarios/comparison"))?.collect::<io::Result<Vec<_>>>()?;
+    let id = |file: &fs::DirEntry| Some(file.file_name().to_str()?.strip_suffix(".toml")?.to_owned());
+    let mut ids: Vec<String> =
+        files.iter().filter_map(id).filter(|id| !id.starts_with("contenders-")).collect();
+    ids.sort();
+    Ok(ids)
 }

@@ -34,7 +34,10 @@ pub fn with_navigation(page: &str, report: &str) -> io::Result<String> {
             style { (PreEscaped(STYLE)) }
             @for (folder, name) in REPORTS {
                 a href={ "../" (folder) "/index.html" } aria-current=[(folder == report).then_some("true")] { (name) }
-                @if (folder, report) == ("gallery", "gallery") { a href="comparison.html" { "All simulated locks" } }
+                @if (folder, report) == ("gallery", "gallery") {
+                    a href="comparison.html" { "All simulated locks" }
+                    a href="workloads.html" { "Workloads" }
+                }
             }
         }
     };
