@@ -31,7 +31,7 @@ const LOGGERS: [&str; 22] = [
 ];
 
 /// Messages that begin and end a holding of `orders` by `w-1`.
-const HOLDINGS: [[&str; 2]; 12] = [
+const HOLDINGS: [[&str; 2]; 13] = [
     ["w-1 acquired lock orders", "w-1 released lock orders"],
     ["Lock orders acquired by w-1", "Lock orders released by w-1"],
     ["Lock 'orders' was acquired by w-1 after 3 failed attempts", "Releasing lock 'orders' (owner: w-1)"],
@@ -43,6 +43,7 @@ const HOLDINGS: [[&str; 2]; 12] = [
     ["Lock [orders] granted to w-1", "Lock [orders] freed by w-1 in 12 ms"],
     ["lock_acquired lock=orders who=w-1", "lock_released lock=orders who=w-1"],
     ["acquire lock success, key: orders, owner: w-1", "release lock success, key: orders, owner: w-1"],
+    ["w-1\u{a0}acquired lock\u{a0}orders", "w-1 released\u{a0}lock orders"],
     ["w-1 acquired the orders lock", "w-1 released the orders lock"],
 ];
 

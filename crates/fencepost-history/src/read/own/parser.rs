@@ -108,6 +108,12 @@ impl Parser {
         if text.trim_start().is_empty() {
             return Ok(true);
         }
+        // A log that was copied from a web page has no-break spaces.
+        if !text.is_ascii() || text.contains("\\u00") {
+            *text = ["\u{a0}", "\u{202f}", "\\u00a0", "\\u00A0"]
+                .iter()
+                .fold(text.clone(), |text, space| text.replace(space, " "));
+        }
         // A long document is one text, and only its parts can be skipped.
         let is_skipped = self.options.skips(text) && !(text.starts_with('{') && has_list(text));
         if is_skipped || text.starts_with(['|', '-', '+']) && !text.contains(char::is_alphanumeric) {
