@@ -33,7 +33,7 @@ fn the_pytest_plugin_passes_its_tests() {
 #[test]
 fn the_node_helper_passes_its_tests() {
     CommandOutput::of(&mut node_test(format!("{ROOT}/packages/npm"), "test/check.test.js"))
-        .expect(0, &["pass 4"]);
+        .expect(0, &["pass 5"]);
 }
 
 /// Saves the race of a job in `file`, and runs that test before and after the fix. Returns its text.

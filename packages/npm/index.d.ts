@@ -33,3 +33,6 @@ export interface Options {
  * The call blocks, so that a forgotten `await` cannot make a test pass.
  */
 export function check(options: Options): string;
+
+/** Like `check`, but does not block. Vitest needs this for a search that takes more than a minute. */
+export function checkAsync(options: Options): Promise<string>;

@@ -5,7 +5,7 @@ const assert = require('node:assert/strict');
 const { mkdtempSync, rmSync, writeFileSync } = require('node:fs');
 const { tmpdir } = require('node:os');
 const { test } = require('node:test');
-const { check } = require('..');
+const { check, checkAsync } = require('..');
 
 test('a correct program passes with its folder and variables', (t) => {
   const cwd = mkdtempSync(`${tmpdir()}/check-`);
@@ -30,4 +30,14 @@ test('a wrong call fails', () => {
   assert.throws(() => check({ program: ['true'], cwd: 'nowhere' }), /no folder nowhere/);
   assert.throws(() => check({ program: 'node server.js' }), TypeError);
   assert.throws(() => check({}), TypeError);
+});
+
+test('the asynchronous form gives the same results, and lets timers fire', async () => {
+  let hasFired = false;
+  setTimeout(() => (hasFired = true));
+  assert.match(await checkAsync({ program: ['redis-cli', 'incr', 'sold'], faults: 'none' }), /change\s+sold/);
+  assert.ok(hasFired);
+  const program = ['sh', '-c', 'redis-cli set stock $(($(redis-cli get stock) + 1))'];
+  await assert.rejects(checkAsync({ program, faults: 'none' }), /found damage.*was lost/s);
+  await assert.rejects(checkAsync({}), TypeError);
 });
