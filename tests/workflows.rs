@@ -61,6 +61,20 @@ fn a_workflow_installs_the_project_and_joins_its_parts() {
 }
 
 #[test]
+fn a_workflow_pins_its_runner_and_python_and_can_install_a_wheel() {
+    let project = TempProject::new();
+    project.write("requirements.txt", "redis");
+    project.run("new workflow try --binary vendor/fencepost.whl -- job").expect(0, &[]);
+    let text = project.read(".github/workflows/fencepost-try.yml");
+    assert!(YamlLoader::load_from_str(&text).is_ok(), "{text}");
+    for part in
+        ["runs-on: ubuntu-24.04", "python-version: \"3.13\"", "--target ~/fencepost vendor/fencepost.whl"]
+    {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}
+
+#[test]
 fn a_workflow_installs_the_servers_of_the_project_and_of_its_try_file() {
     let project = TempProject::new();
     project.write("requirements.txt", "psycopg");

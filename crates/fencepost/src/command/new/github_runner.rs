@@ -9,11 +9,12 @@ use std::path::Path;
 /// The path of fencepost's source in the user's repository.
 const SOURCE: &str = ".github/fencepost-source.tar.gz";
 
-/// The steps of a workflow that install fencepost: from the archive at the URL `binary`, or else from the
+/// The steps of a workflow that install fencepost: from the archive or wheel at `binary`, or else from the
 /// source of this program.
 pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> Result<String, Refused> {
     if let Some(url) = binary {
-        return Ok(download("", &job_word(url)?));
+        let word = job_word(url)?;
+        return Ok(if url.ends_with(".whl") { install_wheel(&word) } else { download("", &word) });
     }
     let (key, build) = match Source::find() {
         Some(Source::Git { url, revision }) => {
@@ -74,6 +75,17 @@ fn download(variables: &str, url: &str) -> String {
           mkdir -p ~/fencepost
           curl -fsSL {url} | tar -xz -C ~/fencepost --strip-components=1
           echo ~/fencepost >> \"$GITHUB_PATH\"
+"
+    )
+}
+
+/// The step that installs a wheel, outside the project's own Python. `wheel` is a word for the shell.
+fn install_wheel(wheel: &str) -> String {
+    format!(
+        "      - name: Install fencepost
+        run: |
+          python3 -m pip install --no-deps --target ~/fencepost {wheel}
+          echo ~/fencepost/bin >> \"$GITHUB_PATH\"
 "
     )
 }

@@ -44,7 +44,7 @@ pub(crate) struct NewArgs {
     /// here, or else the source that this program was installed from]
     #[arg(long, value_name = "FOLDER")]
     pub checkout: Option<PathBuf>,
-    /// For GitHub: address of a release of fencepost for the runner to download [default: the runner
+    /// For GitHub: address of a release archive or wheel for the runner to install [default: the runner
     /// builds fencepost once, from the source of this program]
     #[arg(long, value_name = "URL")]
     pub binary: Option<String>,

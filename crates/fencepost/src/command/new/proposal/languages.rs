@@ -92,7 +92,7 @@ pub(super) fn python(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
     let version = files.first(&[".python-version"]).map(|file| format!("python-version-file: {file}"));
     proposal.languages.push(Language {
         action: "actions/setup-python@v7",
-        inputs: vec![version.unwrap_or("python-version: \"3.x\"".to_owned())],
+        inputs: vec![version.unwrap_or("python-version: \"3.13\"".to_owned())],
         install: install(files, &PYTHON_INSTALLS),
     });
 }

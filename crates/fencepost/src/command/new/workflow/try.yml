@@ -13,7 +13,7 @@ permissions:
 
 jobs:
   faults:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
