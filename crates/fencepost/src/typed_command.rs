@@ -46,7 +46,7 @@ fn rewrite<'a>(text: &'a str, program: &str) -> Cow<'a, str> {
         let word = part.split(|letter: char| !letter.is_ascii_lowercase()).next().unwrap_or_default();
         // Do not rewrite `fencepost` where it ends a path, as in `target/release/fencepost run`.
         let is_path = typed.ends_with(['/', '\\', '-', '.']);
-        if !is_path && commands.iter().any(|command| command == word) {
+        if !is_path && !ends_in_argument(&typed, program) && commands.iter().any(|command| command == word) {
             typed += program;
             typed.push(' ');
         } else {
@@ -55,6 +55,14 @@ fn rewrite<'a>(text: &'a str, program: &str) -> Cow<'a, str> {
         typed += part;
     }
     Cow::Owned(typed)
+}
+
+/// Whether a text ends inside the quotes of an argument of a command, where the user's own text stands.
+fn ends_in_argument(text: &str, program: &str) -> bool {
+    let line = text.rsplit('\n').next().unwrap_or_default();
+    let arguments = line.split_once(program).map_or("", |(_, arguments)| arguments);
+    let opening = arguments.find(" '").into_iter().chain(arguments.find(" $'")).min();
+    opening.is_some_and(|at| arguments[at..].replace("\\'", "").matches('\'').count() % 2 == 1)
 }
 
 /// The command that built and started this program with `cargo run`. `None` if it was started
@@ -111,6 +119,12 @@ pub(crate) fn quoted_path(path: &Path) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_argument_stays_as_the_user_wrote_it() {
+        let text = "fencepost try -d 'a fencepost try' -H $'\\' fencepost try', or fencepost list";
+        assert_eq!(rewrite(text, "./f"), "./f try -d 'a fencepost try' -H $'\\' fencepost try', or ./f list");
+    }
 
     #[test]
     fn commands_can_be_pasted_and_prose_stays() {

@@ -2,6 +2,7 @@
 //! its picture.
 
 use super::{StoryStep, TryFinding, TryReport};
+use crate::inert::visible;
 use crate::page::{document, format};
 use maud::{Markup, PreEscaped, html};
 
@@ -27,7 +28,7 @@ pub fn page(program: &TryReport) -> String {
             }
         }
     };
-    document(&headline(program, worst), &html! { style { (PreEscaped(LANES_STYLE)) } (body) })
+    visible(&document(&headline(program, worst), &html! { style { (PreEscaped(LANES_STYLE)) } (body) }))
 }
 
 fn head(program: &TryReport, worst: Option<&TryFinding>) -> Markup {

@@ -88,6 +88,10 @@ impl<'a> TestFile<'a> {
         if !args.options.allow.is_empty() {
             created.note("The test has `allow`, so it uses real files or servers without asking.".to_owned());
         }
+        if !args.options.secret.is_empty() {
+            let names = args.options.secret.join(", ");
+            created.note(format!("The test takes its secrets from the environment, so set {names}."));
+        }
         Ok(created.describe(&next))
     }
 
@@ -144,8 +148,8 @@ impl<'a> TestFile<'a> {
         };
         let timeout = if module == "node:test" { String::new() } else { format!(", {RUNNER_TIMEOUT}") };
         let text = format!(
-            "{}{}\n{}test({}, () => {{\n  check({{\n{}    cwd: {cwd},\n  }});\n}}{timeout});\n",
-            import("check", "fencepost"),
+            "{}{}\n{}test({}, async () => {{\n  await checkAsync({{\n{}    cwd: {cwd},\n  }});\n}}{timeout});\n",
+            import("checkAsync", "fencepost"),
             import("test", module),
             comment("// ", finding),
             Value::from(format!("{} does no damage", self.stem())),

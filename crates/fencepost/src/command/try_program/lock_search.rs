@@ -103,12 +103,12 @@ impl<'a> TryCommand<'a> {
         let result = results.program(None, true);
         let shown = result.findings.first().unwrap_or(&story);
         if self.is_for_people() {
-            print(&report::finding_text(shown));
+            self.test.print_finding(shown);
         }
         let tolerance = self.tolerance(&mut results)?;
         let program = results.program(tolerance, true);
         if self.is_for_people() {
-            print(&report::summary(&program, Some(shown), self.test.args.verbose));
+            print(&self.test.summary(&program, Some(shown)));
         }
         self.write(&program)
     }
@@ -118,12 +118,12 @@ impl<'a> TryCommand<'a> {
         let program = self.results().program(None, true);
         if self.is_for_people() {
             let shown = program.findings.first();
-            print(&report::setup_text(&program));
-            print(&shown.map(report::finding_text).unwrap_or_default());
+            self.test.print_setup(&program);
+            shown.iter().for_each(|found| self.test.print_finding(found));
             let why = "No fault was needed for this, so none was tried. If the data were wrong before the run, reset \
                        them with `--before COMMAND`.";
             print(&format!("\n{}", report::margin_note("Why", why)));
-            print(&report::summary(&program, shown, self.test.args.verbose));
+            print(&self.test.summary(&program, shown));
         }
         self.write(&program)
     }
@@ -139,13 +139,10 @@ impl<'a> TryCommand<'a> {
         }
         let mut results = self.results();
         let (is_for_people, is_example) = (self.is_for_people(), self.test.is_short_example());
-        if is_for_people {
-            let setup = if is_example {
-                example::INTRODUCTION.to_owned()
-            } else {
-                report::setup_text(&results.program(None, true))
-            };
-            print(&setup);
+        if is_for_people && is_example {
+            print(example::INTRODUCTION);
+        } else if is_for_people {
+            self.test.print_setup(&results.program(None, true));
         }
         if search.real_time {
             let seconds = self.time_of_a_try().as_secs() + 1;
@@ -174,7 +171,7 @@ impl<'a> TryCommand<'a> {
             let cure = example::try_cure(self)?;
             print(&example::summary(&program, cure));
         } else if is_for_people {
-            print(&report::summary(&program, self.shown.as_ref(), self.test.args.verbose));
+            print(&self.test.summary(&program, self.shown.as_ref()));
             print_stderr(&format!("{}\n", self.watch));
         }
         self.write(&program)
@@ -209,7 +206,7 @@ impl<'a> TryCommand<'a> {
                 if let Some(found) = results.add(attempt).filter(|_| self.shown.is_none()) {
                     self.line.end();
                     if self.is_for_people() {
-                        print(&report::finding_text(&found));
+                        self.test.print_finding(&found);
                     }
                     self.shown = Some(found);
                 }
@@ -254,7 +251,8 @@ impl<'a> TryCommand<'a> {
     fn write(&self, program: &TryReport) -> Result<Exit, Refused> {
         let (exit, monitoring) = (super::write(self.test, program, self.stop)?, &self.test.args.monitoring);
         if monitoring.is_wanted() {
-            monitoring.write(&contention::monitored(&program.command, self.calm, &self.contention))?;
+            let command = self.test.secrets.hide(&program.command);
+            monitoring.write(&contention::monitored(&command, self.calm, &self.contention))?;
         }
         Ok(exit)
     }

@@ -9,7 +9,9 @@ mod lock_search;
 mod options;
 mod outcome;
 pub(super) mod part;
+mod printing;
 mod request;
+mod secrets;
 mod servers;
 mod test_setup;
 mod workers;
@@ -48,14 +50,20 @@ pub(crate) fn try_program(
     let result = TestSetup::of(args, &stop).and_then(|mut test| {
         check_machine(&test)?;
         consent::seal(&mut test)?;
-        match run_within_limits(catalogue, &mut test, &stop) {
+        let result = match run_within_limits(catalogue, &mut test, &stop) {
             Err(refused) if consent::allows_files(&refused) => {
                 test.search.setup.seal.files = FileSource::default();
                 test.args.options.allow.push(Exposure::Files);
                 run_within_limits(catalogue, &mut test, &stop)
             }
             result => result,
-        }
+        };
+        result.map_err(|refused| match refused {
+            Refused::Bad { message, help } => {
+                Refused::bad(test.secrets.hide(&message), test.secrets.hide(&help))
+            }
+            other => other,
+        })
     });
     result.map_err(wrap_message)
 }
@@ -140,7 +148,7 @@ fn wrap_message(refused: Refused) -> Refused {
 
 /// Writes the requested files and returns the exit code.
 fn write(test: &TestSetup, program: &TryReport, stop: &StopFlag) -> Result<Exit, Refused> {
-    let args = &test.args;
+    let (args, program) = (&test.secrets.hide_in_args(&test.args), &test.secrets.hide_in_report(program));
     match args.format {
         TryFormat::Pretty => {}
         TryFormat::Json => {
@@ -168,5 +176,5 @@ fn write(test: &TestSetup, program: &TryReport, stop: &StopFlag) -> Result<Exit,
         program if !program.unclear.is_empty() => Exit::Unclear,
         _ => Exit::AsExpected,
     };
-    part::store(test, program, exit).map(|()| exit)
+    part::store(args, test.partition, program, exit).map(|()| exit)
 }

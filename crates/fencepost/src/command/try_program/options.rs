@@ -156,6 +156,11 @@ pub(crate) struct Options {
     #[arg(long, value_name = "TIME", help_heading = SEARCH)]
     pub floor: Option<Span>,
 
+    /// Variable whose value is secret. It replaces `${NAME}` in the other options, and reports show `${NAME}`
+    /// in its place
+    #[arg(long, value_name = "NAME", help_heading = OUTPUT)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub secret: Vec<String>,
     /// Describe the damage in the words of this workload, such as `flash-sale` or `scheduler`
     #[arg(long, value_name = "NAME", help_heading = OUTPUT)]
     pub workload: Option<String>,

@@ -102,9 +102,9 @@ pub(super) fn search(
         if printer.shown.is_none() {
             let first = program.findings.first().filter(|found| found.is_harm || findings.replayed.is_some());
             printer.shown = first.cloned().or_else(|| findings.harmless_replay());
-            printer.shown.iter().for_each(|found| print(&report::finding_text(found)));
+            printer.shown.iter().for_each(|found| test.print_finding(found));
         }
-        print(&report::summary(&program, printer.shown.as_ref(), test.args.verbose));
+        print(&test.summary(&program, printer.shown.as_ref()));
         print_stderr(&format!("{watch}\n"));
     }
     if let Some(each) = printer.setting.time_per_run.filter(|_| test.args.verbose) {
@@ -112,7 +112,7 @@ pub(super) fn search(
         print_stderr(&format!("{} runs in {seconds:.3} s after the start\n", program.runs));
     }
     if let Some(path) = &test.args.log {
-        save_and_say("Wrote  ", path, &SavedRuns::of(&findings).to_json())?;
+        save_and_say("Wrote  ", path, &test.secrets.hide_in_json(&SavedRuns::of(&findings).to_json()))?;
     }
     super::write(test, &program, stop).map(Ok)
 }
@@ -132,7 +132,7 @@ pub(super) fn explain(test: &TestSetup, obstacle: Unjudgeable, stop: &StopFlag) 
         ..TryReport::default()
     };
     if test.args.format != TryFormat::Json {
-        print(report::summary(&program, None, false).trim_start());
+        print(test.summary(&program, None).trim_start());
     }
     if test.args.log.is_some() {
         print_stderr(&report::margin_note("Note", "No log is written, because no run was judged."));
@@ -222,10 +222,10 @@ impl Printer<'_> {
             let program = findings.report(&self.setting);
             self.line.end();
             if is_first {
-                print(&report::setup_text(&program));
+                self.test.print_setup(&program);
             }
             self.shown = program.findings.into_iter().next().filter(|_| is_due);
-            self.shown.iter().for_each(|found| print(&report::finding_text(found)));
+            self.shown.iter().for_each(|found| self.test.print_finding(found));
         }
         let left = self.test.budget.saturating_sub(elapsed).as_secs();
         self.line.show(&format!("{tried} of {} runs done, {left} s left", findings.planned));

@@ -1,6 +1,6 @@
 //! The result that `fencepost try --out` stores, and that `fencepost merge` joins.
 
-use super::{Options, TestSetup, TryArgs};
+use super::{Options, TryArgs};
 use crate::output_file::{check_writable, save_and_say};
 use fencepost_explore::{Exit, Partition, Refused};
 use fencepost_report::json::Numbered;
@@ -45,13 +45,18 @@ pub(super) fn prepare(args: &TryArgs) -> Result<(), Refused> {
 }
 
 /// Stores the result, if `--out` asks for it.
-pub(super) fn store(test: &TestSetup, report: &TryReport, exit: Exit) -> Result<(), Refused> {
-    let (args, Some(folder)) = (&test.args, &test.args.out) else { return Ok(()) };
+pub(super) fn store(
+    args: &TryArgs,
+    partition: Option<Partition>,
+    report: &TryReport,
+    exit: Exit,
+) -> Result<(), Refused> {
+    let Some(folder) = &args.out else { return Ok(()) };
     let options = Options { program: args.program.clone(), jobs: None, budget: None, ..args.options.clone() };
     let part = TryPart {
         version: env!("CARGO_PKG_VERSION").to_owned(),
         test: options.set(),
-        partition: test.partition.unwrap_or(Partition { part: 1, of: 1 }),
+        partition: partition.unwrap_or(Partition { part: 1, of: 1 }),
         exit,
         report: report.clone(),
     };

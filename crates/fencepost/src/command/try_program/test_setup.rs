@@ -2,6 +2,7 @@
 
 use super::args::TryArgs;
 use super::options::{FaultKindArg, Options, Server};
+use super::secrets::Secrets;
 use super::servers;
 use crate::scheduler::PartitionArg;
 use fencepost_explore::store::quoted;
@@ -35,6 +36,7 @@ const MAX_JOBS: usize = 8;
 #[derive(Clone)]
 pub(crate) struct TestSetup {
     pub args: TryArgs,
+    pub secrets: Secrets,
     pub search: FaultSearch,
     pub budget: Duration,
     pub use_case: Option<UseCase>,
@@ -54,7 +56,7 @@ impl TestSetup {
 
     /// Prepares a test. Raising `stop` ends its runs early.
     pub fn of(args: &TryArgs, stop: &StopFlag) -> Result<TestSetup, Refused> {
-        let mut args = args.with_file()?;
+        let (secrets, mut args) = Secrets::of(&args.with_file()?)?;
         if has_queue(&args) {
             args.options.copies.get_or_insert(3);
         }
@@ -95,7 +97,7 @@ impl TestSetup {
         };
         let partition = args.partition.map(PartitionArg::resolve).transpose()?;
         let use_case = options.workload.as_deref().map(use_case).transpose()?;
-        Ok(TestSetup { search, use_case, budget, partition, args })
+        Ok(TestSetup { search, use_case, budget, partition, args, secrets })
     }
 
     /// The same test with a single copy; `None` if the user has chosen the copies.

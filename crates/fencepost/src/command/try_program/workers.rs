@@ -8,7 +8,6 @@ use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use fencepost_explore::{Exit, Refused, StopFlag};
 use fencepost_model::Span;
-use fencepost_report::program as report;
 use fencepost_try::outcome::learn::Unjudgeable;
 use fencepost_try::outcome::search::OutcomeSearch;
 use fencepost_try::outcome::search::SearchHooks;
@@ -34,7 +33,7 @@ pub(super) fn search(
             let elapsed = watch.elapsed();
             if learned_at.is_none() && is_text {
                 line.end();
-                print(&report::setup_text(&results.report(&setting)));
+                test.print_setup(&results.report(&setting));
             }
             let spent = elapsed.saturating_sub(*learned_at.get_or_insert(elapsed));
             setting.time_per_run = (spent.as_nanos() as u64).checked_div(results.done as u64).map(Span);
@@ -53,12 +52,12 @@ pub(super) fn search(
     if is_text {
         let shown =
             program.findings.first().filter(|found| found.is_harm).cloned().or_else(|| results.replayed());
-        shown.iter().for_each(|found| print(&report::finding_text(found)));
-        print(&report::summary(&program, shown.as_ref(), test.args.verbose));
+        shown.iter().for_each(|found| test.print_finding(found));
+        print(&test.summary(&program, shown.as_ref()));
         print_stderr(&format!("{watch}\n"));
     }
     if let Some(path) = &test.args.log {
-        save_and_say("Wrote  ", path, &results.to_json())?;
+        save_and_say("Wrote  ", path, &test.secrets.hide_in_json(&results.to_json()))?;
     }
     super::write(test, &program, stop).map(Ok)
 }

@@ -1,0 +1,28 @@
+//! Prints the parts of a report. Secrets are hidden, unless the output goes to a terminal.
+
+use super::TestSetup;
+use super::secrets::Secrets;
+use crate::output::print;
+use fencepost_report::program::{self as report, TryFinding, TryReport};
+use std::io::IsTerminal;
+
+impl TestSetup {
+    fn unprinted(&self) -> Secrets {
+        if std::io::stdout().is_terminal() { Secrets::default() } else { self.secrets.clone() }
+    }
+
+    pub(super) fn print_setup(&self, program: &TryReport) {
+        print(&report::setup_text(&self.unprinted().hide_in_report(program)));
+    }
+
+    pub(super) fn print_finding(&self, finding: &TryFinding) {
+        print(&report::finding_text(&self.unprinted().hide_in_finding(finding)));
+    }
+
+    /// `shown` is the finding that was printed before.
+    pub(super) fn summary(&self, program: &TryReport, shown: Option<&TryFinding>) -> String {
+        let secrets = self.unprinted();
+        let shown = shown.map(|finding| secrets.hide_in_finding(finding));
+        report::summary(&secrets.hide_in_report(program), shown.as_ref(), self.args.verbose)
+    }
+}
