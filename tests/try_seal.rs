@@ -186,6 +186,42 @@ fn without_private_files_a_change_needs_consent() {
     assert!(project.read("ledger").starts_with("1\n1\n"));
 }
 
+/// A job whose statements make PostgreSQL and MariaDB write in the project: to one old file, and to new ones.
+fn exporting_job() -> TempProject {
+    let project = job(r#"
+psql -Xqh db.test -U app postgres -c "COPY (SELECT 1) TO '$PWD/out/old'" -c "SELECT lo_export(1, '$PWD/out/object')" \
+    -c "COPY (SELECT 1) TO PROGRAM 'cat >$PWD/out/piped'" || exit
+mariadb --no-defaults -h db.test -e "SELECT 1 INTO OUTFILE '$PWD/out/rows$(ask 'INCR n' | tr -d :)'""#);
+    project.write("before.sh", "psql -Xqh db.test -U app postgres -c 'SELECT lo_create(1)'");
+    project.write("out/old", "original");
+    succeed(Command::new("chmod").args(["-R", "a+rwX"]).arg(project.path("")));
+    project
+}
+
+#[test]
+fn servers_change_no_file_of_the_user() {
+    let check = |machine, options, code, parts: &[&str]| {
+        let project = exporting_job();
+        try_on(machine, &project, &format!("--before 'sh before.sh' {options}")).expect(code, parts);
+        assert_eq!(project.read("out/old"), "original", "{machine:?}");
+        assert_eq!(std::fs::read_dir(project.path("out")).unwrap().count(), 1, "{machine:?}");
+    };
+    let listed = "Files out/object, out/old, out/piped, out/rows1, out/rows2: changed";
+    check(Machine::Plain, "--no-fault", 2, &[listed, "lets a server write the file out/object,"]);
+    // `INTO OUTFILE` refuses a file that an earlier run has left.
+    check(Machine::OrdinaryUser, "--no-fault --ignore-file 'out/*'", 0, &[listed]);
+    check(Machine::Container, "--no-fault", 254, &["wants to change out/", "--allow files"]);
+}
+
+#[test]
+fn a_server_reads_the_files_that_the_preparation_has_written() {
+    let project = job(r#"psql -Xqh db.test -U app postgres -c "COPY seen FROM '$PWD/rows'""#);
+    project
+        .write("before.sh", "echo 1 >rows; psql -Xqh db.test -U app postgres -c 'CREATE TABLE seen (n int)'");
+    succeed(Command::new("chmod").arg("755").arg(project.path("")));
+    try_on(Machine::Plain, &project, "--no-fault --before 'sh before.sh'").expect(0, &["they change seen"]);
+}
+
 #[test]
 fn a_file_that_copies_share_makes_the_result_unclear() {
     for (script, shared) in [

@@ -61,10 +61,16 @@ impl Files {
         }
     }
 
-    /// Prepares the way of a new process into these files and into its working directory.
-    pub(crate) fn entrance(&self, folder: Option<&Path>) -> io::Result<Entrance> {
+    /// Prepares the way of a new process into these files and into its working directory. A server keeps its
+    /// data there, so that directory stays real for it.
+    pub(crate) fn entrance(&self, folder: Option<&Path>, is_server: bool) -> io::Result<Entrance> {
+        let is_folder_real = is_server && folder.is_some();
         let folder = std::path::absolute(folder.unwrap_or(Path::new(".")))?;
-        Ok(Entrance { files: self.clone(), folder: CString::new(folder.as_os_str().as_bytes())? })
+        Ok(Entrance {
+            files: self.clone(),
+            folder: CString::new(folder.as_os_str().as_bytes())?,
+            is_folder_real,
+        })
     }
 }
 
@@ -72,13 +78,16 @@ impl Files {
 pub(crate) struct Entrance {
     files: Files,
     folder: CString,
+    is_folder_real: bool,
 }
 
 impl Entrance {
     /// Moves the calling process. It may be called between `fork` and `exec`, because it allocates nothing.
     pub fn enter(&self) -> io::Result<()> {
-        if let Files::Private(overlay) = &self.files {
-            overlay.enter()?;
+        match &self.files {
+            Files::Private(overlay) if self.is_folder_real => overlay.enter_except(&self.folder)?,
+            Files::Private(overlay) => overlay.enter()?,
+            Files::Real | Files::Guarded(_) => {}
         }
         Ok(nix::unistd::chdir(self.folder.as_c_str())?)
     }

@@ -152,6 +152,8 @@ pub enum UncontrolledAction {
     UnknownCommand(String),
     /// Several copies of the program keep data or a lock in the file at this path.
     SharedFile(String),
+    /// The program has made a server change the file at this path, outside the server's own folder.
+    ServerFile(String),
 }
 
 /// The things outside its memory that a program has used.
@@ -222,7 +224,8 @@ pub trait Host {
         self.start(command, &[])
     }
 
-    /// Gives these files to the programs that start from now on. Servers always get the real ones.
+    /// Gives these files to the programs that start from now on. All servers get those of the first call,
+    /// because they outlive a run. Only the working directory of a server is real, and no part of its footprint.
     fn set_files(&mut self, files: Files);
 
     /// Starts a program with an open network. [`Host::accept`] returns its connections to all hosts and

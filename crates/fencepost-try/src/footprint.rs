@@ -64,9 +64,17 @@ impl DataFiles {
         let is_shared = |(path, copies): &(&PathBuf, &BTreeSet<usize>)| {
             copies.len() > 1 || setup.copies.len() == 1 && !is_temporary(path)
         };
-        let is_ignored =
-            |name: &String| setup.ignored_files.iter().any(|it| WildMatch::new(it).matches(name));
         let mut names = self.0.iter().filter(is_shared).map(|(path, _)| shown(path));
-        names.find(|name| !is_ignored(name)).map(UncontrolledAction::SharedFile)
+        names.find(|name| !is_ignored(name, setup)).map(UncontrolledAction::SharedFile)
     }
+}
+
+/// The first file in the footprint of the servers that the user does not ignore. All copies share it.
+pub(crate) fn server_file(footprint: &Footprint, setup: &Setup) -> Option<UncontrolledAction> {
+    let mut names = footprint.files.iter().map(|path| shown(path));
+    names.find(|name| !is_ignored(name, setup)).map(UncontrolledAction::ServerFile)
+}
+
+fn is_ignored(name: &str, setup: &Setup) -> bool {
+    setup.ignored_files.iter().any(|it| WildMatch::new(it).matches(name))
 }

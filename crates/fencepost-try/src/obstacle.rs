@@ -64,6 +64,11 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
              share; if it holds neither data nor a lock, type `--ignore-file {}`",
             shlex::try_quote(path).unwrap_or_default()
         ),
+        UncontrolledAction::ServerFile(path) => format!(
+            "{who} lets a server write the file {path}, which is not compared; if it holds neither data nor a lock, \
+             type `--ignore-file {}`",
+            shlex::try_quote(path).unwrap_or_default()
+        ),
         UncontrolledAction::Tls => {
             format!("{who} speaks TLS to Redis; switch it off for the test (`redis://`, not `rediss://`)")
         }

@@ -8,7 +8,7 @@ mod injection;
 mod network;
 
 use crate::fault::PlacedFault;
-use crate::footprint::{DataFiles, Touched};
+use crate::footprint::{DataFiles, Touched, server_file};
 use crate::log::{CommandIndex, LogEntry, LoggedValue, NextAction, Observation, StoreKey};
 use crate::majority;
 use crate::output_lines::LineMeaning;
@@ -348,10 +348,13 @@ impl Run<'_> {
             touched.add(&footprint);
             data_files.add(index, footprint);
         }
+        let of_servers =
+            store::take_changed_files(self.servers.iter().map(|it| &*it.process), &mut *self.host);
+        touched.add(&of_servers);
         touched.drop_local(self.setup.ports());
+        let shared = data_files.shared(self.setup).or_else(|| server_file(&of_servers, self.setup));
         // The user's own check sees the files of the run.
-        troubles
-            .extend(data_files.shared(self.setup).filter(|_| self.setup.after.is_none()).map(|it| (0, it)));
+        troubles.extend(shared.filter(|_| self.setup.after.is_none()).map(|it| (0, it)));
         if end != StopReason::Busy {
             self.settle()?;
             data = self.data()?;

@@ -222,9 +222,9 @@ impl Host for RealTimeHost {
         }
         let marker = processes::marker(self.programs.len());
         let mut starting = std::process::Command::new(&command.program);
-        let files = if ports.is_empty() { &Files::Real } else { &self.files };
+        let files = &self.files;
         starting.args(&command.arguments).envs(runtimes::environment(&command.environment, files));
-        files.entrance(command.folder.as_deref())?.attach(&mut starting);
+        files.entrance(command.folder.as_deref(), ports.is_empty())?.attach(&mut starting);
         // Give the program its own process group, so that Ctrl-C reaches only fencepost, which then kills the
         // program.
         starting.env(processes::MARKER_VARIABLE, &marker).process_group(0);

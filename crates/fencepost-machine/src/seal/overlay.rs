@@ -7,7 +7,7 @@ use nix::errno::Errno;
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, setns, unshare};
 use nix::unistd::{AccessFlags, access, geteuid};
-use std::ffi::CString;
+use std::ffi::{CStr, CString};
 use std::fs::{self, File};
 use std::io;
 use std::os::fd::AsRawFd;
@@ -157,6 +157,23 @@ impl Overlay {
     /// Moves the calling process, which has a single thread, into these files.
     pub(crate) fn enter(&self) -> nix::Result<()> {
         setns(&self.layer().namespace, CloneFlags::CLONE_NEWNS)
+    }
+
+    /// Like [`Overlay::enter`], but this one folder stays real for the process and its children.
+    #[expect(unsafe_code, reason = "`open_tree` and `move_mount` have no safe interface")]
+    pub(crate) fn enter_except(&self, folder: &CStr) -> nix::Result<()> {
+        let (here, flags) = (libc::AT_FDCWD, libc::OPEN_TREE_CLONE | libc::OPEN_TREE_CLOEXEC);
+        // SAFETY: the path outlives the call.
+        let real =
+            Errno::result(unsafe { libc::syscall(libc::SYS_open_tree, here, folder.as_ptr(), flags) })?;
+        self.enter()?;
+        unshare(CloneFlags::CLONE_NEWNS)?;
+        let flags = libc::MOVE_MOUNT_F_EMPTY_PATH;
+        // SAFETY: both paths outlive the call.
+        Errno::result(unsafe {
+            libc::syscall(libc::SYS_move_mount, real, c"".as_ptr(), here, folder.as_ptr(), flags)
+        })
+        .map(drop)
     }
 }
 

@@ -48,4 +48,8 @@ impl Overlay {
     pub(crate) fn enter(&self) -> nix::Result<()> {
         match *self {}
     }
+
+    pub(crate) fn enter_except(&self, _: &std::ffi::CStr) -> nix::Result<()> {
+        match *self {}
+    }
 }

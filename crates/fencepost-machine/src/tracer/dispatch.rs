@@ -46,9 +46,7 @@ impl Tracer {
                 self.note_network_use(id, &call);
                 self.handle_socket_call(id, &call)
             }
-            Class::FileChange | Class::Unlink | Class::FileLock | Class::Sync => {
-                self.handle_file_change(id, &call)
-            }
+            Class::FileChange | Class::FileLock | Class::Sync => self.handle_file_change(id, &call),
             // The kernel would announce a new member of a multicast group on the real network.
             Class::SocketOption if joins_group(&call) => call.skip_call(id, 0).map(|()| true),
             Class::SocketOption if is_timeout(&call) => self.handle_socket_timeout(id, &call),
@@ -81,7 +79,7 @@ impl Tracer {
                 Some(Sequel::ShowUptime)
             }
             Class::Timer if call.number == libc::SYS_timer_create => Some(Sequel::AddTimer),
-            Class::Socket | Class::FileChange | Class::Unlink | Class::FileWrite if !program.is_server() => {
+            Class::Socket | Class::FileChange | Class::FileWrite if !program.is_server() => {
                 let changes = self.begin_file_changes(id, call);
                 (!changes.is_empty()).then_some(Sequel::ChangeFiles(changes))
             }

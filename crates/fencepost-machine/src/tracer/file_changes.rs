@@ -65,7 +65,12 @@ impl Tracer {
             if name.starts_with("unlink") && self.socket_files.unlink(seen.clone(), index) {
                 return call.skip_call(id, 0).map(|()| true);
             }
-            let Some(how) = how.filter(|_| !program.is_server() && has_effect(name, &seen)) else { continue };
+            // MariaDB asks for notices about memory there, and does without them.
+            if program.is_server() && path.starts_with("/sys") {
+                return call.skip_call(id, -i64::from(libc::EROFS)).map(|()| true);
+            }
+            let is_own = program.data_folder.as_ref().is_some_and(|folder| lies_in(folder, &path));
+            let Some(how) = how.filter(|_| !is_own && has_effect(name, &seen)) else { continue };
             if !matches!(how, Use::Lock | Use::Sync) && !may_change(&program.files, &path) {
                 self.refused_files.insert(path);
                 return call.skip_call(id, -i64::from(libc::EROFS)).map(|()| true);
@@ -147,6 +152,12 @@ fn may_change(files: &Files, path: &Path) -> bool {
         |path: &Path| path.starts_with(temporary) || is_device(path) || files::is_cache(Path::new("/"), path);
     // A symbolic link may lead to a file of the user.
     is_free(path) && path.canonicalize().ok().is_none_or(|target| is_free(&target) || target.is_dir())
+}
+
+/// Whether the path is in the folder, and is no symbolic link that leads out of it.
+fn lies_in(folder: &Path, path: &Path) -> bool {
+    path.starts_with(folder)
+        && (!path.is_symlink() || path.canonicalize().is_ok_and(|target| target.starts_with(folder)))
 }
 
 fn is_device(path: &Path) -> bool {

@@ -24,9 +24,7 @@ impl FilterOptions {
         match class {
             Class::Refuse(error) => SECCOMP_RET_ERRNO | error as u32,
             Class::Pass | Class::Read => SECCOMP_RET_ALLOW,
-            Class::FileChange | Class::FileLock | Class::FileWrite | Class::FileStatus | Class::Yield
-                if self.is_server =>
-            {
+            Class::FileLock | Class::FileWrite | Class::FileStatus | Class::Yield if self.is_server => {
                 SECCOMP_RET_ALLOW
             }
             _ => SECCOMP_RET_TRACE,

@@ -70,6 +70,7 @@ impl Host for Tracer {
     }
 
     fn set_files(&mut self, files: Files) {
+        self.server_files.get_or_insert_with(|| files.clone());
         self.files = files;
     }
 

@@ -61,7 +61,7 @@ impl Launch {
             program: text(program.as_os_str())?,
             arguments: CStringArray::new(arguments)?,
             environment: CStringArray::new(environment)?,
-            entrance: files.entrance(command.folder.as_deref())?,
+            entrance: files.entrance(command.folder.as_deref(), options.is_server)?,
             input: std::fs::File::open("/dev/null")?.into(),
             output,
             errors,

@@ -72,6 +72,8 @@ pub struct Tracer {
     socket_files: network::SocketFiles,
     /// The files for the programs that start next.
     files: Files,
+    /// The files for all servers; `None` until files are set.
+    server_files: Option<Files>,
     /// The files that programs wanted to change, although they may not.
     refused_files: BTreeSet<PathBuf>,
     stop: StopFlag,
@@ -99,6 +101,7 @@ impl Tracer {
             wall_step: 0,
             socket_files: network::SocketFiles::default(),
             files: Files::Real,
+            server_files: None,
             refused_files: BTreeSet::new(),
             stop: StopFlag::new(),
             threads: BTreeMap::new(),

@@ -10,6 +10,7 @@ use crate::files::Files;
 use crate::host::{Footprint, PlaceCounter, ProgramExit, UncontrolledAction};
 use libc::pid_t;
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 
 #[derive(Debug, Default)]
 pub(super) struct Program {
@@ -33,6 +34,8 @@ pub(super) struct Program {
     #[cfg(target_arch = "x86_64")]
     pub counter: u64,
     pub files: Files,
+    /// The folder that a server may change as it likes; `None` for other programs.
+    pub data_folder: Option<PathBuf>,
     pub file_uses: FileUses,
     pub footprint: Footprint,
     pub processes: Processes,

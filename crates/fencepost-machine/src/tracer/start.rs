@@ -8,7 +8,6 @@ use super::registers::Registers;
 use super::sys::{self, Change};
 use super::thread::{State, Thread};
 use super::{ProgramCommand, ProgramId, StartedProgram, Tracer, memory};
-use crate::files::Files;
 use crate::host::{Host, output_pipe};
 use libc::pid_t;
 use nix::errno::Errno;
@@ -48,10 +47,13 @@ impl Tracer {
     ) -> io::Result<StartedProgram> {
         let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
         let options = FilterOptions { is_server: reach.is_server() };
-        let files = if reach.is_server() { Files::Real } else { self.files.clone() };
+        let files = self.server_files.as_ref().filter(|_| reach.is_server()).unwrap_or(&self.files).clone();
+        let data_folder =
+            command.folder.as_ref().filter(|_| reach.is_server()).map(std::fs::canonicalize).transpose()?;
         let (pipes, network) = ((write_output, write_errors), Network::new(reach)?);
         let root = sys::start(&Launch::new(command, pipes, options, &files)?)?;
         let (number, mut program) = (self.programs.len(), Program::new(root, machine, network, files));
+        program.data_folder = data_folder;
         program.clocks.step(self.wall_step);
         self.programs.push(program);
         self.live.insert(number);

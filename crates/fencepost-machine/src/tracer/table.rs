@@ -27,8 +27,6 @@ pub(super) enum Class {
     Sync,
     /// Changes a file by its path, or its attributes.
     FileChange,
-    /// A [`Class::FileChange`] that is always intercepted, because the file may be a socket.
-    Unlink,
     /// Takes an exclusive lock on a file.
     FileLock,
     /// Changes the content of an open file.
@@ -119,8 +117,8 @@ const TABLE: &[(Class, When, &str)] = &[
     (Class::FileChange, When::Always,
         "creat truncate rename renameat renameat2 mkdir mkdirat rmdir link linkat symlink symlinkat mknod
          mknodat chmod fchmod fchmodat fchmodat2 chown fchown lchown fchownat utime utimes futimesat
-         utimensat setxattr lsetxattr fsetxattr removexattr lremovexattr fremovexattr"),
-    (Class::Unlink, When::Always, "unlink unlinkat"),
+         utimensat setxattr lsetxattr fsetxattr removexattr lremovexattr fremovexattr
+         unlink unlinkat"),
     (Class::FileLock, any_bit(1, libc::LOCK_EX), "flock"),
     (Class::FileLock, one_of(1, RECORD_LOCKS), "fcntl"),
     (Class::FileWrite, When::Always, "pwrite64 pwritev ftruncate fallocate copy_file_range"),

@@ -20,7 +20,7 @@ pub use replicated::Replication;
 pub use session::{AtomicStep, RedisSession};
 
 use crate::setup::Setup;
-use fencepost_machine::host::{Host, Woken};
+use fencepost_machine::host::{Footprint, Host, ProgramId, Woken};
 use fencepost_model::Instant;
 use fencepost_wire::redis::frame;
 use std::io;
@@ -57,6 +57,18 @@ pub fn start_single(
         ServerKind::Redis if uses_model => Box::new(RedisModel::start(host)),
         kind => Box::new(ServerProcess::start(host, kind.into())?),
     })
+}
+
+/// Returns the files outside their own folders that these servers have changed since the last call.
+pub(crate) fn take_changed_files<'a>(
+    servers: impl Iterator<Item = &'a dyn TestServer>,
+    host: &mut dyn Host,
+) -> Footprint {
+    let programs = servers.flat_map(TestServer::programs);
+    Footprint {
+        files: programs.flat_map(|it| host.take_footprint(it).files).collect(),
+        ..Footprint::default()
+    }
 }
 
 /// A private server that runs on its host's clock, virtual or real.
@@ -103,6 +115,11 @@ pub trait TestServer {
     /// Kills the primary for good, so that its replica takes over.
     fn fail_over(&mut self, _: &mut dyn Host) -> io::Result<()> {
         Err(no_replica())
+    }
+
+    /// The programs that make up the server. The model has none.
+    fn programs(&self) -> Vec<ProgramId> {
+        Vec::new()
     }
 
     /// Commands that this store does not know, although a real Redis may.

@@ -208,6 +208,10 @@ impl TestServer for ServerProcess {
         scratch::copy_of(self.folder.path())
     }
 
+    fn programs(&self) -> Vec<ProgramId> {
+        vec![self.running.program]
+    }
+
     fn step_clock(&mut self, host: &mut dyn Host, nanos: i64) {
         host.step_clock(self.running.program, nanos);
     }

@@ -2,7 +2,7 @@
 
 use super::recipe::ServerRecipe;
 use super::{Received, ServerProcess, StoreLink, TestServer, ask_one};
-use fencepost_machine::host::Host;
+use fencepost_machine::host::{Host, ProgramId};
 use fencepost_model::{Instant, Span};
 use std::io;
 
@@ -129,6 +129,10 @@ impl TestServer for ReplicatedRedis {
 
     fn restart(&mut self, host: &mut dyn Host, keeps_data: bool) -> io::Result<()> {
         self.nodes[self.current].restart(host, keeps_data)
+    }
+
+    fn programs(&self) -> Vec<ProgramId> {
+        self.nodes.iter().map(ServerProcess::program).collect()
     }
 
     fn step_clock(&mut self, host: &mut dyn Host, nanos: i64) {

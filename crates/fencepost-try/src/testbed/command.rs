@@ -45,6 +45,7 @@ impl Testbed {
             return Err(self.error(&format!("the command that prepares the data failed: {failure}")));
         }
         self.remove(Role::Mock)?;
+        self.take_server_files();
         self.wait(Span::from_millis(1))
     }
 
@@ -60,11 +61,9 @@ impl Testbed {
         let mut testbed = Testbed::new(subject, host);
         testbed.variation = schedule.variation();
         testbed.host.advance(Instant::START + prepared.took);
-        testbed.load(prepared)?;
         testbed.files = prepared.files.clone();
-        if testbed.subject.is_service() || testbed.has_stores() {
-            testbed.host.set_files(testbed.files.fresh()?);
-        }
+        testbed.host.set_files(testbed.files.fresh()?);
+        testbed.load(prepared)?;
         if testbed.has_stores() {
             testbed.start_stores()?;
             testbed.run_before()?;
@@ -75,6 +74,7 @@ impl Testbed {
             (0..testbed.copies.len()).try_for_each(|copy| testbed.start_service(copy))?;
             testbed.learn_background()?;
         }
+        testbed.take_server_files();
         testbed.save()?;
         testbed.step_all_clocks(testbed.clock_shift().0 as i64);
         testbed.began = testbed.host.now();
@@ -176,6 +176,7 @@ impl Testbed {
             self.record.failed_check = self.run_command(&after, AFTER_MACHINE)?;
         }
         self.check_stores();
+        self.check_server_files();
         self.record.library = self.library.map(|library| library.preset.to_owned());
         if let Some(shared) = self.data_files.shared(&self.subject.setup) {
             self.report(Role::Copy(0), &shared);

@@ -1,11 +1,11 @@
 //! Starts servers when programs connect to them, and saves, compares and restores their data.
 
 use super::{Role, Testbed};
-use crate::footprint::Touched;
+use crate::footprint::{self, Touched};
 use crate::record::Step;
 use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, StoreLink, TestServer};
 use fencepost_machine::files::{FileSource, Files};
-use fencepost_machine::host::{Host, Woken};
+use fencepost_machine::host::{Footprint, Host, Woken};
 use fencepost_model::{Instant, Span};
 use fencepost_wire::{Change, Contents, Fact, Statement, StatementKind, Transport, protocol};
 use std::collections::{BTreeMap, BTreeSet};
@@ -327,6 +327,24 @@ impl Testbed {
             }
         }
         Ok(all)
+    }
+
+    /// Returns the files outside their own folders that the servers have changed since the last call, and lists them in
+    /// the record.
+    pub(super) fn take_server_files(&mut self) -> Footprint {
+        let processes = self.servers.iter().map(|server| &*server.process);
+        let footprint = store::take_changed_files(processes, &mut *self.host);
+        self.record.touched.add(&footprint);
+        footprint
+    }
+
+    /// Reports a file that a server has changed in this run. Only new servers get rid of it.
+    pub(super) fn check_server_files(&mut self) {
+        let footprint = self.take_server_files();
+        self.is_spent |= !footprint.files.is_empty();
+        if let Some(file) = footprint::server_file(&footprint, &self.subject.setup) {
+            self.report(Role::Copy(0), &file);
+        }
     }
 
     /// Takes the addresses and files that were used since the last call, without the usual local addresses.
