@@ -51,6 +51,8 @@ enum Machine {
     OrdinaryUser,
     /// A container without namespaces.
     Container,
+    /// Such a container, whose root lacks `CAP_SYS_ADMIN`. It lists the shared memory that is left at the end.
+    WithoutAdmin,
     /// A container that denies `ptrace` too.
     WithoutTracing,
 }
@@ -66,6 +68,16 @@ fn try_on(machine: Machine, project: &TempProject, options: &str) -> CommandOutp
             command.args("setpriv --reuid=65534 --regid=65534 --clear-groups ./fencepost".split(' '))
         }
         Machine::Container => command.args(["python3", "-S", "-c", LIKE_A_CONTAINER, BINARY]),
+        Machine::WithoutAdmin => {
+            let list =
+                r#""$@"; code=$?; echo "segments: $(tail -n +2 /proc/sysvipc/shm | wc -l)"; exit $code"#;
+            let (namespace, user) = match succeed(Command::new("id").arg("-u")).trim() {
+                "0" => ("--ipc", "setpriv --bounding-set=-sys_admin"),
+                _ => ("-ci", "env"),
+            };
+            command.args(["unshare", namespace, "sh", "-c", list, "sh"]).args(user.split(' '));
+            command.args(["python3", "-S", "-c", LIKE_A_CONTAINER, BINARY])
+        }
         Machine::WithoutTracing => {
             command.args(["python3", "-S", "-c", &LIKE_A_CONTAINER.replace("438", "101"), BINARY])
         }
@@ -211,6 +223,12 @@ fn servers_change_no_file_of_the_user() {
     // `INTO OUTFILE` refuses a file that an earlier run has left.
     check(Machine::OrdinaryUser, "--no-fault --ignore-file 'out/*'", 0, &[listed]);
     check(Machine::Container, "--no-fault", 254, &["wants to change out/", "--allow files"]);
+}
+
+#[test]
+fn postgresql_starts_in_a_container_and_leaves_no_shared_memory() {
+    let project = job("psql -Xqh db.test -U app postgres -c 'SELECT count(*) FROM pg_class' && ask 'INCR n'");
+    try_on(Machine::WithoutAdmin, &project, "--no-fault").expect(0, &["PostgreSQL behind", "segments: 0"]);
 }
 
 #[test]

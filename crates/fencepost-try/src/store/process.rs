@@ -79,9 +79,23 @@ fn launch(
         ..ProgramCommand::new(&recipe.command(folder, port)?)
     };
     let running = host.start_server(&command, port, &recipe.peers)?;
+    let ready = await_ready(host, recipe, &running, port);
+    let started = recipe.started(folder);
+    if ready.is_err() {
+        host.kill(running.program);
+    }
+    ready.and(started).map(|()| running)
+}
+
+fn await_ready(
+    host: &mut dyn Host,
+    recipe: &ServerRecipe,
+    running: &StartedProgram,
+    port: u16,
+) -> io::Result<()> {
     let (mut printed, mut probe_at, limit) = (String::new(), host.now(), host.now() + STARTUP);
-    while host.settle(&mut || printed += &output(&running))? {
-        printed += &output(&running);
+    while host.settle(&mut || printed += &output(running))? {
+        printed += &output(running);
         let is_ready = match recipe.ready() {
             _ if host.exit_of(running.program).is_some() => break,
             Ready::Prints(text) => printed.contains(text),
@@ -92,13 +106,12 @@ fn launch(
             }
         };
         if is_ready {
-            return recipe.started(folder).map(|()| running);
+            return Ok(());
         }
         let Some(next) = host.next_deadline(running.program).filter(|next| *next < limit) else { break };
         host.advance(next);
         host.expire(running.program)?;
     }
-    host.kill(running.program);
     let last = printed.trim_end().lines().last().unwrap_or("it printed nothing");
     Err(io::Error::other(format!("{} did not start: {last}", recipe.kind.name())))
 }

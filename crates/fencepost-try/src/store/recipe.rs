@@ -176,12 +176,14 @@ impl ServerRecipe {
     }
 
     /// Marks PostgreSQL's shared memory segment for removal, because it would outlive a killed server. Call
-    /// this once the server is ready. The segment's id is on line 7 of `postmaster.pid`.
+    /// this once the server is ready or has failed to start. The segment's id is on line 7 of `postmaster.pid`.
     pub(super) fn started(&self, folder: &Path) -> io::Result<()> {
         if self.kind == ServerKind::Postgres {
             let file = std::fs::read_to_string(folder.join("data/postmaster.pid"))?;
             let id = file.lines().nth(6).and_then(|line| line.split_whitespace().nth(1));
-            scratch::stdout_of(&Command::new("ipcrm").arg("-m").args(id).output()?)?;
+            // Without `CAP_SYS_ADMIN`, even root may not remove the segment of another user.
+            let mut command = Command::new(unprivileged()[0]);
+            scratch::stdout_of(&command.args(&unprivileged()[1..]).args(["ipcrm", "-m"]).args(id).output()?)?;
         }
         Ok(())
     }
