@@ -53,6 +53,7 @@ mod shrink;
 mod sql;
 mod store;
 mod support;
+mod try_clients;
 mod try_jobs;
 mod try_limits;
 mod try_locks;

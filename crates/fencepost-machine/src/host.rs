@@ -247,6 +247,11 @@ pub trait Host {
     /// The traffic of a socket; `None` if it is not known or the program has closed the socket.
     fn traffic(&self, socket: Socket) -> Option<Traffic>;
 
+    /// Searches the memory of the process that has this socket for 32 random bytes that `fits` accepts.
+    fn find_key(&self, _: Socket, _fits: &dyn Fn(&[u8; 32]) -> bool) -> Option<[u8; 32]> {
+        None
+    }
+
     /// When the program's next timer or time-out is due; `None` if it has none.
     fn next_deadline(&self, program: ProgramId) -> Option<Instant>;
 

@@ -43,6 +43,11 @@ impl ProgramSocket {
         ProgramSocket { stream: is_ready.then_some(client), peer: socket, ..ProgramSocket::default() }
     }
 
+    /// The program's own end; `None` if it is not known.
+    pub fn peer(&self) -> Option<Socket> {
+        self.peer
+    }
+
     pub fn is_open(&self) -> bool {
         self.stream.is_some()
     }

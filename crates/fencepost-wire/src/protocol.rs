@@ -127,6 +127,7 @@ mod tests {
         assert_eq!(name(b"*1\r\n$4\r\nPING\r\n"), Some("Redis"));
         assert_eq!(name(b"\0\0\0\x08\x04\xd2\x16\x2f"), Some("PostgreSQL"));
         assert_eq!(name(b"\0\0\0\x10\0\x03\0\0user\0a\0\0"), Some("PostgreSQL"));
+        assert_eq!(name(b"\0\0\0\x10\x04\xd2\x16\x2e\0\0\0\x07keys"), Some("PostgreSQL"));
         assert_eq!(name(b"POST /charges HTTP/1.1\r\n"), Some("HTTP"));
         assert_eq!((name(b"AMQP\0\0\x09\x01"), name(b"")), (None, None));
     }

@@ -1,5 +1,6 @@
 //! Ends the TLS connections of a program, with certificates from a temporary authority.
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
     KeyUsagePurpose,
@@ -111,15 +112,9 @@ fn params(common_name: &str, hosts: &[&str]) -> Result<CertificateParams, rcgen:
 }
 
 fn pem(certificate: &[u8]) -> String {
-    const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     let mut text = "-----BEGIN CERTIFICATE-----\n".to_owned();
     for line in certificate.chunks(48) {
-        for group in line.chunks(3) {
-            let bits = (0..3).fold(0, |bits, at| bits << 8 | usize::from(*group.get(at).unwrap_or(&0)));
-            let digit = |at: usize| char::from(DIGITS[(bits >> (18 - 6 * at)) & 63]);
-            text.extend((0..4).map(|at| if at <= group.len() { digit(at) } else { '=' }));
-        }
-        text.push('\n');
+        text += &(BASE64_STANDARD.encode(line) + "\n");
     }
     text + "-----END CERTIFICATE-----\n"
 }
@@ -188,7 +183,8 @@ impl TlsConnection {
         let hello = accepted.client_hello();
         let mut config = self.authority.config(hello.server_name().unwrap_or(&self.host))?;
         let offered = hello.alpn().into_iter().flatten();
-        config.alpn_protocols = offered.filter(|name| *name == b"http/1.1").map(<[u8]>::to_vec).collect();
+        let is_spoken = |name: &&[u8]| matches!(*name, b"http/1.1" | b"postgresql");
+        config.alpn_protocols = offered.filter(is_spoken).map(<[u8]>::to_vec).collect();
         let mut connection = match accepted.into_connection(config.into()) {
             Ok(connection) => connection,
             Err((error, mut alert)) => {
@@ -250,6 +246,7 @@ pub fn trust_variables(pem: &Path, trust_store: &Path) -> Vec<(OsString, OsStrin
         "GRPC_DEFAULT_SSL_ROOTS_FILE_PATH",
         "HTTPLIB2_CA_CERTS",
         "PERL_LWP_SSL_CA_FILE",
+        "PGSSLROOTCERT",
     ];
     let mut java = OsString::from("-Djavax.net.ssl.trustStoreType=JKS \"-Djavax.net.ssl.trustStore=");
     java.extend([trust_store.as_os_str(), "\"".as_ref()]);

@@ -49,6 +49,7 @@ impl Tracer {
             Class::FileChange | Class::FileLock | Class::Sync => self.handle_file_change(id, &call),
             // The kernel would announce a new member of a multicast group on the real network.
             Class::SocketOption if joins_group(&call) => call.skip_call(id, 0).map(|()| true),
+            Class::SocketOption if delays_sends(id, &call) => call.skip_call(id, 0).map(|()| true),
             Class::SocketOption if is_timeout(&call) => self.handle_socket_timeout(id, &call),
             Class::SocketOption => self.pass_call(id, &call),
             class => self.answer(id, &call, class).and_then(|answer| match answer {
@@ -222,6 +223,13 @@ fn joins_group(call: &Registers) -> bool {
                     libc::MCAST_JOIN_GROUP | libc::MCAST_JOIN_SOURCE_GROUP
                 )
         )
+}
+
+/// Whether the call turns on Nagle's algorithm, which would wait in real time.
+fn delays_sends(thread: pid_t, call: &Registers) -> bool {
+    call.number == libc::SYS_setsockopt
+        && (call.int(1), call.int(2)) == (libc::IPPROTO_TCP, libc::TCP_NODELAY)
+        && memory::read(thread, call.arguments[3]) == Ok([0; 4])
 }
 
 fn is_timeout(call: &Registers) -> bool {

@@ -3,7 +3,7 @@
 use super::clocks::WALL_AT_START;
 use super::network::Reach;
 use super::thread::State;
-use super::{Tracer, sys, traffic};
+use super::{Tracer, key_search, sys, traffic};
 use crate::files::Files;
 use crate::host::{
     Footprint, Host, IncomingConnection, PlaceCounter, ProgramCommand, ProgramExit, ProgramId, Socket,
@@ -90,6 +90,10 @@ impl Host for Tracer {
 
     fn traffic(&self, socket: Socket) -> Option<Traffic> {
         traffic::of(socket)
+    }
+
+    fn find_key(&self, socket: Socket, fits: &dyn Fn(&[u8; 32]) -> bool) -> Option<[u8; 32]> {
+        key_search::find(socket.process, fits)
     }
 
     fn next_deadline(&self, program: ProgramId) -> Option<Instant> {

@@ -20,6 +20,7 @@ mod filter;
 mod host;
 mod idle;
 mod inject;
+mod key_search;
 mod launch;
 mod memory;
 mod network;

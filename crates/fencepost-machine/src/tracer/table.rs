@@ -20,7 +20,7 @@ pub(super) enum Class {
     Read,
     Yield,
     Timer,
-    /// Sets or reads the time-out of a socket, or joins a multicast group.
+    /// Sets or reads the time-out of a socket, turns on Nagle's algorithm, or joins a multicast group.
     SocketOption,
     /// Creates a socket, names an address, or may send.
     Socket,
@@ -57,6 +57,7 @@ const FUTEX_WAITS: &[i32] = &[
     libc::FUTEX_LOCK_PI2,
 ];
 const SOCKET_OPTIONS: &[i32] = &[
+    libc::TCP_NODELAY,
     libc::SO_RCVTIMEO,
     libc::SO_SNDTIMEO,
     SO_RCVTIMEO_NEW,

@@ -18,7 +18,6 @@ use fencepost_model::Span;
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 /// The number of runs that each testbed does before their results are looked at.
 const RUNS_PER_ROUND: usize = 8;
@@ -65,10 +64,7 @@ impl OutcomeSearch {
     /// Searches until everything is tried, the time is over, or the user stops it. Fails if the program
     /// cannot be started.
     pub fn run(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {
-        let offered_tls = self.subject.offers_tls.load(Ordering::Relaxed);
-        let result = self.run_once(hooks);
-        let needs_tls = !offered_tls && self.subject.offers_tls.load(Ordering::Relaxed);
-        if needs_tls && !matches!(result, Ok(Ok(_))) { self.run_once(hooks) } else { result }
+        self.subject.with_retries(|| self.run_once(hooks))
     }
 
     fn run_once(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {

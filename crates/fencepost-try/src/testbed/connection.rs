@@ -5,8 +5,9 @@ use crate::program_socket::ProgramSocket;
 use crate::record::Step;
 use crate::store::{RedisSession, StoreLink};
 use fencepost_machine::host::{Host, IncomingConnection};
+use fencepost_wire::postgres::scram::ScramLogin;
 use fencepost_wire::tls::{Authority, TlsConnection, is_handshake};
-use fencepost_wire::{Protocol, Request, Session};
+use fencepost_wire::{Login, Protocol, Request, Session};
 use std::collections::{BTreeMap, VecDeque};
 use std::net::TcpStream;
 
@@ -21,6 +22,12 @@ pub(super) struct Connection {
     tls: Option<TlsConnection>,
     /// Whether the protocol has agreed on a TLS handshake.
     pub expects_tls: bool,
+    /// The user and the database, if the connection goes to PostgreSQL.
+    pub login: Option<Login>,
+    /// Whether that login is the latest request.
+    pub has_only_logged_in: bool,
+    /// The exchange about the password, and the login that waits for its end; `None` at other times.
+    pub scram: Option<(ScramLogin, Request)>,
     /// Requests that have arrived and wait, because the first of them is held. `None` is the end of the
     /// connection.
     pub waiting: VecDeque<Option<Queued>>,
@@ -72,6 +79,9 @@ impl Connection {
             upstream: Upstream::None,
             tls: None,
             expects_tls: false,
+            login: None,
+            has_only_logged_in: false,
+            scram: None,
             waiting: VecDeque::new(),
             unanswered: BTreeMap::new(),
             holds_answer_to: None,
@@ -102,6 +112,10 @@ impl Connection {
 
     pub fn speaks(&self, protocol: &Protocol) -> bool {
         self.session.as_ref().is_some_and(|(own, _)| own.name == protocol.name)
+    }
+
+    pub fn has_tls(&self) -> bool {
+        self.tls.is_some()
     }
 
     /// Whether a TLS handshake has begun and not ended.

@@ -8,6 +8,7 @@ mod connection;
 mod faults;
 mod keys;
 mod leap;
+mod login;
 mod network;
 mod servers;
 mod spinning;
@@ -16,6 +17,7 @@ mod stores;
 mod subject;
 mod work;
 
+pub use login::Logins;
 pub use servers::PreparedData;
 pub use subject::{Certificates, Subject, Work};
 

@@ -100,10 +100,14 @@ impl Testbed {
             }
         }
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(true) };
+        if connection.scram.is_some() {
+            self.continue_login(id, &plain);
+            return Ok(is_answered || !self.connections.contains_key(&id));
+        }
         let requests =
             connection.session.as_mut().filter(|_| !plain.is_empty()).map(|it| it.1.receive(&plain));
         for request in requests.into_iter().flatten() {
-            self.transmit(id, Message::Request(request));
+            self.transmit_request(id, request);
         }
         Ok(is_answered)
     }
@@ -117,6 +121,7 @@ impl Testbed {
         } else if connection.is_in_handshake() {
             self.trouble(role, &untrusted(&address));
         }
+        self.note_leaving(id);
         self.transmit(id, Message::Hangup);
     }
 

@@ -1,5 +1,6 @@
 //! The programs under test, their work, and the outside world that they see.
 
+use super::Logins;
 use crate::setup::Setup;
 use crate::store::scratch;
 use fencepost_machine::host::ProgramCommand;
@@ -24,6 +25,7 @@ pub struct Subject {
     pub certificates: Certificates,
     /// Whether the databases offer TLS. This is turned on once a program has insisted, because it is slower.
     pub offers_tls: AtomicBool,
+    pub logins: Logins,
     /// Whether services are started anew for each run, even if they seem to remember nothing.
     pub is_cold: bool,
 }
@@ -80,6 +82,7 @@ impl Subject {
             mock: self.mock.clone(),
             certificates: self.certificates.clone(),
             offers_tls: self.offers_tls.load(Ordering::Relaxed).into(),
+            logins: self.logins.clone(),
             is_cold: self.is_cold,
         })
     }

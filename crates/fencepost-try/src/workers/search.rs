@@ -49,6 +49,13 @@ impl WorkerSearch {
         &self,
         hooks: &mut SearchHooks<'_, WorkerResults>,
     ) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
+        self.subject.with_retries(|| self.run_once(hooks))
+    }
+
+    fn run_once(
+        &self,
+        hooks: &mut SearchHooks<'_, WorkerResults>,
+    ) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
         let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
         let driver = Driver { subject: &self.subject, prepared: &prepared };
         let (mut surveys, stop) = (Vec::new(), StopFlag::new());

@@ -8,6 +8,7 @@ mod contents;
 mod message;
 mod requests;
 mod restore;
+pub mod scram;
 mod session;
 pub mod skim;
 #[cfg(test)]
@@ -17,7 +18,8 @@ mod values;
 pub use contents::PostgresContents;
 pub use session::PostgresSession;
 
-/// Whether the first bytes of a connection are a login with version 3, or a request for encryption.
+/// Whether the first bytes of a connection are a login with version 3, a request for encryption, or one to
+/// cancel a statement.
 pub fn is_startup(first_bytes: &[u8]) -> bool {
-    matches!(first_bytes, [0, 0, _, _, 0, 3, 0, _, ..] | [0, 0, 0, 8, 0x04, 0xd2, 0x16, _, ..])
+    matches!(first_bytes, [0, 0, _, _, 0, 3, 0, _, ..] | [0, 0, _, _, 0x04, 0xd2, 0x16, _, ..])
 }

@@ -175,9 +175,7 @@ impl Network {
         }
         let inner = self.route(call, to)?;
         let socket = &call.socket;
-        if inner.is_some() {
-            send_at_once(socket);
-        }
+        send_at_once(socket);
         // Fast Open would put off the handshake until the first send. Not all kernels have it.
         let _ = setsockopt(&socket.copy, sockopt::TcpFastOpenConnect, &false);
         let result = connect(socket.raw(), &socket.loopback(inner.unwrap_or(gateway)));

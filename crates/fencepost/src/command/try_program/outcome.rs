@@ -170,6 +170,7 @@ pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
         mock: options.mock.as_deref().map(shell),
         certificates: Certificates::new().map_err(|error| test.explain_io_error(&error))?,
         offers_tls: false.into(),
+        logins: Default::default(),
         is_cold: options.cold || !options.store.is_empty(),
         setup,
     };
