@@ -60,6 +60,7 @@ mod try_locks;
 mod try_parts;
 mod try_seal;
 mod try_secrets;
+mod try_servers;
 mod try_services;
 mod try_stores;
 mod try_tables;

@@ -40,6 +40,17 @@ pub trait Contents: Debug {
     /// Creates the user and the database if they are missing. A new database counts as saved while empty.
     fn admit(&mut self, server: &mut dyn Transport, login: &Login) -> io::Result<()>;
 
+    /// Prepares the next request of this login. With `is_restricted`, row security applies to it, although
+    /// [`Contents::admit`] has given its user all privileges.
+    fn restrict(
+        &mut self,
+        _server: &mut dyn Transport,
+        _login: &Login,
+        _is_restricted: bool,
+    ) -> io::Result<()> {
+        Ok(())
+    }
+
     /// Remembers the data as they are now.
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()>;
 
@@ -51,7 +62,7 @@ pub trait Contents: Debug {
     fn versions(&mut self, server: &mut dyn Transport) -> io::Result<BTreeMap<String, String>>;
 
     /// Brings the saved data back while programs stay connected, with all counters for ids moved forward by
-    /// `shift`. Returns false if that is impossible, as after a change of the schema.
+    /// `shift`. Returns false if that is impossible, as after a change of the schema or of a setting.
     fn restore(&mut self, server: &mut dyn Transport, shift: u32) -> io::Result<bool>;
 
     /// Makes each statement wait briefly before each of the first rows that it writes, so that two statements take

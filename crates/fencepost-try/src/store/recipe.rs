@@ -1,6 +1,6 @@
 //! The command line, files and readiness check for each kind of server.
 //!
-//! All settings that affect locks keep their defaults. Syncing is off, because no power is cut.
+//! All settings that affect locks keep their defaults, which for MariaDB are those of MySQL. Syncing is off, because no power is cut.
 
 use super::scratch;
 use std::io;
@@ -149,12 +149,14 @@ impl ServerRecipe {
                 format!("-D data -p {port} {POSTGRES}")
             }
             ServerKind::Mysql => {
-                std::fs::create_dir_all(folder.join("test"))?;
+                prepare_mariadb(folder)?;
                 // A server that starts deletes the temporary files of all others in its `tmpdir`.
-                let folders = ["datadir", "tmpdir"].map(|option| format!("--{option}={}", folder.display()));
+                let paths = [("datadir", "data"), ("tmpdir", "."), ("init-file", "start.sql")];
+                let folders =
+                    paths.map(|(option, name)| format!("--{option}={}", folder.join(name).display()));
                 words.push("--no-defaults".to_owned());
                 words.extend(folders);
-                format!("--port={port} {MARIADB}")
+                format!("--port={port} {MARIADB} {MARIADB_STORAGE} {AS_MYSQL}")
             }
         };
         words.extend(options.split_whitespace().map(String::from));
@@ -192,9 +194,19 @@ impl ServerRecipe {
 const ZOOKEEPER: &str = "tickTime=2000\ndataDir=./data\nadmin.enableServer=false\nmaxClientCnxns=0\nforceSync=no\npreAllocSize=64\n";
 const POSTGRES: &str = "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off \
     -c shared_buffers=16MB -c dynamic_shared_memory_type=mmap -c autovacuum=off";
-const MARIADB: &str = "--user=root --bind-address=127.0.0.1 --socket=socket --skip-grant-tables \
-    --skip-name-resolve --skip-ssl --innodb-buffer-pool-size=16M --innodb-log-file-size=4M --innodb-use-native-aio=0 \
-    --innodb-flush-method=nosync --innodb-stats-persistent=0";
+const MARIADB: &str = "--user=root --bind-address=127.0.0.1 --socket=socket --skip-name-resolve --skip-ssl";
+const MARIADB_STORAGE: &str = "--innodb-buffer-pool-size=16M --innodb-log-file-size=4M --innodb-use-native-aio=0 \
+    --innodb-flush-method=nosync --innodb-stats-persistent=0 --debug-no-sync";
+/// The defaults of MySQL 8. `ONLY_FULL_GROUP_BY` is left out, because with it MariaDB refuses queries that MySQL accepts.
+const AS_MYSQL: &str = "--character-set-server=utf8mb4 --explicit-defaults-for-timestamp=ON --event-scheduler=ON \
+    --innodb-autoinc-lock-mode=2 --lock-wait-timeout=31536000 --max-allowed-packet=64M \
+    --sql-mode=STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION";
+/// Lets a transaction write a row that has changed since its snapshot, as in MySQL. Older versions lack the setting.
+const MARIADB_START: &str =
+    "SET @statement = (SELECT IF(COUNT(*), 'SET GLOBAL innodb_snapshot_isolation = OFF', 'DO 0') \
+    FROM information_schema.global_variables WHERE variable_name = 'innodb_snapshot_isolation');
+EXECUTE IMMEDIATE @statement;
+";
 
 /// The command prefix that drops root privileges, because PostgreSQL refuses to run as root.
 fn unprivileged() -> &'static [&'static str] {
@@ -204,21 +216,53 @@ fn unprivileged() -> &'static [&'static str] {
     }
 }
 
-/// Copies a cached empty PostgreSQL data directory into `folder`. This is ten times faster than creating a
+/// Copies a cached empty data directory into `folder`, unless it has one. This is ten times faster than creating a
 /// new one.
-fn prepare_postgres(folder: &Path) -> io::Result<()> {
-    static TEMPLATE: Mutex<Option<PathBuf>> = Mutex::new(None);
+fn copy_template(
+    template: &Mutex<Option<PathBuf>>,
+    create: fn() -> io::Result<PathBuf>,
+    folder: &Path,
+) -> io::Result<()> {
     if folder.join("data").exists() {
-        // Only a server that was killed has left this file.
-        let _ = std::fs::remove_file(folder.join("data/postmaster.pid"));
         return Ok(());
     }
-    let mut template = TEMPLATE.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut template = template.lock().unwrap_or_else(PoisonError::into_inner);
     let template = match &*template {
         Some(template) => template,
-        None => template.insert(empty_database()?),
+        None => template.insert(create()?),
     };
     scratch::stdout_of(&Command::new("cp").arg("-a").arg(template).arg(folder).output()?).map(drop)
+}
+
+fn prepare_postgres(folder: &Path) -> io::Result<()> {
+    static TEMPLATE: Mutex<Option<PathBuf>> = Mutex::new(None);
+    // Only a server that was killed has left this file.
+    let _ = std::fs::remove_file(folder.join("data/postmaster.pid"));
+    copy_template(&TEMPLATE, empty_database, folder)
+}
+
+fn prepare_mariadb(folder: &Path) -> io::Result<()> {
+    static TEMPLATE: Mutex<Option<PathBuf>> = Mutex::new(None);
+    std::fs::write(folder.join("start.sql"), MARIADB_START)?;
+    copy_template(&TEMPLATE, system_tables, folder)
+}
+
+fn system_tables() -> io::Result<PathBuf> {
+    const INSTALL: &str = "mariadb-install-db";
+    let (folder, server) = (scratch::folder()?.keep(), ServerKind::Mysql.installed()?);
+    let nearby = [".", "../bin", "../scripts"].map(|it| server.with_file_name(it).join(INSTALL));
+    let mut command = Command::new(nearby.into_iter().find(|it| it.is_file()).unwrap_or(INSTALL.into()));
+    command.arg("--no-defaults").arg(format!("--datadir={}", folder.join("data").display()));
+    command.args("--auth-root-authentication-method=normal --skip-test-db".split(' '));
+    command.arg("--skip-name-resolve").args(MARIADB_STORAGE.split_whitespace()).env("TMPDIR", &folder);
+    let output = command.current_dir(&folder).output();
+    scratch::stdout_of(
+        &output.map_err(|error| io::Error::other(format!("`{INSTALL}` did not start: {error}")))?,
+    )?;
+    // The views of `sys` need the performance schema, which is off, and they slow down each reading of the schema.
+    let _ = std::fs::remove_dir_all(folder.join("data/sys"));
+    std::fs::create_dir(folder.join("data/test"))?;
+    Ok(folder.join("data"))
 }
 
 fn empty_database() -> io::Result<PathBuf> {

@@ -4,6 +4,7 @@ use super::connection::Queued;
 use super::{Gate, Hold, Message, Role, Testbed};
 use crate::record::{Happening, RunEvent, RunRecord, Step};
 use crate::schedule::Moment;
+use fencepost_wire::postgres::needs_privileges;
 use fencepost_wire::protocol::REDIS;
 use fencepost_wire::{Fact, Failure, Handling, Request, Statement, StatementKind};
 use std::io;
@@ -92,6 +93,13 @@ impl Testbed {
         let number = self.number();
         if let Some((server, login)) = self.connections[&id].server().zip(request.login.as_ref()) {
             self.ask(server, |contents, transport| contents.admit(transport, login))?;
+        }
+        let connection = &self.connections[&id];
+        if let Some((server, login)) =
+            connection.server().zip(connection.login.clone()).filter(|_| request.login.is_none())
+        {
+            let is_restricted = matches!(connection.role, Role::Copy(_)) && !needs_privileges(&request);
+            self.ask(server, |contents, transport| contents.restrict(transport, &login, is_restricted))?;
         }
         step.iter().try_for_each(|step| self.prepare_to_clarify(step))?;
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };

@@ -7,12 +7,17 @@ use crate::saved_tables::{Reader, Survey, Table, TableName};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::io;
+use wildmatch::WildMatch;
 
 /// The number of parts of a large table.
 const PARTS: u32 = 1024;
 
 /// The condition that the database `db` is not one of the server's own.
 const IS_USERS: &str = "db NOT IN ('information_schema', 'performance_schema', 'sys')";
+
+/// The server's own tables in the database `mysql`. They are not compared.
+const SYSTEM_TABLES: &str = "*_priv *_stats general_log slow_log help_* time_zone* db event func gtid_slave_pos plugin \
+    proc roles_mapping servers transaction_registry user";
 
 /// Counts the statements of other connections that may have changed the schema. They are counted when they
 /// begin, so the second column tells whether any statement is still running.
@@ -174,8 +179,9 @@ impl Catalog {
             rows.extend(client.try_query(server, &select(source))?.unwrap_or_default());
         }
         for [kind, database, table, name, definition, column_type, key] in rows.into_iter().map(fields) {
-            let is_log = ["innodb_", "general_log", "slow_log"].iter().any(|start| table.starts_with(start));
-            if database == "mysql" && is_log {
+            if database == "mysql"
+                && SYSTEM_TABLES.split_whitespace().any(|it| WildMatch::new(it).matches(&table))
+            {
                 continue;
             }
             let mut row = json!({
@@ -316,7 +322,8 @@ const ELEMENTS: [&str; 9] = [
 ];
 
 /// Further such queries, which fail on a server without system tables.
-const OPTIONAL_ELEMENTS: [&str; 2] = [
+const OPTIONAL_ELEMENTS: [&str; 3] = [
+    "SELECT 'user', '' db, '', CONCAT(user, '@', host) FROM mysql.global_priv",
     "SELECT LOWER(routine_type), routine_schema db, '', routine_name, routine_definition
         FROM information_schema.routines",
     "SELECT 'event', event_schema db, '', event_name, event_definition FROM information_schema.events",

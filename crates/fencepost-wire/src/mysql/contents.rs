@@ -2,7 +2,7 @@
 
 use super::catalog::{Catalog, Details, database_row};
 use super::client::identifier;
-use crate::rows::{Record, fields};
+use crate::rows::{Record, Rows, fields};
 use crate::saved_tables::{Difference, SavedTable, SavedTables, Survey, TableName};
 use crate::{Change, Contents, Login, Transport};
 use std::collections::BTreeMap;
@@ -11,7 +11,7 @@ use std::io;
 /// The size at which statements are split. It is well below the server's `max_allowed_packet`.
 const BATCH_BYTES: usize = 1 << 20;
 
-/// The data of a MariaDB server that runs with `--skip-grant-tables`. A table may have up to 1,000,000 rows.
+/// The data of a MariaDB server whose `root` needs no password. A table may have up to 1,000,000 rows.
 #[derive(Debug, Default)]
 pub struct MysqlContents {
     catalog: Catalog,
@@ -19,7 +19,18 @@ pub struct MysqlContents {
     /// The saved `AUTO_INCREMENT` of each table that has one.
     counters: BTreeMap<TableName, u64>,
     sequences: Vec<Sequence>,
+    /// The saved result of `SETTINGS`.
+    settings: Rows,
 }
+
+/// Reads the state that is neither data nor schema. Only a new server gets rid of a change in it.
+const SETTINGS: &str = "
+    SELECT SUM(CRC32(CONCAT_WS('=', variable_name, variable_value))) FROM information_schema.global_variables;
+    SELECT SUM(CRC32(CONCAT_WS(' ', schema_name, default_collation_name))) FROM information_schema.schemata;
+    CHECKSUM TABLE mysql.global_priv, mysql.db, mysql.tables_priv, mysql.columns_priv, mysql.procs_priv,
+        mysql.proxies_priv, mysql.roles_mapping, mysql.servers, mysql.plugin, mysql.func, mysql.proc, mysql.event,
+        mysql.time_zone_name;
+    XA RECOVER";
 
 /// The saved state of a sequence.
 #[derive(Debug)]
@@ -127,7 +138,11 @@ impl Contents for MysqlContents {
         // `IF NOT EXISTS` would need a lock even for a database that exists.
         let client = self.catalog.client(server)?;
         if !client.query(server, "SHOW DATABASES")?.concat().contains(&Some(login.database.clone())) {
+            let is_unchanged = client.query(server, SETTINGS)? == self.settings;
             client.query(server, &format!("CREATE DATABASE {}", identifier(&login.database)))?;
+            if is_unchanged {
+                self.settings = client.query(server, SETTINGS)?;
+            }
             self.saved.schema.insert(database_row(&login.database));
         }
         Ok(())
@@ -139,6 +154,7 @@ impl Contents for MysqlContents {
         self.saved.save(&mut self.catalog, server, survey)?;
         self.counters = self.read_counters(server)?;
         let client = self.catalog.client(server)?;
+        self.settings = client.query(server, SETTINGS)?;
         for sql in self.catalog.sequences.iter().cloned() {
             let query = format!(
                 "SELECT next_not_cached_value, IF(increment < 0, minimum_value, maximum_value) FROM {sql}"
@@ -161,7 +177,8 @@ impl Contents for MysqlContents {
 
     fn restore(&mut self, server: &mut dyn Transport, shift: u32) -> io::Result<bool> {
         let survey = self.compare(server)?;
-        if !self.saved.can_restore(&survey) {
+        let settings = self.catalog.client(server)?.try_query(server, SETTINGS)?;
+        if !self.saved.can_restore(&survey) || !settings.is_ok_and(|it| it == self.settings) {
             return Ok(false);
         }
         let mut statements = vec!["BEGIN".to_owned()];

@@ -1,10 +1,11 @@
-//! Limits the capabilities of a connection to those that a session can follow, and reads the login.
+//! Limits the capabilities of a connection to those that a session can follow, and reads and rewrites the login.
 
-use super::packet::{Fields, HEADER};
+use super::packet::{Fields, HEADER, encode};
 use crate::Login;
 
 const CONNECT_WITH_DB: u32 = 1 << 3;
 pub(super) const SSL: u32 = 1 << 11;
+const PLUGIN_AUTH: u32 = 1 << 19;
 const LONG_AUTH_DATA: u32 = 1 << 21;
 pub(super) const DEPRECATE_EOF: u32 = 1 << 24;
 
@@ -45,4 +46,27 @@ pub(super) fn login(mut fields: Fields, capabilities: Option<u32>) -> Option<Log
     fields.take(length.try_into().ok()?)?;
     let has_database = capabilities.is_none_or(|capabilities| capabilities & CONNECT_WITH_DB != 0);
     Some(Login { user, database: fields.text().filter(|_| has_database).unwrap_or_default() })
+}
+
+/// Rewrites a handshake response or `COM_CHANGE_USER` for `root` without a password, so that any login succeeds. Returns
+/// `None` if the packet is malformed.
+pub(super) fn as_root(packet: &[u8], capabilities: u32, changes_user: bool) -> Option<Vec<u8>> {
+    let (head, rest) = packet.split_at_checked(if changes_user { HEADER + 1 } else { TLS_REQUEST_LENGTH })?;
+    let mut fields = Fields(rest);
+    fields.text()?;
+    let length =
+        if capabilities & LONG_AUTH_DATA != 0 && !changes_user { fields.count()? } else { fields.int(1)? };
+    fields.take(length.try_into().ok()?)?;
+    let after_password = fields.0;
+    if changes_user || capabilities & CONNECT_WITH_DB != 0 {
+        fields.text();
+    }
+    if changes_user {
+        // The character set.
+        fields.take(2);
+    }
+    let kept = &after_password[..after_password.len() - fields.0.len()];
+    let has_plugin = capabilities & PLUGIN_AUTH != 0 && fields.text().is_some();
+    let plugin: &[u8] = if has_plugin { b"mysql_native_password\0" } else { b"" };
+    Some(encode(head[3], &[&head[HEADER..], b"root\0\0", kept, plugin, fields.0].concat()))
 }

@@ -1,7 +1,7 @@
 //! Reads the packets of a program.
 
 use super::answers::Expected;
-use super::handshake::{SSL, TLS_REQUEST_LENGTH, limit_response, login};
+use super::handshake::{SSL, TLS_REQUEST_LENGTH, as_root, limit_response, login};
 use super::packet::{FULL, Fields, HEADER, encode, frame, lossy, payload};
 use super::values::{binary, is_null};
 use crate::sql::{Action, Analysis, Dialect, Forecast, analyse, count_placeholders, join, literal};
@@ -128,6 +128,11 @@ impl Requests {
                 request.bytes = unread[used..].to_vec();
             }
             used += request.bytes.len();
+            let changes_user = command.role == Role::Command && payload(packet).first() == Some(&CHANGE_USER);
+            if request.login.is_some() && (changes_user || command.role == Role::Continuation) {
+                let capabilities = self.capabilities.unwrap_or_default();
+                request.bytes = as_root(&request.bytes, capabilities, changes_user).unwrap_or(request.bytes);
+            }
             self.user = request.login.as_ref().map_or(&self.user, |login| &login.user).clone();
             requests.push((request, command));
         }

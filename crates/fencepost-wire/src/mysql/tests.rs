@@ -98,7 +98,10 @@ fn the_server_does_not_notice_tls() {
     let turns =
         [Turn::Program(encode(2, &response(0x8a08)), Handling::Normal), Turn::Server(encode(2, IDLE))];
     let output = play(&mut session, &turns, 1);
-    assert_eq!((output.to_server, output.to_program), (encode(1, &response(0x8208)), encode(3, IDLE)));
+    assert_eq!(
+        (output.to_server, output.to_program),
+        (encode(1, &[&response(0x8208)[..32], b"root\0\0shop\0"].concat()), encode(3, IDLE))
+    );
 }
 
 #[test]

@@ -47,6 +47,7 @@ pub struct Database {
 impl Database {
     pub fn connect(server: &mut dyn Transport, name: &str, oid: &str) -> io::Result<Database> {
         let client = Client::connect(server, name)?;
+        super::settings::prepare(client, server)?;
         let catalogs = CATALOGS.split(' ').filter_map(|entry| entry.split_once('.'));
         let marks = catalogs.map(|(table, oid)| format!("(SELECT {MARK} FROM {table} WHERE {oid} >= 16384)"));
         let marks = marks.collect::<Vec<_>>().join(", ");

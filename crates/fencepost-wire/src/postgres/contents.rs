@@ -3,6 +3,8 @@
 use super::catalog::{Database, Details, Lock, RELATIONS};
 use super::client::{Client, identifier, literal};
 use super::restore::{Script, Sequence, read_sequences};
+use super::roles::{self, Roles};
+use super::settings;
 use crate::rows::{Record, Rows, fields};
 use crate::saved_tables::{Reader, SavedTables, Survey, Table};
 use crate::{Change, Contents, Login, Transport};
@@ -22,6 +24,9 @@ pub struct PostgresContents {
     /// Whether a program has logged in to `template1`. It is not watched otherwise, because a connection to
     /// it blocks `CREATE DATABASE`.
     watches_template: bool,
+    roles: Roles,
+    /// The saved settings by database.
+    settings: BTreeMap<String, Rows>,
 }
 
 /// The connections to a server.
@@ -65,6 +70,13 @@ impl Cluster {
             Some(client) => Ok(client),
             None => Ok(*self.admin.insert(Client::connect(server, "postgres")?)),
         }
+    }
+
+    fn settings(&self, server: &mut dyn Transport) -> io::Result<BTreeMap<String, Rows>> {
+        self.databases
+            .iter()
+            .map(|(name, it)| Ok((name.clone(), settings::read(it.client, server)?)))
+            .collect()
     }
 
     fn survey(&mut self, server: &mut dyn Transport, with_template: bool) -> io::Result<Survey<Details>> {
@@ -178,8 +190,15 @@ impl Contents for PostgresContents {
             literal(database)
         );
         let [user, database, has_user, has_database] = fields(admin.query(server, &sql)?.concat());
+        // The new user and the new database are no change by the program.
+        let mut keeps_settings =
+            !self.sequences.is_empty() && (has_user != "t" || has_database != "t" || database == "template1");
+        if keeps_settings {
+            self.cluster.survey(server, self.watches_template)?;
+            keeps_settings = self.cluster.settings(server)? == self.settings;
+        }
         if has_user != "t" {
-            admin.query(server, &format!("CREATE ROLE {} SUPERUSER LOGIN", identifier(&user)))?;
+            roles::create(admin, server, &user)?;
             self.saved.schema.insert(schema_row("role", &user));
         }
         if has_database != "t" {
@@ -192,7 +211,26 @@ impl Contents for PostgresContents {
         if is_new && !self.sequences.is_empty() {
             self.save_database(server, &database)?;
         }
+        if keeps_settings {
+            self.settings = self.cluster.settings(server)?;
+        }
         Ok(())
+    }
+
+    fn restrict(&mut self, server: &mut dyn Transport, login: &Login, is_restricted: bool) -> io::Result<()> {
+        let admin = self.cluster.admin(server)?;
+        if !is_restricted {
+            self.roles.forget_schema();
+            return self.roles.set_superuser(admin, server, &login.user, true);
+        }
+        // A connection to `template1` would block `CREATE DATABASE`.
+        let is_missing = self.sequences.is_empty() && !self.cluster.databases.contains_key(&login.database);
+        if is_missing && login.database != "template1" {
+            self.cluster.survey(server, false)?;
+        }
+        let Some(database) = self.cluster.databases.get(&login.database) else { return Ok(()) };
+        let applies = self.roles.has_row_security(database.client, server, &login.database)?;
+        self.roles.set_superuser(admin, server, &login.user, !applies)
     }
 
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {
@@ -201,6 +239,7 @@ impl Contents for PostgresContents {
         let survey = self.cluster.survey(server, self.watches_template)?;
         (self.saved, self.sequences) = Default::default();
         self.saved.save(&mut self.cluster, server, survey)?;
+        self.settings = self.cluster.settings(server)?;
         for (name, database) in &self.cluster.databases {
             self.sequences.insert(name.clone(), read_sequences(database, server)?);
         }
@@ -218,6 +257,9 @@ impl Contents for PostgresContents {
 
     fn restore(&mut self, server: &mut dyn Transport, shift: u32) -> io::Result<bool> {
         let mut survey = self.compare(server)?;
+        if !self.saved.can_restore(&survey) || self.cluster.settings(server)? != self.settings {
+            return Ok(false);
+        }
         for fixes_order in [false, true] {
             if !self.saved.can_restore(&survey) || !self.write(server, shift, fixes_order)? {
                 return Ok(false);

@@ -8,14 +8,17 @@ mod contents;
 mod message;
 mod requests;
 mod restore;
+mod roles;
 pub mod scram;
 mod session;
+mod settings;
 pub mod skim;
 #[cfg(test)]
 mod tests;
 mod values;
 
 pub use contents::PostgresContents;
+pub use roles::needs_privileges;
 pub use session::PostgresSession;
 
 /// Whether the first bytes of a connection are a login with version 3, a request for encryption, or one to

@@ -13,6 +13,8 @@ const MAX_KEYS: usize = 1_000_000;
 pub struct RedisContents {
     connection: Option<usize>,
     saved: Snapshot,
+    /// The saved result of [`RedisContents::settings`].
+    settings: Vec<Reply>,
 }
 
 /// The name of a key and the number of its database.
@@ -33,6 +35,8 @@ struct Entry {
     deadline: Option<i64>,
     /// The replies to the commands of [`reads`], with sets and hashes sorted.
     value: Vec<Reply>,
+    /// The time of expiry of each field of a hash that has one.
+    field_deadlines: BTreeMap<Vec<u8>, i64>,
 }
 
 /// The commands that read a value of this type, without the key. Only real servers have the types that need
@@ -77,7 +81,11 @@ impl Entry {
         let texts = |items: &[Reply]| items.iter().map(|item| text(item.bytes())).collect::<Value>();
         let first = &self.value[0];
         let value = match self.kind.as_str() {
-            "hash" => return columns(first),
+            "hash" => {
+                let expiring =
+                    self.field_deadlines.keys().map(|field| (text(field) + " (expires)", true.into()));
+                return columns(first).into_iter().chain(expiring).collect();
+            }
             "list" | "set" => texts(first.items()),
             "zset" => first.items().chunks(2).map(texts).collect(),
             "stream" => {
@@ -130,7 +138,49 @@ fn change(object: String, before: Option<&Entry>, after: Option<&Entry>) -> Opti
     Some(Change { object, is_key: true, expires, added, removed, generated: Vec::new() })
 }
 
+/// Adds the expiries of fields, which Redis has since 7.4.
+fn read_field_deadlines(
+    server: &mut dyn Transport,
+    connection: usize,
+    entries: &mut [(Key, Entry)],
+) -> io::Result<()> {
+    let mut hashes: Vec<_> = entries.iter_mut().filter(|(_, it)| it.kind == "hash").collect();
+    let mut pipeline = Pipeline::default();
+    for ((name, database), entry) in &hashes {
+        let fields: Vec<&[u8]> = entry.value[0].items().iter().step_by(2).map(Reply::bytes).collect();
+        let count = fields.len().to_string();
+        pipeline.add(
+            *database,
+            &[&[b"HPEXPIRETIME", &name[..], b"FIELDS", count.as_bytes()], &fields[..]].concat(),
+        );
+    }
+    // A hash whose last field has just expired gives an error.
+    for ((_, entry), deadlines) in hashes.iter_mut().zip(pipeline.try_run(server, connection)?) {
+        let fields = entry.value[0].items().iter().step_by(2).map(|field| field.bytes().to_vec());
+        let all = fields.zip(deadlines.items().iter().map(Reply::number));
+        entry.field_deadlines = all.filter(|(_, deadline)| *deadline >= 0).collect();
+    }
+    Ok(())
+}
+
 impl RedisContents {
+    /// Reads the settings, the users and the functions. Only a new server gets rid of a change in them. The model has
+    /// none of them, and no versions either.
+    fn settings(&mut self, server: &mut dyn Transport) -> io::Result<Vec<Reply>> {
+        if self.versions(server)?.is_empty() {
+            return Ok(Vec::new());
+        }
+        let (connection, mut pipeline) = (self.connection(server)?, Pipeline::default());
+        pipeline.add(0, &[b"CONFIG", b"GET", b"*"]).add(0, &[b"ACL", b"LIST"]);
+        let replies = pipeline.add(0, &[b"FUNCTION", b"LIST", b"WITHCODE"]).try_run(server, connection)?;
+        // A server that restarts gets a new folder.
+        let pairs = replies[0].items().chunks(2).filter(|pair| pair[0].bytes() != b"dir");
+        let mut settings: Vec<Reply> = pairs.map(|pair| Reply::List(pair.to_vec())).collect();
+        settings.extend(replies[1..].iter().flat_map(Reply::items).cloned());
+        settings.sort();
+        Ok(settings)
+    }
+
     fn connection(&mut self, server: &mut dyn Transport) -> io::Result<usize> {
         match self.connection {
             Some(connection) => Ok(connection),
@@ -178,7 +228,12 @@ impl RedisContents {
             }
             entries.push((
                 key,
-                Entry { kind, deadline: (deadline >= 0).then_some(deadline), value: Vec::new() },
+                Entry {
+                    kind,
+                    deadline: (deadline >= 0).then_some(deadline),
+                    value: Vec::new(),
+                    field_deadlines: BTreeMap::new(),
+                },
             ));
         }
         let mut values = values.run(server, connection)?.into_iter();
@@ -187,6 +242,9 @@ impl RedisContents {
             entry.sort();
         }
         entries.retain(|(_, entry)| entry.kind != "none");
+        if text(head[1].bytes()).split("subexpiry=").skip(1).any(|count| !count.starts_with('0')) {
+            read_field_deadlines(server, connection, &mut entries)?;
+        }
         Ok(Snapshot { now: now / 1000, entries: entries.into_iter().collect() })
     }
 }
@@ -197,7 +255,7 @@ impl Contents for RedisContents {
     }
 
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {
-        self.saved = self.snapshot(server)?;
+        (self.saved, self.settings) = (self.snapshot(server)?, self.settings(server)?);
         Ok(())
     }
 
@@ -228,6 +286,9 @@ impl Contents for RedisContents {
     }
 
     fn restore(&mut self, server: &mut dyn Transport, _: u32) -> io::Result<bool> {
+        if self.settings(server)? != self.settings {
+            return Ok(false);
+        }
         let current = self.snapshot(server)?;
         let elapsed = current.now - std::mem::replace(&mut self.saved.now, current.now);
         let mut pipeline = Pipeline::default();
@@ -238,9 +299,20 @@ impl Contents for RedisContents {
         }
         for (key, saved) in &mut self.saved.entries {
             let found = current.entries.get(key);
-            let has_same_value = found.is_some_and(|it| it.kind == saved.kind && it.value == saved.value);
+            let has_same_value = found.is_some_and(|it| {
+                it.kind == saved.kind
+                    && it.value == saved.value
+                    && it.field_deadlines == saved.field_deadlines
+            });
             if !has_same_value {
                 saved.write(key, pipeline.add(key.1, &[b"DEL", &key.0]));
+            }
+            for (field, deadline) in &mut saved.field_deadlines {
+                *deadline = (*deadline + elapsed).max(current.now + 1);
+                pipeline.add(
+                    key.1,
+                    &[b"HPEXPIREAT", &key.0, deadline.to_string().as_bytes(), b"FIELDS", b"1", field],
+                );
             }
             if let Some(deadline) = &mut saved.deadline {
                 *deadline = (*deadline + elapsed).max(current.now + 1);

@@ -4,12 +4,12 @@ use super::frame;
 
 /// Commands that touch no data.
 const WITHOUT_DATA: &str = "ACL ASKING AUTH BGREWRITEAOF BGSAVE CLIENT CLUSTER COMMAND CONFIG DEBUG DISCARD \
-    ECHO EXEC FAILOVER FUNCTION HELLO INFO LASTSAVE LATENCY LOLWUT MEMORY MODULE MONITOR MULTI PING \
+    ECHO EXEC FAILOVER HELLO INFO LASTSAVE LATENCY LOLWUT MEMORY MODULE MONITOR MULTI PING \
     PSUBSCRIBE PUBSUB PUNSUBSCRIBE QUIT READONLY READWRITE REPLICAOF RESET ROLE SAVE SCRIPT SELECT SENTINEL \
     SHUTDOWN SLAVEOF SLOWLOG SSUBSCRIBE SUBSCRIBE SUNSUBSCRIBE TIME UNSUBSCRIBE UNWATCH WAIT WAITAOF";
 
 /// Commands that touch data, but name no keys.
-const WITHOUT_KEYS: &str = "DBSIZE FLUSHALL FLUSHDB KEYS PUBLISH RANDOMKEY SCAN SPUBLISH SWAPDB";
+const WITHOUT_KEYS: &str = "DBSIZE FLUSHALL FLUSHDB FUNCTION KEYS PUBLISH RANDOMKEY SCAN SPUBLISH SWAPDB";
 
 /// Commands whose arguments are all keys.
 const ONLY_KEYS: &str = "DEL EXISTS MGET PFCOUNT PFMERGE RENAME RENAMENX SDIFF SDIFFSTORE SINTER SINTERSTORE \
@@ -82,7 +82,8 @@ pub fn touches_data(words: &[Vec<u8>]) -> bool {
 /// Whether the command is known to change no data.
 pub fn is_read_only(words: &[Vec<u8>]) -> bool {
     let name = frame::name(words);
-    name.ends_with(b"_RO") || is_in(READ_ONLY, &name)
+    let is_listing = name == b"FUNCTION" && is_in("DUMP HELP LIST STATS", &frame::name(&words[1..]));
+    name.ends_with(b"_RO") || is_listing || is_in(READ_ONLY, &name)
 }
 
 #[cfg(test)]

@@ -3,10 +3,12 @@ use fencepost_wire::mysql::MysqlContents;
 use fencepost_wire::{Contents, Login};
 use serde_json::json;
 
-const START: &str = "exec mariadbd --no-defaults --datadir=$PWD --port=$PORT --bind-address=127.0.0.1 \
-    --socket=socket --skip-grant-tables --skip-name-resolve --innodb-buffer-pool-size=16M \
-    --innodb-log-file-size=4M --innodb-use-native-aio=0 --innodb-flush-method=nosync \
-    --innodb-stats-persistent=0";
+const START: &str = "set -- --no-defaults --datadir=$PWD/data --tmpdir=$PWD --skip-name-resolve \
+    --innodb-buffer-pool-size=16M \
+    --innodb-log-file-size=4M --innodb-use-native-aio=0 --innodb-flush-method=nosync --debug-no-sync \
+    --innodb-stats-persistent=0
+    [ -d data ] || mariadb-install-db $* --auth-root-authentication-method=normal --skip-test-db
+    exec mariadbd $* --port=$PORT --bind-address=127.0.0.1 --socket=socket";
 
 /// Starts a server, and a shell that is connected to its database `shop`.
 fn start(contents: &mut MysqlContents) -> (Server, Process) {
@@ -104,6 +106,7 @@ fn schema(server: &mut Server, contents: &mut MysqlContents, program: &mut Proce
         ("RENAME TABLE pair TO p", "RENAME TABLE p TO pair", "p pair schema"),
         ("CREATE INDEX i ON item (sold)", "DROP INDEX i ON item", "schema"),
         ("EXECUTE IMMEDIATE 'CREATE VIEW v AS SELECT 1'", "DROP VIEW v", "schema"),
+        ("CREATE USER u", "DROP USER u", "schema"),
         ("CREATE DATABASE d", "DROP DATABASE d", "schema"),
         ("INSERT INTO watched VALUES (1)", "DELETE FROM watched", "watched"),
     ] {

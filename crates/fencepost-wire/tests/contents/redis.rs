@@ -91,6 +91,18 @@ fn changes_are_seen_and_undone_in_a_real_server() {
     assert_eq!(undo(contents, server)[0].added[0]["value"], json!([{"n": "1"}, {"n": "2"}]));
     send(server, "XREADGROUP GROUP workers w STREAMS jobs >");
     assert_eq!(undo(contents, server)[0].added[0]["groups"][0]["pending"], "1");
+    // Only Redis 7.4 and newer have expiries of fields.
+    if send(server, "COMMAND INFO hexpire").contains("hexpire") {
+        send(server, "HSET offers new 1 old 2; HEXPIRE offers 900 FIELDS 1 old");
+        contents.save(server).unwrap();
+        send(server, "HEXPIRE offers 900 FIELDS 1 new; HPERSIST offers FIELDS 1 old");
+        assert_eq!(
+            json!(undo(contents, server)[0].added),
+            json!([{"new": "1", "new (expires)": true, "old": "2"}])
+        );
+        send(server, "DEL offers");
+        contents.save(server).unwrap();
+    }
     server.restart();
     contents.reconnect();
     assert_eq!(objects(&undo(contents, server)), "jobs");
