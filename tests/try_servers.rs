@@ -66,3 +66,20 @@ fn settings_and_functions_of_redis_are_restored() {
     let library = r#"$'#!lua name=shop\nredis.register_function("one", function() return 1 end)'"#;
     is_restored(&format!("{cli} function list"), "", &format!("{cli} function load {library}"));
 }
+
+#[test]
+fn a_large_redis_is_compared_and_restored_without_reading_it() {
+    let cli = "redis-cli -h cache.test";
+    let before = format!(
+        "{cli} mset $(seq -f 'key%g 5' 2000); {cli} expire key1 900; {cli} xgroup create jobs all 0 mkstream; {cli} xadd jobs 1 a b"
+    );
+    let checks = format!(
+        r#"test "$(ask 'INCR key7')" = :6 || exit 0; test "$({cli} ttl key1)" -gt 890
+{cli} xreadgroup group all me streams jobs '>' | grep -qx b; ask 'DEL key1'; test "$({cli} eval "return redis.call('INCR', 'key9')" 0)" = 6
+test -z "$({cli} info commandstats | grep cmdstat_keys)""#
+    );
+    try_scripts(&before, &checks).expect(0, &["code 0 and code 0", "they change jobs and key?"]);
+    let flush = r#"test "$(ask 'GET key8')" = 5 || test "$(ask 'GET flushed')" = 1
+ask 'EVAL "redis.call([[FLUSHALL]]) return redis.call([[SET]], [[flushed]], 1)" 0'"#;
+    try_scripts(&before, flush).expect(0, &["code 0 and code 0", "they change db?"]);
+}

@@ -14,6 +14,12 @@ pub trait Transport {
     /// Sends bytes, which may be none, and returns at least one byte of the answer. Fails if the server
     /// stays silent or closes the connection.
     fn exchange(&mut self, connection: usize, bytes: &[u8]) -> io::Result<Vec<u8>>;
+
+    /// Starts a second server with the data of this one, in which nothing expires, and connects to it. `None` if that is
+    /// not possible.
+    fn connect_to_copy(&mut self) -> io::Result<Option<usize>> {
+        Ok(None)
+    }
 }
 
 /// The columns of a row, by name.

@@ -1,16 +1,17 @@
 //! Keeps the saved rows of an SQL server in memory, and compares them with the current rows.
 //!
-//! A table is read only if its mark has changed. A large table is split into parts, each with its own mark.
+//! A table is read only if its mark has changed. A large table is not kept at all: triggers write its old and new rows to
+//! a journal. If it cannot have one, it is split into parts, each with its own mark.
 
 use crate::rows::{self, Record};
 use crate::{Change, Transport};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-/// The most rows that a table may have.
+/// The most rows that a journal, or a table without one, may have.
 const MAX_ROWS: usize = 1_000_000;
 /// The most rows of a table that is read as a whole.
-const MAX_UNSPLIT_ROWS: usize = 5_000;
+pub const MAX_UNSPLIT_ROWS: usize = 5_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct TableName {
@@ -32,11 +33,19 @@ pub struct Table<D> {
     pub can_split: bool,
     /// The number of rows, a space and a hash; `None` if a lock prevents reading.
     pub mark: Option<String>,
+    /// A text that stays the same as long as the journal has all changes of the table; `None` if it has no journal. The
+    /// mark is then that of the journal.
+    pub journal: Option<String>,
     /// The properties that only one kind of server needs.
     pub details: D,
 }
 
 impl<D> Table<D> {
+    /// Whether the marks and the rows of both can be compared.
+    fn is_like(&self, other: &Table<D>) -> bool {
+        self.layout == other.layout && self.journal == other.journal
+    }
+
     pub fn row_count(&self) -> usize {
         self.mark.as_ref().and_then(|mark| mark.split(' ').next()?.parse().ok()).unwrap_or(0)
     }
@@ -64,6 +73,12 @@ pub trait Reader<D> {
         table: &Table<D>,
         parts: Option<&[u32]>,
     ) -> io::Result<Vec<Record>>;
+
+    /// Returns the rows in the journal of a table. Old rows are in part 0, and new ones in part 1.
+    fn journal(&mut self, server: &mut dyn Transport, table: &Table<D>) -> io::Result<Vec<Record>>;
+
+    /// Returns a JSON object with the number of rows, a hash of them, and a hash of each column.
+    fn summary(&mut self, server: &mut dyn Transport, table: &Table<D>) -> io::Result<String>;
 }
 
 #[derive(Debug, Default)]
@@ -78,6 +93,11 @@ pub struct SavedTable<D> {
 impl<D> SavedTable<D> {
     pub fn records(&self) -> impl Iterator<Item = &Record> {
         self.records.values().flatten()
+    }
+
+    /// Whether the table is compared as a whole, and so keeps the order of its rows.
+    pub fn is_whole(&self) -> bool {
+        self.parts.is_none() && self.table.journal.is_none()
     }
 
     fn insert(&mut self, records: Vec<Record>) {
@@ -125,6 +145,10 @@ impl<D: Clone + Default> SavedTables<D> {
         }
         self.schema.extend(survey.schema);
         for (name, table) in survey.tables {
+            if table.journal.is_some() {
+                self.tables.insert(name, SavedTable { table, ..SavedTable::default() });
+                continue;
+            }
             let is_split = table.can_split && table.row_count() > MAX_UNSPLIT_ROWS;
             let mut saved = SavedTable { parts: is_split.then(BTreeMap::new), ..SavedTable::default() };
             let difference = difference(reader, server, &saved, &table)?;
@@ -144,7 +168,7 @@ impl<D: Clone + Default> SavedTables<D> {
         let (mut earlier, empty) = (std::mem::take(&mut self.differences), SavedTable::default());
         for (name, table) in survey.tables.iter().filter(|(_, table)| table.mark.is_some()) {
             let saved = self.tables.get(name).unwrap_or(&empty);
-            let has_same_layout = saved.table.layout == table.layout;
+            let has_same_layout = saved.table.is_like(table);
             if has_same_layout && saved.table.mark == table.mark {
                 continue;
             }
@@ -170,7 +194,7 @@ impl<D: Clone + Default> SavedTables<D> {
             && survey
                 .tables
                 .iter()
-                .all(|(name, it)| it.mark.is_some() && it.layout == self.tables[name].table.layout)
+                .all(|(name, it)| it.mark.is_some() && it.is_like(&self.tables[name].table))
     }
 
     /// Takes over the marks that a restore has produced. Returns false if the rows are not the saved ones.
@@ -216,6 +240,7 @@ impl<D: Clone + Default> SavedTables<D> {
             let change = changes.entry(&labels[&dropped.table.object]).or_default();
             change.generated.clone_from(&dropped.table.generated);
             change.removed.extend(dropped.records().map(parse));
+            change.removed.extend(dropped.table.journal.iter().map(|_| rows::parse(ALL_ROWS)));
         }
         changes.retain(|_, change| !change.added.is_empty() || !change.removed.is_empty());
         changes.into_iter().map(|(label, change)| Change { object: label.to_owned(), ..change }).collect()
@@ -257,6 +282,8 @@ impl<D: Clone + Default> SavedTables<D> {
 const SCHEMA: &str = "schema";
 /// The row that stands for the contents of a table that cannot be read.
 const LOCKED_ROW: &str = r#"{"(locked)": true}"#;
+/// The row that stands for the saved rows of a table with a journal.
+const ALL_ROWS: &str = r#"{"(rows)": "all"}"#;
 
 fn difference<D>(
     reader: &mut dyn Reader<D>,
@@ -264,14 +291,27 @@ fn difference<D>(
     saved: &SavedTable<D>,
     table: &Table<D>,
 ) -> io::Result<Difference> {
+    let mut found = Difference { mark: table.mark.clone(), ..Difference::default() };
+    if (saved.table.journal.is_some() || table.journal.is_some()) && !saved.table.is_like(table) {
+        // The table has been rewritten, as by `TRUNCATE` or `ALTER TABLE`, so its old rows are gone.
+        let record = |json| Record { part: 0, address: String::new(), json, literal: String::new() };
+        found.added.push(record(reader.summary(server, table)?));
+        found.removed.extend(saved.table.journal.iter().map(|_| record(ALL_ROWS.to_owned())));
+        return Ok(found);
+    }
     let count = table.row_count();
     if count > MAX_ROWS {
         return Err(io::Error::other(format!(
-            "the table {} has {count} rows, but at most {MAX_ROWS} rows of a table can be compared",
+            "the table {} has {count} rows to compare, but at most {MAX_ROWS} rows of a table can be compared",
             table.object.name
         )));
     }
-    let mut found = Difference { mark: table.mark.clone(), ..Difference::default() };
+    if table.journal.is_some() {
+        let (old, new): (Vec<_>, Vec<_>) =
+            reader.journal(server, table)?.into_iter().partition(|it| it.part == 0);
+        (found.added, found.removed) = rows::added_and_removed(&old.iter().collect::<Vec<_>>(), &new);
+        return Ok(found);
+    }
     let is_saving = saved.table.mark.is_none();
     let before: Vec<&Record> = match &saved.parts {
         Some(old) if table.can_split && (is_saving || saved.table.layout == table.layout) => {

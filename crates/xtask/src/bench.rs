@@ -25,6 +25,8 @@ pub enum Measurement {
     Memory,
     /// Speed and memory of `fencepost try` on an example service
     Try,
+    /// The cost of a run of `fencepost try` with few and with many rows
+    Size,
 }
 
 const PACKAGE: &str = "fencepost-catalogue";
@@ -38,11 +40,14 @@ const LIMITS: [(&str, f64); 2] = [("bare", 6.0), ("judged", 7.5)];
 const MEMORY_LIMIT: (&str, u64) = ("judged/10000", 64);
 
 pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
-    let wanted = |part: &Measurement| only.map_or(*part != Measurement::Try, |only| only == *part);
+    let wanted = |part: &Measurement| {
+        only.map_or(!matches!(part, Measurement::Try | Measurement::Size), |only| only == *part)
+    };
     let run = |part: Measurement| match part {
         Measurement::Times => (part, times(root)),
         Measurement::Instructions => (part, instructions(root)),
         Measurement::Memory => (part, memory(root)),
+        Measurement::Size => (part, crate::bench_size::run(root)),
         Measurement::Try => (part, crate::bench_try::run(root)),
     };
     let outcomes: Vec<(Measurement, TaskOutcome)> =

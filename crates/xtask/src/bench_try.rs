@@ -19,7 +19,7 @@ use crate::programs::services::{self, Service};
 use crate::programs::tools::Tools;
 
 const MIN_RATIO: f64 = 20.0;
-const MAX_MEGABYTES: u64 = 300;
+pub const MAX_MEGABYTES: u64 = 300;
 const FRONTRUN: &str = "frontrun==0.7.0";
 /// The parser that frontrun needs to see conflicts between SQL statements.
 const SQLGLOT: &str = "sqlglot==30.41.0";
@@ -44,7 +44,7 @@ pub fn run(root: &Path) -> TaskOutcome {
 }
 
 /// The binary that `FENCEPOST` names, or else a build of the checkout with the profile `simulator`.
-fn binary(root: &Path) -> io::Result<PathBuf> {
+pub fn binary(root: &Path) -> io::Result<PathBuf> {
     if let Some(path) = env::var_os("FENCEPOST") {
         let unusable = |error| io::Error::other(format!("FENCEPOST={}: {error}", path.display()));
         return fs::canonicalize(&path).map_err(unusable);
@@ -109,28 +109,28 @@ fn measure(binary: &Path, service: &Service, mut frontrun: Command) -> io::Resul
 }
 
 /// The output and the measurements of a finished command.
-struct Observation {
-    code: Option<i32>,
+pub struct Observation {
+    pub code: Option<i32>,
     output: String,
     /// The seconds until the first line that starts with `BROKEN`; `None` if there was none.
     broken_after: Option<f64>,
-    peak_kibibytes: Option<u64>,
+    pub peak_kibibytes: Option<u64>,
 }
 
 impl Observation {
-    fn speed(&self) -> io::Result<Speed> {
+    pub fn speed(&self) -> io::Result<Speed> {
         let speed = self.output.lines().rev().find_map(Speed::parse);
         speed.ok_or_else(|| self.error("no line `N runs in S s after the start`"))
     }
 
-    fn error(&self, problem: &str) -> io::Error {
+    pub fn error(&self, problem: &str) -> io::Error {
         io::Error::other(format!("fencepost gave {problem}:\n{}", self.output))
     }
 }
 
 /// Runs the command that `prepare` returns, and keeps its server until the end. The time includes `prepare`.
 #[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a benchmark measures real time")]
-fn observe<Server>(prepare: impl FnOnce() -> io::Result<(Command, Server)>) -> io::Result<Observation> {
+pub fn observe<Server>(prepare: impl FnOnce() -> io::Result<(Command, Server)>) -> io::Result<Observation> {
     let start = std::time::Instant::now();
     let (mut command, _server) = prepare()?;
     let (reader, writer) = io::pipe()?;
@@ -223,7 +223,7 @@ impl Drop for Postgres {
 
 /// The size and duration of a search, without the start of the service and the final cold sample.
 #[derive(Debug, PartialEq)]
-struct Speed {
+pub struct Speed {
     runs: u32,
     seconds: f64,
 }
@@ -236,7 +236,7 @@ impl Speed {
         (speed.runs > 0 && speed.seconds > 0.0).then_some(speed)
     }
 
-    fn per_second(&self) -> f64 {
+    pub fn per_second(&self) -> f64 {
         f64::from(self.runs) / self.seconds
     }
 }

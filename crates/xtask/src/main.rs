@@ -5,6 +5,7 @@
 
 mod arm;
 mod bench;
+mod bench_size;
 mod bench_try;
 mod conformance;
 mod dist;
@@ -76,7 +77,7 @@ enum Task {
     Gallery,
     /// Measure times, instructions and memory; fail if instructions or memory exceed their limits
     Bench {
-        /// Take only this measurement [default: all but `try`]
+        /// Take only this measurement [default: all but `try` and `size`]
         #[arg(long, value_enum)]
         only: Option<bench::Measurement>,
     },

@@ -107,6 +107,12 @@ pub trait TestServer {
         Err(io::Error::other("this server has no files"))
     }
 
+    /// Starts a second Redis with the same data, in which nothing expires; `None` if this is no single real one. Data for
+    /// other connections are added to `others`.
+    fn frozen_copy(&mut self, _: &mut dyn Host, _others: &mut Received) -> io::Result<Option<ServerProcess>> {
+        Ok(None)
+    }
+
     /// Stops the primary from sending changes to its replica.
     fn cut_replication(&mut self, _: &mut dyn Host) -> io::Result<()> {
         Err(no_replica())

@@ -1,7 +1,7 @@
 //! Runs a real, unmodified server for one run, on its own port and in its own folder.
 
 use super::recipe::{Ready, ServerRecipe, free_port};
-use super::{Received, ServerKind, StoreLink, TestServer, saved, scratch};
+use super::{Received, ServerKind, StoreLink, TestServer, ask, saved, scratch};
 use crate::program_socket::check_message_size;
 use fencepost_machine::host::{Host, ProgramCommand, ProgramId, StartedProgram, Woken};
 use fencepost_model::{Instant, Span};
@@ -17,6 +17,8 @@ use tempfile::TempDir;
 const STARTUP: Span = Span::from_secs(60);
 /// The interval between readiness probes.
 const PROBE_EVERY: Span = Span::from_millis(200);
+/// The time by which the clock of a frozen copy is behind.
+const LONG_AGO: Span = Span::from_secs(20 * 365 * 24 * 3600);
 
 #[derive(Debug)]
 pub struct ServerProcess {
@@ -79,6 +81,9 @@ fn launch(
         ..ProgramCommand::new(&recipe.command(folder, port)?)
     };
     let running = host.start_server(&command, port, &recipe.peers)?;
+    if recipe.clock_error != 0 {
+        host.step_clock(running.program, recipe.clock_error);
+    }
     let ready = await_ready(host, recipe, &running, port);
     let started = recipe.started(folder);
     if ready.is_err() {
@@ -219,6 +224,21 @@ impl TestServer for ServerProcess {
         // A server that did not stop in time recovers from its log at the next start.
         host.forget(program)?;
         scratch::copy_of(self.folder.path())
+    }
+
+    fn frozen_copy(
+        &mut self,
+        host: &mut dyn Host,
+        others: &mut Received,
+    ) -> io::Result<Option<ServerProcess>> {
+        if self.recipe.kind != ServerKind::Redis {
+            return Ok(None);
+        }
+        let link = self.connect(host)?;
+        ask(self, host, link, b"SAVE\r\n", 1, others)?;
+        self.close(link);
+        let recipe = ServerRecipe { clock_error: -(LONG_AGO.0 as i64), ..self.recipe.kind.into() };
+        ServerProcess::start_with(host, recipe, Some(self.folder.path())).map(Some)
     }
 
     fn programs(&self) -> Vec<ProgramId> {

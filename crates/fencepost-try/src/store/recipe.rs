@@ -105,6 +105,8 @@ pub struct ServerRecipe {
     /// Port redirections for this server's connections to other servers: the port that it dials, and the port
     /// that it reaches.
     pub(super) peers: Vec<(u16, u16)>,
+    /// The distance of the server's wall clock from the true time, in nanoseconds.
+    pub(super) clock_error: i64,
 }
 
 impl From<ServerKind> for ServerRecipe {

@@ -10,6 +10,7 @@ mod keys;
 mod leap;
 mod login;
 mod network;
+mod own_links;
 mod servers;
 mod spinning;
 mod steps;

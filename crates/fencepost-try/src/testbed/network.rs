@@ -261,6 +261,8 @@ impl Testbed {
             if let Some(id) = self.connections.iter().find(|(_, it)| is_linked(it)).map(|(id, _)| *id) {
                 let is_closed = bytes.is_none();
                 self.answer(id, bytes, is_closed)?;
+            } else {
+                self.servers[server].own.keep(link, bytes);
             }
         }
         Ok(())

@@ -1,19 +1,17 @@
 //! Starts servers when programs connect to them, and saves, compares and restores their data.
 
+use super::own_links::{OwnConnections, OwnLinks};
 use super::{Role, Testbed};
 use crate::footprint::{self, Touched};
 use crate::record::Step;
 use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, StoreLink, TestServer};
 use fencepost_machine::files::{FileSource, Files};
-use fencepost_machine::host::{Footprint, Host, Woken};
+use fencepost_machine::host::Footprint;
 use fencepost_model::{Instant, Span};
 use fencepost_wire::{Change, Contents, Fact, Statement, StatementKind, Transport, protocol};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use tempfile::TempDir;
-
-/// The virtual time after which a server that does not answer fencepost counts as broken.
-const PATIENCE: Span = Span::from_secs(60);
 
 pub(super) struct Server {
     pub kind: ServerKind,
@@ -30,6 +28,7 @@ pub(super) struct Server {
     are_versions_old: bool,
     /// Bytes for programs that arrived while fencepost waited for an answer of its own.
     pub unread: Received,
+    pub own: OwnLinks,
     /// Whether something was sent to the server since its replies were last collected.
     pub was_spoken_to: bool,
     /// The bytes that Redis got from `--before`, by connection; `None` at other times.
@@ -71,39 +70,6 @@ impl Server {
     pub fn reconnect(&mut self) {
         self.keys = KeyWatch::default();
         self.contents.iter_mut().for_each(|contents| contents.reconnect());
-    }
-}
-
-/// Fencepost's own connections to a server.
-struct OwnConnections<'a> {
-    process: &'a mut dyn TestServer,
-    host: &'a mut dyn Host,
-    unread: &'a mut Received,
-}
-
-impl Transport for OwnConnections<'_> {
-    fn connect(&mut self) -> io::Result<usize> {
-        self.process.connect(self.host)
-    }
-
-    fn exchange(&mut self, connection: usize, bytes: &[u8]) -> io::Result<Vec<u8>> {
-        self.process.send(self.host, connection, bytes)?;
-        let end = self.host.now() + PATIENCE;
-        loop {
-            self.unread.extend(self.process.receive(self.host)?);
-            if let Some(own) = self.unread.iter().position(|(link, _)| *link == connection) {
-                return self
-                    .unread
-                    .remove(own)
-                    .1
-                    .ok_or_else(|| io::Error::other("a server closed its connection"));
-            }
-            let next = self.process.next_deadline(self.host).filter(|next| *next < end);
-            self.host.advance(next.ok_or_else(|| io::Error::other("a server does not answer"))?);
-            self.process.expire(self.host)?;
-            self.host.restrict_to(Woken::Servers);
-            self.host.settle(&mut || {})?;
-        }
     }
 }
 
@@ -158,6 +124,7 @@ impl Testbed {
             has_uncertain_writes: false,
             are_versions_old: false,
             unread: Received::new(),
+            own: OwnLinks::default(),
             was_spoken_to: false,
             commands: None,
         });
@@ -170,8 +137,8 @@ impl Testbed {
         server: usize,
         question: impl FnOnce(&mut dyn Contents, &mut dyn Transport) -> io::Result<T>,
     ) -> io::Result<Option<T>> {
-        let Server { process, contents, unread, was_spoken_to, .. } = &mut self.servers[server];
-        let mut transport = OwnConnections { process: &mut **process, host: &mut *self.host, unread };
+        let Server { process, contents, unread, own, was_spoken_to, .. } = &mut self.servers[server];
+        let mut transport = OwnConnections { process: &mut **process, host: &mut *self.host, unread, own };
         *was_spoken_to = true;
         contents.as_mut().map(|contents| question(&mut **contents, &mut transport)).transpose()
     }

@@ -1,6 +1,7 @@
 //! Reads the schema, the list of tables and the rows of a MariaDB server, without waiting for locks.
 
 use super::client::{Client, identifier, literal};
+use super::journal::{self, IS_NEW};
 use crate::Transport;
 use crate::rows::{Record, fields};
 use crate::saved_tables::{Reader, Survey, Table, TableName};
@@ -17,13 +18,13 @@ const IS_USERS: &str = "db NOT IN ('information_schema', 'performance_schema', '
 
 /// The server's own tables in the database `mysql`. They are not compared.
 const SYSTEM_TABLES: &str = "*_priv *_stats general_log slow_log help_* time_zone* db event func gtid_slave_pos plugin \
-    proc roles_mapping servers transaction_registry user";
+    proc roles_mapping servers transaction_registry user fencepost_journal_*";
 
 /// Counts the statements of other connections that may have changed the schema. They are counted when they
 /// begin, so the second column tells whether any statement is still running.
 const SCHEMA_STATEMENTS: &str = "
     SELECT (SELECT SUM(variable_value) FROM information_schema.global_status
-            WHERE variable_name RLIKE '^COM_(CREATE|ALTER|DROP|RENAME)')
+            WHERE variable_name RLIKE '^COM_(CREATE|ALTER|DROP|RENAME|TRUNCATE)')
         - (SELECT SUM(variable_value) FROM information_schema.session_status
             WHERE variable_name RLIKE '^COM_ALTER'),
         (SELECT COUNT(*) FROM information_schema.processlist
@@ -62,7 +63,7 @@ impl Column {
     }
 
     /// The expression that reads the column without loss.
-    fn expression(&self) -> String {
+    pub fn expression(&self) -> String {
         let name = identifier(&self.name);
         match self.encoding() {
             Encoding::Hex => format!("LOWER(HEX({name}))"),
@@ -101,6 +102,8 @@ pub struct Details {
     pub columns: Vec<Column>,
     /// False if a restore would fire triggers or add to the history of a system-versioned table.
     pub is_writable: bool,
+    /// InnoDB's id of the table; `None` if it cannot have a journal. That needs a key, and a cascade fires no trigger.
+    pub id: Option<String>,
 }
 
 impl Details {
@@ -112,7 +115,7 @@ impl Details {
 
     /// The expression for the mark of a set of rows. `CHECKSUM TABLE` would miss text that moves from one
     /// column to the next.
-    fn mark(&self) -> String {
+    pub fn mark(&self) -> String {
         let value = |column: &Column| match column.encoding() {
             Encoding::Number => format!("IFNULL({}, '')", column.expression()),
             _ if ["text", "blob"].iter().any(|end| column.base_type().ends_with(end)) => {
@@ -143,6 +146,8 @@ pub struct Catalog {
     cached: Survey<Details>,
     /// The quoted names of the sequences.
     pub sequences: Vec<String>,
+    /// The layout of the table of each journal, when that was created.
+    layouts: BTreeMap<String, String>,
 }
 
 /// The row of the schema for a database.
@@ -158,7 +163,14 @@ impl Catalog {
         }
     }
 
-    pub fn survey(&mut self, server: &mut dyn Transport) -> io::Result<Survey<Details>> {
+    /// Gives the large tables empty journals.
+    pub fn start_journals(&mut self, server: &mut dyn Transport) -> io::Result<()> {
+        let client = self.refresh(server)?;
+        self.cached.tables.values().try_for_each(|table| journal::start(client, server, table))
+    }
+
+    /// Reads the schema and the list of tables again if they may have changed.
+    fn refresh(&mut self, server: &mut dyn Transport) -> io::Result<Client> {
         let client = self.client(server)?;
         let [count, running] = fields(client.query(server, SCHEMA_STATEMENTS)?.concat());
         if self.schema_statements.as_ref() != Some(&count) {
@@ -166,6 +178,11 @@ impl Catalog {
             self.read_catalog(server, client)?;
             self.schema_statements = (running == "0" && !self.cached.is_schema_locked).then_some(count);
         }
+        Ok(client)
+    }
+
+    pub fn survey(&mut self, server: &mut dyn Transport) -> io::Result<Survey<Details>> {
+        let client = self.refresh(server)?;
         let mut survey = self.cached.clone();
         read_marks(server, client, &mut survey.tables.values_mut().collect::<Vec<_>>())?;
         Ok(survey)
@@ -178,10 +195,19 @@ impl Catalog {
         for source in OPTIONAL_ELEMENTS {
             rows.extend(client.try_query(server, &select(source))?.unwrap_or_default());
         }
+        let ids =
+            client.try_query(server, "SELECT name, table_id FROM information_schema.innodb_sys_tables")?;
+        let mut ids: BTreeMap<_, _> =
+            ids.unwrap_or_default().into_iter().map(fields).map(|[name, id]| (name, id)).collect();
+        let mut own_triggers = Vec::new();
         for [kind, database, table, name, definition, column_type, key] in rows.into_iter().map(fields) {
             if database == "mysql"
                 && SYSTEM_TABLES.split_whitespace().any(|it| WildMatch::new(it).matches(&table))
             {
+                continue;
+            }
+            if kind == "trigger" && name.starts_with(journal::PREFIX) {
+                own_triggers.push(name);
                 continue;
             }
             let mut row = json!({
@@ -194,7 +220,10 @@ impl Catalog {
             match (kind.as_str(), catalog.tables.get_mut(&object)) {
                 ("sequence", _) => sequences.push(sql),
                 ("base table" | "system versioned", _) => {
-                    let details = Details { columns: Vec::new(), is_writable: kind == "base table" };
+                    let is_writable = kind == "base table";
+                    let id =
+                        ids.remove(&format!("{}/{}", object.database, object.name)).filter(|_| is_writable);
+                    let details = Details { columns: Vec::new(), is_writable, id };
                     catalog.tables.insert(object.clone(), Table { object, sql, details, ..Table::default() });
                 }
                 ("column", Some(table)) => {
@@ -205,8 +234,33 @@ impl Catalog {
                     table.can_split |= is_key;
                     table.details.columns.push(Column { name, kind: column_type, is_key, is_computed });
                 }
+                ("foreign key", Some(table))
+                    if definition.contains(" CASCADE") || definition.contains(" SET ") =>
+                {
+                    table.details.id = None
+                }
                 ("trigger", Some(table)) => table.details.is_writable = false,
                 _ => {}
+            }
+        }
+        for table in catalog.tables.values_mut() {
+            table.details.id.take_if(|_| !table.can_split);
+            let has_triggers = |name: &String| {
+                journal::TRIGGERS.iter().all(|(event, _)| own_triggers.contains(&format!("{name}_{event}")))
+            };
+            table.journal = table
+                .details
+                .id
+                .as_deref()
+                .map(journal::name)
+                .filter(has_triggers)
+                .map(|name| format!("mysql.{name}"));
+            // The journal has the columns that its table had at first.
+            if let Some(journal) = &table.journal
+                && *self.layouts.entry(journal.clone()).or_insert_with(|| table.layout.clone())
+                    != table.layout
+            {
+                table.journal = None;
             }
         }
         // The server leaves out the columns of a table whose definition is locked.
@@ -227,7 +281,9 @@ fn read_marks(
     }
     let select = |table: &&mut Table<Details>| match table.details.columns.is_empty() {
         true => "NULL".to_owned(),
-        false => format!("(SELECT {} FROM {})", table.details.mark(), table.sql),
+        false => {
+            format!("(SELECT {} FROM {})", table.details.mark(), table.journal.as_ref().unwrap_or(&table.sql))
+        }
     };
     let sql = format!("SELECT {}", tables.iter().map(select).collect::<Vec<_>>().join(","));
     match client.try_query(server, &sql)? {
@@ -259,6 +315,14 @@ impl Reader<Details> for Catalog {
         Ok(rows.map(|[part, mark]| (part.parse().unwrap_or(0), mark)).collect())
     }
 
+    fn journal(&mut self, server: &mut dyn Transport, table: &Table<Details>) -> io::Result<Vec<Record>> {
+        self.records(server, table, None)
+    }
+
+    fn summary(&mut self, server: &mut dyn Transport, table: &Table<Details>) -> io::Result<String> {
+        journal::summary(self.client(server)?, server, table)
+    }
+
     fn records(
         &mut self,
         server: &mut dyn Transport,
@@ -268,7 +332,10 @@ impl Reader<Details> for Catalog {
         let columns = &table.details.columns;
         let values = columns.iter().map(Column::expression).collect::<Vec<_>>().join(",");
         let sql = match parts {
-            None => format!("SELECT 0, {values} FROM {} USE INDEX ()", table.sql),
+            None => match &table.journal {
+                Some(journal) => format!("SELECT {IS_NEW}, {values} FROM {journal}"),
+                None => format!("SELECT 0, {values} FROM {} USE INDEX ()", table.sql),
+            },
             Some(parts) => {
                 let list = parts.iter().map(u32::to_string).collect::<Vec<_>>().join(",");
                 format!(

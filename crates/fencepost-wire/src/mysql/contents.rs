@@ -11,7 +11,7 @@ use std::io;
 /// The size at which statements are split. It is well below the server's `max_allowed_packet`.
 const BATCH_BYTES: usize = 1 << 20;
 
-/// The data of a MariaDB server whose `root` needs no password. A table may have up to 1,000,000 rows.
+/// The data of a MariaDB server whose `root` needs no password. A run may change up to 1,000,000 rows of a table.
 #[derive(Debug, Default)]
 pub struct MysqlContents {
     catalog: Catalog,
@@ -127,6 +127,7 @@ fn rewrite(saved: &SavedTable<Details>, difference: &Difference) -> Vec<String> 
     let columns = details.names(|column| !column.is_computed);
     let lists = batches(missing.iter().map(|record| record.literal.as_str()), ',');
     statements.extend(lists.iter().map(|list| format!("INSERT INTO {name} ({columns}) VALUES {list}")));
+    statements.extend(saved.table.journal.iter().map(|journal| format!("DELETE FROM {journal}")));
     statements
 }
 
@@ -149,6 +150,7 @@ impl Contents for MysqlContents {
     }
 
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {
+        self.catalog.start_journals(server)?;
         let survey = self.catalog.survey(server)?;
         (self.saved, self.sequences) = Default::default();
         self.saved.save(&mut self.catalog, server, survey)?;

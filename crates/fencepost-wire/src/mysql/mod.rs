@@ -6,6 +6,7 @@ mod client;
 mod contents;
 mod effects;
 mod handshake;
+mod journal;
 mod packet;
 mod requests;
 mod session;

@@ -1,6 +1,7 @@
 //! Reads the schema, the list of tables and the rows of one PostgreSQL database, without waiting for locks.
 
 use super::client::{Client, literal};
+use super::journal::{self, JOURNAL};
 use crate::Transport;
 use crate::rows::{Record, fields};
 use crate::saved_tables::{Survey, Table, TableName};
@@ -59,13 +60,9 @@ impl Database {
         Ok(Database { client, oid: oid.to_owned(), locks: Vec::new(), fingerprint, catalog, prepared })
     }
 
-    /// Adds the schema and the tables of this database to the survey. `locks` has to be up to date.
-    pub fn survey(
-        &mut self,
-        server: &mut dyn Transport,
-        name: &str,
-        survey: &mut Survey<Details>,
-    ) -> io::Result<()> {
+    /// Reads the schema and the list of tables again if they have changed, and returns the locked relations. `locks` has
+    /// to be up to date.
+    fn refresh(&mut self, server: &mut dyn Transport, name: &str) -> io::Result<Vec<String>> {
         let exclusive = self.locks.iter().filter(|lock| lock.mode == "AccessExclusiveLock");
         let locked: Vec<String> = exclusive.map(|lock| lock.relation.clone()).collect();
         let [fingerprint] = fields(self.client.query(server, "EXECUTE fingerprint")?.concat());
@@ -73,12 +70,34 @@ impl Database {
             self.catalog = self.read_catalog(server, name, &locked)?;
             self.fingerprint = fingerprint;
         }
+        Ok(locked)
+    }
+
+    /// Gives the large tables empty journals. `locks` has to be up to date.
+    pub fn start_journals(&mut self, server: &mut dyn Transport, name: &str) -> io::Result<()> {
+        self.refresh(server, name)?;
+        journal::start(self, server, self.catalog.tables.values())
+    }
+
+    /// Adds the schema and the tables of this database to the survey. `locks` has to be up to date.
+    pub fn survey(
+        &mut self,
+        server: &mut dyn Transport,
+        name: &str,
+        survey: &mut Survey<Details>,
+    ) -> io::Result<()> {
+        let locked = self.refresh(server, name)?;
         let mut tables = self.catalog.tables.clone();
         let is_readable =
             |table: &&mut Table<Details>| !table.details.relations.iter().any(|it| locked.contains(it));
         let readable: Vec<_> = tables.values_mut().filter(is_readable).collect();
-        let marks: Vec<_> =
-            readable.iter().map(|it| format!("(SELECT {MARK} FROM ONLY {})", it.sql)).collect();
+        let mark = |table: &&mut Table<Details>| match (&table.journal, &table.details.oid) {
+            (None, _) => format!("(SELECT {MARK} FROM ONLY {})", table.sql),
+            (Some(_), oid) => format!(
+                "(SELECT {MARK} FROM {JOURNAL} WHERE relation = {oid}) || ' ' || pg_relation_filenode({oid})"
+            ),
+        };
+        let marks: Vec<_> = readable.iter().map(mark).collect();
         let text = format!("SELECT unnest(ARRAY[{}]::text[])", marks.join(", "));
         if text != self.prepared {
             if !std::mem::take(&mut self.prepared).is_empty() {
@@ -88,6 +107,10 @@ impl Database {
             self.prepared = text;
         }
         for (table, mark) in readable.into_iter().zip(self.client.query(server, "EXECUTE marks")?.concat()) {
+            // A table gets a new file when it is truncated or rewritten, which fires no trigger.
+            if let Some((journal, mark)) = table.journal.as_mut().zip(mark.as_ref()) {
+                *journal = format!("{journal} {}", mark.rsplit(' ').next().unwrap_or_default());
+            }
             table.mark = mark;
         }
         // The tables for large objects are listed only while they are in use.
@@ -119,6 +142,7 @@ impl Database {
                 columns,
                 kind,
                 writable,
+                trigger,
             ] = fields(row);
             let relations = related.split_whitespace().chain([oid.as_str()]).map(String::from).collect();
             let table = Table {
@@ -128,6 +152,7 @@ impl Database {
                 generated: serde_json::from_str(&generated).unwrap_or_default(),
                 can_split: true,
                 mark: None,
+                journal: Some(trigger).filter(|it| !it.is_empty()),
                 details: Details {
                     oid,
                     relations,
@@ -184,13 +209,15 @@ impl Database {
                 in_part()
             ),
         };
-        let record = |mut row: Vec<Option<String>>| {
-            let line = copy_line(&row.split_off(3));
-            let [part, position, json] = fields(row);
-            Record { part: part.parse().unwrap_or(0), address: literal(&position), json, literal: line }
-        };
         Ok(self.client.query(server, &sql)?.into_iter().map(record).collect())
     }
+}
+
+/// Converts a result row with the part, the position, the JSON and the columns that can be written.
+pub fn record(mut row: Vec<Option<String>>) -> Record {
+    let line = copy_line(&row.split_off(3));
+    let [part, position, json] = fields(row);
+    Record { part: part.parse().unwrap_or(0), address: literal(&position), json, literal: line }
 }
 
 /// The condition that a row lies in the part `parts.part`.
@@ -244,8 +271,10 @@ const TABLES: &str = "
                 AND attgenerated = ''),
         c.relkind,
         n.nspname <> 'pg_catalog'
-            AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgenabled IN ('A', 'R'))
-            AND NOT EXISTS (SELECT FROM pg_rewrite WHERE ev_class = c.oid AND ev_enabled IN ('A', 'R'))
+            AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgenabled IN ('A', 'R')
+                AND tgname <> 'fencepost_journal')
+            AND NOT EXISTS (SELECT FROM pg_rewrite WHERE ev_class = c.oid AND ev_enabled IN ('A', 'R')),
+        (SELECT xmin FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'fencepost_journal' AND tgenabled = 'A')
     FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
         JOIN pg_class r ON r.oid = coalesce(pg_partition_root(c.oid), c.oid)
         JOIN pg_namespace rn ON rn.oid = r.relnamespace
@@ -284,7 +313,7 @@ const SCHEMA: &str = "
         UNION ALL SELECT 'trigger', name, tgname,
                 concat_ws(' ', pg_get_triggerdef(t.oid), nullif(tgenabled, 'O'))
             FROM rel JOIN pg_trigger t ON tgrelid = rel.oid
-            WHERE (NOT tgisinternal OR tgenabled <> 'O') AND tgname <> 'fencepost_delay'
+            WHERE (NOT tgisinternal OR tgenabled <> 'O') AND tgname NOT IN ('fencepost_delay', 'fencepost_journal')
         UNION ALL SELECT 'rule', name, rulename,
                 concat_ws(' ', pg_get_ruledef(r.oid), nullif(ev_enabled, 'O'))
             FROM rel JOIN pg_rewrite r ON ev_class = rel.oid

@@ -2,6 +2,7 @@
 
 use super::catalog::{Database, Details, Lock, RELATIONS};
 use super::client::{Client, identifier, literal};
+use super::journal;
 use super::restore::{Script, Sequence, read_sequences};
 use super::roles::{self, Roles};
 use super::settings;
@@ -14,7 +15,7 @@ use std::io;
 
 /// The data of a PostgreSQL server, version 15 or newer, that trusts the superuser `postgres`.
 ///
-/// A table may have up to 1,000,000 rows. A restore keeps the order of the rows in tables of up to 5,000.
+/// A run may change up to 1,000,000 rows of a table. A restore keeps the order of the rows in tables of up to 5,000.
 #[derive(Debug, Default)]
 pub struct PostgresContents {
     cluster: Cluster,
@@ -84,12 +85,23 @@ impl Cluster {
         if state == self.latest.0 {
             return Ok(self.latest.1.clone());
         }
+        self.connect(server, &state, with_template)?;
+        let mut survey = Survey::default();
+        let named =
+            state.iter().cloned().map(fields).filter(|[kind, _]| kind == "role" || kind == "database");
+        survey.schema.extend(named.map(|[kind, name]| schema_row(&kind, &name)));
+        for (name, database) in &mut self.databases {
+            database.survey(server, name, &mut survey)?;
+        }
+        self.latest = (state, survey.clone());
+        Ok(survey)
+    }
+
+    /// Connects to the databases in this result of `STATE`, and notes their locks.
+    fn connect(&mut self, server: &mut dyn Transport, state: &Rows, with_template: bool) -> io::Result<()> {
         let rows: Vec<[String; 4]> = state.iter().cloned().map(fields).collect();
-        let (mut survey, mut names) = (Survey::default(), BTreeSet::new());
+        let mut names = BTreeSet::new();
         for [kind, name, oid, _] in &rows {
-            if kind == "role" || kind == "database" {
-                survey.schema.insert(schema_row(kind, name));
-            }
             if kind != "database" || name == "template1" && !with_template {
                 continue;
             }
@@ -100,12 +112,11 @@ impl Cluster {
             let locks = rows.iter().filter(|[kind, _, database, _]| kind == "lock" && database == oid);
             let lock = |[_, mode, _, relation]: [String; 4]| Lock { relation, mode };
             database.locks = locks.cloned().map(lock).collect();
-            self.databases.entry(name.clone()).or_insert(database).survey(server, name, &mut survey)?;
+            self.databases.insert(name.clone(), database);
             names.insert(name);
         }
         self.databases.retain(|name, _| names.contains(name));
-        self.latest = (state, survey.clone());
-        Ok(survey)
+        Ok(())
     }
 }
 
@@ -125,6 +136,14 @@ impl Reader<Details> for Cluster {
         parts: Option<&[u32]>,
     ) -> io::Result<Vec<Record>> {
         self.databases[&table.object.database].records(server, table, parts)
+    }
+
+    fn journal(&mut self, server: &mut dyn Transport, table: &Table<Details>) -> io::Result<Vec<Record>> {
+        journal::read(&self.databases[&table.object.database], server, table)
+    }
+
+    fn summary(&mut self, server: &mut dyn Transport, table: &Table<Details>) -> io::Result<String> {
+        journal::summary(&self.databases[&table.object.database], server, table)
     }
 }
 
@@ -157,7 +176,7 @@ impl PostgresContents {
             for (table, difference) in self.saved.differences.iter().filter(|(it, _)| it.database == *name) {
                 let saved = &self.saved.tables[table];
                 let can_reorder =
-                    saved.parts.is_none() && !saved.table.details.is_view && database.locks.is_empty();
+                    saved.is_whole() && !saved.table.details.is_view && database.locks.is_empty();
                 let is_due = !fixes_order || can_reorder && !difference.is_in_order;
                 if is_due && !script.add_table(database, saved, difference, fixes_order) {
                     return Ok(false);
@@ -236,6 +255,11 @@ impl Contents for PostgresContents {
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {
         // A login to `template1` during the preparation usually serves only to create another database.
         self.watches_template &= !self.sequences.is_empty();
+        let state = self.cluster.admin(server)?.query(server, STATE)?;
+        self.cluster.connect(server, &state, self.watches_template)?;
+        for (name, database) in &mut self.cluster.databases {
+            database.start_journals(server, name)?;
+        }
         let survey = self.cluster.survey(server, self.watches_template)?;
         (self.saved, self.sequences) = Default::default();
         self.saved.save(&mut self.cluster, server, survey)?;

@@ -5,6 +5,7 @@ mod batch;
 mod catalog;
 mod client;
 mod contents;
+mod journal;
 mod message;
 mod requests;
 mod restore;

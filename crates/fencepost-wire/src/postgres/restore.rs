@@ -1,6 +1,7 @@
 //! Writes saved rows and sequence values back to one PostgreSQL database.
 
 use super::catalog::{Database, Details, RELATIONS};
+use super::journal::JOURNAL;
 use crate::Transport;
 use crate::rows::{Record, fields};
 use crate::saved_tables::{Difference, SavedTable};
@@ -73,11 +74,14 @@ impl Script {
             self.refreshes += &format!("REFRESH MATERIALIZED VIEW {name};");
             return is_idle;
         }
-        if saved.parts.is_some() || difference.is_in_order {
+        if !saved.is_whole() || difference.is_in_order {
             let positions: Vec<&str> = difference.added.iter().map(|row| row.address.as_str()).collect();
             self.sql +=
                 &format!("DELETE FROM ONLY {name} WHERE ctid = ANY(ARRAY[{}]::tid[]);", positions.join(","));
             self.copy(name, difference.removed.iter());
+            if saved.table.journal.is_some() {
+                self.sql += &format!("DELETE FROM {JOURNAL} WHERE relation = {};", details.oid);
+            }
             return true;
         }
         self.sql += &if is_idle && (truncates || saved.table.row_count() > MAX_DELETED_ROWS) {

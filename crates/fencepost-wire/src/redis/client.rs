@@ -91,7 +91,7 @@ impl Pipeline {
 }
 
 /// Takes one reply from the front of the bytes; `None` if it is incomplete.
-fn parse(bytes: &mut &[u8]) -> Option<Reply> {
+pub fn parse(bytes: &mut &[u8]) -> Option<Reply> {
     let (line, rest) = bytes.split_at(bytes.iter().position(|byte| *byte == b'\n')? + 1);
     let text = line.get(1..line.len().checked_sub(2)?)?;
     let size = || std::str::from_utf8(text).ok()?.parse::<usize>().ok();

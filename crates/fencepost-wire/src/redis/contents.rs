@@ -1,20 +1,49 @@
 //! Saves, compares and restores all keys of a Redis server.
 
 use super::client::{Pipeline, Reply};
+use super::tracking::{self, Listener};
 use crate::{Change, Contents, Login, Row, Transport};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 const MAX_KEYS: usize = 1_000_000;
+/// The most keys, and the most bytes of data, of a server that is read as a whole.
+const MAX_READ_KEYS: usize = 500;
+const MAX_READ_BYTES: u64 = 4 << 20;
 
-/// The data of a server that is compatible with Redis 7. It may have up to 1,000,000 keys.
+/// The data of a server that is compatible with Redis 7. A run may change up to 1,000,000 keys.
 #[derive(Debug, Default)]
 pub struct RedisContents {
     connection: Option<usize>,
     saved: Snapshot,
     /// The saved result of [`RedisContents::settings`].
     settings: Vec<Reply>,
+    /// `None` if `saved` has all keys.
+    large: Option<Large>,
+}
+
+/// The state for a server of which only the changed keys are read.
+#[derive(Debug)]
+struct Large {
+    /// The connection to a second server that has the saved data.
+    copy: usize,
+    listener: Listener,
+    /// The names of the keys that are compared, in all databases.
+    names: BTreeSet<Vec<u8>>,
+    sizes: Sizes,
+    /// The milliseconds by which restores have moved the expiries, and the saved keys that still have their first ones.
+    elapsed: i64,
+    unshifted: Vec<Key>,
+}
+
+/// The size of each database that has keys.
+type Sizes = BTreeMap<u32, Size>;
+
+#[derive(Debug, PartialEq, Eq)]
+struct Size {
+    keys: usize,
+    all_expire: bool,
 }
 
 /// The name of a key and the number of its database.
@@ -24,6 +53,7 @@ type Key = (Vec<u8>, u32);
 struct Snapshot {
     /// The server's time, in milliseconds.
     now: i64,
+    sizes: Sizes,
     entries: BTreeMap<Key, Entry>,
 }
 
@@ -138,6 +168,78 @@ fn change(object: String, before: Option<&Entry>, after: Option<&Entry>) -> Opti
     Some(Change { object, is_key: true, expires, added, removed, generated: Vec::new() })
 }
 
+/// Reads the answer to `INFO keyspace`.
+fn sizes(info: &Reply) -> Sizes {
+    let size = |line: &str| {
+        let (database, rest) = line.strip_prefix("db")?.split_once(":keys=")?;
+        let (keys, rest) = rest.split_once(",expires=")?;
+        let size = Size { keys: keys.parse().ok()?, all_expire: rest.split(',').next() == Some(keys) };
+        Some((database.parse().ok()?, size))
+    };
+    text(info.bytes()).lines().filter_map(size).collect()
+}
+
+/// Reads the keys with these names in all databases, or all keys for `None`.
+fn snapshot(
+    server: &mut dyn Transport,
+    connection: usize,
+    only: Option<&BTreeSet<Vec<u8>>>,
+) -> io::Result<Snapshot> {
+    let head =
+        Pipeline::default().add(0, &[b"TIME"]).add(0, &[b"INFO", b"keyspace"]).run(server, connection)?;
+    let now =
+        head[0].items().iter().zip([1_000_000, 1]).map(|(part, unit)| part.number() * unit).sum::<i64>();
+    let sizes = sizes(&head[1]);
+    let count = only.map_or(sizes.values().map(|size| size.keys).sum(), BTreeSet::len);
+    if count > MAX_KEYS {
+        return Err(io::Error::other(format!(
+            "Redis has {count} keys to compare, but at most {MAX_KEYS} can be compared"
+        )));
+    }
+    let [mut names, mut types, mut values] = std::array::from_fn(|_| Pipeline::default());
+    let mut keys: Vec<Key> = Vec::new();
+    for &database in sizes.keys() {
+        match only {
+            Some(only) => keys.extend(only.iter().map(|name| (name.clone(), database))),
+            None => _ = names.add(database, &[b"KEYS", b"*"]),
+        }
+    }
+    for (&database, names) in sizes.keys().zip(names.run(server, connection)?) {
+        keys.extend(names.items().iter().map(|name| (name.bytes().to_vec(), database)));
+    }
+    for (name, database) in &keys {
+        types.add(*database, &[b"TYPE", name]).add(*database, &[b"PEXPIRETIME", name]);
+    }
+    let mut entries = Vec::new();
+    for (key, replies) in keys.into_iter().zip(types.run(server, connection)?.chunks_exact(2)) {
+        let (kind, deadline) = (text(replies[0].bytes()), replies[1].number());
+        for (command, arguments) in reads(&kind) {
+            let words = |text: &'static str| text.split_whitespace().map(str::as_bytes);
+            values
+                .add(key.1, &words(command).chain([&key.0[..]]).chain(words(arguments)).collect::<Vec<_>>());
+        }
+        entries.push((
+            key,
+            Entry {
+                kind,
+                deadline: (deadline >= 0).then_some(deadline),
+                value: Vec::new(),
+                field_deadlines: BTreeMap::new(),
+            },
+        ));
+    }
+    let mut values = values.run(server, connection)?.into_iter();
+    for (_, entry) in &mut entries {
+        entry.value = values.by_ref().take(reads(&entry.kind).len()).collect();
+        entry.sort();
+    }
+    entries.retain(|(_, entry)| entry.kind != "none");
+    if text(head[1].bytes()).split("subexpiry=").skip(1).any(|count| !count.starts_with('0')) {
+        read_field_deadlines(server, connection, &mut entries)?;
+    }
+    Ok(Snapshot { now: now / 1000, sizes, entries: entries.into_iter().collect() })
+}
+
 /// Adds the expiries of fields, which Redis has since 7.4.
 fn read_field_deadlines(
     server: &mut dyn Transport,
@@ -182,70 +284,74 @@ impl RedisContents {
     }
 
     fn connection(&mut self, server: &mut dyn Transport) -> io::Result<usize> {
-        match self.connection {
-            Some(connection) => Ok(connection),
-            None => Ok(*self.connection.insert(server.connect()?)),
+        if let Some(connection) = self.connection {
+            return Ok(connection);
         }
+        if let Some(large) = &mut self.large {
+            large.listener = Listener::connect(server)?;
+        }
+        Ok(*self.connection.insert(server.connect()?))
     }
 
-    fn snapshot(&mut self, server: &mut dyn Transport) -> io::Result<Snapshot> {
+    /// Reads the keys that may have changed. For a large server, it first adds their saved state to `saved`.
+    fn current(&mut self, server: &mut dyn Transport) -> io::Result<Snapshot> {
         let connection = self.connection(server)?;
-        let head =
-            Pipeline::default().add(0, &[b"TIME"]).add(0, &[b"INFO", b"keyspace"]).run(server, connection)?;
-        let now =
-            head[0].items().iter().zip([1_000_000, 1]).map(|(part, unit)| part.number() * unit).sum::<i64>();
-        let size = |line: &str| {
-            let (database, rest) = line.strip_prefix("db")?.split_once(":keys=")?;
-            Some((database.parse().ok()?, rest.split(',').next()?.parse().ok()?))
+        let Some(large) = &mut self.large else { return snapshot(server, connection, None) };
+        let new = &large.listener.changed(server)? - &large.names;
+        if !new.is_empty() {
+            let entries = snapshot(server, large.copy, Some(&new))?.entries;
+            large.unshifted.extend(entries.keys().cloned());
+            self.saved.entries.extend(entries);
+            large.names.extend(new);
+        }
+        snapshot(server, connection, Some(&large.names))
+    }
+
+    /// The databases of a large server that have lost keys without a message, as by `FLUSHDB` or a restart.
+    fn emptied(&mut self, server: &mut dyn Transport, current: &Snapshot) -> io::Result<Vec<u32>> {
+        let connection = self.connection(server)?;
+        let Some(large) = &self.large else { return Ok(Vec::new()) };
+        let sizes = sizes(&Pipeline::default().add(0, &[b"INFO", b"keyspace"]).run(server, connection)?[0]);
+        let unread = |sizes: &Sizes, read: &Snapshot, database: u32| {
+            let count = read.entries.keys().filter(|key| key.1 == database).count();
+            sizes.get(&database).map_or(0, |size| size.keys).checked_sub(count)
         };
-        let sizes: BTreeMap<u32, usize> = text(head[1].bytes()).lines().filter_map(size).collect();
-        let count: usize = sizes.values().sum();
-        if count > MAX_KEYS {
-            return Err(io::Error::other(format!(
-                "Redis has {count} keys, but at most {MAX_KEYS} can be compared"
-            )));
+        let all: BTreeSet<u32> = sizes.keys().chain(large.sizes.keys()).copied().collect();
+        Ok(all
+            .into_iter()
+            .filter(|it| unread(&large.sizes, &self.saved, *it) != unread(&sizes, current, *it))
+            .collect())
+    }
+
+    /// Starts a copy of the server, if it is real and has so many data that reading them in each run would be slow.
+    fn copy_if_large(&mut self, server: &mut dyn Transport) -> io::Result<Option<Large>> {
+        let (connection, mut pipeline) = (self.connection(server)?, Pipeline::default());
+        let info =
+            pipeline.add(0, &[b"INFO", b"keyspace"]).add(0, &[b"INFO", b"memory"]).run(server, connection)?;
+        let bytes = text(info[1].bytes())
+            .lines()
+            .find_map(|it| it.strip_prefix("used_memory_dataset:")?.parse().ok());
+        let sizes = sizes(&info[0]);
+        let is_small = sizes.values().map(|size| size.keys).sum::<usize>() <= MAX_READ_KEYS
+            && bytes <= Some(MAX_READ_BYTES);
+        if is_small || self.versions(server)?.is_empty() {
+            return Ok(None);
         }
-        let [mut names, mut types, mut values] = std::array::from_fn(|_| Pipeline::default());
+        let Some(copy) = server.connect_to_copy()? else { return Ok(None) };
+        let copied = snapshot(server, copy, Some(&BTreeSet::new()))?;
+        let mut names = BTreeSet::new();
         for database in sizes.keys() {
-            names.add(*database, &[b"KEYS", b"*"]);
+            names.extend(tracking::streams(server, copy, *database)?);
         }
-        let mut keys: Vec<Key> = Vec::new();
-        for (&database, names) in sizes.keys().zip(names.run(server, connection)?) {
-            for name in names.items().iter().map(Reply::bytes) {
-                types.add(database, &[b"TYPE", name]).add(database, &[b"PEXPIRETIME", name]);
-                keys.push((name.to_vec(), database));
-            }
-        }
-        let mut entries = Vec::new();
-        for (key, replies) in keys.into_iter().zip(types.run(server, connection)?.chunks_exact(2)) {
-            let (kind, deadline) = (text(replies[0].bytes()), replies[1].number());
-            for (command, arguments) in reads(&kind) {
-                let words = |text: &'static str| text.split_whitespace().map(str::as_bytes);
-                values.add(
-                    key.1,
-                    &words(command).chain([&key.0[..]]).chain(words(arguments)).collect::<Vec<_>>(),
-                );
-            }
-            entries.push((
-                key,
-                Entry {
-                    kind,
-                    deadline: (deadline >= 0).then_some(deadline),
-                    value: Vec::new(),
-                    field_deadlines: BTreeMap::new(),
-                },
-            ));
-        }
-        let mut values = values.run(server, connection)?.into_iter();
-        for (_, entry) in &mut entries {
-            entry.value = values.by_ref().take(reads(&entry.kind).len()).collect();
-            entry.sort();
-        }
-        entries.retain(|(_, entry)| entry.kind != "none");
-        if text(head[1].bytes()).split("subexpiry=").skip(1).any(|count| !count.starts_with('0')) {
-            read_field_deadlines(server, connection, &mut entries)?;
-        }
-        Ok(Snapshot { now: now / 1000, entries: entries.into_iter().collect() })
+        let listener = Listener::connect(server)?;
+        Ok((copied.sizes == sizes).then_some(Large {
+            copy,
+            listener,
+            names,
+            sizes,
+            elapsed: 0,
+            unshifted: Vec::new(),
+        }))
     }
 }
 
@@ -255,15 +361,28 @@ impl Contents for RedisContents {
     }
 
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {
-        (self.saved, self.settings) = (self.snapshot(server)?, self.settings(server)?);
+        self.large = None;
+        self.large = self.copy_if_large(server)?;
+        (self.saved, self.settings) = (self.current(server)?, self.settings(server)?);
         Ok(())
     }
 
     fn changes(&mut self, server: &mut dyn Transport) -> io::Result<Vec<Change>> {
-        let current = self.snapshot(server)?.entries;
+        let current = self.current(server)?;
+        let emptied = self.emptied(server, &current)?.into_iter().map(|database| Change {
+            object: format!("db{database}"),
+            is_key: true,
+            expires: self
+                .large
+                .as_ref()
+                .and_then(|it| it.sizes.get(&database))
+                .is_some_and(|it| it.all_expire),
+            removed: vec![Row::from([("(keys)".to_owned(), "all".into())])],
+            ..Change::default()
+        });
+        let (mut changes, current): (Vec<_>, _) = (emptied.collect(), current.entries);
         let keys: BTreeSet<&Key> = self.saved.entries.keys().chain(current.keys()).collect();
         let keys: Vec<&Key> = keys.into_iter().collect();
-        let mut changes = Vec::new();
         for namesakes in keys.chunk_by(|one, other| one.0 == other.0) {
             for &key in namesakes {
                 let (before, after) = (self.saved.entries.get(key), current.get(key));
@@ -289,8 +408,23 @@ impl Contents for RedisContents {
         if self.settings(server)? != self.settings {
             return Ok(false);
         }
-        let current = self.snapshot(server)?;
+        let current = self.current(server)?;
+        if !self.emptied(server, &current)?.is_empty() {
+            return Ok(false);
+        }
         let elapsed = current.now - std::mem::replace(&mut self.saved.now, current.now);
+        if let Some(large) = &mut self.large {
+            for key in std::mem::take(&mut large.unshifted) {
+                let Some(entry) = self.saved.entries.get_mut(&key) else { continue };
+                entry
+                    .deadline
+                    .iter_mut()
+                    .chain(entry.field_deadlines.values_mut())
+                    .for_each(|it| *it += large.elapsed);
+            }
+            large.elapsed += elapsed;
+            large.names = self.saved.entries.keys().map(|key| key.0.clone()).collect();
+        }
         let mut pipeline = Pipeline::default();
         // The transaction keeps blocked programs from seeing a partly restored state.
         pipeline.add(0, &[b"MULTI"]);

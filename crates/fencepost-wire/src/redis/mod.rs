@@ -6,6 +6,7 @@ pub mod frame;
 pub mod keys;
 mod session;
 mod statement;
+mod tracking;
 
 pub use contents::RedisContents;
 pub use session::{RedisSession, as_default_user};

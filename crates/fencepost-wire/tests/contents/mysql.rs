@@ -123,7 +123,7 @@ fn schema(server: &mut Server, contents: &mut MysqlContents, program: &mut Proce
 }
 
 #[test]
-fn a_large_table_is_compared_in_parts() {
+fn only_the_changed_rows_of_a_large_table_are_reported() {
     let contents = &mut MysqlContents::default();
     let (server, program) = &mut start(contents);
     program
@@ -136,4 +136,28 @@ fn a_large_table_is_compared_in_parts() {
         assert_eq!(changes[0].removed.len(), 2);
     }
     assert_eq!(program.sql("SELECT COUNT(*), MAX(t) FROM big"), "100000\ta");
+}
+
+#[test]
+fn a_journal_misses_no_change_of_a_large_table() {
+    let contents = &mut MysqlContents::default();
+    let (server, program) = &mut start(contents);
+    program.sql(
+        "CREATE TABLE big (id int PRIMARY KEY, t varchar(9), u int) SELECT seq id, 'a' t, 0 u FROM seq_1_to_6000;
+        CREATE TABLE child (id int PRIMARY KEY, FOREIGN KEY (id) REFERENCES big (id) ON DELETE CASCADE) SELECT id FROM big;
+        CREATE TABLE emptied (id int PRIMARY KEY) SELECT id FROM big",
+    );
+    contents.save(server).unwrap();
+    assert_eq!(program.sql("SELECT DISTINCT event_object_table FROM information_schema.triggers WHERE trigger_schema = 'shop' ORDER BY 1"), "big\nemptied");
+    program.sql("UPDATE big SET t = 'b' WHERE id = 7; DELETE FROM big WHERE id = 7; BEGIN; UPDATE big SET u = 1; ROLLBACK");
+    let expected = json!({"big": [[], [{"id": 7, "t": "a", "u": 0}]], "child": [[], [{"id": 7}]]});
+    assert_eq!(summary(&undo(contents, server)), expected);
+    program.sql("TRUNCATE emptied");
+    assert_eq!(contents.changes(server).unwrap()[0].added[0]["(rows)"], 0);
+    assert!(!contents.restore(server, 0).unwrap());
+    program.sql("ALTER TABLE big DROP u");
+    let first = contents.changes(server).unwrap().remove(0).added.remove(0);
+    program.sql("UPDATE big SET t = 'b' WHERE id = 7");
+    let second = contents.changes(server).unwrap().remove(0).added.remove(0);
+    assert!(first["id"] == second["id"] && first["t"] != second["t"]);
 }

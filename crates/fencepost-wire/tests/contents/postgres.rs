@@ -131,7 +131,7 @@ fn schema(server: &mut Server, contents: &mut PostgresContents, program: &mut Pr
 }
 
 #[test]
-fn a_large_table_is_compared_in_parts() {
+fn a_large_table_is_compared_by_its_journal() {
     let (server, contents) = (&mut Server::start(START, "ready to accept"), &mut PostgresContents::default());
     let mut program = psql(server, "postgres");
     program.sql("CREATE TABLE big (id int PRIMARY KEY, t text)");
@@ -145,6 +145,22 @@ fn a_large_table_is_compared_in_parts() {
         assert_eq!(changes[0].removed.len(), 2);
     }
     assert_eq!(program.sql("SELECT count(*), max(t) FROM big"), "100000|a");
+    assert_eq!(
+        program.sql("SELECT tgrelid::regclass FROM pg_trigger WHERE tgname = 'fencepost_journal'"),
+        "big"
+    );
+    program.sql("SET session_replication_role = replica; UPDATE big SET t = 'c' WHERE id = 7; UPDATE big SET t = 'd' WHERE id = 7");
+    program.sql("BEGIN; DELETE FROM big WHERE id = 8; ROLLBACK; UPDATE big SET t = t WHERE id = 9");
+    assert_eq!(
+        summary(&undo(contents, server)),
+        json!({"big": [[{"id": 7, "t": "d"}], [{"id": 7, "t": "a"}]]})
+    );
+    program.sql("TRUNCATE big; INSERT INTO big VALUES (1, 'a')");
+    let first = contents.changes(server).unwrap().remove(0).added.remove(0);
+    assert_eq!((&first["(rows)"], contents.restore(server, 0).unwrap()), (&json!(1), false));
+    program.sql("UPDATE big SET t = 'b'");
+    let second = contents.changes(server).unwrap().remove(0).added.remove(0);
+    assert!(first["id"] == second["id"] && first["t"] != second["t"]);
     program.sql("CREATE UNLOGGED TABLE huge AS SELECT FROM generate_series(0, 1000000)");
     assert!(contents.changes(server).unwrap_err().to_string().contains("at most 1000000 rows"));
 }
