@@ -24,13 +24,21 @@ pub struct ProgramCommand {
     pub environment: Vec<(OsString, OsString)>,
     /// The working directory; `None` for that of fencepost.
     pub folder: Option<PathBuf>,
+    /// Whether the processor's time-stamp counter stays real, which makes reading it much faster.
+    pub has_real_counter: bool,
 }
 
 impl ProgramCommand {
     /// Builds a command from the program's name followed by its arguments.
     pub fn new(words: &[impl AsRef<std::ffi::OsStr>]) -> ProgramCommand {
         let arguments = words[1..].iter().map(Into::into).collect();
-        ProgramCommand { program: (&words[0]).into(), arguments, environment: Vec::new(), folder: None }
+        ProgramCommand {
+            program: (&words[0]).into(),
+            arguments,
+            environment: Vec::new(),
+            folder: None,
+            has_real_counter: false,
+        }
     }
 
     /// Delays the start of the program by this long.

@@ -26,6 +26,8 @@ pub(super) struct Launch {
     errors: OwnedFd,
     filter: BpfProgram,
     parent: u32,
+    #[cfg(target_arch = "x86_64")]
+    has_real_counter: bool,
 }
 
 /// Strings, and the null-terminated list of pointers to them that `execve` expects.
@@ -67,6 +69,8 @@ impl Launch {
             errors,
             filter: super::filter::filter(options),
             parent: std::process::id(),
+            #[cfg(target_arch = "x86_64")]
+            has_real_counter: command.has_real_counter,
         })
     }
 
@@ -99,7 +103,9 @@ impl Launch {
             libc::raise(libc::SIGSTOP);
             // Make reading the time-stamp counter a fault, so that the tracer can answer it.
             #[cfg(target_arch = "x86_64")]
-            libc::prctl(libc::PR_SET_TSC, libc::PR_TSC_SIGSEGV);
+            if !self.has_real_counter {
+                libc::prctl(libc::PR_SET_TSC, libc::PR_TSC_SIGSEGV);
+            }
             if in_folder && seccompiler::apply_filter(&self.filter).is_ok() {
                 let (arguments, environment) = (self.arguments.list.as_ptr(), self.environment.list.as_ptr());
                 libc::execve(self.program.as_ptr(), arguments, environment);

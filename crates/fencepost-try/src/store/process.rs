@@ -78,6 +78,8 @@ fn launch(
 ) -> io::Result<StartedProgram> {
     let command = ProgramCommand {
         folder: Some(folder.to_owned()),
+        // MariaDB reads it for each row, and only for its statistics.
+        has_real_counter: recipe.kind == ServerKind::Mysql,
         ..ProgramCommand::new(&recipe.command(folder, port)?)
     };
     let running = host.start_server(&command, port, &recipe.peers)?;
