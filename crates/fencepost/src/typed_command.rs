@@ -42,13 +42,16 @@ fn rewrite<'a>(text: &'a str, program: &str) -> Cow<'a, str> {
     let lead = format!("{NAME} ");
     let mut parts = text.split(&lead);
     let mut typed = parts.next().unwrap_or_default().to_owned();
+    let mut last_command = None;
     for part in parts {
         let word = part.split(|letter: char| !letter.is_ascii_lowercase()).next().unwrap_or_default();
         // Do not rewrite `fencepost` where it ends a path, as in `target/release/fencepost run`.
         let is_path = typed.ends_with(['/', '\\', '-', '.']);
-        if !is_path && !ends_in_argument(&typed, program) && commands.iter().any(|command| command == word) {
+        let is_argument = last_command.is_some_and(|start| ends_in_quotes(&typed[start..]));
+        if !is_path && !is_argument && commands.iter().any(|command| command == word) {
             typed += program;
             typed.push(' ');
+            last_command = Some(typed.len());
         } else {
             typed += &lead;
         }
@@ -57,12 +60,19 @@ fn rewrite<'a>(text: &'a str, program: &str) -> Cow<'a, str> {
     Cow::Owned(typed)
 }
 
-/// Whether a text ends inside the quotes of an argument of a command, where the user's own text stands.
-fn ends_in_argument(text: &str, program: &str) -> bool {
-    let line = text.rsplit('\n').next().unwrap_or_default();
-    let arguments = line.split_once(program).map_or("", |(_, arguments)| arguments);
-    let opening = arguments.find(" '").into_iter().chain(arguments.find(" $'")).min();
-    opening.is_some_and(|at| arguments[at..].replace("\\'", "").matches('\'').count() % 2 == 1)
+/// Whether the arguments of a command end inside single quotes, where the user's own text stands.
+fn ends_in_quotes(arguments: &str) -> bool {
+    let (mut is_quoted, mut before) = (false, ' ');
+    for letter in arguments.chars() {
+        match letter {
+            '\n' if !is_quoted => break,
+            // After other characters, it is an apostrophe or is escaped.
+            '\'' => is_quoted = !is_quoted && [' ', '=', '\'', '"'].contains(&before),
+            _ => {}
+        }
+        before = letter;
+    }
+    is_quoted
 }
 
 /// The command that built and started this program with `cargo run`. `None` if it was started
@@ -122,8 +132,9 @@ mod tests {
 
     #[test]
     fn an_argument_stays_as_the_user_wrote_it() {
-        let text = "fencepost try -d 'a fencepost try' -H $'\\' fencepost try', or fencepost list";
-        assert_eq!(rewrite(text, "./f"), "./f try -d 'a fencepost try' -H $'\\' fencepost try', or ./f list");
+        let argument = "-d 'it'\\''s\na fencepost try'";
+        let text = format!("fencepost try {argument}, or that's fencepost list");
+        assert_eq!(rewrite(&text, "./f"), format!("./f try {argument}, or that's ./f list"));
     }
 
     #[test]

@@ -67,6 +67,7 @@ impl Secrets {
         for name in args.options.accept.iter_mut().chain(&mut args.options.forbid) {
             *name = secrets.reveal(name, |_| true);
         }
+        secrets.0.extend(secrets.0.iter().map(Secret::in_hexadecimal).collect::<Vec<_>>());
         secrets.0.sort_by_key(|secret| std::cmp::Reverse(secret.value.len()));
         Ok((secrets, args))
     }
@@ -160,6 +161,15 @@ impl Secret {
         let escaped =
             (!is_plain).then(|| Regex::new(&value.chars().map(forms).collect::<String>()).ok()).flatten();
         Secret { value: value.to_owned(), variable: variable.to_owned(), mark, escaped }
+    }
+
+    /// The secret as reports show it inside binary data.
+    fn in_hexadecimal(&self) -> Secret {
+        Secret {
+            value: self.value.bytes().map(|byte| format!("{byte:02x}")).collect(),
+            escaped: None,
+            ..self.clone()
+        }
     }
 }
 
@@ -266,6 +276,7 @@ mod tests {
         for (text, hidden) in [
             ("it%27s+a%2Fb%22%C3%A9%26c", "${TOKEN}"),
             (r#"'it''s a\/b\"\u00e9&amp;c'"#, "'${TOKEN}'"),
+            ("0x0068756e74657232", "0x00${HOOK:1}"),
             ("x = it's a…, y", "x = ${TOKEN}…, y"),
             ("hunter2 example.org/T0a1B2c3D4", "${HOOK:1} example.org/${HOOK:2}"),
         ] {
