@@ -261,7 +261,7 @@ mod tests {
         let variables = [
             ("NODE_ENV", "production"),
             ("DJANGO_SETTINGS_MODULE", "shop2.settings"),
-            ("PWD", "/home/Shop2024x"),
+            ("PWD", "/srv/Shop2024x"),
             ("LANG", "en_US.UTF-8"),
             ("API_URL", "https://api.example.org/v1/charges"),
         ];
