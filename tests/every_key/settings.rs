@@ -42,8 +42,13 @@ const KINDS_OF_RUNS: [(u64, &str, &str); 6] = [
 /// The number of runs in which two configurations must be alike to count as the same.
 const RUNS: usize = 90;
 
-/// Consul logs the end of a lock-delay also for a key that nobody asks for again. That changes the bytes of a run.
-const ONLY_LOGGED: (&str, &str) = ("consul-semaphore", "lock-delay");
+/// Settings without an effect that still change the bytes of a run.
+const ONLY_BYTES: [(&str, &str); 2] = [
+    // Consul logs the end of a lock-delay also for a key that nobody asks for again.
+    ("consul-semaphore", "lock-delay"),
+    // An eviction that finds no key still draws a number, from the generator that the failover uses too.
+    ("redis-failover", "eviction"),
+];
 
 /// Pairs of a switch and a setting that the lock uses as given, but only where these runs do not get to.
 const OUT_OF_REACH: [(&str, &str); 5] = [
@@ -192,7 +197,7 @@ fn check(subject: &Subject, spec: &SettingSpec, context: &[Given]) -> Option<Str
         _ => used.find(is_same),
     };
     let untrue = named.next_back().filter(|((one, _), (other, _))| !one.runs_like(other, 1));
-    let untrue = untrue.filter(|_| (subject.name, spec.name) != ONLY_LOGGED);
+    let untrue = untrue.filter(|_| !ONLY_BYTES.contains(&(subject.name, spec.name)));
     let (((_, one), (_, other)), what) = same
         .map(|pair| (pair, "give the same result"))
         .or(untrue.map(|pair| (pair, "are said to have no effect, but give different runs")))?;

@@ -73,7 +73,9 @@ pub(crate) fn read_write() -> SystemParts {
         claims: read_write_claims,
         ..DESCRIPTOR
     };
-    recipe(descriptor, |client| lock::boxed(None, client))
+    // Some keys of this lock expire whatever `expiry` says, so they can always be evicted.
+    let unused_settings = |it: &Settings| unused(it).into_iter().filter(|it| it.key != "eviction").collect();
+    SystemParts { unused_settings, ..recipe(descriptor, |client| lock::boxed(None, client)) }
 }
 
 /// Returns the settings with `ttl` lowered to `short-ttl`, because the lock's guarantees depend on the
