@@ -7,11 +7,11 @@
 //! from the first request to the server.
 
 use crate::fault::InjectedFault;
-use crate::history::History;
-use crate::locks::{Locks, commands};
-use crate::log::{LogEntry, Observation};
-use crate::run::RunOutcome;
-use crate::search::FaultFreeRun;
+use crate::lock_search::history::History;
+use crate::lock_search::locks::{Locks, commands};
+use crate::lock_search::log::{LogEntry, Observation};
+use crate::lock_search::run::RunOutcome;
+use crate::lock_search::search::FaultFreeRun;
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_check::{Judge, Rules};
 use fencepost_model::{

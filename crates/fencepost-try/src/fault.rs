@@ -154,3 +154,75 @@ impl FromStr for FaultMoment {
         }
     }
 }
+
+/// The length of an injected outage.
+pub const OUTAGE: Span = Span::from_secs(3);
+
+/// The kinds of faults, in the order in which they are tried.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum FaultType {
+    Pause,
+    Cut,
+    SlowWork,
+    /// [`InjectedFault::Restart`], with and without data.
+    Restart,
+    Kill,
+    Error,
+    Refuse,
+    Silence,
+    /// [`InjectedFault::SetClock`] and [`InjectedFault::SetStoreClock`].
+    Clock,
+    Failover,
+    Terminate,
+}
+
+impl FaultType {
+    pub const ALL: [FaultType; 11] = [
+        FaultType::Pause,
+        FaultType::Cut,
+        FaultType::SlowWork,
+        FaultType::Restart,
+        FaultType::Kill,
+        FaultType::Error,
+        FaultType::Refuse,
+        FaultType::Silence,
+        FaultType::Clock,
+        FaultType::Failover,
+        FaultType::Terminate,
+    ];
+
+    /// The value for `--faults` that selects this kind.
+    pub const fn name(self) -> &'static str {
+        match self {
+            FaultType::Pause => "pause",
+            FaultType::Cut => "cut",
+            FaultType::SlowWork => "slow-work",
+            FaultType::Restart => "restart",
+            FaultType::Kill => "kill",
+            FaultType::Error => "error",
+            FaultType::Refuse => "refuse",
+            FaultType::Silence => "silence",
+            FaultType::Clock => "clock",
+            FaultType::Failover => "failover",
+            FaultType::Terminate => "term",
+        }
+    }
+}
+
+impl InjectedFault {
+    pub const fn kind(&self) -> FaultType {
+        match self {
+            InjectedFault::Pause(_) => FaultType::Pause,
+            InjectedFault::SlowWork(_) => FaultType::SlowWork,
+            InjectedFault::Cut => FaultType::Cut,
+            InjectedFault::Error => FaultType::Error,
+            InjectedFault::Refuse(_) => FaultType::Refuse,
+            InjectedFault::Silence(_) => FaultType::Silence,
+            InjectedFault::Failover => FaultType::Failover,
+            InjectedFault::Kill => FaultType::Kill,
+            InjectedFault::Terminate => FaultType::Terminate,
+            InjectedFault::SetClock(_) | InjectedFault::SetStoreClock(_) => FaultType::Clock,
+            InjectedFault::Restart { .. } => FaultType::Restart,
+        }
+    }
+}

@@ -1,6 +1,6 @@
 //! Recognises the lock library of a program by a script that only this library sends.
 
-use crate::log::{LogEntry, Observation};
+use crate::lock_search::log::{LogEntry, Observation};
 
 /// A lock library with a preset for `fencepost advise`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -70,6 +70,14 @@ pub enum Happening {
         line: String,
         job: Option<String>,
     },
+    /// The copy printed a line that matches `--inside`: it is in the critical section from now on.
+    Entered {
+        line: String,
+    },
+    /// The copy printed a line that matches `--outside`.
+    Left {
+        line: String,
+    },
     /// The copy printed any other line. Only runs of workers record these.
     Logged {
         line: String,

@@ -2,7 +2,7 @@
 
 use super::judge::Difference;
 use super::parts::{Cells, KEY_COLUMN, MASKED, Part, PartKind};
-use crate::story::shorten;
+use crate::words::shorten;
 
 /// The column that holds the whole value of a Redis string.
 const VALUE_COLUMN: &str = "value";

@@ -134,7 +134,7 @@ impl Reference {
             let events = self.locks.events(run).into_iter().filter(|event| event.kind == LockKind::Key);
             events.filter_map(|event| Some(event.expires()?.since(run.events[event.index].at)))
         });
-        leases.max().map(crate::locks::round_lease)
+        leases.max().map(crate::words::round_lease)
     }
 
     /// The longest time for which a lock in Redis was held, and whether one was renewed; `None` if none was

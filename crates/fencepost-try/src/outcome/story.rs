@@ -7,11 +7,10 @@ use super::locks::{LockChange, LockEvent, LockKind};
 use super::reference::Reference;
 use super::wording::{answered, remark};
 use crate::fault::InjectedFault;
-use crate::locks::round_lease;
 use crate::record::{Happening, KeyUse, RunEvent, RunRecord, Step};
 use crate::schedule::Moment;
 use crate::store::ServerKind;
-use crate::story::{copy_name, fault_line, shorten, time};
+use crate::words::{copy_name, fault_line, round_lease, shorten, time};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::StoryStep;
 use fencepost_wire::{Fact, Failure, Statement, StatementKind};
@@ -166,7 +165,10 @@ impl Teller<'_> {
                     fault => format!("{} {held}", fault_line(fault, ServerKind::Redis)),
                 }
             }
-            Happening::Resumed | Happening::Logged { .. } => return None,
+            Happening::Resumed
+            | Happening::Logged { .. }
+            | Happening::Entered { .. }
+            | Happening::Left { .. } => return None,
             Happening::Answered
                 if event.attempt == usize::from(self.run.schedule.hits_waiter())
                     && self.run.schedule.fault() == Some(InjectedFault::Kill) =>

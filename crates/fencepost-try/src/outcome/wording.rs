@@ -9,7 +9,7 @@ use super::reference::Reference;
 use crate::fault::InjectedFault;
 use crate::record::{Answer, RunRecord};
 use crate::schedule::{Moment, Schedule, Variant};
-use crate::story::{copy_name, shorten, time};
+use crate::words::{copy_name, shorten, time};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::Span;
 
@@ -145,7 +145,7 @@ pub(super) fn needs(finding: &OutcomeFinding) -> String {
             format!("a connection to Redis that is silent for {shortest}")
         }
         (Some(InjectedFault::Cut), _) if overlap.place.moment == Moment::After => "a lost reply".to_owned(),
-        (Some(fault), _) => crate::report::wording::fault_noun(fault, crate::store::ServerKind::Redis),
+        (Some(fault), _) => crate::words::fault_noun(fault, crate::store::ServerKind::Redis),
     }
 }
 

@@ -1,8 +1,8 @@
 //! Finds the keys that a command names, and reads their values.
 
 use super::{AtomicStep, Received, StoreLink, TestServer, ask};
-use crate::locks::{differs, is_changed};
-use crate::log::{LoggedKeyChange, LoggedValue, StoreKey};
+use crate::store::value::{LoggedKeyChange, LoggedValue, StoreKey};
+use crate::store::value::{differs, is_changed};
 use fencepost_machine::host::Host;
 use fencepost_model::{Instant, Span};
 use fencepost_wire::redis::frame;

@@ -9,6 +9,7 @@ mod replicated;
 mod saved;
 pub(crate) mod scratch;
 mod session;
+pub mod value;
 
 pub use cluster::answer as cluster_answer;
 pub use fencepost_wire::redis::keys::{is_script, keys_of};

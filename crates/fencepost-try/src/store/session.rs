@@ -1,7 +1,7 @@
 //! Follows the state of one connection to Redis, to know when a command takes effect and on which keys.
 
 use super::{is_script, keys_of};
-use crate::log::StoreKey;
+use crate::store::value::StoreKey;
 use fencepost_wire::redis::frame;
 use std::collections::BTreeSet;
 

@@ -1,11 +1,11 @@
 //! Derives the user-visible outcome of a run from the output of the worker programs.
 
 use crate::fault::InjectedFault;
-use crate::finding::ProgramFinding;
-use crate::log::Observation;
+use crate::lock_search::finding::ProgramFinding;
+use crate::lock_search::log::Observation;
+use crate::lock_search::run::RunOutcome;
+use crate::lock_search::search::FaultRun;
 use crate::output_lines::LineMeaning;
-use crate::run::RunOutcome;
-use crate::search::FaultRun;
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
 use fencepost_report::libraries::SurveyGrade;

@@ -7,11 +7,11 @@ use super::observed::{
     Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, format_tenths, has_crashed, kept_lock,
     printed, resumed_at, written_lines,
 };
-use crate::fault::InjectedFault;
-use crate::log::Observation;
-use crate::places::{OUTAGE, long_pause};
-use crate::story::time;
-use crate::tolerance::HarmfulFault;
+use crate::fault::{InjectedFault, OUTAGE};
+use crate::lock_search::log::Observation;
+use crate::lock_search::places::long_pause;
+use crate::lock_search::tolerance::HarmfulFault;
+use crate::words::time;
 use fencepost_model::Span;
 use fencepost_report::libraries::SurveyGrade::{self, Broken, Disrupted, Fine, NotTried};
 use fencepost_report::libraries::{LibraryDefect, SurveyQuestion, SurveyedStore};

@@ -5,7 +5,7 @@ use super::{CopyState, PreparedData, Role, Subject, Testbed};
 use crate::obstacle::describe_trouble;
 use crate::record::{Attempt, RunRecord};
 use crate::schedule::Schedule;
-use crate::story::{copy_name, shorten};
+use crate::words::{copy_name, shorten};
 use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction};
 use fencepost_model::{Instant, Span};
 use std::io;

@@ -2,11 +2,11 @@
 
 use super::Testbed;
 use crate::library;
-use crate::locks::differs;
-use crate::log::{LoggedKeyChange, LoggedValue, StoreKey};
 use crate::record::{Condition, KeyUse, KeyValue};
+use crate::store::value::differs;
+use crate::store::value::{LoggedKeyChange, LoggedValue, StoreKey};
 use crate::store::{AtomicStep, KeyReader, ServerKind, cluster_answer};
-use crate::story::shorten;
+use crate::words::shorten;
 use fencepost_wire::redis::frame;
 use fencepost_wire::{Fact, Handling, Output, Request, StatementKind};
 use std::io;

@@ -336,13 +336,18 @@ impl Testbed {
         let last = lines.iter().rfind(|line| is_message(line) && !line.starts_with(runtimes::JAVA_NOTE));
         program.last_line = last.cloned().or(program.last_line.take());
         let Role::Copy(copy) = role else { return };
-        if std::mem::take(&mut program.output.is_truncated) && self.subject.setup.lines.has_effect() {
+        let patterns = &self.subject.setup.lines;
+        if std::mem::take(&mut program.output.is_truncated)
+            && (patterns.has_effect() || patterns.has_inside())
+        {
             self.report(role, &fencepost_machine::host::UncontrolledAction::LostOutput);
         }
         for line in lines {
             self.copies[copy].printed_at = Some(self.now());
             match self.subject.setup.lines.meaning(&line) {
                 LineMeaning::Effect { job } => self.note(copy, Happening::Printed { line, job }),
+                LineMeaning::Inside => self.note(copy, Happening::Entered { line }),
+                LineMeaning::Outside => self.note(copy, Happening::Left { line }),
                 _ if self.has_workers && is_message(&line) => self.note(copy, Happening::Logged { line }),
                 _ => {}
             }

@@ -5,7 +5,7 @@ use super::network::write_to_program;
 use super::{Role, Testbed, Work};
 use crate::record::{Answer, Attempt, Happening};
 use crate::store::read_available;
-use crate::story::{shorten, time};
+use crate::words::{shorten, time};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
 use fencepost_wire::Statement;

@@ -8,7 +8,7 @@ use crate::outcome::learn::{Fallback, Unjudgeable};
 use crate::outcome::report::some_of;
 use crate::outcome::wording::list;
 use crate::record::Happening;
-use crate::story::copy_name;
+use crate::words::copy_name;
 use fencepost_model::Instant;
 use std::collections::BTreeSet;
 

@@ -9,7 +9,7 @@ use crate::fault::InjectedFault;
 use crate::outcome::story::{MAX_STEPS, seconds};
 use crate::outcome::wording::answered;
 use crate::record::{Happening, RunEvent};
-use crate::story::copy_name;
+use crate::words::copy_name;
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::StoryStep;

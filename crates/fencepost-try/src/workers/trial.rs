@@ -1,7 +1,7 @@
 //! The plan of one run with a fault, and the record of a run.
 
 use super::pace::Pace;
-use crate::places::FaultType;
+use crate::fault::FaultType;
 use crate::record::{RunEvent, RunRecord};
 use crate::schedule::Place;
 use fencepost_model::{Instant, Span};

@@ -10,7 +10,7 @@ use crate::fault::InjectedFault;
 use crate::outcome::parts::LINES;
 use crate::record::{Happening, RunEvent};
 use crate::schedule::Moment;
-use crate::story::{copy_name, shorten, time};
+use crate::words::{copy_name, shorten, time};
 use fencepost_model::Span;
 
 /// The most characters of a statement or a line in a sentence.

@@ -3,7 +3,7 @@
 
 use crate::{pause_search, shell};
 use fencepost_report::program::TryReport;
-use fencepost_try::report::Results;
+use fencepost_try::lock_search::report::Results;
 
 /// Tests a shell script that runs `work` under a lock, pausing its first instance at each injection point.
 /// Like most libraries, the script fails if it has lost its lock.

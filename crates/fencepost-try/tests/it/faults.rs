@@ -3,8 +3,8 @@
 use crate::{loses_update, pause_search, shell};
 use fencepost_model::Span;
 use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
-use fencepost_try::log::{LogEntry, Observation};
-use fencepost_try::search::{FaultRun, FaultSearch};
+use fencepost_try::lock_search::log::{LogEntry, Observation};
+use fencepost_try::lock_search::search::{FaultRun, FaultSearch};
 
 /// Takes a lock and renews it every ten seconds in another process, until the work is done.
 const RENEWED: &str = r#"

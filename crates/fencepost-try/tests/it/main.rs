@@ -13,10 +13,10 @@ mod stores;
 mod time;
 
 use fencepost_machine::host::ProgramCommand;
-use fencepost_try::finding::ProgramFinding;
-use fencepost_try::log::{LogEntry, Observation};
-use fencepost_try::places::FaultType;
-use fencepost_try::search::{FaultRun, FaultSearch};
+use fencepost_try::fault::FaultType;
+use fencepost_try::lock_search::finding::ProgramFinding;
+use fencepost_try::lock_search::log::{LogEntry, Observation};
+use fencepost_try::lock_search::search::{FaultRun, FaultSearch};
 use fencepost_try::setup::Setup;
 
 fn command(words: &[&str], folder: Option<&str>) -> ProgramCommand {

@@ -1,7 +1,7 @@
 //! Tests the error messages for programs that cannot be tested.
 
 use crate::{command, pause_search};
-use fencepost_try::obstacle::obstacle;
+use fencepost_try::lock_search::obstacle::obstacle;
 
 /// Returns the error message and the hint that explain why this shell script cannot be tested.
 fn describe(script: &str) -> (String, String) {

@@ -1,10 +1,10 @@
 //! Tests programs without a database: what they do outside of Redis shows only in their output.
 
 use crate::{pause_search, shell};
-use fencepost_try::finding::ProgramFinding;
+use fencepost_try::lock_search::finding::ProgramFinding;
+use fencepost_try::lock_search::places::CandidatePlace;
+use fencepost_try::lock_search::search::{FaultRun, FaultSearch};
 use fencepost_try::output_lines::LinePatterns;
-use fencepost_try::places::CandidatePlace;
-use fencepost_try::search::{FaultRun, FaultSearch};
 
 /// A script that sends an order's invoice under a lock, unless it was already sent. It prints its first
 /// argument when it sends the invoice.

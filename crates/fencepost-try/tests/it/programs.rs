@@ -3,9 +3,8 @@
 use crate::{command, loses_update, on_real_redis, transcript};
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::Span;
-use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
-use fencepost_try::log::Observation;
-use fencepost_try::places::FaultType;
+use fencepost_try::fault::{FaultMoment, FaultType, InjectedFault, PlacedFault};
+use fencepost_try::lock_search::log::Observation;
 use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -3,7 +3,7 @@
 use crate::{loses_update, pause_search, shell_on};
 use fencepost_model::Span;
 use fencepost_try::fault::{InjectedFault, PlacedFault};
-use fencepost_try::search::FaultSearch;
+use fencepost_try::lock_search::search::FaultSearch;
 use std::io;
 use std::net::TcpListener;
 

@@ -3,11 +3,10 @@
 use crate::programs::{LANGUAGES, program};
 use crate::{loses_update, on_real_redis, pause_search, shell, transcript};
 use fencepost_model::Span;
-use fencepost_try::fault::InjectedFault;
-use fencepost_try::finding::ProgramFinding;
+use fencepost_try::fault::{FaultType, InjectedFault};
+use fencepost_try::lock_search::finding::ProgramFinding;
+use fencepost_try::lock_search::search::{FaultRun, FaultSearch};
 use fencepost_try::output_lines::LinePatterns;
-use fencepost_try::places::FaultType;
-use fencepost_try::search::{FaultRun, FaultSearch};
 use fencepost_try::store::{Replication, ServerKind};
 
 /// Whether to skip a test because its server is not installed. `cargo xtask test` installs the servers, and

@@ -4,11 +4,11 @@ use fencepost_explore::advise::{AdviseOptions, PlaceSample, formula};
 use fencepost_explore::{Catalogue, Refused};
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
 use fencepost_scenario::parse_advice;
+use fencepost_try::fault::FaultType;
 use fencepost_try::library::{KNOWN, LockLibrary, recognise};
+use fencepost_try::lock_search::report::AdvisedLimit;
+use fencepost_try::lock_search::search::FaultFreeRun;
 use fencepost_try::outcome::reference::Reference;
-use fencepost_try::places::FaultType;
-use fencepost_try::report::AdvisedLimit;
-use fencepost_try::search::FaultFreeRun;
 
 /// Fails if no preset has this name.
 pub(super) fn check_name(preset: &str) -> Result<(), Refused> {

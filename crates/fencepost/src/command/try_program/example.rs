@@ -4,7 +4,7 @@ use super::lock_search::TryCommand;
 use super::test_setup::TestSetup;
 use fencepost_explore::{Refused, StopFlag};
 use fencepost_report::program::{TryReport, margin_note};
-use fencepost_try::search::FaultRun;
+use fencepost_try::lock_search::search::FaultRun;
 use std::time::Duration;
 
 pub(super) const INTRODUCTION: &str = "\

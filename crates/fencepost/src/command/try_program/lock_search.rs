@@ -12,10 +12,10 @@ use fencepost_model::Span;
 use fencepost_report::program::{self as report, TryFinding, TryReport};
 use fencepost_try::contention;
 use fencepost_try::fault::PlacedFault;
-use fencepost_try::obstacle::{Obstacle, obstacle};
-use fencepost_try::report::Results;
-use fencepost_try::search::{FaultFreeRun, FaultRun};
-use fencepost_try::tolerance::FaultTolerance;
+use fencepost_try::lock_search::obstacle::{Obstacle, obstacle};
+use fencepost_try::lock_search::report::Results;
+use fencepost_try::lock_search::search::{FaultFreeRun, FaultRun};
+use fencepost_try::lock_search::tolerance::FaultTolerance;
 use std::time::Duration;
 
 pub(super) struct TryCommand<'a> {

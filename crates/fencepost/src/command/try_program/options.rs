@@ -6,7 +6,7 @@
 use clap::{ArgAction, Args, ValueEnum};
 use fencepost_explore::store::quoted;
 use fencepost_model::Span;
-use fencepost_try::places::FaultType;
+use fencepost_try::fault::FaultType;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use std::any::TypeId;

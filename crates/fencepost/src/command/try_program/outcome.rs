@@ -12,15 +12,15 @@ use crate::stopwatch::Stopwatch;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
 use fencepost_model::Span;
 use fencepost_report::program::{self as report, TryFinding, TryReport};
+use fencepost_try::fault::FaultType;
 use fencepost_try::outcome::findings::{Findings, Policy};
 use fencepost_try::outcome::learn::Unjudgeable;
 use fencepost_try::outcome::reference::Hints;
 use fencepost_try::outcome::report::ReportSetting;
 use fencepost_try::outcome::saved::SavedRuns;
 use fencepost_try::outcome::search::{OutcomeSearch, SearchHooks};
-use fencepost_try::places::FaultType;
-use fencepost_try::story::{shorten, time};
 use fencepost_try::testbed::{Certificates, Subject, Work};
+use fencepost_try::words::{shorten, time};
 use std::sync::Arc;
 use std::time::Duration;
 

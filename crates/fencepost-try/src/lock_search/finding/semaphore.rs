@@ -1,7 +1,7 @@
 //! Judges a semaphore, which limits the number of its holders and protects no data.
 
 use super::ProgramFinding;
-use crate::history::History;
+use crate::lock_search::history::History;
 
 /// Adapts a run's findings to a semaphore: drops those that assume a single holder, and adds one if there
 /// were more holders than permits.

@@ -1,14 +1,11 @@
 //! Formats findings and faults for the report, along with the command-line options that reproduce them.
 
 use crate::fault::{InjectedFault, PlacedFault};
-use crate::finding::ProgramFinding;
-use crate::places::FaultType;
+use crate::lock_search::finding::ProgramFinding;
 use crate::store::ServerKind;
-use crate::story::{fault_line, time};
+use crate::words::{LOST_UPDATE, fault_noun, in_words_of, time};
 use fencepost_model::{Span, UseCase, property_name};
 use std::collections::BTreeMap;
-
-const LOST_UPDATE: &str = ": an update was lost";
 
 /// Describes a finding in a sentence without a full stop.
 pub fn describe(finding: &ProgramFinding) -> String {
@@ -77,25 +74,6 @@ pub(super) fn describe_for(use_case: Option<UseCase>, finding: &ProgramFinding) 
     in_words_of(use_case, property, text)
 }
 
-/// Adds to a finding what the violation of this property means in a use case, if there is one.
-pub(crate) fn in_words_of(use_case: Option<UseCase>, property: &str, text: String) -> String {
-    match use_case.and_then(|use_case| use_case.loss(property)) {
-        Some(loss) => format!("{}: {}", text.trim_end_matches(LOST_UPDATE), loss.sentence),
-        None => text,
-    }
-}
-
-/// A fault of a kind that has a duration, such as `a pause of 31 s`.
-pub(crate) fn timed_fault(kind: FaultType, length: Span) -> String {
-    let length = time(length);
-    match kind {
-        FaultType::SlowWork => format!("work that takes {length} longer"),
-        FaultType::Refuse => format!("an outage of {length}"),
-        FaultType::Silence => format!("a silent connection for {length}"),
-        _ => format!("a pause of {length}"),
-    }
-}
-
 /// Lists the faults by kind, such as `a pause of 31 s, at 2 places`.
 pub(super) fn faults_by_kind(runs: &[Vec<PlacedFault>], store: ServerKind) -> Vec<String> {
     let mut kinds: BTreeMap<Vec<InjectedFault>, u64> = BTreeMap::new();
@@ -111,18 +89,6 @@ pub(super) fn faults_by_kind(runs: &[Vec<PlacedFault>], store: ServerKind) -> Ve
         }
     });
     text.collect()
-}
-
-pub(crate) fn fault_noun(fault: InjectedFault, store: ServerKind) -> String {
-    match (fault, fault.length()) {
-        (InjectedFault::Cut, _) => "a lost connection".to_owned(),
-        (InjectedFault::Kill, _) => "a killed copy".to_owned(),
-        (InjectedFault::Terminate, _) => "a SIGTERM".to_owned(),
-        (InjectedFault::Failover, _) => "a failover".to_owned(),
-        (_, Some(length)) => timed_fault(fault.kind(), length),
-        _ if fault.affects_server() => format!("a server that {}", fault_line(fault, store)),
-        _ => format!("a copy that {}", fault_line(fault, store)),
-    }
 }
 
 /// The options of `fencepost try` that inject these faults again.
@@ -148,28 +114,6 @@ fn flag(planned: PlacedFault) -> String {
 
 fn duration_argument(length: Span) -> String {
     time(length).replace(' ', "")
-}
-
-pub(crate) fn kind_noun(kind: FaultType, count: usize) -> String {
-    let word = match kind {
-        FaultType::Pause => "pause",
-        FaultType::Cut => "lost connection",
-        FaultType::SlowWork => "slow step",
-        FaultType::Restart => "server restart",
-        FaultType::Failover => "failover",
-        FaultType::Kill => "killed copy",
-        FaultType::Terminate => "SIGTERM",
-        FaultType::Error => "error reply",
-        FaultType::Refuse => "outage",
-        FaultType::Silence => "silent connection",
-        FaultType::Clock => "clock step",
-    };
-    match (kind, count) {
-        (_, 1) => word.to_owned(),
-        (FaultType::Kill, _) => "killed copies".to_owned(),
-        (FaultType::Error, _) => "error replies".to_owned(),
-        _ => format!("{word}s"),
-    }
 }
 
 #[cfg(test)]

@@ -8,10 +8,12 @@
 mod effects;
 
 use crate::fault::InjectedFault;
-use crate::locks::{Locks, is_changed};
-use crate::log::{CommandIndex, LogEntry, LoggedKeyChange, Observation, StoreKey};
+use crate::lock_search::locks::Locks;
+use crate::lock_search::log::{CommandIndex, LogEntry, Observation};
 use crate::output_lines::LineMeaning;
-use crate::story::copy_name;
+use crate::store::value::is_changed;
+use crate::store::value::{LoggedKeyChange, StoreKey};
+use crate::words::copy_name;
 use fencepost_check::Timeline;
 use fencepost_model::{
     BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, LockId, MachineId, Mode, OpTag, OwnerId,

@@ -1,10 +1,10 @@
 //! One running instance ("copy") of the program under test, with its connections to the store.
 
 use crate::database::DatabaseSession;
-use crate::log::CommandIndex;
+use crate::lock_search::log::CommandIndex;
+use crate::lock_search::protocol::SqlSession;
 use crate::program_output::ProgramOutput;
 use crate::program_socket::ProgramSocket;
-use crate::protocol::SqlSession;
 use crate::store::{RedisSession, ServerKind, StoreLink};
 use fencepost_machine::host::{Host, ProgramExit, ProgramId, StartedProgram};
 use fencepost_model::{Instant, Span};

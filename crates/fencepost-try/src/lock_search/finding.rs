@@ -6,10 +6,11 @@ pub(crate) mod sections;
 mod semaphore;
 
 use crate::fault::InjectedFault;
-use crate::history::{History, ObservedWrite};
-use crate::locks::Locks;
-use crate::log::{LogEntry, LoggedValue, Observation, StoreKey};
-use crate::run::{RunOutcome, StopReason};
+use crate::lock_search::history::{History, ObservedWrite};
+use crate::lock_search::locks::Locks;
+use crate::lock_search::log::{LogEntry, Observation};
+use crate::lock_search::run::{RunOutcome, StopReason};
+use crate::store::value::{LoggedValue, StoreKey};
 use fencepost_check::{Judge, Rules};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{

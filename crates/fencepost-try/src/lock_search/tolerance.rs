@@ -1,8 +1,7 @@
 //! Finds the longest pause or outage that a program tolerates at its most vulnerable point.
 
-use crate::fault::{FaultMoment, PlacedFault};
-use crate::places::FaultType;
-use crate::search::{FaultFreeRun, FaultRun, FaultSearch};
+use crate::fault::{FaultMoment, FaultType, PlacedFault};
+use crate::lock_search::search::{FaultFreeRun, FaultRun, FaultSearch};
 use fencepost_model::{Evidence, Span, property_name};
 use std::io;
 

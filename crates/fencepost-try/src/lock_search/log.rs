@@ -2,6 +2,7 @@
 
 use crate::fault::InjectedFault;
 use crate::output_lines::LineMeaning;
+use crate::store::value::{LoggedKeyChange, StoreKey};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::Instant;
 
@@ -89,33 +90,6 @@ pub enum NextAction {
     Receive(Option<CommandIndex>),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LoggedKeyChange {
-    pub key: StoreKey,
-    /// The key's value before the command; `None` if the key did not exist.
-    pub before: Option<LoggedValue>,
-    pub after: Option<LoggedValue>,
-    /// Whether the command wrote to the key, even if the value stayed the same.
-    pub is_written: bool,
-    /// Whether the program computed the new value, as with `SET`, and not the store, as with `INCR`.
-    pub is_from_program: bool,
-    /// Whether the write may have depended on a check: in a script, or in a transaction with `WATCH`.
-    pub is_checked: bool,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct StoreKey {
-    pub database: u32,
-    pub name: Vec<u8>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LoggedValue {
-    /// The value, in the form of the store's reply to a command that reads all of it.
-    pub content: Vec<u8>,
-    pub expires: Option<Instant>,
-}
-
 impl LogEntry {
     /// If this entry is a printed line about entering the critical section, the index of the program copy
     /// that printed it.
@@ -133,11 +107,5 @@ impl LogEntry {
         for value in keys.iter_mut().flat_map(|change| [&mut change.before, &mut change.after]).flatten() {
             value.expires = value.expires.map(|at| Instant(at.0.saturating_sub(start.0)));
         }
-    }
-}
-
-impl StoreKey {
-    pub fn text(&self) -> String {
-        String::from_utf8_lossy(&self.name).into_owned()
     }
 }

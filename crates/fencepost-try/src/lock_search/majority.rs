@@ -1,8 +1,9 @@
 //! Treats a key that programs keep on several Redis servers as one key, as Redlock does. It has the
 //! value that a majority of these servers has, and expires when it loses that majority.
 
-use crate::locks::differs;
-use crate::log::{LogEntry, LoggedValue, Observation, StoreKey};
+use crate::lock_search::log::{LogEntry, Observation};
+use crate::store::value::differs;
+use crate::store::value::{LoggedValue, StoreKey};
 use fencepost_model::Instant;
 use std::collections::BTreeMap;
 

@@ -1,7 +1,8 @@
 //! Converts reads, writes, statements and printed lines into events of the protected resource.
 
 use super::{Converter, DataKey, ObservedWrite};
-use crate::log::{CommandIndex, LoggedKeyChange};
+use crate::lock_search::log::CommandIndex;
+use crate::store::value::LoggedKeyChange;
 use fencepost_model::{Access, EventKind, Instant, ResourceEvent};
 use std::collections::BTreeMap;
 

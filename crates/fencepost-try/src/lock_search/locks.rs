@@ -1,8 +1,10 @@
 //! Finds out which keys are locks and how the program releases them, from a run without faults.
 
-use crate::log::{LogEntry, LoggedKeyChange, LoggedValue, Observation, StoreKey};
+use crate::lock_search::log::{LogEntry, Observation};
 use crate::setup::Setup;
+use crate::store::value::{LoggedKeyChange, StoreKey, is_changed};
 use crate::store::{ServerKind, is_script, keys_of};
+use crate::words::round_lease;
 use fencepost_model::{LockId, Span};
 use fencepost_wire::redis::frame;
 use std::collections::{BTreeMap, BTreeSet};
@@ -146,28 +148,6 @@ impl Candidate {
             _ => {}
         }
     }
-}
-
-/// Rounds a measured lease to the value that the program has probably set. The store counts whole
-/// milliseconds, and in real time a few of them pass before it is asked.
-pub fn round_lease(lease: Span) -> Span {
-    let millis = (lease.0 + 500_000) / 1_000_000;
-    let named = (millis + 50) / 100 * 100;
-    Span::from_millis(if named > 0 && named.abs_diff(millis) <= 10 { named } else { millis })
-}
-
-/// Whether a command changed the value, or moved its expiry by more than the store's rounding.
-pub fn is_changed(before: &LoggedValue, after: &LoggedValue) -> bool {
-    let moved = match (before.expires, after.expires) {
-        (Some(before), Some(after)) => before.0.abs_diff(after.0) > 2_000_000,
-        (before, after) => before.is_some() != after.is_some(),
-    };
-    before.content != after.content || moved
-}
-
-/// Whether a key appeared, disappeared or changed.
-pub fn differs(before: Option<&LoggedValue>, after: Option<&LoggedValue>) -> bool {
-    before.zip(after).map_or(before.is_some() != after.is_some(), |(before, after)| is_changed(before, after))
 }
 
 pub fn commands(log: &[LogEntry]) -> BTreeMap<usize, &[Vec<u8>]> {

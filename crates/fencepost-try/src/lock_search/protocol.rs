@@ -1,6 +1,6 @@
 //! Names the requests of a run of the lock search, and counts the rows that they change.
 
-use crate::log::CommandIndex;
+use crate::lock_search::log::CommandIndex;
 use crate::store::ServerKind;
 use fencepost_wire::mysql::skim as mysql;
 use fencepost_wire::postgres::skim as postgres;

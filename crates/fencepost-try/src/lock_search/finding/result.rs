@@ -1,9 +1,10 @@
 //! Compares the data at the end of a run with the data at the end of a run without faults.
 
 use super::{ProgramFinding, all_finished};
-use crate::locks::Locks;
-use crate::log::{LoggedValue, Observation, StoreKey};
-use crate::run::{RunOutcome, StopReason};
+use crate::lock_search::locks::Locks;
+use crate::lock_search::log::Observation;
+use crate::lock_search::run::{RunOutcome, StopReason};
+use crate::store::value::{LoggedValue, StoreKey};
 use fencepost_machine::host::ProgramExit;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,14 +1,15 @@
 //! Describes a run as a short story: the few events that matter, each with its time.
 
 use crate::fault::InjectedFault;
-use crate::finding::{JudgedRun, ProgramFinding, violations};
-use crate::locks::{Locks, commands, round_lease};
-use crate::log::{CommandIndex, LoggedKeyChange, NextAction, Observation, StoreKey};
+use crate::lock_search::finding::{JudgedRun, ProgramFinding, violations};
+use crate::lock_search::locks::{Locks, commands};
+use crate::lock_search::log::{CommandIndex, NextAction, Observation};
+use crate::lock_search::run::RunOutcome;
 use crate::output_lines::{LineMeaning, is_message};
-use crate::run::RunOutcome;
-use crate::store::ServerKind;
+use crate::store::value::{LoggedKeyChange, StoreKey};
+use crate::words::{copy_name, fault_line, round_lease, shorten, time};
 use fencepost_machine::host::ProgramExit;
-use fencepost_model::{Evidence, Instant, Span, property_name};
+use fencepost_model::{Evidence, Instant, property_name};
 use fencepost_report::program::StoryStep;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -165,11 +166,6 @@ fn data_keys<'a>(outcome: &'a RunOutcome, locks: &Locks) -> BTreeSet<&'a StoreKe
     existing.difference(&of_library).copied().collect()
 }
 
-/// The name of a program copy, such as `w1` for copy 0.
-pub fn copy_name(copy: usize) -> String {
-    format!("w{}", copy + 1)
-}
-
 /// The commands that overwrote another program copy's update.
 fn overwriting_commands(judged: &JudgedRun) -> BTreeSet<CommandIndex> {
     if !judged.findings.iter().any(|finding| matches!(finding, ProgramFinding::LostUpdate { .. })) {
@@ -205,33 +201,6 @@ fn data_line(change: &LoggedKeyChange) -> String {
     }
 }
 
-/// Describes what happens to the program copy or the server that a fault affects.
-pub fn fault_line(fault: InjectedFault, store: ServerKind) -> String {
-    match fault {
-        InjectedFault::Pause(length) => format!("is paused for {}", time(length)),
-        InjectedFault::SlowWork(length) => format!("works {} longer than usual", time(length)),
-        InjectedFault::Cut => "loses its connection".to_owned(),
-        InjectedFault::Kill => "is killed".to_owned(),
-        InjectedFault::Terminate => "gets SIGTERM".to_owned(),
-        InjectedFault::SetClock(by) | InjectedFault::SetStoreClock(by) => {
-            format!("has its clock set {}", describe_clock_step(by))
-        }
-        InjectedFault::Error => "answers with an error".to_owned(),
-        InjectedFault::Refuse(length) => format!("refuses connections for {}", time(length)),
-        InjectedFault::Silence(length) => {
-            format!("cannot reach {} for {}, and gets no error", store.name(), time(length))
-        }
-        InjectedFault::Restart { keeps_data: true } => "restarts with its data".to_owned(),
-        InjectedFault::Restart { keeps_data: false } => "restarts without its data".to_owned(),
-        InjectedFault::Failover => "loses touch with its replica".to_owned(),
-    }
-}
-
-fn describe_clock_step(by: i64) -> String {
-    let direction = if by < 0 { "back" } else { "forward" };
-    format!("{direction} by {}", time(Span(by.unsigned_abs())))
-}
-
 fn describe_moment(
     words: &BTreeMap<CommandIndex, &[Vec<u8>]>,
     who: &str,
@@ -261,23 +230,4 @@ pub fn command(words: &[Vec<u8>]) -> String {
         shorten(&String::from_utf8_lossy(word).split_whitespace().collect::<Vec<_>>().join(" "), longest)
     };
     shorten(&words.iter().map(text).collect::<Vec<_>>().join(" "), 72)
-}
-
-/// A time as text for people, such as `31 s`, `29.52 s` or `200 ms`.
-pub fn time(time: Span) -> String {
-    let millis = (time.0 + 500_000) / 1_000_000;
-    if millis < 1000 {
-        return format!("{millis} ms");
-    }
-    format!("{} s", time.in_seconds().trim_end_matches(['s', '0']).trim_end_matches('.'))
-}
-
-/// Cuts a text to this many characters, and replaces control characters, which a terminal would obey.
-pub fn shorten(text: &str, longest: usize) -> String {
-    let plain = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
-    if text.chars().count() <= longest {
-        plain.collect()
-    } else {
-        plain.take(longest - 1).chain(['…']).collect()
-    }
 }

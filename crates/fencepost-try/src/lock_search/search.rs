@@ -1,14 +1,14 @@
 //! Runs a program without faults, then with each fault or pair of faults in turn.
 
-use crate::fault::PlacedFault;
-use crate::finding::sections::{entered_before, has_stalled};
-use crate::finding::{JudgedRun, ProgramFinding, gave_up, has_held_lock, judge};
-use crate::history::History;
-use crate::locks::Locks;
-use crate::log::Observation;
+use crate::fault::{FaultType, PlacedFault};
+use crate::lock_search::finding::sections::{entered_before, has_stalled};
+use crate::lock_search::finding::{JudgedRun, ProgramFinding, gave_up, has_held_lock, judge};
+use crate::lock_search::history::History;
+use crate::lock_search::locks::Locks;
+use crate::lock_search::log::Observation;
+use crate::lock_search::places::{CandidatePlace, candidate_places, long_pause, plan};
+use crate::lock_search::run::{RunOutcome, StopReason, run};
 use crate::parallel::in_parallel;
-use crate::places::{CandidatePlace, FaultType, candidate_places, long_pause, plan};
-use crate::run::{RunOutcome, StopReason, run};
 use crate::setup::{Setup, USUAL_LIMIT};
 use crate::store::Replication;
 use fencepost_machine::host::Host;

@@ -2,22 +2,23 @@
 
 pub(crate) mod wording;
 
-use crate::fault::PlacedFault;
-use crate::finding::{JudgedRun, ProgramFinding, gave_up};
+use crate::fault::{FaultType, PlacedFault};
 use crate::footprint::Touched;
-use crate::log::{LogEntry, Observation};
-use crate::obstacle::{crash_without_fault, describe_trouble, is_sent};
+use crate::lock_search::finding::{JudgedRun, ProgramFinding, gave_up};
+use crate::lock_search::log::{LogEntry, Observation};
+use crate::lock_search::obstacle::{crash_without_fault, is_sent};
+use crate::lock_search::run::{RunOutcome, StopReason};
+use crate::lock_search::search::{FaultFreeRun, FaultRun};
+use crate::lock_search::story::story;
+use crate::lock_search::tolerance::{FaultTolerance, HarmfulFault};
+use crate::obstacle::describe_trouble;
 use crate::output_lines::LineMeaning;
-use crate::places::FaultType;
-use crate::run::{RunOutcome, StopReason};
-use crate::search::{FaultFreeRun, FaultRun};
-use crate::story::{copy_name, story, time};
-use crate::tolerance::{FaultTolerance, HarmfulFault};
+use crate::words::{copy_name, kind_noun, time, timed_fault};
 use fencepost_model::{Span, UseCase};
 use fencepost_report::HistoryDiagram;
 use fencepost_report::program::{TryFinding, TryReport};
 use std::collections::{BTreeMap, BTreeSet};
-use wording::{describe, describe_for, faults_by_kind, flags, kind_noun, timed_fault};
+use wording::{describe, describe_for, faults_by_kind, flags};
 
 #[derive(Debug)]
 pub struct Results<'a> {

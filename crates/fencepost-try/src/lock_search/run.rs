@@ -9,12 +9,13 @@ mod network;
 
 use crate::fault::PlacedFault;
 use crate::footprint::{DataFiles, Touched, server_file};
-use crate::log::{CommandIndex, LogEntry, LoggedValue, NextAction, Observation, StoreKey};
-use crate::majority;
+use crate::lock_search::log::{CommandIndex, LogEntry, NextAction, Observation};
+use crate::lock_search::majority;
+use crate::lock_search::program_copy::{CopyConnection, ProgramConnection, ProgramCopy};
 use crate::output_lines::LineMeaning;
-use crate::program_copy::{CopyConnection, ProgramConnection, ProgramCopy};
 use crate::program_output::{self, MAX_OUTPUT_BYTES};
 use crate::setup::Setup;
+use crate::store::value::{LoggedValue, StoreKey};
 use crate::store::{self, KeyReader, KeyWatch, ServerKind, TestServer, has_large_reply};
 use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction, Woken};
 use fencepost_machine::runtimes;

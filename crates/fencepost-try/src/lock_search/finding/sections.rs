@@ -2,9 +2,9 @@
 
 use super::ProgramFinding;
 use crate::fault::InjectedFault;
-use crate::log::{LogEntry, Observation};
+use crate::lock_search::log::{LogEntry, Observation};
+use crate::lock_search::run::{RunOutcome, StopReason};
 use crate::output_lines::LineMeaning;
-use crate::run::{RunOutcome, StopReason};
 use fencepost_model::Instant;
 use std::collections::BTreeSet;
 
@@ -52,7 +52,7 @@ pub(crate) fn has_stalled(outcome: &RunOutcome) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::log::NextAction;
+    use crate::lock_search::log::NextAction;
 
     /// Judges a log in which the third copy enters after this fault, while the first is inside.
     fn after(fault: InjectedFault, copy: usize) -> Option<ProgramFinding> {

@@ -2,9 +2,9 @@
 
 use super::{Message, Run};
 use crate::fault::{InjectedFault, PlacedFault};
-use crate::log::{NextAction, Observation};
-use crate::program_copy::{CopyConnection, ProgramConnection};
-use crate::protocol;
+use crate::lock_search::log::{NextAction, Observation};
+use crate::lock_search::program_copy::{CopyConnection, ProgramConnection};
+use crate::lock_search::protocol;
 use fencepost_model::Span;
 use std::io;
 

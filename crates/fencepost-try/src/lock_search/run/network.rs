@@ -2,9 +2,9 @@
 
 use super::{Message, Run, injection};
 use crate::database::{DatabaseRoute, DatabaseSession};
-use crate::log::{CommandIndex, LogEntry, Observation};
-use crate::program_copy::{CopyConnection, ProgramConnection};
-use crate::protocol;
+use crate::lock_search::log::{CommandIndex, LogEntry, Observation};
+use crate::lock_search::program_copy::{CopyConnection, ProgramConnection};
+use crate::lock_search::protocol;
 use crate::store::{Received, ServerKind, cluster_answer};
 use fencepost_model::{Instant, Span};
 use fencepost_wire::redis::{as_default_user, frame};

@@ -2,9 +2,9 @@
 
 use super::ProgramFinding;
 use super::result::all_succeeded;
-use crate::log::Observation;
+use crate::lock_search::log::Observation;
+use crate::lock_search::run::RunOutcome;
 use crate::output_lines::LineMeaning;
-use crate::run::RunOutcome;
 use std::collections::BTreeMap;
 
 /// Finds jobs that were done more than once, or that only the fault-free run `baseline` did. `baseline` is
