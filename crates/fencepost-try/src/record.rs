@@ -122,6 +122,9 @@ impl Step {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct KeyUse {
     pub name: String,
+    /// The number of the database. [`Step::server`] has the server.
+    #[serde(default)]
+    pub database: u32,
     /// `None` if the key did not exist.
     pub before: Option<KeyValue>,
     pub after: Option<KeyValue>,

@@ -28,9 +28,15 @@ pub type Row = BTreeMap<String, serde_json::Value>;
 /// The difference between a table or a key and its saved state. An update removes one row and adds one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Change {
-    /// The name of the table or the key, as in [`Statement::objects`](crate::Statement::objects). It has a
-    /// prefix only where two would have the same name otherwise.
+    /// The name of the table or the key, as in [`Statement::objects`](crate::Statement::objects). A table has a
+    /// prefix only where two would have the same name otherwise. A key never has one.
     pub object: String,
+    /// The index of the server. The caller of [`Contents::changes`] fills it in.
+    #[serde(default)]
+    pub server: usize,
+    /// The name of the database, or its number in Redis. Empty for a change of the schema.
+    #[serde(default)]
+    pub database: String,
     /// Whether this is a key of Redis. Its whole value is one row.
     pub is_key: bool,
     /// Whether this is a key that has an expiry.

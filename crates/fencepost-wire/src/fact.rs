@@ -13,6 +13,61 @@ pub struct Statement {
     pub kind: StatementKind,
     /// The tables, keys or hosts that the statement names. Tables have no schema and no quotes.
     pub objects: Vec<String>,
+    #[serde(default)]
+    pub verb: Verb,
+    /// The columns that an `UPDATE` or an upsert sets, each with its value or expression.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub assigned: Vec<(String, String)>,
+}
+
+impl Statement {
+    /// Describes a statement of which only the kind and one object are known.
+    pub(crate) fn plain(name: String, text: String, kind: StatementKind, object: &str) -> Statement {
+        Statement { name, text, kind, objects: vec![object.to_owned()], ..Statement::default() }
+    }
+}
+
+/// The way in which a statement writes. Several writes in one statement have a verb only if they share it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Verb {
+    #[default]
+    Other,
+    /// Adds something each time that it succeeds, as `INSERT`, `INCR` and `RPUSH` do.
+    Add,
+    Update,
+    Remove,
+    /// Inserts a row, or replaces the one that has its key.
+    Upsert,
+    /// Removes all keys of a database.
+    Flush,
+    /// Sets the expiry of a key.
+    Expire,
+    /// Subscribes to a channel.
+    Listen,
+}
+
+impl Verb {
+    /// Derives the verb from [`Statement::name`], for logs of earlier releases.
+    pub fn of_name(name: &str) -> Verb {
+        let command =
+            |name: &str| crate::redis::keys::verb(name.split(' ').next().unwrap_or_default().as_bytes());
+        match name.strip_prefix("EXEC [") {
+            Some(queued) => Verb::common(queued.trim_end_matches(']').split("; ").map(command)),
+            None if name.starts_with(char::is_uppercase) => command(name),
+            None => crate::sql::join(&crate::sql::analyse(name, crate::sql::Dialect::Postgres, &[]))
+                .map_or(Verb::Other, |statement| statement.verb),
+        }
+    }
+
+    /// Returns the verb that all of these share. An expiry next to another write only belongs to that write.
+    pub(crate) fn common(verbs: impl IntoIterator<Item = Verb>) -> Verb {
+        let merge = |one, other| match (one, other) {
+            (Verb::Expire, verb) | (verb, Verb::Expire) => verb,
+            _ if one == other => one,
+            _ => Verb::Other,
+        };
+        verbs.into_iter().reduce(merge).unwrap_or_default()
+    }
 }
 
 /// The purpose of a statement, as far as it is known before the server answers.
@@ -35,6 +90,9 @@ pub enum Fact {
         object: String,
         /// The result in a few words, such as `sold = 0`, `no rows` or `12 rows`.
         result: String,
+        /// The first 64 columns of the first row of an SQL result, with values of at most 80 characters.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        cells: Vec<(String, String)>,
     },
     /// A write was accepted, even if it left the same values. It lasts only if [`Fact::Committed`] follows.
     Wrote {
@@ -63,6 +121,12 @@ pub enum Fact {
     /// The statement began a snapshot that the whole transaction reads, as with `REPEATABLE READ`.
     TookSnapshot,
     Called(Call),
+    /// A message went out by `PUBLISH`, or by a `NOTIFY` whose transaction has committed.
+    Published {
+        channel: String,
+        /// Parsed JSON, or else text.
+        message: serde_json::Value,
+    },
     /// The statement is a message to a store of the user, and may have changed anything there.
     Sent {
         /// The bytes, each as one character. The headers of an HTTP request are left out.
@@ -91,6 +155,9 @@ pub struct Call {
     pub body: serde_json::Value,
     /// The idempotency key; `None` if the call has none.
     pub key: Option<String>,
+    /// The HTTP status with which the stub or mock answered; `None` for a mail.
+    #[serde(default)]
+    pub status: Option<u16>,
 }
 
 /// The kind of an error that a server reported.

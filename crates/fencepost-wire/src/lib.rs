@@ -21,7 +21,7 @@ mod text;
 pub mod tls;
 
 pub use contents::{Change, Contents, Row, Transport};
-pub use fact::{Call, Fact, Failure, Statement, StatementKind};
+pub use fact::{Call, Fact, Failure, Statement, StatementKind, Verb};
 pub use protocol::{Peer, Protocol};
 pub use session::{Handling, Login, Output, Request, Session};
 pub use shape::shape;

@@ -11,13 +11,7 @@ pub struct OpaqueSession {
 impl OpaqueSession {
     pub fn new(host: &str) -> OpaqueSession {
         let name = format!("a message to {host}");
-        let statement = Statement {
-            text: name.clone(),
-            name,
-            kind: StatementKind::Write,
-            objects: vec![host.to_owned()],
-        };
-        OpaqueSession { statement }
+        OpaqueSession { statement: Statement::plain(name.clone(), name, StatementKind::Write, host) }
     }
 }
 

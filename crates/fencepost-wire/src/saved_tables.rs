@@ -229,6 +229,7 @@ impl<D: Clone + Default> SavedTables<D> {
         for (name, table) in &survey.tables {
             let change = changes.entry(&labels[&table.object]).or_default();
             change.generated.clone_from(&table.generated);
+            change.database.clone_from(&table.object.database);
             if table.mark.is_none() {
                 change.added.push(rows::parse(LOCKED_ROW));
             } else if let Some(difference) = self.differences.get(name) {
@@ -239,6 +240,7 @@ impl<D: Clone + Default> SavedTables<D> {
         for (_, dropped) in self.tables.iter().filter(|(name, _)| !survey.tables.contains_key(name)) {
             let change = changes.entry(&labels[&dropped.table.object]).or_default();
             change.generated.clone_from(&dropped.table.generated);
+            change.database.clone_from(&dropped.table.object.database);
             change.removed.extend(dropped.records().map(parse));
             change.removed.extend(dropped.table.journal.iter().map(|_| rows::parse(ALL_ROWS)));
         }

@@ -114,7 +114,7 @@ fn message(bytes: &[u8]) -> Statement {
     let words: Vec<&str> = content.split(is_gap).filter(is_word).take(NAME_WORDS).collect();
     let name = if words.is_empty() { "a message".to_owned() } else { one_line(&shape(&words.join(" "))) };
     let text = if is_text { one_line(&content) } else { name.clone() };
-    Statement { name, text, kind: StatementKind::Write, objects: vec![OBJECT.to_owned()] }
+    Statement::plain(name, text, StatementKind::Write, OBJECT)
 }
 
 /// Names a request by its method and path, and by its operation if a header holds that.
@@ -125,12 +125,8 @@ fn http_request(bytes: &[u8], kind: StatementKind) -> Statement {
     let operation =
         headers.lines().filter_map(|it| it.split_once(':')).find(|(name, _)| names_operation(name));
     let title = operation.and_then(|(_, value)| value.trim().rsplit('.').next()).unwrap_or(&line);
-    Statement {
-        name: one_line(&shape(title.split('?').next().unwrap_or_default())),
-        text: one_line(&format!("{title} {}", String::from_utf8_lossy(body))),
-        kind,
-        objects: vec![OBJECT.to_owned()],
-    }
+    let name = one_line(&shape(title.split('?').next().unwrap_or_default()));
+    Statement::plain(name, one_line(&format!("{title} {}", String::from_utf8_lossy(body))), kind, OBJECT)
 }
 
 /// The method with the target, the headers, and the body of an HTTP request.

@@ -20,6 +20,14 @@ pub fn digest(bytes: &[u8]) -> String {
     Sha1::digest(bytes).iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
+/// Parses JSON. Other text stays text, and binary data give their length and their digest.
+pub fn content(bytes: &[u8]) -> serde_json::Value {
+    serde_json::from_slice(bytes).unwrap_or_else(|_| match str::from_utf8(bytes) {
+        Ok(text) => text.into(),
+        Err(_) => format!("<{} bytes, SHA-1 {:.16}>", bytes.len(), digest(bytes)).into(),
+    })
+}
+
 /// Replaces the random MIME boundaries that `headers` declares, so that equal content gives equal text.
 pub fn without_boundaries(headers: &str, body: &str) -> String {
     let values = headers.split("boundary=").skip(1).take(16);

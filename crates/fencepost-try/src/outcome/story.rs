@@ -277,7 +277,7 @@ impl Teller<'_> {
             Fact::Unmatched { .. } => {
                 Some((3, format!("{} (changes nothing)", shorten(&text, STATEMENT_CHARS - 18))))
             }
-            Fact::Read { object, result } => {
+            Fact::Read { object, result, .. } => {
                 let verb = if is_locked { "locks and reads" } else { "reads" };
                 Some((4, shorten(&format!("{verb} {object}: {result}"), STATEMENT_CHARS)))
             }

@@ -132,6 +132,7 @@ impl Testbed {
         };
         KeyUse {
             name: before.key.text(),
+            database: before.key.database,
             before: value(&before.after),
             after: value(&after.unwrap_or(before).after),
             is_written: after

@@ -283,7 +283,7 @@ impl Testbed {
         for server in 0..self.servers.len() {
             let kind = self.servers[server].kind;
             match self.ask(server, |contents, transport| contents.changes(transport))? {
-                Some(changes) => all.extend(changes),
+                Some(changes) => all.extend(changes.into_iter().map(|change| Change { server, ..change })),
                 None => self.record.troubles.push(format!("the data in {} cannot be compared", kind.name())),
             }
             for missing in self.servers[server].process.missing_features() {

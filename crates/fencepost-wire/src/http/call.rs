@@ -20,7 +20,7 @@ pub fn describe(head: &Head, bytes: &[u8], default_host: &str) -> Call {
         let is_idempotent = head.method == "PUT" || head.method == "DELETE";
         is_idempotent.then(|| format!("{} {target} {:.16}", head.method, digest(body.to_string().as_bytes())))
     });
-    Call { method: head.method.clone(), host, target, body, key }
+    Call { method: head.method.clone(), host, target, body, key, status: None }
 }
 
 pub fn statement(call: &Call) -> Statement {
@@ -31,6 +31,7 @@ pub fn statement(call: &Call) -> Statement {
         text: one_line(&format!("{method} {host}{target} {body}")),
         kind: if is_read(call) { StatementKind::Read } else { StatementKind::Write },
         objects: vec![host.clone()],
+        ..Statement::default()
     }
 }
 

@@ -86,8 +86,8 @@ impl HttpSession {
                 } else {
                     (Received::Invalid, "unknown data")
                 };
-                let (name, objects) = (format!("{title} to {}", self.host), vec![self.host.clone()]);
-                let statement = Statement { text: name.clone(), name, kind: StatementKind::Write, objects };
+                let name = format!("{title} to {}", self.host);
+                let statement = Statement::plain(name.clone(), name, StatementKind::Write, &self.host);
                 (received, take(raw), Some(statement))
             }
         };
@@ -203,9 +203,9 @@ impl Session for HttpSession {
 /// The fact of a call that has reached the outside, whatever the status.
 fn fact(call: Call, status: u16) -> Fact {
     if call::is_read(&call) {
-        Fact::Read { object: call.host, result: status.to_string() }
+        Fact::Read { object: call.host, result: status.to_string(), cells: Vec::new() }
     } else {
-        Fact::Called(call)
+        Fact::Called(Call { status: Some(status), ..call })
     }
 }
 

@@ -106,7 +106,11 @@ fn the_server_does_not_notice_tls() {
 
 #[test]
 fn an_update_to_the_same_value_is_a_write() {
-    let read = Fact::Read { object: "Item".into(), result: "sold = 5".into() };
+    let read = Fact::Read {
+        object: "Item".into(),
+        result: "sold = 5".into(),
+        cells: vec![("sold".into(), "5".into())],
+    };
     let wrote = Fact::Wrote { object: "Item".into(), rows: 1 };
     assert_eq!(facts(&run(&lost_update(), 0x8208)), [Fact::TookSnapshot, read, wrote, Fact::Committed]);
 }

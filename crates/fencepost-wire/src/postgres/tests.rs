@@ -82,7 +82,11 @@ fn follows_a_prepared_statement_in_a_transaction() {
     let expected = [
         Fact::TookSnapshot,
         Fact::Granted { lock: "item".into(), is_row: true },
-        Fact::Read { object: "item".into(), result: "sold = 5".into() },
+        Fact::Read {
+            object: "item".into(),
+            result: "sold = 5".into(),
+            cells: vec![("sold".into(), "5".into())],
+        },
         Fact::Committed,
         Fact::Released { lock: "item".into() },
     ];
@@ -100,6 +104,26 @@ fn a_lock_that_is_not_available_is_refused() {
     let refused = |lock: &str| vec![Fact::Refused { lock: lock.into() }];
     let expected = [(1, refused("advisory lock 1")), (2, refused("item")), (3, vec![Fact::RolledBack])];
     assert_eq!(run(&turns.concat(), 999).answered, expected);
+}
+
+#[test]
+fn a_notification_goes_out_with_its_commit() {
+    let turns = [
+        query("begin", "CBEGIN\0|ZT"),
+        query("notify ship, '7'", "CNOTIFY\0|ZT"),
+        query("savepoint a", "CSAVEPOINT\0|ZT"),
+        query("notify undone", "CNOTIFY\0|ZT"),
+        query("rollback to a", "CROLLBACK\0|ZT"),
+        query("select pg_notify('mail', 'a'::text)", "CSELECT 1\0|ZT"),
+    ];
+    let ending =
+        |word: &str| facts(&run(&[turns.concat(), query(word, &format!("C{word}\0|ZI"))].concat(), 999));
+    let published = |channel: &str, message| Fact::Published { channel: channel.into(), message };
+    assert_eq!(
+        ending("COMMIT"),
+        [published("ship", 7.into()), published("mail", "a".into()), Fact::Committed]
+    );
+    assert_eq!(ending("ROLLBACK"), [Fact::RolledBack]);
 }
 
 #[test]

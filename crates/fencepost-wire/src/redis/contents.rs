@@ -152,7 +152,7 @@ impl Entry {
 }
 
 /// Compares two states of a key; `None` if they look the same.
-fn change(object: String, before: Option<&Entry>, after: Option<&Entry>) -> Option<Change> {
+fn change((name, database): &Key, before: Option<&Entry>, after: Option<&Entry>) -> Option<Change> {
     let removed: Vec<Row> = before.map(Entry::row).into_iter().collect();
     let mut added: Vec<Row> = after.map(Entry::row).into_iter().collect();
     if let (Some(before), Some(after)) = (before, after) {
@@ -165,7 +165,8 @@ fn change(object: String, before: Option<&Entry>, after: Option<&Entry>) -> Opti
     }
     // A permanent key that gets an expiry is a change of permanent data.
     let expires = before.iter().chain(&after).all(|entry| entry.deadline.is_some());
-    Some(Change { object, is_key: true, expires, added, removed, generated: Vec::new() })
+    let (object, database) = (text(name), database.to_string());
+    Some(Change { object, database, is_key: true, expires, added, removed, ..Change::default() })
 }
 
 /// Reads the answer to `INFO keyspace`.
@@ -371,6 +372,7 @@ impl Contents for RedisContents {
         let current = self.current(server)?;
         let emptied = self.emptied(server, &current)?.into_iter().map(|database| Change {
             object: format!("db{database}"),
+            database: database.to_string(),
             is_key: true,
             expires: self
                 .large
@@ -382,14 +384,10 @@ impl Contents for RedisContents {
         });
         let (mut changes, current): (Vec<_>, _) = (emptied.collect(), current.entries);
         let keys: BTreeSet<&Key> = self.saved.entries.keys().chain(current.keys()).collect();
-        let keys: Vec<&Key> = keys.into_iter().collect();
-        for namesakes in keys.chunk_by(|one, other| one.0 == other.0) {
-            for &key in namesakes {
-                let (before, after) = (self.saved.entries.get(key), current.get(key));
-                if before != after {
-                    let prefix = if namesakes.len() > 1 { format!("db{}/", key.1) } else { String::new() };
-                    changes.extend(change(prefix + &text(&key.0), before, after));
-                }
+        for key in keys {
+            let (before, after) = (self.saved.entries.get(key), current.get(key));
+            if before != after {
+                changes.extend(change(key, before, after));
             }
         }
         changes.sort_by(|one, other| one.object.cmp(&other.object));

@@ -1,6 +1,7 @@
 //! Finds the keys that a command names, and tells whether it reads or writes.
 
 use super::frame;
+use crate::Verb;
 
 /// Commands that touch no data.
 const WITHOUT_DATA: &str = "ACL ASKING AUTH BGREWRITEAOF BGSAVE CLIENT CLUSTER COMMAND CONFIG DEBUG DISCARD \
@@ -65,6 +66,19 @@ pub fn keys_of(words: &[Vec<u8>]) -> Vec<&[u8]> {
             streams.clone().take(streams.count() / 2).collect()
         }
         _ => from(1).take(1).collect(),
+    }
+}
+
+/// The verb of the command with this name in capitals.
+pub fn verb(name: &[u8]) -> Verb {
+    match name {
+        b"INCR" | b"INCRBY" | b"INCRBYFLOAT" | b"DECR" | b"DECRBY" | b"HINCRBY" | b"HINCRBYFLOAT"
+        | b"ZINCRBY" | b"LPUSH" | b"LPUSHX" | b"RPUSH" | b"RPUSHX" | b"XADD" | b"APPEND" => Verb::Add,
+        b"DEL" | b"UNLINK" => Verb::Remove,
+        b"FLUSHALL" | b"FLUSHDB" => Verb::Flush,
+        b"EXPIRE" | b"EXPIREAT" | b"PEXPIRE" | b"PEXPIREAT" => Verb::Expire,
+        b"SUBSCRIBE" | b"PSUBSCRIBE" | b"SSUBSCRIBE" => Verb::Listen,
+        _ => Verb::Other,
     }
 }
 

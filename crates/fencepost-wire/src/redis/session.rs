@@ -2,12 +2,13 @@
 
 use super::frame::{self, Scanner};
 use super::statement::{self, lossy};
+use crate::text::content;
 use crate::{Fact, Failure, Handling, Output, Request, Session, Statement};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 const INJECTED_ERROR: &[u8] = b"-READONLY You can't write against a read only replica.\r\n";
 
-/// A connection to Redis in RESP2 or RESP3. It reports only errors and aborted transactions as facts.
+/// A connection to Redis in RESP2 or RESP3. Its facts are errors, aborted transactions and published messages.
 #[derive(Debug, Default)]
 pub struct RedisSession {
     commands: Vec<u8>,
@@ -16,6 +17,8 @@ pub struct RedisSession {
     queued: Option<Vec<Statement>>,
     /// The first key that `WATCH` has named for the next transaction.
     watched: Option<String>,
+    /// The messages that the next statement publishes if it succeeds.
+    published: Vec<Fact>,
     /// The subscriptions, by the command that makes them.
     channels: BTreeMap<Vec<u8>, BTreeSet<Vec<u8>>>,
     /// Whether `CLIENT REPLY OFF` is in force.
@@ -40,7 +43,7 @@ enum Awaited {
     /// The given number of confirmations of a change of subscriptions.
     Confirmations(usize),
     /// The reply to a statement. For `EXEC`, `watched` is the key to blame if the transaction is aborted.
-    Result { id: usize, watched: Option<String> },
+    Result { id: usize, watched: Option<String>, published: Vec<Fact> },
     /// The reply to the `DISCARD` that replaced an `EXEC`. The program gets an error instead.
     Discarded(usize),
     /// An error for a command that the server never saw.
@@ -93,12 +96,19 @@ impl RedisSession {
         let awaited = if self.is_reply(message) { self.awaited.pop_front() } else { None };
         match awaited {
             Some(Awaited::Discarded(id)) if passed == 0 => return inject(id, output),
-            Some(Awaited::Result { id, watched }) => {
+            Some(Awaited::Result { id, watched, published }) => {
                 let is_null = message == b"*-1\r\n" || message == b"_\r\n";
-                let unmatched = watched.filter(|_| is_null).map(|object| Fact::Unmatched { object });
-                output
-                    .answered
-                    .push((id, unmatched.or_else(|| failure(message, None)).into_iter().collect()));
+                let facts = match watched.filter(|_| is_null) {
+                    Some(object) => {
+                        let (code, message) = ("WATCH".to_owned(), "a watched key has changed".to_owned());
+                        vec![
+                            Fact::Unmatched { object },
+                            Fact::Failed { kind: Failure::Conflict, code, message },
+                        ]
+                    }
+                    None => failure(message, None).map_or(published, |failure| vec![failure]),
+                };
+                output.answered.push((id, facts));
             }
             Some(Awaited::Plain) if message == b"+RESET\r\n" => self.is_subscribed = [false; 2],
             _ => {}
@@ -153,6 +163,11 @@ impl Session for RedisSession {
         let fails = handling == Handling::Fail && request.statement.is_some();
         let mut output =
             Output { to_server: as_default_user(&words).unwrap_or(request.bytes), ..Output::default() };
+        if let (b"PUBLISH" | b"SPUBLISH", [_, channel, message]) = (name.as_slice(), &words[..]) {
+            self.published.push(Fact::Published { channel: lossy(channel), message: content(message) });
+        }
+        let is_over = request.statement.is_some() || name == b"DISCARD" || name == b"RESET";
+        let published = if is_over { std::mem::take(&mut self.published) } else { Vec::new() };
         let awaited = match (name.as_slice(), request.statement) {
             (b"EXEC", _) if fails => {
                 (output.to_server, self.watched) = (frame::command(&[b"DISCARD"]), None);
@@ -163,13 +178,13 @@ impl Session for RedisSession {
                 Awaited::Injected(id)
             }
             (b"EXEC", Some(_)) => {
-                Awaited::Result { id, watched: Some(self.watched.take().unwrap_or_default()) }
+                Awaited::Result { id, watched: Some(self.watched.take().unwrap_or_default()), published }
             }
             (_, Some(statement)) => {
                 if name == b"WATCH" && self.watched.is_none() {
                     self.watched = statement.objects.into_iter().next();
                 }
-                Awaited::Result { id, watched: None }
+                Awaited::Result { id, watched: None, published }
             }
             (b"UNWATCH" | b"DISCARD" | b"RESET", None) => {
                 self.watched = None;
@@ -185,8 +200,8 @@ impl Session for RedisSession {
             self.awaited.push_back(awaited);
         } else if fails {
             output.answered.push((id, injected_facts()));
-        } else if matches!(awaited, Awaited::Result { .. }) {
-            output.answered.push((id, Vec::new()));
+        } else if let Awaited::Result { published, .. } = awaited {
+            output.answered.push((id, published));
         }
         self.inject_due_errors(&mut output);
         output

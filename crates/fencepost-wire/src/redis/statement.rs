@@ -2,7 +2,7 @@
 
 use super::{frame, keys};
 use crate::text::{digest, one_line};
-use crate::{Statement, StatementKind, shape};
+use crate::{Statement, StatementKind, Verb, shape};
 use std::collections::BTreeSet;
 
 /// Describes one command; `None` if it touches no data.
@@ -25,6 +25,8 @@ pub fn of_command(words: &[Vec<u8>]) -> Option<Statement> {
         text: one_line(&format!("{title} {}", arguments.join(" "))),
         kind: if keys::is_read_only(words) { StatementKind::Read } else { StatementKind::Write },
         objects,
+        verb: keys::verb(&frame::name(words)),
+        ..Statement::default()
     })
 }
 
@@ -32,12 +34,14 @@ pub fn of_command(words: &[Vec<u8>]) -> Option<Statement> {
 pub fn of_transaction(queued: &[Statement]) -> Statement {
     let names = distinct(queued.iter().map(|statement| statement.name.clone()));
     let texts: Vec<_> = queued.iter().map(|statement| statement.text.as_str()).collect();
-    let writes = queued.iter().any(|statement| statement.kind == StatementKind::Write);
+    let writes = queued.iter().filter(|statement| statement.kind == StatementKind::Write);
     Statement {
         name: format!("EXEC [{}]", names.join("; ")),
         text: one_line(&format!("EXEC [{}]", texts.join("; "))),
-        kind: if writes { StatementKind::Write } else { StatementKind::Read },
+        kind: if writes.clone().next().is_some() { StatementKind::Write } else { StatementKind::Read },
         objects: distinct(queued.iter().flat_map(|statement| statement.objects.clone())),
+        verb: Verb::common(writes.map(|statement| statement.verb)),
+        ..Statement::default()
     }
 }
 

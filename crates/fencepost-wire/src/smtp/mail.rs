@@ -29,13 +29,12 @@ impl Mail {
             .find(|(name, _)| name.eq_ignore_ascii_case("subject"));
         let subject = subject.map_or("", |(_, subject)| subject.trim());
         let target = self.recipients.join(", ");
-        let statement = Statement {
-            name: format!("MAIL {host}"),
-            text: one_line(&format!("MAIL to {target}: {subject}")),
-            kind: StatementKind::Write,
-            objects: vec![host.to_owned()],
-        };
+        let line = one_line(&format!("MAIL to {target}: {subject}"));
+        let statement = Statement::plain(format!("MAIL {host}"), line, StatementKind::Write, host);
         let body = serde_json::json!({ "from": self.from, "subject": subject, "text": text.trim() });
-        (statement, Call { method: "MAIL".to_owned(), host: host.to_owned(), target, body, key: None })
+        (
+            statement,
+            Call { method: "MAIL".to_owned(), host: host.to_owned(), target, body, ..Call::default() },
+        )
     }
 }

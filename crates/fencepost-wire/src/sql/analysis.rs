@@ -4,7 +4,8 @@ use super::locks::{LockCall, LockVerb};
 use super::tables::{Access, add, scan, table_at};
 use super::text::{TEXT_LIMIT, name, shorten, with_values};
 use super::tokens::{Dialect, Token, after_brackets, at, is_in, statements, tokenize};
-use crate::{Statement, StatementKind};
+use super::writes::{assigned, notifications, verb};
+use crate::{Fact, Statement, StatementKind, Verb};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Action {
@@ -20,7 +21,8 @@ pub(crate) enum Action {
     Begin,
     Commit,
     Rollback,
-    RollbackToSavepoint,
+    Savepoint(String),
+    RollbackToSavepoint(String),
     SetAutocommit(bool),
     Use(String),
 }
@@ -44,6 +46,8 @@ pub(crate) struct Analysis {
     pub fits_transaction: bool,
     pub(super) name: String,
     pub(super) text: String,
+    pub(super) verb: Verb,
+    pub(super) assigned: Vec<(String, String)>,
     pub(super) access: Access,
     pub(super) isolation: Option<Isolation>,
 }
@@ -78,13 +82,18 @@ impl Analysis {
 /// Analyses each statement of a query. `values` are its parameters, written as SQL.
 pub(crate) fn analyse(sql: &str, dialect: Dialect, values: &[String]) -> Vec<Analysis> {
     let analyse_one = |tokens: &[Token]| {
-        let (action, access) = classify(tokens, dialect, values);
+        let (action, mut access) = classify(tokens, dialect, values);
+        if dialect == Dialect::Postgres && (action == Action::Rows || at(tokens, 0) == "notify") {
+            access.published = notifications(sql, tokens, values);
+        }
         Analysis {
             kind: kind(&action, &access),
             start: tokens[0].span.start,
             fits_transaction: fits_transaction(tokens, &action, dialect),
             name: name(tokens),
             text: with_values(sql, tokens, values),
+            verb: verb(tokens),
+            assigned: assigned(sql, tokens, values),
             isolation: isolation(tokens, dialect),
             action,
             access,
@@ -101,27 +110,41 @@ pub(crate) fn join<'a>(analyses: impl IntoIterator<Item = &'a Analysis>) -> Opti
     let kind = [Write, Lock, Commit, Rollback, Read].into_iter().find(occurs)?;
     let mut objects = Vec::new();
     for part in &parts {
-        let Access { writes, locked, reads, .. } = &part.access;
+        let Access { writes, locked, reads, published, .. } = &part.access;
+        let channels = published.iter().filter_map(|fact| match fact {
+            Fact::Published { channel, .. } => Some(channel),
+            _ => None,
+        });
         writes
             .iter()
             .chain(part.named_locks())
             .chain(locked)
             .chain(reads)
+            .chain(channels)
             .for_each(|it| add(&mut objects, it));
     }
     // The length of a batch depends on the data, so repeats do not count for the name.
     let mut names: Vec<_> = parts.iter().map(|part| part.name.as_str()).collect();
     names.dedup();
     let texts: Vec<_> = parts.iter().map(|part| part.text.as_str()).collect();
-    Some(Statement { name: names.join("; "), text: shorten(texts.join("; "), TEXT_LIMIT), kind, objects })
+    Some(Statement {
+        name: names.join("; "),
+        text: shorten(texts.join("; "), TEXT_LIMIT),
+        kind,
+        objects,
+        verb: Verb::common(parts.iter().filter(|part| part.kind == Some(kind)).map(|part| part.verb)),
+        assigned: parts.iter().flat_map(|part| part.assigned.clone()).collect(),
+    })
 }
 
 fn kind(action: &Action, access: &Access) -> Option<StatementKind> {
     match action {
         Action::Commit => Some(StatementKind::Commit),
-        Action::Rollback | Action::RollbackToSavepoint => Some(StatementKind::Rollback),
+        Action::Rollback | Action::RollbackToSavepoint(_) => Some(StatementKind::Rollback),
         Action::UnlockTables => Some(StatementKind::Lock),
-        _ if access.is_opaque || !access.writes.is_empty() => Some(StatementKind::Write),
+        _ if access.is_opaque || !access.writes.is_empty() || !access.published.is_empty() => {
+            Some(StatementKind::Write)
+        }
         _ if !access.calls.is_empty() || !access.locked.is_empty() => Some(StatementKind::Lock),
         _ => (!access.reads.is_empty()).then_some(StatementKind::Read),
     }
@@ -134,6 +157,7 @@ fn has(tokens: &[Token], words: &str) -> bool {
 fn classify(tokens: &[Token], dialect: Dialect, values: &[String]) -> (Action, Access) {
     let is_mysql = dialect == Dialect::Mysql;
     let plain = |action| (action, Access::default());
+    let last_name = || tokens.last().map(|token| token.name.clone()).unwrap_or_default();
     let opaque = Access { is_opaque: true, ..Access::default() };
     let reads = |table: &str| (Action::Rows, Access { reads: vec![table.into()], ..Access::default() });
     let scan_from = |words| {
@@ -148,7 +172,8 @@ fn classify(tokens: &[Token], dialect: Dialect, values: &[String]) -> (Action, A
         }
         ("begin", _) | ("start", "transaction") => plain(Action::Begin),
         ("commit" | "end", _) => plain(Action::Commit),
-        ("rollback", _) if has(tokens, "to") => plain(Action::RollbackToSavepoint),
+        ("rollback", _) if has(tokens, "to") => plain(Action::RollbackToSavepoint(last_name())),
+        ("savepoint", _) => plain(Action::Savepoint(last_name())),
         ("rollback" | "abort", _) => plain(Action::Rollback),
         (
             "create" | "alter" | "drop" | "truncate" | "rename" | "comment" | "refresh" | "grant" | "revoke",
@@ -170,7 +195,7 @@ fn classify(tokens: &[Token], dialect: Dialect, values: &[String]) -> (Action, A
         ("discard", "all") => {
             (Action::Nothing, Access { calls: vec![LockCall::release_all()], ..Access::default() })
         }
-        ("use", _) => plain(Action::Use(tokens.get(1).map(|token| token.name.clone()).unwrap_or_default())),
+        ("use", _) => plain(Action::Use(last_name())),
         ("show", _) if is_mysql && has(tokens, "tables table") => reads("tables"),
         ("show", _) if is_mysql && has(tokens, "columns fields index indexes keys") => reads("columns"),
         ("describe" | "desc", _) => reads("columns"),
@@ -187,7 +212,7 @@ fn classify(tokens: &[Token], dialect: Dialect, values: &[String]) -> (Action, A
     }
 }
 
-const WITHOUT_DATA: &str = "set reset show savepoint release prepare deallocate discard listen unlisten notify \
+const WITHOUT_DATA: &str = "set reset show release prepare deallocate discard listen unlisten notify \
     fetch move close explain analyze vacuum checkpoint reindex cluster flush optimize check kill";
 
 /// Returns the names in the list that begins at `index`, such as `table if exists a, b`.

@@ -2,6 +2,7 @@
 
 use super::text::{after_cast, spell};
 use super::tokens::{Kind, Token, after_brackets, at};
+use super::writes::unquoted;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LockVerb {
@@ -61,10 +62,7 @@ fn key(tokens: &[Token], values: &[String]) -> String {
     while let Some(token) = tokens.get(index) {
         index = if token.syntax() == "::" { after_cast(tokens, index) } else { index + 1 };
         match token.kind {
-            Kind::Parameter(number) if number < values.len() => {
-                let text = values[number].strip_prefix('\'').and_then(|text| text.strip_suffix('\''));
-                parts.push(text.map_or(values[number].clone(), |text| text.replace("''", "'")));
-            }
+            Kind::Parameter(number) if number < values.len() => parts.push(unquoted(&values[number])),
             _ if token.syntax() == "::" => {}
             _ => parts.push(token.value.clone()),
         }

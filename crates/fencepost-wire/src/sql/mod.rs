@@ -7,6 +7,7 @@ mod tables;
 mod text;
 mod tokens;
 mod transaction;
+mod writes;
 
 pub(crate) use analysis::{Action, Analysis, analyse, join};
 pub(crate) use forecast::Forecast;

@@ -2,6 +2,7 @@
 
 use super::locks::LockCall;
 use super::tokens::{Dialect, Kind, Token, at, is_in};
+use crate::Fact;
 
 /// Keywords and types that a bracket can follow.
 const NOT_FUNCTIONS: &str = "all and any array as between bit by case cast char character columns conflict \
@@ -39,6 +40,8 @@ pub(super) struct Access {
     /// The tables that are locked, in whole or in part.
     pub locked: Vec<String>,
     pub calls: Vec<LockCall>,
+    /// The messages that go out when the transaction commits.
+    pub published: Vec<Fact>,
     /// Whether a write can have happened although the server counts no rows, as in a `WITH` clause.
     pub hides_count: bool,
     pub is_opaque: bool,

@@ -83,4 +83,4 @@ proptest! {
 }
 
 const WORDS: &str = "select from update with as values in copy lock drop create index on for set use declare begin \
-    end get_lock pg_advisory_lock ( ( ) ) [ , ; . :: ' \" ` \\ $ $1 $a$ ? /* */ -- - 1 e é İ";
+    end notify pg_notify = case get_lock pg_advisory_lock ( ( ) ) [ , ; . :: ' \" ` \\ $ $1 $a$ ? /* */ -- - 1 e é İ";

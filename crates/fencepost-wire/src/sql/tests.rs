@@ -1,6 +1,6 @@
 use super::{Dialect, analyse, join};
-use crate::Statement;
 use crate::StatementKind::{Lock, Read, Write};
+use crate::{Statement, Verb};
 
 fn statement(sql: &str, dialect: Dialect) -> Option<Statement> {
     join(&analyse(sql, dialect, &[]))
@@ -84,4 +84,39 @@ fn text_has_the_values_and_a_limit() {
     };
     assert_eq!(text("'x'".into()), "DELETE FROM t WHERE a='x'");
     assert_eq!(text("é".repeat(400)).chars().count(), 300);
+}
+
+#[test]
+fn finds_verbs_and_assigned_columns() {
+    let cases = [
+        ("insert into t select 1 from u for update on conflict do nothing", Verb::Add, ""),
+        (
+            "insert into t values (1) on conflict (a) do update set n = t.n + 1 where b",
+            Verb::Upsert,
+            "n: t.n + 1",
+        ),
+        (
+            "insert into t set a = 1 on duplicate key update n = f(1, 2), m = 3",
+            Verb::Upsert,
+            "n: f(1, 2); m: 3",
+        ),
+        (
+            "update t set t.a = case when b then 1 end, (c, d) = (1, 2) from u",
+            Verb::Update,
+            "a: case when b then 1 end; c: (1, 2); d: (1, 2)",
+        ),
+        ("with j as (select 1 from t for update) delete from t", Verb::Remove, ""),
+        ("with j as (update t set a = 'x') insert into u values (1)", Verb::Other, "a: 'x'"),
+    ];
+    for (sql, verb, assigned) in cases {
+        let found = statement(sql, Dialect::Postgres).unwrap();
+        let columns: Vec<_> = found.assigned.iter().map(|(name, value)| format!("{name}: {value}")).collect();
+        assert_eq!(
+            (found.verb, Verb::of_name(&found.name), &*columns.join("; ")),
+            (verb, verb, assigned),
+            "{sql}"
+        );
+    }
+    let names = ["RPUSH jobs", "EXEC [INCR a; EXPIRE a]", "EXEC [INCR a; DEL b]", "DELETE host/a"];
+    assert_eq!(names.map(Verb::of_name), [Verb::Add, Verb::Add, Verb::Other, Verb::Other]);
 }

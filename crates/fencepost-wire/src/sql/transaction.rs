@@ -3,6 +3,7 @@
 use super::locks::{LockCall, LockVerb};
 use super::tables::add;
 use super::text::shorten;
+use super::writes::cells;
 use super::{Action, Analysis, Dialect};
 use crate::{Fact, Failure, StatementKind};
 
@@ -50,6 +51,10 @@ pub(crate) struct Transaction {
     has_snapshot: bool,
     has_run: bool,
     has_written: bool,
+    /// The messages that go out with the commit.
+    published: Vec<Fact>,
+    /// The savepoints, each with the number of messages before it.
+    savepoints: Vec<(String, usize)>,
     locks: Vec<String>,
     /// The named locks that outlive the transaction, once for each time that they were taken.
     connection_locks: Vec<String>,
@@ -67,6 +72,8 @@ impl Transaction {
             has_snapshot: false,
             has_run: false,
             has_written: false,
+            published: Vec::new(),
+            savepoints: Vec::new(),
             locks: Vec::new(),
             connection_locks: Vec::new(),
             table_locks: Vec::new(),
@@ -89,7 +96,15 @@ impl Transaction {
         if is_mysql && matches!(action, Action::Begin | Action::LockTables | Action::UnlockTables) {
             release(&mut self.table_locks, facts);
         }
-        self.is_open |= *action == Action::Begin;
+        match action {
+            Action::Begin => self.is_open = true,
+            Action::Savepoint(name) => self.savepoints.push((name.clone(), self.published.len())),
+            Action::RollbackToSavepoint(name) => {
+                let savepoint = self.savepoints.iter().rfind(|(known, _)| known == name);
+                self.published.truncate(savepoint.map_or(usize::MAX, |(_, count)| *count));
+            }
+            _ => {}
+        }
         if analysis.kind.is_none()
             || analysis.ends_transaction()
             || analysis.kind == Some(StatementKind::Commit)
@@ -103,11 +118,17 @@ impl Transaction {
                 add(if outlives { &mut self.table_locks } else { &mut self.locks }, table);
                 facts.push(Fact::Granted { lock: table.clone(), is_row: true });
             }
+            // PostgreSQL delivers equal messages of one transaction once.
+            for message in &access.published {
+                if !self.published.contains(message) {
+                    self.published.push(message.clone());
+                }
+            }
         }
         access.calls.iter().for_each(|call| self.follow_call(call, outcome, facts));
         for object in access.reads.iter().filter(|_| access.writes.is_empty()).cloned() {
             let result = if *action == Action::DeclareCursor { "a cursor".into() } else { outcome.summary() };
-            facts.push(Fact::Read { object, result });
+            facts.push(Fact::Read { object, result, cells: cells(&outcome.first_row) });
         }
         // Without a row, only the server knows whether a `WITH` clause has written. A queue's poll looks like that.
         let is_unknown = access.hides_count && outcome.rows == 0 && !is_mysql && !self.is_open;
@@ -125,7 +146,9 @@ impl Transaction {
 
     fn start(&mut self, analysis: &Analysis, facts: &mut Vec<Fact>) {
         let takes_snapshot = match self.dialect {
-            Dialect::Postgres => !matches!(analysis.action, Action::LockTables | Action::RollbackToSavepoint),
+            Dialect::Postgres => {
+                !matches!(analysis.action, Action::LockTables | Action::RollbackToSavepoint(_))
+            }
             Dialect::Mysql => analysis.kind == Some(StatementKind::Read),
         };
         let snapshots = self.is_open && self.snapshots.unwrap_or(self.snapshots_by_default);
@@ -177,6 +200,8 @@ impl Transaction {
 
     /// Ends the transaction. Outside a transaction block, that is a fact only after a write or lock.
     pub fn end(&mut self, commits: bool, facts: &mut Vec<Fact>) {
+        facts.extend(self.published.drain(..).filter(|_| commits));
+        self.savepoints.clear();
         if self.is_open && self.has_run || self.has_written || !self.locks.is_empty() {
             facts.push(if commits { Fact::Committed } else { Fact::RolledBack });
         }

@@ -45,12 +45,12 @@ fn common_types(server: &mut dyn Transport, contents: &mut RedisContents) {
     send(server, r#"SET s "\xff"; HSET h a 3; LPOP l; SADD set c; ZREM z b; SELECT 3; SET new 1; SET h 1"#);
     let expected = json!({
         "s": [[{"value": "\\xff"}], [{"value": "a"}]],
-        "db0/h": [[{"a": "3", "b": "1"}], [{"a": "2", "b": "1"}]],
+        "h": [[{"a": "3", "b": "1"}], [{"a": "2", "b": "1"}]],
         "db3/h": [[{"value": "1"}], []],
         "l": [[{"value": ["a"]}], [{"value": ["b", "a"]}]],
         "set": [[{"value": ["a", "b", "c"]}], [{"value": ["a", "b"]}]],
         "z": [[{"value": [["a", "0.1"]]}], [{"value": [["a", "0.1"], ["b", "inf"]]}]],
-        "new": [[{"value": "1"}], []],
+        "db3/new": [[{"value": "1"}], []],
     });
     let digits = |text: String| text.replace("0.10000000000000001", "0.1");
     assert_eq!(digits(summary(&undo(contents, server)).to_string()), expected.to_string());

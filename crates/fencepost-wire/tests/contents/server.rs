@@ -109,7 +109,11 @@ impl Transport for Server {
 
 /// The changes as an object that maps each name to its added and its removed rows.
 pub fn summary(changes: &[Change]) -> Value {
-    changes.iter().map(|change| (change.object.clone(), json!([change.added, change.removed]))).collect()
+    let name = |change: &Change| match change.is_key && change.database != "0" {
+        true => format!("db{}/{}", change.database, change.object),
+        false => change.object.clone(),
+    };
+    changes.iter().map(|change| (name(change), json!([change.added, change.removed]))).collect()
 }
 
 /// Returns the changes, and checks that a restore removes them.

@@ -23,7 +23,17 @@ fn exec_stands_for_its_transaction() {
         (&*seen.statements[1].name, seen.statements[1].kind),
         ("EXEC [GET a:?; INCR b]", StatementKind::Write)
     );
-    assert_eq!(seen.answered[1], (1, vec![Fact::Unmatched { object: "w".into() }]));
+    assert_eq!(seen.answered[1].1[0], Fact::Unmatched { object: "w".into() });
+    assert!(matches!(seen.answered[1].1[1..], [Fact::Failed { kind: Failure::Conflict, .. }]));
+}
+
+#[test]
+fn a_message_is_published_unless_its_transaction_is_dropped() {
+    let program = "PUBLISH a 1\nMULTI\nPUBLISH b 2\nDISCARD\nMULTI\nPUBLISH c x\nEXEC\n";
+    let seen =
+        run(RedisSession::new, program, ":0\r\n+OK\r\n+QUEUED\r\n+OK\r\n+OK\r\n+QUEUED\r\n*1\r\n:0\r\n");
+    let published = |channel: &str, message| vec![Fact::Published { channel: channel.into(), message }];
+    assert_eq!(seen.answered, [(0, published("a", 1.into())), (1, published("c", "x".into()))]);
 }
 
 #[test]
