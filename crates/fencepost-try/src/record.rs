@@ -1,6 +1,6 @@
 //! The record of one run on a testbed. It is plain data, so a judge can be tested on a saved one.
 
-use crate::fault::InjectedFault;
+use crate::fault::{FaultMoment, InjectedFault};
 use crate::footprint::Touched;
 use crate::schedule::{Moment, Schedule};
 use fencepost_machine::host::ProgramExit;
@@ -28,6 +28,18 @@ pub struct RunRecord {
     pub library: Option<String>,
     #[serde(default)]
     pub touched: Touched,
+    /// The sends and answers with their numbers. Only a run with numbered places lists them.
+    #[serde(skip)]
+    pub places: Vec<NumberedPlace>,
+}
+
+/// A send of a copy, or an answer that has arrived for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NumberedPlace {
+    pub place: FaultMoment,
+    pub at: Instant,
+    pub connection: usize,
+    pub is_send: bool,
 }
 
 /// One piece of work: a request to a service, or a start of a program that ends.
@@ -204,6 +216,15 @@ impl RunRecord {
     pub fn steps(&self, attempt: usize) -> impl Iterator<Item = (usize, &Step)> {
         let own = self.events.iter().enumerate().filter(move |(_, event)| event.attempt == attempt);
         own.filter_map(|(index, event)| Some((index, event.step()?)))
+    }
+
+    /// The numbered place at which the step of this event was sent, or at which its answer arrived; `None` if there is
+    /// none.
+    pub fn place_of(&self, event: &RunEvent, is_send: bool) -> Option<&NumberedPlace> {
+        let step = event.step()?;
+        let mut own =
+            self.places.iter().filter(|it| it.connection == step.connection && it.is_send == is_send);
+        if is_send { own.rfind(|it| it.at < step.sent) } else { own.find(|it| it.at > event.at) }
     }
 
     /// The facts of all attempts.

@@ -4,9 +4,12 @@ use crate::database::DatabaseRoute;
 use crate::output_lines::LinePatterns;
 use crate::seal::Seal;
 use crate::store::{Replication, ServerKind};
-use fencepost_machine::host::ProgramCommand;
+use fencepost_machine::host::{Host, ProgramCommand};
+use fencepost_machine::in_virtual_time;
+use fencepost_machine::real_time::RealTimeHost;
 use fencepost_model::Span;
 use fencepost_model::StopFlag;
+use std::io;
 
 /// The default limit on the virtual time of a fault-free run.
 pub const USUAL_LIMIT: Span = Span::from_secs(300);
@@ -28,6 +31,8 @@ pub struct Setup {
     pub lock_servers: Vec<usize>,
     /// The virtual time after which the programs are killed.
     pub limit: Span,
+    /// Whether the programs run in real time, and are not traced.
+    pub is_real_time: bool,
     /// The user's own databases, which programs write to.
     pub databases: Vec<DatabaseRoute>,
     /// The shell commands that start further stores of the user.
@@ -57,6 +62,7 @@ impl Setup {
             replication: None,
             lock_servers: vec![0],
             limit: USUAL_LIMIT,
+            is_real_time: false,
             databases: Vec::new(),
             stores: Vec::new(),
             before: None,
@@ -67,6 +73,24 @@ impl Setup {
             ignored_files: Vec::new(),
             stop: StopFlag::new(),
         }
+    }
+
+    /// Creates the host of a testbed.
+    pub fn host(&self) -> io::Result<Box<dyn Host>> {
+        match self.is_real_time {
+            true => Ok(Box::new(RealTimeHost::new(self.stop.clone(), self.servers[0].1))),
+            false => in_virtual_time(),
+        }
+    }
+
+    /// Whether one of fencepost's servers has data that it cannot read.
+    pub fn has_opaque_server(&self) -> bool {
+        self.servers.iter().any(|(kind, _)| kind.is_opaque())
+    }
+
+    /// Whether time or data cannot be restored. Each run then gets new servers, and `--before` runs again.
+    pub fn is_single_use(&self) -> bool {
+        self.is_real_time || self.has_opaque_server() || !self.stores.is_empty() || !self.databases.is_empty()
     }
 
     /// All ports to which programs may connect, starting with the first Redis server's.

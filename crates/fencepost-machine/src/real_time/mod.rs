@@ -101,14 +101,15 @@ impl Clock {
 }
 
 impl RealTimeHost {
-    /// Creates a host whose run fails with [`io::ErrorKind::Interrupted`] once `stop` is raised.
-    pub fn new(stop: StopFlag) -> RealTimeHost {
+    /// Creates a host whose run fails with [`io::ErrorKind::Interrupted`] once `stop` is raised. Programs expect
+    /// their store on `port`.
+    pub fn new(stop: StopFlag, port: u16) -> RealTimeHost {
         RealTimeHost {
             clock: Clock::start(),
             now: Instant::START,
             programs: Vec::new(),
             store_port: None,
-            port: 0,
+            port,
             files: Files::Real,
             stop,
         }
@@ -252,6 +253,11 @@ impl Host for RealTimeHost {
         Ok(StartedProgram { program: ProgramId(self.programs.len() - 1), output, errors })
     }
 
+    /// Starts a program whose connections to the store are intercepted. Its other connections are not seen.
+    fn start_open(&mut self, command: &ProgramCommand, _: usize) -> io::Result<StartedProgram> {
+        self.start(command, &[self.port])
+    }
+
     fn set_files(&mut self, files: Files) {
         self.files = files;
     }
@@ -284,6 +290,23 @@ impl Host for RealTimeHost {
 
     fn kill(&mut self, program: ProgramId) {
         self.programs[program.0].signal(Signal::SIGKILL);
+    }
+
+    fn terminate(&mut self, program: ProgramId) {
+        let program = &mut self.programs[program.0];
+        program.reap();
+        if program.ended.is_none() {
+            // Ignore errors: the process may have exited just now.
+            let _ = kill(Pid::from_raw(program.root.id() as i32), Signal::SIGTERM);
+        }
+    }
+
+    fn forget(&mut self, program: ProgramId) -> io::Result<()> {
+        let program = &mut self.programs[program.0];
+        program.signal(Signal::SIGKILL);
+        program.root.wait()?;
+        program.reap();
+        Ok(())
     }
 
     fn places(&mut self, program: ProgramId) -> &mut PlaceCounter {
@@ -362,6 +385,10 @@ impl Host for RealTimeHost {
 
     fn troubles(&self, program: ProgramId) -> Vec<UncontrolledAction> {
         self.programs[program.0].troubles.clone()
+    }
+
+    fn take_troubles(&mut self, program: ProgramId) -> Vec<UncontrolledAction> {
+        std::mem::take(&mut self.programs[program.0].troubles)
     }
 }
 

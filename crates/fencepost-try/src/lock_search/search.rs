@@ -74,7 +74,7 @@ const HEAD_START: Span = Span::from_millis(20);
 impl FaultSearch {
     fn host(&self) -> io::Result<Box<dyn Host>> {
         if self.real_time {
-            Ok(Box::new(RealTimeHost::new(self.setup.stop.clone())))
+            Ok(Box::new(RealTimeHost::new(self.setup.stop.clone(), self.setup.servers[0].1)))
         } else {
             in_virtual_time()
         }

@@ -22,6 +22,11 @@ pub enum ServerKind {
 }
 
 impl ServerKind {
+    /// Whether fencepost can neither read nor restore this server's data.
+    pub const fn is_opaque(self) -> bool {
+        matches!(self, ServerKind::Etcd | ServerKind::Zookeeper | ServerKind::Consul)
+    }
+
     pub const fn name(self) -> &'static str {
         match self {
             ServerKind::Redis => "Redis",

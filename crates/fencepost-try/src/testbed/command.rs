@@ -29,7 +29,7 @@ impl Testbed {
     /// Runs the user's `--before` command, and returns the data that it leaves.
     pub fn prepare(subject: Arc<Subject>, host: Box<dyn Host>) -> io::Result<PreparedData> {
         let source = subject.setup.seal.files.clone();
-        if subject.setup.before.is_none() || !subject.setup.stores.is_empty() {
+        if subject.setup.before.is_none() || subject.setup.is_single_use() {
             return Ok(PreparedData::with_files(source));
         }
         let (mut testbed, files) = (Testbed::new(subject, host), source.fresh()?);
@@ -64,7 +64,7 @@ impl Testbed {
         testbed.files = prepared.files.clone();
         testbed.host.set_files(testbed.files.fresh()?);
         testbed.load(prepared)?;
-        if testbed.has_stores() {
+        if testbed.subject.setup.is_single_use() {
             testbed.start_stores()?;
             testbed.run_before()?;
         }
@@ -85,7 +85,7 @@ impl Testbed {
             ));
         }
         (testbed.record.troubles, testbed.record.touched) = (troubles, touched);
-        testbed.is_spent = testbed.has_stores();
+        testbed.is_spent = testbed.subject.setup.is_single_use();
         Ok(testbed)
     }
 
@@ -119,7 +119,7 @@ impl Testbed {
         }
         self.step_all_clocks(-(self.skipped.0 as i64));
         self.skipped = Span::ZERO;
-        if !self.subject.is_service() && !self.has_stores() {
+        if !self.subject.is_service() && !self.subject.setup.is_single_use() {
             self.host.set_files(self.files.fresh()?);
         }
         self.start_mock()?;
@@ -176,6 +176,7 @@ impl Testbed {
             self.record.failed_check = self.run_command(&after, AFTER_MACHINE)?;
         }
         self.check_stores();
+        self.check_database();
         self.check_server_files();
         self.record.library = self.library.map(|library| library.preset.to_owned());
         if let Some(shared) = self.data_files.shared(&self.subject.setup) {

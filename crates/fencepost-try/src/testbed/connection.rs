@@ -1,10 +1,12 @@
 //! One connection of a program: its encryption, its protocol, and the requests that are under way.
 
 use super::Role;
+use crate::database::DatabaseSession;
 use crate::program_socket::ProgramSocket;
 use crate::record::Step;
 use crate::store::{RedisSession, StoreLink};
 use fencepost_machine::host::{Host, IncomingConnection};
+use fencepost_model::Instant;
 use fencepost_wire::postgres::scram::ScramLogin;
 use fencepost_wire::tls::{Authority, TlsConnection, is_handshake};
 use fencepost_wire::{Login, Protocol, Request, Session};
@@ -45,6 +47,10 @@ pub(super) struct Connection {
     /// Whether the latest statement was one that the service sends by itself.
     pub is_in_background: bool,
     pub redis: RedisSession,
+    /// Bytes of the program that the host does not let pass yet.
+    pub held_back: Vec<u8>,
+    /// The time at which TCP sends again what a silent network has lost.
+    pub retransmit_at: Instant,
 }
 
 /// The other end of a connection.
@@ -54,6 +60,8 @@ pub(super) enum Upstream {
     Server(usize, StoreLink),
     /// The user's mock or store, or a service that gets its request from a command.
     Program(TcpStream),
+    /// The user's own PostgreSQL.
+    Database(DatabaseSession),
 }
 
 pub(super) struct Queued {
@@ -91,6 +99,8 @@ impl Connection {
             has_written: false,
             is_in_background: false,
             redis: RedisSession::default(),
+            held_back: Vec::new(),
+            retransmit_at: Instant::START,
         }
     }
 
@@ -107,7 +117,8 @@ impl Connection {
 
     /// Whether the connection goes to a server or to a store of the user.
     pub fn is_to_server(&self) -> bool {
-        self.server().is_some() || self.speaks(&fencepost_wire::protocol::STORE)
+        matches!(self.upstream, Upstream::Server(..) | Upstream::Database(_))
+            || self.speaks(&fencepost_wire::protocol::STORE)
     }
 
     pub fn speaks(&self, protocol: &Protocol) -> bool {

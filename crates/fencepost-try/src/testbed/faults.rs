@@ -22,6 +22,9 @@ impl Testbed {
     /// Sets the condition on which the copy is held next; `None` to let it run.
     pub fn set_gate(&mut self, copy: usize, gate: Option<Gate>) {
         self.copies[copy].gate = gate;
+        if self.counts_places {
+            self.arm(copy);
+        }
     }
 
     pub fn is_held(&self, copy: usize) -> bool {
@@ -30,7 +33,8 @@ impl Testbed {
 
     /// Whether the copy is held at a statement that has not taken effect yet.
     fn is_statement_held(&self, copy: usize) -> bool {
-        let Some(Hold::Connection(id)) = self.copies[copy].hold else { return false };
+        let hold = self.copies[copy].hold;
+        let Some(Hold::Connection(id)) = hold else { return hold == Some(Hold::Thread) };
         self.connections
             .get(&id)
             .is_some_and(|it| it.holds_answer_to.is_none() || it.holds_commit_of.is_some())
@@ -39,6 +43,7 @@ impl Testbed {
     /// Stops the timers of a held copy until [`Testbed::resume`], so that none of its time-outs ends.
     pub fn freeze(&mut self, copy: usize) {
         self.copies[copy].paused_until = Instant::NEVER;
+        self.programs.get(&Role::Copy(copy)).into_iter().for_each(|program| self.host.pause(program.id));
     }
 
     /// Lets a held or paused copy go on.
@@ -51,12 +56,17 @@ impl Testbed {
         self.release(copy, Handling::Normal)
     }
 
-    fn release(&mut self, copy: usize, handling: Handling) -> io::Result<()> {
+    pub(super) fn release(&mut self, copy: usize, handling: Handling) -> io::Result<()> {
         let (now, state) = (self.now(), &mut self.copies[copy]);
         state.active_at = now;
         state.paused_until = state.paused_until.min(self.host.now() + WAKING);
-        match (state.hold.take(), self.programs.get(&Role::Copy(copy))) {
-            (Some(Hold::Connection(id)), _) => {
+        let hold = state.hold.take();
+        let is_stopped = hold == Some(Hold::Thread) || self.subject.setup.is_real_time;
+        if let Some(program) = self.programs.get(&Role::Copy(copy)).filter(|_| is_stopped) {
+            self.host.release(program.id)?;
+        }
+        match hold {
+            Some(Hold::Connection(id)) => {
                 // A second thread may have been held after the first, whose statement then still waits.
                 let waits = |(other, it): &(&usize, &Connection)| {
                     **other != id && it.role == Role::Copy(copy) && !it.waiting.is_empty()
@@ -66,7 +76,6 @@ impl Testbed {
                 earlier.into_iter().try_for_each(|other| self.forward_waiting(other))?;
                 self.resume_connection(id, handling)
             }
-            (Some(Hold::Thread), Some(program)) => self.host.release(program.id),
             _ => Ok(()),
         }
     }
@@ -103,7 +112,7 @@ impl Testbed {
         self.note(copy, Happening::Fault(fault));
         match fault {
             InjectedFault::SlowWork(_) => {}
-            InjectedFault::Pause(_) => self.copies[copy].paused_until = Instant::NEVER,
+            InjectedFault::Pause(_) => self.freeze(copy),
             InjectedFault::Kill => self.kill(copy)?,
             InjectedFault::Terminate => self.terminate(copy)?,
             InjectedFault::Error => self.release(copy, Handling::Fail)?,
@@ -115,28 +124,23 @@ impl Testbed {
             InjectedFault::Silence(_) => {
                 self.release(copy, Handling::Normal)?;
                 self.wait(LATENCY)?;
-                self.copies[copy].silent_until = Instant::NEVER;
+                self.silence(copy);
             }
             InjectedFault::Refuse(_) => {
                 self.disconnect(|connection| connection.is_to_server());
                 self.refuse(true)?;
             }
-            // To its clients, a server that keeps its data has only closed their connections.
-            InjectedFault::Restart { keeps_data: true } => self.disconnect(|it| it.is_to_server()),
-            InjectedFault::Restart { keeps_data: false } => {
-                if let Some(server) = self.first_redis() {
-                    self.disconnect(|connection| connection.server() == Some(server));
-                    self.servers[server].process.restart(&mut *self.host, false)?;
-                    self.servers[server].reconnect();
-                    self.changed_objects(server)?;
-                }
+            // To its clients, a database that keeps its data has only closed their connections.
+            InjectedFault::Restart { keeps_data: true } if !self.subject.setup.has_opaque_server() => {
+                self.disconnect(|it| it.is_to_server());
             }
+            InjectedFault::Restart { keeps_data } => self.restart_lock_server(keeps_data)?,
             InjectedFault::SetClock(nanos) => {
                 (0..self.copies.len())
                     .filter(|other| *other != copy)
                     .for_each(|other| self.set_clock(other, nanos));
             }
-            InjectedFault::SetStoreClock(nanos) => self.set_redis_clock(nanos),
+            InjectedFault::SetStoreClock(nanos) => self.set_server_clock(nanos),
             InjectedFault::Failover => {
                 if let Some(server) = self.first_redis() {
                     self.is_spent = true;
@@ -176,15 +180,25 @@ impl Testbed {
 
     /// Kills the primary of Redis, so that its replica takes over.
     pub fn fail_over(&mut self) -> io::Result<()> {
-        let Some(server) = self.first_redis() else { return Ok(()) };
         self.disconnect(|connection| connection.speaks(&REDIS) && connection.waiting.is_empty());
+        self.kill_primary()
+    }
+
+    pub(super) fn kill_primary(&mut self) -> io::Result<()> {
+        let Some(server) = self.first_redis() else { return Ok(()) };
         self.servers[server].process.fail_over(&mut *self.host)?;
         self.servers[server].reconnect();
         Ok(())
     }
 
+    /// Stops the copy's traffic with the lock's servers.
+    pub(super) fn silence(&mut self, copy: usize) {
+        (self.copies[copy].silent_until, self.silenced) = (Instant::NEVER, self.lock_servers());
+    }
+
     /// Refuses all new connections, or accepts them again.
     pub fn refuse(&mut self, refuse: bool) -> io::Result<()> {
+        self.is_refusing = refuse;
         self.programs.values().try_for_each(|program| self.host.refuse(program.id, refuse))
     }
 
@@ -192,24 +206,17 @@ impl Testbed {
         self.servers.iter().position(|server| server.kind == ServerKind::Redis)
     }
 
-    fn set_clock(&mut self, copy: usize, error: i64) {
+    pub(super) fn set_clock(&mut self, copy: usize, error: i64) {
         let step = error - std::mem::replace(&mut self.copies[copy].clock_error, error);
         if let Some(program) = self.programs.get(&Role::Copy(copy)) {
             self.host.step_clock(program.id, step);
         }
     }
 
-    fn set_redis_clock(&mut self, error: i64) {
-        let step = error - std::mem::replace(&mut self.redis_clock_error, error);
-        if let Some(server) = self.first_redis() {
-            self.servers[server].process.step_clock(&mut *self.host, step);
-        }
-    }
-
     /// Undoes the faults that would otherwise last into the next run.
     pub(super) fn end_faults(&mut self, copy: usize) -> io::Result<()> {
         self.set_clock(copy, 0);
-        self.set_redis_clock(0);
+        self.set_server_clock(0);
         self.copies[copy].gate = None;
         self.release(copy, Handling::Normal)
     }

@@ -35,6 +35,7 @@ impl Testbed {
         let is_quiet = self.copies.iter().all(|copy| self.now().since(copy.active_at) > IDLE_TICK);
         let tick = match (self.has_workers, is_awaited) {
             _ if due <= self.waking || self.subject.setup.replication.is_some() => return due,
+            _ if self.subject.setup.is_real_time || self.counts_places => return due,
             (true, true) => BLOCKED_TICK,
             (true, false) => IDLE_TICK,
             (false, false) if is_quiet && self.is_saved => IDLE_TICK,

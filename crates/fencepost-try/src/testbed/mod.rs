@@ -8,8 +8,11 @@ mod connection;
 mod faults;
 mod keys;
 mod leap;
+mod lock_servers;
 mod login;
 mod network;
+mod numbered;
+mod own_database;
 mod own_links;
 mod servers;
 mod spinning;
@@ -76,8 +79,16 @@ pub struct Testbed {
     is_spent: bool,
     /// Whether the start is over, and the data of the servers have been saved.
     is_saved: bool,
-    /// The distance of the first Redis server's wall clock from the true time, in nanoseconds.
-    redis_clock_error: i64,
+    /// A server whose wall clock is off, and its distance from the true time in nanoseconds.
+    server_clock_error: Option<(usize, i64)>,
+    /// The shapes of the keys that are known to be locks.
+    lock_keys: BTreeSet<String>,
+    /// The servers that a silent network hides; empty for all.
+    silenced: Vec<usize>,
+    /// Whether new connections are refused, also those of programs that start later.
+    is_refusing: bool,
+    /// Whether the run counts and lists its numbered places.
+    counts_places: bool,
     /// The lock library that was recognised by its scripts, which a program may send only once.
     library: Option<LockLibrary>,
     /// Gives each run of a job its files. Services keep theirs as long as they keep their memory.
@@ -114,6 +125,8 @@ pub enum Gate {
     NextStatement,
     NextWrite,
     NextAnswer,
+    /// The send or the arriving answer with this number, or else the next one.
+    Numbered(u64),
 }
 
 /// The thing that a held copy waits for.
@@ -123,6 +136,8 @@ enum Hold {
     Connection(usize),
     /// The thread that is about to send.
     Thread,
+    /// An answer on this connection that is about to arrive.
+    Reply(usize),
 }
 
 #[derive(Default)]
@@ -142,10 +157,14 @@ struct CopyState {
     printed_at: Option<Instant>,
     /// The copy's timers and messages wait until this time.
     paused_until: Instant,
-    /// The copy's traffic with Redis waits until this time.
+    /// The copy's traffic with the lock's servers waits until this time.
     silent_until: Instant,
     /// Whether all further writes of the attempt fail.
     is_cut_off: bool,
+    /// Whether the next statement fails.
+    fails_next: bool,
+    /// The number of places that a service had reached before the attempt.
+    earlier_places: u64,
     /// The distance of the copy's wall clock from the true time, in nanoseconds.
     clock_error: i64,
     starts: usize,
@@ -187,7 +206,11 @@ impl Testbed {
             variation: 0,
             is_spent: false,
             is_saved: false,
-            redis_clock_error: 0,
+            server_clock_error: None,
+            lock_keys: BTreeSet::new(),
+            silenced: Vec::new(),
+            is_refusing: false,
+            counts_places: false,
             library: None,
             files: FileSource::default(),
             data_files: DataFiles::default(),
@@ -268,6 +291,7 @@ impl Testbed {
 
     /// Lets time pass without running anything, by setting all wall clocks forward.
     pub fn skip(&mut self, time: Span) {
+        debug_assert!(!self.subject.setup.is_real_time, "real time cannot be skipped");
         self.step_all_clocks(time.0 as i64);
         self.skipped += time;
     }
@@ -282,8 +306,9 @@ impl Testbed {
         let messages = self.messages.iter().map(|(key, (connection, message))| {
             (key.0.max(self.blocked_until(*connection, message)), Source::Message(*key))
         });
+        let dozing = self.dozing.filter(|_| !self.subject.setup.is_real_time);
         let dozing_until =
-            |role| self.dozing.filter(|(_, awake)| Some(*awake) != role).map_or(Instant::START, |it| it.0);
+            |role| dozing.filter(|(_, awake)| Some(*awake) != role).map_or(Instant::START, |it| it.0);
         let servers = self.servers.iter().enumerate().filter_map(|(index, server)| {
             let due = server.process.next_deadline(&*self.host)?.max(dozing_until(None));
             Some((
@@ -301,6 +326,7 @@ impl Testbed {
 
     fn fire(&mut self, source: Source) -> io::Result<Woken> {
         match source {
+            Source::Message(key) if self.counts_places && self.hold_at_reply(key) => Ok(Woken::Servers),
             Source::Message(key) => {
                 let (connection, message) = self.messages.remove(&key).expect("the next event is queued");
                 self.deliver(connection, message)
@@ -324,8 +350,12 @@ impl Testbed {
                 can_continue |= self.collect_requests(role, id)?;
                 self.collect_output(role);
                 self.collect_answer(role);
+                if let Role::Copy(copy) = role {
+                    self.hold_at_send(copy);
+                }
             }
         }
+        self.collect_database_answers()?;
         Ok(self.collect_replies()? | can_continue)
     }
 
@@ -360,6 +390,7 @@ impl Testbed {
         let mut command = command.clone();
         command.environment.extend(self.subject.certificates.variables());
         let started = self.host.start_open(&command, machine)?;
+        self.host.refuse(started.program, self.is_refusing)?;
         let output = ProgramOutput::new(started.output, started.errors);
         self.programs
             .insert(role, Program { id: started.program, output, last_line: None, has_ended: false });

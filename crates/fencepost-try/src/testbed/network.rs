@@ -6,7 +6,7 @@ use crate::obstacle::usual_server;
 use crate::store::{Received, ServerKind, has_large_reply, read_available};
 use fencepost_machine::host::{Host, MAX_SHORT_SLEEPS, ProgramId, UncontrolledAction, Woken};
 use fencepost_model::{Instant, Span};
-use fencepost_wire::protocol::{self, HTTP, OPAQUE, REDIS, STORE};
+use fencepost_wire::protocol::{self, HTTP, OPAQUE, STORE};
 use fencepost_wire::{Output, Peer, Protocol, Session};
 use std::io::{self, Write};
 use std::net::TcpStream;
@@ -25,11 +25,13 @@ impl Testbed {
     pub(super) fn blocked_until(&self, connection: usize, message: &Message) -> Instant {
         let Some(connection) = self.connections.get(&connection) else { return Instant::START };
         let Some(copy) = self.copy_of(connection.role) else { return Instant::START };
-        let silent_until = if connection.speaks(&REDIS) { copy.silent_until } else { Instant::START };
-        if matches!(message, Message::Reply(_)) {
-            silent_until.max(copy.paused_until).max(copy.spinning.delayed_until)
-        } else {
-            silent_until
+        let silent_until =
+            if self.is_silenced(connection.server()) { copy.silent_until } else { Instant::START };
+        let silent_until = silent_until.max(connection.retransmit_at);
+        match message {
+            Message::Reply(_) if matches!(copy.hold, Some(Hold::Reply(_))) => Instant::NEVER,
+            Message::Reply(_) => silent_until.max(copy.paused_until).max(copy.spinning.delayed_until),
+            _ => silent_until,
         }
     }
 
@@ -52,7 +54,13 @@ impl Testbed {
             if role != Role::Command {
                 connection.socket.check_size()?;
             }
+            let bytes = [std::mem::take(&mut connection.held_back), bytes].concat();
+            if !bytes.is_empty() && !self.host.may_forward(program, std::slice::from_ref(&bytes)) {
+                connection.held_back = bytes;
+                continue;
+            }
             if !bytes.is_empty() {
+                self.count_place(id, true);
                 can_continue |= self.receive(id, &bytes)?;
             }
             if is_closed {
@@ -67,7 +75,7 @@ impl Testbed {
         match self.named_server(port) {
             _ if self.service_at(role, port).is_some() => Some(&OPAQUE),
             _ if self.store_at(port).is_some() => Some(&STORE),
-            Some(kind) => Some(protocol::named(kind.name()).unwrap_or(&OPAQUE)),
+            Some(kind) => Some(protocol::named(kind.name()).unwrap_or(&STORE)),
             None => protocol::usual_at(port),
         }
     }
@@ -139,6 +147,7 @@ impl Testbed {
                 stream.set_nonblocking(true)?;
                 Upstream::Program(stream)
             }
+            (None, _) if self.subject.setup.database_at(port).is_some() => self.connect_to_database(port)?,
             (None, Some(kind)) => {
                 let server = self.server_at(kind, port)?;
                 let Some(link) = self.servers[server].process.connect_at(&mut *self.host, port)? else {
@@ -163,6 +172,9 @@ impl Testbed {
 
     /// Lets a message arrive, and returns the programs that it may have woken.
     pub(super) fn deliver(&mut self, id: usize, message: Message) -> io::Result<Woken> {
+        if matches!(&message, Message::Reply(reply) if !reply.bytes.is_empty()) {
+            self.count_place(id, false);
+        }
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(Woken::Servers) };
         let (role, server) = (connection.role, connection.server());
         let queued = match message {
@@ -223,6 +235,7 @@ impl Testbed {
                 server.remember(*link, bytes);
                 server.process.send(&mut *self.host, *link, bytes)
             }
+            Upstream::Database(_) => self.query_database(id, bytes),
             Upstream::Program(stream) => write_to_program(stream, &mut *self.host, bytes),
         }
     }
@@ -268,7 +281,7 @@ impl Testbed {
         Ok(())
     }
 
-    fn answer(&mut self, id: usize, bytes: Option<Vec<u8>>, is_closed: bool) -> io::Result<()> {
+    pub(super) fn answer(&mut self, id: usize, bytes: Option<Vec<u8>>, is_closed: bool) -> io::Result<()> {
         if let Some(bytes) = bytes {
             let output = self.session(id).answer(&bytes);
             self.apply(id, output)?;
@@ -287,7 +300,7 @@ impl Testbed {
         match connection.upstream {
             Upstream::Server(server, link) => self.servers[server].process.close(link),
             Upstream::Program(stream) => drop(stream.shutdown(std::net::Shutdown::Both)),
-            Upstream::None => {}
+            Upstream::None | Upstream::Database(_) => {}
         }
         for copy in &mut self.copies {
             copy.hold.take_if(|hold| *hold == Hold::Connection(id));

@@ -19,7 +19,7 @@ pub(super) struct Server {
     pub process: Box<dyn TestServer>,
     pub keys: KeyWatch,
     /// `None` if fencepost cannot read this server's data.
-    contents: Option<Box<dyn Contents>>,
+    pub contents: Option<Box<dyn Contents>>,
     /// The version of each table after the latest write; `None` as long as nothing has needed them.
     versions: Option<BTreeMap<String, String>>,
     /// Whether an answer has left it open what a statement changed.
@@ -97,7 +97,7 @@ impl Testbed {
             self.changed_objects(server)?;
         } else if kind == ServerKind::Redis
             && self.programs.contains_key(&Role::Command)
-            && !self.has_stores()
+            && !self.subject.setup.is_single_use()
         {
             self.servers[server].commands = Some(Vec::new());
         }
@@ -237,7 +237,7 @@ impl Testbed {
         // These servers take seconds to start, which would be a pause in the middle of a run.
         let setup = self.subject.setup.clone();
         for (index, (kind, port)) in setup.servers.iter().enumerate() {
-            if *kind != ServerKind::Redis || index == 0 && setup.replication.is_some() {
+            if *kind != ServerKind::Redis || index == 0 && setup.replication.is_some() || setup.is_real_time {
                 self.server_at(*kind, *port)?;
             }
         }
@@ -257,7 +257,7 @@ impl Testbed {
     /// Brings the saved data back. Returns false if that is impossible.
     pub(super) fn restore(&mut self, shift: u32) -> io::Result<bool> {
         for server in 0..self.servers.len() {
-            if self.ask(server, |contents, transport| contents.restore(transport, shift))? != Some(true) {
+            if self.ask(server, |contents, transport| contents.restore(transport, shift))? == Some(false) {
                 return Ok(false);
             }
             self.servers[server].are_versions_old = true;
@@ -281,11 +281,9 @@ impl Testbed {
     pub(super) fn changes(&mut self) -> io::Result<Vec<Change>> {
         let mut all = Vec::new();
         for server in 0..self.servers.len() {
-            let kind = self.servers[server].kind;
-            match self.ask(server, |contents, transport| contents.changes(transport))? {
-                Some(changes) => all.extend(changes.into_iter().map(|change| Change { server, ..change })),
-                None => self.record.troubles.push(format!("the data in {} cannot be compared", kind.name())),
-            }
+            // A server whose data cannot be read is judged by its messages, like a store of the user.
+            let changes = self.ask(server, |contents, transport| contents.changes(transport))?;
+            all.extend(changes.into_iter().flatten().map(|change| Change { server, ..change }));
             for missing in self.servers[server].process.missing_features() {
                 self.report(
                     Role::Copy(0),
@@ -327,10 +325,13 @@ impl Testbed {
         let uses_model = self.subject.setup.uses_model;
         let ports: BTreeSet<u16> = self.store_listeners().into_iter().map(|(port, _)| port).collect();
         let stores = ports.into_iter().map(|port| format!("your store behind port {port}"));
+        let own =
+            self.subject.setup.databases.iter().map(|it| format!("your database behind port {}", it.port));
         self.servers
             .iter()
             .map(|server| server.kind.describe(server.port, uses_model))
             .chain(stores)
+            .chain(own)
             .collect()
     }
 }

@@ -70,7 +70,9 @@ impl Testbed {
                 Some(Moment::Inside) if step.can_hold_commit => {
                     self.forward(id, queued, Handling::HoldCommit, moment)?
                 }
-                _ if state.is_cut_off && is_write => self.forward(id, queued, Handling::Fail, None)?,
+                _ if std::mem::take(&mut state.fails_next) || state.is_cut_off && is_write => {
+                    self.forward(id, queued, Handling::Fail, None)?
+                }
                 _ => self.forward(id, queued, Handling::Normal, moment)?,
             }
         }
@@ -214,6 +216,7 @@ impl Gate {
             Gate::NextStatement => Some(Moment::Before),
             Gate::NextWrite => is_write.then_some(Moment::Before),
             Gate::NextAnswer => Some(Moment::After),
+            Gate::Numbered(_) => None,
         }
     }
 }

@@ -17,8 +17,9 @@ const FIRST_MACHINE: usize = 100;
 const SETTLING: Span = Span::from_millis(500);
 
 impl Testbed {
+    /// Whether a lock may be in a server whose data cannot be read.
     pub fn has_stores(&self) -> bool {
-        !self.subject.setup.stores.is_empty()
+        !self.subject.setup.stores.is_empty() || self.subject.setup.has_opaque_server()
     }
 
     /// Starts each store with an empty folder as its `TMPDIR`, and waits until it listens.

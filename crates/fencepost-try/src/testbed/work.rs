@@ -128,6 +128,7 @@ impl Testbed {
                 self.copies[copy].request = Some(OpenRequest::default());
             }
         }
+        self.copies[copy].earlier_places = self.host.places(self.programs[&Role::Copy(copy)].id).reached;
         Ok(())
     }
 
