@@ -2,9 +2,10 @@
 
 use crate::Login;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::io;
+use std::sync::Arc;
 
 /// Private connections to one server.
 pub trait Transport {
@@ -24,6 +25,9 @@ pub trait Transport {
 
 /// The columns of a row, by name.
 pub type Row = BTreeMap<String, serde_json::Value>;
+
+/// The names of the SQL functions that may read or write tables, in lower case and without a schema.
+pub type Functions = Arc<BTreeSet<String>>;
 
 /// The difference between a table or a key and its saved state. An update removes one row and adds one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,6 +65,12 @@ pub trait Contents: Debug {
         _is_restricted: bool,
     ) -> io::Result<()> {
         Ok(())
+    }
+
+    /// Asks the catalogue for the functions of the user, and for those of the server that write. `database` is empty if it
+    /// is not known.
+    fn functions(&mut self, _server: &mut dyn Transport, _database: &str) -> io::Result<Functions> {
+        Ok(Functions::default())
     }
 
     /// Remembers the data as they are now.

@@ -18,6 +18,16 @@ pub struct Statement {
     /// The columns that an `UPDATE` or an upsert sets, each with its value or expression.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub assigned: Vec<(String, String)>,
+    /// Whether the statement changes the schema of an SQL database.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub defines: bool,
+    /// Whether the answer may not show all that an SQL statement writes, as with a stored function or a `WITH` clause.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hides_writes: bool,
+    /// Whether the statement came in one message with the one before it. Other connections can get between the two,
+    /// but a pause or the death of the program cannot.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub continues: bool,
 }
 
 impl Statement {

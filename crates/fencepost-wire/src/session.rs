@@ -1,6 +1,6 @@
 //! Follows one connection between a program and a server.
 
-use crate::{Fact, Statement};
+use crate::{Fact, Functions, Statement};
 use std::fmt::Debug;
 
 /// The state of one connection. The caller moves the bytes, and decides when each request goes on.
@@ -16,6 +16,15 @@ pub trait Session: Debug {
     /// answer. Only they go to [`Session::receive`].
     fn plain_length(&self, bytes: &[u8]) -> usize {
         bytes.len()
+    }
+
+    /// Takes the result of [`Contents::functions`](crate::Contents::functions). Calls of these count as writes from now on.
+    fn set_functions(&mut self, _functions: Functions) {}
+
+    /// Returns whether the next request is part of a message whose earlier statements still run. If it is forwarded
+    /// now, the session keeps it until then.
+    fn is_busy(&self) -> bool {
+        false
     }
 
     /// Takes bytes from the program, and returns the requests that are complete now.
@@ -49,6 +58,11 @@ pub struct Request {
     pub login: Option<Login>,
     /// Whether the statement writes outside a transaction, and can get [`Handling::HoldCommit`].
     pub can_hold_commit: bool,
+}
+
+/// Marks the statements of a message, except for the first.
+pub(crate) fn mark_continued<'a>(requests: impl Iterator<Item = &'a mut Request>) {
+    requests.filter_map(|it| it.statement.as_mut()).skip(1).for_each(|statement| statement.continues = true);
 }
 
 /// The user and the database that a program names.

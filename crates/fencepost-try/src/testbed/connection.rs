@@ -42,6 +42,8 @@ pub(super) struct Connection {
     pub holds_commit_of: Option<usize>,
     /// Whether the open transaction may have changed other data than its answers show.
     pub is_uncertain: bool,
+    /// Whether the open transaction may have created a function.
+    pub may_have_defined: bool,
     /// Whether the open transaction is known to have written.
     pub has_written: bool,
     /// Whether the latest statement was one that the service sends by itself.
@@ -96,6 +98,7 @@ impl Connection {
             held_replies: Vec::new(),
             holds_commit_of: None,
             is_uncertain: false,
+            may_have_defined: false,
             has_written: false,
             is_in_background: false,
             redis: RedisSession::default(),

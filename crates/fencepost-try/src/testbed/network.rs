@@ -112,10 +112,11 @@ impl Testbed {
             self.continue_login(id, &plain);
             return Ok(is_answered || !self.connections.contains_key(&id));
         }
-        let requests =
-            connection.session.as_mut().filter(|_| !plain.is_empty()).map(|it| it.1.receive(&plain));
-        for request in requests.into_iter().flatten() {
-            self.transmit_request(id, request);
+        if connection.session.is_some() && !plain.is_empty() {
+            self.update_functions(id)?;
+            for request in self.session(id).receive(&plain) {
+                self.transmit_request(id, request);
+            }
         }
         Ok(is_answered)
     }
@@ -283,8 +284,12 @@ impl Testbed {
 
     pub(super) fn answer(&mut self, id: usize, bytes: Option<Vec<u8>>, is_closed: bool) -> io::Result<()> {
         if let Some(bytes) = bytes {
+            let was_busy = self.session(id).is_busy();
             let output = self.session(id).answer(&bytes);
             self.apply(id, output)?;
+            if was_busy {
+                self.forward_waiting(id)?;
+            }
         }
         if let Some(connection) = self.connections.get_mut(&id).filter(|_| is_closed) {
             connection.upstream = Upstream::None;

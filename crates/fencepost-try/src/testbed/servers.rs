@@ -8,7 +8,7 @@ use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, StoreLin
 use fencepost_machine::files::{FileSource, Files};
 use fencepost_machine::host::Footprint;
 use fencepost_model::{Instant, Span};
-use fencepost_wire::{Change, Contents, Fact, Statement, StatementKind, Transport, protocol};
+use fencepost_wire::{Change, Contents, Fact, Functions, Statement, StatementKind, Transport, protocol};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use tempfile::TempDir;
@@ -22,6 +22,8 @@ pub(super) struct Server {
     pub contents: Option<Box<dyn Contents>>,
     /// The version of each table after the latest write; `None` as long as nothing has needed them.
     versions: Option<BTreeMap<String, String>>,
+    /// The functions of each database, as far as they are known.
+    pub functions: BTreeMap<String, Functions>,
     /// Whether an answer has left it open what a statement changed.
     has_uncertain_writes: bool,
     /// Whether tables have been written since `versions` were read.
@@ -121,6 +123,7 @@ impl Testbed {
             keys: KeyWatch::default(),
             contents: protocol::named(kind.name()).and_then(|it| it.contents).map(|new| new()),
             versions: None,
+            functions: BTreeMap::new(),
             has_uncertain_writes: false,
             are_versions_old: false,
             unread: Received::new(),
@@ -143,6 +146,24 @@ impl Testbed {
         contents.as_mut().map(|contents| question(&mut **contents, &mut transport)).transpose()
     }
 
+    /// Tells the session of a copy which functions may write.
+    pub(super) fn update_functions(&mut self, id: usize) -> io::Result<()> {
+        let connection = self.connections.get(&id).filter(|it| matches!(it.role, Role::Copy(_)));
+        let Some((connection, server)) = connection.and_then(|it| Some((it, it.server()?))) else {
+            return Ok(());
+        };
+        let database = connection.login.as_ref().map_or(String::new(), |login| login.database.clone());
+        let functions = match self.servers[server].functions.get(&database) {
+            Some(known) => known.clone(),
+            None => self
+                .ask(server, |contents, transport| contents.functions(transport, &database))?
+                .unwrap_or_default(),
+        };
+        self.servers[server].functions.insert(database, functions.clone());
+        self.session(id).set_functions(functions);
+        Ok(())
+    }
+
     /// The tables that have changed since the last call.
     pub(super) fn changed_objects(&mut self, server: usize) -> io::Result<Vec<String>> {
         let now = self.ask(server, |contents, transport| contents.versions(transport))?.unwrap_or_default();
@@ -157,9 +178,9 @@ impl Testbed {
 
     /// Reads the versions before a step whose answer may hide its writes, so that it is not blamed for earlier ones.
     pub(super) fn prepare_to_clarify(&mut self, step: &Step) -> io::Result<()> {
-        let Statement { kind, name, .. } = &step.statement;
-        let may_hide = step.is_function_call() || *kind == StatementKind::Write && name.starts_with("with ");
-        let server = step.server.filter(|server| may_hide && self.servers[*server].are_versions_old);
+        let server = step
+            .server
+            .filter(|server| step.statement.hides_writes && self.servers[*server].are_versions_old);
         server.map_or(Ok(()), |server| self.changed_objects(server).map(drop))
     }
 
@@ -248,6 +269,7 @@ impl Testbed {
     pub(super) fn save(&mut self) -> io::Result<()> {
         self.is_saved = true;
         for server in 0..self.servers.len() {
+            self.servers[server].functions.clear();
             self.ask(server, |contents, transport| contents.save(transport))?;
             self.changed_objects(server)?;
         }

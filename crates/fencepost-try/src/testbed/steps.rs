@@ -45,7 +45,8 @@ impl Testbed {
             let role = connection.role;
             let is_held =
                 matches!(role, Role::Copy(copy) if self.copies[copy].hold == Some(Hold::Connection(id)));
-            if is_held || connection.holds_commit_of.is_some() {
+            let is_busy = connection.session.as_ref().is_some_and(|(_, session)| session.is_busy());
+            if is_held || is_busy || connection.holds_commit_of.is_some() {
                 break;
             }
             let Some(next) = connection.waiting.pop_front() else { break };
@@ -105,6 +106,10 @@ impl Testbed {
         }
         step.iter().try_for_each(|step| self.prepare_to_clarify(step))?;
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
+        // A function may create others. Asking again after each poll would be slow.
+        let is_new = step.as_ref().is_none_or(|step| step.count == 1) && !connection.is_in_background;
+        connection.may_have_defined |=
+            request.statement.as_ref().is_some_and(|it| it.defines || it.hides_writes && is_new);
         connection.unanswered.extend(step.map(|step| (number, step)));
         connection.holds_answer_to = connection.holds_answer_to.or(hold.map(|_| number));
         if connection.speaks(&REDIS) {
@@ -123,6 +128,12 @@ impl Testbed {
         is_commit_held: bool,
     ) -> io::Result<()> {
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
+        if let Some(server) =
+            connection.server().filter(|_| connection.may_have_defined && facts.contains(&Fact::Committed))
+        {
+            connection.may_have_defined = false;
+            self.servers[server].functions.clear();
+        }
         let (Role::Copy(copy), Some(mut step)) = (connection.role, connection.unanswered.remove(&number))
         else {
             return Ok(());

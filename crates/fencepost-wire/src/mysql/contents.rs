@@ -4,7 +4,7 @@ use super::catalog::{Catalog, Details, database_row};
 use super::client::identifier;
 use crate::rows::{Record, Rows, fields};
 use crate::saved_tables::{Difference, SavedTable, SavedTables, Survey, TableName};
-use crate::{Change, Contents, Login, Transport};
+use crate::{Change, Contents, Functions, Login, Transport};
 use std::collections::BTreeMap;
 use std::io;
 
@@ -147,6 +147,14 @@ impl Contents for MysqlContents {
             self.saved.schema.insert(database_row(&login.database));
         }
         Ok(())
+    }
+
+    fn functions(&mut self, server: &mut dyn Transport, _: &str) -> io::Result<Functions> {
+        let sql =
+            "SELECT LOWER(name) FROM mysql.proc WHERE type = 'FUNCTION'; SELECT LOWER(name) FROM mysql.func";
+        Ok(Functions::new(
+            self.catalog.client(server)?.query(server, sql)?.into_iter().flatten().flatten().collect(),
+        ))
     }
 
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {

@@ -4,6 +4,7 @@ use super::answers::Expected;
 use super::handshake::{SSL, TLS_REQUEST_LENGTH, as_root, limit_response, login};
 use super::packet::{FULL, Fields, HEADER, encode, frame, lossy, payload};
 use super::values::{binary, is_null};
+use crate::session::mark_continued;
 use crate::sql::{Action, Analysis, Dialect, Forecast, analyse, count_placeholders, join, literal};
 use crate::{Login, Request, StatementKind};
 use std::collections::{BTreeMap, VecDeque};
@@ -21,8 +22,12 @@ const EXECUTE: u8 = 0x17;
 const SEND_LONG_DATA: u8 = 0x18;
 const CLOSE: u8 = 0x19;
 pub(super) const RESET_STATEMENT: u8 = 0x1a;
+const SET_OPTION: u8 = 0x1b;
 const FETCH: u8 = 0x1c;
 const RESET_CONNECTION: u8 = 0x1f;
+
+/// The capability to send several statements in one query.
+const MULTI_STATEMENTS: u32 = 1 << 16;
 
 /// The id that stands for the statement that was prepared last.
 const LAST_PREPARED: u32 = u32::MAX;
@@ -47,6 +52,9 @@ pub(super) struct Command {
     pub execution: Option<Execution>,
     pub is_statement: bool,
     pub can_hold_commit: bool,
+    /// Whether the command is a statement of a query that has others before it, and after it.
+    pub continues: bool,
+    pub has_more: bool,
 }
 
 /// The parts of `COM_STMT_EXECUTE` that matter if an earlier one did not reach the server.
@@ -113,6 +121,12 @@ impl Requests {
         unread.extend_from_slice(bytes);
         let (mut requests, mut used) = (Vec::new(), 0);
         while let Some(packet) = frame(&unread[used..]) {
+            let parts = self.split(packet);
+            if !parts.is_empty() {
+                used += packet.len();
+                requests.extend(parts);
+                continue;
+            }
             let (mut request, mut command) =
                 (Request { bytes: packet.to_vec(), ..Request::default() }, Command::default());
             if self.capabilities.is_none() {
@@ -139,6 +153,26 @@ impl Requests {
         unread.drain(..used);
         self.unread = unread;
         requests
+    }
+
+    /// Makes a request of each statement of a query. Returns none if the packet has to stay whole.
+    fn split(&mut self, packet: &[u8]) -> Vec<(Request, Command)> {
+        let is_allowed = self.capabilities.is_some_and(|it| it & MULTI_STATEMENTS != 0) && !self.is_uploading;
+        let ([_, _, _, 0, QUERY, query @ ..], true) = (packet, is_allowed && packet.len() < FULL) else {
+            return Vec::new();
+        };
+        let (statements, mut parts) = (self.forecast.split(query), Vec::new());
+        for (index, (sql, _)) in statements.iter().enumerate() {
+            let (continues, has_more) = (index > 0, index + 1 < statements.len());
+            let mut command = Command { role: Role::Command, continues, has_more, ..Command::default() };
+            let bytes = encode(0, &[&[QUERY], sql.as_bytes()].concat());
+            let mut request =
+                Request { login: self.read(payload(&bytes), &mut command), bytes, ..Request::default() };
+            self.admit(&mut request, &mut command);
+            parts.push((request, command));
+        }
+        mark_continued(parts.iter_mut().map(|(request, _)| request));
+        parts
     }
 
     /// Reads the response to the server's greeting.
@@ -186,6 +220,12 @@ impl Requests {
             SEND_LONG_DATA => {
                 let prepared = self.prepared.get_mut(&(fields.int(4)? as u32))?;
                 prepared.long_data.entry(fields.int(2)? as usize).or_insert_with(|| literal(fields.0));
+            }
+            SET_OPTION => {
+                let is_on = fields.int(2)? == 0;
+                self.capabilities = self
+                    .capabilities
+                    .map(|it| if is_on { it | MULTI_STATEMENTS } else { it & !MULTI_STATEMENTS });
             }
             RESET_STATEMENT => self.prepared.get_mut(&(fields.int(4)? as u32))?.long_data.clear(),
             CLOSE => drop(self.prepared.remove(&(fields.int(4)? as u32))),

@@ -7,7 +7,7 @@ use super::packet::{FULL, HEADER, encode, frame, payload};
 use super::requests::{Command, PING, QUERY, RESET_STATEMENT, Requests, Role};
 use crate::sql::Action;
 use crate::tls::is_handshake;
-use crate::{Fact, Failure, Handling, Output, Request, Session, StatementKind};
+use crate::{Fact, Failure, Functions, Handling, Output, Request, Session, StatementKind};
 use std::collections::{BTreeSet, VecDeque};
 use std::mem::take;
 
@@ -21,8 +21,13 @@ pub struct MysqlSession {
     /// The capabilities in the rewritten greeting; `None` before the greeting.
     offered: Option<u32>,
     has_received: bool,
-    /// 1 during a login with TLS, because the server has not seen the packet that asked for it.
+    /// The number of packets of this exchange that the server does not know of: the request for TLS, or the answers to
+    /// earlier statements of a query.
     sequence_shift: u8,
+    /// The sequence number of the last packet for the program.
+    last_sequence: u8,
+    /// Whether the latest command has failed, so that the other statements of its query are not sent.
+    has_failed: bool,
     requests: Requests,
     effects: Effects,
     /// The requests that the caller has not forwarded yet.
@@ -75,6 +80,8 @@ impl MysqlSession {
             offered: None,
             has_received: false,
             sequence_shift: 0,
+            last_sequence: 0,
+            has_failed: false,
             requests: Requests::new(offers_tls),
             effects: Effects::new(),
             received: VecDeque::new(),
@@ -111,6 +118,12 @@ impl MysqlSession {
         while self.current.is_none()
             && let Some(mut pending) = self.deferred.pop_front()
         {
+            if pending.command.continues && self.has_failed {
+                output.answered.extend(pending.command.is_statement.then_some((pending.id, Vec::new())));
+                continue;
+            }
+            self.sequence_shift = if pending.command.continues { self.last_sequence } else { 0 };
+            pending.sequence = pending.sequence.wrapping_add(self.sequence_shift);
             match (pending.stage, &pending.command.execution) {
                 (Stage::Beginning, _) => self.send_hidden(QUERY, b"BEGIN", output),
                 (Stage::Failing, _) if pending.ends_transaction() => {
@@ -126,6 +139,10 @@ impl MysqlSession {
             }
             self.current = Some(pending).filter(|_| self.reader.expected != Expected::Nothing);
         }
+        if self.current.is_none() && self.received.is_empty() {
+            let Effects { transaction, autocommits } = &self.effects;
+            self.requests.forecast.correct(transaction.is_open, *autocommits, transaction.has_run());
+        }
     }
 
     fn follow(&mut self, packet: &[u8], output: &mut Output) {
@@ -137,8 +154,16 @@ impl MysqlSession {
         let Some(mut pending) = self.current.take_if(|pending| pending.stage != Stage::Held) else {
             return output.to_program.extend(&shown[passed..]);
         };
-        shown[3] = shown[3].wrapping_add(self.sequence_shift);
         let event = self.reader.follow(payload(packet));
+        if matches!(pending.stage, Stage::Normal | Stage::Running) {
+            for sequence in shown.iter_mut().skip(3).step_by(HEADER + FULL) {
+                *sequence = sequence.wrapping_add(self.sequence_shift);
+                self.last_sequence = *sequence;
+            }
+            if let Some(offset) = self.reader.status_offset.filter(|_| pending.command.has_more) {
+                shown[HEADER + offset] |= MORE_RESULTS as u8;
+            }
+        }
         match (pending.stage, event) {
             (Stage::Normal, event) => {
                 output.to_program.extend(&shown[passed..]);
@@ -191,7 +216,6 @@ impl MysqlSession {
 
     /// Takes the next step after a complete answer.
     fn advance(&mut self, mut pending: Pending, output: &mut Output) {
-        self.sequence_shift = 0;
         pending.stage = match (pending.stage, pending.has_failed) {
             (Stage::Beginning, false) => {
                 self.send(&mut pending, output);
@@ -227,11 +251,8 @@ impl MysqlSession {
         if pending.command.is_statement {
             output.answered.push((pending.id, pending.facts));
         }
+        (self.sequence_shift, self.has_failed) = (0, pending.has_failed || pending.stage == Stage::Failing);
         self.send_deferred(output);
-        if self.current.is_none() && self.received.is_empty() {
-            let Effects { transaction, autocommits } = &self.effects;
-            self.requests.forecast.correct(transaction.is_open, *autocommits, transaction.has_run());
-        }
     }
 }
 
@@ -243,6 +264,14 @@ impl Pending {
 }
 
 impl Session for MysqlSession {
+    fn set_functions(&mut self, functions: Functions) {
+        self.requests.forecast.functions = functions;
+    }
+
+    fn is_busy(&self) -> bool {
+        self.current.is_some() && self.received.front().is_some_and(|next| next.continues)
+    }
+
     fn receive(&mut self, bytes: &[u8]) -> Vec<Request> {
         self.has_received |= !bytes.is_empty();
         let (requests, commands): (_, Vec<_>) = self.requests.receive(bytes).into_iter().unzip();
@@ -293,7 +322,9 @@ impl Session for MysqlSession {
         }
         unread.drain(..used);
         let is_rewritten = self.offered.is_none() || self.sequence_shift != 0;
-        if !is_rewritten && self.current.as_ref().is_none_or(|pending| pending.stage == Stage::Normal) {
+        if !is_rewritten
+            && self.current.as_ref().is_none_or(|it| it.stage == Stage::Normal && !it.command.has_more)
+        {
             output.to_program.extend(&unread[self.passed..]);
             self.passed = unread.len();
         }

@@ -139,6 +139,21 @@ fn the_types_of_a_failed_execution_reach_the_server_later() {
 }
 
 #[test]
+fn the_statements_of_a_query_are_sent_one_by_one_until_one_fails() {
+    const ERROR: &[u8] = b"\xff\x26\x04#23000";
+    let turns =
+        [query("delete from a;delete from b;delete from c", &[IDLE]), vec![answer(&[ERROR])]].concat();
+    let output = run(&turns, 0x1_8208);
+    assert_eq!(output.to_server, [encode(0, b"\x03delete from a"), encode(0, b"\x03delete from b")].concat());
+    assert_eq!(output.to_program, [encode(1, b"\0\0\0\x0a\0\0\0"), encode(2, ERROR)].concat());
+    assert_eq!(output.answered.iter().map(|(_, facts)| facts.len()).collect::<Vec<_>>(), [1, 1, 0]);
+    assert_eq!(
+        run(&turns[..1], 0x8208).to_server,
+        encode(0, b"\x03delete from a;delete from b;delete from c")
+    );
+}
+
+#[test]
 fn a_held_answer_waits_for_its_commit() {
     let held = run(&held_write()[..3], 0x8208);
     assert!(held.is_commit_held && held.to_program.is_empty());

@@ -47,8 +47,20 @@ pub(super) enum Step {
     Ready,
 }
 
+/// The position of a statement in a Query that is sent in parts.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Part {
+    /// Whether this is the `BEGIN` or `COMMIT` that stands for the implicit transaction of the Query.
+    pub is_added: bool,
+    /// Whether it runs in that transaction, which an error ends.
+    pub is_implicit: bool,
+    pub is_last: bool,
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Batch {
+    /// `None` if the request is a whole message.
+    pub part: Option<Part>,
     pub bytes: Vec<u8>,
     pub steps: VecDeque<Step>,
     /// The text of a Query message; `None` for other requests.

@@ -8,7 +8,7 @@ use super::roles::{self, Roles};
 use super::settings;
 use crate::rows::{Record, Rows, fields};
 use crate::saved_tables::{Reader, SavedTables, Survey, Table};
-use crate::{Change, Contents, Login, Transport};
+use crate::{Change, Contents, Functions, Login, Transport};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -47,6 +47,16 @@ const STATE: &str = "
     UNION ALL SELECT 'snapshot', pg_current_snapshot()::text, NULL, NULL
     UNION ALL SELECT 'lock', mode, database::text, relation::text FROM pg_locks
         WHERE locktype = 'relation' AND mode <> 'SIReadLock' AND pid IS DISTINCT FROM pg_backend_pid()";
+
+/// Lists the functions that may touch tables. Those of the server and of extensions are believed when they declare that
+/// they do not; one that writes is never safe in parallel. The four exceptions touch only a counter or the session.
+const FUNCTIONS: &str = "
+    SELECT DISTINCT lower(proname) FROM pg_proc p WHERE prorettype <> 'trigger'::regtype AND CASE
+        WHEN oid < 16384 THEN provolatile = 'v' AND proparallel = 'u'
+            AND proname NOT IN ('nextval', 'currval', 'lastval', 'set_config')
+        WHEN EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype = 'e')
+            THEN provolatile <> 'i' AND proparallel <> 's'
+        ELSE true END";
 
 /// A trigger function that waits a millisecond for each row, during the first 20 ms of a statement. The catalog leaves
 /// out the triggers with this name.
@@ -250,6 +260,17 @@ impl Contents for PostgresContents {
         let Some(database) = self.cluster.databases.get(&login.database) else { return Ok(()) };
         let applies = self.roles.has_row_security(database.client, server, &login.database)?;
         self.roles.set_superuser(admin, server, &login.user, !applies)
+    }
+
+    fn functions(&mut self, server: &mut dyn Transport, database: &str) -> io::Result<Functions> {
+        let is_watched = database != "template1" || !self.sequences.is_empty();
+        if is_watched && !database.is_empty() && !self.cluster.databases.contains_key(database) {
+            self.cluster.survey(server, database == "template1")?;
+        }
+        let Some(database) = self.cluster.databases.get(database) else { return Ok(Functions::default()) };
+        Ok(Functions::new(
+            database.client.query(server, FUNCTIONS)?.into_iter().flatten().flatten().collect(),
+        ))
     }
 
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {

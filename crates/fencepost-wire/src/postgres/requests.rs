@@ -1,9 +1,10 @@
 //! Groups the messages of a program into requests.
 
-use super::batch::{Batch, Execution, Prepared, SharedPrepared, Step};
-use super::message::{Fields, Frame, frame};
+use super::batch::{Batch, Execution, Part, Prepared, SharedPrepared, Step};
+use super::message::{Fields, Frame, encode, frame};
 use super::values::render;
-use crate::sql::{Analysis, Dialect, Forecast, analyse, join};
+use crate::session::mark_continued;
+use crate::sql::{Action, Analysis, Dialect, Forecast, analyse, join};
 use crate::{Login, Request, StatementKind};
 use std::collections::BTreeMap;
 use std::mem::take;
@@ -70,11 +71,13 @@ impl Requests {
                 }
                 Frame::Complete(message) => {
                     used += message.len();
-                    requests.extend(if self.has_started {
-                        self.add(message)
-                    } else {
-                        Some(self.start(message))
-                    });
+                    if !self.has_started {
+                        requests.push(self.start(message));
+                        continue;
+                    }
+                    let parts = self.split(message);
+                    requests.extend(if parts.is_empty() { self.add(message) } else { None });
+                    requests.extend(parts);
                 }
             }
         }
@@ -109,6 +112,36 @@ impl Requests {
         }
         let (request, batch) = self.finish();
         (Request { login, ..request }, batch)
+    }
+
+    /// Makes a request of each statement of a Query. Returns none if the message has to stay whole.
+    fn split(&mut self, message: &[u8]) -> Vec<(Request, Batch)> {
+        let ([b'Q', _, _, _, _, query @ .., 0], true) = (message, self.is_between_requests()) else {
+            return Vec::new();
+        };
+        let (mut parts, mut is_implicit) = (Vec::new(), false);
+        let mut add = |this: &mut Self, sql: &str, is_added, is_implicit| {
+            let part = Some(Part { is_added, is_implicit, is_last: false });
+            let added = this.add(&encode(b'Q', &[sql.as_bytes(), b"\0"].concat()));
+            parts.extend(added.map(|(request, batch)| (request, Batch { part, ..batch })));
+        };
+        for (sql, action) in self.forecast.split(query) {
+            if matches!(action, Action::Begin | Action::Commit | Action::Rollback) {
+                is_implicit = false;
+            } else if !self.forecast.is_in_transaction() {
+                add(self, "BEGIN", true, false);
+                is_implicit = true;
+            }
+            add(self, sql, false, is_implicit);
+        }
+        if is_implicit {
+            add(self, "COMMIT", true, false);
+        }
+        if let Some((_, Batch { part: Some(part), .. })) = parts.last_mut() {
+            part.is_last = true;
+        }
+        mark_continued(parts.iter_mut().map(|(request, _)| request));
+        parts
     }
 
     /// Adds a message to the current request, and returns the request if it is complete now.

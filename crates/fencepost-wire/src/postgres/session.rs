@@ -1,11 +1,11 @@
 //! Follows one connection to PostgreSQL.
 
 use super::answers::{Delivery, Pending};
-use super::batch::{Batch, Step};
+use super::batch::{Batch, Part, Step};
 use super::message::{Frame, frame};
 use super::requests::Requests;
 use crate::sql::{Dialect, Transaction};
-use crate::{Handling, Output, Request, Session};
+use crate::{Functions, Handling, Output, Request, Session};
 use std::collections::VecDeque;
 use std::mem::take;
 
@@ -16,7 +16,7 @@ pub struct PostgresSession {
     transaction: Transaction,
     /// The requests that the caller has not forwarded yet.
     received: VecDeque<Batch>,
-    /// The forwarded requests that wait until a held commit is over.
+    /// The forwarded requests that wait until a held commit is over, or for their turn in a Query.
     deferred: VecDeque<Pending>,
     sent: VecDeque<Pending>,
     hold: Option<Hold>,
@@ -30,6 +30,8 @@ pub struct PostgresSession {
     is_skipping: bool,
     /// Whether the server has ignored a Sync during `COPY`, so that the program will send another one.
     repeats_sync: bool,
+    /// Whether a part of a Query has failed, so that its other parts are not sent.
+    skips_parts: bool,
     wanted_tls: bool,
 }
 
@@ -60,15 +62,28 @@ impl PostgresSession {
             is_lost: false,
             is_skipping: false,
             repeats_sync: false,
+            skips_parts: false,
             wanted_tls: false,
         }
     }
 
+    /// Whether this request has to wait for an answer, because the parts of a Query go to the server one at a time.
+    fn must_wait(&self, next: Option<&Batch>) -> bool {
+        self.sent.back().zip(next).is_some_and(|(last, next)| last.batch.part.or(next.part).is_some())
+    }
+
     fn send_deferred(&mut self, output: &mut Output) {
         while self.hold.is_none()
+            && !self.must_wait(self.deferred.front().map(|pending| &pending.batch))
             && let Some(mut pending) = self.deferred.pop_front()
         {
             let batch = &mut pending.batch;
+            if let Some(part) = batch.part.filter(|_| self.skips_parts) {
+                self.skips_parts = !part.is_last;
+                output.answered.extend(batch.is_statement.then_some((pending.id, Vec::new())));
+                self.correct_forecast();
+                continue;
+            }
             match pending.handling {
                 Handling::Fail if batch.is_statement && !self.is_lost => batch.inject_failure(),
                 Handling::HoldCommit if batch.can_hold_commit && !self.is_lost => {
@@ -117,6 +132,10 @@ impl PostgresSession {
                 pending.complete("", &mut self.transaction);
                 Delivery::Unchanged
             }
+            b'C' if pending.batch.part.is_some_and(|part| part.is_added) => {
+                pending.follow(message, &mut self.transaction);
+                Delivery::Dropped
+            }
             _ => pending.follow(message, &mut self.transaction),
         };
         if message[0] == b'G' && pending.batch.query.is_none() {
@@ -151,7 +170,7 @@ impl PostgresSession {
         if pending.handling == Handling::HoldCommit {
             if let Some(hold) = self.hold.as_mut().filter(|hold| !hold.is_ending && !is_idle) {
                 if has_failed {
-                    return self.end_hold(pending, "ROLLBACK", output);
+                    return self.end_transaction(pending, "ROLLBACK", output);
                 }
                 output.answered.push((pending.id, take(&mut pending.facts)));
                 output.is_commit_held = true;
@@ -160,7 +179,15 @@ impl PostgresSession {
             }
             output.to_program.extend(self.hold.take().unwrap_or_default().answer);
         }
-        output.to_program.extend_from_slice(unsent);
+        let part = pending.batch.part.unwrap_or(Part { is_last: true, ..Part::default() });
+        self.skips_parts |= has_failed && !part.is_last;
+        if has_failed && part.is_implicit && !is_idle {
+            pending.batch.part = Some(Part { is_last: true, ..Part::default() });
+            return self.end_transaction(pending, "ROLLBACK", output);
+        }
+        if has_failed || part.is_last {
+            output.to_program.extend_from_slice(unsent);
+        }
         if is_idle {
             self.transaction.end(!has_failed && !pending.has_failed, &mut pending.facts);
         }
@@ -169,13 +196,20 @@ impl PostgresSession {
             output.answered.push((pending.id, pending.facts));
         }
         self.send_deferred(output);
-        let is_quiet = self.sent.is_empty() && self.received.is_empty() && self.hold.is_none();
+        self.correct_forecast();
+    }
+
+    fn correct_forecast(&mut self) {
+        let is_quiet = self.sent.is_empty()
+            && self.received.is_empty()
+            && self.hold.is_none()
+            && self.deferred.is_empty();
         if is_quiet && self.requests.is_between_requests() {
-            self.requests.forecast.correct(!is_idle, true, self.transaction.has_run());
+            self.requests.forecast.correct(self.transaction.is_open, true, self.transaction.has_run());
         }
     }
 
-    fn end_hold(&mut self, mut pending: Pending, sql: &str, output: &mut Output) {
+    fn end_transaction(&mut self, mut pending: Pending, sql: &str, output: &mut Output) {
         let Batch { bytes, steps, .. } = Batch::hidden(sql);
         output.to_server.extend(bytes);
         pending.batch.steps = steps;
@@ -187,6 +221,14 @@ impl PostgresSession {
 }
 
 impl Session for PostgresSession {
+    fn set_functions(&mut self, functions: Functions) {
+        self.requests.forecast.functions = functions;
+    }
+
+    fn is_busy(&self) -> bool {
+        self.must_wait(self.received.front())
+    }
+
     fn receive(&mut self, bytes: &[u8]) -> Vec<Request> {
         self.wanted_tls &= bytes.is_empty();
         let (requests, batches): (_, Vec<_>) = self.requests.receive(bytes).into_iter().unzip();
@@ -226,7 +268,10 @@ impl Session for PostgresSession {
             }
         }
         unread.drain(..used);
-        if self.is_lost || self.sent.front().is_none_or(|pending| pending.handling == Handling::Normal) {
+        self.send_deferred(&mut output);
+        let is_plain =
+            |pending: &Pending| pending.handling == Handling::Normal && pending.batch.part.is_none();
+        if self.is_lost || self.sent.front().is_none_or(is_plain) {
             output.to_program.extend_from_slice(&unread[self.passed..]);
             if self.is_lost {
                 unread.clear();
@@ -240,7 +285,7 @@ impl Session for PostgresSession {
     fn commit_held(&mut self) -> Output {
         let mut output = Output::default();
         if let Some(pending) = self.hold.as_mut().and_then(|hold| hold.waiting.take()) {
-            self.end_hold(pending, "COMMIT", &mut output);
+            self.end_transaction(pending, "COMMIT", &mut output);
         }
         output
     }

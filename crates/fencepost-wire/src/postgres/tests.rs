@@ -62,8 +62,18 @@ fn failed_commit() -> Vec<Turn> {
     .concat()
 }
 
+fn two_writes(second: &str) -> Vec<Turn> {
+    query("delete from a; delete from b", &format!("CBEGIN\0|ZT|CDELETE 1\0|ZT|{second}"))
+}
+
 fn everything() -> Vec<Turn> {
-    [prepared_read(), held_write(&format!("{HIDDEN}|ZI")), failed_commit()].concat()
+    [
+        prepared_read(),
+        two_writes("CDELETE 0\0|ZT|CCOMMIT\0|ZI"),
+        held_write(&format!("{HIDDEN}|ZI")),
+        failed_commit(),
+    ]
+    .concat()
 }
 
 #[test]
@@ -124,6 +134,20 @@ fn a_notification_goes_out_with_its_commit() {
         [published("ship", 7.into()), published("mail", "a".into()), Fact::Committed]
     );
     assert_eq!(ending("ROLLBACK"), [Fact::RolledBack]);
+}
+
+#[test]
+fn the_statements_of_a_query_are_sent_one_by_one_in_a_transaction() {
+    let wrote = |object: &str| vec![Fact::Wrote { object: object.into(), rows: 1 }];
+    let output = run(&two_writes("CDELETE 1\0|ZT|CCOMMIT\0|ZI"), 1);
+    assert_eq!(output.to_server, messages("QBEGIN\0|Qdelete from a\0|Q delete from b\0|QCOMMIT\0"));
+    assert_eq!(output.to_program, messages("CDELETE 1\0|CDELETE 1\0|ZI"));
+    assert_eq!(output.answered, [(1, wrote("a")), (2, wrote("b")), (3, vec![Fact::Committed])]);
+
+    let failed = run(&two_writes(&format!("EC23503\0\0|ZE|{HIDDEN}|ZI")), 1);
+    assert_eq!(failed.to_program, messages("CDELETE 1\0|EC23503\0\0|ZI"));
+    assert!(matches!(facts(&failed)[1..], [Fact::Failed { .. }, Fact::RolledBack]));
+    assert!(!String::from_utf8_lossy(&failed.to_server).contains("COMMIT"));
 }
 
 #[test]

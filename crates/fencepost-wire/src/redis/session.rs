@@ -40,8 +40,8 @@ pub struct RedisSession {
 enum Awaited {
     /// The reply to a command that is no statement.
     Plain,
-    /// The given number of confirmations of a change of subscriptions.
-    Confirmations(usize),
+    /// The given number of confirmations of a change of subscriptions, and its id if it is a statement.
+    Confirmations(usize, Option<usize>),
     /// The reply to a statement. For `EXEC`, `watched` is the key to blame if the transaction is aborted.
     Result { id: usize, watched: Option<String>, published: Vec<Fact> },
     /// The reply to the `DISCARD` that replaced an `EXEC`. The program gets an error instead.
@@ -110,6 +110,9 @@ impl RedisSession {
                 };
                 output.answered.push((id, facts));
             }
+            Some(Awaited::Confirmations(_, Some(id))) => {
+                output.answered.push((id, failure(message, None).into_iter().collect()))
+            }
             Some(Awaited::Plain) if message == b"+RESET\r\n" => self.is_subscribed = [false; 2],
             _ => {}
         }
@@ -120,7 +123,7 @@ impl RedisSession {
     fn is_reply(&mut self, message: &[u8]) -> bool {
         let is_push = message.starts_with(b">");
         let may_be_event = self.is_subscribed.contains(&true)
-            || matches!(self.awaited.front(), Some(Awaited::Confirmations(_)));
+            || matches!(self.awaited.front(), Some(Awaited::Confirmations(..)));
         if !(is_push || may_be_event && message.starts_with(b"*")) {
             return true;
         }
@@ -131,7 +134,7 @@ impl RedisSession {
         }
         let is_shard = kind == b"SSUBSCRIBE" || kind == b"SUNSUBSCRIBE";
         self.is_subscribed[usize::from(is_shard)] = !is_push && !message.ends_with(b"\n:0\r\n");
-        let Some(Awaited::Confirmations(left)) = self.awaited.front_mut() else { return false };
+        let Some(Awaited::Confirmations(left, _)) = self.awaited.front_mut() else { return false };
         *left = left.saturating_sub(1);
         *left == 0
     }
@@ -177,6 +180,9 @@ impl Session for RedisSession {
                 output.to_server.clear();
                 Awaited::Injected(id)
             }
+            (_, statement) if name.ends_with(b"SUBSCRIBE") => {
+                Awaited::Confirmations(self.change_subscriptions(&name, &words[1..]), statement.map(|_| id))
+            }
             (b"EXEC", Some(_)) => {
                 Awaited::Result { id, watched: Some(self.watched.take().unwrap_or_default()), published }
             }
@@ -190,9 +196,6 @@ impl Session for RedisSession {
                 self.watched = None;
                 self.channels.retain(|_, _| name != b"RESET");
                 Awaited::Plain
-            }
-            _ if name.ends_with(b"SUBSCRIBE") => {
-                Awaited::Confirmations(self.change_subscriptions(&name, &words[1..]))
             }
             _ => Awaited::Plain,
         };

@@ -17,7 +17,11 @@ pub fn of_command(words: &[Vec<u8>]) -> Option<Statement> {
         ("FCALL" | "FCALL_RO", Some(function)) => (format!("{command} {}", lossy(function)), 3),
         _ => (command, 1),
     };
-    let objects = distinct(keys::keys_of(words).into_iter().map(lossy));
+    let verb = keys::verb(&frame::name(words));
+    let objects = match verb {
+        Verb::Listen => distinct(words[1..].iter().map(|channel| lossy(channel))),
+        _ => distinct(keys::keys_of(words).into_iter().map(lossy)),
+    };
     let shapes = distinct(objects.iter().map(|key| shape(key)));
     let arguments: Vec<_> = words.iter().skip(skipped).take(60).map(|word| readable(word)).collect();
     Some(Statement {
@@ -25,7 +29,7 @@ pub fn of_command(words: &[Vec<u8>]) -> Option<Statement> {
         text: one_line(&format!("{title} {}", arguments.join(" "))),
         kind: if keys::is_read_only(words) { StatementKind::Read } else { StatementKind::Write },
         objects,
-        verb: keys::verb(&frame::name(words)),
+        verb,
         ..Statement::default()
     })
 }

@@ -42,6 +42,10 @@ pub(crate) struct Analysis {
     pub kind: Option<StatementKind>,
     /// The offset of the statement in its query.
     pub start: usize,
+    /// The offset of the semicolon that ends it, or the length of the query.
+    pub(super) end: usize,
+    /// Whether it is certain where the statement ends, and the program sends no data for it.
+    pub(super) is_separable: bool,
     /// Whether the statement behaves the same after an added `BEGIN`.
     pub fits_transaction: bool,
     pub(super) name: String,
@@ -81,12 +85,16 @@ impl Analysis {
 
 /// Analyses each statement of a query. `values` are its parameters, written as SQL.
 pub(crate) fn analyse(sql: &str, dialect: Dialect, values: &[String]) -> Vec<Analysis> {
+    let all = tokenize(sql, dialect);
     let analyse_one = |tokens: &[Token]| {
         let (action, mut access) = classify(tokens, dialect, values);
         if dialect == Dialect::Postgres && (action == Action::Rows || at(tokens, 0) == "notify") {
             access.published = notifications(sql, tokens, values);
         }
+        let after = all.partition_point(|token| token.span.start < tokens[0].span.start) + tokens.len();
         Analysis {
+            end: all.get(after).map_or(sql.len(), |semicolon| semicolon.span.start),
+            is_separable: is_separable(tokens, &action, &access, dialect),
             kind: kind(&action, &access),
             start: tokens[0].span.start,
             fits_transaction: fits_transaction(tokens, &action, dialect),
@@ -99,7 +107,7 @@ pub(crate) fn analyse(sql: &str, dialect: Dialect, values: &[String]) -> Vec<Ana
             access,
         }
     };
-    statements(&tokenize(sql, dialect)).into_iter().map(analyse_one).collect()
+    statements(&all).into_iter().map(analyse_one).collect()
 }
 
 /// Joins the statements of one request; `None` if none of them touches data.
@@ -110,7 +118,7 @@ pub(crate) fn join<'a>(analyses: impl IntoIterator<Item = &'a Analysis>) -> Opti
     let kind = [Write, Lock, Commit, Rollback, Read].into_iter().find(occurs)?;
     let mut objects = Vec::new();
     for part in &parts {
-        let Access { writes, locked, reads, published, .. } = &part.access;
+        let Access { writes, locked, reads, published, channel, .. } = &part.access;
         let channels = published.iter().filter_map(|fact| match fact {
             Fact::Published { channel, .. } => Some(channel),
             _ => None,
@@ -121,6 +129,7 @@ pub(crate) fn join<'a>(analyses: impl IntoIterator<Item = &'a Analysis>) -> Opti
             .chain(locked)
             .chain(reads)
             .chain(channels)
+            .chain(channel)
             .for_each(|it| add(&mut objects, it));
     }
     // The length of a batch depends on the data, so repeats do not count for the name.
@@ -133,6 +142,9 @@ pub(crate) fn join<'a>(analyses: impl IntoIterator<Item = &'a Analysis>) -> Opti
         kind,
         objects,
         verb: Verb::common(parts.iter().filter(|part| part.kind == Some(kind)).map(|part| part.verb)),
+        defines: parts.iter().any(|part| part.action == Action::Define),
+        hides_writes: parts.iter().any(|part| part.access.is_opaque || part.access.hides_count),
+        continues: false,
         assigned: parts.iter().flat_map(|part| part.assigned.clone()).collect(),
     })
 }
@@ -146,7 +158,7 @@ fn kind(action: &Action, access: &Access) -> Option<StatementKind> {
             Some(StatementKind::Write)
         }
         _ if !access.calls.is_empty() || !access.locked.is_empty() => Some(StatementKind::Lock),
-        _ => (!access.reads.is_empty()).then_some(StatementKind::Read),
+        _ => (!access.reads.is_empty() || access.channel.is_some()).then_some(StatementKind::Read),
     }
 }
 
@@ -195,6 +207,7 @@ fn classify(tokens: &[Token], dialect: Dialect, values: &[String]) -> (Action, A
         ("discard", "all") => {
             (Action::Nothing, Access { calls: vec![LockCall::release_all()], ..Access::default() })
         }
+        ("listen", _) => (Action::Nothing, Access { channel: Some(last_name()), ..Access::default() }),
         ("use", _) => plain(Action::Use(last_name())),
         ("show", _) if is_mysql && has(tokens, "tables table") => reads("tables"),
         ("show", _) if is_mysql && has(tokens, "columns fields index indexes keys") => reads("columns"),
@@ -212,7 +225,7 @@ fn classify(tokens: &[Token], dialect: Dialect, values: &[String]) -> (Action, A
     }
 }
 
-const WITHOUT_DATA: &str = "set reset show release prepare deallocate discard listen unlisten notify \
+const WITHOUT_DATA: &str = "set reset show release prepare deallocate discard unlisten notify \
     fetch move close explain analyze vacuum checkpoint reindex cluster flush optimize check kill";
 
 /// Returns the names in the list that begins at `index`, such as `table if exists a, b`.
@@ -243,6 +256,17 @@ fn defined(tokens: &[Token]) -> Vec<String> {
     };
     let tables = start.map(|index| table_list(tokens, index + 1)).unwrap_or_default();
     if tables.is_empty() { vec!["schema".into()] } else { tables }
+}
+
+fn is_separable(tokens: &[Token], action: &Action, access: &Access, dialect: Dialect) -> bool {
+    match (action, at(tokens, 0)) {
+        (_, "copy") => false,
+        (Action::Define, _) => {
+            dialect == Dialect::Postgres || !has(tokens, "function procedure trigger event package")
+        }
+        (Action::Nothing, first) if access.is_opaque => is_in(first, "call do execute"),
+        _ => true,
+    }
 }
 
 fn fits_transaction(tokens: &[Token], action: &Action, dialect: Dialect) -> bool {

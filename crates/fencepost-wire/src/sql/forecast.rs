@@ -1,8 +1,9 @@
 //! Predicts the state of a transaction from the requests, because a pipeline runs ahead of its answers.
 
 use super::locks::LockVerb;
-use super::{Action, Analysis, Dialect};
-use crate::StatementKind;
+use super::{Action, Analysis, Dialect, analyse};
+use crate::{Functions, StatementKind};
+use std::collections::BTreeSet;
 
 #[derive(Debug)]
 pub(crate) struct Forecast {
@@ -16,6 +17,9 @@ pub(crate) struct Forecast {
     may_hold_locks: bool,
     /// Whether MariaDB's `LOCK TABLES` is in force. A `BEGIN` ends it.
     pub has_table_locks: bool,
+    pub functions: Functions,
+    /// The names that this connection has given to functions, which the catalogue shows only after the commit.
+    own_functions: BTreeSet<String>,
 }
 
 impl Forecast {
@@ -28,6 +32,8 @@ impl Forecast {
             needs_commit: false,
             may_hold_locks: false,
             has_table_locks: false,
+            functions: Functions::default(),
+            own_functions: BTreeSet::new(),
         }
     }
 
@@ -35,9 +41,33 @@ impl Forecast {
         self.is_open || !self.autocommits
     }
 
-    /// Follows a statement, and corrects its kind where that depends on the statements before it.
+    /// Cuts a query into its statements. Returns none unless several of them touch data, and all can be sent alone.
+    pub fn split<'a>(&self, query: &'a [u8]) -> Vec<(&'a str, Action)> {
+        let Some(sql) = str::from_utf8(query).ok().filter(|sql| sql.contains(';')) else { return Vec::new() };
+        let all = analyse(sql, self.dialect, &[]);
+        let places = all.iter().filter(|it| it.kind.is_some() || self.calls_function(it)).count();
+        if places < 2 || !all.iter().all(|it| it.is_separable) {
+            return Vec::new();
+        }
+        let ends = all.iter().take(all.len() - 1).map(|it| it.end).chain([sql.len()]);
+        let mut start = 0;
+        let texts = ends.map(|end| &sql[std::mem::replace(&mut start, end + 1)..end]);
+        texts.zip(all.iter().map(|it| it.action.clone())).collect()
+    }
+
+    fn calls_function(&self, analysis: &Analysis) -> bool {
+        let may_write = |name| self.functions.contains(name) || self.own_functions.contains(name);
+        analysis.access.functions.iter().any(may_write)
+    }
+
+    /// Follows a statement, and corrects its kind where that depends on the catalogue or on earlier statements.
     pub fn admit(&mut self, analysis: &mut Analysis) {
         let is_mysql = self.dialect == Dialect::Mysql;
+        if self.calls_function(analysis) {
+            (analysis.kind, analysis.access.is_opaque) = (Some(StatementKind::Write), true);
+        } else if analysis.action == Action::Define && analysis.name.contains(" function ") {
+            self.own_functions.extend(analysis.access.writes.iter().map(|name| name.to_lowercase()));
+        }
         for call in &analysis.access.calls {
             if call.verb == LockVerb::Take {
                 self.may_hold_locks = true;

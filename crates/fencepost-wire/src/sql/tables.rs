@@ -1,36 +1,8 @@
 //! Finds the tables that a query reads, writes and locks, and the functions that it calls.
 
 use super::locks::LockCall;
-use super::tokens::{Dialect, Kind, Token, at, is_in};
+use super::tokens::{Dialect, Token, at, is_in};
 use crate::Fact;
-
-/// Keywords and types that a bracket can follow.
-const NOT_FUNCTIONS: &str = "all and any array as between bit by case cast char character columns conflict \
-    cube dec decimal default distinct div else escape except exists filter float from group grouping having \
-    ilike in index interval intersect is join key lateral like limit match against materialized not numeric \
-    of offset on only operator or over partition regexp returning rollup row select set sets some then \
-    timestamptz union using value values varchar varying when where window with xor zone binary first next";
-
-/// Built-in functions that change no data of the user.
-const HARMLESS: &str = "abs acos adddate age ascii asin atan atan2 avg bin bit_and bit_or bool_and bool_or btrim \
-    cardinality ceil ceiling char_length character_length chr clock_timestamp coalesce col_description concat \
-    concat_ws connection_id convert convert_from convert_to convert_tz cos count crc32 crypt cume_dist curdate \
-    currval curtime database date datediff day dayofmonth dayofweek decode degrees dense_rank digest encode \
-    every exp extract field find_in_set first_value floor format format_type found_rows from_unixtime \
-    gen_random_bytes gen_random_uuid gen_salt generate_series generate_subscripts greatest group_concat \
-    hashtext hashtextextended hex hour if ifnull initcap insert instr is_free_lock is_used_lock isnull lag \
-    last_day last_insert_id last_value lastval lcase lead least left length ln localtime localtimestamp locate \
-    log lower lpad ltrim max md5 min minute mod mode month nextval now nth_value ntile nullif num_nonnulls \
-    obj_description octet_length overlay percent_rank percentile_cont percentile_disc pi plainto_tsquery \
-    position pow power quarter radians rand random rank repeat replace reverse right round row_count \
-    row_number row_to_json rpad rtrim schema second set_config setweight sha1 sha2 sha256 sign similarity sin \
-    sleep split_part sqrt starts_with statement_timestamp stddev str_to_date strpos subdate substr substring \
-    substring_index sum sysdate tan time timediff timeofday timestamp timestampadd timestampdiff timezone \
-    transaction_timestamp translate trim trunc truncate tsrange tstzrange daterange int4range int8range ucase \
-    unaccent unhex unix_timestamp unnest upper user uuid variance version websearch_to_tsquery week weekday \
-    width_bucket year";
-const HARMLESS_PREFIXES: &str = "_pg_ array_ current_ date_ has_ inet_ json_ jsonb_ make_ pg_ quote_ regexp_ \
-    st_ string_ time_ to_ ts_ txid_ utc_ uuid_";
 
 /// The data that a statement touches.
 #[derive(Clone, Debug, Default)]
@@ -40,6 +12,10 @@ pub(super) struct Access {
     /// The tables that are locked, in whole or in part.
     pub locked: Vec<String>,
     pub calls: Vec<LockCall>,
+    /// All other names before a bracket, in lower case. Only the server's catalogue knows which are functions that write.
+    pub functions: Vec<String>,
+    /// The channel of `LISTEN`.
+    pub channel: Option<String>,
     /// The messages that go out when the transaction commits.
     pub published: Vec<Fact>,
     /// Whether a write can have happened although the server counts no rows, as in a `WITH` clause.
@@ -126,13 +102,13 @@ pub(super) fn scan(tokens: &[Token], dialect: Dialect, values: &[String]) -> Acc
         } else if expected == Some(Role::Write) {
             add(&mut access.writes, &token.name);
             writes_in_with |= !outer.is_empty();
-        } else if next == "(" && !is_in(previous, ") as ::") {
+        } else if next == "(" && !is_in(previous, "as ::") {
             let top = outer.first().unwrap_or(&level);
             let column = (top.clause == Clause::Columns).then_some(top.column);
             match LockCall::parse(tokens, index, values, column) {
                 Some(call) => access.calls.push(call),
                 None if token.value == "to_regclass" => add(&mut access.reads, "pg_class"),
-                None => access.is_opaque |= !is_harmless(token),
+                None => add(&mut access.functions, &token.value.to_lowercase()),
             }
         } else if expected.is_some() && (previous == "." || !not_tables.contains(&token.name.as_str())) {
             add(&mut access.reads, &token.name);
@@ -188,11 +164,4 @@ impl Level {
         };
         true
     }
-}
-
-fn is_harmless(function: &Token) -> bool {
-    let name = function.value.to_lowercase();
-    function.kind == Kind::Word && is_in(&name, NOT_FUNCTIONS)
-        || is_in(&name, HARMLESS)
-        || HARMLESS_PREFIXES.split(' ').any(|prefix| name.starts_with(prefix))
 }

@@ -1,9 +1,12 @@
-use super::{Dialect, analyse, join};
+use super::{Dialect, Forecast, analyse, join};
 use crate::StatementKind::{Lock, Read, Write};
-use crate::{Statement, Verb};
+use crate::{Functions, Statement, Verb};
 
 fn statement(sql: &str, dialect: Dialect) -> Option<Statement> {
-    join(&analyse(sql, dialect, &[]))
+    let (mut forecast, mut analyses) = (Forecast::new(dialect), analyse(sql, dialect, &[]));
+    forecast.functions = Functions::new(["buy".into(), "make_booking".into(), "log".into()].into());
+    analyses.iter_mut().filter(|it| !it.ends_transaction()).for_each(|it| forecast.admit(it));
+    join(&analyses)
 }
 
 #[test]
@@ -49,6 +52,9 @@ fn finds_kinds_and_objects() {
         ("insert into temp (a) values (1)", Write, "temp"),
         ("lock table a, b in exclusive mode", Lock, "a,b"),
         ("select * from buy(1)", Write, ""),
+        ("select make_booking(7)", Write, ""),
+        ("select distinct on (a) audit.\"LOG\"(a) from t", Write, "t"),
+        ("listen jobs", Read, "jobs"),
         ("do $$ begin perform 1; end $$", Write, ""),
         ("create unique index if not exists i on s.t (a, b)", Write, "t"),
         ("create function f() returns int begin atomic select 1; end; drop table a, b", Write, "f,a,b"),
@@ -119,4 +125,10 @@ fn finds_verbs_and_assigned_columns() {
     }
     let names = ["RPUSH jobs", "EXEC [INCR a; EXPIRE a]", "EXEC [INCR a; DEL b]", "DELETE host/a"];
     assert_eq!(names.map(Verb::of_name), [Verb::Add, Verb::Add, Verb::Other, Verb::Other]);
+}
+
+#[test]
+fn a_function_is_known_before_its_transaction_commits() {
+    let sql = "create function s.to_do() returns void as 'delete from t'; select to_do()";
+    assert!(statement(sql, Dialect::Postgres).unwrap().hides_writes);
 }

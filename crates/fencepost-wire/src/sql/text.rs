@@ -26,7 +26,10 @@ pub(super) fn name(tokens: &[Token]) -> String {
         let is_constant = is_in(token.syntax(), "null true false") && !is_in(previous, "is not");
         let is_generated = token.is_name()
             && token.syntax() != "savepoint"
-            && matches!(parts[..], ["declare" | "release"] | [.., "savepoint"] | ["rollback", .., "to"]);
+            && matches!(
+                parts[..],
+                ["declare" | "release" | "listen" | "notify"] | [.., "savepoint"] | ["rollback", .., "to"]
+            );
         if !(token.is_value() || is_constant || is_generated) {
             parts.push(&token.value);
         } else if matches!(parts[..], [.., "in", "(", "?", ","] | [.., "array", "[", "?", ","]) {

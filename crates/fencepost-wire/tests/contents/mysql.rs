@@ -35,6 +35,7 @@ const SCHEMA: &str = r#"
     CREATE TABLE log (n int) ENGINE MyISAM; INSERT INTO log VALUES (3), (1), (1);
     CREATE TABLE watched (n int); CREATE TRIGGER note AFTER INSERT ON watched FOR EACH ROW SET @n = 1;
     CREATE VIEW total AS SELECT SUM(sold) FROM item; CREATE SEQUENCE ticket;
+    CREATE FUNCTION Make_Sale() RETURNS int RETURN 1;
     CREATE DATABASE audit; CREATE TABLE audit.log (n int)"#;
 
 #[test]
@@ -43,6 +44,7 @@ fn changes_are_seen_and_undone() {
     let (server, program) = &mut start(contents);
     program.sql(SCHEMA);
     contents.save(server).unwrap();
+    assert_eq!(*contents.functions(server, "").unwrap(), ["make_sale".to_owned()].into());
     contents.admit(server, &Login { user: "late".to_owned(), database: "we`ird'".to_owned() }).unwrap();
     assert_eq!(undo(contents, server), []);
     rows(server, contents, program);

@@ -26,6 +26,7 @@ const SCHEMA: &str = r#"
     INSERT INTO child VALUES (2);
     CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
         AS 'BEGIN INSERT INTO log VALUES (9); RETURN NULL; END';
+    CREATE FUNCTION make_sale() RETURNS void LANGUAGE sql AS 'INSERT INTO sale (item) VALUES (1)';
     CREATE TRIGGER note AFTER INSERT OR DELETE ON sale EXECUTE FUNCTION note();
     CREATE TABLE event (n int) PARTITION BY LIST (n); CREATE TABLE rest PARTITION OF event DEFAULT;
     CREATE TABLE one PARTITION OF event FOR VALUES IN (1); INSERT INTO event VALUES (1);
@@ -44,6 +45,13 @@ fn changes_are_seen_and_undone() {
     let program = &mut psql(server, "shop");
     program.sql(SCHEMA);
     contents.save(server).unwrap();
+    let functions = contents.functions(server, "shop").unwrap();
+    assert_eq!(
+        ["make_sale", "setval", "make_date", "nextval", "random", "pg_sleep"]
+            .map(|it| functions.contains(it)),
+        [true, true, false, false, false, false],
+        "{functions:?}"
+    );
     contents.admit(server, &login("late", "we\"ird'")).unwrap();
     assert_eq!(undo(contents, server), []);
     rows(server, contents, program);

@@ -1,6 +1,6 @@
 use crate::run;
 use fencepost_wire::redis::RedisSession;
-use fencepost_wire::{Fact, Failure, Session, StatementKind};
+use fencepost_wire::{Fact, Failure, Session, StatementKind, Verb};
 
 const READONLY: &str = "-READONLY You can't write against a read only replica.\r\n";
 
@@ -60,7 +60,8 @@ fn published_messages_are_no_replies() {
         let server =
             events.map(|(name, count)| event(name, count)).concat() + "*1\r\n$7\r\nmessage\r\n-ERR no\r\n";
         let seen = run(RedisSession::new, "SUBSCRIBE a b\nUNSUBSCRIBE\nLRANGE l 0 1\nGET l\n", &server);
-        assert_eq!(seen.answered.iter().map(|(_, facts)| facts.len()).collect::<Vec<_>>(), [0, 1]);
+        assert_eq!(seen.answered.iter().map(|(_, facts)| facts.len()).collect::<Vec<_>>(), [0, 0, 1]);
+        assert_eq!((&*seen.statements[0].name, seen.statements[0].verb), ("SUBSCRIBE a b", Verb::Listen));
         assert_eq!(seen.to_program, server);
     }
 }
