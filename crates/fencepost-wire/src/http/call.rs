@@ -1,7 +1,8 @@
 //! Describes an HTTP request as a call and as a statement.
 
+use super::encoding::decode;
 use super::message::Head;
-use crate::text::{digest, one_line, without_boundaries};
+use crate::text::{self, digest, one_line, without_boundaries};
 use crate::{Call, Statement, StatementKind, shape};
 use serde_json::{Map, Value};
 
@@ -15,7 +16,7 @@ pub fn describe(head: &Head, bytes: &[u8], default_host: &str) -> Call {
     };
     let host = host.strip_suffix(":80").or(host.strip_suffix(":443")).unwrap_or(host).to_ascii_lowercase();
     let target = if target.starts_with('/') { target.to_owned() } else { format!("/{target}") };
-    let body = content(head, bytes);
+    let body = content(head, &decode(head, bytes));
     let key = stated_key(head, &target, &body).or_else(|| {
         let is_idempotent = head.method == "PUT" || head.method == "DELETE";
         is_idempotent.then(|| format!("{} {target} {:.16}", head.method, digest(body.to_string().as_bytes())))
@@ -73,18 +74,14 @@ fn stated_key(head: &Head, target: &str, body: &Value) -> Option<String> {
     })
 }
 
-/// Parses a body as JSON or as a form. Binary and compressed data gives its length and its digest.
+/// Parses a body as JSON or as a form. Binary data give their length and their digest.
 fn content(head: &Head, bytes: &[u8]) -> Value {
-    let Ok(text) = std::str::from_utf8(bytes) else {
-        return format!("<{} bytes, SHA-1 {:.16}>", bytes.len(), digest(bytes)).into();
-    };
-    serde_json::from_str(text).unwrap_or_else(|_| {
-        if !text.is_empty() && head.has("content-type", "x-www-form-urlencoded") {
-            form(text).into()
-        } else {
-            without_boundaries(head.header("content-type"), text).into()
-        }
-    })
+    match text::content(bytes) {
+        Value::String(text) if text.as_bytes() != bytes || text.is_empty() => text.into(),
+        Value::String(text) if head.has("content-type", "x-www-form-urlencoded") => form(&text).into(),
+        Value::String(text) => without_boundaries(head.header("content-type"), &text).into(),
+        json => json,
+    }
 }
 
 /// The fields of a form or a query. A repeated name gives an array.

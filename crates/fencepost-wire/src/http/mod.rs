@@ -1,6 +1,7 @@
 //! HTTP/1.x: the calls of a program to the outside, and the requests that are sent to a service.
 
 mod call;
+mod encoding;
 mod message;
 mod service;
 mod session;

@@ -1,6 +1,8 @@
 //! Encodes the requests that fencepost sends to a service, and reads the responses.
 
+use super::encoding::decode;
 use super::message::{Event, Expected, Reader};
+use crate::text::content;
 use serde_json::Value;
 
 /// The greatest number of bytes that is kept of a body that is not JSON.
@@ -42,7 +44,7 @@ impl ServiceRequest {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HttpResponse {
     pub status: u16,
-    /// Parsed JSON, or else text of at most 4 KB.
+    /// Parsed JSON, text of at most 4 KB, or the length and the digest of binary data.
     pub body: Value,
 }
 
@@ -70,11 +72,17 @@ impl ResponseReader {
     }
 
     fn response(&self, body: &[u8]) -> Option<HttpResponse> {
-        let body = serde_json::from_slice(body).unwrap_or_else(|_| {
-            let text = String::from_utf8_lossy(body);
+        let (head, bytes) = (&self.reader.head, decode(&self.reader.head, body));
+        let body = serde_json::from_slice(&bytes).unwrap_or_else(|_| {
+            let text = String::from_utf8_lossy(&bytes);
+            // A page in another character set is still text.
+            let is_page = head.has("content-type", "text/") && head.header("content-encoding").is_empty();
+            if text.as_bytes() != bytes && !is_page {
+                return content(&bytes);
+            }
             (0..=MAX_TEXT).rev().find_map(|end| text.get(..end.min(text.len()))).unwrap_or_default().into()
         });
-        let status = self.reader.head.status;
+        let status = head.status;
         (status >= 200).then_some(HttpResponse { status, body })
     }
 }

@@ -135,6 +135,7 @@ impl Session for HttpSession {
                 Awaited::Own(respond(
                     &head,
                     503,
+                    &[],
                     r#"{"error": {"message": "Service Unavailable"}}"#,
                     (id, fact),
                 ))
@@ -142,7 +143,13 @@ impl Session for HttpSession {
             (Received::Call(head, call), Some(stubs)) => {
                 let stub = stubs.iter().find(|stub| stub.matches(&call));
                 let (status, body) = stub.map_or((200, "{}"), |stub| (stub.status, &stub.body));
-                Awaited::Own(respond(&head, status, body, (id, fact(call, status))))
+                Awaited::Own(respond(
+                    &head,
+                    status,
+                    stub.map_or(&[], |stub| &stub.headers),
+                    body,
+                    (id, fact(call, status)),
+                ))
             }
             (Received::Call(_, call), None) => {
                 output.to_server = request.bytes;
@@ -209,7 +216,7 @@ fn fact(call: Call, status: u16) -> Fact {
     }
 }
 
-fn respond(request: &Head, status: u16, body: &str, (id, fact): (usize, Fact)) -> Output {
+fn respond(request: &Head, status: u16, headers: &[String], body: &str, (id, fact): (usize, Fact)) -> Output {
     let reason = match status {
         200..300 => "OK",
         300..400 => "Redirect",
@@ -219,6 +226,11 @@ fn respond(request: &Head, status: u16, body: &str, (id, fact): (usize, Fact)) -
     let closes = request.closes();
     let connection = if closes { "close" } else { "keep-alive" };
     let mut text = format!("HTTP/1.1 {status} {reason}\r\nConnection: {connection}\r\n");
+    let is_named = |line: &str, name: &str| line.to_ascii_lowercase().starts_with(name);
+    let is_framing = |line: &str| {
+        ["connection:", "content-length:", "transfer-encoding:"].iter().any(|it| is_named(line, it))
+    };
+    text.extend(headers.iter().filter(|line| !is_framing(line)).flat_map(|line| [line, "\r\n"]));
     if matches!(status, 204 | 304) {
         text += "\r\n";
     } else {
@@ -227,7 +239,10 @@ fn respond(request: &Head, status: u16, body: &str, (id, fact): (usize, Fact)) -
             Err(_) if body.starts_with('<') => "application/xml",
             Err(_) => "text/plain; charset=utf-8",
         };
-        text += &format!("Content-Type: {kind}\r\nContent-Length: {}\r\n\r\n", body.len());
+        if !headers.iter().any(|line| is_named(line, "content-type:")) {
+            text += &format!("Content-Type: {kind}\r\n");
+        }
+        text += &format!("Content-Length: {}\r\n\r\n", body.len());
         text += if request.method == "HEAD" { "" } else { body };
     }
     Output { to_program: text.into(), answered: vec![(id, vec![fact])], closes, ..Output::default() }

@@ -6,7 +6,8 @@ use std::fmt;
 use std::str::FromStr;
 use wildmatch::WildMatch;
 
-/// An answer for matching calls, written `[METHOD ][HOST]/PATH -> STATUS[ BODY]` with `*` as a wildcard.
+/// An answer for matching calls, written `[METHOD ][HOST]/PATH -> STATUS[ -H 'NAME: VALUE']…[ BODY]`
+/// with `*` as a wildcard.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stub {
     /// Empty for any method.
@@ -15,6 +16,8 @@ pub struct Stub {
     host: String,
     path: String,
     pub(super) status: u16,
+    /// The lines of `-H`, such as `Location: /next`.
+    pub(super) headers: Vec<String>,
     pub(super) body: String,
 }
 
@@ -49,19 +52,36 @@ impl FromStr for Stub {
         let host = host.strip_suffix(":80").or(host.strip_suffix(":443")).unwrap_or(host);
         let (status, body) = answer.trim().split_once(char::is_whitespace).unwrap_or((answer.trim(), ""));
         let status = status.parse().ok().filter(|status| (200..600).contains(status));
+        let (mut headers, mut body) = (Vec::new(), body.trim());
+        while let Some(quoted) = body.strip_prefix("-H ").map(str::trim_start) {
+            let is_header = |line: &str| {
+                !line.contains(char::is_control)
+                    && line.split_once(':').is_some_and(|(name, _)| !name.is_empty() && !name.contains(' '))
+            };
+            let parts = ['\'', '"'].iter().find_map(|quote| quoted.strip_prefix(*quote)?.split_once(*quote));
+            let (header, rest) = parts
+                .filter(|it| is_header(it.0))
+                .ok_or_else(|| "A stub needs `'Name: value'` in quotes after `-H`.".to_owned())?;
+            headers.push(header.to_owned());
+            body = rest.trim_start();
+        }
         Ok(Self {
             method: method.to_ascii_uppercase(),
             host: host.to_ascii_lowercase(),
             path: path.to_owned(),
             status: status.ok_or_else(|| error("a status from 200 to 599 after `->`"))?,
-            body: body.trim().to_owned(),
+            headers,
+            body: body.to_owned(),
         })
     }
 }
 
 impl fmt::Display for Stub {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { method, host, path, status, body } = self;
-        f.write_str(format!("{method} {host}{path} -> {status} {body}").trim())
+        let Self { method, host, path, status, headers, body } = self;
+        let quoted =
+            |it: &String| if it.contains('\'') { format!(" -H \"{it}\"") } else { format!(" -H '{it}'") };
+        let headers: String = headers.iter().map(quoted).collect();
+        f.write_str(format!("{method} {host}{path} -> {status}{headers} {body}").trim())
     }
 }

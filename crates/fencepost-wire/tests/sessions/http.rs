@@ -1,4 +1,4 @@
-use crate::{Transcript, run};
+use crate::{Transcript, run, run_in_chunks};
 use fencepost_wire::http::{HttpSession, ResponseReader, ServiceRequest, Stub, is_request};
 use fencepost_wire::{Call, Fact, Failure};
 use serde_json::json;
@@ -70,10 +70,16 @@ fn http_2_is_opaque() {
 
 #[test]
 fn a_stub_is_written_as_it_was_read() {
-    for text in ["/* -> 500", "POST a.example/b -> 200 {\"to\": \"->\"}"] {
+    for text in [
+        "/* -> 500",
+        "/a -> 302 -H 'Location: /b' -H \"A: 'b'\" moved",
+        "POST a.example/b -> 200 {\"to\": \"->\"}",
+    ] {
         assert_eq!(text.parse::<Stub>().unwrap().to_string(), text);
     }
-    for text in ["", "/a", "host -> 200", "/a -> ok", "/a -> 99"] {
+    for text in
+        ["", "/a", "host -> 200", "/a -> ok", "/a -> 99", "/a -> 200 -H A: b", "/a -> 200 -H 'A: b\r\nC: d'"]
+    {
         assert!(text.parse::<Stub>().unwrap_err().starts_with("A stub needs"));
     }
 }
@@ -89,4 +95,42 @@ fn a_service_gets_a_whole_request_and_its_response_is_read() {
     let response = reader.read("€".repeat(2000).as_bytes(), true).remove(0);
     assert_eq!((response.status, response.body), (500, json!("€".repeat(1365))));
     assert_eq!(ResponseReader::default().read(b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\ncut", true), []);
+}
+
+#[test]
+fn a_stub_sends_its_headers() {
+    let stub = "/* -> 302 -H 'Set-Cookie: a=1' -H 'Set-Cookie: b=2' -H 'content-type: text/html' -H 'Content-Length: 9' hi";
+    let seen = run(|| HttpSession::new("host", vec![stub.parse().unwrap()]), "POST / HTTP/1.1\r\n\r\n", "");
+    let end = "Set-Cookie: a=1\r\nSet-Cookie: b=2\r\ncontent-type: text/html\r\nContent-Length: 2\r\n\r\nhi";
+    assert!(seen.to_program.ends_with(end), "{}", seen.to_program);
+    assert!(matches!(seen.answered[0].1[..], [Fact::Called(Call { status: Some(302), .. })]));
+}
+
+#[test]
+fn compressed_bodies_are_decoded_or_else_digested() {
+    let bodies = |coding: &str, bytes: &[u8]| {
+        let message = |line: &str| {
+            let head =
+                format!("{line}\r\nContent-Encoding: {coding}\r\nContent-Length: {}\r\n\r\n", bytes.len());
+            [head.as_bytes(), bytes].concat()
+        };
+        let seen = run_in_chunks(HttpSession::new("host", vec![]), &message("POST / HTTP/1.1"), b"", 9);
+        let Fact::Called(call) = &seen.answered[0].1[0] else { panic!("{seen:?}") };
+        assert_eq!(ResponseReader::default().read(&message("HTTP/1.1 200 OK"), false)[0].body, call.body);
+        call.body.clone()
+    };
+    let cases: [(&str, &[u8]); 5] = [
+        (
+            "gzip",
+            b"\x1f\x8b\x08\x00\x01\x00\x00\x00\x02\xff\xabV\xcaS\xb22\xac\x05\x00~;K\xd4\x07\x00\x00\x00",
+        ),
+        ("deflate", b"x\x9c\xabV\xcaS\xb22\xac\x05\x00\x08k\x02\x16"),
+        ("deflate", b"\xabV\xcaS\xb22\xac\x05\x00"),
+        ("br", b"\x0b\x03\x80{\x22n\x22:1}\x03"),
+        ("zstd", b"(\xb5/\xfd \x079\x00\x00{\x22n\x22:1}"),
+    ];
+    for (coding, bytes) in cases {
+        assert_eq!(bodies(coding, bytes), json!({"n": 1}), "{coding}");
+    }
+    assert_ne!(bodies("gzip", b"\x1f\x8b\xfe"), bodies("gzip", b"\x1f\x8b\xff"));
 }

@@ -65,8 +65,9 @@ fn request(text: &str, options: &Options) -> Result<Work, String> {
     let (host, target) = split_url(url)?;
     let mut headers = Vec::new();
     let cookie = curl.cookie.map(|cookie| format!("Cookie: {cookie}"));
-    let json = curl.json.as_ref().map(|_| "Content-Type: application/json".to_owned());
-    for header in options.header.iter().chain(&json).chain(&cookie).chain(&curl.header) {
+    let json = ["Content-Type", "Accept"]
+        .map(|name| curl.json.as_ref().map(|_| format!("{name}: application/json")));
+    for header in options.header.iter().chain(json.iter().flatten()).chain(&cookie).chain(&curl.header) {
         let parts =
             header.split_once(':').filter(|(name, _)| !name.contains(' ') && !header.contains(['\r', '\n']));
         let (name, value) = parts.ok_or_else(|| format!("the header `{header}` is not `Name: value`"))?;
@@ -132,8 +133,14 @@ mod tests {
         assert!(sent("post /buy?item=é", &none).starts_with("POST /buy?item=%C3%A9 HTTP/1.1"));
         assert!(sent("/stock", &none).starts_with("GET /stock "));
         let pasted = sent(r#"curl -sS -X PUT http://shop.test:8000/a --json '{"n": 1}' -b user=1"#, &none);
-        for part in ["PUT /a ", "shop.test:8000", "application/json", "Cookie: user=1", "\r\n\r\n{\"n\": 1}"]
-        {
+        for part in [
+            "PUT /a ",
+            "shop.test:8000",
+            "Type: application/json",
+            "Accept: application/json",
+            "Cookie: user=1",
+            "\r\n\r\n{\"n\": 1}",
+        ] {
             assert!(pasted.contains(part), "{part}: {pasted}");
         }
     }
