@@ -101,6 +101,17 @@ fn known_findings_keep_a_check_green_until_something_new_breaks() {
 }
 
 #[test]
+fn redis_starts_with_the_keys_and_scripts_that_the_preparation_has_left() {
+    let project = job(r#"[ "$(ask 'GET id')" = "$(ask "EVALSHA $(ask 'GET sha') 0")" ] && ask 'INCR n'"#);
+    let newest = "return(redis.call('XRANGE','jobs','-','+')[1][1])";
+    let before = format!(
+        r#"{ASK}ask "SET id $(ask 'XADD jobs * n 1')"; sleep 2; ask "SET sha $(ask "SCRIPT LOAD \"{newest}\"")""#
+    );
+    project.write("before.sh", before);
+    try_with(&project, &["--no-fault", "--before", "bash before.sh"]).expect(0, &["they change n"]);
+}
+
+#[test]
 fn a_search_that_does_not_finish_is_unclear() {
     try_with(&job(r#"ask "INCR n""#), &["--for", "1ms"]).expect(2, &["no damage in 0 of"]);
 }

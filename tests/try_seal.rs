@@ -226,6 +226,17 @@ fn servers_change_no_file_of_the_user() {
 }
 
 #[test]
+fn redis_saves_over_no_file_of_the_user() {
+    for machine in WITH_NAMESPACES {
+        let project = job(r#"ask "CONFIG SET dir $PWD/out"; ask 'INCR n'; [ "$(ask SAVE)" = +OK ]"#);
+        project.write("out/dump.rdb", "original");
+        try_on(machine, &project, "--no-fault --ignore-file 'out/*'").expect(0, &["they change n"]);
+        assert_eq!(project.read("out/dump.rdb"), "original", "{machine:?}");
+        assert_eq!(std::fs::read_dir(project.path("out")).unwrap().count(), 1, "{machine:?}");
+    }
+}
+
+#[test]
 fn postgresql_starts_in_a_container_and_leaves_no_shared_memory() {
     let project = job("psql -Xqh db.test -U app postgres -c 'SELECT count(*) FROM pg_class' && ask 'INCR n'");
     try_on(Machine::WithoutAdmin, &project, "--no-fault").expect(0, &["PostgreSQL behind", "segments: 0"]);

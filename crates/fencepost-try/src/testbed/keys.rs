@@ -32,6 +32,9 @@ impl Testbed {
         if let Some(answer) = cluster_answer(&words, connection.port) {
             return self.apply(id, Output { to_program: answer, ..Output::default() });
         }
+        if let Some(dump) = connection.server().and_then(|server| self.servers[server].dump.as_mut()) {
+            dump.note(&words);
+        }
         self.library = self.library.or_else(|| library::sender_of(&words));
         let step = connection.redis.step(words);
         let kind = connection.unanswered.get(&number).map(|step| step.statement.kind);

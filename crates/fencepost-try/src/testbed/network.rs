@@ -233,7 +233,7 @@ impl Testbed {
             Upstream::None => Ok(()),
             Upstream::Server(server, link) => {
                 let server = &mut self.servers[*server];
-                server.remember(*link, bytes);
+                server.was_spoken_to = true;
                 server.process.send(&mut *self.host, *link, bytes)
             }
             Upstream::Database(_) => self.query_database(id, bytes),

@@ -4,10 +4,11 @@ use super::own_links::{OwnConnections, OwnLinks};
 use super::{Role, Testbed};
 use crate::footprint::{self, Touched};
 use crate::record::Step;
-use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, StoreLink, TestServer};
+use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, TestServer};
 use fencepost_machine::files::{FileSource, Files};
 use fencepost_machine::host::Footprint;
 use fencepost_model::{Instant, Span};
+use fencepost_wire::redis::Dump;
 use fencepost_wire::{Change, Contents, Fact, Functions, Statement, StatementKind, Transport, protocol};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -33,8 +34,8 @@ pub(super) struct Server {
     pub own: OwnLinks,
     /// Whether something was sent to the server since its replies were last collected.
     pub was_spoken_to: bool,
-    /// The bytes that Redis got from `--before`, by connection; `None` at other times.
-    commands: Option<Vec<(StoreLink, Vec<u8>)>>,
+    /// The state that `--before` gives to Redis; `None` at other times.
+    pub dump: Option<Dump>,
 }
 
 /// The data that `--before` has left. Each testbed starts with a copy.
@@ -50,8 +51,7 @@ pub struct PreparedData {
 
 #[derive(Debug)]
 enum SavedData {
-    /// The commands that rebuild the data. Unlike a dump, they work for the model of Redis and for replicas.
-    Commands(Vec<(StoreLink, Vec<u8>)>),
+    Keys(Dump),
     Files(TempDir),
 }
 
@@ -62,12 +62,6 @@ impl PreparedData {
 }
 
 impl Server {
-    /// Notes that a program has sent these bytes.
-    pub fn remember(&mut self, link: StoreLink, bytes: &[u8]) {
-        self.was_spoken_to = true;
-        self.commands.iter_mut().for_each(|commands| commands.push((link, bytes.to_vec())));
-    }
-
     /// Forgets fencepost's own connections, because the server has restarted.
     pub fn reconnect(&mut self) {
         self.keys = KeyWatch::default();
@@ -101,7 +95,7 @@ impl Testbed {
             && self.programs.contains_key(&Role::Command)
             && !self.subject.setup.is_single_use()
         {
-            self.servers[server].commands = Some(Vec::new());
+            self.servers[server].dump = Some(Dump::default());
         }
         Ok(server)
     }
@@ -129,7 +123,7 @@ impl Testbed {
             unread: Received::new(),
             own: OwnLinks::default(),
             was_spoken_to: false,
-            commands: None,
+            dump: None,
         });
         Ok(self.servers.len() - 1)
     }
@@ -218,12 +212,15 @@ impl Testbed {
     /// Ends the servers, and returns their data.
     pub(super) fn into_prepared(mut self, files: Files) -> io::Result<PreparedData> {
         let (mut servers, touched) = (Vec::new(), self.take_touched());
-        for mut server in std::mem::take(&mut self.servers) {
-            let data = match server.commands {
-                Some(commands) => SavedData::Commands(commands),
-                None => SavedData::Files(server.process.stop(&mut *self.host)?),
+        for index in 0..self.servers.len() {
+            let data = match self.servers[index].dump.take() {
+                Some(mut dump) => {
+                    self.ask(index, |_, transport| dump.read_keys(transport))?;
+                    SavedData::Keys(dump)
+                }
+                None => SavedData::Files(self.servers[index].process.stop(&mut *self.host)?),
             };
-            servers.push((server.kind, server.port, data));
+            servers.push((self.servers[index].kind, self.servers[index].port, data));
         }
         Ok(PreparedData {
             servers,
@@ -236,24 +233,13 @@ impl Testbed {
     /// Starts the servers of the preparation with their data, and all others that the user has named.
     pub(super) fn load(&mut self, prepared: &PreparedData) -> io::Result<()> {
         for (kind, port, data) in &prepared.servers {
-            let commands = match data {
-                SavedData::Commands(commands) => commands,
-                SavedData::Files(files) => {
-                    self.start_server(*kind, *port, Some(files))?;
-                    continue;
+            match data {
+                SavedData::Files(files) => _ = self.start_server(*kind, *port, Some(files))?,
+                SavedData::Keys(dump) => {
+                    let server = self.start_server(*kind, *port, None)?;
+                    self.ask(server, |_, transport| dump.load(transport))?;
                 }
-            };
-            let server = self.start_server(*kind, *port, None)?;
-            let (process, mut links) = (&mut self.servers[server].process, BTreeMap::new());
-            for (original, bytes) in commands {
-                let link = match links.get(original) {
-                    Some(link) => *link,
-                    None => *links.entry(*original).or_insert(process.connect(&mut *self.host)?),
-                };
-                process.send(&mut *self.host, link, bytes)?;
-                process.receive(&mut *self.host)?;
             }
-            links.into_values().for_each(|link| process.close(link));
         }
         // These servers take seconds to start, which would be a pause in the middle of a run.
         let setup = self.subject.setup.clone();

@@ -35,7 +35,7 @@ impl Reply {
 /// The argument of the `ECHO` that ends each pipeline. Replies are parsed only once it has come back.
 const END: &str = "end of the pipeline";
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Pipeline {
     bytes: Vec<u8>,
     /// For each command, whether the caller wants its reply.

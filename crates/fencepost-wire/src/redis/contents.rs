@@ -180,11 +180,29 @@ fn sizes(info: &Reply) -> Sizes {
     text(info.bytes()).lines().filter_map(size).collect()
 }
 
-/// Reads the keys with these names in all databases, or all keys for `None`.
+/// Returns the commands that create all keys of the server, with the time that is left of each.
+pub(super) fn as_commands(server: &mut dyn Transport) -> io::Result<Pipeline> {
+    let (connection, mut pipeline) = (server.connect()?, Pipeline::default());
+    let Snapshot { now, entries, .. } = snapshot(server, connection, None, usize::MAX)?;
+    let left = |deadline: i64| (deadline - now).max(1).to_string().into_bytes();
+    for (key, entry) in &entries {
+        entry.write(key, &mut pipeline);
+        for (field, deadline) in &entry.field_deadlines {
+            pipeline.add(key.1, &[b"HPEXPIRE", &key.0, &left(*deadline), b"FIELDS", b"1", field]);
+        }
+        if let Some(deadline) = entry.deadline {
+            pipeline.add(key.1, &[b"PEXPIRE", &key.0, &left(deadline)]);
+        }
+    }
+    Ok(pipeline)
+}
+
+/// Reads the keys with these names in all databases, or all keys for `None`. Fails if there are more than `limit`.
 fn snapshot(
     server: &mut dyn Transport,
     connection: usize,
     only: Option<&BTreeSet<Vec<u8>>>,
+    limit: usize,
 ) -> io::Result<Snapshot> {
     let head =
         Pipeline::default().add(0, &[b"TIME"]).add(0, &[b"INFO", b"keyspace"]).run(server, connection)?;
@@ -192,9 +210,9 @@ fn snapshot(
         head[0].items().iter().zip([1_000_000, 1]).map(|(part, unit)| part.number() * unit).sum::<i64>();
     let sizes = sizes(&head[1]);
     let count = only.map_or(sizes.values().map(|size| size.keys).sum(), BTreeSet::len);
-    if count > MAX_KEYS {
+    if count > limit {
         return Err(io::Error::other(format!(
-            "Redis has {count} keys to compare, but at most {MAX_KEYS} can be compared"
+            "Redis has {count} keys to compare, but at most {limit} can be compared"
         )));
     }
     let [mut names, mut types, mut values] = std::array::from_fn(|_| Pipeline::default());
@@ -297,15 +315,15 @@ impl RedisContents {
     /// Reads the keys that may have changed. For a large server, it first adds their saved state to `saved`.
     fn current(&mut self, server: &mut dyn Transport) -> io::Result<Snapshot> {
         let connection = self.connection(server)?;
-        let Some(large) = &mut self.large else { return snapshot(server, connection, None) };
+        let Some(large) = &mut self.large else { return snapshot(server, connection, None, MAX_KEYS) };
         let new = &large.listener.changed(server)? - &large.names;
         if !new.is_empty() {
-            let entries = snapshot(server, large.copy, Some(&new))?.entries;
+            let entries = snapshot(server, large.copy, Some(&new), MAX_KEYS)?.entries;
             large.unshifted.extend(entries.keys().cloned());
             self.saved.entries.extend(entries);
             large.names.extend(new);
         }
-        snapshot(server, connection, Some(&large.names))
+        snapshot(server, connection, Some(&large.names), MAX_KEYS)
     }
 
     /// The databases of a large server that have lost keys without a message, as by `FLUSHDB` or a restart.
@@ -339,7 +357,7 @@ impl RedisContents {
             return Ok(None);
         }
         let Some(copy) = server.connect_to_copy()? else { return Ok(None) };
-        let copied = snapshot(server, copy, Some(&BTreeSet::new()))?;
+        let copied = snapshot(server, copy, Some(&BTreeSet::new()), MAX_KEYS)?;
         let mut names = BTreeSet::new();
         for database in sizes.keys() {
             names.extend(tracking::streams(server, copy, *database)?);

@@ -2,6 +2,7 @@
 
 mod client;
 mod contents;
+mod dump;
 pub mod frame;
 pub mod keys;
 mod session;
@@ -9,6 +10,7 @@ mod statement;
 mod tracking;
 
 pub use contents::RedisContents;
+pub use dump::Dump;
 pub use session::{RedisSession, as_default_user};
 
 /// Whether the first bytes of a connection are a Redis command.
