@@ -112,6 +112,23 @@ fn redis_starts_with_the_keys_and_scripts_that_the_preparation_has_left() {
 }
 
 #[test]
+fn a_query_with_several_statements_keeps_its_meaning() {
+    let script = r#"
+pg() { psql -XAtqh db.test -U app postgres -c 'CREATE TEMP TABLE t (n int UNIQUE)' "${@/#/-c}" -c 'TABLE t' 2>/dev/null | xargs; }
+my() { mariadb --no-defaults -NBfh db.test --delimiter=// test <<<"CREATE TEMPORARY TABLE t (n int UNIQUE)// $1// SELECT * FROM t//" 2>/dev/null | xargs; }
+is() { [ "$1" = "$2" ] || { echo "$1 is not $2"; exit 1; }; }
+add='INSERT INTO t VALUES'
+is "$(pg "$add (1); SELECT n + 1 FROM t; $add (3) -- end")" '2 1 3'
+is "$(pg "$add (1); $add (1); $add (2)" "$add (3)")" 3
+is "$(pg "$add (1); COMMIT; $add (2); $add (2)")" 1
+is "$(pg "$add (1); BEGIN; $add (2)" ROLLBACK)" ''
+is "$(pg "BEGIN; $add (1); $add (1); COMMIT" "$add (2)" ROLLBACK "$add (3)")" 3
+is "$(my "$add (1); SELECT n + 1 FROM t; $add (3); $add (3); $add (4)")" '2 1 3'
+ask 'INCR n'"#;
+    try_with(&job(script), &["--no-fault"]).expect(0, &["they end with code 0 and code 0"]);
+}
+
+#[test]
 fn a_search_that_does_not_finish_is_unclear() {
     try_with(&job(r#"ask "INCR n""#), &["--for", "1ms"]).expect(2, &["no damage in 0 of"]);
 }
