@@ -34,7 +34,7 @@ pub struct Peer<'a> {
     pub offers_tls: bool,
     /// The answers to HTTP calls.
     pub stubs: &'a [Stub],
-    /// Whether HTTP calls go on to a server of the user instead.
+    /// Whether the connection goes on to a server of the user: a mock, or a database.
     pub is_relayed: bool,
 }
 
@@ -52,7 +52,7 @@ pub const POSTGRES: Protocol = Protocol {
     usual_ports: &[5432],
     speaks_first: false,
     recognises: postgres::is_startup,
-    session: |peer| Box::new(PostgresSession::new(peer.offers_tls)),
+    session: |peer| Box::new(PostgresSession::new(peer.offers_tls).asking_for_functions(peer.is_relayed)),
     contents: Some(|| Box::new(PostgresContents::default())),
 };
 

@@ -1,5 +1,6 @@
 //! Follows one connection between a program and a server.
 
+use crate::redis::KeyAccess;
 use crate::{Fact, Functions, Statement};
 use std::fmt::Debug;
 
@@ -58,6 +59,8 @@ pub struct Request {
     pub login: Option<Login>,
     /// Whether the statement writes outside a transaction, and can get [`Handling::HoldCommit`].
     pub can_hold_commit: bool,
+    /// `None` unless the request goes to Redis.
+    pub access: Option<Box<KeyAccess>>,
 }
 
 /// Marks the statements of a message, except for the first.

@@ -4,7 +4,7 @@ use super::Role;
 use crate::database::DatabaseSession;
 use crate::program_socket::ProgramSocket;
 use crate::record::Step;
-use crate::store::{RedisSession, StoreLink};
+use crate::store::StoreLink;
 use fencepost_machine::host::{Host, IncomingConnection};
 use fencepost_model::Instant;
 use fencepost_wire::postgres::scram::ScramLogin;
@@ -48,7 +48,6 @@ pub(super) struct Connection {
     pub has_written: bool,
     /// Whether the latest statement was one that the service sends by itself.
     pub is_in_background: bool,
-    pub redis: RedisSession,
     /// Bytes of the program that the host does not let pass yet.
     pub held_back: Vec<u8>,
     /// The time at which TCP sends again what a silent network has lost.
@@ -101,7 +100,6 @@ impl Connection {
             may_have_defined: false,
             has_written: false,
             is_in_background: false,
-            redis: RedisSession::default(),
             held_back: Vec::new(),
             retransmit_at: Instant::START,
         }

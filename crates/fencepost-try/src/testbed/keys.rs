@@ -7,7 +7,7 @@ use crate::store::value::differs;
 use crate::store::value::{LoggedKeyChange, LoggedValue, StoreKey};
 use crate::store::{AtomicStep, KeyReader, ServerKind, cluster_answer};
 use crate::words::shorten;
-use fencepost_wire::redis::frame;
+use fencepost_wire::redis::KeyAccess;
 use fencepost_wire::{Fact, Handling, Output, Request, StatementKind};
 use std::io;
 
@@ -28,15 +28,19 @@ impl Testbed {
         handling: Handling,
     ) -> io::Result<()> {
         let connection = self.connections.get_mut(&id).expect("the caller has just seen it");
-        let words = frame::words(&request.bytes);
-        if let Some(answer) = cluster_answer(&words, connection.port) {
+        let access = *request.access.clone().unwrap_or_default();
+        if let Some(answer) = cluster_answer(&access.words, connection.port) {
             return self.apply(id, Output { to_program: answer, ..Output::default() });
         }
         if let Some(dump) = connection.server().and_then(|server| self.servers[server].dump.as_mut()) {
-            dump.note(&words);
+            dump.note(&access.words);
         }
-        self.library = self.library.or_else(|| library::sender_of(&words));
-        let step = connection.redis.step(words);
+        self.library = self.library.or_else(|| library::sender_of(&access.words));
+        let (condition, sets_scores) = (condition(&access), access.sets_scores());
+        let key = |name: &[u8]| StoreKey { database: access.database, name: name.to_vec() };
+        let keys: Vec<StoreKey> = access.keys().into_iter().map(key).collect();
+        let step =
+            AtomicStep { commands: access.commands, keys: keys.clone(), is_checked: access.is_checked };
         let kind = connection.unanswered.get(&number).map(|step| step.statement.kind);
         let count = connection.unanswered.get(&number).map_or(0, |step| step.count);
         let watched = connection.server().zip(kind).filter(|_| handling == Handling::Normal);
@@ -47,16 +51,10 @@ impl Testbed {
         if self.has_workers && count > INSPECTED_POLLS {
             self.send_upstream(id, &std::mem::take(&mut output.to_server))?;
             if is_write && !self.changed_objects(server)?.is_empty() {
-                self.inspect_poll(id, number, server, step)?;
+                self.inspect_poll(id, number, server, step, condition)?;
             }
             return self.apply(id, output);
         }
-        let (keys, condition) = (step.keys.clone(), condition(&step));
-        // Redis does not count it as a write if a score stays the same, but that is how a lost update looks.
-        let sets_scores = step.commands.iter().any(|words| {
-            frame::name(words) == b"ZADD"
-                && words.get(2).is_some_and(|score| score.iter().any(u8::is_ascii_digit))
-        });
         let only_keys = || AtomicStep { keys: keys.clone(), ..AtomicStep::default() };
         let before = self.with_keys(server, |reader| reader.read_changes(only_keys()))?;
         if step.is_checked {
@@ -71,6 +69,7 @@ impl Testbed {
             .map(|(index, before)| self.key_use(before, after.get(index), condition))
             .collect();
         if let [only] = &mut uses[..] {
+            // Setting a score that is there already is how a lost update looks.
             only.is_written |= sets_scores && condition == Condition::None;
         }
         let is_refused = condition == Condition::IfMissing && !uses.iter().any(|key| key.is_written);
@@ -83,8 +82,15 @@ impl Testbed {
     }
 
     /// Reads the keys of a repeated command that has changed something, and compares them with their last readings.
-    fn inspect_poll(&mut self, id: usize, number: usize, server: usize, step: AtomicStep) -> io::Result<()> {
-        let (condition, is_small) = (condition(&step), step.keys.len() <= MAX_POLLED_KEYS);
+    fn inspect_poll(
+        &mut self,
+        id: usize,
+        number: usize,
+        server: usize,
+        step: AtomicStep,
+        condition: Condition,
+    ) -> io::Result<()> {
+        let is_small = step.keys.len() <= MAX_POLLED_KEYS;
         let changes =
             if is_small { self.with_keys(server, |reader| reader.read_changes(step))? } else { Vec::new() };
         let key_use = |change: &LoggedKeyChange| {
@@ -162,15 +168,10 @@ fn may_explain_a_write(key: &KeyUse) -> bool {
     key.is_written || key.after.as_ref().is_some_and(|value| value.expires.is_some())
 }
 
-fn condition(step: &AtomicStep) -> Condition {
-    let is_if_missing = |words: &Vec<Vec<u8>>| {
-        let name = frame::name(words);
-        name.ends_with(b"SETNX")
-            || name == b"SET" && words.iter().skip(3).any(|word| word.eq_ignore_ascii_case(b"NX"))
-    };
-    match step.commands.iter().any(is_if_missing) {
+fn condition(access: &KeyAccess) -> Condition {
+    match access.is_if_missing() {
         true => Condition::IfMissing,
-        false if step.is_checked => Condition::Unknown,
+        false if access.is_checked => Condition::Unknown,
         false => Condition::None,
     }
 }

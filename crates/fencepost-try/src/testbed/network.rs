@@ -164,7 +164,7 @@ impl Testbed {
             host: &connection.host,
             offers_tls: self.subject.offers_tls.load(Ordering::Relaxed),
             stubs: &self.subject.stubs,
-            is_relayed: mock.is_some(),
+            is_relayed: mock.is_some() || matches!(upstream, Upstream::Database(_)),
         });
         let greeting = session.greeting();
         (connection.session, connection.upstream) = (Some((protocol, session)), upstream);

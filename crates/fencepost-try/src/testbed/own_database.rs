@@ -4,6 +4,7 @@ use super::connection::Upstream;
 use super::{Role, Testbed};
 use crate::database::DatabaseSession;
 use fencepost_wire::Fact;
+use std::collections::VecDeque;
 use std::io;
 
 impl Testbed {
@@ -25,14 +26,17 @@ impl Testbed {
 
     /// Waits for the answers that the database owes, unless other sessions may be blocking them.
     pub(super) fn collect_database_answers(&mut self) -> io::Result<()> {
-        let ids: Vec<usize> = self.database_sessions().map(|(id, _)| id).collect();
-        for id in ids {
+        let mut ids: VecDeque<usize> = self.database_sessions().map(|(id, _)| id).collect();
+        while let Some(id) = ids.pop_front() {
             let stop = self.subject.setup.stop.clone();
             let may_be_blocked =
                 self.database_sessions().any(|(other, it)| other != id && it.may_hold_locks());
             let own = self.database_sessions().find(|(other, _)| *other == id);
             let answer = own.map(|(_, session)| session.answer(may_be_blocked, &stop));
-            self.answer(id, answer.filter(|bytes| !bytes.is_empty()), false)?;
+            let answer = answer.filter(|bytes| !bytes.is_empty());
+            // An answer may let the session send the next statement of a query.
+            ids.extend(answer.is_some().then_some(id));
+            self.answer(id, answer, false)?;
         }
         Ok(())
     }

@@ -50,7 +50,7 @@ const STATE: &str = "
 
 /// Lists the functions that may touch tables. Those of the server and of extensions are believed when they declare that
 /// they do not; one that writes is never safe in parallel. The four exceptions touch only a counter or the session.
-const FUNCTIONS: &str = "
+pub(super) const FUNCTIONS: &str = "
     SELECT DISTINCT lower(proname) FROM pg_proc p WHERE prorettype <> 'trigger'::regtype AND CASE
         WHEN oid < 16384 THEN provolatile = 'v' AND proparallel = 'u'
             AND proname NOT IN ('nextval', 'currval', 'lastval', 'set_config')

@@ -2,7 +2,8 @@
 
 use super::answers::{Delivery, Pending};
 use super::batch::{Batch, Part, Step};
-use super::message::{Frame, frame};
+use super::contents::FUNCTIONS;
+use super::message::{Fields, Frame, encode, frame};
 use super::requests::Requests;
 use crate::sql::{Dialect, Transaction};
 use crate::{Functions, Handling, Output, Request, Session};
@@ -32,6 +33,9 @@ pub struct PostgresSession {
     repeats_sync: bool,
     /// Whether a part of a Query has failed, so that its other parts are not sent.
     skips_parts: bool,
+    /// Whether the session asks the catalogue for the functions after the login, and whether it does so now.
+    asks_for_functions: bool,
+    is_listing: bool,
     wanted_tls: bool,
 }
 
@@ -63,8 +67,15 @@ impl PostgresSession {
             is_skipping: false,
             repeats_sync: false,
             skips_parts: false,
+            asks_for_functions: false,
+            is_listing: false,
             wanted_tls: false,
         }
+    }
+
+    /// Lets the session itself ask which functions may write, in a database that only the program can log in to.
+    pub fn asking_for_functions(self, asks_for_functions: bool) -> Self {
+        Self { asks_for_functions, ..self }
     }
 
     /// Whether this request has to wait for an answer, because the parts of a Query go to the server one at a time.
@@ -128,6 +139,13 @@ impl PostgresSession {
         let is_held = pending.handling == Handling::HoldCommit;
         let delivery = match message[0] {
             b'Z' => return self.ready(message.get(5) == Some(&b'I'), unsent, output),
+            b'T' | b'C' if self.is_listing => Delivery::Dropped,
+            b'D' if self.is_listing => {
+                let name = message.get(7..).and_then(|row| Fields(row).value()?);
+                Functions::make_mut(&mut self.requests.forecast.functions)
+                    .extend(name.map(|it| String::from_utf8_lossy(it).into_owned()));
+                Delivery::Dropped
+            }
             b'V' => {
                 pending.complete("", &mut self.transaction);
                 Delivery::Unchanged
@@ -167,6 +185,11 @@ impl PostgresSession {
     fn ready(&mut self, is_idle: bool, unsent: &[u8], output: &mut Output) {
         let has_failed = take(&mut self.is_skipping);
         let Some(mut pending) = self.sent.pop_front() else { return };
+        self.is_listing = take(&mut self.asks_for_functions);
+        if self.is_listing {
+            output.to_server.extend(encode(b'Q', format!("{FUNCTIONS}\0").as_bytes()));
+            return self.sent.push_front(pending);
+        }
         if pending.handling == Handling::HoldCommit {
             if let Some(hold) = self.hold.as_mut().filter(|hold| !hold.is_ending && !is_idle) {
                 if has_failed {
@@ -271,7 +294,8 @@ impl Session for PostgresSession {
         self.send_deferred(&mut output);
         let is_plain =
             |pending: &Pending| pending.handling == Handling::Normal && pending.batch.part.is_none();
-        if self.is_lost || self.sent.front().is_none_or(is_plain) {
+        let is_login = self.asks_for_functions || self.is_listing;
+        if self.is_lost || !is_login && self.sent.front().is_none_or(is_plain) {
             output.to_program.extend_from_slice(&unread[self.passed..]);
             if self.is_lost {
                 unread.clear();

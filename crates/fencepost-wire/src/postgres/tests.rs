@@ -151,6 +151,16 @@ fn the_statements_of_a_query_are_sent_one_by_one_in_a_transaction() {
 }
 
 #[test]
+fn a_session_can_ask_for_the_functions_unseen() {
+    let mut session = PostgresSession::new(false).asking_for_functions(true);
+    let answers = messages(&format!("ZI|{COLUMN}|D\0\x01\0\0\0\x03buy|CSELECT 1\0|ZI"));
+    let turns = [Turn::Program(STARTUP.into(), Handling::Normal), Turn::Server(answers)];
+    assert_eq!(play(&mut session, &turns, 1).to_program, messages("ZI"));
+    let requests = session.receive(&messages("Qselect buy()\0|Qselect now()\0"));
+    assert!(requests[0].statement.is_some() && requests[1].statement.is_none());
+}
+
+#[test]
 fn a_held_answer_waits_for_its_commit() {
     let turns = held_write(&format!("{HIDDEN}|ZI"));
     let held = run(&turns[..2], 999);

@@ -1,5 +1,6 @@
 //! The protocol of Redis.
 
+mod access;
 mod client;
 mod contents;
 mod dump;
@@ -9,6 +10,7 @@ mod session;
 mod statement;
 mod tracking;
 
+pub use access::KeyAccess;
 pub use contents::RedisContents;
 pub use dump::Dump;
 pub use session::{RedisSession, as_default_user};

@@ -1,9 +1,11 @@
 //! Follows a connection to Redis, and pairs each reply with its command.
 
+use super::KeyAccess;
 use super::frame::{self, Scanner};
+use super::keys::is_script;
 use super::statement::{self, lossy};
 use crate::text::content;
-use crate::{Fact, Failure, Handling, Output, Request, Session, Statement};
+use crate::{Fact, Failure, Handling, Output, Request, Session};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 const INJECTED_ERROR: &[u8] = b"-READONLY You can't write against a read only replica.\r\n";
@@ -13,12 +15,13 @@ const INJECTED_ERROR: &[u8] = b"-READONLY You can't write against a read only re
 pub struct RedisSession {
     commands: Vec<u8>,
     command_scanner: Scanner,
-    /// The statements since `MULTI`; `None` outside a transaction.
-    queued: Option<Vec<Statement>>,
+    /// The commands since `MULTI`; `None` outside a transaction.
+    queued: Option<Vec<Vec<Vec<u8>>>>,
+    database: u32,
+    /// Whether the received commands have left a `WATCH` in force.
+    is_watching: bool,
     /// The first key that `WATCH` has named for the next transaction.
     watched: Option<String>,
-    /// The messages that the next statement publishes if it succeeds.
-    published: Vec<Fact>,
     /// The subscriptions, by the command that makes them.
     channels: BTreeMap<Vec<u8>, BTreeSet<Vec<u8>>>,
     /// Whether `CLIENT REPLY OFF` is in force.
@@ -55,15 +58,32 @@ impl RedisSession {
         Self::default()
     }
 
-    fn statement(&mut self, words: &[Vec<u8>]) -> Option<Statement> {
-        match (frame::name(words).as_slice(), &mut self.queued) {
-            (b"MULTI", None) => self.queued = Some(Vec::new()),
-            (b"EXEC", _) => return self.queued.take().map(|queued| statement::of_transaction(&queued)),
-            (b"DISCARD" | b"RESET", _) => self.queued = None,
-            (_, Some(queued)) => queued.extend(statement::of_command(words)),
-            (_, None) => return statement::of_command(words),
+    fn request(&mut self, bytes: Vec<u8>) -> Request {
+        let words = frame::words(&bytes);
+        let name = frame::name(&words);
+        let is_watched = self.is_watching && name == b"EXEC";
+        match name.as_slice() {
+            b"SELECT" => {
+                self.database = words.get(1).and_then(|it| lossy(it).parse().ok()).unwrap_or(self.database)
+            }
+            b"RESET" => (self.database, self.is_watching) = (0, false),
+            b"WATCH" | b"UNWATCH" | b"EXEC" | b"DISCARD" => self.is_watching = name == b"WATCH",
+            _ => {}
         }
-        None
+        let (mut commands, mut statement) = (Vec::new(), None);
+        match (name.as_slice(), &mut self.queued) {
+            (b"MULTI", None) => self.queued = Some(Vec::new()),
+            (b"EXEC", Some(_)) => {
+                commands = self.queued.take().unwrap_or_default();
+                statement = Some(statement::of_transaction(&commands));
+            }
+            (b"DISCARD" | b"RESET", _) => self.queued = None,
+            (_, Some(queued)) => queued.push(words.clone()),
+            (_, None) => (commands, statement) = (vec![words.clone()], statement::of_command(&words)),
+        }
+        let is_checked = is_watched || commands.iter().any(|words| is_script(words));
+        let access = KeyAccess { words, commands, database: self.database, is_checked };
+        Request { bytes, statement, access: Some(Box::new(access)), ..Request::default() }
     }
 
     /// Follows `CLIENT REPLY`, and returns whether the server answers this command.
@@ -150,27 +170,22 @@ impl RedisSession {
 impl Session for RedisSession {
     fn receive(&mut self, bytes: &[u8]) -> Vec<Request> {
         self.commands.extend(bytes);
-        let commands = self.command_scanner.take(&mut self.commands).into_iter();
-        commands
-            .map(|bytes| Request {
-                statement: self.statement(&frame::words(&bytes)),
-                bytes,
-                ..Request::default()
-            })
-            .collect()
+        self.command_scanner.take(&mut self.commands).into_iter().map(|bytes| self.request(bytes)).collect()
     }
 
     fn forward(&mut self, id: usize, request: Request, handling: Handling) -> Output {
-        let words = frame::words(&request.bytes);
+        let KeyAccess { words, commands, .. } = *request.access.unwrap_or_default();
         let name = frame::name(&words);
         let fails = handling == Handling::Fail && request.statement.is_some();
         let mut output =
             Output { to_server: as_default_user(&words).unwrap_or(request.bytes), ..Output::default() };
-        if let (b"PUBLISH" | b"SPUBLISH", [_, channel, message]) = (name.as_slice(), &words[..]) {
-            self.published.push(Fact::Published { channel: lossy(channel), message: content(message) });
-        }
-        let is_over = request.statement.is_some() || name == b"DISCARD" || name == b"RESET";
-        let published = if is_over { std::mem::take(&mut self.published) } else { Vec::new() };
+        let publish = |words: &Vec<Vec<u8>>| match (frame::name(words).as_slice(), &words[..]) {
+            (b"PUBLISH" | b"SPUBLISH", [_, channel, message]) => {
+                Some(Fact::Published { channel: lossy(channel), message: content(message) })
+            }
+            _ => None,
+        };
+        let published = commands.iter().filter_map(publish).collect();
         let awaited = match (name.as_slice(), request.statement) {
             (b"EXEC", _) if fails => {
                 (output.to_server, self.watched) = (frame::command(&[b"DISCARD"]), None);

@@ -35,7 +35,8 @@ pub fn of_command(words: &[Vec<u8>]) -> Option<Statement> {
 }
 
 /// Describes the `EXEC` that runs these commands.
-pub fn of_transaction(queued: &[Statement]) -> Statement {
+pub fn of_transaction(commands: &[Vec<Vec<u8>>]) -> Statement {
+    let queued: Vec<_> = commands.iter().filter_map(|words| of_command(words)).collect();
     let names = distinct(queued.iter().map(|statement| statement.name.clone()));
     let texts: Vec<_> = queued.iter().map(|statement| statement.text.as_str()).collect();
     let writes = queued.iter().filter(|statement| statement.kind == StatementKind::Write);

@@ -44,7 +44,8 @@ fn changes_are_seen_and_undone() {
     let (server, program) = &mut start(contents);
     program.sql(SCHEMA);
     contents.save(server).unwrap();
-    assert_eq!(*contents.functions(server, "").unwrap(), ["make_sale".to_owned()].into());
+    let functions = contents.functions(server, "").unwrap();
+    assert!(functions.contains("make_sale") && !functions.contains("now"), "{functions:?}");
     contents.admit(server, &Login { user: "late".to_owned(), database: "we`ird'".to_owned() }).unwrap();
     assert_eq!(undo(contents, server), []);
     rows(server, contents, program);

@@ -70,3 +70,11 @@ fn published_messages_are_no_replies() {
 fn a_partial_reply_is_passed_on_at_once() {
     assert_eq!(RedisSession::new().answer(b"$9\r\nab").to_program, b"$9\r\nab");
 }
+
+#[test]
+fn a_transaction_accesses_its_keys_when_it_is_executed() {
+    let requests = RedisSession::new().receive(b"SELECT 3\nWATCH a\nMULTI\nSET b 1 nx\nEXEC\nDEL b\n");
+    let [queued, exec, next] = [3, 4, 5].map(|index| requests[index].access.clone().unwrap());
+    assert!(queued.keys().is_empty() && exec.is_checked && exec.is_if_missing() && !next.is_checked);
+    assert_eq!((exec.database, exec.keys()), (3, [&b"b"[..]].into()));
+}
