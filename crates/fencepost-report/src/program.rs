@@ -2,7 +2,21 @@
 
 mod ci;
 mod page;
+mod story;
+mod symptoms;
 mod text;
+
+// The engine's side of a report, which is no part of the API.
+#[doc(hidden)]
+pub mod causes;
+#[doc(hidden)]
+pub mod facts;
+#[doc(hidden)]
+pub mod faults;
+#[doc(hidden)]
+pub mod searched;
+#[doc(hidden)]
+pub mod words;
 
 pub(crate) use ci::story_text;
 pub use ci::{annotations, junit};
@@ -36,6 +50,9 @@ pub struct TryReport {
     pub is_complete: bool,
     /// The columns that were not compared, because they differ between repeats of the same work.
     pub masked: Vec<String>,
+    /// The tables, keys and columns that are not plain data, or whose role the user has set.
+    #[serde(default)]
+    pub roles: Vec<facts::RoleOf>,
     /// The number of orders and faults that were tried.
     pub runs: usize,
     /// The addresses that programs tried to reach, apart from local servers of the test.
@@ -69,6 +86,9 @@ pub struct TryFinding {
     pub cure: Topic,
     /// The names with which a try file accepts or forbids this finding, such as `no-lock:orders`.
     pub names: Vec<String>,
+    /// The names that earlier releases gave this finding. A try file may still use them.
+    #[serde(default)]
+    pub former_names: Vec<String>,
     /// Whether this is damage that the try file accepts. It does not count as harm.
     pub is_accepted: bool,
     /// The bad luck that the finding needs; `None` if only `after` says so.
@@ -99,18 +119,31 @@ pub struct StoryStep {
 }
 
 impl TryReport {
-    /// The notes about addresses and files, each with its label.
+    /// The notes about roles, addresses and files, each with its label.
     fn touched(&self) -> impl Iterator<Item = (&'static str, String)> {
         const MAX_NAMED: usize = 8;
+        let role = |it: &facts::RoleOf| {
+            let evidence = match it.evidence {
+                facts::Evidence::Said => "as you said",
+                facts::Evidence::Seen => "seen",
+                facts::Evidence::Guessed => "guessed",
+            };
+            format!("{} = {} ({evidence})", it.name, it.role.word())
+        };
+        let roles: Vec<String> = self.roles.iter().map(role).collect();
         let notes = [
+            ("Roles", &roles, "`--role` sets one"),
             ("Outside", &self.contacts, "answered or refused by the test"),
             ("Files", &self.files, "changed, and not compared"),
         ];
-        notes.into_iter().filter(|(_, names, _)| !names.is_empty()).map(|(label, names, fate)| {
-            let (named, others) = names.split_at(names.len().min(MAX_NAMED));
-            let more = if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
-            (label, format!("{}{more}: {fate}", named.join(", ")))
-        })
+        let notes =
+            notes.into_iter().filter(|(_, names, _)| !names.is_empty()).map(|(label, names, fate)| {
+                let (named, others) = names.split_at(names.len().min(MAX_NAMED));
+                let more =
+                    if others.is_empty() { String::new() } else { format!(" and {} more", others.len()) };
+                (label, format!("{}{more}: {fate}", named.join(", ")))
+            });
+        notes.collect::<Vec<_>>().into_iter()
     }
 
     /// Whether any finding damaged data.

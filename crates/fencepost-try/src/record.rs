@@ -5,8 +5,12 @@ use crate::footprint::Touched;
 use crate::schedule::{Moment, Schedule};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::facts::{Ending, Store};
 use fencepost_wire::{Change, Fact, Statement, StatementKind};
 use serde::{Deserialize, Serialize};
+
+/// A run with more events than this does not end, as far as a search is concerned.
+pub const MAX_EVENTS: usize = 20_000;
 
 /// Everything that a run did and left behind. Its times count from the start of the run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -28,6 +32,12 @@ pub struct RunRecord {
     pub library: Option<String>,
     #[serde(default)]
     pub touched: Touched,
+    /// The kind and the port of each server, by its index.
+    #[serde(default)]
+    pub stores: Vec<(Store, u16)>,
+    /// The time of day at the start, as the time since 1970; zero if it is not known.
+    #[serde(default)]
+    pub wall: Span,
     /// The sends and answers with their numbers. Only a run with numbered places lists them.
     #[serde(skip)]
     pub places: Vec<NumberedPlace>,
@@ -176,16 +186,6 @@ impl Answer {
             Answer::Dropped => true,
         }
     }
-
-    /// The answer without its body, such as `200` or `exit 1`.
-    pub fn label(&self) -> String {
-        match self {
-            Answer::Http { status, .. } => status.to_string(),
-            Answer::Exit(ProgramExit::Code(code)) => format!("exit {code}"),
-            Answer::Exit(ProgramExit::Signal(signal)) => format!("signal {signal}"),
-            Answer::Dropped => "no answer".to_owned(),
-        }
-    }
 }
 
 impl Attempt {
@@ -197,8 +197,18 @@ impl Attempt {
         self.answer().is_some_and(Answer::is_success)
     }
 
+    pub fn ending(&self) -> Ending {
+        match self.answer() {
+            Some(Answer::Http { status, .. }) => Ending::Status(*status),
+            Some(Answer::Exit(ProgramExit::Code(code))) => Ending::Code(*code),
+            Some(Answer::Exit(ProgramExit::Signal(signal))) => Ending::Signal(*signal),
+            Some(Answer::Dropped) => Ending::Dropped,
+            None => Ending::Never,
+        }
+    }
+
     pub fn label(&self) -> String {
-        self.answer().map_or("no answer".to_owned(), Answer::label)
+        self.ending().label()
     }
 }
 

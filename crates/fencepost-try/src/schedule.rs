@@ -1,7 +1,8 @@
-//! The plan of one run: who works when, who is held where, and which fault strikes.
+//! The pattern of one run, which also gives it its name: who works when, who is held where, and which fault strikes.
 
 use crate::fault::InjectedFault;
 use fencepost_model::{Digest, Span};
+pub use fencepost_report::program::facts::Moment;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -14,16 +15,6 @@ pub struct Place {
     /// The position among the statements with this name, from 1.
     pub count: u32,
     pub moment: Moment,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Moment {
-    /// The server has not seen the statement yet.
-    Before,
-    /// The statement has run outside a transaction, and has not committed yet.
-    Inside,
-    /// The server has answered, and the program has not seen the answer yet.
-    After,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -98,6 +89,8 @@ pub enum Variant {
     AfterLease(Span),
     /// The others wait, and the fault hits the first of them instead of the copy that is stopped.
     Waiter,
+    /// The fault hits the other connections of the copy, which stays held while the others work.
+    Idle,
 }
 
 impl Variant {
@@ -198,6 +191,7 @@ impl fmt::Display for Schedule {
             Variant::Third(_) => f.write_str(":taken-over:third"),
             Variant::AfterLease(_) => f.write_str(":after-lease"),
             Variant::Waiter => f.write_str(":waiter"),
+            Variant::Idle => f.write_str(":idle"),
         }
     }
 }

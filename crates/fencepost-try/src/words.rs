@@ -3,32 +3,9 @@
 use crate::fault::{FaultType, InjectedFault};
 use crate::store::ServerKind;
 use fencepost_model::{Span, UseCase};
+pub use fencepost_report::program::words::{copy_name, shorten, time};
 
 pub(crate) const LOST_UPDATE: &str = ": an update was lost";
-
-/// The name of a program copy, such as `w1` for copy 0.
-pub fn copy_name(copy: usize) -> String {
-    format!("w{}", copy + 1)
-}
-
-/// A time as text for people, such as `31 s`, `29.52 s` or `200 ms`.
-pub fn time(time: Span) -> String {
-    let millis = (time.0 + 500_000) / 1_000_000;
-    if millis < 1000 {
-        return format!("{millis} ms");
-    }
-    format!("{} s", time.in_seconds().trim_end_matches(['s', '0']).trim_end_matches('.'))
-}
-
-/// Cuts a text to this many characters, and replaces control characters, which a terminal would obey.
-pub fn shorten(text: &str, longest: usize) -> String {
-    let plain = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
-    if text.chars().count() <= longest {
-        plain.collect()
-    } else {
-        plain.take(longest - 1).chain(['…']).collect()
-    }
-}
 
 /// Describes what happens to the program copy or the server that a fault affects.
 pub fn fault_line(fault: InjectedFault, store: ServerKind) -> String {

@@ -83,8 +83,8 @@ pub trait Contents: Debug {
     /// than [`Contents::changes`].
     fn versions(&mut self, server: &mut dyn Transport) -> io::Result<BTreeMap<String, String>>;
 
-    /// Brings the saved data back while programs stay connected, with all counters for ids moved forward by
-    /// `shift`. Returns false if that is impossible, as after a change of the schema or of a setting.
+    /// Brings the saved data back while programs stay connected, with each counter for ids moved forward by its
+    /// own multiple of `shift`, so that an id shows which counter has made it. Returns false if that is impossible, as after a change of the schema or of a setting.
     fn restore(&mut self, server: &mut dyn Transport, shift: u32) -> io::Result<bool>;
 
     /// Makes each statement wait briefly before each of the first rows that it writes, so that two statements take

@@ -175,6 +175,7 @@ impl<'a> Results<'a> {
         });
         let without_fault = self.without_any_fault();
         TryReport {
+            roles: Vec::new(),
             command: self.command.clone(),
             setting: self.setting(),
             calm: self.without_faults(),

@@ -54,7 +54,7 @@ impl<'a> Story<'a> {
     /// Adds a line to the story. Of consecutive identical lines, such as renewals, only the last is kept.
     fn add_line(&mut self, who: String, text: String, wrong: Option<&'static str>) {
         self.lines.pop_if(|last| last.who == who && last.text == text && last.wrong.is_none());
-        let at = crate::outcome::story::seconds(self.now);
+        let at = fencepost_report::program::words::seconds(self.now);
         self.lines.push(StoryStep { at, who, text, wrong: wrong.map(str::to_owned) });
     }
 

@@ -136,7 +136,8 @@ impl Testbed {
             return Ok(false);
         }
         self.began = self.host.now();
-        self.record = RunRecord { schedule: schedule.clone(), is_reached: true, ..RunRecord::default() };
+        let (schedule, wall) = (schedule.clone(), self.wall_time());
+        self.record = RunRecord { schedule, is_reached: true, wall, ..RunRecord::default() };
         Ok(true)
     }
 

@@ -151,6 +151,18 @@ impl Testbed {
         Ok(())
     }
 
+    /// Breaks the connections of a held copy to its servers, apart from the one on which it is held.
+    pub fn cut_idle(&mut self, copy: usize) {
+        self.note(copy, Happening::Fault(InjectedFault::Cut));
+        let is_idle = |(id, it): &(&usize, &Connection)| {
+            it.role == Role::Copy(copy)
+                && it.is_to_server()
+                && self.copies[copy].hold != Some(Hold::Connection(**id))
+        };
+        let idle: Vec<usize> = self.connections.iter().filter(is_idle).map(|(id, _)| *id).collect();
+        idle.into_iter().for_each(|id| self.hang_up(id));
+    }
+
     /// Sends SIGTERM. A program that ends at once has not sent the statement at which it is held. An event loop that
     /// handles the signal has sent it, unless it had to wait for something since its last line.
     fn terminate(&mut self, copy: usize) -> io::Result<()> {

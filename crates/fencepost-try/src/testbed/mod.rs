@@ -1,7 +1,7 @@
 //! Servers and services that stay up in one virtual time, while one run after the other takes place.
 //!
 //! The testbed carries every message. It can hold a copy at a statement, and it records what each statement
-//! did. It knows no lock, and decides nothing: [`crate::outcome`] does that.
+//! did. It knows no lock, and decides nothing: [`crate::search`] does that.
 
 mod command;
 mod connection;
@@ -29,7 +29,7 @@ use crate::footprint::DataFiles;
 use crate::library::LockLibrary;
 use crate::output_lines::{LineMeaning, is_message};
 use crate::program_output::{self, ProgramOutput};
-use crate::record::{Happening, RunEvent, RunRecord};
+use crate::record::{Happening, MAX_EVENTS, RunEvent, RunRecord};
 use crate::schedule::Place;
 use crate::store::ServerKind;
 use connection::Connection;
@@ -42,9 +42,6 @@ use servers::Server;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
-
-/// A run with more events than this does not end, as far as a search is concerned.
-pub const MAX_EVENTS: usize = 20_000;
 
 /// The longest time by which a timer fires late in [`Testbed::doze`].
 const NAP: Span = Span::from_secs(3);

@@ -8,6 +8,7 @@ use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, TestServ
 use fencepost_machine::files::{FileSource, Files};
 use fencepost_machine::host::Footprint;
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::facts::Store;
 use fencepost_wire::redis::Dump;
 use fencepost_wire::{Change, Contents, Fact, Functions, Statement, StatementKind, Transport, protocol};
 use std::collections::{BTreeMap, BTreeSet};
@@ -287,6 +288,13 @@ impl Testbed {
 
     /// The changes of all servers' data in this run.
     pub(super) fn changes(&mut self) -> io::Result<Vec<Change>> {
+        let store = |server: &Server| match server.kind {
+            ServerKind::Postgres => (Store::Postgres, server.port),
+            ServerKind::Mysql => (Store::Mysql, server.port),
+            ServerKind::Redis => (Store::Redis, server.port),
+            _ => (Store::Other, server.port),
+        };
+        self.record.stores = self.servers.iter().map(store).collect();
         let mut all = Vec::new();
         for server in 0..self.servers.len() {
             // A server whose data cannot be read is judged by its messages, like a store of the user.

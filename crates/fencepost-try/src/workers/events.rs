@@ -1,6 +1,6 @@
 //! Classifies the events of a worker: the marks that it leaves, and the effects among them.
 
-use crate::outcome::parts::{LINES, call_name};
+use crate::history::outcome::{LINES, call_item};
 use crate::record::{Happening, RunEvent, Step};
 use fencepost_model::Instant;
 use fencepost_wire::{Fact, Statement, StatementKind, shape};
@@ -97,9 +97,9 @@ pub fn effects(events: &[RunEvent], growing: &BTreeSet<String>) -> Vec<Effect> {
             Happening::Step(step) => {
                 for fact in &step.facts {
                     if let Fact::Called(call) = fact
-                        && call.key.as_ref().is_none_or(|key| keys.insert((call_name(call), key)))
+                        && call.key.as_ref().is_none_or(|key| keys.insert((call_item(call).name, key)))
                     {
-                        effects.push(effect(call_name(call), None));
+                        effects.push(effect(call_item(call).name, None));
                     }
                 }
                 let added = written(step).filter(|object| growing.contains(object) && is_addition(step));

@@ -5,7 +5,9 @@ use super::ownership;
 use super::session;
 use super::ticks::Ticks;
 use super::trial::{WorkerFault, WorkerRun};
-use crate::outcome::parts::{LINES, Noise};
+use crate::history::noise::Noise;
+use crate::history::outcome::LINES;
+use crate::history::roles::Roles;
 use crate::record::{Condition, RunEvent};
 use fencepost_model::{Instant, Span};
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,6 +36,8 @@ pub struct Job {
     /// The user's tables and keys.
     pub data: BTreeSet<String>,
     pub noise: Noise,
+    /// The roles that the user has set.
+    pub roles: Roles,
     /// The copies that end by themselves, such as one that adds a job and waits for its result.
     pub clients: BTreeSet<usize>,
     /// The effects and data that are not judged, because copies have them without a job too.

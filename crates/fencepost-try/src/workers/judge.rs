@@ -4,13 +4,11 @@ use super::events::Effect;
 use super::job::Job;
 use super::leases::Leases;
 use super::trial::{WorkerFault, WorkerRun};
-use crate::outcome::judge::Difference;
-use crate::outcome::locks::KnownLocks;
-use crate::outcome::parts::Part;
-use crate::outcome::{difference, effects};
+use crate::history::History;
+use crate::history::outcome::{difference, differing};
 use crate::record::{Happening, RunEvent, RunRecord};
 use fencepost_model::{Instant, Span};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Copies that repeat this many ticks of each other both lead.
 pub const REPEATS_OF_TWO_LEADERS: usize = 3;
@@ -149,27 +147,18 @@ fn count(effects: &[Effect]) -> BTreeMap<(&String, Option<&String>), usize> {
 }
 
 fn wrong_data(job: &Job, run: &WorkerRun) -> Option<Damage> {
-    let locks = KnownLocks::default();
-    let [mut usual, mut found] = [&job.source, run].map(|run| job.noise.parts(&run.record, &locks));
-    let commits = |record: &RunRecord, name: &String| {
-        let all = (0..record.attempts.len()).flat_map(|attempt| effects::of(record, attempt, &locks));
-        all.filter(|effect| effect.parts.contains(name)).map(|effect| effect.index).collect::<BTreeSet<_>>()
-    };
-    job.data.iter().find_map(|name| {
-        let [expected, found] = [&mut usual, &mut found].map(|parts| parts.remove(name).unwrap_or_default());
-        let [usual_commits, commits] = [&job.source, run].map(|run| commits(&run.record, name));
-        let writers: BTreeSet<usize> =
-            commits.iter().map(|index| run.record.events[*index].attempt).collect();
+    let runs = [&job.source, run].map(|run| History::of(&run.record, &job.roles));
+    let [expected, found] = runs.each_ref().map(|run| job.noise.outcome(run, &job.roles));
+    differing(&found, &expected).iter().filter(|item| job.data.contains(&item.name)).find_map(|item| {
+        let [usual, own] = runs
+            .each_ref()
+            .map(|run| Vec::from_iter(run.effects.iter().filter(|it| it.items.contains(item))));
         // The same writes by one copy can only differ because they came later, as in a column with the date.
-        if found.rows == expected.rows || commits.len() == usual_commits.len() && writers.len() <= 1 {
+        if own.len() == usual.len() && own.iter().all(|effect| effect.attempt == own[0].attempt) {
             return None;
         }
-        let surplus = commits.last().copied().filter(|_| commits.len() >= usual_commits.len());
-        let found = Part { kind: expected.kind, ..found };
-        Some(Damage::Data {
-            sentence: difference::describe(&Difference { name: name.clone(), found, expected }, 1),
-            surplus,
-        })
+        let surplus = own.last().map(|effect| effect.index).filter(|_| own.len() >= usual.len());
+        Some(Damage::Data { sentence: difference(item, &found, &expected, 1).sentence(), surplus })
     })
 }
 

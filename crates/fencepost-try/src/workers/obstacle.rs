@@ -4,12 +4,12 @@ use super::drive::Driver;
 use super::events::mark;
 use super::job::Job;
 use super::wording::{long_time, quote};
-use crate::outcome::learn::{Fallback, Unjudgeable};
-use crate::outcome::report::some_of;
-use crate::outcome::wording::list;
 use crate::record::Happening;
+use crate::search::learn::{Fallback, Unjudgeable};
 use crate::words::copy_name;
 use fencepost_model::Instant;
+use fencepost_report::program::words::list;
+use fencepost_report::program::words::some_of;
 use std::collections::BTreeSet;
 
 /// The most printed lines that a hint quotes.
@@ -29,7 +29,8 @@ pub fn check(job: &Job, driver: &Driver<'_>) -> Result<(), Option<Unjudgeable>> 
         return Err(None);
     }
     let failed = record.attempts.iter().find(|it| job.clients.contains(&it.copy) && !it.is_success());
-    let unstable: Vec<String> = job.data.intersection(&job.noise.unstable).cloned().collect();
+    let unstable: Vec<String> =
+        job.noise.unstable.iter().map(|it| it.name.clone()).filter(|it| job.data.contains(it)).collect();
     let found = if let Some(failed) = failed {
         let line = failed.last_line.as_ref().map(|line| format!(": {line}")).unwrap_or_default();
         let message = format!("{} failed ({}) without a fault{line}", copy_name(failed.copy), failed.label());

@@ -5,16 +5,19 @@
 
 use super::events::{is_addition, is_change, written};
 use super::trial::WorkerRun;
-use crate::outcome::locks::KnownLocks;
-use crate::outcome::parts::{Noise, PartKind};
+use crate::history::outcome::changed_item;
 use crate::record::{Condition, RunEvent, Step};
 use fencepost_wire::{StatementKind, shape};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The tables, and the keys without an expiry, that a run has changed.
 pub fn changed(run: &WorkerRun) -> BTreeSet<String> {
-    let parts = Noise::default().parts(&run.record, &KnownLocks::default()).into_iter();
-    parts.filter(|(_, part)| matches!(part.kind, PartKind::Table | PartKind::Keys)).map(|it| it.0).collect()
+    run.record
+        .changes
+        .iter()
+        .filter(|change| !change.expires)
+        .map(|change| changed_item(change).name)
+        .collect()
 }
 
 /// The data that a job has changed and the queue does not use. `busy` are the events up to the job's end, `idle`

@@ -7,20 +7,20 @@ use super::story::story;
 use super::trial::{WorkerFault, WorkerRun};
 use super::wording::{headline, long_time, needs, quote, removal};
 use crate::fault::FaultType;
-use crate::outcome::findings::is_named_in;
-use crate::outcome::parts::LINES;
-use crate::outcome::report::{MAX_SENTENCE_CHARS, ReportSetting, missed_runs, some_of};
-use crate::outcome::wording::list;
+use crate::history::outcome::LINES;
+use crate::result::is_named_in;
 use crate::words::shorten;
 use fencepost_model::Span;
-use fencepost_report::program::{TryFinding, TryReport, unfinished};
+use fencepost_report::program::facts::Setting;
+use fencepost_report::program::words::{MAX_SENTENCE_CHARS, some_of};
+use fencepost_report::program::{TryFinding, TryReport};
 use std::collections::BTreeSet;
 
 /// The version of the file that `--log` writes for workers.
 const LOG_VERSION: u32 = 1;
 
 impl WorkerResults {
-    pub fn report(&self, setting: &ReportSetting) -> TryReport {
+    pub fn report(&self, setting: &Setting) -> TryReport {
         let mut leading: Vec<(Topic, usize)> = self.leading().into_iter().collect();
         leading.sort_by_key(|(topic, index)| (matches!(topic, Topic::Note(_)), self.runs[*index].need()));
         let mut findings: Vec<TryFinding> = leading
@@ -29,20 +29,11 @@ impl WorkerResults {
             .collect();
         findings.sort_by_key(|finding| !finding.is_harm);
         let together = &self.runs[0].run.record;
-        let servers = Some(&together.servers)
-            .filter(|it| !it.is_empty())
-            .map(|it| format!(", with {}", list(it.clone())));
         let copies = together.attempts.iter().map(|attempt| attempt.copy + 1).max().unwrap_or(1);
         let is_broken = findings.iter().any(|finding| finding.is_harm);
         TryReport {
             command: setting.command.clone(),
-            setting: format!(
-                "{copies} {} of `{}`{}{}",
-                if copies == 1 { "copy" } else { "copies" },
-                setting.command,
-                setting.work,
-                servers.unwrap_or_default()
-            ),
+            setting: setting.sentence(copies, &together.servers),
             calm: shorten(&self.without_faults(), MAX_SENTENCE_CHARS),
             findings,
             tolerance: self.times(&leading),
@@ -78,7 +69,7 @@ impl WorkerResults {
     }
 
     /// The entry for a topic; `None` if the topic is no finding.
-    fn entry(&self, topic: &Topic, judged: &Judged, setting: &ReportSetting) -> Option<TryFinding> {
+    fn entry(&self, topic: &Topic, judged: &Judged, setting: &Setting) -> Option<TryFinding> {
         let (Topic::Damage(name) | Topic::Note(name)) = topic else { return None };
         let cause = judged.cause.filter(|_| matches!(topic, Topic::Damage(_)));
         let is_explained = |it: &Judged| it.cause == Some(WorkerCause::ForeignRelease);
@@ -112,12 +103,7 @@ impl WorkerResults {
             what: shorten(&what, MAX_SENTENCE_CHARS),
             after: vec![needs.clone()],
             faults: faults(&judged.run),
-            repeat: format!(
-                "fencepost try {}--replay {} -- {}",
-                setting.options,
-                judged.run.name(),
-                setting.command
-            ),
+            repeat: setting.repeat(&judged.run.name()),
             story: story(&self.job, judged),
             names: vec![name.clone()],
             needs: Some(needs),
@@ -149,9 +135,8 @@ impl WorkerResults {
             let first = effects.iter().find(|effect| effect.kind == *kind).filter(|_| kind == LINES);
             first.map_or(format!("sends {kind}"), |it| format!("prints \"{}\"", quote(&events[it.index], 40)))
         });
-        let data = (!job.data.is_empty())
-            .then(|| format!("changes {}", some_of(job.data.iter().cloned().collect())));
-        let work = some_of(deeds.chain(data).collect());
+        let data = (!job.data.is_empty()).then(|| format!("changes {}", some_of(job.data.clone())));
+        let work = some_of(deeds.chain(data));
         let work = match job.ticks.first() {
             Some(ticks) => format!("a tick comes every {}: it {work}", long_time(ticks.period)),
             None if job.duration() == Span::ZERO => format!("the job {work}"),
@@ -222,28 +207,26 @@ impl WorkerResults {
     }
 
     fn masked(&self) -> Vec<String> {
-        let columns = self.job.noise.columns.iter().filter(|(part, _)| self.job.data.contains(part));
-        columns.map(|(part, column)| format!("{part}.{column}")).collect()
+        let columns = self.job.noise.columns.keys().filter(|(item, _)| self.job.data.contains(&item.name));
+        columns.map(fencepost_report::program::searched::column_name).collect()
     }
 
-    fn unclear_sentences(&self, is_broken: bool, setting: &ReportSetting) -> Vec<String> {
+    fn unclear_sentences(&self, is_broken: bool, setting: &Setting) -> Vec<String> {
         let (done, planned, missed) = (self.done, self.planned, self.missed);
-        let rest = setting.time_per_run.map(|each| each.saturating_mul(planned.saturating_sub(done) as u64));
         let is_open = |index: usize| self.runs[index].cause.is_some() && !self.runs[index].is_exact();
         let sentences = [
-            (done < planned).then(|| unfinished(done, planned, is_broken, rest)),
             (done >= planned && !is_broken && self.leading().into_values().any(is_open))
                 .then(|| "damage in a quick run could not be confirmed with time running normally".to_owned()),
             (!(is_broken && self.is_slow_queue) && self.runs.iter().any(|it| self.may_come_back(it))).then(|| {
                 "after a kill the job stayed in the queue, and skipped time may have hidden its second run".to_owned()
             }),
-            missed_runs(missed, planned),
             (planned == 0 && !self.is_replay && !is_broken && setting.work.is_empty())
                 .then(|| "no fault was tried; workers get the faults `term`, `kill` and `pause`".to_owned()),
         ];
         self.unclear
             .iter()
             .map(|it| shorten(it, MAX_SENTENCE_CHARS))
+            .chain(setting.missing_runs(done, missed, planned, is_broken))
             .chain(sentences.into_iter().flatten())
             .collect()
     }

@@ -9,12 +9,12 @@ pub use super::plan::Lengths;
 use super::results::WorkerResults;
 use super::trial::{Trial, WorkerRun};
 use crate::fault::FaultType;
-use crate::outcome::findings::Policy;
-use crate::outcome::learn::Unjudgeable;
-use crate::outcome::locks::KnownLocks;
-use crate::outcome::parts::Noise;
-use crate::outcome::search::SearchHooks;
+use crate::history::History;
+use crate::history::noise::Noise;
 use crate::parallel::in_parallel;
+use crate::result::Policy;
+use crate::search::SearchHooks;
+use crate::search::learn::Unjudgeable;
 use crate::testbed::{Subject, Testbed};
 use fencepost_machine::in_virtual_time;
 use fencepost_model::StopFlag;
@@ -65,7 +65,12 @@ impl WorkerSearch {
         let mut job = Job::learn(alone, &together);
         if !job.is_periodic() && !job.data.is_empty() {
             let repeats = [job.source.record.clone(), driver.survey(Survey::Later)?.record];
-            job.noise = Noise::learn(&[&repeats], &KnownLocks::default());
+            job.noise = Noise::learn(
+                &[repeats.iter().map(|it| History::of(it, &job.roles)).collect()],
+                1,
+                &[],
+                &job.roles,
+            );
         }
         if let Err(obstacle) = obstacle::check(&job, &driver) {
             return Ok(Err(obstacle));

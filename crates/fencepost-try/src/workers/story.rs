@@ -6,13 +6,13 @@ use super::plan::MAX_REPEATS;
 use super::results::Judged;
 use super::wording::{long_time, position, quote, who};
 use crate::fault::InjectedFault;
-use crate::outcome::story::{MAX_STEPS, seconds};
-use crate::outcome::wording::answered;
 use crate::record::{Happening, RunEvent};
+use crate::story::MAX_STEPS;
 use crate::words::copy_name;
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::StoryStep;
+use fencepost_report::program::words::seconds;
 use std::collections::BTreeMap;
 
 /// The most characters of a statement in a story.
@@ -101,7 +101,8 @@ fn fault_or_end(job: &Job, judged: &Judged, index: usize, event: &RunEvent) -> O
         Happening::Fault(_) => Some(format!("is killed{place}")),
         Happening::Answered => {
             let answer = run.record.attempts[event.attempt].answer()?;
-            (*answer != crate::record::Answer::Exit(ProgramExit::Signal(9))).then(|| answered(answer, false))
+            (*answer != crate::record::Answer::Exit(ProgramExit::Signal(9)))
+                .then(|| run.record.attempts[event.attempt].ending().words(false))
         }
         _ => None,
     }

@@ -7,7 +7,7 @@ use super::judge::Damage;
 use super::results::Judged;
 use super::trial::{Spot, WorkerFault, WorkerRun};
 use crate::fault::InjectedFault;
-use crate::outcome::parts::LINES;
+use crate::history::outcome::LINES;
 use crate::record::{Happening, RunEvent};
 use crate::schedule::Moment;
 use crate::words::{copy_name, shorten, time};

@@ -4,8 +4,8 @@
 //! `scenarios/services`.
 
 use fencepost_report::program::TryReport;
-use fencepost_try::outcome::report::ReportSetting;
-use fencepost_try::outcome::saved::SavedRuns;
+use fencepost_report::program::facts::Setting;
+use fencepost_try::saved::SavedRuns;
 use std::path::Path;
 
 fn text(name: &str) -> String {
@@ -14,7 +14,7 @@ fn text(name: &str) -> String {
 }
 
 fn report(saved: &SavedRuns) -> TryReport {
-    saved.judge().expect("the log has all runs that the judge needs").report(&ReportSetting::default())
+    saved.judge().summary().report(&Setting::default())
 }
 
 fn damage(saved: &SavedRuns) -> Vec<String> {
@@ -56,19 +56,20 @@ fn a_wrong_value_that_is_planted_in_a_harmless_run_is_found() {
     let mut saved = saved("go-redsync-incr");
     let change = saved.runs[0].changes.iter_mut().find(|change| change.object == "parcels").unwrap();
     change.added[0].insert("value".to_owned(), "7".into());
-    assert!(saved.judge().is_none_or(|findings| findings.has_damage()));
+    assert!(saved.judge().has_damage());
 }
 
 #[test]
 fn a_story_is_short_and_marks_the_cause() {
     let report = report(&saved("go-unlock-before-commit"));
     let story = &report.findings[0].story;
-    let marked = story.iter().find(|step| step.wrong.is_some()).unwrap();
+    let marked =
+        story.iter().find(|step| step.wrong.as_deref() == Some("before its write is committed")).unwrap();
     assert!(marked.text.contains("back") && story.len() <= 20, "{story:?}");
 }
 
 #[test]
 fn a_log_of_a_newer_version_is_refused() {
-    let newer = text("go-redsync-incr").replacen(r#""version":1"#, r#""version":2"#, 1);
+    let newer = text("go-redsync-incr").replacen(r#""version":1"#, r#""version":3"#, 1);
     assert!(SavedRuns::from_json(&newer).unwrap_err().contains("newer fencepost"));
 }

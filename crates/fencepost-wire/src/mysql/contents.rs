@@ -67,12 +67,13 @@ impl MysqlContents {
     /// Returns the statements that reset the counters and the sequences.
     fn reset_counters(&mut self, server: &mut dyn Transport, shift: u32) -> io::Result<Vec<String>> {
         let (current, mut statements) = (self.read_counters(server)?, Vec::new());
-        for (name, SavedTable { table, .. }) in &self.saved.tables {
+        for (multiple, (name, SavedTable { table, .. })) in (1..).zip(&self.saved.tables) {
             let Some(&saved) = self.counters.get(name) else { continue };
             let columns =
                 table.details.columns.iter().filter(|column| table.generated.contains(&column.name));
             let maximum = columns.map(|column| column.maximum()).min().unwrap_or(0);
-            let next = saved.checked_add(shift.into()).filter(|next| *next <= maximum).unwrap_or(saved);
+            let mut moved = [multiple, 1].into_iter().filter_map(|it| saved.checked_add((shift * it).into()));
+            let next = moved.find(|next| *next <= maximum).unwrap_or(saved);
             if current.get(name) != Some(&next) {
                 statements.push(format!("ALTER TABLE {} AUTO_INCREMENT = {next}", table.sql));
             }

@@ -110,7 +110,7 @@ impl Script {
     /// Adds the statements that reset the sequences. Returns false if they would block.
     pub fn add_sequences(&mut self, database: &Database, sequences: &[Sequence], shift: u32) -> bool {
         let mut values = Vec::new();
-        for sequence in sequences {
+        for (multiple, sequence) in (1..).zip(sequences) {
             let mut locks = database.locks.iter().filter(|lock| lock.relation == sequence.oid);
             let is_harmless =
                 |mode| mode == "AccessShareLock" || mode == "RowExclusiveLock" && !sequence.is_cached;
@@ -121,7 +121,7 @@ impl Script {
                 // Unlike `setval`, this makes all connections drop the values that they have reserved.
                 self.sql += &format!("ALTER SEQUENCE {} RESTART;", sequence.sql);
             }
-            let shift = i128::from(shift);
+            let shift = i128::from(shift) * multiple;
             let step = if shift < (sequence.limit - sequence.value).abs() { shift } else { 0 };
             let value = sequence.value + if sequence.is_ascending { step } else { -step };
             values.push(format!("setval({}, '{value}', {})", sequence.oid, sequence.is_called));

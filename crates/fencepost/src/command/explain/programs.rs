@@ -8,7 +8,7 @@ use fencepost_try::names::{Note, causes, worker_causes};
 /// Returns the pages for the terms, findings and faults.
 pub(super) fn pages() -> Vec<Page> {
     let written = |category| terms::of(category).map(move |term| Page::new(term.name, category, &term.text));
-    let cause = |category, [name, why, cure]: [&str; 3]| {
+    let cause = |category, [name, why, cure]: [String; 3]| {
         let accept = format!("accept = [\"{name}\"], in the try file");
         Page::new(name, category, why).row("cure", cure).row("to accept", accept)
     };
@@ -39,6 +39,7 @@ pub(super) fn keys() -> Vec<Page> {
 mod tests {
     use super::super::explain_terms;
     use super::*;
+    use fencepost_report::program::facts::{Evidence, Role, RoleOf};
     use fencepost_report::program::{TryFinding, TryReport, finding_text, summary};
     use fencepost_try::fault::InjectedFault;
 
@@ -87,6 +88,7 @@ mod tests {
             unclear: list(),
             is_complete: true,
             masked: list(),
+            roles: vec![RoleOf { name: one(), role: Role::Lock, evidence: Evidence::Guessed }],
             runs: 1,
             contacts: list(),
             files: list(),

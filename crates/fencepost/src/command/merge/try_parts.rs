@@ -132,6 +132,7 @@ fn join(parts: &[TryPart]) -> TryReport {
         unclear,
         is_complete: reports().all(|report| report.is_complete),
         masked: union(|report| &report.masked),
+        roles: reports().map(|report| report.roles.clone()).max_by_key(Vec::len).unwrap_or_default(),
         runs: reports().map(|report| report.runs).sum(),
         contacts: union(|report| &report.contacts),
         files: union(|report| &report.files),

@@ -8,7 +8,7 @@ use fencepost_try::fault::FaultType;
 use fencepost_try::library::{KNOWN, LockLibrary, recognise};
 use fencepost_try::lock_search::report::AdvisedLimit;
 use fencepost_try::lock_search::search::FaultFreeRun;
-use fencepost_try::outcome::reference::Reference;
+use fencepost_try::search::references::References;
 
 /// Fails if no preset has this name.
 pub(super) fn check_name(preset: &str) -> Result<(), Refused> {
@@ -39,11 +39,11 @@ impl SeenLock {
         })
     }
 
-    pub fn in_reference(reference: &Reference) -> Option<SeenLock> {
-        let preset = reference.all().find_map(|run| run.library.as_deref());
+    pub fn in_references(references: &References) -> Option<SeenLock> {
+        let preset = references.all().find_map(|run| run.library.as_deref());
         let library = KNOWN.into_iter().find(|library| Some(library.preset) == preset);
-        let (hold, is_renewed) = reference.longest_hold()?;
-        Some(SeenLock { library, lease: reference.longest_lease()?, hold, is_renewed })
+        let (hold, is_renewed) = references.baseline().longest_hold()?;
+        Some(SeenLock { library, lease: references.baseline().longest_lease()?, hold, is_renewed })
     }
 }
 

@@ -30,7 +30,7 @@ use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
 use fencepost_machine::files::FileSource;
 use fencepost_machine::probe::check_tracing;
 use fencepost_report::program::{self as report, TryReport};
-use fencepost_try::outcome::learn::Fallback;
+use fencepost_try::search::learn::Fallback;
 use limits::Limit;
 use lock_search::TryCommand;
 use options::Exposure;

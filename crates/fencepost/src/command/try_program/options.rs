@@ -141,6 +141,11 @@ pub(crate) struct Options {
     #[arg(long, value_name = "KEY", help_heading = SEARCH)]
     #[serde(deserialize_with = "one_or_several")]
     pub lock: Vec<String>,
+    /// Role of a table, key or column, such as `request_log=noise` or `articles.views=noise`: `data`, `lock`, `queue`,
+    /// `cache` or `noise` [default: data, unless it looks like a lock]
+    #[arg(long, value_name = "NAME=ROLE", help_heading = SEARCH)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub role: Vec<String>,
     /// Lease or session time-out of a semaphore, or of a lock that is not in Redis [default: 30s]
     #[arg(long, value_name = "TIME", help_heading = SEARCH)]
     pub lease: Option<Span>,

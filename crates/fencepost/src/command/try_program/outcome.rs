@@ -11,16 +11,17 @@ use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
 use fencepost_model::Span;
+use fencepost_report::program::facts::{Role, Setting};
 use fencepost_report::program::{self as report, TryFinding, TryReport};
 use fencepost_try::fault::FaultType;
-use fencepost_try::outcome::findings::{Findings, Policy};
-use fencepost_try::outcome::learn::Unjudgeable;
-use fencepost_try::outcome::reference::Hints;
-use fencepost_try::outcome::report::ReportSetting;
-use fencepost_try::outcome::saved::SavedRuns;
-use fencepost_try::outcome::search::{OutcomeSearch, SearchHooks};
+use fencepost_try::history::roles::Hints;
+use fencepost_try::result::{Findings, Policy};
+use fencepost_try::saved::SavedRuns;
+use fencepost_try::search::learn::Unjudgeable;
+use fencepost_try::search::{OutcomeSearch, SearchHooks};
 use fencepost_try::testbed::{Certificates, Subject, Work};
 use fencepost_try::words::{shorten, time};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -28,7 +29,7 @@ use std::time::Duration;
 pub(super) fn outcome_option(args: &TryArgs) -> Option<&'static str> {
     let keys = [
         "request", "send", "header", "data", "stub", "mock", "store", "cold", "accept", "forbid", "floor",
-        "grace",
+        "grace", "role",
     ];
     args.options
         .first_set(&keys)
@@ -58,7 +59,7 @@ pub(super) fn lock_search_option(args: &TryArgs) -> Option<String> {
 /// Prints the results while the search runs.
 struct Printer<'a> {
     test: &'a TestSetup,
-    setting: ReportSetting,
+    setting: Setting,
     watch: &'a Stopwatch,
     line: ProgressLine,
     /// The time at which the program had been learned; `None` until then.
@@ -91,17 +92,24 @@ pub(super) fn search(
         Ok(Err(obstacle)) => return Ok(Err(obstacle)),
         Err(error) => return Err(test.explain_io_error(&error)),
     };
-    let mut program = findings.report(&printer.setting);
+    let mut program = findings.summary().report(&printer.setting);
     if let Some((safe, harmful)) = findings.margin().filter(|_| program.tolerance.is_some()) {
         let preset = test.args.options.preset.as_deref();
-        let limit = SeenLock::in_reference(&findings.reference)
+        let limit = SeenLock::in_references(&findings.references)
             .and_then(|it| advised::limit(catalogue, it, preset, FaultType::Pause));
         program.advised = limit.map(|limit| limit.compared(FaultType::Pause, safe, harmful));
     }
     if test.args.format != TryFormat::Json {
         if printer.shown.is_none() {
             let first = program.findings.first().filter(|found| found.is_harm || findings.replayed.is_some());
-            printer.shown = first.cloned().or_else(|| findings.harmless_replay());
+            printer.shown = first.cloned().or_else(|| {
+                let story = findings.replayed_story()?.iter().map(|line| line.step()).collect();
+                Some(TryFinding {
+                    what: "nothing went wrong in this run".to_owned(),
+                    story,
+                    ..TryFinding::default()
+                })
+            });
             printer.shown.iter().for_each(|found| test.print_finding(found));
         }
         print(&test.summary(&program, printer.shown.as_ref()));
@@ -176,7 +184,12 @@ pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
     };
     Ok(OutcomeSearch {
         subject: Arc::new(subject),
-        hints: Hints { keys: options.lock.clone(), lease: options.lease, ..Hints::default() },
+        hints: Hints {
+            keys: options.lock.clone(),
+            lease: options.lease,
+            roles: roles(&options.role)?,
+            ..Hints::default()
+        },
         policy: Policy {
             accepted: options.accept.clone(),
             forbidden: options.forbid.clone(),
@@ -185,11 +198,24 @@ pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
         kinds: test.search.kinds.clone(),
         jobs: test.search.jobs,
         replay: args.replay.clone().or(args.no_fault.then(|| "together".to_owned())),
+        keeps_runs: args.log.is_some() && args.verbose,
     })
 }
 
-pub(super) fn setting(test: &TestSetup, work: &[Work]) -> ReportSetting {
-    ReportSetting {
+/// Reads the values of `--role`.
+fn roles(texts: &[String]) -> Result<BTreeMap<String, Role>, Refused> {
+    let role = |text: &String| {
+        let help = "a role looks like `request_log=noise`, or `orders.note=noise` for a column";
+        let (name, word) =
+            text.rsplit_once('=').ok_or_else(|| Refused::bad(format!("`{text}` names no role"), help))?;
+        let unknown = || Refused::not_among(["role", "roles"], word.trim(), Role::ALL.iter().map(|it| it.1));
+        Ok((name.trim().to_owned(), Role::of(word.trim()).ok_or_else(unknown)?))
+    };
+    texts.iter().map(role).collect()
+}
+
+pub(super) fn setting(test: &TestSetup, work: &[Work]) -> Setting {
+    Setting {
         command: test.command_line(),
         options: test.options(),
         work: describe_work(test, work),
@@ -220,7 +246,7 @@ impl Printer<'_> {
         self.setting.time_per_run = (spent.as_nanos() as u64).checked_div(tried as u64).map(Span);
         let is_due = self.shown.is_none() && findings.has_leading_finding();
         if self.test.args.format != TryFormat::Json && (is_first || is_due) {
-            let program = findings.report(&self.setting);
+            let program = findings.summary().report(&self.setting);
             self.line.end();
             if is_first {
                 self.test.print_setup(&program);

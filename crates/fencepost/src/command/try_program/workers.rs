@@ -8,9 +8,9 @@ use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use fencepost_explore::{Exit, Refused, StopFlag};
 use fencepost_model::Span;
-use fencepost_try::outcome::learn::Unjudgeable;
-use fencepost_try::outcome::search::OutcomeSearch;
-use fencepost_try::outcome::search::SearchHooks;
+use fencepost_try::search::OutcomeSearch;
+use fencepost_try::search::SearchHooks;
+use fencepost_try::search::learn::Unjudgeable;
 use fencepost_try::workers::search::{Lengths, WorkerSearch};
 
 /// Searches, prints the result and writes the files. Returns the reason if the work cannot be judged, which is `None`

@@ -1,20 +1,21 @@
 //! Chooses the orders and faults to try, from the runs without overlap.
 
-use super::defects;
 use super::drive::LONGEST_WAIT;
-use super::locks::{self, LockChange, LockKind};
-use super::reference::Reference;
-use super::stores;
 use crate::fault::{FaultType, InjectedFault, OUTAGE};
-use crate::record::{RunRecord, Step};
+use crate::history::baseline::Baseline;
+use crate::history::locks::{self, LockChange, LockKind};
+use crate::history::{History, stores};
+use crate::judge::lock::is_renewal;
+use crate::record::Step;
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
 use crate::testbed::Subject;
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::facts::ItemKind;
 use fencepost_wire::{Fact, StatementKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Of the repeats of a statement in a loop, this many and the last are places.
-pub(super) const MAX_REPEATS: u32 = 8;
+pub const MAX_REPEATS: u32 = 8;
 
 /// A statement of a copy that works alone.
 struct Site<'a> {
@@ -36,6 +37,8 @@ struct Site<'a> {
     follows_change: bool,
     is_last: bool,
     holds_lock: bool,
+    /// Whether the copy holds a lock of the database on another connection, which is idle now.
+    has_idle_lock: bool,
     /// The time that is left of each lease, rounded to milliseconds.
     leases: BTreeSet<Span>,
     /// Whether the statement lies between a write to a table and a later effect, so a lease may be running.
@@ -68,31 +71,33 @@ fn overlap(
 }
 
 /// The statements of each copy that differs from all earlier ones.
-fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
+fn sites<'a>(subject: &Subject, baseline: &'a Baseline<'_>) -> Vec<Site<'a>> {
     let mut sites = Vec::new();
     for copy in
         (0..subject.work.len()).filter(|copy| !(0..*copy).any(|other| subject.are_alike(other, *copy)))
     {
-        let Some(run) = reference.led_by(copy).next() else { continue };
-        let is_in = |run: &RunRecord, step: &Step, count| {
+        let Some(run) = baseline.led_by(copy).next() else { continue };
+        let is_in = |run: &History<'_>, step: &Step, count| {
             run.steps(0).any(|(_, it)| it.statement.name == step.statement.name && it.count == count)
         };
         let is_place = |step: &Step| {
             (step.count <= MAX_REPEATS || !is_in(run, step, step.count + 1))
                 && !stores::is_handshake(run, step)
-                && reference.led_by(copy).all(|repeat| is_in(repeat, step, step.count))
+                && baseline.led_by(copy).all(|repeat| is_in(repeat, step, step.count))
         };
-        let (effects, events) = (reference.effects(run, 0), reference.locks.events(run));
-        let events: Vec<_> = events.iter().filter(|it| it.attempt == 0 && it.kind != LockKind::Row).collect();
+        let effects: Vec<_> = run.effects_of(0).collect();
+        let events: Vec<_> = run.locks_of(0).filter(|it| it.kind != LockKind::Row).collect();
         let steps: Vec<(usize, &Step)> = run.steps(0).filter(|(_, step)| is_place(step)).collect();
         let is_effect = |index: usize| effects.iter().any(|effect| effect.index == index);
         let is_grant = |index: usize| events.iter().any(|event| event.index == index && event.is_grant());
         let commits =
             |index: usize| run.events[index].step().is_some_and(|step| step.facts.contains(&Fact::Committed));
         let renewals: Vec<usize> =
-            events.iter().filter(|it| defects::is_renewal(run, it)).map(|event| event.index).collect();
+            events.iter().filter(|it| is_renewal(run, it)).map(|event| event.index).collect();
         let last_effect = effects.last().map(|effect| run.events[effect.index].at);
-        let last_work = effects.iter().rfind(|effect| effect.parts.is_disjoint(&reference.locks.tables));
+        let last_work = effects
+            .iter()
+            .rfind(|effect| effect.items.iter().all(|it| !baseline.roles.tables.contains(&it.name)));
         for (position, (index, step)) in steps.iter().copied().enumerate() {
             let previous = position.checked_sub(1).map(|previous| steps[previous]);
             let held = locks::held(events.iter().copied().filter(|event| event.index < index));
@@ -116,6 +121,10 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
                 follows_change: previous.is_some_and(|(index, _)| is_effect(index) || is_grant(index)),
                 is_last: position + 1 == steps.len(),
                 holds_lock: !held.is_empty(),
+                has_idle_lock: held.iter().any(|lock| {
+                    lock.kind == LockKind::Named
+                        && run.events[lock.index].step().is_some_and(|it| it.connection != step.connection)
+                }),
                 leases: held.iter().filter_map(|lock| lock.expires()).map(left).collect(),
                 may_hold_lease: effects.iter().any(|it| it.index < index && commits(it.index))
                     && effects.iter().any(|effect| effect.index >= index),
@@ -126,8 +135,8 @@ fn sites<'a>(subject: &Subject, reference: &'a Reference) -> Vec<Site<'a>> {
 }
 
 /// The schedules without a fault and with one hold: writes first, in the order of the program.
-pub(super) fn orders(subject: &Subject, reference: &Reference) -> Vec<Schedule> {
-    let mut sites = sites(subject, reference);
+pub(super) fn orders(subject: &Subject, baseline: &Baseline<'_>) -> Vec<Schedule> {
+    let mut sites = sites(subject, baseline);
     sites.sort_by_key(|site| !site.is_write());
     let before = sites.iter().map(|site| site.overlap(Moment::Before, None, Variant::Plain));
     let inside = sites.iter().filter(|site| site.step.can_hold_commit);
@@ -136,9 +145,15 @@ pub(super) fn orders(subject: &Subject, reference: &Reference) -> Vec<Schedule> 
 }
 
 /// The schedules with a fault, the likeliest kinds first, and in turns between kinds and copies.
-pub(super) fn faults(subject: &Subject, reference: &Reference, kinds: &[FaultType]) -> Vec<Schedule> {
-    let sites = sites(subject, reference);
-    let mut all: Vec<Schedule> = sites.iter().flat_map(|site| faults_at(site, reference)).collect();
+pub(super) fn faults(
+    subject: &Subject,
+    baseline: &Baseline<'_>,
+    table_lease: Span,
+    kinds: &[FaultType],
+) -> Vec<Schedule> {
+    let sites = sites(subject, baseline);
+    let mut all: Vec<Schedule> =
+        sites.iter().flat_map(|site| faults_at(site, baseline, table_lease)).collect();
     all.retain(|schedule| schedule.fault().is_some_and(|fault| kinds.contains(&fault.kind())));
     let (mut seen, mut turns) = (BTreeSet::new(), BTreeMap::new());
     all.retain(|schedule| seen.insert(schedule.to_string()));
@@ -151,7 +166,7 @@ pub(super) fn faults(subject: &Subject, reference: &Reference, kinds: &[FaultTyp
     all
 }
 
-fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
+fn faults_at(site: &Site<'_>, baseline: &Baseline<'_>, table_lease: Span) -> Vec<Schedule> {
     use InjectedFault::{
         Cut, Error, Failover, Kill, Pause, Refuse, Restart, SetClock, SetStoreClock, Silence, SlowWork,
         Terminate,
@@ -171,15 +186,16 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
         all.extend(site.is_write().then(|| site.overlap(Before, Some(Pause(lease)), Variant::TakenOver)));
         all.push(site.overlap(Before, Some(Pause(lease)), Variant::Plain));
     }
+    all.extend(
+        (site.has_idle_lock && site.is_effect).then(|| site.overlap(Before, Some(Cut), Variant::Idle)),
+    );
     let lease = site.leases.last().copied();
     for (fault, is_useful) in [(Error, site.is_renewal), (Cut, site.is_needed_renewal)] {
         // The end of a lease in a table cannot be seen, so the next copy begins shortly before the end of the work.
         let lease = lease.filter(|_| is_useful).or(site.work_after_renewal.map(|rest| Span(rest.0 / 10 * 9)));
         all.extend(lease.map(|lease| site.overlap(Before, Some(fault), Variant::AfterLease(lease))));
     }
-    let step =
-        Span::from_secs(lease.unwrap_or_else(|| reference.table_lease()).as_millis().div_ceil(1000) + 1).0
-            as i64;
+    let step = Span::from_secs(lease.unwrap_or(table_lease).as_millis().div_ceil(1000) + 1).0 as i64;
     let is_message = stores::is_message(site.step);
     let is_change = site.is_effect || site.changes_lock || is_message && site.is_write();
     // For a protocol that is not known, an error would only be another broken connection.
@@ -187,7 +203,7 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
     let is_locked_effect = site.is_effect && site.holds_lock;
     let holds_key = site.is_effect && lease.is_some();
     let planned = [
-        (Before, Pause(reference.table_lease()), site.may_hold_lease && site.is_write() && lease.is_none()),
+        (Before, Pause(table_lease), site.may_hold_lease && site.is_write() && lease.is_none()),
         // An error cannot undo a lock of the database, so the program would be told something untrue.
         (
             Before,
@@ -202,7 +218,7 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
         (After, Cut, is_change),
         (Before, Restart { keeps_data: true }, site.is_first_effect),
         (Before, Refuse(OUTAGE), site.is_first_effect),
-        (Before, Restart { keeps_data: false }, holds_key && !keeps_data_in_redis(reference)),
+        (Before, Restart { keeps_data: false }, holds_key && !keeps_data_in_redis(baseline)),
         (Before, SetStoreClock(step), holds_key),
         (Before, SetClock(step), is_locked_effect),
         (Before, Failover, site.is_grant && !site.step.keys.is_empty()),
@@ -212,13 +228,24 @@ fn faults_at(site: &Site<'_>, reference: &Reference) -> Vec<Schedule> {
     all
 }
 
-/// Whether the program has data in Redis, which no lock could protect from a server that loses them.
-pub(super) fn keeps_data_in_redis(reference: &Reference) -> bool {
-    let keys =
-        reference.usual().flat_map(|run| &run.events).filter_map(|it| it.step()).flat_map(|step| &step.keys);
-    keys.filter(|key| !reference.locks.is_key(&key.name)).any(|key| {
-        key.after.as_ref().is_some_and(|it| it.expires.is_none() || reference.locks.counts_expiring)
-    })
+/// Whether the program has data in Redis, which no lock could protect from a server that loses them. Keys with an
+/// expiry are such data if the program has no others.
+pub fn keeps_data_in_redis(baseline: &Baseline<'_>) -> bool {
+    let mut keys = baseline.usual.iter().flat_map(History::all_steps).flat_map(|(_, step)| &step.keys);
+    let mut items =
+        baseline.usual.iter().flat_map(|run| &run.effects).flat_map(|effect| &effect.items).peekable();
+    keys.any(|key| {
+        !baseline.roles.is_lock_key(&key.name) && key.after.as_ref().is_some_and(|it| it.expires.is_none())
+    }) || items.peek().is_some() && items.all(|item| item.kind == ItemKind::Keys)
+}
+
+/// The names of the statements that are no places, because not every usual run sends them.
+pub fn passed_over(baseline: &Baseline<'_>) -> BTreeSet<String> {
+    let names = |run: &History<'_>| {
+        run.steps(0).map(|(_, step)| step.statement.name.clone()).collect::<BTreeSet<_>>()
+    };
+    let repeats = |run: &History<'_>| baseline.led_by(run.attempts[0].copy);
+    baseline.usual.iter().flat_map(|run| repeats(run).flat_map(|other| &names(run) - &names(other))).collect()
 }
 
 /// The bad luck that a schedule needs, the least first.
@@ -234,7 +261,7 @@ pub enum Need {
     Outage,
 }
 
-pub(super) fn need(schedule: &Schedule) -> Need {
+pub fn need(schedule: &Schedule) -> Need {
     match schedule.overlap().map(|overlap| overlap.fault.map(|fault| fault.kind())) {
         None => Need::Nothing,
         Some(None) => Need::Order,

@@ -1,16 +1,21 @@
 //! Runs the work without overlap, and checks that a search can build on these runs.
 
 use super::drive::Profile;
-use super::judge::Difference;
-use super::locks::{KnownLocks, LockKind};
-use super::parts::differing;
 use super::pool::{Job, Pool};
-use super::reference::{Hints, Reference};
-use crate::record::{Answer, Attempt, RunRecord, Step};
+use super::references::References;
+use crate::history::baseline::Baseline;
+use crate::history::locks::LockKind;
+use crate::history::outcome::{Outcome, difference, differing};
+use crate::history::roles::{Hints, Roles};
+use crate::history::{History, stores};
+use crate::judge::lock::fails_by_renewal;
+use crate::record::{Answer, Attempt, MAX_EVENTS, RunRecord};
 use crate::schedule::{Schedule, Serial};
-use crate::testbed::{MAX_EVENTS, Subject};
-use crate::words::{copy_name, shorten, time};
+use crate::testbed::Subject;
 use fencepost_model::Span;
+use fencepost_report::program::facts::{Item, ItemKind, Role};
+use fencepost_report::program::words::{copy_name, shorten, time};
+use fencepost_wire::Verb;
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
@@ -41,9 +46,9 @@ pub enum Fallback {
     OneCopy,
 }
 
-/// The reference of a program, and the way in which it has to be run.
+/// The references of a program, and the way in which it has to be run.
 pub(super) struct Learned {
-    pub reference: Reference,
+    pub references: References,
     /// Whether the services remember earlier runs, and have to be started anew for each.
     pub is_cold: bool,
 }
@@ -73,9 +78,9 @@ pub(super) fn learn(
         limit = subject.setup.limit;
         first = run(orders.clone(), false, limit)?;
     }
-    let alone = Reference::new(hints.clone(), first.clone());
-    if first.iter().any(|run| super::defects::fails_by_renewal(run, &alone.locks).is_some()) {
-        return Ok(Ok(Learned { reference: alone, is_cold: false }));
+    let alone = References::new(hints.clone(), first.clone());
+    if alone.baseline().usual.iter().any(|run| fails_by_renewal(run).is_some()) {
+        return Ok(Ok(Learned { references: alone, is_cold: false }));
     }
     // A client fails by itself if it waits for a worker.
     let obstacles = first.iter().filter_map(|run| fails_alone(subject, run, limit));
@@ -94,23 +99,25 @@ pub(super) fn learn(
     // The repeats go to other testbeds, so that process ids count as noise too.
     let varied: Vec<Serial> = orders.iter().rev().map(|it| Serial { variation: 1, ..it.clone() }).collect();
     let mut learned = match subject.is_service() {
-        true if subject.is_cold => Learned { reference: Reference::default(), is_cold: true },
+        true if subject.is_cold => Learned { references: References::default(), is_cold: true },
         true => {
-            let reference =
-                Reference::new(hints.clone(), run([orders.clone(), varied.clone()].concat(), false, limit)?);
+            let references =
+                References::new(hints.clone(), run([orders.clone(), varied.clone()].concat(), false, limit)?);
+            let (baseline, cold) =
+                (references.baseline(), first.iter().map(|it| History::of(it, &references.roles)));
             let is_cold =
-                !repeats(&reference) || first.iter().any(|cold| !is_like_reference(cold, &reference));
-            Learned { reference, is_cold }
+                cold.chain(baseline.usual.clone()).any(|run| unlike_its_repeats(&run, &baseline).is_some());
+            Learned { references, is_cold }
         }
         false => Learned {
-            reference: Reference::new(hints.clone(), [first, run(varied.clone(), false, limit)?].concat()),
+            references: References::new(hints.clone(), [first, run(varied.clone(), false, limit)?].concat()),
             is_cold: false,
         },
     };
     if learned.is_cold {
-        learned.reference = Reference::new(hints.clone(), run([orders, varied].concat(), true, limit)?);
+        learned.references = References::new(hints.clone(), run([orders, varied].concat(), true, limit)?);
     }
-    Ok(without_basis(subject, &learned.reference).map_or(Ok(learned), Err))
+    Ok(without_basis(subject, &learned.references).map_or(Ok(learned), Err))
 }
 
 /// Explains a first attempt that crashes or hangs, although nobody else works.
@@ -126,7 +133,7 @@ fn fails_alone(subject: &Subject, run: &RunRecord, limit: Span) -> Option<Unjudg
         }
         None => (format!("did not end within {}", time(limit)), "a longer `--limit` gives it more time"),
         Some(answer) if answer.is_crash() || !answer.is_success() && !subject.is_service() => (
-            super::wording::answered(answer, true),
+            attempt.ending().words(true),
             "it has to work by itself first; `--before COMMAND` prepares its data",
         ),
         Some(_) => return None,
@@ -154,100 +161,82 @@ fn fails_alone(subject: &Subject, run: &RunRecord, limit: Span) -> Option<Unjudg
 
 /// Whether the first attempt is a test by itself: it empties Redis, and then takes one lock several times.
 fn is_whole_test(run: &RunRecord, hints: &Hints) -> bool {
-    let empties = |step: &Step| step.statement.name.to_ascii_lowercase().starts_with("flush");
-    let Some((emptied, _)) = run.steps(0).find(|(_, step)| empties(step)) else { return false };
-    let events = KnownLocks::learn([run].into_iter(), &hints.keys).events(run);
-    let grants = events.iter().filter(|it| it.attempt == 0 && it.kind == LockKind::Key && it.is_grant());
+    let Some((emptied, _)) = run.steps(0).find(|(_, step)| step.statement.verb == Verb::Flush) else {
+        return false;
+    };
+    let run = History::of(run, &Roles::learn([run].into_iter(), hints));
+    let grants = run.locks_of(0).filter(|it| it.kind == LockKind::Key && it.is_grant());
     let mut taken = BTreeSet::new();
     grants.clone().all(|it| it.index > emptied) && !grants.into_iter().all(|it| taken.insert(&it.lock))
 }
 
 /// Explains why these runs are no basis for a verdict.
-fn without_basis(subject: &Subject, reference: &Reference) -> Option<Unjudgeable> {
-    let run = reference.usual().next()?;
-    let has_effects =
-        |run: &RunRecord| (0..run.attempts.len()).any(|it| !reference.effects(run, it).is_empty());
-    let is_checked = subject.setup.after.is_some() && reference.usual().any(super::stores::is_used);
-    let (message, help) = if !reference.usual().any(has_effects) && !is_checked {
-        let answer = run.attempts[0].answer().map(with_reason).unwrap_or_default();
+fn without_basis(subject: &Subject, references: &References) -> Option<Unjudgeable> {
+    let (baseline, record) = (&references.baseline(), references.usual().next()?);
+    let run = &baseline.usual[0];
+    let is_checked = subject.setup.after.is_some() && baseline.usual.iter().any(stores::is_used);
+    let (message, help) = if baseline.usual.iter().all(|run| run.effects.is_empty()) && !is_checked {
         let help = match subject.is_service() {
-            _ if super::stores::is_used(run) => {
+            _ if stores::is_used(run) => {
                 "the data in the store cannot be compared, so check them with `--after COMMAND`"
             }
             true => "check the request, and prepare its data with `--before COMMAND`",
             false => "if it prints a line when its work is done, name that line with `--effect REGEX`",
         };
+        let answer = with_reason(&run.attempts[0]);
         (format!("no work was seen: w1 {answer}, and changed no table or key and called nobody"), help)
-    } else if let Some(message) = refused_request(subject, reference) {
+    } else if let Some(message) = refused_request(subject, baseline) {
         (message, "check that request, and prepare its data with `--before COMMAND`")
-    } else if !repeats(reference) {
-        let parts = unstable(reference).into_iter().collect::<Vec<_>>().join(", ");
-        let example = example_difference(reference).map(|it| format!(" ({it})")).unwrap_or_default();
-        let what = if parts.is_empty() { "the answers or the check".to_owned() } else { parts };
-        let help = "make the work the same each time, and keep its data in the servers and not in files";
-        (format!("the same work without overlap gave different results, in {what}{example}"), help)
     } else {
-        return None;
+        let what = baseline.usual.iter().find_map(|run| unlike_its_repeats(run, baseline))?;
+        let help = "make the work the same each time, and keep its data in the servers and not in files";
+        (format!("the same work without overlap gave different results, in {what}"), help)
     };
     Some(Unjudgeable {
         message,
-        help: run.troubles.first().cloned().unwrap_or_else(|| help.to_owned()),
+        help: record.troubles.first().cloned().unwrap_or_else(|| help.to_owned()),
         has_begun: run.steps(0).next().is_some() || subject.is_service(),
         fallback: (!subject.is_service()).then_some(Fallback::LockSearch),
     })
 }
 
 /// Describes a request that is refused in every order, and has no effect. Nothing would overlap with the other one.
-fn refused_request(subject: &Subject, reference: &Reference) -> Option<String> {
+fn refused_request(subject: &Subject, baseline: &Baseline<'_>) -> Option<String> {
     (0..subject.work.len()).filter(|_| subject.is_service()).find_map(|copy| {
-        let own = || reference.usual().flat_map(|run| &run.attempts).filter(move |it| it.copy == copy);
-        let is_refused = !own().any(Attempt::is_success) && reference.paths(copy).iter().all(Vec::is_empty);
-        let answer = own().next()?.answer().filter(|_| is_refused)?;
-        Some(format!("{} {} in every order, and changed nothing", copy_name(copy), with_reason(answer)))
+        let own = || baseline.attempts_of(copy).map(|(.., attempt)| attempt);
+        let is_refused = !own().any(Attempt::is_success) && baseline.paths(copy).iter().all(Vec::is_empty);
+        let attempt = own().next().filter(|_| is_refused)?;
+        Some(format!("{} {} in every order, and changed nothing", copy_name(copy), with_reason(attempt)))
     })
 }
 
 /// The answer in words. That of a refused request has the beginning of its body.
-fn with_reason(answer: &Answer) -> String {
-    let words = super::wording::answered(answer, true);
-    match answer {
-        Answer::Http { status: 400.., body } => format!("{words} with {}", shorten(&body.to_string(), 100)),
+fn with_reason(attempt: &Attempt) -> String {
+    let words = attempt.ending().words(true);
+    match attempt.answer() {
+        Some(Answer::Http { status: 400.., body }) => {
+            format!("{words} with {}", shorten(&body.to_string(), 100))
+        }
         _ => words,
     }
 }
 
-fn unstable(reference: &Reference) -> BTreeSet<String> {
-    let parts = reference.usual().flat_map(|run| reference.parts(run));
-    parts
-        .filter(|(name, part)| part.kind.is_data() && reference.noise.unstable.contains(name))
-        .map(|(name, _)| name)
-        .collect()
-}
-
-/// Describes one way in which the data of two repeats differ; `None` if they agree.
-fn example_difference(reference: &Reference) -> Option<String> {
-    let name = unstable(reference).pop_first()?;
-    reference.usual().find_map(|run| {
-        let first = reference.led_by(run.attempts[0].copy).next()?;
-        let difference = Difference::of(&name, &reference.parts(run), &reference.parts(first));
-        (difference.found != difference.expected).then(|| super::difference::describe(&difference, 1))
-    })
-}
-
-/// Whether the repeats of each order agree, apart from noise.
-fn repeats(reference: &Reference) -> bool {
-    unstable(reference).is_empty() && reference.usual().all(|run| is_like_reference(run, reference))
-}
-
-/// Whether a run without overlap gives the same answers and data as the reference does in its order.
-fn is_like_reference(run: &RunRecord, reference: &Reference) -> bool {
-    let summary = |run: &RunRecord| {
-        (run.attempts.iter().map(Attempt::label).collect::<Vec<_>>(), run.failed_check.is_some())
-    };
-    reference.led_by(run.attempts[0].copy).all(|other| {
-        let parts = [run, other].map(|run| reference.parts(run));
-        let is_data =
-            |name: &String| parts.iter().flat_map(|parts| parts.get(name)).any(|part| part.kind.is_data());
-        summary(run) == summary(other) && !differing(&parts[0], &parts[1]).iter().any(is_data)
+/// Says how a run without overlap differs from the usual runs in its order, apart from noise and from keys with an
+/// expiry; `None` if it does not.
+fn unlike_its_repeats(run: &History<'_>, baseline: &Baseline<'_>) -> Option<String> {
+    baseline.led_by(run.attempts[0].copy).find_map(|other| {
+        let [own, usual] = [run, other].map(|run| baseline.outcome(run));
+        let is_lasting = |item: &Item, outcome: &Outcome| outcome.get(item).is_some_and(|part| !part.expires);
+        let is_data = |item: &Item| {
+            item.kind != ItemKind::Answers
+                && baseline.roles.of(item).0 == Role::Data
+                && (is_lasting(item, &own) || is_lasting(item, &usual))
+        };
+        let is_other = run.endings() != other.endings()
+            || run.failed_check().is_some() != other.failed_check().is_some();
+        let item = differing(&own, &usual).into_iter().find(is_data);
+        let data =
+            item.map(|item| format!("{} ({})", item.name, difference(&item, &own, &usual, 1).sentence()));
+        data.or(is_other.then(|| "the answers or the check".to_owned()))
     })
 }

@@ -150,7 +150,7 @@ impl Worker<'_> {
             // Pools test a connection only after it has been idle for a moment.
             testbed.wait(Span::from_secs(1))?;
             let record = self.run_once(&schedule, profile)?;
-            if record.attempts.iter().map(Attempt::label).eq(profile.answers.iter().cloned()) {
+            if record.attempts.iter().map(Attempt::ending).eq(profile.answers.iter().copied()) {
                 return Ok(());
             }
             if record.attempts.iter().any(|attempt| attempt.answer.is_none()) {

@@ -1,28 +1,32 @@
 //! Tries one schedule after the other: orders first, then faults.
 
-use super::drive::Profile;
-use super::findings::{Findings, OutcomeFinding, Policy};
-use super::follow_ups::{USUAL_WAITING, follow_ups};
-use super::judge::{RunVerdict, judge};
-use super::learn::{Learned, Unjudgeable, learn};
-use super::plan;
-use super::pool::{Job, JobResult, Pool};
-use super::reference::Hints;
-use crate::fault::{FaultType, InjectedFault};
+mod drive;
+mod follow_ups;
+pub mod learn;
+mod margin;
+pub mod patterns;
+mod pool;
+pub mod references;
+
+use crate::fault::FaultType;
+use crate::history::roles::Hints;
+use crate::history::stores;
+use crate::judge::Verdict;
 use crate::record::RunRecord;
-use crate::schedule::{Overlap, Schedule, Serial, Variant};
+use crate::result::{Findings, Policy};
+use crate::schedule::{Schedule, Serial};
 use crate::testbed::{Subject, Testbed};
+use drive::Profile;
 use fencepost_machine::in_virtual_time;
-use fencepost_model::Span;
-use std::collections::BTreeSet;
+use fencepost_report::program::facts::Doubt;
+use follow_ups::follow_ups;
+use learn::{Learned, Unjudgeable, learn};
+use pool::{Job, JobResult, Pool};
 use std::io;
 use std::sync::Arc;
 
 /// The number of runs that each testbed does before their results are looked at.
 const RUNS_PER_ROUND: usize = 8;
-/// The search for the margin of a lease that cannot be seen begins here, and ends at this ratio.
-const SHORTEST_PAUSE: Span = Span::from_millis(10);
-const PRECISION: f64 = 1.02;
 
 /// A search for the orders and faults that spoil the outcome of a program.
 #[derive(Debug)]
@@ -35,6 +39,8 @@ pub struct OutcomeSearch {
     pub jobs: usize,
     /// The name of the only schedule to run; `None` for all of them.
     pub replay: Option<String>,
+    /// Whether the results keep every run.
+    pub keeps_runs: bool,
 }
 
 /// The caller's side of a search.
@@ -75,15 +81,16 @@ impl OutcomeSearch {
         std::thread::scope(|scope| {
             let larger_pool = larger.as_ref().map(|it| Pool::start(scope, 1, (it, &prepared), is_over));
             let pool = Pool::start(scope, self.jobs, (&self.subject, &prepared), is_over);
-            let Learned { reference, is_cold } = match learn(&self.subject, &hints, &pool)? {
+            let Learned { references, is_cold } = match learn(&self.subject, &hints, &pool)? {
                 Ok(learned) => learned,
                 Err(obstacle) => return Ok(Err(obstacle)),
             };
-            let profile = Arc::new(Profile::of(&reference));
-            let mut findings = Findings::new(reference, self.policy.clone());
-            findings.is_cold = is_cold;
-            findings.reference.all().for_each(|run| findings.touched.merge(&run.touched));
+            let profile = Arc::new(Profile::of(&references.baseline(), hints.table_lease()));
+            let mut findings = Findings::new(references, self.policy.clone());
+            (findings.is_cold, findings.is_service) = (is_cold, self.subject.is_service());
+            findings.references.all().for_each(|run| findings.touched.merge(&run.touched));
             findings.touched.merge(&prepared.touched);
+            findings.kept = self.keeps_runs.then(Vec::new);
             let mut search = Search {
                 options: self,
                 hooks,
@@ -96,8 +103,7 @@ impl OutcomeSearch {
             match search.run() {
                 Err(error) if error.kind() != io::ErrorKind::Interrupted => return Err(error),
                 Err(_) if search.findings.is_complete() => {
-                    let text = "the search ended before its last checks; `--for TIME` sets the limit";
-                    search.findings.unclear.insert(text.to_owned());
+                    search.findings.doubts.insert(Doubt::EndedEarly);
                 }
                 _ => {}
             }
@@ -108,20 +114,18 @@ impl OutcomeSearch {
 
 impl Search<'_, '_> {
     fn run(&mut self) -> io::Result<()> {
-        let usual: Vec<RunRecord> = self.findings.reference.usual().cloned().collect();
+        let usual: Vec<RunRecord> = self.findings.references.usual().cloned().collect();
         for run in &usual {
             let verdict = self.judge(run)?;
-            self.findings.unclear.extend(verdict.unclear);
-            for symptom in &verdict.symptoms {
-                self.findings.add(OutcomeFinding::new(run, symptom, &self.findings.reference));
-            }
+            self.findings.add(run, verdict);
         }
-        let (options, reference) = (self.options, &self.findings.reference);
+        let (options, baseline) = (self.options, &self.findings.references.baseline());
         if options.subject.setup.after.is_none() {
-            self.findings.unclear.extend(super::stores::unseen_data(reference));
+            self.findings.doubts.extend(stores::unseen_data(baseline));
         }
-        let mut orders = plan::orders(&options.subject, reference);
-        let mut faults = plan::faults(&options.subject, reference, &options.kinds);
+        let mut orders = patterns::orders(&options.subject, baseline);
+        let mut faults =
+            patterns::faults(&options.subject, baseline, options.hints.table_lease(), &options.kinds);
         if let Some(name) = &options.replay {
             return self.replay(name, [orders, faults].concat(), usual);
         }
@@ -140,7 +144,7 @@ impl Search<'_, '_> {
             std::mem::take(&mut self.follow_ups).into_iter().partition(|it| it.fault().is_none());
         let (on_waiters, waits): (Vec<_>, Vec<_>) = waits.into_iter().partition(Schedule::hits_waiter);
         faults.splice(..0, waits);
-        faults.sort_by_key(plan::need);
+        faults.sort_by_key(patterns::need);
         self.try_all(&pairs)?;
         self.try_all(&faults)?;
         self.find_margins()?;
@@ -159,7 +163,7 @@ impl Search<'_, '_> {
             |variation| self.job(Schedule::Serial(Serial { variation, ..Serial::whole(0..3) }), false);
         for result in pool.run(vec![serial(0), serial(1)], 1, &self.profile) {
             let run = self.record_of(result)?;
-            self.findings.reference.extend(run.into_iter().collect());
+            self.findings.references.extend(run.into_iter().collect());
         }
         Ok(())
     }
@@ -204,7 +208,7 @@ impl Search<'_, '_> {
                     io::ErrorKind::Interrupted | io::ErrorKind::ReadOnlyFilesystem
                 ) =>
             {
-                self.findings.unclear.insert(format!("a run broke down: {error}"));
+                self.findings.doubts.insert(Doubt::BrokeDown(error.to_string()));
                 Ok(None)
             }
             result => Ok(result?.filter(|run| run.is_reached)),
@@ -212,17 +216,17 @@ impl Search<'_, '_> {
     }
 
     /// Judges a run, after any further runs without overlap that this needs.
-    fn judge(&mut self, run: &RunRecord) -> io::Result<RunVerdict> {
+    fn judge(&mut self, run: &RunRecord) -> io::Result<Verdict> {
         loop {
-            let missing = match judge(run, &self.findings.reference) {
-                Ok(verdict) => return Ok(verdict),
-                Err(missing) => missing,
-            };
+            let (verdict, missing) = self.findings.references.judge(run);
+            if missing.is_empty() {
+                return Ok(verdict);
+            }
             let jobs =
                 missing.into_iter().take(self.pool.size()).map(|it| self.job(Schedule::Serial(it), false));
             for result in self.pool.run(jobs.collect(), self.pool.size(), &self.profile) {
-                let Some(serial) = self.record_of(result)? else { return Ok(RunVerdict::default()) };
-                self.findings.reference.extend(vec![serial]);
+                let Some(serial) = self.record_of(result)? else { return Ok(Verdict::default()) };
+                self.findings.references.extend(vec![serial]);
             }
         }
     }
@@ -230,11 +234,7 @@ impl Search<'_, '_> {
     fn add(&mut self, run: &RunRecord) -> io::Result<()> {
         let mut verdict = self.judge(run)?;
         let mut shown = run.clone();
-        let is_new = |symptom| {
-            let finding = OutcomeFinding::new(run, symptom, &self.findings.reference);
-            (symptom.is_damage() || self.options.policy.fails(&finding)) && !self.findings.has_like(&finding)
-        };
-        if self.options.subject.is_service() && !self.findings.is_cold && verdict.symptoms.iter().any(is_new)
+        if self.options.subject.is_service() && !self.findings.is_cold && self.findings.is_news(run, &verdict)
         {
             let Some(confirmed) = self.run_cold(&run.schedule, &verdict)? else {
                 self.findings.missed += 1;
@@ -245,26 +245,19 @@ impl Search<'_, '_> {
         self.findings.tried.push(run.schedule.clone());
         self.findings.touched.merge(&run.touched);
         if !verdict.has_damage() && self.options.replay.is_none() {
-            let mut more = follow_ups(&shown, &self.findings.reference);
+            let mut more = follow_ups(&shown, &self.findings.references);
             more.retain(|it| it.fault().is_none_or(|fault| self.options.kinds.contains(&fault.kind())));
             self.findings.planned += more.len();
             self.follow_ups.extend(more);
         }
-        self.findings.unclear.extend(verdict.unclear);
-        for symptom in &verdict.symptoms {
-            self.findings.add(OutcomeFinding::new(&shown, symptom, &self.findings.reference));
-        }
+        self.findings.add(&shown, verdict);
         (self.hooks.on_progress)(&self.findings);
         Ok(())
     }
 
     /// Repeats a run from a cold start, so that nothing which earlier runs left in a service can be its cause.
     /// If it differs from the `warm` result, it is repeated once more: a race may need open connections.
-    fn run_cold(
-        &mut self,
-        schedule: &Schedule,
-        warm: &RunVerdict,
-    ) -> io::Result<Option<(RunRecord, RunVerdict)>> {
+    fn run_cold(&mut self, schedule: &Schedule, warm: &Verdict) -> io::Result<Option<(RunRecord, Verdict)>> {
         let serial = Serial { variation: 2, ..Serial::whole(0..self.options.subject.work.len()) };
         let schedules =
             [(schedule.clone(), true), (Schedule::Serial(serial), false), (schedule.clone(), false)];
@@ -273,11 +266,11 @@ impl Search<'_, '_> {
         for result in self.pool.run(jobs.into(), 1, &self.profile) {
             runs.push(self.record_of(result)?);
         }
-        self.findings.reference.extend(runs.remove(1).into_iter().collect());
+        self.findings.references.extend(runs.remove(1).into_iter().collect());
         let mut last = None;
         for run in runs.into_iter().flatten() {
             let verdict = self.judge(&run)?;
-            let is_final = verdict.has_damage() || !warm.has_damage() && verdict.symptoms == warm.symptoms;
+            let is_final = verdict.has_damage() || !warm.has_damage() && verdict.signs == warm.signs;
             last = Some((run, verdict));
             if is_final {
                 break;
@@ -294,59 +287,12 @@ impl Search<'_, '_> {
         else {
             return Ok(());
         };
-        if let Some((run, verdict)) = self.run_cold(schedule, &RunVerdict::default())? {
-            for symptom in verdict.symptoms.iter().filter(|symptom| symptom.is_damage()) {
-                self.findings.add(OutcomeFinding::new(&run, symptom, &self.findings.reference));
-            }
+        if let Some((run, verdict)) =
+            self.run_cold(schedule, &Verdict::default())?.filter(|it| it.1.has_damage())
+        {
+            self.findings.add(&run, verdict);
         }
         Ok(())
-    }
-
-    /// Finds the longest harmless pause by bisection, where the end of the lease cannot be seen.
-    fn find_margins(&mut self) -> io::Result<()> {
-        let all = self.findings.sorted().into_iter();
-        let unknown = all.filter(|it| it.cause().is_some() && it.needs_delay && it.margin.is_none());
-        for finding in unknown.cloned().collect::<Vec<_>>() {
-            let Some(mut shortest) = finding.shortest_delay else { continue };
-            let (mut safe, mut places) = (None, BTreeSet::new());
-            let overlaps = finding.schedules.iter().filter_map(Schedule::overlap);
-            for overlap in overlaps.filter(|it| places.insert((&it.place, it.variant == Variant::Waiting))) {
-                let mut harmful = safe.unwrap_or(shortest);
-                if safe.is_some() && !self.is_harmful(overlap, harmful, &mut shortest)? {
-                    continue;
-                }
-                // A short delay is the time after which a waiter got in, so the margin is probably close to it.
-                let mut guess = (harmful < USUAL_WAITING).then(|| harmful.as_millis() / 8 * 7);
-                let safe = safe.insert(SHORTEST_PAUSE);
-                while harmful.0 as f64 > safe.0 as f64 * PRECISION
-                    && harmful.saturating_sub(*safe) > SHORTEST_PAUSE
-                {
-                    let middle = ((harmful.as_millis() * safe.as_millis()) as f64).sqrt() as u64 + 1;
-                    let length = Span::from_millis(guess.take().unwrap_or(middle));
-                    *(if self.is_harmful(overlap, length, &mut shortest)? {
-                        &mut harmful
-                    } else {
-                        &mut *safe
-                    }) = length;
-                }
-            }
-            if let Some(known) = self.findings.get_mut(&finding.name) {
-                (known.margin, known.shortest_delay) = (safe, Some(shortest));
-            }
-        }
-        Ok(())
-    }
-
-    /// Whether a pause of this length does damage. A run that fails counts as damage, to err on the safe side.
-    /// `shortest` is lowered to the time for which the copy really stood still, which includes the other's work.
-    fn is_harmful(&mut self, overlap: &Overlap, length: Span, shortest: &mut Span) -> io::Result<bool> {
-        let schedule =
-            Schedule::Overlap(Overlap { fault: Some(InjectedFault::Pause(length)), ..overlap.clone() });
-        let result = self.pool.run(vec![self.job(schedule, false)], 1, &self.profile).remove(0);
-        let Some(run) = self.record_of(result)? else { return Ok(true) };
-        let has_damage = self.judge(&run)?.has_damage();
-        *shortest = run.delay().filter(|_| has_damage).map_or(*shortest, |(_, delay)| delay.min(*shortest));
-        Ok(has_damage)
     }
 
     /// Runs only the schedule with this name.
@@ -365,7 +311,7 @@ impl Search<'_, '_> {
         {
             let result = self.pool.run(vec![self.job(origin, false)], 1, &self.profile).remove(0);
             planned.extend(
-                self.record_of(result)?.iter().flat_map(|run| follow_ups(run, &self.findings.reference)),
+                self.record_of(result)?.iter().flat_map(|run| follow_ups(run, &self.findings.references)),
             );
         }
         let Some(schedule) = planned.iter().find_map(|schedule| schedule.named(name)) else {

@@ -1,15 +1,17 @@
 //! Chooses further schedules from what a harmless run has shown.
 
-use super::cause::objects;
-use super::defects;
-use super::locks::{self, LockChange};
-use super::plan::place;
-use super::reference::Reference;
-use super::stores;
+use super::patterns::place;
+use super::references::References;
 use crate::fault::InjectedFault;
+use crate::history::baseline::Baseline;
+use crate::history::effects::named_items;
+use crate::history::locks::{self, LockChange};
+use crate::history::{History, stores};
+use crate::judge::lock::lacks_usual_lock;
 use crate::record::{Happening, RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
 use fencepost_model::Span;
+use fencepost_report::program::facts::Item;
 use fencepost_wire::{Fact, StatementKind};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,8 +22,9 @@ const LONGEST_WAITING: Span = Span::from_secs(660);
 
 /// A harmless run in which the first attempt was stopped once.
 struct Origin<'a> {
-    run: &'a RunRecord,
-    reference: &'a Reference,
+    run: &'a History<'a>,
+    baseline: &'a Baseline<'a>,
+    table_lease: Span,
     overlap: &'a Overlap,
     /// The indices of the events at which the first attempt stopped and went on.
     held: usize,
@@ -29,19 +32,20 @@ struct Origin<'a> {
 }
 
 /// The schedules that a harmless run suggests.
-pub(super) fn follow_ups(run: &RunRecord, reference: &Reference) -> Vec<Schedule> {
+pub(super) fn follow_ups(record: &RunRecord, references: &References) -> Vec<Schedule> {
+    let (run, baseline) = (&History::of(record, &references.roles), &references.baseline());
     let position = |is_wanted: fn(&Happening) -> bool| {
         run.events.iter().position(|it| it.attempt == 0 && is_wanted(&it.what))
     };
     let held = position(|what| matches!(what, Happening::Held { .. }));
     let (Some(overlap), Some(held), Some(resumed), 2..) =
-        (run.schedule.overlap(), held, position(|it| *it == Happening::Resumed), run.attempts.len())
+        (record.schedule.overlap(), held, position(|it| *it == Happening::Resumed), run.attempts.len())
     else {
         return Vec::new();
     };
-    let origin = Origin { run, reference, overlap, held, resumed };
-    let events = reference.locks.events(run);
-    let removal = events.iter().find(|it| it.change == LockChange::RemovedForeign).map(|it| it.index);
+    let origin =
+        Origin { run, baseline, table_lease: references.hints.table_lease(), overlap, held, resumed };
+    let removal = run.locks.iter().find(|it| it.change == LockChange::RemovedForeign).map(|it| it.index);
     match (overlap.fault, &overlap.variant) {
         (None, Variant::Plain) => {
             let again = removal.filter(|index| *index < resumed).map(|_| origin.with(None, Variant::Again));
@@ -68,7 +72,7 @@ impl Origin<'_> {
     fn second_holds(&self) -> Vec<Schedule> {
         let (rest, mut schedules) = (touched(self.run, 0, |index| index > self.resumed), Vec::new());
         let Some((held, (true, shared))) = rest.first() else { return schedules };
-        let (counts, mut has_met) = (self.reference.pace().counts, false);
+        let (counts, mut has_met) = (self.baseline.counts(), false);
         let mut meanwhile = touched(self.run, 1, |index| index < self.resumed);
         meanwhile.retain(|(step, _)| !stores::is_handshake(self.run, step));
         // All messages to a store have the same object, so the same message stands for the same data.
@@ -100,7 +104,7 @@ impl Origin<'_> {
             let is_same = step.statement.text == held.statement.text && !held.statement.text.contains('…');
             step.is_function_call()
                 || held.is_function_call()
-                || !is_same && !objects(step).is_disjoint(&objects(held))
+                || !is_same && !named_items(step).is_disjoint(&named_items(held))
         };
         let meanwhile = self.run.steps(1).filter(|(index, _)| *index < self.resumed).map(|(_, step)| step);
         let rivals =
@@ -124,14 +128,13 @@ impl Origin<'_> {
     /// Tests the copy that waits while the first is held before an effect. It may give up after a while, and
     /// go on without the lock. If it has joined a queue, its death may block the queue or let another copy in.
     fn with_waiter(&self) -> Vec<Schedule> {
-        let Origin { run, reference, held, resumed, .. } = *self;
+        let Origin { run, held, resumed, .. } = *self;
         let next = self.held_step();
-        let effects = reference.effects(run, 0);
+        let effects: Vec<_> = run.effects_of(0).collect();
         if !self.is_next_blocked() || !effects.is_empty() && effects.iter().all(|it| Some(it.index) != next) {
             return Vec::new();
         }
-        let events = reference.locks.events(run);
-        let own = locks::held(events.iter().filter(|event| event.attempt == 0 && event.index < held));
+        let own = locks::held(run.locks_of(0).filter(|event| event.index < held));
         let left = own.into_iter().filter_map(|lock| lock.expires()).map(|it| it.since(run.events[held].at));
         let length =
             left.map(|left| Span(left.0 / 10 * 9).min(LONGEST_WAITING)).min().unwrap_or(USUAL_WAITING);
@@ -145,12 +148,12 @@ impl Origin<'_> {
     /// Holds the waiter before each statement that only a waiter sends, such as the wait for a signal, until the
     /// first copy has released the lock.
     fn late_waiters(&self) -> Vec<Schedule> {
-        let Origin { run, reference, resumed, .. } = *self;
-        let last_effect = reference.effects(run, 0).last().map(|effect| effect.index);
+        let Origin { run, baseline, resumed, .. } = *self;
+        let last_effect = run.effects_of(0).next_back().map(|effect| effect.index);
         if !self.is_next_blocked() || self.held_step() != last_effect {
             return Vec::new();
         }
-        let usual = reference.pace().counts;
+        let usual = baseline.counts();
         let waiting = run.steps(1).map(|(_, step)| step).filter(|step| step.sent < run.events[resumed].at);
         let own = waiting.filter(|step| step.count == 1 && !usual.contains_key(&step.statement.name));
         own.filter(|step| !stores::is_handshake(run, step))
@@ -160,29 +163,28 @@ impl Origin<'_> {
 
     /// Holds a waiter that has seen the lock free, and works without taking it. Only a third attempt can meet it.
     fn unlocked_waiter(&self) -> Option<Schedule> {
-        let Origin { run, reference, resumed, .. } = *self;
-        reference.effects(run, 0).last().filter(|effect| Some(effect.index) == self.held_step())?;
-        let mut effects = reference.effects(run, 1).into_iter().map(|effect| effect.index);
-        let write =
-            effects.find(|index| *index > resumed && defects::lacks_usual_lock(run, *index, reference))?;
+        let Origin { run, baseline, resumed, .. } = *self;
+        run.effects_of(0).next_back().filter(|effect| Some(effect.index) == self.held_step())?;
+        let mut effects = run.effects_of(1).map(|effect| effect.index);
+        let write = effects.find(|index| *index > resumed && lacks_usual_lock(run, *index, baseline))?;
         Some(self.with(None, Variant::AfterWait(self.of_next(run.events[write].step()?))))
     }
 
     /// Pauses the first copy if it has kept the next from its work, because it may hold a lease in a store.
     fn in_store(&self) -> Vec<Schedule> {
-        let is_kept_out = self.is_next_blocked() || stores::falls_short(self.run, 1, self.reference);
+        let is_kept_out = self.is_next_blocked() || stores::falls_short(self.run, 1, self.baseline);
         if !stores::is_used(self.run) || !is_kept_out {
             return Vec::new();
         }
-        let pause = InjectedFault::Pause(self.reference.table_lease());
+        let pause = InjectedFault::Pause(self.table_lease);
         [self.with(Some(pause), Variant::Plain)].into_iter().chain(self.third_attempt(pause)).collect()
     }
 
     /// Lets a third attempt begin once the first, whose work is done, has released its lock late.
     fn third_attempt(&self, pause: InjectedFault) -> Option<Schedule> {
-        let is_done = self.reference.effects(self.run, 0).iter().all(|effect| effect.index < self.held);
-        let alone = self.reference.led_by(self.run.attempts[1].copy).next().filter(|_| is_done)?;
-        let step = alone.events[self.reference.effects(alone, 0).first()?.index].step()?;
+        let is_done = self.run.effects_of(0).all(|effect| effect.index < self.held);
+        let alone = self.baseline.led_by(self.run.attempts[1].copy).next().filter(|_| is_done)?;
+        let step = alone.events[alone.effects_of(0).next()?.index].step()?;
         Some(self.with(Some(pause), Variant::Third(self.of_next(step))))
     }
 }
@@ -194,12 +196,12 @@ fn rows_written(step: &Step) -> u64 {
 }
 
 /// A step with whether it can write, and the data that it uses. A commit uses the data of its transaction.
-type Access<'a> = (&'a Step, (bool, BTreeSet<String>));
+type Access<'a> = (&'a Step, (bool, BTreeSet<Item>));
 
-fn touched(run: &RunRecord, attempt: usize, is_wanted: impl Fn(usize) -> bool) -> Vec<Access<'_>> {
-    let (mut all, mut open) = (Vec::new(), BTreeMap::<usize, BTreeSet<String>>::new());
+fn touched<'a>(run: &History<'a>, attempt: usize, is_wanted: impl Fn(usize) -> bool) -> Vec<Access<'a>> {
+    let (mut all, mut open) = (Vec::new(), BTreeMap::<usize, BTreeSet<Item>>::new());
     for (index, step) in run.steps(attempt) {
-        let (mut used, is_write) = (objects(step), step.statement.kind != StatementKind::Read);
+        let (mut used, is_write) = (named_items(step), step.statement.kind != StatementKind::Read);
         if step.facts.iter().any(|fact| matches!(fact, Fact::Committed | Fact::RolledBack)) {
             used.extend(open.remove(&step.connection).unwrap_or_default());
         } else if is_write && step.keys.is_empty() {

@@ -1,7 +1,9 @@
 //! Learns what it can about a store of the user from the messages that are sent to it.
 
-use super::reference::Reference;
-use crate::record::{RunRecord, Step};
+use super::History;
+use super::baseline::Baseline;
+use crate::record::Step;
+use fencepost_report::program::facts::Doubt;
 use fencepost_wire::Fact;
 use fencepost_wire::store::{OBJECT, is_text};
 use std::collections::BTreeMap;
@@ -14,13 +16,13 @@ const HEADER: usize = 8;
 /// The content of each message of an attempt, by its name and its position among those with this name.
 type Messages<'a> = BTreeMap<(&'a str, usize), &'a str>;
 
-pub(super) fn is_message(step: &Step) -> bool {
+pub fn is_message(step: &Step) -> bool {
     step.statement.objects == [OBJECT]
 }
 
 /// Whether a step is the first message on a connection in a binary protocol that keeps its connections open.
 /// That is a handshake, and each client sends several.
-pub(super) fn is_handshake(run: &RunRecord, step: &Step) -> bool {
+pub fn is_handshake(run: &History<'_>, step: &Step) -> bool {
     let messages = || run.events.iter().filter_map(|event| event.step()).filter(|it| is_message(it));
     let is_first = |step: &Step| messages().find(|it| it.connection == step.connection) == Some(step);
     matches!(&step.facts[..], [Fact::Sent { content, status: None }] if !is_text(content))
@@ -28,45 +30,39 @@ pub(super) fn is_handshake(run: &RunRecord, step: &Step) -> bool {
         && !messages().all(is_first)
 }
 
-pub(super) fn is_used(run: &RunRecord) -> bool {
+pub fn is_used(run: &History<'_>) -> bool {
     run.events.iter().filter_map(|event| event.step()).any(is_message)
 }
 
 /// Whether an attempt has left out something that its copy sends in each usual run, as if it had found a lock taken.
-pub(super) fn falls_short(run: &RunRecord, attempt: usize, reference: &Reference) -> bool {
-    let has = |run: &RunRecord, attempt: usize, step: &Step| {
+pub fn falls_short(run: &History<'_>, attempt: usize, baseline: &Baseline<'_>) -> bool {
+    let has = |run: &History<'_>, attempt: usize, step: &Step| {
         run.steps(attempt).any(|(_, it)| it.statement.name == step.statement.name && it.count == step.count)
     };
-    let usual = || attempts_of(reference, run.attempts[attempt].copy);
-    let mut steps = usual().take(1).flat_map(|(run, attempt)| run.steps(attempt));
-    steps.any(|(_, step)| !has(run, attempt, step) && usual().all(|(run, attempt)| has(run, attempt, step)))
+    let usual = || baseline.attempts_of(run.attempts[attempt].copy);
+    let mut steps = usual().take(1).flat_map(|(run, attempt, _)| run.steps(attempt));
+    steps
+        .any(|(_, step)| !has(run, attempt, step) && usual().all(|(run, attempt, _)| has(run, attempt, step)))
 }
 
 /// Whether an attempt has ended at a message to the store, without any of the work that it usually does.
-pub(super) fn is_locked_out(run: &RunRecord, attempt: usize, reference: &Reference) -> bool {
+pub fn is_locked_out(run: &History<'_>, attempt: usize, baseline: &Baseline<'_>) -> bool {
     run.steps(attempt).last().is_some_and(|(_, step)| is_message(step))
-        && reference.effects(run, attempt).is_empty()
-        && falls_short(run, attempt, reference)
-}
-
-fn attempts_of(reference: &Reference, copy: usize) -> impl Iterator<Item = (&RunRecord, usize)> {
-    let attempts =
-        reference.usual().flat_map(|run| (0..run.attempts.len()).map(move |attempt| (run, attempt)));
-    attempts.filter(move |(run, attempt)| run.attempts[*attempt].copy == copy)
+        && run.effects_of(attempt).next().is_none()
+        && falls_short(run, attempt, baseline)
 }
 
 /// Explains why the store may hold data besides a lock; `None` if each copy sends it the same, whether it works
 /// first or second. Nothing that one copy writes there then reaches the writes of the next.
-pub(super) fn unseen_data(reference: &Reference) -> Option<String> {
-    let help = "the data in the store cannot be compared, so check them with `--after COMMAND`";
-    let copies = reference.first().filter(|_| reference.usual().any(is_used))?.attempts.len();
+pub fn unseen_data(baseline: &Baseline<'_>) -> Option<Doubt> {
+    let copies = baseline.first().filter(|_| baseline.usual.iter().any(is_used))?.attempts.len();
     if copies == 1 {
-        return Some(help.to_owned());
+        return Some(Doubt::StoreData(None));
     }
     (0..copies).find_map(|copy| {
         let messages = |is_first: bool| -> Vec<Messages<'_>> {
-            let own = attempts_of(reference, copy).filter(|(_, attempt)| (*attempt == 0) == is_first);
-            own.map(|(run, attempt)| messages(run, attempt)).collect()
+            let own = baseline.attempts_of(copy).filter(|(_, attempt, _)| (*attempt == 0) == is_first);
+            own.map(|(run, attempt, _)| messages(run, attempt)).collect()
         };
         let (first, later) = (messages(true), messages(false));
         let mut names = first.iter().chain(&later).flat_map(|messages| messages.keys());
@@ -76,11 +72,11 @@ pub(super) fn unseen_data(reference: &Reference) -> Option<String> {
             };
             !first.is_empty() && differ(&contents(&first), &contents(&later))
         })?;
-        Some(format!("the message `{name}` depends on what an earlier copy has left in the store; {help}"))
+        Some(Doubt::StoreData(Some((*name).to_owned())))
     })
 }
 
-fn messages(run: &RunRecord, attempt: usize) -> Messages<'_> {
+fn messages<'a>(run: &History<'a>, attempt: usize) -> Messages<'a> {
     let mut by_name = BTreeMap::<&str, Vec<&str>>::new();
     for (_, step) in run.steps(attempt) {
         if let [Fact::Sent { content, .. }] = &step.facts[..] {

@@ -1,0 +1,277 @@
+//! The causes of damage and the notes, each with its explanation and its cure.
+
+use super::facts::{ItemKind, Situation, Store};
+
+fencepost_model::named! {
+    /// The reason for damage. Each has its own cure.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+    pub enum Cause {
+        /// Nothing keeps the copies apart between reading and writing.
+        NoLock = "no-lock",
+        /// The copies work on the same data under different locks.
+        WrongKey = "wrong-key",
+        /// A copy acts on what it read before it had the lock.
+        ReadBeforeLock = "read-before-lock",
+        /// The lock ends before the write is visible to the next holder.
+        ReleaseBeforeCommit = "release-before-commit",
+        /// Testing the lock and taking it are two steps, and both copies pass the test.
+        LockNotAtomic = "lock-not-atomic",
+        /// A copy goes on although it did not get the lock, or could not renew it.
+        ResultIgnored = "result-ignored",
+        /// A copy removes the lock that another copy holds, so the next attempt gets in.
+        ForeignRelease = "foreign-release",
+        /// The lock lets a copy in while another holds it, and no lease has ended.
+        TwoHolders = "two-holders",
+        /// A late renewal takes or extends a lock that its copy has lost, and tells nobody.
+        SilentReacquire = "silent-reacquire",
+        /// The renewals stop while the holder is still at work, and the holder does not notice.
+        RenewalStopped = "renewal-stopped",
+        /// The work takes longer than the lease even without a delay, and nothing renews the lease.
+        LeaseTooShort = "lease-too-short",
+        /// The command that should extend the lease removes the lock, or shortens the lease.
+        RenewalDropsLock = "renewal-drops-lock",
+        /// Each copy waits for a lock that the other holds.
+        Deadlock = "deadlock",
+        /// The database refuses one of two transactions that overlap, and the program does not expect that.
+        UnhandledConflict = "unhandled-conflict",
+        /// The lease ends while its holder is still at work, and the holder does not notice.
+        LeaseRanOut = "lease-ran-out",
+        /// The fault takes the lock away, and its holder does not notice.
+        LockLost = "lock-lost",
+        /// Something is done, the copy fails before that is recorded, and the next try does it again. No lock
+        /// prevents that.
+        NotIdempotent = "not-idempotent",
+        /// The lock is never released, and has no lease that would end.
+        StuckLock = "stuck-lock",
+        /// The copies do not overlap, so no lock prevents this.
+        NoOverlap = "no-overlap",
+        /// Both copies take the same lock, but it does not cover all the work from the first read to the last write.
+        NotCovered = "not-covered",
+        /// The lock is released before the waiter listens for that, and the waiter never looks again.
+        LostWakeup = "lost-wakeup",
+        /// Writing the key and giving it an expiry are two steps, and the fault comes between them.
+        NoExpiry = "no-expiry",
+        /// No lock is taken, so the copy waits for something of its own, such as a connection of its pool.
+        EndlessWait = "endless-wait",
+    }
+}
+
+fencepost_model::named! {
+    /// A finding that fails a test only if the user forbids it.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub enum Note {
+        /// the data are right and no more copies succeed, but the answers differ from those without overlap
+        OtherAnswers = "other-answers",
+        /// a copy removed another's lock, and the data stayed right
+        RemovedLock = "removed-lock",
+        /// a copy reported success, and left a write that it always makes to another copy
+        DroppedWrite = "dropped-write",
+        /// a client sent a write again after its reply was lost
+        RepeatedWrite = "repeated-write",
+        /// steps of the copies have passed each other, and nobody acted on a stale read
+        MixedOrders = "mixed-orders",
+        /// a copy wrote something that it writes only when it meets another, such as a log of refusals
+        SideWrite = "side-write",
+        /// the former name for damage in a key with an expiry
+        StaleKey = "stale-key",
+        /// the copy that met a fault never answered
+        NoAnswer = "no-answer",
+        /// after a fault, a scheduler fires nothing for one tick or more
+        SkippedTick = "skipped-tick",
+        /// a fault ended a copy's work between two of its writes or calls
+        LeftHalfDone = "left-half-done",
+    }
+}
+
+impl Cause {
+    /// The cure in the terms of the user's own stores. The first one that it names is enough.
+    pub fn cure(self, it: &Situation) -> String {
+        let named_lock = match it.store {
+            Store::Postgres => "`pg_advisory_lock`",
+            Store::Mysql => "`GET_LOCK`",
+            _ => "`pg_advisory_lock` or `GET_LOCK`",
+        };
+        let text = match (self, it.store, it.lock) {
+            (Cause::NoLock, ..) => return without_lock(it, named_lock),
+            (Cause::WrongKey, ..) => {
+                "Name the lock after the data that it protects, not after the request or the process."
+            }
+            (Cause::ReadBeforeLock, ..) if it.has_snapshot => {
+                "Take the lock before the transaction begins: the transaction reads the snapshot of its first statement."
+            }
+            (Cause::ReadBeforeLock, ..) => "Take the lock first, and read afterwards.",
+            (Cause::ReleaseBeforeCommit, Store::Redis, _) => "Release the lock after the last write.",
+            (Cause::ReleaseBeforeCommit, ..) => {
+                "Release the lock after the commit, or read the row FOR UPDATE in the transaction that writes it."
+            }
+            (Cause::LockNotAtomic, _, Some(Store::Postgres | Store::Mysql)) => {
+                "Take the lock in one UPDATE whose condition is that it is free, and check the number of rows."
+            }
+            (Cause::LockNotAtomic, ..) => {
+                "Take the lock in one step, such as `SET key owner NX PX lease`, and check the result."
+            }
+            (Cause::ResultIgnored, ..) => {
+                "Check the result of taking or renewing the lock, and wait or stop if it failed or timed out."
+            }
+            (Cause::ForeignRelease, _, Some(Store::Postgres | Store::Mysql)) => {
+                "Release the lock with a statement whose condition is that you are its owner."
+            }
+            (Cause::ForeignRelease, ..) => {
+                "Release the lock only if you got it, with a script that compares the owner and deletes in one step."
+            }
+            (Cause::TwoHolders, ..) if it.is_quorum => {
+                "Go on only with the lock on a majority of the servers: n / 2 + 1."
+            }
+            (Cause::TwoHolders, ..) => {
+                "Give each attempt an owner of its own, and let a waiter in only after it has checked that it is first."
+            }
+            (Cause::SilentReacquire, ..) => {
+                "Renew the lock only if it still has this owner, in one script, and stop the work if it has not."
+            }
+            (Cause::RenewalStopped, ..) => {
+                "Renew until the release, also after a renewal has failed, and stop the work once the lease has ended."
+            }
+            (Cause::LeaseTooShort, ..) => {
+                "Renew the lease during the work, or make it longer. If the library should renew it, check that it can."
+            }
+            (Cause::RenewalDropsLock, ..) => {
+                "Correct the renewal: check its script and the unit of its lease, and keep the lock if a renewal fails."
+            }
+            (Cause::Deadlock, ..) => {
+                "Take locks and update rows in one fixed order, such as by id, or retry the whole transaction."
+            }
+            (Cause::UnhandledConflict, Store::Mysql, _) if it.has_duplicate => {
+                "Catch the duplicate key, and answer or retry as if the check had found the row. Or use ON DUPLICATE KEY \
+                 UPDATE."
+            }
+            (Cause::UnhandledConflict, ..) if it.has_duplicate => {
+                "Catch the unique violation, and answer or retry as if the check had found the row. Or use ON CONFLICT."
+            }
+            (Cause::UnhandledConflict, Store::Redis, _) => "Begin again with WATCH if EXEC is aborted.",
+            (Cause::UnhandledConflict, ..) => {
+                "Retry the whole transaction after a serialization failure, or answer that the client should."
+            }
+            (Cause::LeaseRanOut | Cause::LockLost | Cause::NotIdempotent, ..)
+                if it.damaged.is_none_or(ItemKind::is_sent)
+                    && (it.damaged.is_some() || self == Cause::NotIdempotent) =>
+            {
+                "Send an idempotency key that is the same in each attempt, such as the id of the order."
+            }
+            (Cause::NotIdempotent, Store::Redis, _) => "Do all writes of one try in a MULTI or a script.",
+            (Cause::NotIdempotent, ..) => {
+                "Do all writes of one try in a transaction, or give each a unique key."
+            }
+            (Cause::LeaseRanOut | Cause::LockLost, Store::Redis, _) => {
+                "Let Redis refuse the late write: with WATCH, or with a script that compares a fencing token. Or change \
+                 the value in one command, such as INCR. A longer or renewed lease only makes this rarer."
+            }
+            (Cause::LockLost, ..) if !it.has_stale_read && it.lock == Some(Store::Redis) => {
+                "Record the claim next to the data, with a unique key or a condition in the write: Redis may forget a key."
+            }
+            (Cause::LeaseRanOut | Cause::LockLost, Store::Other, _) => {
+                "Let the store refuse the late write, with a version or a fencing token in its condition. A longer or \
+                 renewed lease only makes this rarer."
+            }
+            (Cause::LeaseRanOut | Cause::LockLost, ..) => {
+                "Let the store refuse the late write: a version or fencing token in its condition, or FOR UPDATE in its \
+                 transaction. A longer or renewed lease only makes this rarer."
+            }
+            (Cause::StuckLock, ..) if it.has_killed_waiter => {
+                "Give each place in the queue a lease too, so that the others pass a waiter that has died."
+            }
+            (Cause::StuckLock, _, Some(Store::Postgres | Store::Mysql)) => {
+                "Release the lock on every path, and on the connection that took it. Give a lock in a table an expiry."
+            }
+            (Cause::StuckLock, _, Some(Store::Other)) => {
+                "Give the lock a lease, and release it on every path."
+            }
+            (Cause::StuckLock, ..) => {
+                "Take the lock and set its expiry in one step, such as `SET key owner NX PX lease`, and release it on \
+                 every path."
+            }
+            (Cause::NoOverlap, ..) => {
+                "Do all writes in one transaction, and make the work safe to repeat. If the data were wrong from the \
+                 start, prepare them with `--before COMMAND`."
+            }
+            (Cause::NotCovered, ..) => {
+                "Hold one lock from the first read until after the last write, and on every path that writes these data."
+            }
+            (Cause::LostWakeup, ..) => {
+                "Listen first and try the lock afterwards, or keep the signal until it is read. Give the wait a time-out."
+            }
+            (Cause::NoExpiry, ..) => "Write the key and set its expiry in one MULTI or script.",
+            (Cause::EndlessWait, ..) => {
+                "Give back what a refused try has taken, such as its connection, and give each wait a time-out."
+            }
+        };
+        text.to_owned()
+    }
+
+    /// The remark on the step that shows the cause.
+    pub const fn remark(self) -> Option<&'static str> {
+        Some(match self {
+            Cause::WrongKey => "another lock for the same data",
+            Cause::ReadBeforeLock => "before it has the lock",
+            Cause::ReleaseBeforeCommit => "before its write is committed",
+            Cause::LockNotAtomic | Cause::ForeignRelease | Cause::TwoHolders => "another copy holds it",
+            Cause::SilentReacquire => "another copy has had it",
+            Cause::RenewalStopped | Cause::LeaseTooShort => "not renewed after this",
+            Cause::RenewalDropsLock => "this should renew it",
+            Cause::ResultIgnored => "and goes on",
+            Cause::LockLost => "its holder does not know",
+            Cause::Deadlock => "each waited for the other",
+            Cause::UnhandledConflict => "not handled",
+            Cause::LostWakeup => "the waiter misses this",
+            Cause::NoExpiry => "without an expiry",
+            _ => return None,
+        })
+    }
+}
+
+fn without_lock(it: &Situation, named_lock: &str) -> String {
+    let is_sent = it.damaged.is_some_and(ItemKind::is_sent);
+    let text = match it.store {
+        _ if it.changes_schema => {
+            return format!(
+                "Take a lock of the database, such as {named_lock}, before the program looks at the schema, and hold it \
+                 until the changes are committed."
+            );
+        }
+        _ if it.is_cache => {
+            "Store a version with the value, and set it in a script that refuses an older one."
+        }
+        _ if it.is_in_statement => {
+            "Add a unique constraint, or take a lock first. One statement is not enough: it does not see what another \
+             has written and not committed yet."
+        }
+        Store::Redis if is_sent => {
+            "Claim the work with `SET … NX` before the call, and send an idempotency key that is the same in each attempt."
+        }
+        Store::Redis => {
+            "Let Redis decide in one step: a command such as INCR, GETDEL or `SET … NX`, a script, or a transaction \
+             with WATCH."
+        }
+        Store::Other => {
+            "Let the store decide in one step, with a condition in the write whose result you check."
+        }
+        _ if is_sent && it.has_stale_read => {
+            "Claim the work before the call, with an UPDATE whose condition only one copy meets, or keep the row locked \
+             FOR UPDATE until the call is made. Send an idempotency key that is the same in each attempt."
+        }
+        _ if !it.has_stale_read => {
+            return format!(
+                "Do these steps in one statement, or in one transaction that first locks a row FOR UPDATE. Or hold \
+                 {named_lock} around them."
+            );
+        }
+        _ => {
+            let when = if it.has_snapshot { " before the transaction begins" } else { " first" };
+            return format!(
+                "Let the database decide in one step: a unique constraint, an increment in SQL, or a condition in the \
+                 write whose result you check. Or read the row FOR UPDATE in the transaction that writes, or take \
+                 {named_lock}{when}."
+            );
+        }
+    };
+    text.to_owned()
+}

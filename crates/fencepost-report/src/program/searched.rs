@@ -1,0 +1,214 @@
+//! Turns the state of a search into a report.
+
+use super::causes::Cause;
+use super::facts::{
+    Doubt, Ending, Found, Item, ItemKind, KEY_COLUMN, Omission, Searched, Setting, Symptom, Trigger, Wrong,
+};
+use super::faults::FaultType;
+use super::symptoms::{LOST_UPDATE, answers};
+use super::words::{MAX_SENTENCE_CHARS, list, runs_of, shorten, some_of, time};
+use super::{TryFinding, TryReport, unfinished};
+use fencepost_model::{Span, property_name};
+
+const CHECK_STORE: &str = "the data in the store cannot be compared, so check them with `--after COMMAND`";
+
+impl Setting {
+    /// Says how many copies of which program ran, and with which servers.
+    pub fn sentence(&self, copies: usize, servers: &[String]) -> String {
+        let servers =
+            if servers.is_empty() { String::new() } else { format!(", with {}", list(servers.to_vec())) };
+        let noun = if copies == 1 { "copy" } else { "copies" };
+        format!("{copies} {noun} of `{}`{}{servers}", self.command, self.work)
+    }
+
+    /// The command that repeats the run with this name.
+    pub fn repeat(&self, run: &str) -> String {
+        format!("fencepost try {}--replay {run} -- {}", self.options, self.command)
+    }
+
+    /// Says which of the planned runs are missing. `done` includes those that did not get to their place.
+    pub fn missing_runs(&self, done: usize, missed: usize, planned: usize, is_broken: bool) -> Vec<String> {
+        let rest = self.time_per_run.map(|each| each.saturating_mul(planned.saturating_sub(done) as u64));
+        let reason = "the program does not repeat its statements";
+        let missed = (missed > 0)
+            .then(|| format!("{missed} of {planned} runs did not get to their place, because {reason}"));
+        (done < planned)
+            .then(|| unfinished(done, planned, is_broken, rest))
+            .into_iter()
+            .chain(missed)
+            .collect()
+    }
+}
+
+impl Searched {
+    pub fn report(&self, setting: &Setting) -> TryReport {
+        let (done, is_broken) = (self.tried.len() + self.missed, self.found.iter().any(|found| found.fails));
+        let counts = [None].into_iter().chain(FaultType::ALL.map(Some));
+        let counts = counts.map(|kind| (kind, self.tried.iter().filter(|it| **it == kind).count()));
+        let omissions: Vec<String> = self.omissions.iter().map(Omission::sentence).collect();
+        let doubts = self.doubts.iter().map(|doubt| shorten(&doubt.sentence(), MAX_SENTENCE_CHARS));
+        TryReport {
+            command: setting.command.clone(),
+            setting: setting.sentence(self.endings.len(), &self.servers),
+            calm: shorten(&self.without_overlap(), MAX_SENTENCE_CHARS),
+            findings: self.found.iter().map(|found| found.entry(setting)).collect(),
+            tolerance: self.tolerance(done >= self.planned),
+            advised: None,
+            tried: counts.filter(|it| it.1 > 0).map(|(kind, count)| runs_of(kind, count)).collect(),
+            untried: (!omissions.is_empty() && !self.is_replay).then(|| omissions.join(" ")),
+            unclear: doubts.chain(setting.missing_runs(done, self.missed, self.planned, is_broken)).collect(),
+            is_complete: done >= self.planned,
+            masked: self.masked.iter().map(column_name).collect(),
+            roles: self.roles.clone(),
+            runs: self.tried.len(),
+            contacts: self.contacts.clone(),
+            files: self.files.clone(),
+        }
+    }
+
+    fn without_overlap(&self) -> String {
+        let ends = match self.endings.first() {
+            Some(Ending::Code(_) | Ending::Signal(_)) => {
+                format!("end with {}", answers(&self.endings).replace("exit ", "code "))
+            }
+            _ => format!("answer {}", answers(&self.endings)),
+        };
+        let mut text = format!("One after the other, they {ends}");
+        for (verb, is_sent) in [("change", false), ("send", true)] {
+            let names = some_of(
+                self.changed.iter().filter(|it| it.kind.is_sent() == is_sent).map(|it| it.name.clone()),
+            );
+            text.extend((!names.is_empty()).then(|| format!("; they {verb} {names}")));
+        }
+        text.push('.');
+        if !self.masked.is_empty() {
+            text += &format!(
+                " Not compared, because they vary: {}.",
+                some_of(self.masked.iter().map(column_name))
+            );
+        }
+        text.extend(
+            self.is_cold
+                .then_some(" Each run starts the service anew, so that it remembers no earlier request."),
+        );
+        text
+    }
+
+    fn tolerance(&self, is_complete: bool) -> Option<String> {
+        let (safe, harmful) = self.margin?;
+        let place = if is_complete && !self.is_replay { "at any place" } else { "at the places tried" };
+        let floor = self.floor.map(|floor| format!(" The floor is {}.", time(floor))).unwrap_or_default();
+        let safe = time(Span::from_millis(safe.as_millis()));
+        Some(format!("Safe up to a pause of {safe} {place}; broken from {} on.{floor}", time(harmful)))
+    }
+}
+
+pub fn column_name((item, column): &(Item, String)) -> String {
+    let name = &item.name;
+    match column.as_str() {
+        "" => name.clone(),
+        KEY_COLUMN => format!("the name of {name}"),
+        column if name.contains(' ') => format!("{column} of {name}"),
+        column => format!("{name}.{column}"),
+    }
+}
+
+impl Found {
+    fn entry(&self, setting: &Setting) -> TryFinding {
+        let mut what = shorten(&self.symptom.sentence(), MAX_SENTENCE_CHARS);
+        let is_lost = match self.symptom.difference() {
+            Some(difference) => match difference.wrong {
+                Wrong::Value { is_lost, .. } => is_lost,
+                Wrong::Count { found, expected } => {
+                    found > expected && !matches!(difference.item.kind, ItemKind::Table | ItemKind::Keys)
+                }
+                _ => false,
+            },
+            None => matches!(self.symptom, Symptom::RepeatedJob(_)),
+        };
+        if let Some(loss) =
+            setting.use_case.and_then(|it| it.loss(property_name::NO_LOST_UPDATE)).filter(|_| is_lost)
+        {
+            what = format!("{}: {}", what.trim_end_matches(LOST_UPDATE), loss.sentence);
+        }
+        let fault = if let Trigger::Fault(fault, _) = self.trigger { fault.kind().name() } else { "none" };
+        TryFinding {
+            is_harm: self.fails,
+            is_notable: !matches!(self.symptom, Symptom::Noted(super::causes::Note::LeftHalfDone, _)),
+            is_accepted: self.cause.is_some() && !self.fails,
+            what,
+            after: vec![self.trigger.sentence()],
+            faults: vec![fault.to_owned()],
+            repeat: setting.repeat(&self.run),
+            story: self.story.iter().map(|line| line.step()).collect(),
+            picture: String::new(),
+            cure: matches!(self.cause, Some(Cause::LeaseRanOut | Cause::LockLost)).then_some("fencing"),
+            names: self.names.clone(),
+            former_names: self.former_names.clone(),
+            needs: Some(self.trigger.sentence()),
+            why: self.cause.map(|cause| cause.meaning().to_owned()),
+            remedy: self.cause.map(|cause| cause.cure(&self.situation)),
+        }
+    }
+}
+
+impl Omission {
+    fn sentence(&self) -> String {
+        let quoted = |names: &[String]| some_of(names.iter().map(|name| format!("`{}`", shorten(name, 50))));
+        match self {
+            Omission::Stamps(columns) => format!(
+                "Not compared, because a late copy sets them without overlap too: {}.",
+                list(columns.iter().map(column_name))
+            ),
+            Omission::StoreFaults => {
+                "The store never restarted, and only `--after COMMAND` can check its data.".to_owned()
+            }
+            Omission::Repeats(count) => {
+                format!("Of a statement in a loop, only the first {count} repeats and the last were places.")
+            }
+            Omission::Statements(names) => {
+                format!("Never held or struck, because not every run sends them: {}.", quoted(names))
+            }
+            Omission::DataLoss => {
+                "Redis never lost its data, because no lock protects what is stored there.".to_owned()
+            }
+            Omission::OneProcess => "Races between two requests in one process were not tried.".to_owned(),
+            Omission::Accepted(names) => format!("Accepted, but not found: {}.", quoted(names)),
+            Omission::Roles(names) => format!("Given a role, but not seen: {}.", quoted(names)),
+        }
+    }
+}
+
+impl Doubt {
+    pub fn sentence(&self) -> String {
+        match self {
+            Doubt::Trouble(sentence) => sentence.clone(),
+            Doubt::Overfull(count) => {
+                format!("a run ended early, after {count} statements; let it poll less for the test")
+            }
+            Doubt::Opaque(name) => {
+                format!("it is not known what `{name}` wrote; check the data with `--after COMMAND`")
+            }
+            Doubt::FailsAlone => {
+                "no order and no fault can be judged while a copy fails by itself".to_owned()
+            }
+            Doubt::GuessedLock(name) => format!(
+                "{name} looks like a lock, and an order leaves it as no run without overlap does; say what it is with \
+                 `--role '{name}=lock'` or `=data`"
+            ),
+            Doubt::Unstable(name) => format!(
+                "{name} differs from every run without overlap, but these differ too; `--role '{name}=noise'` leaves it out"
+            ),
+            Doubt::StoreData(None) => CHECK_STORE.to_owned(),
+            Doubt::StoreData(Some(name)) => {
+                format!(
+                    "the message `{name}` depends on what an earlier copy has left in the store; {CHECK_STORE}"
+                )
+            }
+            Doubt::BrokeDown(error) => format!("a run broke down: {error}"),
+            Doubt::EndedEarly => {
+                "the search ended before its last checks; `--for TIME` sets the limit".to_owned()
+            }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! What happened in a run: its steps, effects, locks and stale reads. A history does not know the plan of its run.
+
+pub mod baseline;
+pub mod conflicts;
+pub mod effects;
+pub mod locks;
+pub mod noise;
+pub mod outcome;
+pub mod roles;
+pub mod stores;
+pub mod work;
+
+use crate::fault::InjectedFault;
+use crate::record::{Attempt, Happening, RunEvent, RunRecord, Step};
+use effects::Effect;
+use fencepost_model::{Instant, Span};
+use fencepost_report::program::facts::{Ending, Moment, Store};
+use fencepost_wire::{Change, Fact, Statement};
+use locks::LockEvent;
+use roles::Roles;
+
+#[derive(Clone, Debug)]
+pub struct History<'a> {
+    run: &'a RunRecord,
+    pub attempts: &'a [Attempt],
+    pub events: &'a [RunEvent],
+    pub changes: &'a [Change],
+    pub locks: Vec<LockEvent>,
+    /// The effects of all attempts, in their order.
+    pub effects: Vec<Effect>,
+}
+
+/// The first fault of a run.
+#[derive(Clone, Copy, Debug)]
+pub struct Strike<'a> {
+    /// The index of its event.
+    pub index: usize,
+    pub attempt: usize,
+    pub fault: InjectedFault,
+    /// The statement at which the attempt was held; `None` if it waited for a lock.
+    pub at: Option<(Moment, &'a Statement)>,
+}
+
+impl<'a> History<'a> {
+    pub fn of(run: &'a RunRecord, roles: &Roles) -> History<'a> {
+        let (locks, effects) = (locks::events(run, roles), effects::of(run, roles));
+        History { run, attempts: &run.attempts, events: &run.events, changes: &run.changes, locks, effects }
+    }
+
+    /// The steps of an attempt, each with the index of its event.
+    pub fn steps(&self, attempt: usize) -> impl Iterator<Item = (usize, &'a Step)> + use<'a> {
+        self.run.steps(attempt)
+    }
+
+    /// The steps of all attempts, each with the index of its event.
+    pub fn all_steps(&self) -> impl DoubleEndedIterator<Item = (usize, &'a Step)> + use<'a> {
+        self.events.iter().enumerate().filter_map(|(index, event)| Some((index, event.step()?)))
+    }
+
+    /// The index of the first step with such a fact.
+    pub fn find(&self, is_wanted: impl Fn(&Fact) -> bool) -> Option<usize> {
+        self.all_steps().find(|(_, step)| step.facts.iter().any(&is_wanted)).map(|(index, _)| index)
+    }
+
+    pub fn effects_of(&self, attempt: usize) -> impl DoubleEndedIterator<Item = &Effect> + Clone {
+        self.effects.iter().filter(move |effect| effect.attempt == attempt)
+    }
+
+    pub fn locks_of(&self, attempt: usize) -> impl DoubleEndedIterator<Item = &LockEvent> + Clone {
+        self.locks.iter().filter(move |event| event.attempt == attempt)
+    }
+
+    pub fn at(&self, index: usize) -> Instant {
+        self.events[index].at
+    }
+
+    pub fn end(&self) -> Instant {
+        self.run.end()
+    }
+
+    pub fn delay(&self) -> Option<(Instant, Span)> {
+        self.run.delay()
+    }
+
+    pub fn failed_check(&self) -> Option<&'a String> {
+        self.run.failed_check.as_ref()
+    }
+
+    pub fn endings(&self) -> Vec<Ending> {
+        self.attempts.iter().map(Attempt::ending).collect()
+    }
+
+    pub fn strike(&self) -> Option<Strike<'a>> {
+        let (index, attempt, fault) =
+            self.events.iter().enumerate().find_map(|(index, it)| match it.what {
+                Happening::Fault(fault) => Some((index, it.attempt, fault)),
+                _ => None,
+            })?;
+        let at = self.events[..index].iter().rev().find_map(|event| match &event.what {
+            Happening::Held { moment, statement } if event.attempt == attempt => Some((*moment, statement)),
+            _ => None,
+        });
+        Some(Strike { index, attempt, fault, at })
+    }
+
+    pub fn fault(&self) -> Option<InjectedFault> {
+        self.strike().map(|strike| strike.fault)
+    }
+
+    pub fn has_killed_waiter(&self) -> bool {
+        self.strike().is_some_and(|it| it.fault == InjectedFault::Kill && it.at.is_none())
+    }
+
+    pub fn was_held(&self, attempt: usize) -> bool {
+        self.events.iter().any(|it| it.attempt == attempt && matches!(it.what, Happening::Held { .. }))
+    }
+
+    /// Whether nobody was held, and each attempt began after the one before it had answered.
+    pub fn is_serial(&self) -> bool {
+        let follows = |pair: &[Attempt]| pair[0].answer.as_ref().is_some_and(|(at, _)| *at <= pair[1].began);
+        self.attempts.windows(2).all(follows) && self.delay().is_none()
+    }
+
+    /// The kind of server that got the step with this index.
+    pub fn store(&self, index: usize) -> Option<Store> {
+        let step = self.events[index].step()?;
+        let known = self.run.stores.get(step.server?).map(|(store, _)| *store);
+        known.or((!step.keys.is_empty()).then_some(Store::Redis))
+    }
+
+    /// Whether two runs have the same answers, and each attempt the same effects.
+    pub fn does_the_same_as(&self, other: &History<'_>) -> bool {
+        let path = |run: &History<'_>, attempt| {
+            run.effects_of(attempt).map(|it| it.statements.clone()).collect::<Vec<_>>()
+        };
+        self.endings() == other.endings()
+            && (0..self.attempts.len()).all(|it| path(self, it) == path(other, it))
+    }
+}

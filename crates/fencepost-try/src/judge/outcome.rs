@@ -1,0 +1,372 @@
+//! Compares the outcome of a run with its references. One of them has to explain all of it.
+
+use super::{Likeness, Reference, Verdict};
+use crate::history::History;
+use crate::history::baseline::Baseline;
+use crate::history::conflicts::{self, Conflict};
+use crate::history::locks::{self, LockChange};
+use crate::history::noise::new_values;
+use crate::history::outcome::{Outcome, difference, differing, part, relinked};
+use crate::history::work::Progress;
+use crate::record::Answer;
+use fencepost_report::program::causes::Note;
+use fencepost_report::program::facts::{
+    Difference, Doubt, Ending, Evidence, Item, ItemKind, MASKED, Moment, Role, Symptom,
+};
+use fencepost_wire::{Fact, shape};
+use std::collections::BTreeSet;
+
+type Known<'a> = (&'a Reference<'a>, Outcome);
+
+struct Comparison<'a> {
+    run: &'a History<'a>,
+    baseline: &'a Baseline<'a>,
+    found: Outcome,
+    known: Vec<Known<'a>>,
+    progress: Vec<Progress<'a>>,
+    /// The shapes of the keys that have expired during the run.
+    expired: BTreeSet<String>,
+}
+
+pub(super) fn judge(
+    run: &History<'_>,
+    baseline: &Baseline<'_>,
+    references: &[Reference<'_>],
+    verdict: &mut Verdict,
+) {
+    let keys = run
+        .all_steps()
+        .flat_map(|(_, step)| &step.keys)
+        .flat_map(|key| [&key.before, &key.after].map(|it| (key, it)));
+    let expired =
+        keys.filter(|(_, value)| value.as_ref().and_then(|it| it.expires).is_some_and(|at| at <= run.end()));
+    let it = Comparison {
+        run,
+        baseline,
+        found: baseline.outcome(run),
+        known: references.iter().map(|reference| (reference, baseline.outcome(&reference.history))).collect(),
+        progress: (0..run.attempts.len()).map(|attempt| Progress::of(run, attempt, baseline)).collect(),
+        expired: expired.map(|(key, _)| shape(&key.name)).collect(),
+    };
+    let explaining: Vec<Likeness> =
+        it.known.iter().filter(|known| it.wrong(known).is_empty()).map(|it| it.0.likeness).collect();
+    let damage_before = verdict.signs.len();
+    if explaining.is_empty() {
+        verdict.is_open = true;
+        it.without_explanation(verdict);
+    } else if explaining.iter().all(|it| *it == Likeness::Retried) {
+        it.retried(verdict);
+    }
+    it.locks_and_caches(verdict);
+    let is_right =
+        |verdict: &Verdict| !verdict.signs[damage_before..].iter().any(|it| it.symptom.is_damage());
+    if !explaining.contains(&Likeness::Whole) && is_right(verdict) {
+        it.repeated_calls(verdict);
+        it.short_work(verdict);
+    }
+    if is_right(verdict) {
+        it.answers(verdict);
+    }
+}
+
+impl Comparison<'_> {
+    /// The data in which the run differs from a reference.
+    fn wrong(&self, (_, expected): &Known<'_>) -> BTreeSet<Item> {
+        let is_data = |item: &Item| {
+            let is_expiring =
+                [&self.found, expected].iter().all(|it| it.get(item).is_none_or(|part| part.expires));
+            let is_gone = is_expiring
+                && (self.expired.contains(&item.name) || self.baseline.noise.unstable.contains(item));
+            item.kind != ItemKind::Answers && !is_gone && self.baseline.roles.of(item).0 == Role::Data
+        };
+        differing(&self.found, expected).into_iter().filter(is_data).collect()
+    }
+
+    fn with(&self, likeness: Likeness) -> impl Iterator<Item = &Known<'_>> + Clone {
+        self.known.iter().filter(move |it| it.0.likeness == likeness)
+    }
+
+    fn difference(&self, item: &Item, expected: &Outcome) -> Difference {
+        let writers: BTreeSet<usize> =
+            self.run.effects.iter().filter(|it| it.items.contains(item)).map(|it| it.attempt).collect();
+        difference(item, &self.found, expected, writers.len())
+    }
+
+    /// Whether somebody changed one of these items because of a stale read.
+    fn is_stale(&self, items: &BTreeSet<Item>) -> bool {
+        conflicts::of(self.run).iter().any(|it| it.is_cycle && it.is_plain && it.reaches(self.run, items))
+    }
+
+    /// Judges a run that no single reference explains. It is harmless only if steps have passed each other, or a copy
+    /// has recorded that it met another.
+    fn without_explanation(&self, verdict: &mut Verdict) {
+        let groups: BTreeSet<usize> = self.known.iter().map(|it| it.0.group).collect();
+        let judged = groups.into_iter().filter_map(|group| {
+            let group: Vec<&Known<'_>> = self.known.iter().filter(|it| it.0.group == group).collect();
+            let closest = *group.iter().min_by_key(|known| self.wrong(known).len())?;
+            let (asides, mut wrong): (BTreeSet<Item>, BTreeSet<Item>) =
+                self.wrong(closest).into_iter().partition(|item| self.is_aside(item, &closest.1));
+            let varying: BTreeSet<Item> =
+                &group.iter().flat_map(|known| self.wrong(known)).collect() - &asides;
+            let has_passed = wrong.iter().all(|item| self.is_mixed(item, &group))
+                && (wrong.is_empty() || !self.is_stale(&varying) && !self.has_split(&group, &varying));
+            let is_mixed = !wrong.is_empty()
+                && wrong.iter().all(|item| group.iter().any(|it| !self.wrong(it).contains(item)));
+            if !has_passed && !is_mixed {
+                wrong.retain(|item| group.iter().all(|it| self.wrong(it).contains(item)));
+            }
+            // The report compares with the work that the copies have accepted.
+            let distance = closest.0.history.effects.len().abs_diff(self.run.effects.len());
+            let names: Vec<String> = varying.into_iter().map(|item| item.name).collect();
+            Some(((!has_passed, distance, wrong.len()), closest, wrong, asides, (is_mixed, names)))
+        });
+        let Some(((is_wrong, ..), closest, wrong, asides, (is_mixed, names))) = judged.min_by_key(|it| it.0)
+        else {
+            return;
+        };
+        if !is_wrong {
+            verdict.add((!wrong.is_empty()).then_some(Symptom::Noted(Note::MixedOrders, names)));
+            return asides
+                .into_iter()
+                .for_each(|item| verdict.add(Some(Symptom::Noted(Note::SideWrite, vec![item.name]))));
+        }
+        for item in wrong {
+            let difference = self.difference(&item, &closest.1);
+            let former = match () {
+                _ if difference.expires => Some(former(Note::StaleKey, &item.name)),
+                _ => is_mixed.then(|| former(Note::MixedOrders, &names.join("+"))),
+            };
+            if self.baseline.noise.unstable.contains(&item) && !self.is_stale(&[item.clone()].into()) {
+                verdict.doubts.push(Doubt::Unstable(item.name));
+            } else {
+                verdict.suspect(Symptom::WrongData(difference), former);
+            }
+        }
+    }
+
+    /// Whether the copies write an item equally often in each order, and each of its columns is as one order leaves it.
+    fn is_mixed(&self, item: &Item, group: &[&Known<'_>]) -> bool {
+        let writes =
+            |run: &History<'_>| run.effects.iter().filter(|effect| effect.items.contains(item)).count();
+        let (own, mut parts) = (part(&self.found, item), group.iter().map(|it| part(&it.1, item)));
+        let has_column =
+            |(name, values): (&&str, &_)| parts.clone().any(|it| it.columns().get(name) == Some(values));
+        let is_linked = group.iter().any(|it| part(&it.1, item).links == own.links)
+            || group.iter().all(|it| relinked(&self.found, &it.1, item).is_none());
+        let all_columns = own.columns().iter().all(has_column)
+            && parts.clone().flat_map(|it| it.columns().into_keys()).all(|name| {
+                own.columns().contains_key(name) || parts.clone().any(|it| !it.columns().contains_key(name))
+            });
+        // The columns of several rows could also be right in the wrong rows.
+        let is_one_row = own.rows.values().filter(|count| **count > 0).sum::<i64>() <= 1;
+        (parts.clone().any(|it| it.rows == own.rows) || is_one_row && all_columns && !item.kind.is_sent())
+            && is_linked
+            && parts.any(|it| own.distant_column(it).is_none())
+            && group.iter().all(|it| {
+                writes(&it.0.history) == writes(self.run) && part(&it.1, item).total() == own.total()
+            })
+    }
+
+    /// Whether two items share a value in each order, another one from order to order, and none in this run.
+    fn has_split(&self, group: &[&Known<'_>], items: &BTreeSet<Item>) -> bool {
+        let columns = items
+            .iter()
+            .flat_map(|item| part(&self.found, item).columns().into_keys().map(move |it| (item, it)));
+        let columns: Vec<(&Item, &str)> = columns.collect();
+        let mut pairs =
+            columns.iter().flat_map(|one| columns.iter().filter(|it| it.0 > one.0).map(move |it| [one, it]));
+        pairs.any(|pair| {
+            let shared = |outcome: &Outcome| -> BTreeSet<String> {
+                let [one, other] = pair.map(|(item, column)| new_values(part(outcome, item), column));
+                one.intersection(&other).filter(|it| **it != MASKED).map(|it| (*it).to_owned()).collect()
+            };
+            let usual: BTreeSet<_> = group.iter().map(|it| shared(&it.1)).collect();
+            usual.len() > 1 && usual.iter().all(|it| !it.is_empty()) && shared(&self.found).is_empty()
+        })
+    }
+
+    /// Whether an item differs only by what a copy writes when it meets another: no reference writes the item at all,
+    /// or a copy that gave up has added rows of a new kind.
+    fn is_aside(&self, item: &Item, expected: &Outcome) -> bool {
+        let (own, usual) = (part(&self.found, item), part(expected, item));
+        let is_known = |row| self.known.iter().any(|it| part(&it.1, item).rows.get(row) > Some(&0));
+        let is_new_item = self.known.iter().all(|it| !it.1.contains_key(item));
+        let surplus = own.surplus(usual);
+        let adds_new_rows = own.total() >= usual.total()
+            && !surplus.is_empty()
+            && !surplus.iter().any(is_known)
+            && own.rows.iter().filter(|it| *it.1 < 0).eq(usual.rows.iter().filter(|it| *it.1 < 0));
+        self.progress.iter().zip(self.run.attempts).any(|(progress, attempt)| {
+            progress.strays.iter().any(|effect| effect.items.contains(item))
+                && (is_new_item || adds_new_rows && progress.done() < progress.most)
+                && (!attempt.is_success() || !self.is_stale(&[item.clone()].into()))
+        })
+    }
+
+    /// Judges a run that only a second try explains. After a refusal or a lost reply, the copy could not know better.
+    fn retried(&self, verdict: &mut Verdict) {
+        let Some(strike) = self.run.strike().filter(|it| it.fault.is_failure()) else { return };
+        let (progress, attempt) = (&self.progress[strike.attempt], &self.run.attempts[strike.attempt]);
+        let once = self
+            .known
+            .iter()
+            .filter(|it| it.0.likeness != Likeness::Retried)
+            .min_by_key(|it| self.wrong(it).len());
+        let Some((first, once)) = progress.tries.first().zip(once).filter(|_| progress.tries.len() > 1)
+        else {
+            return;
+        };
+        let doubled =
+            self.wrong(once).into_iter().find(|item| first.iter().any(|it| it.items.contains(item)));
+        match (doubled.filter(|_| attempt.is_success()), strike.at) {
+            (Some(item), Some((Moment::After, _)))
+                if first.iter().any(|it| it.index + 2 >= strike.index && it.items.contains(&item)) =>
+            {
+                verdict.add(Some(Symptom::Noted(Note::RepeatedWrite, Vec::new())));
+            }
+            (Some(item), _) => verdict.suspect(Symptom::Doubled(self.difference(&item, &once.1)), None),
+            (None, _) => {}
+        }
+    }
+
+    /// Compares what need not fit the order of the data: a cache may be missing, and a lock may still be taken.
+    fn locks_and_caches(&self, verdict: &mut Verdict) {
+        let is_taken = |item: &Item| locks::held(&self.run.locks).iter().any(|it| it.lock == item.name);
+        for (item, own) in self.found.iter().filter(|(item, _)| !self.baseline.noise.unstable.contains(item))
+        {
+            let is_known = |row| self.known.iter().any(|it| part(&it.1, item).rows.contains_key(row));
+            let is_new = !own.rows.iter().all(|(row, count)| *count < 0 || is_known(row));
+            let is_left = !own.expires || self.known.iter().any(|it| it.1.contains_key(item));
+            let Some((_, expected)) = self.known.first().filter(|_| is_new) else { continue };
+            let damage = Symptom::WrongData(self.difference(item, expected));
+            match self.baseline.roles.of(item) {
+                (Role::Cache, _) => verdict.suspect(damage, None),
+                // What a fault leaves of a lock is a matter of progress.
+                (Role::Lock, Evidence::Guessed)
+                    if self.run.fault().is_none() && is_left && !is_taken(item) =>
+                {
+                    if self.is_stale(&[item.clone()].into()) {
+                        verdict.suspect(damage, None);
+                    } else {
+                        verdict.is_open = true;
+                        verdict.doubts.push(Doubt::GuessedLock(item.name.clone()));
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Finds calls that the run makes more often than the whole work does.
+    fn repeated_calls(&self, verdict: &mut Verdict) {
+        for (item, own) in
+            self.found.iter().filter(|(item, part)| item.kind == ItemKind::Calls && part.total() > 1)
+        {
+            match self.with(Likeness::Whole).map(|it| &it.1).max_by_key(|it| part(it, item).total()) {
+                Some(most) if (1..own.total()).contains(&part(most, item).total()) => {
+                    verdict.suspect(Symptom::Doubled(self.difference(item, most)), None);
+                }
+                most => verdict.is_open |= most.is_none(),
+            }
+        }
+    }
+
+    /// Judges the attempts that have done less than usual. It is damage if one answers as usual although another has
+    /// overtaken it, and no lock has sent it away.
+    fn short_work(&self, verdict: &mut Verdict) {
+        let (run, strike) = (self.run, self.run.strike());
+        for (index, progress) in self.progress.iter().enumerate().filter(|(_, it)| it.is_short()) {
+            let (attempt, paths) = (&run.attempts[index], self.baseline.paths(run.attempts[index].copy));
+            let left_out = |path: &Vec<&crate::history::effects::Effect>| {
+                let is_left_out = |item: &&Item| !run.effects_of(index).any(|it| it.items.contains(item));
+                let rest = || path.iter().skip(progress.done()).flat_map(|it| &it.items);
+                rest().find(is_left_out).or(rest().next()).cloned()
+            };
+            let Some(item) = paths.iter().find_map(left_out) else { continue };
+            let is_refused = run.locks_of(index).any(|it| it.change == LockChange::Refused);
+            if let Some(strike) = strike {
+                let is_cut_short =
+                    strike.attempt == index && strike.fault.is_failure() && progress.done() > 0;
+                verdict.add(is_cut_short.then(|| Symptom::Noted(Note::LeftHalfDone, vec![item.name])));
+            } else if attempt.is_success() && !is_refused {
+                let is_overtaken =
+                    conflicts::of(run).iter().any(|it: &Conflict| it.reader == index && it.is_plain);
+                let lost = self.with(Likeness::Whole).filter(|_| is_overtaken && self.claims_its_work(index));
+                let lost = lost.map(|it| (self.wrong(it), &it.1)).min_by_key(|it| it.0.len());
+                match lost.filter(|(wrong, _)| wrong.contains(&item)) {
+                    Some((_, whole)) => {
+                        let former = former(Note::DroppedWrite, &item.name);
+                        verdict.suspect(Symptom::WrongData(self.difference(&item, whole)), Some(former));
+                    }
+                    None => verdict.add(Some(Symptom::Noted(Note::DroppedWrite, vec![item.name]))),
+                }
+            }
+        }
+        let is_idle = |it: &usize| run.attempts[*it].is_success() && run.effects_of(*it).next().is_none();
+        let mut steps = (0..run.attempts.len()).filter(is_idle).flat_map(|attempt| run.steps(attempt));
+        let opaque = steps.find(|(_, step)| step.facts.contains(&Fact::Opaque));
+        verdict.doubts.extend(opaque.map(|(_, step)| Doubt::Opaque(step.statement.name.clone())));
+    }
+
+    /// Whether an attempt says that its work is done. An exit code may also mean that another copy does the same work.
+    fn claims_its_work(&self, attempt: usize) -> bool {
+        let (copy, ending) = (self.run.attempts[attempt].copy, self.run.attempts[attempt].ending());
+        let statements = |copy| -> BTreeSet<&String> {
+            self.baseline.paths(copy).into_iter().flatten().flat_map(|effect| &effect.statements).collect()
+        };
+        let mut others = self.run.attempts.iter().filter(|other| other.copy != copy);
+        let fields = |answer: Option<&Answer>| match answer {
+            Some(Answer::Http { body, .. }) => shape(&body.to_string()),
+            _ => String::new(),
+        };
+        let own = fields(self.run.attempts[attempt].answer());
+        self.baseline
+            .attempts_of(copy)
+            .any(|(.., usual)| usual.ending() == ending && fields(usual.answer()) == own)
+            && (matches!(ending, Ending::Status(_))
+                || others.all(|it| !statements(copy).is_subset(&statements(it.copy))))
+    }
+
+    /// Compares the answers of a run whose data are right. More successes than any reference has are damage.
+    fn answers(&self, verdict: &mut Verdict) {
+        let run = self.run;
+        let usual_endings: BTreeSet<Ending> = self.baseline.usual.iter().flat_map(History::endings).collect();
+        let successes = |run: &History<'_>| {
+            run.attempts.iter().filter(|it| it.is_success() && usual_endings.contains(&it.ending())).count()
+        };
+        let mut whole = self.with(Likeness::Whole).map(|it| it.0.history.endings());
+        let usual = whole.clone().find(|it| *it == run.endings()).or(whole.next()).unwrap_or_default();
+        let found = run.endings();
+        if self.known.iter().all(|it| successes(&it.0.history) < successes(run)) {
+            let name = former(Note::OtherAnswers, &sorted_labels(&found));
+            return verdict.suspect(Symptom::MoreSuccesses { found, usual }, Some(name));
+        }
+        // A copy that finds the lock taken, or loses against another, has a reason to answer otherwise.
+        let has_lost = |(_, step): (usize, &crate::record::Step)| {
+            step.facts.iter().any(|fact| matches!(fact, Fact::Unmatched { .. } | Fact::Failed { .. }))
+        };
+        let has_reason = run.locks.iter().any(|it| it.change == LockChange::Refused)
+            || (0..found.len()).any(|it| !run.attempts[it].is_success() && run.steps(it).any(has_lost));
+        let answers = ItemKind::Answers.named("answers");
+        let sorted = |run: &History<'_>| sorted_labels(&run.endings());
+        let is_usual = |it: &Known<'_>| {
+            sorted(&it.0.history) == sorted(run)
+                && (self.baseline.noise.unstable.contains(&answers)
+                    || part(&it.1, &answers).rows == part(&self.found, &answers).rows)
+        };
+        let is_other =
+            run.fault().is_none() && !has_reason && !usual.is_empty() && !self.known.iter().any(is_usual);
+        verdict.add(is_other.then_some(Symptom::OtherAnswers { found, usual }));
+    }
+}
+
+fn former(note: Note, subject: &str) -> String {
+    format!("{}:{subject}", note.word())
+}
+
+/// The answers as they stand in the name of a finding, such as `200+409`.
+pub fn sorted_labels(endings: &[Ending]) -> String {
+    let mut labels: Vec<String> = endings.iter().map(|ending| ending.label()).collect();
+    labels.sort();
+    labels.join("+")
+}

@@ -1,0 +1,224 @@
+//! The plan of a run as data: a list of moves, which [`Schedule::moves`] makes from a schedule.
+
+use crate::fault::InjectedFault;
+use crate::schedule::{Extent, Overlap, Place, Schedule, Serial, Variant};
+use crate::testbed::Gate;
+use fencepost_model::Span;
+use std::collections::BTreeMap;
+
+/// The time that covers a few messages between a copy and its servers.
+pub const SLACK: Span = Span::from_millis(5);
+/// The time that a copy gets to react to a fault.
+pub const REACTION: Span = Span::from_secs(5);
+/// The time between the starts of two statements in lockstep. It is half of the delay for a row.
+const HEAD_START: Span = Span::from_micros(500);
+/// A copy that takes longer than this to send its first statement is started early.
+const SHORT_LEAD: Span = Span::from_millis(50);
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Move {
+    /// Begins an attempt of the copy, unless it is at work.
+    Start(usize),
+    /// Sets the condition on which the copy is held next.
+    Hold(usize, Gate),
+    /// Lets everything run until the copy is held, has answered, or meets the condition.
+    Run(usize, Until),
+    /// Injects a fault. A pause, slow work and silence last until the copy is resumed.
+    Inject(usize, InjectedFault),
+    /// Breaks all connections of a held copy but the one on which it is held.
+    CutIdle(usize),
+    /// Fails the renewal at this place and its quick retries, and waits for at most this rest of the lease.
+    FailRenewal(Place, InjectedFault, Span),
+    /// Lets the replica take over.
+    Promote,
+    /// Stops the timers of the copy, if it is held.
+    Freeze(usize),
+    Resume(usize),
+    /// Lets all further writes of the copy fail, and kills it if it does not end by itself.
+    CutOff(usize),
+    Kill(usize),
+    /// Makes statements that run at the same time take turns.
+    SlowWrites,
+    Wait(Span),
+    /// Lets time pass in which only this copy may work.
+    Doze(usize, Span),
+    /// Lets time pass in which nobody works.
+    Skip(Span),
+    /// Removes the locks that are left in Redis.
+    EndLeases,
+    /// Gives a copy that was turned away its work again, once the locks that were left behind have expired.
+    ComeBack(usize),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Until {
+    For(Span),
+    /// The copy has to get to its place, or else the run is missed.
+    Place,
+    /// The copy may get to its place.
+    Held,
+    /// The copy has made no progress for longer than it ever does alone.
+    Blocked,
+    /// The same, or it has begun its work under the lock.
+    TakenOver,
+    /// The same, but at once as long as a lock is held.
+    TakenOverIfFree,
+    /// The copy waits for the lock for this long.
+    Waited(Span),
+    Effects(usize),
+    /// The copy has answered, or hangs although every lease has ended. A whole turn that hangs ends a serial run.
+    Ended,
+}
+
+/// The times that a program takes without overlap, as far as a plan depends on them.
+#[derive(Clone, Debug, Default)]
+pub struct Timing {
+    pub copies: usize,
+    pub stagger: Span,
+    /// The time from the start of an attempt to its first statement, by copy.
+    pub lead: BTreeMap<usize, Span>,
+    /// The longest attempt.
+    pub duration: Span,
+}
+
+impl Schedule {
+    pub fn moves(&self, timing: &Timing) -> Vec<Move> {
+        let ends = (0..timing.copies).map(|copy| Move::Run(copy, Until::Ended));
+        match self {
+            Schedule::Together => {
+                let wait = |copy| Move::Wait(if copy == 0 { Span::ZERO } else { timing.stagger });
+                (0..timing.copies).flat_map(|copy| [wait(copy), Move::Start(copy)]).chain(ends).collect()
+            }
+            Schedule::Serial(serial) => serial.moves(),
+            Schedule::Overlap(overlap) => {
+                let (copy, mut moves) = (overlap.place.copy, overlap.moves(timing));
+                moves.extend(ends);
+                moves.extend((overlap.fault == Some(InjectedFault::Terminate)).then_some(Move::Kill(copy)));
+                let comes_back =
+                    overlap.fault.is_some() && timing.copies > 1 && overlap.variant != Variant::Waiter;
+                moves.extend(comes_back.then(|| Move::ComeBack((copy + 1) % timing.copies)));
+                moves
+            }
+        }
+    }
+}
+
+impl Serial {
+    fn moves(&self) -> Vec<Move> {
+        use Move::{CutOff, Doze, EndLeases, Hold, Inject, Kill, Resume, Run, Skip, Start};
+        let mut moves = Vec::new();
+        for (index, turn) in self.turns.iter().enumerate() {
+            let (copy, ended) = (turn.copy, Run(turn.copy, Until::Ended));
+            moves.push(Skip(if index == 0 { self.wait } else { self.gap }));
+            match &turn.extent {
+                Extent::Whole => moves.extend([Start(copy), ended]),
+                Extent::Effects(count) => {
+                    moves.extend([
+                        Start(copy),
+                        Run(copy, Until::Effects(*count)),
+                        CutOff(copy),
+                        ended,
+                        EndLeases,
+                    ]);
+                }
+                Extent::Fault(place, fault) => {
+                    moves.extend([Hold(copy, Gate::At(place.clone())), Start(copy), Run(copy, Until::Held)]);
+                    moves.push(Inject(copy, *fault));
+                    moves
+                        .extend(fault.length().filter(|_| fault.is_delay()).map(|length| Doze(copy, length)));
+                    moves.extend([Resume(copy), ended]);
+                    moves.extend((*fault == InjectedFault::Terminate).then_some(Kill(copy)));
+                    moves.push(EndLeases);
+                }
+            }
+        }
+        moves
+    }
+}
+
+impl Overlap {
+    fn moves(&self, timing: &Timing) -> Vec<Move> {
+        use Move::{Freeze, Hold, Inject, Resume, Run, SlowWrites, Start, Wait};
+        let (copy, variant) = (self.place.copy, &self.variant);
+        let others: Vec<usize> =
+            (1..timing.copies).map(|distance| (copy + distance) % timing.copies).collect();
+        let lead =
+            others.first().and_then(|next| timing.lead.get(next)).copied().filter(|it| *it > SHORT_LEAD);
+        let second = others.first().copied().zip(variant.second_place());
+        let mut moves = vec![Hold(copy, Gate::At(self.place.clone()))];
+        moves.extend(matches!(variant, Variant::Lockstep(_)).then_some(SlowWrites));
+        moves.extend(second.map(|(next, place)| Hold(next, Gate::At(place.clone()))));
+        moves.push(Start(copy));
+        // Start a slow copy early, so that its start does not count as a delay of the first.
+        let early = lead.filter(|_| self.fault.is_none());
+        moves.extend(early.into_iter().flat_map(|lead| {
+            [Run(copy, Until::For(self.arrival.saturating_sub(lead) + SLACK)), Start(others[0])]
+        }));
+        moves.push(Run(copy, Until::Place));
+        moves.extend(self.strike(lead.unwrap_or(Span::ZERO)));
+        // The other threads of an only copy get their chance.
+        moves.extend(others.is_empty().then_some(Wait(timing.duration + SLACK)));
+        for (index, &other) in others.iter().enumerate() {
+            moves.extend((index > 0 || early.is_none()).then_some(Start(other)));
+            moves.extend(match variant {
+                Variant::Third(_) => vec![Run(other, Until::Blocked), Freeze(other)],
+                Variant::Again => vec![Run(other, Until::Blocked), Start(other), Run(other, Until::Blocked)],
+                Variant::TakenOver => vec![Run(other, Until::TakenOver)],
+                Variant::AfterLease(_) => vec![Run(other, Until::TakenOverIfFree)],
+                Variant::Waiting => {
+                    vec![Run(other, Until::Waited(self.fault.and_then(|it| it.length()).unwrap_or_default()))]
+                }
+                _ => vec![Run(other, Until::Blocked)],
+            });
+        }
+        if let (Variant::Waiter, &[first, .., last] | &[first @ last]) = (variant, &others[..]) {
+            moves.push(Inject(first, InjectedFault::Kill));
+            moves.extend((first == last).then_some(Start(last)));
+            moves.extend([Wait(SLACK), Run(last, Until::Blocked)]);
+        }
+        moves.push(Resume(copy));
+        if let Some((next, _)) = second {
+            // A third attempt is only an extra: if the next copy does not take over, the lock has held.
+            let third = [Run(copy, Until::Blocked), Start(copy), Run(copy, Until::Blocked)];
+            moves.extend(match variant {
+                Variant::AfterWait(_) => [&[Run(next, Until::Held)], &third[..]].concat(),
+                Variant::Third(_) => third.into(),
+                Variant::Lockstep(_) => vec![Run(next, Until::Place), Wait(HEAD_START)],
+                _ => vec![Run(next, Until::Place), Run(copy, Until::Blocked)],
+            });
+            moves.push(Resume(next));
+        }
+        moves
+    }
+
+    /// The moves that inject the fault of a copy at its place. `lead` is the time that the next copy takes to start.
+    fn strike(&self, lead: Span) -> Vec<Move> {
+        use Move::{CutIdle, Doze, FailRenewal, Hold, Inject, Promote, Run};
+        let copy = self.place.copy;
+        match (self.fault, &self.variant) {
+            (None, _) | (_, Variant::Waiter) => Vec::new(),
+            (Some(_), Variant::Idle) => vec![CutIdle(copy)],
+            (Some(fault), Variant::AfterLease(lease)) => {
+                vec![FailRenewal(self.place.clone(), fault, lease.saturating_sub(lead))]
+            }
+            (Some(fault), Variant::Waiting) => vec![Inject(copy, fault)],
+            (
+                Some(
+                    fault @ (InjectedFault::Pause(length)
+                    | InjectedFault::SlowWork(length)
+                    | InjectedFault::Silence(length)),
+                ),
+                _,
+            ) => {
+                vec![Inject(copy, fault), Doze(copy, (length + Span::from_millis(2)).saturating_sub(lead))]
+            }
+            // Hold the copy again at its next write, which it may now make without its lock.
+            (Some(fault), _) => {
+                [Hold(copy, Gate::NextWrite), Inject(copy, fault), Run(copy, Until::For(REACTION))]
+                    .into_iter()
+                    .chain((fault == InjectedFault::Failover).then_some(Promote))
+                    .collect()
+            }
+        }
+    }
+}

@@ -1,0 +1,381 @@
+//! Collects the symptoms of all runs by their cause, and decides which of them fail the test.
+
+use crate::fault::InjectedFault;
+use crate::footprint::Touched;
+use crate::history::noise::{Comparison, Noise};
+use crate::history::outcome::LINES;
+use crate::history::{History, stores};
+use crate::judge::cause::{Explanation, explain};
+use crate::judge::{Sign, Verdict, sorted_labels};
+use crate::record::RunRecord;
+use crate::schedule::{Moment, Schedule, Variant};
+use crate::search::patterns::{self, MAX_REPEATS, Need, need};
+use crate::search::references::References;
+use crate::story::story;
+use fencepost_model::Span;
+use fencepost_report::program::causes::{Cause, Note};
+use fencepost_report::program::facts::{
+    Circumstance, Doubt, Found, HOME_COLUMN, Item, ItemKind, Line, Omission, Role, Searched, Symptom, Trigger,
+};
+use fencepost_wire::shape;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The findings that a team has decided on.
+#[derive(Clone, Debug, Default)]
+pub struct Policy {
+    /// The names of damage that does not fail the test. A cause alone stands for all its findings.
+    pub accepted: Vec<String>,
+    /// The names of notes that fail the test.
+    pub forbidden: Vec<String>,
+    /// Pauses shorter than this must do no damage, and longer ones may; `None` if nothing is stated.
+    pub floor: Option<Span>,
+}
+
+/// A symptom with the run that shows it best.
+#[derive(Clone, Debug)]
+pub struct Finding {
+    /// The cause and the thing that was damaged, such as `no-lock:orders`. It contains no statement, so it
+    /// survives unrelated changes of the program.
+    pub name: String,
+    /// The names that earlier releases gave it.
+    former_names: BTreeSet<String>,
+    pub symptom: Symptom,
+    /// `None` for a note.
+    pub explanation: Option<Explanation>,
+    pub run: RunRecord,
+    /// The schedules of all runs with this finding.
+    pub schedules: Vec<Schedule>,
+    /// The longest delay that does no damage at any place; `None` if that is not known.
+    pub margin: Option<Span>,
+    /// The shortest delay that did damage; `None` if no lease ran out, and no waiter gave up.
+    pub shortest_delay: Option<Span>,
+    /// Whether each of the runs had such a delay.
+    pub needs_delay: bool,
+}
+
+/// Everything that a search has found out so far.
+#[derive(Debug, Default)]
+pub struct Findings {
+    pub references: References,
+    pub policy: Policy,
+    by_name: BTreeMap<String, Finding>,
+    pub doubts: BTreeSet<Doubt>,
+    /// The schedules that were run and judged.
+    pub tried: Vec<Schedule>,
+    /// The number of schedules that are planned, including those that were tried.
+    pub planned: usize,
+    /// The number of runs that did not get to their place.
+    pub missed: usize,
+    pub is_service: bool,
+    /// Whether each run starts the services anew, because they remember earlier runs.
+    pub is_cold: bool,
+    pub touched: Touched,
+    /// The run that `--replay` has named; `None` in a search.
+    pub replayed: Option<RunRecord>,
+    /// All runs that were judged; `None` unless they are to be saved.
+    pub kept: Option<Vec<RunRecord>>,
+}
+
+impl Finding {
+    fn new(run: &RunRecord, Sign { symptom, former_name }: Sign, references: &References) -> Finding {
+        let history = History::of(run, &references.roles);
+        let explanation = symptom.is_damage().then(|| explain(&history, &symptom, &references.baseline()));
+        let (cause, margin) = explanation.as_ref().map_or((None, None), |it| (Some(it.cause), it.margin));
+        let (note, subject) = subject_of(&symptom);
+        let former_cause = explanation.as_ref().and_then(|it| match it.cause {
+            Cause::NoExpiry | Cause::EndlessWait => Some(Cause::StuckLock),
+            Cause::UnhandledConflict if it.situation.has_duplicate => Some(Cause::NoLock),
+            _ => None,
+        });
+        let is_late_release = cause.is_some()
+            && run.schedule.overlap().is_some_and(|it| matches!(it.variant, Variant::Third(_)));
+        let needs_delay = cause == Some(Cause::LeaseRanOut) || margin.is_some() || is_late_release;
+        Finding {
+            name: format!("{}:{subject}", cause.map_or(note.map_or("", Note::word), Cause::word)),
+            former_names: former_cause
+                .map(|it| format!("{}:{subject}", it.word()))
+                .into_iter()
+                .chain(former_name)
+                .collect(),
+            symptom,
+            margin,
+            shortest_delay: run.delay().map(|(_, length)| length).filter(|_| needs_delay),
+            needs_delay,
+            explanation,
+            run: run.clone(),
+            schedules: vec![run.schedule.clone()],
+        }
+    }
+
+    pub fn cause(&self) -> Option<Cause> {
+        self.explanation.as_ref().map(|it| it.cause)
+    }
+
+    /// The cause, or the kind of a note.
+    fn group(&self) -> &str {
+        self.name.split(':').next().unwrap_or_default()
+    }
+
+    /// The bad luck that the finding needs. A hold that outlasts a lease is more than an order.
+    fn need(&self) -> Need {
+        need(&self.run.schedule).max(if self.outlasts_lease() { Need::Hiccup } else { Need::Nothing })
+    }
+
+    fn outlasts_lease(&self) -> bool {
+        self.needs_delay && self.margin > Some(Span::ZERO)
+    }
+
+    fn trigger(&self) -> Trigger {
+        let delay = self.run.delay().map_or(Span::ZERO, |(_, length)| length).max(Span::from_millis(1));
+        let (overlap, shortest) = match &self.run.schedule {
+            Schedule::Serial(_) => return Trigger::Nothing,
+            Schedule::Together => return Trigger::SameTime,
+            Schedule::Overlap(overlap) => (overlap, self.shortest_delay.unwrap_or(delay)),
+        };
+        let Some(fault) = overlap.fault else {
+            return match overlap.variant {
+                _ if self.outlasts_lease() => Trigger::LongDelay(shortest),
+                Variant::SecondHold(_) => Trigger::TwoHolds,
+                Variant::Lockstep(_) => Trigger::Lockstep,
+                Variant::Again | Variant::AfterWait(_) => Trigger::ThreeAttempts,
+                _ => Trigger::Order(delay),
+            };
+        };
+        let circumstance = match overlap.variant {
+            Variant::Third(_) => Circumstance::BeforeRelease,
+            Variant::Waiter => Circumstance::OnWaiter,
+            Variant::AfterLease(_) => Circumstance::AtRenewal,
+            Variant::Waiting => Circumstance::WhileOtherWaits,
+            Variant::Idle => Circumstance::OnIdleConnection,
+            _ if fault == InjectedFault::Cut && overlap.place.moment == Moment::After => {
+                Circumstance::AtReply
+            }
+            _ => Circumstance::Plain,
+        };
+        Trigger::Fault(
+            if matches!(fault, InjectedFault::Refuse(_)) { fault } else { fault.with_length(shortest) },
+            circumstance,
+        )
+    }
+
+    fn is_named_in(&self, names: &[String]) -> bool {
+        self.former_names.iter().chain([&self.name]).any(|name| is_named_in(name, names))
+    }
+}
+
+/// Whether one of these names is that of a finding, or its part before the colon.
+pub(crate) fn is_named_in(finding: &str, names: &[String]) -> bool {
+    names.iter().any(|name| name == finding || finding.split(':').next() == Some(name))
+}
+
+/// The note for a symptom, which is `None` for damage, and the thing that it concerns.
+fn subject_of(symptom: &Symptom) -> (Option<Note>, String) {
+    match symptom {
+        Symptom::CheckFailed(_) => (None, "check".to_owned()),
+        Symptom::WrongData(difference) | Symptom::Doubled(difference) => (None, difference.item.name.clone()),
+        Symptom::RepeatedJob(_) => (None, LINES.to_owned()),
+        Symptom::MoreSuccesses { .. } => (None, "successes".to_owned()),
+        Symptom::Failed { .. } => (None, "failure".to_owned()),
+        Symptom::Hung { .. } => (None, "hang".to_owned()),
+        Symptom::Stuck(None) => (None, "the lock in the store".to_owned()),
+        Symptom::Stuck(Some(name)) | Symptom::NoExpiry(name) | Symptom::DroppedLock { lock: name, .. } => {
+            (None, shape(name))
+        }
+        Symptom::OtherAnswers { found, .. } => (Some(Note::OtherAnswers), sorted_labels(found)),
+        Symptom::Noted(note @ Note::RemovedLock, names) => (Some(*note), shape(&names.concat())),
+        Symptom::Noted(note @ Note::RepeatedWrite, _) => (Some(*note), "lost-reply".to_owned()),
+        Symptom::Noted(note @ Note::NoAnswer, _) => (Some(*note), "after-fault".to_owned()),
+        Symptom::Noted(note, names) => (Some(*note), names.join("+")),
+    }
+}
+
+impl Policy {
+    /// Whether the finding fails the test.
+    pub fn fails(&self, finding: &Finding) -> bool {
+        match (finding.cause(), self.floor) {
+            (None, _) => finding.is_named_in(&self.forbidden),
+            (Some(_), Some(floor)) if finding.needs_delay => {
+                finding.margin.is_none_or(|margin| margin < floor)
+            }
+            (Some(_), _) => !finding.is_named_in(&self.accepted),
+        }
+    }
+}
+
+impl Findings {
+    pub fn new(references: References, policy: Policy) -> Findings {
+        Findings { references, policy, ..Findings::default() }
+    }
+
+    pub fn add(&mut self, run: &RunRecord, verdict: Verdict) {
+        self.doubts.extend(verdict.doubts);
+        self.kept.iter_mut().for_each(|kept| kept.push(run.clone()));
+        for sign in verdict.signs {
+            let finding = Finding::new(run, sign, &self.references);
+            let Some(known) = self.by_name.get_mut(&finding.name) else {
+                self.by_name.insert(finding.name.clone(), finding);
+                continue;
+            };
+            // A former name covers the finding only if it covers each of its runs.
+            known.former_names.retain(|name| finding.former_names.contains(name));
+            known.schedules.extend(finding.schedules);
+            known.needs_delay &= finding.needs_delay;
+            known.margin = known.margin.into_iter().chain(finding.margin).min();
+            known.shortest_delay = known.shortest_delay.into_iter().chain(finding.shortest_delay).min();
+        }
+    }
+
+    /// Whether a run shows damage or fails the test, and no finding with the same cause and consequence is known.
+    pub fn is_news(&self, run: &RunRecord, verdict: &Verdict) -> bool {
+        verdict.signs.iter().map(|sign| Finding::new(run, sign.clone(), &self.references)).any(|new| {
+            let is_like = |it: &Finding| {
+                it.group() == new.group() && (self.policy.fails(it) || !self.policy.fails(&new))
+            };
+            (new.cause().is_some() || self.policy.fails(&new)) && !self.by_name.values().any(is_like)
+        })
+    }
+
+    pub fn get_mut(&mut self, name: &str) -> Option<&mut Finding> {
+        self.by_name.get_mut(name)
+    }
+
+    /// All findings: those that fail the test first, then other damage, each by the bad luck that it needs.
+    pub fn sorted(&self) -> Vec<&Finding> {
+        let mut all: Vec<&Finding> = self.by_name.values().collect();
+        all.sort_by_cached_key(|it| {
+            let is_usual = matches!(it.symptom, Symptom::Noted(Note::LeftHalfDone, _));
+            let position = self.tried.iter().position(|schedule| *schedule == it.schedules[0]);
+            (!self.policy.fails(it), it.cause().is_none(), is_usual, it.need(), position)
+        });
+        all
+    }
+
+    /// Whether a finding fails the test, and no later run can show one that needs less.
+    pub fn has_leading_finding(&self) -> bool {
+        let reached = self.tried.last().map_or(Need::Nothing, need);
+        self.sorted().first().is_some_and(|finding| self.policy.fails(finding) && finding.need() <= reached)
+    }
+
+    pub fn has_damage(&self) -> bool {
+        self.by_name.values().any(|finding| finding.cause().is_some())
+    }
+
+    pub fn is_complete(&self) -> bool {
+        self.tried.len() + self.missed >= self.planned
+    }
+
+    /// The longest pause that does no damage and the shortest that does; `None` if no lease ran out. A margin would
+    /// be a false comfort if an order alone does damage.
+    pub fn margin(&self) -> Option<(Span, Span)> {
+        let late = self.by_name.values().filter(|finding| finding.shortest_delay.is_some());
+        let is_broken = self.by_name.values().any(|it| it.cause().is_some() && it.need() <= Need::Order);
+        late.clone()
+            .filter_map(|it| it.margin)
+            .min()
+            .zip(late.filter_map(|it| it.shortest_delay).min())
+            .filter(|_| !is_broken)
+    }
+
+    /// The story of the run that `--replay` has named; `None` in a search.
+    pub fn replayed_story(&self) -> Option<Vec<Line>> {
+        Some(story(self.replayed.as_ref()?, None, &self.references.roles))
+    }
+
+    /// The state of the search, for a report.
+    pub fn summary(&self) -> Searched {
+        let (References { roles, hints, noise, .. }, baseline) =
+            (&self.references, self.references.baseline());
+        let mut found: Vec<(&Finding, Found)> = Vec::new();
+        for finding in self.sorted() {
+            let fails = self.policy.fails(finding);
+            let index =
+                found.iter().position(|(first, it)| first.group() == finding.group() && it.fails == fails);
+            let index = index.unwrap_or_else(|| {
+                found.push((finding, self.entry(finding)));
+                found.len() - 1
+            });
+            found[index].1.names.push(finding.name.clone());
+            found[index].1.former_names.extend(finding.former_names.iter().cloned());
+        }
+        let changed = |run| Noise::default().outcome(run, roles).into_keys();
+        let is_data = |item: &Item| item.kind != ItemKind::Answers && roles.of(item).0 == Role::Data;
+        let data: BTreeSet<Item> = baseline.usual.iter().flat_map(changed).filter(is_data).collect();
+        let columns = |wanted: Comparison| {
+            let own =
+                noise.columns.iter().filter(move |((_, column), it)| **it == wanted && column != HOME_COLUMN);
+            own.map(|(column, _)| column.clone())
+        };
+        let unstable = noise.unstable.iter().map(|item| (item.clone(), String::new()));
+        Searched {
+            servers: self
+                .references
+                .all()
+                .map(|run| &run.servers)
+                .max_by_key(|it| it.len())
+                .cloned()
+                .unwrap_or_default(),
+            endings: baseline.first().map(History::endings).unwrap_or_default(),
+            changed: baseline.first().into_iter().flat_map(changed).filter(is_data).collect(),
+            masked: columns(Comparison::Masked)
+                .chain(unstable)
+                .filter(|(item, _)| data.contains(item))
+                .collect(),
+            roles: roles.shown(hints),
+            found: found.into_iter().map(|(_, found)| found).collect(),
+            margin: self.margin(),
+            floor: self.policy.floor,
+            tried: self.tried.iter().map(|it| it.fault().map(|fault| fault.kind())).collect(),
+            planned: self.planned,
+            missed: self.missed,
+            omissions: self.omissions(columns(Comparison::Stamp).collect()),
+            doubts: self.doubts.iter().cloned().collect(),
+            is_cold: self.is_cold,
+            is_replay: self.replayed.is_some(),
+            contacts: self.touched.contacts.iter().cloned().collect(),
+            files: self.touched.files.iter().cloned().collect(),
+        }
+    }
+
+    fn entry(&self, finding: &Finding) -> Found {
+        Found {
+            cause: finding.cause(),
+            symptom: finding.symptom.clone(),
+            names: Vec::new(),
+            former_names: Vec::new(),
+            fails: self.policy.fails(finding),
+            trigger: finding.trigger(),
+            situation: finding.explanation.as_ref().map(|it| it.situation).unwrap_or_default(),
+            run: finding.run.schedule.to_string(),
+            story: story(
+                &finding.run,
+                Some((&finding.symptom, finding.explanation.as_ref())),
+                &self.references.roles,
+            ),
+        }
+    }
+
+    fn omissions(&self, stamps: Vec<(Item, String)>) -> Vec<Omission> {
+        let (baseline, is_ok) = (self.references.baseline(), !self.has_damage());
+        let is_emptied = |it: &Schedule| it.fault() == Some(InjectedFault::Restart { keeps_data: false });
+        let keeps_data = baseline.longest_lease().is_some() && patterns::keeps_data_in_redis(&baseline);
+        let is_unused =
+            |name: &&String| !self.by_name.values().any(|it| it.is_named_in(std::slice::from_ref(name)));
+        let accepted: Vec<String> = self.policy.accepted.iter().filter(is_unused).cloned().collect();
+        let passed_over = Vec::from_iter(patterns::passed_over(&baseline));
+        let unseen = self.references.roles.unseen(&self.references.hints, self.references.all());
+        let all = [
+            (!stamps.is_empty(), Omission::Stamps(stamps)),
+            (baseline.usual.iter().any(stores::is_used), Omission::StoreFaults),
+            (
+                baseline.counts().values().any(|count| *count > MAX_REPEATS + 1),
+                Omission::Repeats(MAX_REPEATS),
+            ),
+            (!passed_over.is_empty() && is_ok, Omission::Statements(passed_over)),
+            (keeps_data && !self.tried.iter().any(is_emptied) && is_ok, Omission::DataLoss),
+            (self.is_service && is_ok, Omission::OneProcess),
+            (!accepted.is_empty() && self.is_complete(), Omission::Accepted(accepted)),
+            (!unseen.is_empty(), Omission::Roles(unseen)),
+        ];
+        all.into_iter().filter(|(applies, _)| *applies).map(|(_, omission)| omission).collect()
+    }
+}

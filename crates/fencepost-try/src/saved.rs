@@ -1,0 +1,71 @@
+//! The runs of a search as a file, from which they can be judged again without the program.
+
+use crate::history::roles::Hints;
+use crate::record::{Happening, RunRecord};
+use crate::result::{Findings, Policy};
+use crate::search::references::References;
+use fencepost_wire::Verb;
+use serde::{Deserialize, Serialize};
+
+/// Version 1 has no verbs, and knows neither the servers of a run nor its time of day.
+const VERSION: u32 = 2;
+
+/// The content of the file that `--log` writes.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct SavedRuns {
+    version: u32,
+    hints: Hints,
+    pub without_overlap: Vec<RunRecord>,
+    /// The run of each finding, and the run that was replayed. With `--verbose`, all runs.
+    pub runs: Vec<RunRecord>,
+}
+
+impl SavedRuns {
+    pub fn of(findings: &Findings) -> SavedRuns {
+        let mut runs: Vec<RunRecord> = Vec::new();
+        let shown = findings.sorted().into_iter().map(|finding| &finding.run).chain(&findings.replayed);
+        for run in shown.chain(findings.kept.iter().flatten()) {
+            runs.extend(runs.iter().all(|it| it.schedule != run.schedule).then(|| run.clone()));
+        }
+        let references = &findings.references;
+        SavedRuns {
+            version: VERSION,
+            hints: references.hints.clone(),
+            without_overlap: references.all().cloned().collect(),
+            runs,
+        }
+    }
+
+    pub fn to_json(&self) -> String {
+        serde_json::to_string(self).expect("plain data can be written as JSON") + "\n"
+    }
+
+    /// Reads a file of this or an earlier version. The error is a sentence.
+    pub fn from_json(text: &str) -> Result<SavedRuns, String> {
+        let value: serde_json::Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+        if let Some(version) = value["version"].as_u64().filter(|version| *version > VERSION.into()) {
+            return Err(format!("a newer fencepost wrote this log, in version {version}"));
+        }
+        let mut saved: SavedRuns = serde_json::from_value(value).map_err(|error| error.to_string())?;
+        let runs = saved.without_overlap.iter_mut().chain(&mut saved.runs).filter(|_| saved.version == 1);
+        for event in runs.flat_map(|run| &mut run.events) {
+            if let Happening::Step(step) = &mut event.what {
+                step.statement.verb = Verb::of_name(&step.statement.name);
+            }
+        }
+        Ok(SavedRuns { version: VERSION, ..saved })
+    }
+
+    /// Judges the runs again, by the references that were saved.
+    pub fn judge(&self) -> Findings {
+        let mut findings = Findings::new(
+            References::new(self.hints.clone(), self.without_overlap.clone()),
+            Policy::default(),
+        );
+        for run in &self.runs {
+            findings.tried.push(run.schedule.clone());
+            findings.add(run, findings.references.judge(run).0);
+        }
+        findings
+    }
+}

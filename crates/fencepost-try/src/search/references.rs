@@ -1,0 +1,277 @@
+//! Keeps the runs without overlap, and chooses the references of a run: the same plan without the overlap.
+
+use crate::fault::InjectedFault;
+use crate::history::History;
+use crate::history::baseline::Baseline;
+use crate::history::conflicts::{self, is_read};
+use crate::history::locks::LockChange;
+use crate::history::noise::Noise;
+use crate::history::roles::{Hints, Roles};
+use crate::history::work::Progress;
+use crate::judge::{Likeness, Reference, Verdict, judge};
+use crate::record::RunRecord;
+use crate::schedule::{Extent, Moment, Schedule, Serial, Turn};
+use fencepost_model::{Instant, Span};
+use fencepost_report::program::facts::Doubt;
+use fencepost_wire::{Fact, StatementKind};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// All orders are listed for up to this many turns. With more, only the order that the run suggests is.
+const MAX_PERMUTED: usize = 4;
+/// A copy that begins this much later than the fault has waited for a lease.
+const LATE: Span = Span::from_millis(500);
+/// The time that is added to a delay, so that a timer which has just fired finishes its work.
+const EXTRA: Span = Span::from_millis(20);
+
+#[derive(Clone, Debug, Default)]
+pub struct References {
+    /// The runs by their schedule with variation 0.
+    runs: BTreeMap<Serial, Vec<RunRecord>>,
+    pub hints: Hints,
+    pub roles: Roles,
+    pub noise: Noise,
+}
+
+fn is_usual(serial: &Serial) -> bool {
+    serial.is_whole() && serial.gap == Span::ZERO && serial.wait == Span::ZERO
+}
+
+/// The copy that is late in a schedule, and its delay.
+fn lateness(serial: &Serial) -> Option<(usize, Span)> {
+    serial.turns.iter().find_map(|turn| match turn.extent {
+        Extent::Fault(_, InjectedFault::Pause(delay) | InjectedFault::SlowWork(delay)) => {
+            Some((turn.copy, delay))
+        }
+        _ => None,
+    })
+}
+
+impl References {
+    pub fn new(hints: Hints, runs: Vec<RunRecord>) -> References {
+        let mut references = References { hints, ..References::default() };
+        references.extend(runs);
+        references
+    }
+
+    /// Adds runs without overlap, and learns from them.
+    pub fn extend(&mut self, runs: Vec<RunRecord>) {
+        for run in runs {
+            if let Schedule::Serial(serial) = &run.schedule {
+                self.runs.entry(Serial { variation: 0, ..serial.clone() }).or_default().push(run);
+            }
+        }
+        self.roles = Roles::learn(self.usual(), &self.hints);
+        let history = |run| History::of(run, &self.roles);
+        let (usual, others): (Vec<_>, Vec<_>) = self.runs.iter().partition(|(serial, _)| is_usual(serial));
+        let groups: Vec<Vec<History<'_>>> =
+            usual.iter().chain(&others).map(|it| it.1.iter().map(history).collect()).collect();
+        let late =
+            others.iter().filter(|(serial, _)| lateness(serial).is_some()).filter_map(|(serial, late)| {
+                let usual = self.runs.get(&Serial::whole(serial.turns.iter().map(|turn| turn.copy)))?;
+                Some([history(&usual[0]), history(&late[0])])
+            });
+        self.noise = Noise::learn(&groups, usual.len(), &late.collect::<Vec<_>>(), &self.roles);
+    }
+
+    fn runs(&self, serial: &Serial) -> &[RunRecord] {
+        self.runs.get(serial).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = &RunRecord> {
+        self.runs.values().flatten()
+    }
+
+    /// The runs in which the copies do their whole work, one right after the other.
+    pub fn usual(&self) -> impl Iterator<Item = &RunRecord> {
+        self.runs.iter().filter(|(serial, _)| is_usual(serial)).flat_map(|(_, runs)| runs)
+    }
+
+    pub fn baseline(&self) -> Baseline<'_> {
+        let usual = self.usual().map(|run| History::of(run, &self.roles)).collect();
+        Baseline { usual, roles: &self.roles, noise: &self.noise }
+    }
+
+    /// Judges a run by the references at hand, and lists those that could still change the verdict.
+    pub fn judge(&self, record: &RunRecord) -> (Verdict, Vec<Serial>) {
+        let (run, baseline) = (&History::of(record, &self.roles), &self.baseline());
+        let is_serial = matches!(record.schedule, Schedule::Serial(_));
+        let wanted = if is_serial { Vec::new() } else { self.wanted(record, run, baseline) };
+        let (mut groups, mut references) = (Vec::new(), Vec::new());
+        for (serial, likeness) in &wanted {
+            let mut work = serial.clone();
+            work.turns.sort();
+            groups.extend((!groups.contains(&work)).then(|| work.clone()));
+            let group = groups.iter().position(|it| *it == work).unwrap_or(0);
+            let histories = self.runs(serial).iter().map(|run| History::of(run, &self.roles));
+            let whole = histories.filter(|it| !is_locked_out(serial, it, baseline));
+            references.extend(whole.map(|history| Reference { history, likeness: *likeness, group }));
+        }
+        let mut verdict = judge(run, baseline, (!is_serial).then_some(&references));
+        verdict.doubts.extend(record.troubles.iter().cloned().map(Doubt::Trouble));
+        // Before anything is called wrong, run every schedule, and repeat it to learn its noise.
+        let with = |runs: usize| {
+            let lacking = wanted.iter().filter(move |(serial, _)| self.runs(serial).len() == runs);
+            lacking
+                .map(move |(serial, _)| Serial { variation: runs as u32, ..serial.clone() })
+                .collect::<Vec<_>>()
+        };
+        let late = || Vec::from_iter(self.late_alone(record, run, baseline).filter(|_| verdict.has_damage()));
+        let missing = [with(0), with(1)].into_iter().find(|it| !it.is_empty()).unwrap_or_else(late);
+        let missing = if verdict.is_open { missing } else { Vec::new() };
+        (verdict, missing)
+    }
+
+    /// The ways to do the work of a run without overlap. Those without a wait come first, because they explain most.
+    fn wanted(
+        &self,
+        record: &RunRecord,
+        run: &History<'_>,
+        baseline: &Baseline<'_>,
+    ) -> Vec<(Serial, Likeness)> {
+        let mut attempts: Vec<_> = run.attempts.iter().enumerate().collect();
+        attempts.sort_by_key(|(_, attempt)| attempt.answer.as_ref().map(|(at, _)| *at));
+        let whole = |left_out: Option<usize>| {
+            Serial::whole(attempts.iter().filter(|it| Some(it.0) != left_out).map(|it| it.1.copy)).turns
+        };
+        let progress: Vec<Progress<'_>> =
+            (0..run.attempts.len()).map(|it| Progress::of(run, it, baseline)).collect();
+        // Each try is a turn, in the order of their ends. `instead` replaces the tries of one attempt.
+        let turns = |all_tries: bool, instead: Option<(usize, Extent)>| {
+            let mut turns = Vec::new();
+            for (attempt, own) in progress.iter().enumerate() {
+                let copy = run.attempts[attempt].copy;
+                if let Some((_, extent)) = instead.clone().filter(|it| it.0 == attempt) {
+                    turns.push((0, Turn { copy, extent }));
+                    continue;
+                }
+                for effects in
+                    own.tries.iter().skip(if all_tries { 0 } else { own.tries.len().saturating_sub(1) })
+                {
+                    let extent = if effects.len() >= own.most {
+                        Extent::Whole
+                    } else {
+                        Extent::Effects(effects.len())
+                    };
+                    turns.extend(effects.last().map(|last| (last.index, Turn { copy, extent })));
+                }
+            }
+            turns.sort();
+            turns.into_iter().map(|(_, turn)| turn).collect::<Vec<_>>()
+        };
+        let retried =
+            if progress.iter().any(|it| it.tries.len() > 1) { Likeness::Retried } else { Likeness::Partial };
+        let mut works = vec![
+            (whole(None), Likeness::Whole),
+            (turns(false, None), Likeness::Partial),
+            (turns(true, None), retried),
+        ];
+        match run.strike().zip(record.schedule.overlap()) {
+            // A waiter may write, as to a counter, but it has not begun its work.
+            Some((strike, _)) if run.has_killed_waiter() => {
+                works.push((whole(Some(strike.attempt)), Likeness::Partial))
+            }
+            Some((strike, overlap)) if strike.fault.is_failure() => {
+                works.push((
+                    turns(true, Some((strike.attempt, Extent::Fault(overlap.place.clone(), strike.fault)))),
+                    retried,
+                ));
+            }
+            _ => {}
+        }
+        for (attempt, own) in progress.iter().enumerate() {
+            let refused = refusal(run, attempt, own).map(|extent| turns(true, Some((attempt, extent))));
+            works.extend(refused.map(|turns| (turns, retried)));
+        }
+        let (gap, mut wanted, mut seen) = (self.gap(run, baseline), Vec::new(), BTreeSet::new());
+        // A copy that was paused does the rest of its work at a later time of day.
+        for (wait, gap) in [(Span::ZERO, Span::ZERO), (Span::ZERO, gap), (gap, Span::ZERO)] {
+            for (turns, likeness) in works.iter().filter(|it| wait == Span::ZERO || it.1 == Likeness::Whole) {
+                for turns in orders(turns) {
+                    // Orders that differ only in the names of equal copies are run only for two turns without a wait.
+                    let is_named = !self.hints.are_alike || turns.len() < 3 && wait + gap == Span::ZERO;
+                    let key: Vec<_> =
+                        turns.iter().map(|it| (is_named.then_some(it.copy), it.extent.clone())).collect();
+                    let serial = Serial { turns, wait, gap, variation: 0 };
+                    wanted.extend(seen.insert((key, wait, gap)).then_some((serial, *likeness)));
+                }
+            }
+        }
+        wanted
+    }
+
+    /// The wait between two turns that lets the same leases end as in the run, and no others. It is rounded down, so
+    /// that runs share their references.
+    fn gap(&self, run: &History<'_>, baseline: &Baseline<'_>) -> Span {
+        let Some(strike) = run.strike() else { return Span::ZERO };
+        let waited = run.end().since(run.at(strike.index)).max(strike.fault.clock_step());
+        let lifetimes = baseline.lifetimes().into_iter().chain([self.hints.table_lease()]);
+        let ended = lifetimes.filter(|it| *it <= waited + run.at(strike.index).since(Instant::START)).max();
+        let rounded = Span(LATE.0 << (waited.0 / LATE.0).max(1).ilog2());
+        if waited <= LATE { Span::ZERO } else { ended.map_or(rounded, |it| rounded.max(it + EXTRA)) }
+    }
+
+    /// The schedule in which the held copy of this run is at least as late, but works after all others. It shows what
+    /// the delay itself changes. If there is a stale read, any such run will do.
+    fn late_alone(&self, record: &RunRecord, run: &History<'_>, baseline: &Baseline<'_>) -> Option<Serial> {
+        let (overlap, (since, _)) = (record.schedule.overlap()?, run.delay()?);
+        let delay = Span::from_millis((run.end().since(since) + EXTRA).as_millis().next_power_of_two());
+        let fault = overlap.fault.filter(|it| it.is_delay()).unwrap_or(InjectedFault::SlowWork(delay));
+        let (copy, copies) = (overlap.place.copy, baseline.first()?.attempts.len());
+        let mut serial = Serial::whole((1..copies).map(|distance| (copy + distance) % copies));
+        serial.turns.push(Turn { copy, extent: Extent::Fault(overlap.place.clone(), fault) });
+        let is_enough =
+            |known: &Serial| lateness(known).is_some_and(|it| it.0 == copy && Some(it.1) >= fault.length());
+        let is_known = self.runs.keys().any(is_enough) && conflicts::of(run).iter().any(|it| it.is_cycle);
+        (!is_known && self.runs(&serial).is_empty()).then_some(serial)
+    }
+}
+
+/// The turn that stands for an attempt which was refused and then wrote something else, such as a line of a log: the
+/// statement that has refused it fails.
+fn refusal(run: &History<'_>, attempt: usize, progress: &Progress<'_>) -> Option<Extent> {
+    let stray = progress.strays.first().filter(|_| progress.done() < progress.most)?;
+    let is_hit = run.strike().is_some_and(|it| it.attempt == attempt && it.fault.is_failure());
+    let before = || run.steps(attempt).filter(|(index, _)| *index < stray.index && !is_hit);
+    let is_refusal =
+        |index: usize| run.locks_of(attempt).any(|it| it.index == index && it.change == LockChange::Refused);
+    let is_lost = |fact: &Fact| matches!(fact, Fact::Unmatched { .. } | Fact::Failed { .. });
+    let refusal = before().find(|(index, step)| is_refusal(*index) || step.facts.iter().any(is_lost));
+    let (_, step) = refusal
+        .or(before().filter(|(_, it)| is_read(it) && it.statement.kind != StatementKind::Rollback).last())?;
+    Some(Extent::Fault(
+        super::patterns::place(run.attempts[attempt].copy, step, Moment::Before),
+        InjectedFault::Error,
+    ))
+}
+
+/// Whether a lock that a cut-off copy left behind has kept another from its turn. Such a run has not done the
+/// work of its schedule, and would explain a lost update.
+fn is_locked_out(serial: &Serial, run: &History<'_>, baseline: &Baseline<'_>) -> bool {
+    let is_short = |(attempt, turn): (usize, &Turn)| {
+        let (mut own, effects) = (run.locks_of(attempt), run.effects_of(attempt).count());
+        let fewest = baseline.paths(turn.copy).iter().map(Vec::len).min().unwrap_or(0);
+        let has_done_its_turn = match turn.extent {
+            Extent::Whole => own.clone().any(|event| event.is_grant() && event.is_proper()),
+            Extent::Effects(count) => effects >= count,
+            Extent::Fault(..) => true,
+        };
+        // A copy may also read a lock and leave, which shows only in how little it does.
+        !has_done_its_turn && (effects < fewest || own.any(|event| event.change == LockChange::Refused))
+    };
+    !serial.is_whole() && serial.turns.iter().enumerate().any(is_short)
+}
+
+/// The orders of these turns, the given one first. The turns of one copy keep their order.
+fn orders(turns: &[Turn]) -> Vec<Vec<Turn>> {
+    if turns.len() <= 1 || turns.len() > MAX_PERMUTED {
+        return vec![turns.to_vec()];
+    }
+    let mut all = Vec::new();
+    for (index, first) in turns.iter().enumerate() {
+        if !turns[..index].iter().any(|earlier| earlier.copy == first.copy) {
+            let rest = [&turns[..index], &turns[index + 1..]].concat();
+            all.extend(orders(&rest).into_iter().map(|rest| [vec![first.clone()], rest].concat()));
+        }
+    }
+    all
+}
