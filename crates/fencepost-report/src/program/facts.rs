@@ -130,6 +130,8 @@ pub enum Wrong {
     Link {
         column: String,
     },
+    /// No run without overlap makes both this call and the one with this name.
+    SentWith(String),
     Rows,
 }
 

@@ -108,6 +108,9 @@ impl Difference {
             Wrong::Link { column } => {
                 format!("{} names other rows than it does without overlap", column_of(column))
             }
+            Wrong::SentWith(other) => {
+                format!("{name} and {other} were both sent, and never are without overlap")
+            }
             Wrong::Rows => format!("{name} has other values than without overlap: {}", row_text(&self.row)),
         }
     }
@@ -137,7 +140,9 @@ impl Difference {
         let how = if found > expected { "too many" } else { "too few" };
         match found.abs_diff(expected) {
             _ if found == 0 && (kind.is_sent() || kind == ItemKind::Lines) => format!("{name} is missing"),
-            _ if kind.is_sent() && expected == 0 => format!("{name} was sent, which it is not in this order"),
+            _ if kind.is_sent() && expected == 0 => {
+                format!("{name} was sent, which it is not without overlap")
+            }
             _ if kind.is_sent() => format!("{name} was sent {} instead of {}", times(found), times(expected)),
             _ if kind == ItemKind::Lines => {
                 format!("the work was done {} instead of {}", times(found), times(expected))

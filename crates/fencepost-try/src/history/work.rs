@@ -3,6 +3,10 @@
 use super::History;
 use super::baseline::Baseline;
 use super::effects::Effect;
+use super::locks::LockChange;
+use crate::record::{Answer, Attempt};
+use fencepost_wire::shape;
+use std::collections::BTreeSet;
 
 /// The work of one attempt. One that was refused or fenced off has done less than its whole work, and one that began
 /// again has done more.
@@ -15,6 +19,10 @@ pub struct Progress<'a> {
     /// The fewest and the most effects of the copy in a usual run.
     pub fewest: usize,
     pub most: usize,
+    /// Whether the attempt says that its work is done, and no lock has sent it away.
+    pub claims_its_work: bool,
+    /// Whether it has also sent each write of its work. If one of them has changed nothing, that is its own affair.
+    pub has_sent_all: bool,
 }
 
 impl<'a> Progress<'a> {
@@ -39,7 +47,14 @@ impl<'a> Progress<'a> {
         }
         tries.retain(|effects| !effects.is_empty());
         let lengths = || paths.iter().map(Vec::len);
-        Progress { tries, strays, fewest: lengths().min().unwrap_or(0), most: lengths().max().unwrap_or(0) }
+        let (fewest, most) = (lengths().min().unwrap_or(0), lengths().max().unwrap_or(0));
+        let claims_its_work = claims_its_work(run, attempt, baseline);
+        let sent: BTreeSet<&String> = run.steps(attempt).map(|(_, step)| &step.statement.name).collect();
+        let is_sent =
+            |path: &Vec<&Effect>| path.iter().flat_map(|it| &it.statements).all(|name| sent.contains(name));
+        let has_sent_all =
+            claims_its_work && most > 0 && paths.iter().any(|path| path.len() == most && is_sent(path));
+        Progress { tries, strays, fewest, most, claims_its_work, has_sent_all }
     }
 
     /// The number of effects in the last try.
@@ -51,4 +66,29 @@ impl<'a> Progress<'a> {
     pub fn is_short(&self) -> bool {
         self.done() < self.fewest
     }
+}
+
+/// An exit code claims nothing if another copy does the same work, because the attempt may have left it to that one.
+fn claims_its_work(run: &History<'_>, index: usize, baseline: &Baseline<'_>) -> bool {
+    let attempt = &run.attempts[index];
+    let statements = |copy| -> BTreeSet<&String> {
+        baseline.paths(copy).into_iter().flatten().flat_map(|effect| &effect.statements).collect()
+    };
+    let form = |attempt: &Attempt| match attempt.answer() {
+        Some(Answer::Http { body, .. }) => Some(shape(&body.to_string())),
+        _ => None,
+    };
+    let is_usual = |(usual, index, it): (&History<'_>, usize, &Attempt)| {
+        (it.ending(), form(it)) == (attempt.ending(), form(attempt))
+            && usual.effects_of(index).next().is_some()
+    };
+    let mut others = run.attempts.iter().filter(|other| other.copy != attempt.copy);
+    attempt.is_success()
+        && run.locks_of(index).all(|it| it.change != LockChange::Refused)
+        && run
+            .strike()
+            .is_none_or(|it| it.attempt != index && !it.fault.affects_server() || !it.fault.is_failure())
+        && baseline.attempts_of(attempt.copy).any(is_usual)
+        && (form(attempt).is_some()
+            || others.all(|it| !statements(attempt.copy).is_subset(&statements(it.copy))))
 }

@@ -1,6 +1,7 @@
 //! Compares the outcome of a run with its references. One of them has to explain all of it.
 
 use super::{Likeness, Reference, Verdict};
+use crate::fault::InjectedFault;
 use crate::history::History;
 use crate::history::baseline::Baseline;
 use crate::history::conflicts::{self, Conflict};
@@ -8,10 +9,9 @@ use crate::history::locks::{self, LockChange};
 use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
 use crate::history::work::Progress;
-use crate::record::Answer;
 use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{
-    Difference, Doubt, Ending, Evidence, Item, ItemKind, MASKED, Moment, Role, Symptom,
+    Difference, Doubt, Ending, Evidence, Item, ItemKind, MASKED, Moment, Role, Symptom, Wrong,
 };
 use fencepost_wire::{Fact, shape};
 use std::collections::BTreeSet;
@@ -24,7 +24,7 @@ struct Comparison<'a> {
     found: Outcome,
     known: Vec<Known<'a>>,
     progress: Vec<Progress<'a>>,
-    /// The shapes of the keys that have expired during the run.
+    /// The shapes of the keys with an expiry that have ended during the run, by time or by a loss of data.
     expired: BTreeSet<String>,
 }
 
@@ -34,12 +34,15 @@ pub(super) fn judge(
     references: &[Reference<'_>],
     verdict: &mut Verdict,
 ) {
+    let is_emptied =
+        matches!(run.fault(), Some(InjectedFault::Restart { keeps_data: false } | InjectedFault::Failover));
     let keys = run
         .all_steps()
         .flat_map(|(_, step)| &step.keys)
         .flat_map(|key| [&key.before, &key.after].map(|it| (key, it)));
-    let expired =
-        keys.filter(|(_, value)| value.as_ref().and_then(|it| it.expires).is_some_and(|at| at <= run.end()));
+    let expired = keys.filter(|(_, value)| {
+        value.as_ref().and_then(|it| it.expires).is_some_and(|at| at <= run.end() || is_emptied)
+    });
     let it = Comparison {
         run,
         baseline,
@@ -131,9 +134,15 @@ impl Comparison<'_> {
                 .for_each(|item| verdict.add(Some(Symptom::Noted(Note::SideWrite, vec![item.name]))));
         }
         for item in wrong {
-            let difference = self.difference(&item, &closest.1);
+            let mut difference = self.difference(&item, &closest.1);
+            if let Some(other) = self.never_sent_with(&item) {
+                difference.wrong = Wrong::SentWith(other.name.clone());
+            }
             let former = match () {
                 _ if difference.expires => Some(former(Note::StaleKey, &item.name)),
+                _ if self.progress.iter().any(|it| it.has_sent_all && it.is_short()) => {
+                    Some(former(Note::DroppedWrite, &item.name))
+                }
                 _ => is_mixed.then(|| former(Note::MixedOrders, &names.join("+"))),
             };
             if self.baseline.noise.unstable.contains(&item) && !self.is_stale(&[item.clone()].into()) {
@@ -142,6 +151,16 @@ impl Comparison<'_> {
                 verdict.suspect(Symptom::WrongData(difference), former);
             }
         }
+    }
+
+    /// Another call of this run that the references make too, but never together with this one.
+    fn never_sent_with(&self, item: &Item) -> Option<&Item> {
+        let has = |item: &Item| Vec::from_iter(self.known.iter().map(|it| it.1.contains_key(item)));
+        let is_apart = |other: &&Item| {
+            has(other).contains(&true) && has(other).iter().zip(has(item)).all(|(a, b)| !(*a && b))
+        };
+        let is_sent = item.kind.is_sent() && self.found.contains_key(item) && has(item).contains(&true);
+        self.found.keys().filter(|other| is_sent && other.kind.is_sent()).find(is_apart)
     }
 
     /// Whether the copies write an item equally often in each order, and each of its columns is as one order leaves it.
@@ -291,7 +310,7 @@ impl Comparison<'_> {
             } else if attempt.is_success() && !is_refused {
                 let is_overtaken =
                     conflicts::of(run).iter().any(|it: &Conflict| it.reader == index && it.is_plain);
-                let lost = self.with(Likeness::Whole).filter(|_| is_overtaken && self.claims_its_work(index));
+                let lost = self.with(Likeness::Whole).filter(|_| is_overtaken && progress.claims_its_work);
                 let lost = lost.map(|it| (self.wrong(it), &it.1)).min_by_key(|it| it.0.len());
                 match lost.filter(|(wrong, _)| wrong.contains(&item)) {
                     Some((_, whole)) => {
@@ -306,25 +325,6 @@ impl Comparison<'_> {
         let mut steps = (0..run.attempts.len()).filter(is_idle).flat_map(|attempt| run.steps(attempt));
         let opaque = steps.find(|(_, step)| step.facts.contains(&Fact::Opaque));
         verdict.doubts.extend(opaque.map(|(_, step)| Doubt::Opaque(step.statement.name.clone())));
-    }
-
-    /// Whether an attempt says that its work is done. An exit code may also mean that another copy does the same work.
-    fn claims_its_work(&self, attempt: usize) -> bool {
-        let (copy, ending) = (self.run.attempts[attempt].copy, self.run.attempts[attempt].ending());
-        let statements = |copy| -> BTreeSet<&String> {
-            self.baseline.paths(copy).into_iter().flatten().flat_map(|effect| &effect.statements).collect()
-        };
-        let mut others = self.run.attempts.iter().filter(|other| other.copy != copy);
-        let fields = |answer: Option<&Answer>| match answer {
-            Some(Answer::Http { body, .. }) => shape(&body.to_string()),
-            _ => String::new(),
-        };
-        let own = fields(self.run.attempts[attempt].answer());
-        self.baseline
-            .attempts_of(copy)
-            .any(|(.., usual)| usual.ending() == ending && fields(usual.answer()) == own)
-            && (matches!(ending, Ending::Status(_))
-                || others.all(|it| !statements(copy).is_subset(&statements(it.copy))))
     }
 
     /// Compares the answers of a run whose data are right. More successes than any reference has are damage.

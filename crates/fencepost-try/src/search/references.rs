@@ -33,7 +33,7 @@ pub struct References {
 }
 
 fn is_usual(serial: &Serial) -> bool {
-    serial.is_whole() && serial.gap == Span::ZERO && serial.wait == Span::ZERO
+    !serial.turns.is_empty() && serial.is_whole() && serial.gap == Span::ZERO && serial.wait == Span::ZERO
 }
 
 /// The copy that is late in a schedule, and its delay.
@@ -144,6 +144,11 @@ impl References {
                     turns.push((0, Turn { copy, extent }));
                     continue;
                 }
+                if own.has_sent_all && own.tries.len() < 2 {
+                    let last = run.steps(attempt).last().map_or(0, |(index, _)| index);
+                    turns.push((last, Turn { copy, extent: Extent::Whole }));
+                    continue;
+                }
                 for effects in
                     own.tries.iter().skip(if all_tries { 0 } else { own.tries.len().saturating_sub(1) })
                 {
@@ -171,8 +176,14 @@ impl References {
                 works.push((whole(Some(strike.attempt)), Likeness::Partial))
             }
             Some((strike, overlap)) if strike.fault.is_failure() => {
+                // A server that loses a claim would do so without overlap too, and that is no excuse.
+                let fault = if let InjectedFault::Restart { .. } = strike.fault {
+                    InjectedFault::Restart { keeps_data: true }
+                } else {
+                    strike.fault
+                };
                 works.push((
-                    turns(true, Some((strike.attempt, Extent::Fault(overlap.place.clone(), strike.fault)))),
+                    turns(true, Some((strike.attempt, Extent::Fault(overlap.place.clone(), fault)))),
                     retried,
                 ));
             }
