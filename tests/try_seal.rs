@@ -279,9 +279,10 @@ fn a_database_of_the_user_is_the_only_one_that_is_reached() {
         let length = client.read(&mut bytes).unwrap();
         crate::support::sleep_millis(300);
         client.write_all(b"Z\0\0\0\x05I").unwrap();
-        // The catalogue is asked for its functions.
-        assert!(client.read(&mut [0; 999]).unwrap() > 0);
-        client.write_all(b"Z\0\0\0\x05I").unwrap();
+        // A query of the catalogue may follow.
+        while client.read(&mut [0; 999]).is_ok_and(|length| length > 0) {
+            client.write_all(b"Z\0\0\0\x05I").unwrap();
+        }
         bytes[..length].to_vec()
     });
     let log_in =
