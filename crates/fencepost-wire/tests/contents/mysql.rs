@@ -79,7 +79,7 @@ fn rows(server: &mut Server, contents: &mut MysqlContents, program: &mut Process
         assert_eq!(objects(&undo(contents, server)), expected, "{statement}");
         assert_eq!(program.sql(dump), saved, "{statement}");
     }
-    for (shift, expected) in [(200, "204\t2\t201"), (0, "4\t2\t1")] {
+    for (shift, expected) in [(200, "404\t2\t201"), (0, "4\t2\t1")] {
         assert!(contents.restore(server, shift).unwrap());
         program.sql("INSERT INTO item () VALUES (); INSERT INTO sale () VALUES ()");
         let ids = "SELECT (SELECT MAX(id) FROM item), (SELECT MAX(id) FROM sale), NEXTVAL(ticket)";

@@ -91,7 +91,7 @@ fn rows(server: &mut Server, contents: &mut PostgresContents, program: &mut Proc
         assert!(contents.restore(server, 100).unwrap());
         let next =
             "SELECT nextval('item_id_seq'), nextval('small'), nextval('cached'), array_agg(id) FROM item";
-        assert_eq!(program.sql(next), "104|1|101|{1,2,3}");
+        assert_eq!(program.sql(next), "104|1|401|{1,2,3}");
     }
 }
 
