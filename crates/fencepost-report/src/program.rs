@@ -14,6 +14,8 @@ pub mod facts;
 #[doc(hidden)]
 pub mod faults;
 #[doc(hidden)]
+pub mod jobs;
+#[doc(hidden)]
 pub mod searched;
 #[doc(hidden)]
 pub mod words;

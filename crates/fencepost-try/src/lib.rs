@@ -9,7 +9,7 @@ pub mod history;
 pub mod judge;
 pub mod library;
 pub mod lock_search;
-pub mod names;
+
 pub mod obstacle;
 pub mod output_lines;
 pub mod parallel;

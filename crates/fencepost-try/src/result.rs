@@ -8,14 +8,17 @@ use crate::history::{History, stores};
 use crate::judge::cause::{Explanation, explain};
 use crate::judge::{Sign, Verdict, sorted_labels};
 use crate::record::RunRecord;
+use crate::saved::{self, SavedRuns};
 use crate::schedule::{Moment, Schedule, Variant};
+use crate::search::Results;
 use crate::search::patterns::{self, MAX_REPEATS, Need, need};
 use crate::search::references::References;
 use crate::story::story;
 use fencepost_model::Span;
 use fencepost_report::program::causes::{Cause, Note};
 use fencepost_report::program::facts::{
-    Circumstance, Doubt, Found, HOME_COLUMN, Item, ItemKind, Line, Omission, Role, Searched, Symptom, Trigger,
+    Circumstance, Doubt, Found, HOME_COLUMN, Item, ItemKind, Omission, Role, Searched, Symptom, Tried,
+    Trigger,
 };
 use fencepost_wire::shape;
 use std::collections::{BTreeMap, BTreeSet};
@@ -172,6 +175,9 @@ pub(crate) fn is_named_in(finding: &str, names: &[String]) -> bool {
 fn subject_of(symptom: &Symptom) -> (Option<Note>, String) {
     match symptom {
         Symptom::CheckFailed(_) => (None, "check".to_owned()),
+        Symptom::Job { .. } | Symptom::SkippedTicks(..) => {
+            unreachable!("workers name their findings by the fault")
+        }
         Symptom::WrongData(difference) | Symptom::Doubled(difference) => (None, difference.item.name.clone()),
         Symptom::RepeatedJob(_) => (None, LINES.to_owned()),
         Symptom::MoreSuccesses { .. } => (None, "successes".to_owned()),
@@ -250,12 +256,6 @@ impl Findings {
         all
     }
 
-    /// Whether a finding fails the test, and no later run can show one that needs less.
-    pub fn has_leading_finding(&self) -> bool {
-        let reached = self.tried.last().map_or(Need::Nothing, need);
-        self.sorted().first().is_some_and(|finding| self.policy.fails(finding) && finding.need() <= reached)
-    }
-
     pub fn has_damage(&self) -> bool {
         self.by_name.values().any(|finding| finding.cause().is_some())
     }
@@ -276,13 +276,53 @@ impl Findings {
             .filter(|_| !is_broken)
     }
 
-    /// The story of the run that `--replay` has named; `None` in a search.
-    pub fn replayed_story(&self) -> Option<Vec<Line>> {
-        Some(story(self.replayed.as_ref()?, None, &self.references.roles))
+    fn entry(&self, finding: &Finding) -> Found {
+        Found {
+            cause: finding.cause(),
+            symptom: finding.symptom.clone(),
+            names: Vec::new(),
+            former_names: Vec::new(),
+            fails: self.policy.fails(finding),
+            trigger: finding.trigger(),
+            faults: Vec::from_iter(finding.run.schedule.fault().map(|fault| fault.kind())),
+            situation: finding.explanation.as_ref().map(|it| it.situation).unwrap_or_default(),
+            run: finding.run.schedule.to_string(),
+            story: story(
+                &finding.run,
+                Some((&finding.symptom, finding.explanation.as_ref())),
+                &self.references.roles,
+            ),
+        }
     }
 
-    /// The state of the search, for a report.
-    pub fn summary(&self) -> Searched {
+    fn omissions(&self, stamps: Vec<(Item, String)>) -> Vec<Omission> {
+        let (baseline, is_ok) = (self.references.baseline(), !self.has_damage());
+        let is_emptied = |it: &Schedule| it.fault() == Some(InjectedFault::Restart { keeps_data: false });
+        let keeps_data = baseline.longest_lease().is_some() && patterns::keeps_data_in_redis(&baseline);
+        let is_unused =
+            |name: &&String| !self.by_name.values().any(|it| it.is_named_in(std::slice::from_ref(name)));
+        let accepted: Vec<String> = self.policy.accepted.iter().filter(is_unused).cloned().collect();
+        let passed_over = Vec::from_iter(patterns::passed_over(&baseline));
+        let unseen = self.references.roles.unseen(&self.references.hints, self.references.all());
+        let all = [
+            (!stamps.is_empty(), Omission::Stamps(stamps)),
+            (baseline.usual.iter().any(stores::is_used), Omission::StoreFaults),
+            (
+                baseline.counts().values().any(|count| *count > MAX_REPEATS + 1),
+                Omission::Repeats(MAX_REPEATS),
+            ),
+            (!passed_over.is_empty() && is_ok, Omission::Statements(passed_over)),
+            (keeps_data && !self.tried.iter().any(is_emptied) && is_ok, Omission::DataLoss),
+            (self.is_service && is_ok, Omission::OneProcess),
+            (!accepted.is_empty() && self.is_complete(), Omission::Accepted(accepted)),
+            (!unseen.is_empty(), Omission::Roles(unseen)),
+        ];
+        all.into_iter().filter(|(applies, _)| *applies).map(|(_, omission)| omission).collect()
+    }
+}
+
+impl Results for Findings {
+    fn summary(&self) -> Searched {
         let (References { roles, hints, noise, .. }, baseline) =
             (&self.references, self.references.baseline());
         let mut found: Vec<(&Finding, Found)> = Vec::new();
@@ -324,58 +364,39 @@ impl Findings {
             found: found.into_iter().map(|(_, found)| found).collect(),
             margin: self.margin(),
             floor: self.policy.floor,
-            tried: self.tried.iter().map(|it| it.fault().map(|fault| fault.kind())).collect(),
+            tried: self
+                .tried
+                .iter()
+                .map(|it| it.fault().map_or(Tried::Order, |it| Tried::Fault(it.kind())))
+                .collect(),
+            done: self.tried.len() + self.missed,
+            copies: baseline.first().map_or(0, |run| run.attempts.len()),
+            job: None,
             planned: self.planned,
             missed: self.missed,
             omissions: self.omissions(columns(Comparison::Stamp).collect()),
             doubts: self.doubts.iter().cloned().collect(),
             is_cold: self.is_cold,
-            is_replay: self.replayed.is_some(),
+            replayed: self.replayed.as_ref().map(|run| story(run, None, roles)),
             contacts: self.touched.contacts.iter().cloned().collect(),
             files: self.touched.files.iter().cloned().collect(),
         }
     }
 
-    fn entry(&self, finding: &Finding) -> Found {
-        Found {
-            cause: finding.cause(),
-            symptom: finding.symptom.clone(),
-            names: Vec::new(),
-            former_names: Vec::new(),
-            fails: self.policy.fails(finding),
-            trigger: finding.trigger(),
-            situation: finding.explanation.as_ref().map(|it| it.situation).unwrap_or_default(),
-            run: finding.run.schedule.to_string(),
-            story: story(
-                &finding.run,
-                Some((&finding.symptom, finding.explanation.as_ref())),
-                &self.references.roles,
-            ),
-        }
+    fn progress(&self) -> (usize, usize) {
+        (self.tried.len(), self.planned)
     }
 
-    fn omissions(&self, stamps: Vec<(Item, String)>) -> Vec<Omission> {
-        let (baseline, is_ok) = (self.references.baseline(), !self.has_damage());
-        let is_emptied = |it: &Schedule| it.fault() == Some(InjectedFault::Restart { keeps_data: false });
-        let keeps_data = baseline.longest_lease().is_some() && patterns::keeps_data_in_redis(&baseline);
-        let is_unused =
-            |name: &&String| !self.by_name.values().any(|it| it.is_named_in(std::slice::from_ref(name)));
-        let accepted: Vec<String> = self.policy.accepted.iter().filter(is_unused).cloned().collect();
-        let passed_over = Vec::from_iter(patterns::passed_over(&baseline));
-        let unseen = self.references.roles.unseen(&self.references.hints, self.references.all());
-        let all = [
-            (!stamps.is_empty(), Omission::Stamps(stamps)),
-            (baseline.usual.iter().any(stores::is_used), Omission::StoreFaults),
-            (
-                baseline.counts().values().any(|count| *count > MAX_REPEATS + 1),
-                Omission::Repeats(MAX_REPEATS),
-            ),
-            (!passed_over.is_empty() && is_ok, Omission::Statements(passed_over)),
-            (keeps_data && !self.tried.iter().any(is_emptied) && is_ok, Omission::DataLoss),
-            (self.is_service && is_ok, Omission::OneProcess),
-            (!accepted.is_empty() && self.is_complete(), Omission::Accepted(accepted)),
-            (!unseen.is_empty(), Omission::Roles(unseen)),
-        ];
-        all.into_iter().filter(|(applies, _)| *applies).map(|(_, omission)| omission).collect()
+    fn log(&self, _: bool) -> String {
+        saved::to_json(&SavedRuns::of(self))
+    }
+
+    fn has_leading_finding(&self) -> bool {
+        let reached = self.tried.last().map_or(Need::Nothing, need);
+        self.sorted().first().is_some_and(|finding| self.policy.fails(finding) && finding.need() <= reached)
+    }
+
+    fn references(&self) -> Option<&References> {
+        Some(&self.references)
     }
 }

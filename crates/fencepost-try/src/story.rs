@@ -10,17 +10,18 @@ use crate::record::{Happening, RunEvent, RunRecord, Step};
 use crate::words::round_lease;
 use fencepost_model::Span;
 use fencepost_report::program::facts::{Deed, Item, Line, LockStep, Remark, Result, Symptom, Wrong};
+use fencepost_report::program::jobs::Position;
 use fencepost_wire::{Fact, Failure, StatementKind};
 use std::collections::BTreeSet;
 
 /// The most steps of a story. A few of them take two lines in a terminal.
-pub const MAX_STEPS: usize = 16;
+const MAX_STEPS: usize = 16;
 /// An update that is longer than this shows only its damaged column.
 const SHORT_UPDATE: usize = 44;
 
 /// The claim of a line to a place in the story, the strongest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Weight {
+pub enum Weight {
     Essential,
     /// The line concerns the damaged data or a lock.
     Central,
@@ -79,7 +80,11 @@ pub fn story(
     }
     lines.sort_by_key(|(line, _)| line.at);
     lines.retain(|(_, weight)| finding.is_none() || *weight != Weight::Other);
-    // Drop the weakest lines until the story fits, those far from the essential ones first.
+    shortened(lines)
+}
+
+/// Drops the weakest lines until the story fits, those far from the essential ones first.
+pub fn shortened(mut lines: Vec<(Line, Weight)>) -> Vec<Line> {
     while lines.len() > MAX_STEPS {
         let marks: Vec<usize> = (0..lines.len()).filter(|it| lines[*it].1 == Weight::Essential).collect();
         let distance = |index: usize| marks.iter().map(|mark| mark.abs_diff(index)).min();
@@ -116,7 +121,7 @@ impl Teller<'_> {
                 let next = later.find(|it| matches!(it.what, Happening::Resumed | Happening::Fault(_)));
                 let length =
                     next.map_or(Span::ZERO, |next| next.at.since(event.at)).max(Span::from_millis(1));
-                Deed::Late(length, *moment, statement.text.clone())
+                Deed::Late(length, Position::Statement(*moment, statement.text.clone()))
             }
             Happening::Fault(InjectedFault::Error) | Happening::Resumed | Happening::Logged { .. } => {
                 return None;
@@ -134,8 +139,8 @@ impl Teller<'_> {
                 let is_placed = !matches!(fault, InjectedFault::SlowWork(_) | InjectedFault::Silence(_));
                 let place = strike
                     .and_then(|it| it.at)
-                    .filter(|_| is_placed)
-                    .map(|(moment, it)| (moment, it.text.clone()));
+                    .map(|(moment, it)| Position::Statement(moment, it.text.clone()));
+                let place = is_placed.then(|| place.unwrap_or(Position::Wait(None)));
                 Deed::Fault(fault.with_length(run.delay().map_or(Span::ZERO, |(_, length)| length)), place)
             }
             Happening::Answered if strike.is_some_and(|it| it.fault == InjectedFault::Kill) => return None,

@@ -53,6 +53,18 @@ fencepost_model::named! {
         NoExpiry = "no-expiry",
         /// No lock is taken, so the copy waits for something of its own, such as a connection of its pool.
         EndlessWait = "endless-wait",
+        /// Only workers have this cause.
+        LateCopy = "late-copy",
+        /// Only workers have this cause.
+        TwoLeaders = "two-leaders",
+        /// Only workers have this cause.
+        JobAborted = "job-aborted",
+        /// Only workers have this cause.
+        JobLost = "job-lost",
+        /// Only workers have this cause.
+        HalfDone = "half-done",
+        /// Only workers have this cause.
+        NoLeader = "no-leader",
     }
 }
 
@@ -86,6 +98,9 @@ fencepost_model::named! {
 impl Cause {
     /// The cure in the terms of the user's own stores. The first one that it names is enough.
     pub fn cure(self, it: &Situation) -> String {
+        if let Some([_, cure]) = self.in_workers().filter(|_| it.has_workers) {
+            return cure.to_owned();
+        }
         let named_lock = match it.store {
             Store::Postgres => "`pg_advisory_lock`",
             Store::Mysql => "`GET_LOCK`",
@@ -199,6 +214,15 @@ impl Cause {
             (Cause::LostWakeup, ..) => {
                 "Listen first and try the lock afterwards, or keep the signal until it is read. Give the wait a time-out."
             }
+            (
+                Cause::LateCopy
+                | Cause::TwoLeaders
+                | Cause::JobAborted
+                | Cause::JobLost
+                | Cause::HalfDone
+                | Cause::NoLeader,
+                ..,
+            ) => "",
             (Cause::NoExpiry, ..) => "Write the key and set its expiry in one MULTI or script.",
             (Cause::EndlessWait, ..) => {
                 "Give back what a refused try has taken, such as its connection, and give each wait a time-out."

@@ -2,6 +2,7 @@
 
 use super::causes::{Cause, Note};
 use super::faults::{FaultType, InjectedFault};
+use super::jobs::{Culprit, JobDamage, JobFacts, JobTrigger, Position};
 use fencepost_model::{Instant, Span, UseCase};
 use serde::{Deserialize, Serialize};
 
@@ -171,6 +172,14 @@ pub enum Symptom {
         lock: String,
         line: Option<String>,
     },
+    /// The work of a worker is wrong, as far as it was watched for this long after the fault.
+    Job {
+        damage: JobDamage,
+        watched: Span,
+        culprit: Option<Culprit>,
+    },
+    /// Nothing has fired for this long, and this many ticks are missing.
+    SkippedTicks(Span, u64),
     /// The data are right, but no run without overlap gives these answers.
     OtherAnswers {
         found: Vec<Ending>,
@@ -189,7 +198,7 @@ impl Symptom {
     }
 
     pub const fn is_damage(&self) -> bool {
-        !matches!(self, Symptom::OtherAnswers { .. } | Symptom::Noted(..))
+        !matches!(self, Symptom::OtherAnswers { .. } | Symptom::SkippedTicks(..) | Symptom::Noted(..))
     }
 }
 
@@ -211,10 +220,16 @@ pub enum Doubt {
     StoreData(Option<String>),
     BrokeDown(String),
     EndedEarly,
+    /// Only a run with quick leaps has shown damage.
+    Unconfirmed,
+    /// Leaps may have hidden the second run of a job.
+    HiddenRerun,
+    /// Workers get none of the chosen faults.
+    NoFault,
 }
 
 /// The bad luck that a finding needs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Trigger {
     Nothing,
     SameTime,
@@ -226,6 +241,8 @@ pub enum Trigger {
     Lockstep,
     ThreeAttempts,
     Fault(InjectedFault, Circumstance),
+    /// The fault of a worker; `None` if it needs none.
+    Job(Option<JobTrigger>),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -263,6 +280,7 @@ pub struct Situation {
     /// Whether the race lies between the work of a single statement and its commit.
     pub is_in_statement: bool,
     pub has_killed_waiter: bool,
+    pub has_workers: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -291,6 +309,8 @@ pub enum Remark {
     StaleRead,
     Overtakes,
     Damage,
+    ForeignLock,
+    OrphanedLock,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -320,9 +340,10 @@ pub enum Deed {
         lock: String,
     },
     Prints(String),
-    Late(Span, Moment, String),
-    /// A fault, and the statement at which it struck.
-    Fault(InjectedFault, Option<(Moment, String)>),
+    Starts,
+    GoesOn,
+    Late(Span, Position),
+    Fault(InjectedFault, Option<Position>),
     Ends(Ending),
 }
 
@@ -359,6 +380,8 @@ pub struct Found {
     pub former_names: Vec<String>,
     pub fails: bool,
     pub trigger: Trigger,
+    /// The kinds of faults with which a search finds this again; empty for an order.
+    pub faults: Vec<FaultType>,
     pub situation: Situation,
     /// The name for `--replay`.
     pub run: String,
@@ -373,10 +396,16 @@ pub enum Omission {
     StoreFaults,
     /// Only this many repeats of a statement, and the last, were places.
     Repeats(u32),
+    JobRepeats(usize),
     /// These statements come only in some runs, or from an idle service, and were no places.
     Statements(Vec<String>),
     DataLoss,
     OneProcess,
+    /// Workers get no errors, server faults or clock steps.
+    WorkerFaults,
+    /// SIGTERM ends a copy at once.
+    Deployments,
+    SingleWorker,
     /// These names of `accept` have matched nothing.
     Accepted(Vec<String>),
     /// These names of `role` have matched nothing.
@@ -396,9 +425,21 @@ pub struct Setting {
     pub time_per_run: Option<Span>,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Tried {
+    Order,
+    Deployment,
+    Kill,
+    Fault(FaultType),
+    Delay,
+}
+
 /// The state of a search.
 #[derive(Clone, Debug, Default)]
 pub struct Searched {
+    pub copies: usize,
+    /// `None` unless the copies never end.
+    pub job: Option<JobFacts>,
     pub servers: Vec<String>,
     /// The answers of the copies if they work one after the other, and the items that they change then.
     pub endings: Vec<Ending>,
@@ -410,15 +451,17 @@ pub struct Searched {
     /// The longest pause that does no damage, and the shortest that does.
     pub margin: Option<(Span, Span)>,
     pub floor: Option<Span>,
-    /// The fault of each run that was judged; `None` for an order.
-    pub tried: Vec<Option<FaultType>>,
+    /// The kind of each run that was judged, and the number of all runs that were done.
+    pub tried: Vec<Tried>,
+    pub done: usize,
     pub planned: usize,
     /// The number of runs that did not get to their place.
     pub missed: usize,
     pub omissions: Vec<Omission>,
     pub doubts: Vec<Doubt>,
     pub is_cold: bool,
-    pub is_replay: bool,
+    /// The story of the run that `--replay` has named; `None` in a search.
+    pub replayed: Option<Vec<Line>>,
     pub contacts: Vec<String>,
     pub files: Vec<String>,
 }

@@ -2,68 +2,71 @@
 
 use super::causes::Cause;
 use super::facts::{
-    Doubt, Ending, Found, Item, ItemKind, KEY_COLUMN, Omission, Searched, Setting, Symptom, Trigger, Wrong,
+    Doubt, Ending, Found, Item, ItemKind, KEY_COLUMN, Omission, Searched, Setting, Symptom, Tried, Wrong,
 };
-use super::faults::FaultType;
+use super::jobs::JobFacts;
 use super::symptoms::{LOST_UPDATE, answers};
 use super::words::{MAX_SENTENCE_CHARS, list, runs_of, shorten, some_of, time};
 use super::{TryFinding, TryReport, unfinished};
 use fencepost_model::{Span, property_name};
+use std::collections::BTreeSet;
 
 const CHECK_STORE: &str = "the data in the store cannot be compared, so check them with `--after COMMAND`";
 
-impl Setting {
-    /// Says how many copies of which program ran, and with which servers.
-    pub fn sentence(&self, copies: usize, servers: &[String]) -> String {
-        let servers =
-            if servers.is_empty() { String::new() } else { format!(", with {}", list(servers.to_vec())) };
-        let noun = if copies == 1 { "copy" } else { "copies" };
-        format!("{copies} {noun} of `{}`{}{servers}", self.command, self.work)
-    }
-
-    /// The command that repeats the run with this name.
-    pub fn repeat(&self, run: &str) -> String {
-        format!("fencepost try {}--replay {run} -- {}", self.options, self.command)
-    }
-
-    /// Says which of the planned runs are missing. `done` includes those that did not get to their place.
-    pub fn missing_runs(&self, done: usize, missed: usize, planned: usize, is_broken: bool) -> Vec<String> {
-        let rest = self.time_per_run.map(|each| each.saturating_mul(planned.saturating_sub(done) as u64));
-        let reason = "the program does not repeat its statements";
-        let missed = (missed > 0)
-            .then(|| format!("{missed} of {planned} runs did not get to their place, because {reason}"));
-        (done < planned)
-            .then(|| unfinished(done, planned, is_broken, rest))
-            .into_iter()
-            .chain(missed)
-            .collect()
-    }
-}
-
 impl Searched {
     pub fn report(&self, setting: &Setting) -> TryReport {
-        let (done, is_broken) = (self.tried.len() + self.missed, self.found.iter().any(|found| found.fails));
-        let counts = [None].into_iter().chain(FaultType::ALL.map(Some));
-        let counts = counts.map(|kind| (kind, self.tried.iter().filter(|it| **it == kind).count()));
+        let Searched { done, planned, missed, copies, .. } = *self;
+        let kinds: BTreeSet<Tried> = self.tried.iter().copied().collect();
         let omissions: Vec<String> = self.omissions.iter().map(Omission::sentence).collect();
+        let rest = setting.time_per_run.map(|each| each.saturating_mul(planned.saturating_sub(done) as u64));
+        let reason = "the program does not repeat its statements";
+        let missing = [
+            (done < planned)
+                .then(|| unfinished(done, planned, self.found.iter().any(|found| found.fails), rest)),
+            (missed > 0)
+                .then(|| format!("{missed} of {planned} runs did not get to their place, because {reason}")),
+        ];
         let doubts = self.doubts.iter().map(|doubt| shorten(&doubt.sentence(), MAX_SENTENCE_CHARS));
+        let servers = if self.servers.is_empty() {
+            String::new()
+        } else {
+            format!(", with {}", list(self.servers.clone()))
+        };
+        let calm = self.job.as_ref().map_or_else(|| self.without_overlap(), JobFacts::without_faults);
         TryReport {
             command: setting.command.clone(),
-            setting: setting.sentence(self.endings.len(), &self.servers),
-            calm: shorten(&self.without_overlap(), MAX_SENTENCE_CHARS),
+            setting: format!(
+                "{copies} {} of `{}`{}{servers}",
+                if copies == 1 { "copy" } else { "copies" },
+                setting.command,
+                setting.work
+            ),
+            calm: shorten(&calm, MAX_SENTENCE_CHARS),
             findings: self.found.iter().map(|found| found.entry(setting)).collect(),
-            tolerance: self.tolerance(done >= self.planned),
+            tolerance: self
+                .job
+                .as_ref()
+                .map_or_else(|| self.tolerance(done >= planned), |job| job.times(self.floor)),
             advised: None,
-            tried: counts.filter(|it| it.1 > 0).map(|(kind, count)| runs_of(kind, count)).collect(),
-            untried: (!omissions.is_empty() && !self.is_replay).then(|| omissions.join(" ")),
-            unclear: doubts.chain(setting.missing_runs(done, self.missed, self.planned, is_broken)).collect(),
-            is_complete: done >= self.planned,
+            tried: kinds
+                .into_iter()
+                .map(|kind| runs_of(kind, self.tried.iter().filter(|it| **it == kind).count()))
+                .collect(),
+            untried: (!omissions.is_empty() && self.replayed.is_none()).then(|| omissions.join(" ")),
+            unclear: doubts.chain(missing.into_iter().flatten()).collect(),
+            is_complete: done >= planned,
             masked: self.masked.iter().map(column_name).collect(),
             roles: self.roles.clone(),
-            runs: self.tried.len(),
+            runs: done - missed,
             contacts: self.contacts.clone(),
             files: self.files.clone(),
         }
+    }
+
+    /// The entry for the run that `--replay` has named, if it has no finding; `None` in a search.
+    pub fn harmless_replay(&self) -> Option<TryFinding> {
+        let story = self.replayed.as_ref()?.iter().map(|line| line.step()).collect();
+        Some(TryFinding { what: "nothing went wrong in this run".to_owned(), story, ..TryFinding::default() })
     }
 
     fn without_overlap(&self) -> String {
@@ -96,14 +99,15 @@ impl Searched {
 
     fn tolerance(&self, is_complete: bool) -> Option<String> {
         let (safe, harmful) = self.margin?;
-        let place = if is_complete && !self.is_replay { "at any place" } else { "at the places tried" };
+        let place =
+            if is_complete && self.replayed.is_none() { "at any place" } else { "at the places tried" };
         let floor = self.floor.map(|floor| format!(" The floor is {}.", time(floor))).unwrap_or_default();
         let safe = time(Span::from_millis(safe.as_millis()));
         Some(format!("Safe up to a pause of {safe} {place}; broken from {} on.{floor}", time(harmful)))
     }
 }
 
-pub fn column_name((item, column): &(Item, String)) -> String {
+fn column_name((item, column): &(Item, String)) -> String {
     let name = &item.name;
     match column.as_str() {
         "" => name.clone(),
@@ -131,22 +135,26 @@ impl Found {
         {
             what = format!("{}: {}", what.trim_end_matches(LOST_UPDATE), loss.sentence);
         }
-        let fault = if let Trigger::Fault(fault, _) = self.trigger { fault.kind().name() } else { "none" };
+        let faults =
+            self.faults.iter().map(|kind| kind.name()).chain(self.faults.is_empty().then_some("none"));
+        let why = |cause: Cause| {
+            cause.in_workers().filter(|_| self.situation.has_workers).map_or(cause.meaning(), |it| it[0])
+        };
         TryFinding {
             is_harm: self.fails,
             is_notable: !matches!(self.symptom, Symptom::Noted(super::causes::Note::LeftHalfDone, _)),
             is_accepted: self.cause.is_some() && !self.fails,
             what,
             after: vec![self.trigger.sentence()],
-            faults: vec![fault.to_owned()],
-            repeat: setting.repeat(&self.run),
+            faults: faults.map(str::to_owned).collect(),
+            repeat: format!("fencepost try {}--replay {} -- {}", setting.options, self.run, setting.command),
             story: self.story.iter().map(|line| line.step()).collect(),
             picture: String::new(),
-            cure: matches!(self.cause, Some(Cause::LeaseRanOut | Cause::LockLost)).then_some("fencing"),
+            cure: matches!(self.cause, Some(Cause::LeaseRanOut | Cause::LockLost) if !self.situation.has_workers).then_some("fencing"),
             names: self.names.clone(),
             former_names: self.former_names.clone(),
             needs: Some(self.trigger.sentence()),
-            why: self.cause.map(|cause| cause.meaning().to_owned()),
+            why: self.cause.map(|cause| why(cause).to_owned()),
             remedy: self.cause.map(|cause| cause.cure(&self.situation)),
         }
     }
@@ -163,6 +171,7 @@ impl Omission {
             Omission::StoreFaults => {
                 "The store never restarted, and only `--after COMMAND` can check its data.".to_owned()
             }
+            Omission::JobRepeats(count) => format!("Of a repeated step, only the first {count} were places."),
             Omission::Repeats(count) => {
                 format!("Of a statement in a loop, only the first {count} repeats and the last were places.")
             }
@@ -173,6 +182,11 @@ impl Omission {
                 "Redis never lost its data, because no lock protects what is stored there.".to_owned()
             }
             Omission::OneProcess => "Races between two requests in one process were not tried.".to_owned(),
+            Omission::WorkerFaults => {
+                "Errors, server faults and clock steps are not tried on workers.".to_owned()
+            }
+            Omission::Deployments => "SIGTERM ends a copy at once, so each deployment is a kill.".to_owned(),
+            Omission::SingleWorker => "A single worker ran, so nobody could take over in a pause.".to_owned(),
             Omission::Accepted(names) => format!("Accepted, but not found: {}.", quoted(names)),
             Omission::Roles(names) => format!("Given a role, but not seen: {}.", quoted(names)),
         }
@@ -204,6 +218,16 @@ impl Doubt {
                 format!(
                     "the message `{name}` depends on what an earlier copy has left in the store; {CHECK_STORE}"
                 )
+            }
+            Doubt::Unconfirmed => {
+                "damage in a quick run could not be confirmed with time running normally".to_owned()
+            }
+            Doubt::HiddenRerun => {
+                "after a kill the job stayed in the queue, and skipped time may have hidden its second run"
+                    .to_owned()
+            }
+            Doubt::NoFault => {
+                "no fault was tried; workers get the faults `term`, `kill`, `cut` and `pause`".to_owned()
             }
             Doubt::BrokeDown(error) => format!("a run broke down: {error}"),
             Doubt::EndedEarly => {

@@ -1,12 +1,15 @@
 //! The words for each line of a story.
 
 use super::StoryStep;
-use super::facts::{Deed, Line, LockStep, Moment, Remark, Result};
+use super::facts::{Deed, Line, LockStep, Remark, Result};
 use super::faults::InjectedFault;
-use super::words::{copy_name, seconds, shorten, time};
+use super::words::{copy_name, long_time, seconds, shorten, time};
+use fencepost_model::Span;
 
 /// The most characters of a statement in a story.
 const STATEMENT_CHARS: usize = 58;
+/// A pause that is longer than this is rounded.
+const LONG: Span = Span::from_secs(100);
 
 impl Line {
     pub fn step(&self) -> StoryStep {
@@ -16,6 +19,8 @@ impl Line {
             Remark::StaleRead => Some("the stale read"),
             Remark::Overtakes => Some("overtakes that read"),
             Remark::Damage => Some("the damage"),
+            Remark::ForeignLock => Some("the lock of another copy"),
+            Remark::OrphanedLock => Some("the lock of a copy that has ended"),
         });
         StoryStep {
             at: seconds(self.at),
@@ -51,13 +56,13 @@ impl Deed {
                 format!("ends the lease of {} on {}", copy_name(*holder), shorten(lock, 30))
             }
             Deed::Prints(line) => format!("prints: {}", shorten(line, STATEMENT_CHARS)),
-            Deed::Late(length, moment, text) => {
-                format!("is {} late {}", time(*length), position(*moment, text))
+            Deed::Starts => "starts".to_owned(),
+            Deed::GoesOn => "goes on".to_owned(),
+            Deed::Late(length, position) => format!("is {} late {}", long_time(*length), position.words(28)),
+            Deed::Fault(InjectedFault::Pause(length), Some(position)) if length.0 > LONG.0 => {
+                format!("is paused for {} {}", long_time(*length), position.words(28))
             }
-            Deed::Fault(fault, Some((moment, text))) => {
-                format!("{} {}", fault.words(), position(*moment, text))
-            }
-            Deed::Fault(InjectedFault::Kill, None) => "is killed while it waits".to_owned(),
+            Deed::Fault(fault, Some(position)) => format!("{} {}", fault.words(), position.words(28)),
             Deed::Fault(fault, None) => fault.words(),
             Deed::Ends(ending) => ending.words(false),
         }
@@ -89,13 +94,4 @@ fn lock(lock: &str, step: LockStep) -> String {
         LockStep::Overwrites => format!("overwrites {lock}"),
         LockStep::Removes => format!("removes {lock}"),
     }
-}
-
-fn position(moment: Moment, statement: &str) -> String {
-    let word = match moment {
-        Moment::Before => "before",
-        Moment::Inside => "to commit",
-        Moment::After => "after",
-    };
-    format!("{word}: {}", shorten(statement, 28))
 }

@@ -6,7 +6,7 @@ use super::facts::{
     TARGET_COLUMN, Trigger, Wrong,
 };
 use super::faults::InjectedFault;
-use super::words::{copy_name, list, shorten, time};
+use super::words::{copy_name, list, long_time, shorten, time};
 
 pub(super) const LOST_UPDATE: &str = ": an update was lost";
 /// The column that holds the whole value of a Redis string.
@@ -53,6 +53,9 @@ impl Symptom {
                 answers(found),
                 answers(usual)
             ),
+            Symptom::Job { damage, watched, culprit } => damage.sentence(*watched, culprit.as_ref()),
+            Symptom::SkippedTicks(gap, 1) => format!("a tick is skipped: nothing fires for {}", long_time(*gap)),
+            Symptom::SkippedTicks(gap, count) => format!("{count} ticks are skipped: nothing fires for {}", long_time(*gap)),
             Symptom::Noted(note, names) => noted(*note, &list(names.clone())),
         }
     }
@@ -164,8 +167,10 @@ fn row_text(row: &Cells) -> String {
 }
 
 impl Trigger {
-    pub fn sentence(self) -> String {
-        let text = match self {
+    pub fn sentence(&self) -> String {
+        let text = match *self {
+            Trigger::Job(Some(ref trigger)) => return trigger.sentence(),
+            Trigger::Job(None) => "no fault",
             Trigger::Nothing => "nothing: it happens even if the copies work one after the other",
             Trigger::SameTime => "no fault: it happens if the copies just start at the same time",
             Trigger::Order(delay) => {

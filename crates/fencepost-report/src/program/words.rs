@@ -1,6 +1,6 @@
 //! Short texts that all reports of `fencepost try` share.
 
-use super::facts::Ending;
+use super::facts::{Ending, Tried};
 use super::faults::{FaultType, InjectedFault};
 use fencepost_model::{Instant, Span};
 
@@ -20,6 +20,18 @@ pub fn time(time: Span) -> String {
         return format!("{millis} ms");
     }
     format!("{} s", time.in_seconds().trim_end_matches(['s', '0']).trim_end_matches('.'))
+}
+
+/// Writes a time of up to days with three or four digits.
+pub fn long_time(span: Span) -> String {
+    let rounded = |unit: u64| (span.as_millis() + unit / 2) / unit;
+    match rounded(1000) {
+        _ if span < Span::from_secs(1) => time(span),
+        0..100 => time(Span::from_millis(rounded(10) * 10)),
+        seconds @ 100..600 => format!("{seconds} s"),
+        600..10_800 => format!("{} minutes", rounded(60_000)),
+        _ => format!("{} hours", rounded(3_600_000)),
+    }
 }
 
 pub fn seconds(at: Instant) -> String {
@@ -122,23 +134,26 @@ impl InjectedFault {
     }
 }
 
-/// A number of runs with one kind of fault, such as `2 killed copies`. `None` stands for orders.
-pub fn runs_of(kind: Option<FaultType>, count: usize) -> String {
+/// A number of runs of one kind, such as `2 killed copies`.
+pub(super) fn runs_of(kind: Tried, count: usize) -> String {
     let word = match kind {
-        None => "order",
-        Some(FaultType::Pause) => "pause",
-        Some(FaultType::Cut) => "lost connection",
-        Some(FaultType::SlowWork) => "slow step",
-        Some(FaultType::Restart) => "server restart",
-        Some(FaultType::Failover) => "failover",
-        Some(FaultType::Kill) => "killed copy",
-        Some(FaultType::Terminate) => "SIGTERM",
-        Some(FaultType::Error) => "error reply",
-        Some(FaultType::Refuse) => "outage",
-        Some(FaultType::Silence) => "silent connection",
-        Some(FaultType::Clock) => "clock step",
+        Tried::Order => "order",
+        Tried::Deployment => "deployment",
+        Tried::Kill => "kill",
+        Tried::Delay => "delay",
+        Tried::Fault(FaultType::Pause) => "pause",
+        Tried::Fault(FaultType::Cut) => "lost connection",
+        Tried::Fault(FaultType::SlowWork) => "slow step",
+        Tried::Fault(FaultType::Restart) => "server restart",
+        Tried::Fault(FaultType::Failover) => "failover",
+        Tried::Fault(FaultType::Kill) => "killed copy",
+        Tried::Fault(FaultType::Terminate) => "SIGTERM",
+        Tried::Fault(FaultType::Error) => "error reply",
+        Tried::Fault(FaultType::Refuse) => "outage",
+        Tried::Fault(FaultType::Silence) => "silent connection",
+        Tried::Fault(FaultType::Clock) => "clock step",
     };
-    match word.strip_suffix('y') {
+    match word.strip_suffix('y').filter(|stem| !stem.ends_with('a')) {
         _ if count == 1 => format!("1 {word}"),
         Some(stem) => format!("{count} {stem}ies"),
         None => format!("{count} {word}s"),

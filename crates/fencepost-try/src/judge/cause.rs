@@ -404,6 +404,7 @@ impl Case<'_> {
                     .iter()
                     .any(|it| matches!(it.what, Happening::Held { moment: Moment::Inside, .. })),
             has_killed_waiter: run.has_killed_waiter(),
+            has_workers: false,
         }
     }
 }

@@ -15,13 +15,15 @@ use crate::judge::Verdict;
 use crate::record::RunRecord;
 use crate::result::{Findings, Policy};
 use crate::schedule::{Schedule, Serial};
-use crate::testbed::{Subject, Testbed};
+use crate::testbed::{PreparedData, Subject, Testbed};
 use drive::Profile;
 use fencepost_machine::in_virtual_time;
-use fencepost_report::program::facts::Doubt;
+use fencepost_model::Span;
+use fencepost_report::program::facts::{Doubt, Searched};
 use follow_ups::follow_ups;
-use learn::{Learned, Unjudgeable, learn};
+use learn::{Fallback, Learned, Unjudgeable, learn};
 use pool::{Job, JobResult, Pool};
+use references::References;
 use std::io;
 use std::sync::Arc;
 
@@ -41,16 +43,39 @@ pub struct OutcomeSearch {
     pub replay: Option<String>,
     /// Whether the results keep every run.
     pub keeps_runs: bool,
+    /// The time between SIGTERM and SIGKILL for a worker; `None` for the usual ones.
+    pub grace: Option<Span>,
+}
+
+/// The things that a search has found out so far.
+pub trait Results {
+    fn summary(&self) -> Searched;
+
+    /// The numbers of runs that are done and that are planned.
+    fn progress(&self) -> (usize, usize);
+
+    /// The content of the file that `--log` writes.
+    fn log(&self, has_all_runs: bool) -> String;
+
+    /// Whether a finding fails the test, and no later run can show one that needs less.
+    fn has_leading_finding(&self) -> bool {
+        false
+    }
+
+    /// `None` for programs that never end.
+    fn references(&self) -> Option<&References> {
+        None
+    }
 }
 
 /// The caller's side of a search.
-pub struct SearchHooks<'a, Results = Findings> {
+pub struct SearchHooks<'a> {
     /// Whether the time for the search is over.
     pub is_over: &'a (dyn Fn() -> bool + Sync),
     /// Whether the run with this name is this machine's to do.
     pub is_own: &'a dyn Fn(&str) -> bool,
     /// Gets the results once the program has been learned, and after each round.
-    pub on_progress: &'a mut dyn FnMut(&Results),
+    pub on_progress: &'a mut dyn FnMut(&dyn Results),
 }
 
 struct Search<'a, 'b> {
@@ -68,19 +93,32 @@ struct Search<'a, 'b> {
 impl OutcomeSearch {
     /// Searches until everything is tried, the time is over, or the user stops it. Fails if the program
     /// cannot be started.
-    pub fn run(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {
-        self.subject.with_retries(|| self.run_once(hooks))
+    pub fn run(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Box<dyn Results>, Unjudgeable>> {
+        self.subject.with_retries(|| {
+            let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
+            Ok(match self.run_once(&prepared, hooks)? {
+                Ok(findings) => Ok(Box::new(findings) as Box<dyn Results>),
+                Err(obstacle) if obstacle.fallback != Some(Fallback::Workers) => Err(obstacle),
+                Err(obstacle) => match crate::workers::search::search(self, &prepared, hooks)? {
+                    Ok(results) => Ok(Box::new(results) as Box<dyn Results>),
+                    Err(reason) => Err(reason.unwrap_or(obstacle)),
+                },
+            })
+        })
     }
 
-    fn run_once(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {
-        let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
+    fn run_once(
+        &self,
+        prepared: &PreparedData,
+        hooks: &mut SearchHooks<'_>,
+    ) -> io::Result<Result<Findings, Unjudgeable>> {
         let is_over = hooks.is_over;
         let larger = self.subject.with_third_copy().map(Arc::new);
         let are_alike = (0..self.subject.work.len()).all(|copy| self.subject.are_alike(0, copy));
         let hints = Hints { are_alike: are_alike && !self.subject.is_service(), ..self.hints.clone() };
         std::thread::scope(|scope| {
-            let larger_pool = larger.as_ref().map(|it| Pool::start(scope, 1, (it, &prepared), is_over));
-            let pool = Pool::start(scope, self.jobs, (&self.subject, &prepared), is_over);
+            let larger_pool = larger.as_ref().map(|it| Pool::start(scope, 1, (it, prepared), is_over));
+            let pool = Pool::start(scope, self.jobs, (&self.subject, prepared), is_over);
             let Learned { references, is_cold } = match learn(&self.subject, &hints, &pool)? {
                 Ok(learned) => learned,
                 Err(obstacle) => return Ok(Err(obstacle)),

@@ -106,7 +106,8 @@ impl Pool {
 
 impl Worker<'_> {
     fn run(&mut self, job: &Job, profile: &Profile) -> io::Result<RunRecord> {
-        if job.is_cold {
+        // A sentinel promotes no replica for a while after its clock has been set, as earlier runs may have done.
+        if job.is_cold || job.schedule.fault() == Some(InjectedFault::Failover) {
             self.testbed = None;
         }
         self.recover(profile)?;

@@ -7,6 +7,7 @@ use super::pace::Pace;
 use super::session::{MINUTE, Session};
 use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
 use crate::fault::InjectedFault;
+use crate::plan::SLACK;
 use crate::record::{Happening, RunEvent};
 use crate::schedule::{Schedule, Serial};
 use crate::testbed::{Gate, PreparedData, Subject, Testbed};
@@ -30,8 +31,8 @@ const IDLE_WATCH: Span = Span::from_secs(300);
 const STAGGER: Span = Span::from_secs(1);
 /// The delay of one statement. A sweep that comes every minute or two falls into it.
 const DELAY: Span = Span::from_secs(125);
-/// The time that covers a few messages between a copy and its servers.
-const SLACK: Span = Span::from_millis(5);
+/// The longest time that a copy is taken to need from its start to its first job.
+const LONGEST_START: Span = Span::from_secs(3);
 
 /// A run without a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,6 +126,7 @@ impl Driver<'_> {
         let fault = match trial.fault {
             WorkerFault::Deployment { .. } => InjectedFault::Terminate,
             WorkerFault::Kill => InjectedFault::Kill,
+            WorkerFault::Cut => InjectedFault::Cut,
             WorkerFault::Pause(_) => InjectedFault::Pause(Span::ZERO),
             WorkerFault::Delay => InjectedFault::SlowWork(Span::ZERO),
         };
@@ -150,6 +152,7 @@ impl Driver<'_> {
                 resume(session, job, copy)?;
             }
             WorkerFault::Deployment { grace } => end_within(session, copy, grace)?,
+            WorkerFault::Cut => session.testbed.resume(copy)?,
             WorkerFault::Kill => {}
         }
         let end = session.now() + HORIZON;
@@ -254,6 +257,10 @@ fn pause(session: &mut Session, job: &Job, end: PauseEnd) -> io::Result<()> {
     };
     match end {
         PauseEnd::After(length) => session.watch_to_the_end(length, |_| false).map(drop),
+        PauseEnd::Brief => {
+            let longest = job.begin().since(Instant::START).min(LONGEST_START) + STAGGER;
+            session.watch(longest, &mut takes_over).and_then(|_| session.wait(SLACK))
+        }
         _ if !session.watch_to_the_end(HORIZON, &mut takes_over)? => Ok(()),
         PauseEnd::TakenOver => session.wait(SLACK),
         PauseEnd::Finished if has_begun || session.watch(HOUR, is_job)? => {

@@ -6,10 +6,12 @@ use super::session;
 use super::ticks::Ticks;
 use super::trial::{WorkerFault, WorkerRun};
 use crate::history::noise::Noise;
-use crate::history::outcome::LINES;
-use crate::history::roles::Roles;
+use crate::history::outcome::{LINES, changed_item};
+use crate::history::roles::{Hints, Roles};
 use crate::record::{Condition, RunEvent};
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::facts::Role;
+use fencepost_wire::shape;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A copy that does nothing for this long sleeps or computes.
@@ -60,7 +62,7 @@ pub struct Takeover<'a> {
 impl Job {
     /// Learns from the run with one copy of each program and from the run with all copies. The job is empty if no
     /// work was seen.
-    pub fn learn(mut alone: WorkerRun, together: &WorkerRun) -> Job {
+    pub fn learn(mut alone: WorkerRun, together: &WorkerRun, hints: &Hints) -> Job {
         let restart = alone.fault.take().unwrap_or(alone.record.events.len());
         let fresh = alone.record.events.split_off(restart);
         let all = &alone.record.events;
@@ -84,6 +86,17 @@ impl Job {
             works_under_a_lock: [late, &fresh].iter().any(|it| ownership::works_under_a_lock(&alone, it)),
             ..Job::default()
         };
+        job.roles = Roles::learn([].into_iter(), hints);
+        for (name, role) in
+            hints.roles.iter().flat_map(|(name, role)| [(name.clone(), role), (shape(name), role)])
+        {
+            if *role != Role::Data {
+                job.kinds.remove(&name);
+                job.data.remove(&name);
+            } else if alone.record.changes.iter().any(|change| changed_item(change).name == name) {
+                job.data.insert(name);
+            }
+        }
         // With `--effect`, the user has said which work matters.
         if job.is_empty() || recurring.contains(LINES) {
             job.learn_ticks(&alone, together, recurring);

@@ -8,6 +8,7 @@ use crate::history::History;
 use crate::history::outcome::{difference, differing};
 use crate::record::{Happening, RunEvent, RunRecord};
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::facts::Difference;
 use std::collections::BTreeMap;
 
 /// Copies that repeat this many ticks of each other both lead.
@@ -22,10 +23,10 @@ pub enum Damage {
     /// This effect of the run without faults is missing.
     Lost(Effect),
     NoLeader,
-    /// The user's data are wrong, as the sentence says. `surplus` is the index of a write too many; `None` if a
+    /// The user's data are wrong. `surplus` is the index of a write too many; `None` if a
     /// write is missing.
     Data {
-        sentence: String,
+        difference: Difference,
         surplus: Option<usize>,
     },
     /// The client with the event of this index failed, although its job was done.
@@ -158,7 +159,7 @@ fn wrong_data(job: &Job, run: &WorkerRun) -> Option<Damage> {
             return None;
         }
         let surplus = own.last().map(|effect| effect.index).filter(|_| own.len() >= usual.len());
-        Some(Damage::Data { sentence: difference(item, &found, &expected, 1).sentence(), surplus })
+        Some(Damage::Data { difference: difference(item, &found, &expected, 1), surplus })
     })
 }
 

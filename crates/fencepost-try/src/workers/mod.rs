@@ -3,7 +3,7 @@
 //! Their outcome is what the job does: calls, rows and printed lines. Each run injects one fault into the job, and
 //! then lets the other copies take over in their own time. So no rule knows a framework, and no lease is guessed.
 
-pub(crate) mod cause;
+mod cause;
 mod drive;
 mod events;
 mod job;
@@ -13,11 +13,11 @@ mod obstacle;
 mod ownership;
 mod pace;
 mod plan;
-mod report;
 pub mod results;
-pub mod search;
+pub mod saved;
+pub(crate) mod search;
 mod session;
 mod story;
+mod summary;
 mod ticks;
 mod trial;
-mod wording;

@@ -3,13 +3,14 @@
 use super::drive::Driver;
 use super::events::mark;
 use super::job::Job;
-use super::wording::{long_time, quote};
+use super::story::quote;
 use crate::record::Happening;
 use crate::search::learn::{Fallback, Unjudgeable};
 use crate::words::copy_name;
 use fencepost_model::Instant;
 use fencepost_report::program::words::list;
 use fencepost_report::program::words::some_of;
+use fencepost_report::program::words::{long_time, shorten};
 use std::collections::BTreeSet;
 
 /// The most printed lines that a hint quotes.
@@ -75,8 +76,10 @@ fn hint(job: &Job, has_before: bool) -> String {
     // The lines of a scheduler are also those of an idle copy, and come last.
     let lines =
         if own.is_empty() { idle } else { own }.into_iter().rev().filter(|it| shapes.insert(mark(it)));
-    let mut quoted: Vec<String> =
-        lines.take(MAX_QUOTED).map(|it| format!("\"{}\"", quote(it, 50).replace('`', "'"))).collect();
+    let mut quoted: Vec<String> = lines
+        .take(MAX_QUOTED)
+        .map(|it| format!("\"{}\"", shorten(&quote(it), 50).replace('`', "'")))
+        .collect();
     quoted.reverse();
     let such_as = if quoted.is_empty() { String::new() } else { format!(" (it prints {})", list(quoted)) };
     let add = if has_before { "" } else { "add a job with `--before COMMAND`, or " };

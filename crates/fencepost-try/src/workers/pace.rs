@@ -1,7 +1,7 @@
 //! Chooses the leaps with which a run skips idle time.
 
 use fencepost_model::Span;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The lengths of leaps in seconds. Each ends at a multiple of its length, where schedules tend to fire.
 const LEAPS: [u64; 18] = [1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1800, 3600, 7200, 10_800];
@@ -15,7 +15,7 @@ const THOROUGH: u64 = 200;
 const THOROUGH_LATER: u64 = 32;
 const THOROUGH_FOR: Span = Span::from_secs(2 * 3600);
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Pace {
     /// For the time after the job, in which nothing should happen any more.
     Hasty,

@@ -9,7 +9,7 @@ use super::job::{Job, SLEEP};
 use super::judge::Verdict;
 use super::trial::{PauseEnd, Spot, Trial, WorkerFault, WorkerRun};
 use crate::fault::InjectedFault;
-use crate::record::{Answer, Condition, Happening, RunEvent, Step};
+use crate::record::{Answer, Condition, Happening, KeyUse, RunEvent, Step};
 use crate::schedule::{Moment, Place};
 use crate::search::patterns as plan;
 use fencepost_machine::host::ProgramExit;
@@ -38,6 +38,8 @@ pub struct Lengths {
     pub grace: Option<Span>,
     /// A length of pause that has to be tried; `None` if there is none.
     pub floor: Option<Span>,
+    /// The lease that the user has named; a pause just beyond it is tried too.
+    pub lease: Option<Span>,
 }
 
 #[derive(Default)]
@@ -45,20 +47,24 @@ struct Spots {
     pauses: Vec<Spot>,
     kills: Vec<Spot>,
     deployments: Vec<Spot>,
+    cuts: Vec<Spot>,
 }
 
 /// All runs that are known in advance, in the order of the bad luck that they need.
 pub fn trials(job: &Job, lengths: Lengths) -> Vec<Trial> {
-    let Spots { pauses, mut kills, mut deployments } = spots(job);
-    kills.extend(late_expiries(job));
+    let Spots { pauses, mut kills, mut deployments, cuts } = spots(job);
+    kills.extend(late_expiries(job).into_iter().chain(idle_changes(job)));
     deployments.extend(idle_copies(job).map(|copy| Spot::Time { copy, at: IDLE_DEPLOYMENT }));
     // In a backlog, the work of the others on other jobs may look like a takeover.
     let has_backlog = !job.is_periodic() && job.effects(&job.source.record.events).len() > job.kinds.len();
-    let ends = [lengths.floor, has_backlog.then_some(super::drive::HORIZON)].into_iter().flatten();
+    let lease = lengths.lease.map(|lease| lease + Span::from_secs(1));
+    let ends = [lengths.floor, lease, has_backlog.then_some(super::drive::HORIZON)].into_iter().flatten();
     let ends = [PauseEnd::Finished].into_iter().chain(ends.map(PauseEnd::After));
     let faults = [
+        (WorkerFault::ORDER, &pauses),
         (WorkerFault::Deployment { grace: lengths.grace.unwrap_or(GRACE) }, &deployments),
         (WorkerFault::Kill, &kills),
+        (WorkerFault::Cut, &cuts),
     ];
     let faults = faults.into_iter().chain(ends.map(|end| (WorkerFault::Pause(end), &pauses)));
     let mut names = BTreeSet::new();
@@ -91,6 +97,26 @@ fn late_expiries(job: &Job) -> Vec<Spot> {
                 }
                 _ => {}
             }
+        }
+    }
+    spots.into_values().map(Spot::Statement).collect()
+}
+
+/// The spots within the job at which a copy has made a lasting change that it also makes when it has no work, as when
+/// it takes a lock for a sweep.
+fn idle_changes(job: &Job) -> Vec<Spot> {
+    let (record, mut spots) = (&job.source.record, BTreeMap::new());
+    for event in
+        record.events.iter().filter(|it| (job.begin()..=job.end()).contains(&it.at) && job.is_idle(it))
+    {
+        let copy = record.attempts[event.attempt].copy;
+        let Some(step) = event.step().filter(|_| !job.clients.contains(&copy)) else { continue };
+        let lasts =
+            |key: &KeyUse| key.is_written && key.after.as_ref().is_some_and(|it| it.expires.is_none());
+        if step.keys.iter().any(|key| key.before.is_none() && lasts(key))
+            || step.keys.is_empty() && ends(step)
+        {
+            spots.entry(&step.statement.name).or_insert_with(|| plan::place(copy, step, Moment::After));
         }
     }
     spots.into_values().map(Spot::Statement).collect()
@@ -166,6 +192,7 @@ pub fn named(job: &Job, planned: &[Trial], name: &str) -> Option<Trial> {
     let candidates = trials.iter().flat_map(|trial| {
         let others = match (trial.fault, length) {
             (WorkerFault::Deployment { .. }, Some(grace)) => WorkerFault::Deployment { grace },
+            (WorkerFault::ORDER, _) => WorkerFault::ORDER,
             (WorkerFault::Pause(_), _) if name.ends_with(":delay") => WorkerFault::Delay,
             (WorkerFault::Pause(_), length) => {
                 WorkerFault::Pause(length.map_or(PauseEnd::TakenOver, PauseEnd::After))
@@ -243,6 +270,7 @@ impl Spots {
             if !previous.and_then(RunEvent::step).is_some_and(is_open) || !is_open(step) {
                 self.pauses.push(place(step, Moment::Before));
             }
+            self.cuts.extend((!is_open(step) && !job.is_effect(event)).then(|| place(step, Moment::After)));
             if is_open(step) {
                 let commit = later.clone().find(|it| it.connection == step.connection && ends(it));
                 commit.into_iter().for_each(|commit| self.add_all(place(&commit, Moment::Before)));

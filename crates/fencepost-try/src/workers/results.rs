@@ -1,15 +1,19 @@
 //! Collects the judged runs, and chooses the one that shows each result best.
 
-use super::cause::{self, WorkerCause};
+use super::cause;
 use super::job::Job;
 use super::judge::{Verdict, judge};
 use super::pace::Pace;
 use super::trial::{PauseEnd, Trial, WorkerFault, WorkerRun};
 use crate::footprint::Touched;
-use crate::names::Note;
+use crate::history::History;
+use crate::history::noise::Noise;
+use crate::history::roles::Hints;
 use crate::record::RunEvent;
 use crate::result::Policy;
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::causes::{Cause, Note};
+use fencepost_report::program::facts::Doubt;
 use fencepost_wire::shape;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -28,7 +32,10 @@ pub struct WorkerResults {
     pub done: usize,
     /// The number of runs that did not get to their spot.
     pub(super) missed: usize,
-    pub(super) unclear: BTreeSet<String>,
+    pub(super) doubts: BTreeSet<Doubt>,
+    /// The runs without faults from which the job was learned.
+    pub(super) surveys: Vec<WorkerRun>,
+    pub(super) hints: Hints,
     pub(super) touched: Touched,
     pub(super) is_replay: bool,
     pub(super) has_stores: bool,
@@ -41,7 +48,7 @@ pub struct WorkerResults {
 pub(super) struct Judged {
     pub run: WorkerRun,
     pub verdict: Verdict,
-    pub cause: Option<WorkerCause>,
+    pub cause: Option<Cause>,
     /// Whether the pause was also tried with its end at the takeover.
     is_shortest: bool,
     /// Whether a repeat has failed, so that this run has to do.
@@ -62,11 +69,24 @@ pub(super) enum Topic {
 }
 
 impl WorkerResults {
+    /// Learns the job from the run with all copies, the run with one of each, and perhaps a later repeat of that.
+    pub(super) fn learn(surveys: Vec<WorkerRun>, hints: Hints) -> WorkerResults {
+        let mut job = Job::learn(surveys[1].clone(), &surveys[0], &hints);
+        if let Some(later) = surveys.get(2) {
+            let repeats = [&job.source, later].map(|run| History::of(&run.record, &job.roles));
+            job.noise = Noise::learn(&[repeats.into()], 1, &[], &job.roles);
+        }
+        let doubts = job.source.record.troubles.iter().cloned().map(Doubt::Trouble).collect();
+        let mut results = WorkerResults { job: Arc::new(job), doubts, hints, ..WorkerResults::default() };
+        results.add(surveys[0].clone());
+        WorkerResults { surveys, ..results }
+    }
+
     pub(super) fn add(&mut self, run: WorkerRun) -> &Judged {
         self.touched.merge(&run.record.touched);
-        self.unclear.extend(run.record.troubles.iter().cloned());
+        self.doubts.extend(run.record.troubles.iter().cloned().map(Doubt::Trouble));
         let verdict = judge(&self.job, &run);
-        let cause = WorkerCause::of(&self.job, &run, &verdict);
+        let cause = cause::of(&self.job, &run, &verdict);
         self.runs.push(Judged { run, verdict, cause, is_shortest: false, is_last_word: false });
         &self.runs[self.runs.len() - 1]
     }
@@ -95,7 +115,7 @@ impl WorkerResults {
         let judged = &self.runs[index];
         let (Some(trial), Some(harmful)) = (&judged.run.trial, judged.pause()) else { return Vec::new() };
         let is_probe = matches!(trial.fault, WorkerFault::Pause(PauseEnd::After(_)));
-        if !matches!(judged.cause, Some(WorkerCause::LeaseRanOut | WorkerCause::JobLost))
+        if !matches!(judged.cause, Some(Cause::LeaseRanOut | Cause::JobLost))
             || harmful < SHORT_PAUSE
             || trial.fault == WorkerFault::Delay
             || !is_probe && judged.repeat().is_some()
@@ -145,7 +165,7 @@ impl WorkerResults {
     /// Whether leaps may have hidden the second run of a job that was not done.
     pub(super) fn may_come_back(&self, judged: &Judged) -> bool {
         let is_unlucky = self.is_slow_queue && judged.verdict.is_still_queued;
-        judged.cause == Some(WorkerCause::JobLost) && (is_unlucky || self.is_rescued_in_pause(judged))
+        judged.cause == Some(Cause::JobLost) && (is_unlucky || self.is_rescued_in_pause(judged))
     }
 
     /// Whether the job is still stored after this kill, and another copy has run it during a later pause. The rescue may
@@ -164,12 +184,13 @@ impl WorkerResults {
     pub(super) fn topics(&self, judged: &Judged) -> Vec<Topic> {
         let Judged { run, verdict, cause, .. } = judged;
         let is_pause = matches!(run.fault(), Some(WorkerFault::Pause(_)));
+        let is_order = run.fault() == Some(WorkerFault::ORDER);
         let is_taken_in_pause =
             judged.time_to(verdict.takeover).is_some_and(|time| Some(time) <= judged.pause());
         [
             cause
                 .filter(|_| !self.may_come_back(judged))
-                .map(|cause| Topic::Damage(cause.finding_name(run, verdict))),
+                .map(|cause| Topic::Damage(cause::finding_name(cause, run, verdict))),
             verdict
                 .removed_lock
                 .as_ref()
@@ -177,7 +198,7 @@ impl WorkerResults {
             (verdict.gap.is_some() && run.fault.is_some() && !is_pause && cause.is_none())
                 .then(|| Topic::Note(format!("{}:{}", Note::SkippedTick.word(), cause::after(run)))),
             judged.is_recovery().then_some(Topic::Recovery),
-            (is_pause && is_taken_in_pause && verdict.has_claim && !self.job.is_periodic())
+            (is_pause && !is_order && is_taken_in_pause && verdict.has_claim && !self.job.is_periodic())
                 .then_some(Topic::Takeover),
             self.doubt(judged),
         ]
@@ -189,7 +210,9 @@ impl WorkerResults {
     /// The topic of a run in which nobody took over, if leaps may have hidden that and the verdict depends on it.
     fn doubt(&self, judged: &Judged) -> Option<Topic> {
         let Judged { run, verdict, .. } = judged;
-        let is_open = verdict.has_claim && verdict.takeover.is_none() && !self.job.is_periodic();
+        let is_brief =
+            matches!(run.fault(), Some(WorkerFault::ORDER | WorkerFault::Cut)) && judged.cause.is_none();
+        let is_open = verdict.has_claim && verdict.takeover.is_none() && !self.job.is_periodic() && !is_brief;
         if !is_open || self.is_surely_broken() {
             return None;
         }
@@ -200,9 +223,8 @@ impl WorkerResults {
             return needs_takeover.then_some(Topic::Doubt(index));
         }
         // If the queue keeps the job after a later kill, it may hand it out during this pause. One repeat shows that.
-        let keeps_job = |it: &Judged| {
-            it.is_recovery() || it.cause == Some(WorkerCause::JobLost) && it.verdict.is_still_queued
-        };
+        let keeps_job =
+            |it: &Judged| it.is_recovery() || it.cause == Some(Cause::JobLost) && it.verdict.is_still_queued;
         let is_kept = self.runs.iter().any(|it| keeps_job(it) && it.run.struck_at() >= run.struck_at());
         (is_kept && run.fault() == Some(WorkerFault::Pause(PauseEnd::Finished))).then_some(Topic::Doubt(0))
     }
@@ -259,7 +281,7 @@ impl Judged {
 
     /// The thorough run that makes this one exact; `None` if none is needed, and `Some(None)` without a fault.
     pub fn repeat(&self) -> Option<Option<Trial>> {
-        let is_long = matches!(self.run.fault(), Some(WorkerFault::Pause(end)) if end != PauseEnd::TakenOver)
+        let is_long = matches!(self.run.fault(), Some(WorkerFault::Pause(end)) if !matches!(end, PauseEnd::TakenOver | PauseEnd::Brief))
             && self.time_to(self.verdict.takeover).is_some_and(|takeover| Some(takeover) < self.pause());
         match &self.run.trial {
             _ if self.is_last_word => None,

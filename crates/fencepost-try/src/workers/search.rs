@@ -1,103 +1,78 @@
 //! Tries each fault with quick leaps, and then repeats the runs behind each result with time running normally.
 
 use super::drive::{Driver, Survey};
-use super::job::Job;
 use super::obstacle;
 use super::pace::Pace;
-use super::plan;
-pub use super::plan::Lengths;
+use super::plan::{self, Lengths};
 use super::results::WorkerResults;
 use super::trial::{Trial, WorkerRun};
 use crate::fault::FaultType;
-use crate::history::History;
-use crate::history::noise::Noise;
 use crate::parallel::in_parallel;
-use crate::result::Policy;
-use crate::search::SearchHooks;
 use crate::search::learn::Unjudgeable;
-use crate::testbed::{Subject, Testbed};
-use fencepost_machine::in_virtual_time;
+use crate::search::{OutcomeSearch, SearchHooks};
+use crate::testbed::PreparedData;
 use fencepost_model::StopFlag;
+use fencepost_report::program::facts::Doubt;
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 
-/// A search for the faults that make a job run twice or never.
-#[derive(Debug)]
-pub struct WorkerSearch {
-    pub subject: Arc<Subject>,
-    pub policy: Policy,
-    pub kinds: Vec<FaultType>,
-    pub lengths: Lengths,
-    /// The number of runs at the same time.
-    pub jobs: usize,
-    /// The name of the only run to do; `None` for all of them.
-    pub replay: Option<String>,
-}
-
 struct Search<'a, 'b> {
-    options: &'a WorkerSearch,
+    options: &'a OutcomeSearch,
+    lengths: Lengths,
     driver: Driver<'a>,
-    hooks: &'a mut SearchHooks<'b, WorkerResults>,
+    hooks: &'a mut SearchHooks<'b>,
     results: WorkerResults,
 }
 
-impl WorkerSearch {
-    /// Searches until everything is tried, the time is over, or the user stops it. The inner error says why nothing
-    /// can be judged; it is `None` if the program is no worker.
-    pub fn run(
-        &self,
-        hooks: &mut SearchHooks<'_, WorkerResults>,
-    ) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
-        self.subject.with_retries(|| self.run_once(hooks))
+/// Searches for the faults that make a job run twice or never. The inner error says why nothing can be judged; it is
+/// `None` if the program is no worker.
+pub(crate) fn search(
+    options: &OutcomeSearch,
+    prepared: &PreparedData,
+    hooks: &mut SearchHooks<'_>,
+) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
+    let (driver, mut surveys) = (Driver { subject: &options.subject, prepared }, Vec::new());
+    let kinds = [Survey::Together(Pace::Quick), Survey::Alone];
+    in_parallel(&kinds, options.jobs, &StopFlag::new(), |it| driver.survey(*it), &mut |run| {
+        surveys.push(run)
+    })?;
+    if surveys.len() < kinds.len() {
+        return Err(io::ErrorKind::Interrupted.into());
     }
-
-    fn run_once(
-        &self,
-        hooks: &mut SearchHooks<'_, WorkerResults>,
-    ) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {
-        let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
-        let driver = Driver { subject: &self.subject, prepared: &prepared };
-        let (mut surveys, stop) = (Vec::new(), StopFlag::new());
-        let kinds = [Survey::Together(Pace::Quick), Survey::Alone];
-        in_parallel(&kinds, self.jobs, &stop, |it| driver.survey(*it), &mut |run| surveys.push(run))?;
-        let [together, alone]: [WorkerRun; 2] = surveys.try_into().map_err(|_| io::ErrorKind::Interrupted)?;
-        let mut job = Job::learn(alone, &together);
-        if !job.is_periodic() && !job.data.is_empty() {
-            let repeats = [job.source.record.clone(), driver.survey(Survey::Later)?.record];
-            job.noise = Noise::learn(
-                &[repeats.iter().map(|it| History::of(it, &job.roles)).collect()],
-                1,
-                &[],
-                &job.roles,
-            );
-        }
-        if let Err(obstacle) = obstacle::check(&job, &driver) {
-            return Ok(Err(obstacle));
-        }
-        let mut results =
-            WorkerResults { job: Arc::new(job), policy: self.policy.clone(), ..WorkerResults::default() };
-        results.has_stores = !self.subject.setup.stores.is_empty();
-        results.touched.merge(&prepared.touched);
-        results.unclear.extend(results.job.source.record.troubles.iter().cloned());
-        results.add(together);
-        let mut search = Search { options: self, driver, hooks, results };
-        match search.run() {
-            Err(error) if error.kind() != io::ErrorKind::Interrupted => Err(error),
-            _ => Ok(Ok(search.results)),
-        }
+    let mut results = WorkerResults::learn(surveys, options.hints.clone());
+    if !results.job.is_periodic() && !results.job.data.is_empty() {
+        results.surveys.push(driver.survey(Survey::Later)?);
+        results = WorkerResults::learn(results.surveys, results.hints);
+    }
+    if let Err(obstacle) = obstacle::check(&results.job, &driver) {
+        return Ok(Err(obstacle));
+    }
+    (results.policy, results.has_stores) = (options.policy.clone(), !options.subject.setup.stores.is_empty());
+    results.touched.merge(&prepared.touched);
+    let lengths = Lengths { grace: options.grace, floor: options.policy.floor, lease: options.hints.lease };
+    let mut search = Search { options, lengths, driver, hooks, results };
+    match search.run() {
+        Err(error) if error.kind() != io::ErrorKind::Interrupted => Err(error),
+        _ => Ok(Ok(search.results)),
     }
 }
 
 impl Search<'_, '_> {
     fn run(&mut self) -> io::Result<()> {
-        let mut trials = plan::trials(&self.results.job, self.options.lengths);
+        let mut trials = plan::trials(&self.results.job, self.lengths);
         if let Some(name) = &self.options.replay {
             return self.replay(name, trials);
         }
+        // A pause shows all that an order at its place would.
+        let kinds = &self.options.kinds;
         trials.retain(|it| {
-            self.options.kinds.contains(&it.fault.kind()) && (self.hooks.is_own)(&it.to_string())
+            it.fault.kind().map_or(!kinds.contains(&FaultType::Pause), |kind| kinds.contains(&kind))
         });
+        if !kinds.is_empty() && trials.iter().all(|it| it.fault.kind().is_none()) {
+            self.results.doubts.insert(Doubt::NoFault);
+        }
+        trials.retain(|it| (self.hooks.is_own)(&it.to_string()));
         self.results.planned = trials.len();
         (self.hooks.on_progress)(&self.results);
         self.confirm()?;
@@ -108,7 +83,7 @@ impl Search<'_, '_> {
         }
         // One deployment shows whether the others would be more than kills.
         let has_kills = self.options.kinds.contains(&FaultType::Kill);
-        let is_deployment = |trial: &mut Trial| has_kills && trial.fault.kind() == FaultType::Terminate;
+        let is_deployment = |trial: &mut Trial| has_kills && trial.fault.kind() == Some(FaultType::Terminate);
         let mut deployments: Vec<Trial> = trials.extract_if(.., is_deployment).collect();
         trials.splice(..0, deployments.drain(..deployments.len().min(1)));
         let mut trials = self.try_quickly(&trials)?;
@@ -125,12 +100,13 @@ impl Search<'_, '_> {
 
     /// Does these runs with quick leaps, and returns those that they suggest.
     fn try_quickly(&mut self, trials: &[Trial]) -> io::Result<Vec<Trial>> {
+        let lengths = self.lengths;
         let (job, options, mut follow_ups) = (Arc::clone(&self.results.job), self.options, Vec::new());
         let runs: Vec<_> = trials.iter().map(|trial| (Some(trial.clone()), Pace::Quick)).collect();
         self.try_all(&runs, &mut |results, _, run| {
             let Some(judged) = run.map(|run| results.add(run)) else { return };
-            let mut more = plan::follow_ups(&job, options.lengths, &judged.run, &judged.verdict);
-            more.retain(|trial| options.kinds.contains(&trial.fault.kind()));
+            let mut more = plan::follow_ups(&job, lengths, &judged.run, &judged.verdict);
+            more.retain(|trial| trial.fault.kind().is_some_and(|kind| options.kinds.contains(&kind)));
             results.planned += more.len();
             follow_ups.extend(more);
         })?;
@@ -169,14 +145,14 @@ impl Search<'_, '_> {
             usize,
             io::Result<WorkerRun>,
         )| {
-            let run = run.map_err(|error| results.unclear.insert(format!("a run broke down: {error}"))).ok();
+            let run = run.map_err(|error| results.doubts.insert(Doubt::BrokeDown(error.to_string()))).ok();
             let trial = runs[position].0.as_ref();
             let is_missed = run.as_ref().is_some_and(|run| trial.is_some() && run.fault.is_none());
             // After a deployment, either copy may be the one that gets to the spot.
             results.missed += usize::from(is_missed && trial.is_some_and(|it| it.redeployed.is_none()));
             results.done += 1;
             take(results, position, run.filter(|_| !is_missed));
-            on_progress(results);
+            on_progress(&*results);
         })?;
         if stop.is_raised() { Err(io::ErrorKind::Interrupted.into()) } else { Ok(()) }
     }

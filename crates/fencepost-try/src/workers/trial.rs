@@ -6,10 +6,10 @@ use crate::record::{RunEvent, RunRecord};
 use crate::schedule::Place;
 use fencepost_model::{Instant, Span};
 use fencepost_wire::Statement;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::fmt;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Trial {
     pub spot: Spot,
     pub fault: WorkerFault,
@@ -18,7 +18,7 @@ pub struct Trial {
 }
 
 /// The point of a run at which the fault strikes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Spot {
     Statement(Place),
     /// A time at which the copy sleeps: just after a printed line, or just before a timer wakes it.
@@ -28,7 +28,7 @@ pub enum Spot {
     },
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WorkerFault {
     /// SIGTERM, SIGKILL if the copy outlives its grace period, and a new copy.
     Deployment {
@@ -39,18 +39,22 @@ pub enum WorkerFault {
     Pause(PauseEnd),
     /// One statement is late, while the copy's timers and its other connections go on.
     Delay,
+    /// The connection breaks before the reply to a statement of the queue.
+    Cut,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PauseEnd {
     /// The pause ends as soon as another copy has taken over.
     TakenOver,
     /// The pause ends when another copy has finished the job.
     Finished,
     After(Span),
+    /// The same as `TakenOver`, but no later than another copy needs to start. That is only an order.
+    Brief,
 }
 
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct WorkerRun {
     /// `None` for a run without a fault.
     pub trial: Option<Trial>,
@@ -82,11 +86,16 @@ impl Spot {
 }
 
 impl WorkerFault {
-    pub const fn kind(self) -> FaultType {
+    pub const ORDER: WorkerFault = WorkerFault::Pause(PauseEnd::Brief);
+
+    /// The value of `--faults` that selects this fault; `None` for an order.
+    pub const fn kind(self) -> Option<FaultType> {
         match self {
-            WorkerFault::Deployment { .. } => FaultType::Terminate,
-            WorkerFault::Kill => FaultType::Kill,
-            WorkerFault::Pause(_) | WorkerFault::Delay => FaultType::Pause,
+            WorkerFault::ORDER => None,
+            WorkerFault::Deployment { .. } => Some(FaultType::Terminate),
+            WorkerFault::Kill => Some(FaultType::Kill),
+            WorkerFault::Cut => Some(FaultType::Cut),
+            WorkerFault::Pause(_) | WorkerFault::Delay => Some(FaultType::Pause),
         }
     }
 
@@ -94,6 +103,8 @@ impl WorkerFault {
         match self {
             WorkerFault::Deployment { .. } => "deployment",
             WorkerFault::Kill => "kill",
+            WorkerFault::Cut => "cut",
+            WorkerFault::ORDER => "order",
             WorkerFault::Pause(_) => "pause",
             WorkerFault::Delay => "delay",
         }
@@ -150,7 +161,7 @@ impl fmt::Display for Trial {
                 write!(f, ":{}ms", length.as_millis())
             }
             WorkerFault::Pause(PauseEnd::TakenOver) => f.write_str(":taken-over"),
-            WorkerFault::Pause(PauseEnd::Finished) | WorkerFault::Kill | WorkerFault::Delay => Ok(()),
+            _ => Ok(()),
         }
     }
 }

@@ -3,12 +3,18 @@
 use super::page::{Category, Page};
 use super::terms;
 use crate::command::try_program::Options;
-use fencepost_try::names::{Note, causes, worker_causes};
+use fencepost_report::program::causes::{Cause, Note};
+use fencepost_report::program::facts::{Situation, Store};
 
 /// Returns the pages for the terms, findings and faults.
 pub(super) fn pages() -> Vec<Page> {
     let written = |category| terms::of(category).map(move |term| Page::new(term.name, category, &term.text));
-    let cause = |category, [name, why, cure]: [String; 3]| {
+    let usual = Situation { store: Store::Postgres, has_stale_read: true, ..Situation::default() };
+    let causes = Cause::ALL.iter().map(|(cause, name, why)| (*name, *why, cause.cure(&usual)));
+    let of_workers = Cause::ALL
+        .iter()
+        .filter_map(|(cause, name, _)| cause.in_workers().map(|[why, cure]| (*name, why, cure.to_owned())));
+    let cause = |category, (name, why, cure): (&str, &str, String)| {
         let accept = format!("accept = [\"{name}\"], in the try file");
         Page::new(name, category, why).row("cure", cure).row("to accept", accept)
     };
@@ -17,8 +23,8 @@ pub(super) fn pages() -> Vec<Page> {
             .row("to forbid", format!("forbid = [\"{name}\"], in the try file"))
     };
     written(Category::TryTerm)
-        .chain(causes().map(|texts| cause(Category::Cause, texts)))
-        .chain(worker_causes().map(|texts| cause(Category::WorkerCause, texts)))
+        .chain(causes.filter(|(.., cure)| !cure.is_empty()).map(|texts| cause(Category::Cause, texts)))
+        .chain(of_workers.map(|texts| cause(Category::WorkerCause, texts)))
         .chain(Note::ALL.iter().map(note))
         .chain(written(Category::TryFault))
         .collect()

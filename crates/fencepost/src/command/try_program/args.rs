@@ -54,7 +54,7 @@ pub(crate) struct TryArgs {
     /// Also write the report as JUnit
     #[arg(long, value_name = "FILE", help_heading = OUTPUT)]
     pub junit: Option<PathBuf>,
-    /// Also write the runs without overlap and the run of each finding, as JSON
+    /// Also write the runs without overlap and the run of each finding, as JSON. With `--verbose`, all runs
     #[arg(long, value_name = "FILE", help_heading = OUTPUT)]
     pub log: Option<PathBuf>,
     #[command(flatten, next_help_heading = LOCK_SEARCH)]

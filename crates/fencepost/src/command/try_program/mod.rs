@@ -14,7 +14,6 @@ mod request;
 mod secrets;
 mod servers;
 mod test_setup;
-mod workers;
 
 pub(crate) use args::TryArgs;
 pub(super) use options::Options;
@@ -23,7 +22,6 @@ pub(super) use test_setup::TestSetup;
 use super::new::TestFile;
 use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save_and_say};
-use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use args::TryFormat;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
@@ -108,19 +106,12 @@ fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit,
         return TryCommand::run(catalogue, test, stop)?
             .map_err(|(message, help)| Refused::Bad { message, help });
     }
-    let watch = Stopwatch::start();
     let mut obstacle = match outcome::search(catalogue, test, stop)? {
         Ok(exit) => return Ok(exit),
         Err(obstacle) => obstacle,
     };
-    if obstacle.fallback == Some(Fallback::Workers) {
-        match workers::search(test, stop, &watch)? {
-            Ok(exit) => return Ok(exit),
-            Err(reason) => obstacle = reason.unwrap_or(obstacle),
-        }
-        if !args.options.lock.is_empty() {
-            obstacle.fallback = Some(Fallback::LockSearch);
-        }
+    if obstacle.fallback != Some(Fallback::OneCopy) && !args.options.lock.is_empty() {
+        obstacle.fallback = Some(Fallback::LockSearch);
     }
     if obstacle.fallback == Some(Fallback::OneCopy)
         && let Some(alone) = test.with_one_copy()

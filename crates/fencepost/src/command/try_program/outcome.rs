@@ -15,10 +15,9 @@ use fencepost_report::program::facts::{Role, Setting};
 use fencepost_report::program::{self as report, TryFinding, TryReport};
 use fencepost_try::fault::FaultType;
 use fencepost_try::history::roles::Hints;
-use fencepost_try::result::{Findings, Policy};
-use fencepost_try::saved::SavedRuns;
+use fencepost_try::result::Policy;
 use fencepost_try::search::learn::Unjudgeable;
-use fencepost_try::search::{OutcomeSearch, SearchHooks};
+use fencepost_try::search::{OutcomeSearch, Results, SearchHooks};
 use fencepost_try::testbed::{Certificates, Subject, Work};
 use fencepost_try::words::{shorten, time};
 use std::collections::BTreeMap;
@@ -92,24 +91,18 @@ pub(super) fn search(
         Ok(Err(obstacle)) => return Ok(Err(obstacle)),
         Err(error) => return Err(test.explain_io_error(&error)),
     };
-    let mut program = findings.summary().report(&printer.setting);
-    if let Some((safe, harmful)) = findings.margin().filter(|_| program.tolerance.is_some()) {
+    let summary = findings.summary();
+    let mut program = summary.report(&printer.setting);
+    if let Some(((safe, harmful), references)) = summary.margin.zip(findings.references()) {
         let preset = test.args.options.preset.as_deref();
-        let limit = SeenLock::in_references(&findings.references)
+        let limit = SeenLock::in_references(references)
             .and_then(|it| advised::limit(catalogue, it, preset, FaultType::Pause));
         program.advised = limit.map(|limit| limit.compared(FaultType::Pause, safe, harmful));
     }
     if test.args.format != TryFormat::Json {
         if printer.shown.is_none() {
-            let first = program.findings.first().filter(|found| found.is_harm || findings.replayed.is_some());
-            printer.shown = first.cloned().or_else(|| {
-                let story = findings.replayed_story()?.iter().map(|line| line.step()).collect();
-                Some(TryFinding {
-                    what: "nothing went wrong in this run".to_owned(),
-                    story,
-                    ..TryFinding::default()
-                })
-            });
+            let first = program.findings.first().filter(|found| found.is_harm || summary.replayed.is_some());
+            printer.shown = first.cloned().or_else(|| summary.harmless_replay());
             printer.shown.iter().for_each(|found| test.print_finding(found));
         }
         print(&test.summary(&program, printer.shown.as_ref()));
@@ -120,7 +113,7 @@ pub(super) fn search(
         print_stderr(&format!("{} runs in {seconds:.3} s after the start\n", program.runs));
     }
     if let Some(path) = &test.args.log {
-        save_and_say("Wrote  ", path, &test.secrets.hide_in_json(&SavedRuns::of(&findings).to_json()))?;
+        save_and_say("Wrote  ", path, &test.secrets.hide_in_json(&findings.log(test.args.verbose)))?;
     }
     super::write(test, &program, stop).map(Ok)
 }
@@ -198,6 +191,7 @@ pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
         kinds: test.search.kinds.clone(),
         jobs: test.search.jobs,
         replay: args.replay.clone().or(args.no_fault.then(|| "together".to_owned())),
+        grace: options.grace,
         keeps_runs: args.log.is_some() && args.verbose,
     })
 }
@@ -239,8 +233,8 @@ fn describe_work(test: &TestSetup, work: &[Work]) -> String {
 }
 
 impl Printer<'_> {
-    fn progress(&mut self, findings: &Findings) {
-        let (elapsed, tried) = (self.watch.elapsed(), findings.tried.len());
+    fn progress(&mut self, findings: &dyn Results) {
+        let (elapsed, (tried, planned)) = (self.watch.elapsed(), findings.progress());
         let is_first = self.learned_at.is_none();
         let spent = elapsed.saturating_sub(*self.learned_at.get_or_insert(elapsed));
         self.setting.time_per_run = (spent.as_nanos() as u64).checked_div(tried as u64).map(Span);
@@ -255,6 +249,6 @@ impl Printer<'_> {
             self.shown.iter().for_each(|found| self.test.print_finding(found));
         }
         let left = self.test.budget.saturating_sub(elapsed).as_secs();
-        self.line.show(&format!("{tried} of {} runs done, {left} s left", findings.planned));
+        self.line.show(&format!("{tried} of {planned} runs done, {left} s left"));
     }
 }
