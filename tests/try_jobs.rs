@@ -173,7 +173,7 @@ fn a_test_with_its_own_threads_runs_as_one_copy() {
 #[test]
 fn noise_is_masked_and_named_but_hides_no_damage() {
     let stamp = r#"ask "SET seen $(date +%s)"; ask "SET job:$SRANDOM 1""#;
-    try_with(&job(stamp), &["--faults", "kill"]).expect(0, &["the name of job:?", "seen.value"]);
+    try_with(&job(stamp), &["--faults", "kill"]).expect(0, &["vary: the name of job:?."]);
     try_with(&job(&format!("{stamp}; {ADD}")), &["--faults", "kill"]).expect(1, &["no-lock:n"]);
 }
 

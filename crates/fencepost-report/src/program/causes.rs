@@ -97,6 +97,7 @@ fencepost_model::named! {
 
 impl Cause {
     /// The cure in the terms of the user's own stores. The first one that it names is enough.
+    #[expect(clippy::too_many_lines, reason = "it is a table")]
     pub fn cure(self, it: &Situation) -> String {
         if let Some([_, cure]) = self.in_workers().filter(|_| it.has_workers) {
             return cure.to_owned();

@@ -26,8 +26,11 @@ pub struct Part {
     /// The values of the columns that are compared with a tolerance.
     pub measures: BTreeMap<String, Vec<Measure>>,
     /// For each column that names other rows, and for each of its ids, all rows that contain the id.
-    pub links: BTreeMap<String, Vec<Vec<(Item, String, Cells)>>>,
+    pub links: BTreeMap<String, Vec<Vec<Mention>>>,
 }
+
+/// The item, the column and the row in which an id stands.
+pub type Mention = (Item, String, Cells);
 
 /// A value, and the range that its distance may have.
 #[derive(Clone, Copy, Debug, PartialEq)]

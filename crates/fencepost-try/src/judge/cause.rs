@@ -97,12 +97,13 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
     Explanation { situation: case.situation(&found), stale, ..found }
 }
 
-/// A lock on a table that is only ever taken by a statement that writes, such as the script of a migration, guards
-/// nothing but that statement.
+/// A lock on a table that is only ever taken by a message that writes, such as the script of a migration, guards
+/// nothing but that message.
 fn guarding_locks<'a>(run: &'a History<'_>) -> Vec<&'a LockEvent> {
     let only_locks = |it: &&LockEvent| {
-        it.is_grant()
-            && run.events[it.index].step().is_some_and(|step| step.statement.kind != StatementKind::Write)
+        let rest = run.steps(it.attempt).skip_while(|(index, _)| *index < it.index);
+        let mut message = rest.take_while(|(index, step)| *index == it.index || step.statement.continues);
+        it.is_grant() && message.all(|(_, step)| step.statement.kind != StatementKind::Write)
     };
     let guards: BTreeSet<&String> = run.locks.iter().filter(only_locks).map(|event| &event.lock).collect();
     run.locks.iter().filter(|event| event.is_proper() || guards.contains(&event.lock)).collect()

@@ -4,11 +4,12 @@ use super::{Likeness, Reference, Verdict};
 use crate::fault::InjectedFault;
 use crate::history::History;
 use crate::history::baseline::Baseline;
-use crate::history::conflicts::{self, Conflict};
+use crate::history::conflicts;
 use crate::history::locks::{self, LockChange};
 use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
 use crate::history::work::Progress;
+use crate::record::Step;
 use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{
     Difference, Doubt, Ending, Evidence, Item, ItemKind, MASKED, Moment, Role, Symptom, Wrong,
@@ -296,20 +297,20 @@ impl Comparison<'_> {
         let (run, strike) = (self.run, self.run.strike());
         for (index, progress) in self.progress.iter().enumerate().filter(|(_, it)| it.is_short()) {
             let (attempt, paths) = (&run.attempts[index], self.baseline.paths(run.attempts[index].copy));
-            let left_out = |path: &Vec<&crate::history::effects::Effect>| {
-                let is_left_out = |item: &&Item| !run.effects_of(index).any(|it| it.items.contains(item));
-                let rest = || path.iter().skip(progress.done()).flat_map(|it| &it.items);
-                rest().find(is_left_out).or(rest().next()).cloned()
+            let rest =
+                paths.iter().flat_map(|path| path.iter().skip(progress.done())).flat_map(|it| &it.items);
+            let is_written = |item: &Item| run.effects_of(index).any(|it| it.items.contains(item));
+            let expires = |item: &Item| self.known.iter().any(|it| part(&it.1, item).expires);
+            let Some(item) = rest.min_by_key(|item| (is_written(item), expires(item))).cloned() else {
+                continue;
             };
-            let Some(item) = paths.iter().find_map(left_out) else { continue };
             let is_refused = run.locks_of(index).any(|it| it.change == LockChange::Refused);
             if let Some(strike) = strike {
                 let is_cut_short =
                     strike.attempt == index && strike.fault.is_failure() && progress.done() > 0;
                 verdict.add(is_cut_short.then(|| Symptom::Noted(Note::LeftHalfDone, vec![item.name])));
             } else if attempt.is_success() && !is_refused {
-                let is_overtaken =
-                    conflicts::of(run).iter().any(|it: &Conflict| it.reader == index && it.is_plain);
+                let is_overtaken = conflicts::of(run).iter().any(|it| it.reader == index && it.is_plain);
                 let lost = self.with(Likeness::Whole).filter(|_| is_overtaken && progress.claims_its_work);
                 let lost = lost.map(|it| (self.wrong(it), &it.1)).min_by_key(|it| it.0.len());
                 match lost.filter(|(wrong, _)| wrong.contains(&item)) {
@@ -342,7 +343,7 @@ impl Comparison<'_> {
             return verdict.suspect(Symptom::MoreSuccesses { found, usual }, Some(name));
         }
         // A copy that finds the lock taken, or loses against another, has a reason to answer otherwise.
-        let has_lost = |(_, step): (usize, &crate::record::Step)| {
+        let has_lost = |(_, step): (usize, &Step)| {
             step.facts.iter().any(|fact| matches!(fact, Fact::Unmatched { .. } | Fact::Failed { .. }))
         };
         let has_reason = run.locks.iter().any(|it| it.change == LockChange::Refused)

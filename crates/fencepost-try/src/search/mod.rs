@@ -165,7 +165,8 @@ impl Search<'_, '_> {
         let mut faults =
             patterns::faults(&options.subject, baseline, options.hints.table_lease(), &options.kinds);
         if let Some(name) = &options.replay {
-            return self.replay(name, [orders, faults].concat(), usual);
+            let name = patterns::current_name(name, usual.iter());
+            return self.replay(&name, [orders, faults].concat(), usual);
         }
         [&mut orders, &mut faults]
             .into_iter()

@@ -6,7 +6,7 @@ use crate::history::baseline::Baseline;
 use crate::history::locks::{self, LockChange, LockKind};
 use crate::history::{History, stores};
 use crate::judge::lock::is_renewal;
-use crate::record::Step;
+use crate::record::{RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
 use crate::testbed::Subject;
 use fencepost_model::{Instant, Span};
@@ -36,6 +36,8 @@ struct Site<'a> {
     /// Whether the statement before this one was an effect or took a lock.
     follows_change: bool,
     is_last: bool,
+    /// Whether the next statement comes in the same message.
+    goes_on: bool,
     holds_lock: bool,
     /// Whether the copy holds a lock of the database on another connection, which is idle now.
     has_idle_lock: bool,
@@ -102,11 +104,13 @@ fn sites<'a>(subject: &Subject, baseline: &'a Baseline<'_>) -> Vec<Site<'a>> {
             let previous = position.checked_sub(1).map(|previous| steps[previous]);
             let held = locks::held(events.iter().copied().filter(|event| event.index < index));
             let left = |expires: Instant| Span::from_millis(expires.since(step.sent).as_millis() + 1);
+            let rest = steps[position + 1..].iter().take_while(|(_, next)| next.statement.continues);
+            let leads_to_effect = rest.clone().any(|(index, _)| is_effect(*index));
             sites.push(Site {
                 copy,
                 step,
                 previous: previous.map(|(_, step)| step),
-                is_effect: is_effect(index),
+                is_effect: is_effect(index) || leads_to_effect,
                 is_first_effect: effects.first().is_some_and(|effect| effect.index == index),
                 changes_lock: events
                     .iter()
@@ -120,6 +124,7 @@ fn sites<'a>(subject: &Subject, baseline: &'a Baseline<'_>) -> Vec<Site<'a>> {
                     .map(|it| run.events[it.index].at.since(step.sent)),
                 follows_change: previous.is_some_and(|(index, _)| is_effect(index) || is_grant(index)),
                 is_last: position + 1 == steps.len(),
+                goes_on: rest.count() > 0,
                 holds_lock: !held.is_empty(),
                 has_idle_lock: held.iter().any(|lock| {
                     lock.kind == LockKind::Named
@@ -154,6 +159,13 @@ pub(super) fn faults(
     let sites = sites(subject, baseline);
     let mut all: Vec<Schedule> =
         sites.iter().flat_map(|site| faults_at(site, baseline, table_lease)).collect();
+    // Other copies can get between the statements of one message, but no fault can.
+    let mut inside = BTreeSet::new();
+    for site in &sites {
+        inside.extend(site.step.statement.continues.then(|| place(site.copy, site.step, Moment::Before)));
+        inside.extend(site.goes_on.then(|| place(site.copy, site.step, Moment::After)));
+    }
+    all.retain(|schedule| schedule.overlap().is_none_or(|it| !inside.contains(&it.place)));
     all.retain(|schedule| schedule.fault().is_some_and(|fault| kinds.contains(&fault.kind())));
     let (mut seen, mut turns) = (BTreeSet::new(), BTreeMap::new());
     all.retain(|schedule| seen.insert(schedule.to_string()));
@@ -246,6 +258,35 @@ pub fn passed_over(baseline: &Baseline<'_>) -> BTreeSet<String> {
     };
     let repeats = |run: &History<'_>| baseline.led_by(run.attempts[0].copy);
     baseline.usual.iter().flat_map(|run| repeats(run).flat_map(|other| &names(run) - &names(other))).collect()
+}
+
+/// Translates a name for `--replay` from a release in which a message with several statements was one place.
+pub fn current_name<'a>(name: &str, runs: impl Iterator<Item = &'a RunRecord>) -> String {
+    let mut name = name.to_owned();
+    for (run, attempt) in runs.flat_map(|run| (0..run.attempts.len()).map(move |attempt| (run, attempt))) {
+        let (copy, steps) =
+            (run.attempts[attempt].copy, Vec::from_iter(run.steps(attempt).map(|(_, step)| step)));
+        let mut counts = BTreeMap::new();
+        for message in steps.chunk_by(|_, next| next.statement.continues).filter(|it| it.len() > 1) {
+            let (mut names, last) =
+                (Vec::from_iter(message.iter().map(|it| &*it.statement.name)), message[message.len() - 1]);
+            names.dedup();
+            // The last statement may be a commit that the program has not sent itself.
+            for joined in [&names[..], &names[..names.len() - 1]].map(|names| names.join("; ")) {
+                let count = *counts.entry(joined.clone()).and_modify(|count| *count += 1).or_insert(1);
+                let moments = [
+                    (Moment::Before, message[0], Moment::Before),
+                    (Moment::Inside, last, Moment::Before),
+                    (Moment::After, last, Moment::After),
+                ];
+                for (moment, step, now) in moments.into_iter().filter(|_| joined.contains("; ")) {
+                    let former = Place { copy, name: joined.clone(), count, moment };
+                    name = name.replace(&former.to_string(), &place(copy, step, now).to_string());
+                }
+            }
+        }
+    }
+    name
 }
 
 /// The bad luck that a schedule needs, the least first.

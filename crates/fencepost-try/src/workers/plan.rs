@@ -256,7 +256,17 @@ impl Spots {
     fn add(&mut self, job: &Job, index: usize, previous: Option<&RunEvent>) {
         let (events, event) = (&job.source.record.events, &job.source.record.events[index]);
         let copy = job.source.record.attempts[event.attempt].copy;
-        let place = |step: &Step, moment| Spot::Statement(plan::place(copy, step, moment));
+        // No fault can fall between the statements of one message.
+        let place = |step: &Step, moment| {
+            let own =
+                || events.iter().filter_map(RunEvent::step).filter(|it| it.connection == step.connection);
+            let first = own().take_while(|it| *it != step).filter(|it| !it.statement.continues).last();
+            let last =
+                own().skip_while(|it| *it != step).skip(1).take_while(|it| it.statement.continues).last();
+            let end =
+                if moment == Moment::Before { first.filter(|_| step.statement.continues) } else { last };
+            Spot::Statement(plan::place(copy, end.unwrap_or(step), moment))
+        };
         let own_step = |other: &'_ RunEvent| other.step().filter(|_| other.attempt == event.attempt).cloned();
         let after_sleep = previous.filter(|previous| event.at.since(previous.at) > SLEEP);
         let asleep = after_sleep.map(|previous| Spot::Time { copy, at: previous.at + JUST });

@@ -9,6 +9,7 @@ use super::trial::{Trial, WorkerRun};
 use crate::fault::FaultType;
 use crate::parallel::in_parallel;
 use crate::search::learn::Unjudgeable;
+use crate::search::patterns::current_name;
 use crate::search::{OutcomeSearch, SearchHooks};
 use crate::testbed::PreparedData;
 use fencepost_model::StopFlag;
@@ -62,7 +63,7 @@ impl Search<'_, '_> {
     fn run(&mut self) -> io::Result<()> {
         let mut trials = plan::trials(&self.results.job, self.lengths);
         if let Some(name) = &self.options.replay {
-            return self.replay(name, trials);
+            return self.replay(&current_name(name, [&self.results.job.source.record].into_iter()), trials);
         }
         // A pause shows all that an order at its place would.
         let kinds = &self.options.kinds;
