@@ -84,8 +84,9 @@ fn a_real_program_is_measured() {
     assert_eq!((files.value("lock_wait_seconds_count"), files.value("lock_timeouts_total")), (2.0, 0.0));
     assert!((0.5..0.7).contains(&files.value("lock_wait_seconds_sum")));
     assert!((1.0..1.1).contains(&files.value("lock_hold_seconds_sum")));
-    // `LockStuck` fires too, because `fencepost try` pauses the only waiter for longer than a lease.
-    files.assert_alerts(&["LockBlocked", "LockHeldTooLong", "LockLeaseRunningOut", "LockLost", "LockStuck"]);
+    files.assert_alerts(&["LockHeldTooLong", "LockLeaseRunningOut", "LockLost"]);
+    // The lock is free and unused while its only waiter is paused for longer than a lease.
+    Exported::of("try --pause w2:5:40s").assert_alerts(&["LockBlocked", "LockStuck"]);
 }
 
 #[test]

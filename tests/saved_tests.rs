@@ -96,7 +96,7 @@ fn no_test_is_written_without_damage_or_over_a_file() {
         ("--save-test ../test_race.py -- true", "is outside the folder"),
         ("--save-test a.toml", "needs a program"),
         ("--save-test a.toml --no-fault -- true", "cannot be used with"),
-        ("--faults none --inside a --outside b -- true", "`--faults none` does not work"),
+        ("--faults none --inside a --outside b -- true", "no line that matches `--inside`"),
     ] {
         project.run(&format!("try {args}")).expect(254, &[error]);
     }

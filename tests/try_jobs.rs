@@ -157,8 +157,9 @@ fn a_late_entry_that_repeats_another_is_damage() {
         let work = format!(r#"n=$(ask "{number}"); sleep 0.01; ask "XADD invoices * number ${{n#:}}""#);
         try_with(&job(&format!("{LOCK}; {work}; ask 'DEL lock'")), &["--pause", "w1:5:11s"])
     };
-    append("XLEN invoices").expect(1, &["invoices is"]);
-    append("INCR number").expect(2, &["wrote to invoices after"]);
+    append("XLEN invoices").expect(1, &["lease-ran-out:invoices"]);
+    // Each entry has a number of its own, and only their order differs.
+    append("INCR number").expect(0, &["Tried 1 pause"]);
 }
 
 #[test]

@@ -133,7 +133,7 @@ acquire() {{ take && return; ask "RPUSH queue $me"; {lease}; until take; do slee
         .expect(1, &["killed while it waits", "w3"]);
 }
 
-/// The lock search knows these locks only by the lines that the copies print.
+/// These locks are known only by the lines that the copies print.
 #[test]
 fn printed_lines_show_waiters_that_block_each_other() {
     let run = |enter: &str| {
@@ -146,7 +146,7 @@ fn printed_lines_show_waiters_that_block_each_other() {
         "until [ $(ask 'INCR holders') = :1 ]; do ask 'DECR holders'; sleep 0.0$((RANDOM % 9 + 1)); done";
     run(enter).expect(0, &["nothing went wrong"]);
     run("[ $(ask 'INCR holders') = :1 ] || until [ $(ask 'GET holders') = 1 ]; do sleep 1; done")
-        .expect(1, &["the waiters block each other"]);
+        .expect(1, &["deadlock:hang"]);
 }
 
 #[test]
@@ -208,4 +208,47 @@ fn a_waiter_that_only_counts_has_done_no_work() {
     let work = r#"until [ "$(ask "INCR calls")" = :1 ]; do sleep 0.6; done; ask "EXPIRE calls 1"; ask "RPUSH outbox 1""#;
     let text = try_lock("", work, "kill").expect(1, &["stuck-lock:hang"]);
     assert!(!text.contains("two-holders"), "{text}");
+}
+
+#[test]
+fn a_mutex_is_judged_by_its_printed_lines() {
+    let run = |functions: &str| {
+        let project = job(&format!("{LOCK}{functions}\nacquire; echo in; sleep 0.1; echo out; release"));
+        let options =
+            "try --inside ^in --outside ^out --stagger 10ms --server model --faults none -- bash job.sh";
+        unwrapped(&mut project.command(options))
+    };
+    run("").expect(0, &["only the lock was judged"]);
+    run(r#"take() { [ "$(ask "GET lock")" = 0 ] && ask "SET lock $me PX 1000"; }"#)
+        .expect(1, &["2 copies held the lock at once", "two-holders:holders"]);
+}
+
+#[test]
+fn each_copy_of_an_endless_loop_gets_one_turn() {
+    let run = |work: &str| {
+        let project = job(&format!("{LOCK}\nwhile :; do acquire; {work}; release; sleep 1; done"));
+        unwrapped(&mut project.command("try --lock lock --faults pause --server model -- bash job.sh"))
+    };
+    run(ADD).expect(1, &["lease-ran-out:n"]);
+    run("ask 'INCR n'").expect(0, &["stopped when it asked for the lock again"]);
+}
+
+#[test]
+fn an_output_option_does_not_change_the_search() {
+    let project = job(&format!("{LOCK}\nacquire; {ADD}; release"));
+    let run = |options: &str| {
+        project.run(&format!("try --faults pause --server model {options} -- bash job.sh")).stdout
+    };
+    assert_eq!(run("--metrics metrics --alerts alerts"), run(""));
+    assert!(project.read("metrics").contains(r#"faults="injected""#));
+}
+
+#[test]
+fn a_numbered_place_has_to_be_reached() {
+    let project = job(&format!("{LOCK}\nacquire; {ADD}; release"));
+    let run =
+        |fault: &str| unwrapped(&mut project.command(&format!("try --server model {fault} -- bash job.sh")));
+    run("--pause w1:5:2s").expect(1, &["is paused for 2 s before: SET n 1", "--replay w1:5:pause:2000ms"]);
+    run("--replay w1:5:pause:2000ms").expect(1, &["lease-ran-out:n"]);
+    run("--cut w1:99").expect(254, &["did not get to w1:99"]);
 }

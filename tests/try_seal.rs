@@ -156,7 +156,7 @@ fn real_time_is_sealed_too_or_asks_first() {
     };
     for machine in WITH_NAMESPACES {
         let (output, reached, has_written) = run(machine, "");
-        output.expect(0, &["gives lock to w1"]);
+        output.expect(0, &["w1 takes lock"]);
         assert_eq!((reached, has_written), ([false; 4], false), "{machine:?}");
     }
     let (output, reached, has_written) = run(Machine::Container, "");
@@ -166,7 +166,7 @@ fn real_time_is_sealed_too_or_asks_first() {
     );
     assert_eq!((reached, has_written), ([false; 4], false));
     let (output, reached, has_written) = run(Machine::Container, "--allow network,files");
-    output.expect(0, &["gives lock to w1"]);
+    output.expect(0, &["w1 takes lock"]);
     assert_eq!((reached, has_written), ([true; 4], true));
 }
 
@@ -274,16 +274,19 @@ fn a_file_that_copies_share_makes_the_result_unclear() {
 fn a_database_of_the_user_is_the_only_one_that_is_reached() {
     let server = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = server.local_addr().unwrap();
-    let start_up = std::thread::spawn(move || {
-        let (mut client, mut bytes) = (server.accept().unwrap().0, [0; 99]);
-        let length = client.read(&mut bytes).unwrap();
-        crate::support::sleep_millis(300);
-        client.write_all(b"Z\0\0\0\x05I").unwrap();
-        // A query of the catalogue may follow.
-        while client.read(&mut [0; 999]).is_ok_and(|length| length > 0) {
+    let (sender, start_ups) = std::sync::mpsc::channel();
+    std::thread::spawn(move || {
+        for mut client in server.incoming().flatten() {
+            let mut bytes = [0; 99];
+            let length = client.read(&mut bytes).unwrap();
+            sender.send(bytes[..length].to_vec()).unwrap();
+            crate::support::sleep_millis(300);
             client.write_all(b"Z\0\0\0\x05I").unwrap();
+            // A query of the catalogue may follow.
+            while client.read(&mut [0; 999]).is_ok_and(|length| length > 0) {
+                client.write_all(b"Z\0\0\0\x05I").unwrap();
+            }
         }
-        bytes[..length].to_vec()
     });
     let log_in =
         r"exec 4<>/dev/tcp/db.test/5432; printf '\0\0\0\x16\0\3\0\0database\0app\0\0' >&4; head -c1 <&4";
@@ -291,6 +294,9 @@ fn a_database_of_the_user_is_the_only_one_that_is_reached() {
         r#"{LOCK}; [ "$(ask 'INCR n')" != :1 ] || [ "$({log_in})" = Z ] || exit 1; ask 'DEL lock'"#
     ));
     let options = format!("--no-fault --postgres 5432=postgres://{address}/my%20test");
-    try_on(Machine::Plain, &project, &options).expect(0, &["gives lock to w2"]);
-    assert!(start_up.join().unwrap().ends_with(b"\0\x03\0\0database\0my test\0\0"));
+    try_on(Machine::Plain, &project, &options).expect(0, &["w2 takes lock"]);
+    let start_ups: Vec<_> = start_ups.try_iter().collect();
+    assert!(
+        !start_ups.is_empty() && start_ups.iter().all(|it| it.ends_with(b"\0\x03\0\0database\0my test\0\0"))
+    );
 }

@@ -1,7 +1,7 @@
 //! The interface between a run and the host that executes its programs, in virtual or real time.
 
 use crate::files::Files;
-use fencepost_model::{Instant, Span, StopFlag};
+use fencepost_model::{Instant, StopFlag};
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -39,14 +39,6 @@ impl ProgramCommand {
             folder: None,
             has_real_counter: false,
         }
-    }
-
-    /// Delays the start of the program by this long.
-    pub fn start_after(&mut self, time: Span) {
-        let seconds = format!("{}.{:09}", time.0 / 1_000_000_000, time.0 % 1_000_000_000);
-        let program = std::mem::replace(&mut self.program, "sh".into());
-        let wait = ["-c", r#"sleep "$0"; exec "$@""#, &seconds].map(OsString::from);
-        self.arguments.splice(..0, wait.into_iter().chain([program]));
     }
 }
 
@@ -150,8 +142,6 @@ pub enum UncontrolledAction {
     Refused(String, u16),
     /// The program tried to connect to an outside server through the Unix socket at this path.
     UnixSocket(String),
-    /// The program encrypts its traffic with the store.
-    Tls,
     /// Excess output was dropped, so lines that match the user's patterns may have been missed.
     LostOutput,
     /// This process, which is not part of the run, connected to the store's port and was refused.

@@ -1,22 +1,21 @@
-//! Measures lock contention between the running instances of the program under test.
+//! Measures how the copies of a program compete for their locks.
 //!
-//! Calls into the lock library cannot be observed, so acquires are inferred from store commands. An acquire
-//! begins with the first command that takes the lock or finds it taken. It succeeds when the instance holds
-//! the lock, and counts as timed out if the instance exits first.
-//! If grants are known only from printed lines, only the first acquire of each copy is measured,
-//! from the first request to the server.
+//! Calls of the lock library cannot be seen. So an acquire begins with the first statement that takes the lock or finds
+//! it taken, and has timed out if the attempt ends without the lock. If only printed lines show the lock, the first
+//! acquire begins with the attempt's first statement, and later ones take no time.
 
 use crate::fault::InjectedFault;
-use crate::lock_search::history::History;
-use crate::lock_search::locks::{Locks, commands};
-use crate::lock_search::log::{LogEntry, Observation};
-use crate::lock_search::run::RunOutcome;
-use crate::lock_search::search::FaultFreeRun;
+use crate::history::History;
+use crate::history::locks::{LockChange, LockEvent, LockKind};
+use crate::history::roles::Roles;
+use crate::record::{Happening, RunRecord};
+use crate::words::copy_name;
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_check::{Judge, Rules};
 use fencepost_model::{
-    Bounds, Call, ClientEvent, EndOfRun, Event, EventKind, Instant, LockId, OpTag, Outcome, OwnerId, Refusal,
-    ServiceLevel, Span,
+    BeliefEnd, Bounds, Call, ClientEvent, EndOfRun, EndReason, Event, EventKind, Instant, LockId, Mode,
+    OpTag, Outcome, OwnerId, ProcessId, ProcessRole, Refusal, Roster, ServiceLevel, Slot, Span, TenureEvent,
+    TenureId, WorldEvent,
 };
 use fencepost_report::monitoring::MonitoredLock;
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,17 +23,22 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The lower bound on the time that generated alert rules allow for passing the lock to a waiter. A single
 /// run has too few hand-overs to justify a tighter limit.
 const HAND_OVER: Span = Span::from_secs(1);
+const STORE: ProcessId = ProcessId(0);
 
-/// Returns the metrics to export, for the fault-free run `baseline` and for the runs with faults. Alert
-/// thresholds are derived from the lease and the fault-free run, because a real program declares no limits.
+/// Returns the metrics to export, for a run without faults and for those of `runs` that have one. Alert thresholds are
+/// derived from the lease and the run without faults, because a real program declares no limits.
 pub fn monitored(
     program: &str,
-    baseline: &FaultFreeRun,
-    with_faults: &ContentionMetrics,
+    calm: &RunRecord,
+    runs: &[RunRecord],
+    roles: &Roles,
+    lease: Option<Span>,
 ) -> Vec<MonitoredLock> {
-    let fault_free = measure(&baseline.outcome, &baseline.judged.history, &baseline.locks);
-    let mut rules = Rules::default();
-    if let Some(lease) = baseline.locks.longest_lease() {
+    let (calm, mut with_faults) = (History::of(calm, roles), ContentionMetrics::default());
+    let histories = runs.iter().map(|run| History::of(run, roles));
+    histories.filter(|run| run.fault().is_some()).for_each(|run| with_faults.merge(&measure(&run)));
+    let (fault_free, mut rules) = (measure(&calm), Rules::default());
+    if let Some(lease) = calm.longest_lease().or(lease) {
         let hand_over = Span::from_micros(2 * fault_free.longest_blocked).max(HAND_OVER);
         let renewal = (fault_free.renewals > 0).then(|| Span::from_micros(fault_free.longest_unrenewed));
         rules.features.service_level =
@@ -42,96 +46,194 @@ pub fn monitored(
         rules.bounds = Some(Bounds { hand_over, dead_holder: lease, orphan: hand_over });
     }
     let runs =
-        [("none", &fault_free), ("injected", with_faults)].into_iter().filter(|(_, it)| it.observed > 0);
+        [("none", &fault_free), ("injected", &with_faults)].into_iter().filter(|(_, it)| it.observed > 0);
     let locks = runs.map(|(faults, metrics)| MonitoredLock {
         labels: vec![("program", program.to_owned()), ("faults", faults.to_owned())],
         metrics: metrics.clone(),
-        is_store_visible: !baseline.locks.is_by_lines(),
+        is_store_visible: measured_kind(&calm) == Some(LockKind::Key),
         rules: rules.clone(),
         longest_work: Span::from_micros(fault_free.longest_hold),
     });
     locks.collect()
 }
 
+/// The kind of lock that shows most about a run.
+fn measured_kind(run: &History<'_>) -> Option<LockKind> {
+    let kinds = [LockKind::Key, LockKind::Lines, LockKind::Named, LockKind::Table];
+    kinds.into_iter().find(|kind| run.locks.iter().any(|event| event.kind == *kind))
+}
+
 /// Computes the wait times, hold times and other contention metrics of one run.
-pub fn measure(outcome: &RunOutcome, history: &History, locks: &Locks) -> ContentionMetrics {
-    let judge = Judge::with(history.roster.clone(), Rules::default(), Vec::new()).with_measures();
-    let mut tracker = AcquireTracker { judge, open: BTreeMap::new(), started: BTreeSet::new(), count: 0 };
-    let (words, mut events) = (commands(&outcome.log), history.events.iter().peekable());
-    for entry in &outcome.log {
-        while let Some(event) = events.next_if(|event| event.at < entry.at) {
-            tracker.observe_event(event);
-        }
-        let is_release =
-            matches!(&entry.what, Observation::Executed { command, .. } if locks.is_release(words[command]));
-        if !is_release {
-            tracker.observe_entry(entry, locks);
-        }
-    }
-    events.for_each(|event| tracker.observe_event(event));
-    tracker.judge.finish_measured(EndOfRun::Complete, outcome.ended_at).1.unwrap_or_default().contention
-}
-
-/// Infers when each acquire began and ended, and feeds these events to `judge` along with the recorded ones.
-struct AcquireTracker {
-    judge: Judge,
-    open: BTreeMap<(OwnerId, LockId), OpTag>,
-    /// The copies that have sent a request to the lock's server.
-    started: BTreeSet<usize>,
-    count: u32,
-}
-
-impl AcquireTracker {
-    fn observe_entry(&mut self, entry: &LogEntry, locks: &Locks) {
-        match &entry.what {
-            Observation::Executed { copy, keys, .. } => {
-                let taken = keys.iter().filter(|change| change.after.is_some());
-                for lock in taken.filter_map(|change| locks.id(&change.key)) {
-                    self.begin(OwnerId(*copy as u32), lock, entry.at);
-                }
+pub fn measure(run: &History<'_>) -> ContentionMetrics {
+    let kind = measured_kind(run);
+    let mut locks: Vec<&LockEvent> = run.locks.iter().filter(|event| Some(event.kind) == kind).collect();
+    // A lock with a quorum is measured on its first server.
+    let servers: BTreeMap<&str, _> = locks.iter().rev().map(|it| (it.lock.as_str(), it.server)).collect();
+    locks.retain(|event| servers[event.lock.as_str()] == event.server);
+    let (names, owners): (Vec<&str>, Vec<String>) =
+        (servers.into_keys().collect(), (0..run.attempts.len()).map(copy_name).collect());
+    let clients = owners.iter().map(|name| (name.as_str(), ProcessRole::Client));
+    let roster = Roster::of_processes(
+        &Vec::from_iter([("store", ProcessRole::Server)].into_iter().chain(clients)),
+        &names,
+    );
+    let judge = Judge::with(roster.into(), Rules::default(), Vec::new()).with_measures();
+    let mut tracker = Tracker {
+        judge,
+        now: Instant::START,
+        count: 0,
+        open: BTreeMap::new(),
+        believed: BTreeMap::new(),
+        promised: BTreeMap::new(),
+    };
+    let (mut locks, mut started, mut paused) =
+        (locks.into_iter().peekable(), BTreeSet::new(), BTreeSet::new());
+    for (index, event) in run.events.iter().enumerate() {
+        let (owner, process) = (OwnerId(event.attempt as u32), ProcessId(event.attempt as u32 + 1));
+        tracker.advance(event.at);
+        match event.what {
+            Happening::Step(_) if kind == Some(LockKind::Lines) && started.insert(owner) => {
+                _ = tracker.ask(owner, LockId(0))
             }
-            Observation::Sent { copy, server: Some(server), .. }
-                if locks.is_by_lines() && locks.servers.contains(server) && self.started.insert(*copy) =>
-            {
-                self.begin(OwnerId(*copy as u32), LockId(0), entry.at);
+            Happening::Fault(InjectedFault::Pause(_)) if paused.insert(owner) => {
+                tracker.emit(EventKind::World(WorldEvent::Paused { process }))
             }
-            Observation::Ended { copy, .. } => {
-                let outcome = Outcome::Refused { reason: Refusal::TimedOut };
-                for lock in 0..locks.leases.len() {
-                    self.end(OwnerId(*copy as u32), LockId(lock as u16), outcome, entry.at);
-                }
+            Happening::Resumed if paused.remove(&owner) => {
+                tracker.emit(EventKind::World(WorldEvent::Resumed { process }))
             }
-            Observation::FaultInjected { copy, fault: InjectedFault::Kill, .. } => {
-                self.open.retain(|(owner, _), _| owner.index() != *copy);
+            Happening::Fault(InjectedFault::Kill) => {
+                tracker.open.retain(|(of, _), _| *of != owner);
+                (0..names.len()).for_each(|lock| tracker.leave(owner, LockId(lock as u16), BeliefEnd::Died));
+                tracker.emit(EventKind::World(WorldEvent::Killed { process }));
             }
+            Happening::Answered => (0..names.len()).map(|lock| LockId(lock as u16)).for_each(|lock| {
+                tracker.answer(owner, lock, Outcome::Refused { reason: Refusal::TimedOut });
+                tracker.leave(owner, lock, BeliefEnd::TaskEnded);
+            }),
             _ => {}
         }
-    }
-
-    fn observe_event(&mut self, event: &Event) {
-        if let EventKind::Client(ClientEvent::BeliefStarted { tag, lock, .. }) = event.kind {
-            self.end(tag.owner, lock, Outcome::Granted { deadline: None, token: None }, event.at);
+        while let Some(event) = locks.next_if(|it| it.index == index) {
+            let lock = names.iter().position(|name| *name == event.lock).expect("each lock has been listed");
+            tracker.follow(OwnerId(event.attempt as u32), LockId(lock as u16), event.change);
         }
-        self.judge.observe(event);
+    }
+    tracker.judge.finish_measured(EndOfRun::Complete, run.end()).1.unwrap_or_default().contention
+}
+
+/// Turns the changes of locks into the events of a simulated run, for its judge.
+struct Tracker {
+    judge: Judge,
+    now: Instant,
+    count: u32,
+    /// The acquires that have no result yet.
+    open: BTreeMap<(OwnerId, LockId), OpTag>,
+    believed: BTreeMap<(OwnerId, LockId), TenureId>,
+    /// The grant that is in force for each lock, and its end.
+    promised: BTreeMap<LockId, (TenureId, Option<Instant>)>,
+}
+
+impl Tracker {
+    fn emit(&mut self, kind: EventKind) {
+        self.judge.observe(&Event { n: 0, at: self.now, kind });
     }
 
-    fn begin(&mut self, owner: OwnerId, lock: LockId, at: Instant) {
-        if self.open.contains_key(&(owner, lock)) || self.judge.state().holders(lock).any(|it| it == owner) {
-            return;
+    /// Moves on to this time, and ends the leases on the way.
+    fn advance(&mut self, to: Instant) {
+        let ends =
+            self.promised.iter().filter_map(|(lock, (_, end))| Some((end.filter(|end| *end <= to)?, *lock)));
+        for (end, lock) in ends.collect::<BTreeSet<_>>() {
+            self.now = self.now.max(end);
+            self.end_grant(lock, None);
         }
-        self.count += 1;
-        let tag = OpTag { owner, incarnation: 0, attempt: self.count, op: self.count };
-        self.open.insert((owner, lock), tag);
-        self.emit(ClientEvent::Invoked { tag, call: Call::Acquire, lock }, at);
+        self.now = self.now.max(to);
     }
 
-    fn end(&mut self, owner: OwnerId, lock: LockId, outcome: Outcome, at: Instant) {
+    fn follow(&mut self, owner: OwnerId, lock: LockId, change: LockChange) {
+        let (node, slot, mode, now) = (STORE, Slot(0), Mode::Exclusive, self.now);
+        match change {
+            LockChange::Refused => _ = self.ask(owner, lock),
+            LockChange::Granted { expires } => {
+                self.leave(owner, lock, BeliefEnd::Released);
+                self.end_grant(lock, None);
+                let (tag, promised) = (self.ask(owner, lock), expires.map(|end| end.since(now)));
+                let tenure = TenureId(tag.op);
+                self.emit(EventKind::Tenure(TenureEvent::Granted {
+                    tenure,
+                    node,
+                    tag,
+                    lock,
+                    slot,
+                    mode,
+                    promised,
+                    token: None,
+                }));
+                self.answer(owner, lock, Outcome::Granted { deadline: None, token: None });
+                self.emit(EventKind::Client(ClientEvent::BeliefStarted {
+                    tenure,
+                    tag,
+                    lock,
+                    slot,
+                    mode,
+                    deadline: None,
+                    token: None,
+                }));
+                self.believed.insert((owner, lock), tenure);
+                self.promised.insert(lock, (tenure, expires));
+            }
+            LockChange::Renewed { expires } => {
+                let Some((tenure, end)) = self.promised.get_mut(&lock) else { return };
+                let extended = TenureEvent::Extended {
+                    tenure: *tenure,
+                    node,
+                    promised: expires.map(|end| end.since(now)),
+                };
+                *end = expires;
+                self.emit(EventKind::Tenure(extended));
+            }
+            LockChange::Released | LockChange::RemovedForeign => {
+                let is_own = self.promised.get(&lock).map(|it| &it.0) == self.believed.get(&(owner, lock));
+                self.leave(owner, lock, BeliefEnd::Released);
+                if is_own || change == LockChange::RemovedForeign {
+                    self.end_grant(
+                        lock,
+                        Some(if is_own { EndReason::Released } else { EndReason::RemovedByOther }),
+                    );
+                }
+            }
+            LockChange::Lost { .. } | LockChange::Overwrote => {}
+        }
+    }
+
+    /// Ends the grant of a lock. Without a reason, its lease is over.
+    fn end_grant(&mut self, lock: LockId, reason: Option<EndReason>) {
+        let Some((tenure, _)) = self.promised.remove(&lock) else { return };
+        let ended = TenureEvent::PromiseEnded { tenure, node: STORE };
+        self.emit(EventKind::Tenure(reason.map_or(ended, |reason| TenureEvent::Gone {
+            tenure,
+            node: STORE,
+            reason,
+        })));
+    }
+
+    fn ask(&mut self, owner: OwnerId, lock: LockId) -> OpTag {
+        if !self.open.contains_key(&(owner, lock)) {
+            self.count += 1;
+            let tag = OpTag { owner, incarnation: 0, attempt: self.count, op: self.count };
+            self.open.insert((owner, lock), tag);
+            self.emit(EventKind::Client(ClientEvent::Invoked { tag, call: Call::Acquire, lock }));
+        }
+        self.open[&(owner, lock)]
+    }
+
+    fn answer(&mut self, owner: OwnerId, lock: LockId, outcome: Outcome) {
         if let Some(tag) = self.open.remove(&(owner, lock)) {
-            self.emit(ClientEvent::Returned { tag, call: Call::Acquire, lock, outcome }, at);
+            self.emit(EventKind::Client(ClientEvent::Returned { tag, call: Call::Acquire, lock, outcome }));
         }
     }
 
-    fn emit(&mut self, event: ClientEvent, at: Instant) {
-        self.judge.observe(&Event { n: 0, at, kind: EventKind::Client(event) });
+    fn leave(&mut self, owner: OwnerId, lock: LockId, why: BeliefEnd) {
+        if let Some(tenure) = self.believed.remove(&(owner, lock)) {
+            self.emit(EventKind::Client(ClientEvent::BeliefEnded { tenure, why }));
+        }
     }
 }

@@ -6,9 +6,7 @@ use crate::store::read_available;
 use fencepost_machine::host::short_sleep;
 use fencepost_machine::seal::OutsideNetwork;
 use fencepost_model::StopFlag;
-use fencepost_wire::postgres::skim::{
-    asks_for_encryption, expects_answer, is_complete, is_in_transaction, with_database,
-};
+use fencepost_wire::postgres::relay::{expects_answer, is_complete, is_in_transaction, with_database};
 use std::io::{self, Write};
 use std::net::TcpStream;
 
@@ -57,15 +55,12 @@ impl DatabaseSession {
         })
     }
 
-    /// Sends a program's request. Returns the answer if fencepost gives it itself.
-    pub fn send(&mut self, bytes: &[u8]) -> io::Result<Option<Vec<u8>>> {
-        if asks_for_encryption(bytes) {
-            return Ok(Some(b"N".to_vec()));
-        }
+    /// Sends a program's request.
+    pub fn send(&mut self, bytes: &[u8]) -> io::Result<()> {
         let mut bytes = bytes.to_vec();
         if let Some((name, begun)) = &mut self.start_up {
             begun.append(&mut bytes);
-            let Some(whole) = with_database(begun, name) else { return Ok(None) };
+            let Some(whole) = with_database(begun, name) else { return Ok(()) };
             (bytes, self.start_up) = (whole, None);
         }
         self.stream.set_nonblocking(false)?;
@@ -73,7 +68,7 @@ impl DatabaseSession {
         self.stream.set_nonblocking(true)?;
         self.has_used_advisory_locks |= bytes.windows(8).any(|it| it.eq_ignore_ascii_case(b"advisory"));
         (self.owes_answer, self.patience) = (self.owes_answer || expects_answer(&bytes), MAX_POLLS);
-        Ok(None)
+        Ok(())
     }
 
     /// Waits a little longer for the answer, because another session may just have released a lock.

@@ -2,12 +2,12 @@
 
 use fencepost_model::Span;
 pub use fencepost_report::program::faults::{FaultType, InjectedFault};
+use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// A place of the lock search: a moment at which a copy is about to send to the store or receive from it.
-/// Faults are injected only at these moments.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+/// A numbered place: a moment at which a copy is about to send something, or to see an answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct FaultMoment {
     /// The 0-based index of the copy.
     pub copy: usize,
@@ -15,7 +15,7 @@ pub struct FaultMoment {
     pub number: u64,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct PlacedFault {
     pub place: FaultMoment,
     pub fault: InjectedFault,
@@ -31,9 +31,7 @@ impl FromStr for FaultMoment {
     type Err = String;
 
     fn from_str(text: &str) -> Result<FaultMoment, String> {
-        let wrong = || {
-            format!("`{text}` is not a place; a place looks like `w1:9`, and the story of a run shows them")
-        };
+        let wrong = || format!("`{text}` is not a place; a numbered place looks like `w1:9`");
         let (copy, number) =
             text.strip_prefix('w').and_then(|text| text.split_once(':')).ok_or_else(wrong)?;
         match (copy.parse::<usize>(), number.parse()) {
@@ -45,3 +43,47 @@ impl FromStr for FaultMoment {
 
 /// The length of an injected outage.
 pub const OUTAGE: Span = Span::from_secs(3);
+
+impl fmt::Display for PlacedFault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.place, self.fault.name())?;
+        match (self.fault, self.fault.length()) {
+            (InjectedFault::SetClock(by) | InjectedFault::SetStoreClock(by), _) => {
+                write!(f, ":{}ms", by / 1_000_000)
+            }
+            (_, Some(length)) => write!(f, ":{}ms", length.as_millis()),
+            _ => Ok(()),
+        }
+    }
+}
+
+impl FromStr for PlacedFault {
+    type Err = String;
+
+    /// Reads a text such as `w1:9:kill` or `w1:9:pause:31s`.
+    fn from_str(text: &str) -> Result<PlacedFault, String> {
+        let mut parts = text.splitn(4, ':');
+        let place: FaultMoment =
+            format!("{}:{}", parts.next().unwrap_or(""), parts.next().unwrap_or("")).parse()?;
+        let (kind, time) = (parts.next().unwrap_or(""), parts.next());
+        let length = || span(time.ok_or_else(|| format!("`{kind}` needs a time, such as `{kind}:31s`"))?);
+        let shift = || {
+            let time = time.ok_or_else(|| format!("`{kind}` needs a time, such as `{kind}:-31s`"))?;
+            let (sign, time) = time.strip_prefix('-').map_or((1, time), |time| (-1, time));
+            Ok::<i64, String>(sign * span(time)?.0 as i64)
+        };
+        let name = if kind == "redis-clock" { "server-clock" } else { kind };
+        let fault = match InjectedFault::KINDS.into_iter().find(|fault| fault.name() == name) {
+            None => return Err(format!("no fault is called `{kind}`; `--help` lists them")),
+            Some(InjectedFault::SetClock(_)) => InjectedFault::SetClock(shift()?),
+            Some(InjectedFault::SetStoreClock(_)) => InjectedFault::SetStoreClock(shift()?),
+            Some(fault) if fault.length().is_some() => fault.with_length(length()?),
+            Some(fault) => fault,
+        };
+        Ok(PlacedFault { place, fault })
+    }
+}
+
+pub(crate) fn span(text: &str) -> Result<Span, String> {
+    text.parse().map_err(|_| format!("`{text}` is not a duration; a duration looks like `31s` or `500ms`"))
+}

@@ -8,8 +8,6 @@ pub mod footprint;
 pub mod history;
 pub mod judge;
 pub mod library;
-pub mod lock_search;
-
 pub mod obstacle;
 pub mod output_lines;
 pub mod parallel;

@@ -1,7 +1,5 @@
 //! Recognises the lock library of a program by a script that only this library sends.
 
-use crate::lock_search::log::{LogEntry, Observation};
-
 /// A lock library with a preset for `fencepost advise`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LockLibrary {
@@ -43,14 +41,6 @@ pub const KNOWN: [LockLibrary; 5] = [
         script: "-- Return the number of entries added.",
     },
 ];
-
-/// The library whose scripts the programs sent; `None` if none is known.
-pub fn recognise(log: &[LogEntry]) -> Option<LockLibrary> {
-    log.iter().find_map(|entry| match &entry.what {
-        Observation::Sent { words, .. } => sender_of(words),
-        _ => None,
-    })
-}
 
 /// The library whose script is in this command; `None` if none is known.
 pub fn sender_of(words: &[Vec<u8>]) -> Option<LockLibrary> {

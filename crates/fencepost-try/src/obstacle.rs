@@ -51,9 +51,6 @@ pub fn describe_trouble(who: &str, trouble: &UncontrolledAction) -> String {
              type `--ignore-file {}`",
             shlex::try_quote(path).unwrap_or_default()
         ),
-        UncontrolledAction::Tls => {
-            format!("{who} speaks TLS to Redis; switch it off for the test (`redis://`, not `rediss://`)")
-        }
         UncontrolledAction::LostOutput => format!(
             "{who} printed so much that lines were lost, so `--inside` and `--effect` may have missed some; let it print less"
         ),

@@ -1,6 +1,6 @@
 //! The plan of a run as data: a list of moves, which [`Schedule::moves`] makes from a schedule.
 
-use crate::fault::InjectedFault;
+use crate::fault::{InjectedFault, PlacedFault};
 use crate::schedule::{Extent, Overlap, Place, Schedule, Serial, Variant};
 use crate::testbed::Gate;
 use fencepost_model::Span;
@@ -19,6 +19,8 @@ const SHORT_LEAD: Span = Span::from_millis(50);
 pub enum Move {
     /// Begins an attempt of the copy, unless it is at work.
     Start(usize),
+    /// Starts all copies this far apart, and lets them work and meet these faults.
+    StartAll(Span, Vec<PlacedFault>),
     /// Sets the condition on which the copy is held next.
     Hold(usize, Gate),
     /// Lets everything run until the copy is held, has answered, or meets the condition.
@@ -61,6 +63,8 @@ pub enum Until {
     Blocked,
     /// The same, or it has begun its work under the lock.
     TakenOver,
+    /// The same, or it has printed the line of `--inside`.
+    Entered,
     /// The same, but at once as long as a lock is held.
     TakenOverIfFree,
     /// The copy waits for the lock for this long.
@@ -90,6 +94,12 @@ impl Schedule {
                 (0..timing.copies).flat_map(|copy| [wait(copy), Move::Start(copy)]).chain(ends).collect()
             }
             Schedule::Serial(serial) => serial.moves(),
+            Schedule::Numbered(it) => {
+                [Move::StartAll(it.stagger.unwrap_or(timing.stagger), it.faults.clone())]
+                    .into_iter()
+                    .chain(ends)
+                    .collect()
+            }
             Schedule::Overlap(overlap) => {
                 let (copy, mut moves) = (overlap.place.copy, overlap.moves(timing));
                 moves.extend(ends);
@@ -163,6 +173,7 @@ impl Overlap {
             moves.extend(match variant {
                 Variant::Third(_) => vec![Run(other, Until::Blocked), Freeze(other)],
                 Variant::Again => vec![Run(other, Until::Blocked), Start(other), Run(other, Until::Blocked)],
+                Variant::TakenOver if self.fault.is_none() => vec![Run(other, Until::Entered)],
                 Variant::TakenOver => vec![Run(other, Until::TakenOver)],
                 Variant::AfterLease(_) => vec![Run(other, Until::TakenOverIfFree)],
                 Variant::Waiting => {

@@ -4,6 +4,7 @@ use crate::fault::InjectedFault;
 use crate::footprint::Touched;
 use crate::history::noise::{Comparison, Noise};
 use crate::history::outcome::LINES;
+use crate::history::roles::ASSUMED_LEASE;
 use crate::history::{History, stores};
 use crate::judge::cause::{Explanation, explain};
 use crate::judge::{Sign, Verdict, sorted_labels};
@@ -70,6 +71,9 @@ pub struct Findings {
     /// The number of runs that did not get to their place.
     pub missed: usize,
     pub is_service: bool,
+    /// Whether the user has started a store, and whether each copy of an endless loop had only one turn.
+    pub has_own_store: bool,
+    pub ends_loops: bool,
     /// Whether each run starts the services anew, because they remember earlier runs.
     pub is_cold: bool,
     pub touched: Touched,
@@ -133,6 +137,13 @@ impl Finding {
         let (overlap, shortest) = match &self.run.schedule {
             Schedule::Serial(_) => return Trigger::Nothing,
             Schedule::Together => return Trigger::SameTime,
+            Schedule::Numbered(numbered) => {
+                return match numbered.faults[..] {
+                    [] => Trigger::SameTime,
+                    [only] => Trigger::Fault(only.fault, Circumstance::Plain),
+                    [first, second, ..] => Trigger::Faults(first.fault, second.fault, numbered.faults.len()),
+                };
+            }
             Schedule::Overlap(overlap) => (overlap, self.shortest_delay.unwrap_or(delay)),
         };
         let Some(fault) = overlap.fault else {
@@ -182,6 +193,7 @@ fn subject_of(symptom: &Symptom) -> (Option<Note>, String) {
         Symptom::RepeatedJob(_) => (None, LINES.to_owned()),
         Symptom::MoreSuccesses { .. } => (None, "successes".to_owned()),
         Symptom::Failed { .. } => (None, "failure".to_owned()),
+        Symptom::Crowded { .. } => (None, "holders".to_owned()),
         Symptom::Hung { .. } => (None, "hang".to_owned()),
         Symptom::Stuck(None) => (None, "the lock in the store".to_owned()),
         Symptom::Stuck(Some(name)) | Symptom::NoExpiry(name) | Symptom::DroppedLock { lock: name, .. } => {
@@ -284,7 +296,10 @@ impl Findings {
             former_names: Vec::new(),
             fails: self.policy.fails(finding),
             trigger: finding.trigger(),
-            faults: Vec::from_iter(finding.run.schedule.fault().map(|fault| fault.kind())),
+            faults: match &finding.run.schedule {
+                Schedule::Numbered(numbered) => numbered.faults.iter().map(|it| it.fault.kind()).collect(),
+                other => Vec::from_iter(other.fault().map(|fault| fault.kind())),
+            },
             situation: finding.explanation.as_ref().map(|it| it.situation).unwrap_or_default(),
             run: finding.run.schedule.to_string(),
             story: story(
@@ -297,6 +312,7 @@ impl Findings {
 
     fn omissions(&self, stamps: Vec<(Item, String)>) -> Vec<Omission> {
         let (baseline, is_ok) = (self.references.baseline(), !self.has_damage());
+        let hints = &self.references.hints;
         let is_emptied = |it: &Schedule| it.fault() == Some(InjectedFault::Restart { keeps_data: false });
         let keeps_data = baseline.longest_lease().is_some() && patterns::keeps_data_in_redis(&baseline);
         let is_unused =
@@ -306,13 +322,22 @@ impl Findings {
         let unseen = self.references.roles.unseen(&self.references.hints, self.references.all());
         let all = [
             (!stamps.is_empty(), Omission::Stamps(stamps)),
-            (baseline.usual.iter().any(stores::is_used), Omission::StoreFaults),
+            (
+                baseline.usual.iter().any(stores::is_used),
+                if self.has_own_store { Omission::StoreFaults } else { Omission::ServerData },
+            ),
             (
                 baseline.counts().values().any(|count| *count > MAX_REPEATS + 1),
                 Omission::Repeats(MAX_REPEATS),
             ),
             (!passed_over.is_empty() && is_ok, Omission::Statements(passed_over)),
             (keeps_data && !self.tried.iter().any(is_emptied) && is_ok, Omission::DataLoss),
+            (baseline.usual.iter().all(|run| run.effects.is_empty()) && !hints.is_checked, Omission::Work),
+            (
+                hints.pause.is_some() && hints.lease.is_none() && baseline.longest_lease().is_none(),
+                Omission::Lease(ASSUMED_LEASE),
+            ),
+            (self.ends_loops, Omission::LaterTurns),
             (self.is_service && is_ok, Omission::OneProcess),
             (!accepted.is_empty() && self.is_complete(), Omission::Accepted(accepted)),
             (!unseen.is_empty(), Omission::Roles(unseen)),
@@ -387,8 +412,12 @@ impl Results for Findings {
         (self.tried.len(), self.planned)
     }
 
-    fn log(&self, _: bool) -> String {
-        saved::to_json(&SavedRuns::of(self))
+    fn log(&self, has_all_runs: bool) -> String {
+        saved::to_json(&SavedRuns::of(self, has_all_runs))
+    }
+
+    fn runs(&self) -> &[RunRecord] {
+        self.kept.as_deref().unwrap_or_default()
     }
 
     fn has_leading_finding(&self) -> bool {

@@ -24,10 +24,10 @@ pub struct SavedRuns {
 }
 
 impl SavedRuns {
-    pub fn of(findings: &Findings) -> SavedRuns {
+    pub fn of(findings: &Findings, has_all_runs: bool) -> SavedRuns {
         let mut runs: Vec<RunRecord> = Vec::new();
         let shown = findings.sorted().into_iter().map(|finding| &finding.run).chain(&findings.replayed);
-        for run in shown.chain(findings.kept.iter().flatten()) {
+        for run in shown.chain(findings.kept.iter().flatten().filter(|_| has_all_runs)) {
             runs.extend(runs.iter().all(|it| it.schedule != run.schedule).then(|| run.clone()));
         }
         let references = &findings.references;

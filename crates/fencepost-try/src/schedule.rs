@@ -1,6 +1,6 @@
 //! The pattern of one run, which also gives it its name: who works when, who is held where, and which fault strikes.
 
-use crate::fault::InjectedFault;
+use crate::fault::{InjectedFault, PlacedFault, span};
 use fencepost_model::{Digest, Span};
 pub use fencepost_report::program::facts::Moment;
 use serde::{Deserialize, Serialize};
@@ -24,6 +24,33 @@ pub enum Schedule {
     Together,
     Serial(Serial),
     Overlap(Overlap),
+    Numbered(Numbered),
+}
+
+/// All copies work at once, and meet these faults at numbered places.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Numbered {
+    pub faults: Vec<PlacedFault>,
+    /// The time between the starts of two copies; `None` for the user's `--stagger`.
+    pub stagger: Option<Span>,
+}
+
+impl Numbered {
+    /// Reads a name such as `w1:8:cut+w1:12:pause:31s+start:30s`; `None` if it is that of another schedule.
+    pub fn named(name: &str) -> Option<Numbered> {
+        let (faults, stagger) =
+            name.split_once("+start:").map_or((name, None), |(faults, time)| (faults, Some(time)));
+        let faults = faults.split('+').map(str::parse).collect::<Result<_, _>>().ok()?;
+        Some(Numbered { faults, stagger: stagger.map(span).transpose().ok()? })
+    }
+}
+
+impl fmt::Display for Numbered {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let start = self.stagger.map(|stagger| format!("start:{}ms", stagger.as_millis()));
+        let parts: Vec<String> = self.faults.iter().map(PlacedFault::to_string).chain(start).collect();
+        f.write_str(&if parts.is_empty() { Schedule::Together.to_string() } else { parts.join("+") })
+    }
 }
 
 /// The copies work one after the other.
@@ -133,8 +160,12 @@ impl Schedule {
         }
     }
 
+    /// The first fault; `None` if only the order is changed.
     pub fn fault(&self) -> Option<InjectedFault> {
-        self.overlap()?.fault
+        match self {
+            Schedule::Numbered(numbered) => numbered.faults.first().map(|it| it.fault),
+            _ => self.overlap()?.fault,
+        }
     }
 
     /// Whether the fault hits a copy that waits for the lock.
@@ -171,6 +202,7 @@ impl fmt::Display for Schedule {
         let overlap = match self {
             Schedule::Together => return f.write_str("together"),
             Schedule::Serial(_) => return f.write_str("serial"),
+            Schedule::Numbered(numbered) => return numbered.fmt(f),
             Schedule::Overlap(overlap) => overlap,
         };
         write!(f, "{}", overlap.place)?;

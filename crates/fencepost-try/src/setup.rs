@@ -26,13 +26,12 @@ pub struct Setup {
     pub uses_model: bool,
     /// The replica of the first server; `None` if it has none.
     pub replication: Option<Replication>,
-    /// The indices of the servers that store the lock. A fault that hits only one server hits the first of
-    /// these.
-    pub lock_servers: Vec<usize>,
     /// The virtual time after which the programs are killed.
     pub limit: Span,
     /// Whether the programs run in real time, and are not traced.
     pub is_real_time: bool,
+    /// Whether a copy that asks for its lock a second time counts as finished.
+    pub ends_loops: bool,
     /// The user's own databases, which programs write to.
     pub databases: Vec<DatabaseRoute>,
     /// The shell commands that start further stores of the user.
@@ -60,9 +59,9 @@ impl Setup {
             servers: vec![(ServerKind::Redis, 6379)],
             uses_model: false,
             replication: None,
-            lock_servers: vec![0],
             limit: USUAL_LIMIT,
             is_real_time: false,
+            ends_loops: false,
             databases: Vec::new(),
             stores: Vec::new(),
             before: None,

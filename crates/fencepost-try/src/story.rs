@@ -7,6 +7,7 @@ use crate::history::roles::Roles;
 use crate::history::{History, stores};
 use crate::judge::cause::Explanation;
 use crate::record::{Happening, RunEvent, RunRecord, Step};
+use crate::schedule::Schedule;
 use crate::words::round_lease;
 use fencepost_model::Span;
 use fencepost_report::program::facts::{Deed, Item, Line, LockStep, Remark, Result, Symptom, Wrong};
@@ -33,6 +34,8 @@ pub enum Weight {
 struct Teller<'a> {
     run: History<'a>,
     roles: &'a Roles,
+    /// Whether the faults are at numbered places. They then have their planned lengths, and set the copy's own clock.
+    is_numbered: bool,
     /// The damaged item, and its damaged column.
     damaged: Option<&'a Item>,
     column: Option<&'a str>,
@@ -64,7 +67,14 @@ pub fn story(
         stale.map(|it| (it.read, Remark::StaleRead)),
         stale.map(|it| (it.write, Remark::Overtakes)),
     ];
-    let teller = Teller { roles, damaged, column, failed: failed.and_then(|it| run.events[it].step()), run };
+    let teller = Teller {
+        is_numbered: matches!(record.schedule, Schedule::Numbered(_)),
+        roles,
+        damaged,
+        column,
+        failed: failed.and_then(|it| run.events[it].step()),
+        run,
+    };
     let mut lines: Vec<(Line, Weight)> = teller.lease_ends().map(|line| (line, Weight::Essential)).collect();
     for (index, event) in record.events.iter().enumerate() {
         let Some((copy, deed)) = teller.deed(index, event) else { continue };
@@ -126,7 +136,7 @@ impl Teller<'_> {
             Happening::Fault(InjectedFault::Error) | Happening::Resumed | Happening::Logged { .. } => {
                 return None;
             }
-            Happening::Fault(fault @ InjectedFault::SetClock(_)) => {
+            Happening::Fault(fault @ InjectedFault::SetClock(_)) if !self.is_numbered => {
                 return Some((
                     run.attempts.get(1).or(run.attempts.first()).map(|it| it.copy),
                     Deed::Fault(*fault, None),

@@ -162,6 +162,11 @@ pub enum Symptom {
         attempt: usize,
         copy: usize,
     },
+    /// This many copies were in the critical section at once. `permits` is `None` for a mutex.
+    Crowded {
+        holders: usize,
+        permits: Option<usize>,
+    },
     /// This lock stays taken for ever; `None` for a lock in a store of the user.
     Stuck(Option<String>),
     /// This key always gets an expiry, and is left without one.
@@ -218,6 +223,8 @@ pub enum Doubt {
     Unstable(String),
     /// A store of the user may hold data. The message is one that shows this.
     StoreData(Option<String>),
+    /// Two copies had the lock at once, and their work cannot be seen.
+    UnseenWork,
     BrokeDown(String),
     EndedEarly,
     /// Only a run with quick leaps has shown damage.
@@ -243,6 +250,8 @@ pub enum Trigger {
     Fault(InjectedFault, Circumstance),
     /// The fault of a worker; `None` if it needs none.
     Job(Option<JobTrigger>),
+    /// The first two of this many faults.
+    Faults(InjectedFault, InjectedFault, usize),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -406,6 +415,14 @@ pub enum Omission {
     /// SIGTERM ends a copy at once.
     Deployments,
     SingleWorker,
+    /// The data in etcd, ZooKeeper or Consul.
+    ServerData,
+    /// The program shows no work, so only its lock was judged.
+    Work,
+    /// Leases that are longer than this one, which was assumed.
+    Lease(Span),
+    /// All turns of an endless loop but the first.
+    LaterTurns,
     /// These names of `accept` have matched nothing.
     Accepted(Vec<String>),
     /// These names of `role` have matched nothing.

@@ -181,6 +181,16 @@ impl Omission {
             Omission::DataLoss => {
                 "Redis never lost its data, because no lock protects what is stored there.".to_owned()
             }
+            Omission::ServerData => "The data in the lock's server were not compared.".to_owned(),
+            Omission::Work => "No work was seen, so only the lock was judged.".to_owned(),
+            Omission::Lease(lease) => format!(
+                "Pauses were chosen for a lease of {}. If the lease or session lasts longer, say so with `--lease TIME`.",
+                time(*lease)
+            ),
+            Omission::LaterTurns => {
+                "The program does not end, so each copy was stopped when it asked for the lock again."
+                    .to_owned()
+            }
             Omission::OneProcess => "Races between two requests in one process were not tried.".to_owned(),
             Omission::WorkerFaults => {
                 "Errors, server faults and clock steps are not tried on workers.".to_owned()
@@ -229,6 +239,8 @@ impl Doubt {
             Doubt::NoFault => {
                 "no fault was tried; workers get the faults `term`, `kill`, `cut` and `pause`".to_owned()
             }
+            Doubt::UnseenWork => "two copies thought at once that they had the lock; their work is not visible here, so check it with \
+                 `--after COMMAND`, or name the line that means that it is done with `--effect REGEX`".to_owned(),
             Doubt::BrokeDown(error) => format!("a run broke down: {error}"),
             Doubt::EndedEarly => {
                 "the search ended before its last checks; `--for TIME` sets the limit".to_owned()

@@ -36,6 +36,8 @@ impl Symptom {
                 let (who, how) = (copy_name(*copy), ending.words(true));
                 format!("{who} {how}, which it never does without overlap{}", because(reason))
             }
+            Symptom::Crowded { holders, permits: Some(permits) } => format!("{holders} copies worked at once, but the semaphore allows {permits}"),
+            Symptom::Crowded { holders, .. } => format!("{holders} copies held the lock at once, although no fault had hit them"),
             Symptom::Hung { copy, .. } => format!("{} never finished its work", copy_name(*copy)),
             Symptom::Stuck(lock) => {
                 format!("nobody can get {} any more", lock.as_deref().unwrap_or("the lock in the store"))
@@ -182,6 +184,10 @@ impl Trigger {
             Trigger::TwoHolds => "no fault, only an unlucky order in which each copy is late once",
             Trigger::Lockstep => "no fault, only two statements that run at the same time",
             Trigger::ThreeAttempts => "no fault, only an unlucky order of three attempts",
+            Trigger::Faults(first, second, count) => {
+                let more = (count > 2).then(|| format!("{} more", count - 2));
+                return list([first.noun(), second.noun()].into_iter().chain(more));
+            }
             Trigger::Fault(fault, Circumstance::Plain) => return fault.noun(),
             Trigger::Fault(fault, Circumstance::BeforeRelease) => {
                 return format!("{} before the release, and a third attempt", fault.noun());

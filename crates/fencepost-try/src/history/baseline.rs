@@ -73,10 +73,7 @@ impl<'a> Baseline<'a> {
 
     /// The longest lease of a lock in Redis; `None` if no lock has one.
     pub fn longest_lease(&self) -> Option<Span> {
-        let leases = self.usual.iter().flat_map(|run| {
-            run.locks.iter().filter_map(|event| Some(event.expires()?.since(run.at(event.index))))
-        });
-        leases.max().map(round_lease)
+        self.usual.iter().filter_map(History::longest_lease).max()
     }
 
     /// The longest time for which a lock in Redis was held, and whether one was renewed; `None` if none was

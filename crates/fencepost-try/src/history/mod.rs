@@ -7,6 +7,7 @@ pub mod locks;
 pub mod noise;
 pub mod outcome;
 pub mod roles;
+pub mod sections;
 pub mod stores;
 pub mod work;
 
@@ -80,6 +81,12 @@ impl<'a> History<'a> {
 
     pub fn delay(&self) -> Option<(Instant, Span)> {
         self.run.delay()
+    }
+
+    /// The longest lease of a lock in Redis; `None` if no lock has one.
+    pub fn longest_lease(&self) -> Option<Span> {
+        let leases = self.locks.iter().filter_map(|event| Some(event.expires()?.since(self.at(event.index))));
+        leases.max().map(crate::words::round_lease)
     }
 
     pub fn failed_check(&self) -> Option<&'a String> {

@@ -3,7 +3,7 @@
 //! A guess chooses where to pause a copy, and explains damage. It never excuses a difference: see `judge::outcome`.
 
 use super::effects::named_items;
-use super::{History, outcome};
+use super::{History, outcome, sections};
 use crate::record::{Condition, KeyUse, RunRecord, Step};
 use fencepost_model::Span;
 use fencepost_report::program::facts::{Evidence, Item, ItemKind, Role, RoleOf};
@@ -13,6 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The lease to assume for a lock whose end cannot be seen.
 pub const UNKNOWN_LEASE: Span = Span::from_secs(3600);
+/// The same, if only printed lines show the lock, or if time is real.
+pub const ASSUMED_LEASE: Span = Span::from_secs(30);
 /// The words by which the message of a failing program shows that it concerns the lock.
 const LOCK_WORDS: [&str; 5] = ["lock", "lease", "mutex", "renew", "extend"];
 
@@ -29,12 +31,21 @@ pub struct Hints {
     /// The roles of tables, keys and calls, and of columns such as `orders.note`.
     #[serde(default)]
     pub roles: BTreeMap<String, Role>,
+    /// A pause that surely outlasts the lease; `None` if that follows from `lease`.
+    #[serde(default)]
+    pub pause: Option<Span>,
+    /// The capacity of a semaphore; `None` for a mutex.
+    #[serde(default)]
+    pub permits: Option<usize>,
+    /// Whether a command of the user checks each run.
+    #[serde(default)]
+    pub is_checked: bool,
 }
 
 impl Hints {
     /// A time that is longer than the lease of any lock outside Redis.
     pub fn table_lease(&self) -> Span {
-        self.lease.map_or(UNKNOWN_LEASE, |lease| lease + Span::from_secs(1))
+        self.pause.or(self.lease.map(|lease| lease + Span::from_secs(1))).unwrap_or(UNKNOWN_LEASE)
     }
 }
 
@@ -55,6 +66,9 @@ pub struct Roles {
     pub consumed: BTreeSet<String>,
     /// The names of the statements that renew a lock in a table, by table. No set is empty.
     renewals: BTreeMap<String, BTreeSet<String>>,
+    pub permits: Option<usize>,
+    /// The lease of a lock that only printed lines show.
+    pub lease: Span,
 }
 
 impl Roles {
@@ -64,8 +78,14 @@ impl Roles {
         let said =
             locks.chain(&hints.roles).flat_map(|(name, role)| [(shape(name), *role), (name.clone(), *role)]);
         let mut roles = Roles { said: said.collect(), ..Roles::default() };
+        (roles.permits, roles.lease) = (hints.permits, hints.lease.unwrap_or(ASSUMED_LEASE));
         let mut attempts: Vec<Vec<&Step>> = Vec::new();
         for run in runs {
+            // The keys that a copy writes on its way into a semaphore are that semaphore.
+            let entry = sections::entry(&run.events, 0).filter(|_| hints.permits.is_some());
+            let keys =
+                run.steps(0).filter(|(index, _)| Some(*index) < entry).flat_map(|(_, step)| &step.keys);
+            roles.companions.extend(keys.filter(|key| key.is_written).map(|key| shape(&key.name)));
             roles.data_tables.extend(run.changes.iter().filter(|it| !it.is_key).map(|it| it.object.clone()));
             attempts.extend((0..run.attempts.len()).map(|it| run.steps(it).map(|(_, step)| step).collect()));
         }
@@ -73,6 +93,10 @@ impl Roles {
             let is_cache = |key: &String| attempts.iter().any(|other| invalidates(other, key));
             roles.keys.extend(lock_keys(steps).into_iter().filter(|key| !is_cache(key)));
             lock_table(steps).into_iter().for_each(|table| roles.add_table(table, steps, &attempts));
+        }
+        if hints.permits.is_some() {
+            // A key of a semaphore may have several holders.
+            roles.companions.append(&mut roles.keys);
         }
         for (name, role) in &roles.said {
             for set in [&mut roles.keys, &mut roles.tables] {
@@ -163,6 +187,11 @@ impl Roles {
             seen.iter().any(|it| *it == shape(name) || it == name || it.starts_with(&format!("{name}.")))
         };
         hints.roles.keys().filter(|name| !is_seen(name)).cloned().collect()
+    }
+
+    /// The shapes of the keys that locks and semaphores consist of.
+    pub fn lock_keys(&self) -> BTreeSet<String> {
+        &self.keys | &self.companions
     }
 
     pub fn is_lock_key(&self, name: &str) -> bool {

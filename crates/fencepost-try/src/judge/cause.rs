@@ -7,12 +7,13 @@ use crate::history::conflicts::{self, Conflict, is_read};
 use crate::history::effects::{Effect, named_items};
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
 use crate::history::outcome::SCHEMA;
-use crate::history::{History, stores};
+use crate::history::{History, sections, stores};
 use crate::record::Happening;
 use fencepost_model::Span;
 use fencepost_report::program::causes::Cause;
 use fencepost_report::program::facts::{Item, ItemKind, Moment, Situation, Store, Symptom};
 use fencepost_wire::{Fact, Failure, StatementKind};
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 /// The cause of damage, with the steps that show it best.
@@ -146,6 +147,15 @@ impl Case<'_> {
         let hung = run.attempts.iter().filter(|attempt| attempt.answer.is_none()).count();
         Some(match self.symptom {
             Symptom::Doubled(it) if !self.is_race(&it.item) => blame(Cause::NotIdempotent, None),
+            Symptom::Crowded { permits: Some(_), .. } if fault.is_some_and(|it| it.is_delay()) => {
+                blame(Cause::LeaseRanOut, None)
+            }
+            Symptom::Crowded { permits: Some(_), .. } if fault.is_some() => blame(Cause::LockLost, None),
+            Symptom::Crowded { .. } => {
+                let fullest = sections::crowds(run.events)
+                    .max_by_key(|(index, inside)| (inside.len(), Reverse(*index)));
+                blame(Cause::TwoHolders, fullest.map(|(index, _)| index))
+            }
             Symptom::Stuck(_) => blame(Cause::StuckLock, None),
             Symptom::NoExpiry(name) => {
                 let writes = run

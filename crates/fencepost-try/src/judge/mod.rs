@@ -3,6 +3,7 @@
 //! The judge sees histories, and neither the plan of a run nor the text of a statement. Locks only explain damage.
 
 pub mod cause;
+mod holders;
 pub mod lock;
 mod outcome;
 mod progress;
@@ -79,6 +80,7 @@ pub fn judge(run: &History<'_>, baseline: &Baseline<'_>, references: Option<&[Re
     } else {
         progress::judge(run, baseline, &mut verdict);
     }
+    holders::judge(run, baseline, &mut verdict);
     if let Some(references) = references {
         outcome::judge(run, baseline, references, &mut verdict);
         verdict.add(progress::failure(run, baseline));

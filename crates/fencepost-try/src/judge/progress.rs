@@ -25,7 +25,7 @@ pub(super) fn judge(run: &History<'_>, baseline: &Baseline<'_>, verdict: &mut Ve
 }
 
 /// Whether the last attempt is a copy's second one, which begins only after every lease has ended.
-fn has_come_back(run: &History<'_>) -> bool {
+pub(super) fn has_come_back(run: &History<'_>) -> bool {
     matches!(run.attempts, [earlier @ .., last] if earlier.iter().any(|it| it.copy == last.copy))
 }
 

@@ -5,7 +5,8 @@ use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
 use crate::history::effects;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
-use crate::history::roles::Roles;
+use crate::history::roles::{Roles, UNKNOWN_LEASE};
+use crate::history::sections;
 use crate::judge::lock::RETRIES;
 use crate::plan::{Move, REACTION, SLACK, Timing, Until};
 use crate::record::{Happening, RunRecord};
@@ -21,7 +22,10 @@ const PATIENCE: Span = Span::from_secs(60);
 /// Longer waits are skipped by setting the clocks, because idle servers and services cost time too.
 pub(super) const LONGEST_WAIT: Span = Span::from_secs(60);
 /// The time after which a sentinel has promoted the replica.
-const PROMOTION: Span = Span::from_secs(4);
+pub(super) const PROMOTION: Span = Span::from_secs(4);
+
+/// The time that a busy machine may add to any step in real time.
+const JITTER: Span = Span::from_millis(300);
 
 /// The things that a run has to know about the program. Its usual times tell a slow copy from a blocked one.
 #[derive(Clone, Debug, Default)]
@@ -37,6 +41,8 @@ pub(super) struct Profile {
     /// The fewest different statements that an attempt sends.
     fewest_names: usize,
     table_lease: Span,
+    /// The longest lease of a lock in Redis.
+    lease: Span,
     /// The time after which an attempt hangs.
     patience: Span,
     /// The answers of the copies if they work in their order; empty if they are not known yet.
@@ -81,8 +87,12 @@ impl Profile {
                     it.linger.max(if is_answered { pair[1].at.since(pair[0].at) } else { Span::ZERO });
             }
         }
-        let lease = baseline.longest_lease().unwrap_or(Span::ZERO).min(LONGEST_WAIT);
-        Profile { patience: it.timing.duration.saturating_mul(3) + lease + PATIENCE, ..it }
+        let lease = baseline.longest_lease().unwrap_or(Span::ZERO);
+        Profile {
+            patience: it.timing.duration.saturating_mul(3) + lease.min(LONGEST_WAIT) + PATIENCE,
+            lease,
+            ..it
+        }
     }
 }
 
@@ -100,6 +110,7 @@ pub(super) fn drive(testbed: &mut Testbed, subject: &Subject, profile: &Profile)
         Timing { copies: subject.work.len(), stagger: subject.setup.stagger, ..profile.timing.clone() };
     let moves = testbed.record.schedule.moves(&timing);
     testbed.expect_counts(&profile.counts);
+    testbed.expect_locks(profile.roles.lock_keys());
     let mut driver = Driver { testbed, subject, profile, hurt: BTreeSet::new() };
     for next in &moves {
         if !driver.make(next)? {
@@ -117,6 +128,10 @@ impl Driver<'_> {
             Move::Start(copy) => {
                 self.hurt.remove(&copy);
                 self.testbed.begin(copy)?;
+            }
+            Move::StartAll(stagger, ref faults) => {
+                let work = self.profile.timing.duration.saturating_mul(self.subject.work.len() as u64);
+                self.testbed.run_numbered(faults, stagger, work + self.profile.patience)?;
             }
             Move::Hold(copy, ref gate) => self.testbed.set_gate(copy, Some(gate.clone())),
             Move::Run(copy, until) => return self.run(copy, until),
@@ -168,10 +183,16 @@ impl Driver<'_> {
                 }
             }
             Until::Blocked => self.until_blocked(copy, |_| false)?,
+            Until::Entered => {
+                self.until_blocked(copy, |it| sections::entry(&it.record.events, attempt).is_some())?
+            }
             Until::TakenOverIfFree if !self.left_locks().is_empty() => {}
             Until::TakenOver | Until::TakenOverIfFree => self.until_blocked(copy, |it| {
                 let mut locked = it.record.steps(attempt).skip_while(|(_, step)| !roles.is_lock_step(step));
-                locked.any(|(_, step)| !roles.is_lock_step(step))
+                match locked.next() {
+                    Some(_) => locked.any(|(_, step)| !roles.is_lock_step(step)),
+                    None => sections::entry(&it.record.events, attempt).is_some(),
+                }
             })?,
             Until::Waited(length) => {
                 let (end, first) = (self.testbed.now() + length, self.testbed.record.attempts[0].copy);
@@ -261,6 +282,10 @@ impl Driver<'_> {
             && record.schedule.fault().is_some_and(|fault| fault.length().is_none())
             && record.steps(attempt).map(|(_, step)| &step.statement.name).collect::<BTreeSet<_>>().len()
                 < self.profile.fewest_names;
+        let is_shut_out = record.schedule.fault().is_some_and(|fault| fault.length().is_none())
+            && self.subject.setup.lines.has_inside()
+            && sections::entry(&record.events, attempt).is_none();
+        let is_short = is_short || is_shut_out && left.is_empty();
         if left.is_empty() && !is_short || was_granted {
             return Ok(());
         }
@@ -305,7 +330,8 @@ impl Driver<'_> {
         let (Some(attempt), pace) = (self.testbed.attempt_of(copy), self.profile) else {
             return Ok(());
         };
-        let stall = Span(pace.longest_gap.0 / 4 * 5) + SLACK;
+        let stall =
+            Span(pace.longest_gap.0 / 4 * 5) + if self.subject.setup.is_real_time { JITTER } else { SLACK };
         let first_statement =
             self.testbed.record.attempts[attempt].began + *pace.timing.lead.get(&copy).unwrap_or(&Span::ZERO);
         let since = self.testbed.now().max(first_statement + SLACK);
@@ -331,8 +357,19 @@ impl Driver<'_> {
         if self.advance(copy, self.profile.patience, |_| false)? {
             return Ok(true);
         }
+        // A waiter may sleep for as long as a lease lasts, and setting the clocks would not wake it.
+        let is_asleep = self.testbed.now().since(self.testbed.active_at(copy)) >= PATIENCE;
+        if is_asleep
+            && self.profile.lease > LONGEST_WAIT
+            && self.advance(copy, self.profile.lease.min(UNKNOWN_LEASE), |_| false)?
+        {
+            return Ok(true);
+        }
         // A place in a queue and a lock in a store may have a lease that cannot be seen.
-        let unseen = if self.testbed.record.schedule.hits_waiter() || self.testbed.has_stores() {
+        let unseen = if self.testbed.record.schedule.hits_waiter()
+            || self.testbed.has_stores()
+            || self.subject.setup.permits.is_some()
+        {
             self.profile.table_lease
         } else {
             Span::ZERO
@@ -387,7 +424,10 @@ impl Driver<'_> {
     }
 
     fn skip(&mut self, time: Span) -> io::Result<()> {
-        if self.testbed.has_stores() {
+        if self.testbed.has_stores()
+            || self.subject.setup.is_real_time
+            || !self.subject.setup.databases.is_empty()
+        {
             return self.testbed.idle(time);
         }
         self.testbed.skip(time);

@@ -7,9 +7,9 @@ use crate::history::baseline::Baseline;
 use crate::history::locks::LockKind;
 use crate::history::outcome::{Outcome, difference, differing};
 use crate::history::roles::{Hints, Roles};
-use crate::history::{History, stores};
+use crate::history::{History, sections, stores};
 use crate::judge::lock::fails_by_renewal;
-use crate::record::{Answer, Attempt, MAX_EVENTS, RunRecord};
+use crate::record::{Answer, Attempt, Happening, MAX_EVENTS, RunRecord};
 use crate::schedule::{Schedule, Serial};
 use crate::testbed::Subject;
 use fencepost_model::Span;
@@ -38,8 +38,8 @@ pub struct Unjudgeable {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fallback {
-    /// The search that follows a lock in Redis.
-    LockSearch,
+    /// One turn of each copy, for a program that takes a lock in an endless loop.
+    Turns,
     /// The search for programs that never end.
     Workers,
     /// A single copy, whose threads race with each other.
@@ -175,7 +175,20 @@ fn without_basis(subject: &Subject, references: &References) -> Option<Unjudgeab
     let (baseline, record) = (&references.baseline(), references.usual().next()?);
     let run = &baseline.usual[0];
     let is_checked = subject.setup.after.is_some() && baseline.usual.iter().any(stores::is_used);
-    let (message, help) = if baseline.usual.iter().all(|run| run.effects.is_empty()) && !is_checked {
+    // A job that takes a lock can be judged by its holders, and by stale reads.
+    let has_lock = !subject.is_service()
+        && run.locks.iter().any(|it| matches!(it.kind, LockKind::Key | LockKind::Lines));
+    let (message, help) = if let Some(option) = unmatched_pattern(subject, baseline) {
+        let message = format!("the program printed no line that matches `{option}`");
+        return Some(Unjudgeable {
+            message,
+            help: "correct the pattern".to_owned(),
+            has_begun: false,
+            fallback: None,
+        });
+    } else if has_lock && baseline.usual.iter().all(|run| run.effects.is_empty()) {
+        return None;
+    } else if baseline.usual.iter().all(|run| run.effects.is_empty()) && !is_checked {
         let help = match subject.is_service() {
             _ if stores::is_used(run) => {
                 "the data in the store cannot be compared, so check them with `--after COMMAND`"
@@ -189,6 +202,9 @@ fn without_basis(subject: &Subject, references: &References) -> Option<Unjudgeab
         (message, "check that request, and prepare its data with `--before COMMAND`")
     } else {
         let what = baseline.usual.iter().find_map(|run| unlike_its_repeats(run, baseline))?;
+        if has_lock && !baseline.noise.unstable.is_empty() {
+            return None;
+        }
         let help = "make the work the same each time, and keep its data in the servers and not in files";
         (format!("the same work without overlap gave different results, in {what}"), help)
     };
@@ -196,8 +212,18 @@ fn without_basis(subject: &Subject, references: &References) -> Option<Unjudgeab
         message,
         help: record.troubles.first().cloned().unwrap_or_else(|| help.to_owned()),
         has_begun: run.steps(0).next().is_some() || subject.is_service(),
-        fallback: (!subject.is_service()).then_some(Fallback::LockSearch),
+        fallback: None,
     })
+}
+
+/// The option for the critical section that no line has matched; `None` if there is none.
+fn unmatched_pattern(subject: &Subject, baseline: &Baseline<'_>) -> Option<&'static str> {
+    let (lines, mut events) = (&subject.setup.lines, baseline.usual.iter().flat_map(|run| run.events));
+    if lines.has_inside() && !events.any(|it| matches!(it.what, Happening::Entered { .. })) {
+        return Some("--inside");
+    }
+    (lines.has_outside() && !baseline.usual.iter().any(|run| sections::has_exit(run.events)))
+        .then_some("--outside")
 }
 
 /// Describes a request that is refused in every order, and has no effect. Nothing would overlap with the other one.

@@ -17,6 +17,10 @@ impl Search<'_, '_> {
     pub(super) fn find_margins(&mut self) -> io::Result<()> {
         let all = self.findings.sorted().into_iter();
         let unknown = all.filter(|it| it.cause().is_some() && it.needs_delay && it.margin.is_none());
+        // In real time, each try would take as long as its pause.
+        let unknown = unknown.filter(|it| {
+            !self.options.subject.setup.is_real_time && it.schedules.iter().any(|it| it.overlap().is_some())
+        });
         for finding in unknown.cloned().collect::<Vec<_>>() {
             let Some(mut shortest) = finding.shortest_delay else { continue };
             let (mut safe, mut places) = (None, BTreeSet::new());

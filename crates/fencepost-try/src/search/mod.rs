@@ -4,6 +4,7 @@ mod drive;
 mod follow_ups;
 pub mod learn;
 mod margin;
+pub mod numbered;
 pub mod patterns;
 mod pool;
 pub mod references;
@@ -14,10 +15,9 @@ use crate::history::stores;
 use crate::judge::Verdict;
 use crate::record::RunRecord;
 use crate::result::{Findings, Policy};
-use crate::schedule::{Schedule, Serial};
+use crate::schedule::{Numbered, Schedule, Serial};
 use crate::testbed::{PreparedData, Subject, Testbed};
 use drive::Profile;
-use fencepost_machine::in_virtual_time;
 use fencepost_model::Span;
 use fencepost_report::program::facts::{Doubt, Searched};
 use follow_ups::follow_ups;
@@ -37,6 +37,8 @@ pub struct OutcomeSearch {
     pub hints: Hints,
     pub policy: Policy,
     pub kinds: Vec<FaultType>,
+    /// The most faults in a run with numbered places; 0 for no such runs.
+    pub depth: usize,
     /// The number of testbeds. Each has its own processor.
     pub jobs: usize,
     /// The name of the only schedule to run; `None` for all of them.
@@ -56,6 +58,11 @@ pub trait Results {
 
     /// The content of the file that `--log` writes.
     fn log(&self, has_all_runs: bool) -> String;
+
+    /// All runs that were judged; empty unless they were to be kept.
+    fn runs(&self) -> &[RunRecord] {
+        &[]
+    }
 
     /// Whether a finding fails the test, and no later run can show one that needs less.
     fn has_leading_finding(&self) -> bool {
@@ -88,6 +95,8 @@ struct Search<'a, 'b> {
     findings: Findings,
     /// The schedules that harmless runs have suggested.
     follow_ups: Vec<Schedule>,
+    /// The schedules with a second fault, each with its rank among those with the same first one.
+    pairs: Vec<(usize, Schedule)>,
 }
 
 impl OutcomeSearch {
@@ -95,16 +104,30 @@ impl OutcomeSearch {
     /// cannot be started.
     pub fn run(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Box<dyn Results>, Unjudgeable>> {
         self.subject.with_retries(|| {
-            let prepared = Testbed::prepare(self.subject.clone(), in_virtual_time()?)?;
+            let prepared = Testbed::prepare(self.subject.clone(), self.subject.setup.host()?)?;
             Ok(match self.run_once(&prepared, hooks)? {
                 Ok(findings) => Ok(Box::new(findings) as Box<dyn Results>),
                 Err(obstacle) if obstacle.fallback != Some(Fallback::Workers) => Err(obstacle),
+                Err(obstacle) if self.is_about_lock() => {
+                    Err(Unjudgeable { fallback: Some(Fallback::Turns), ..obstacle })
+                }
                 Err(obstacle) => match crate::workers::search::search(self, &prepared, hooks)? {
                     Ok(results) => Ok(Box::new(results) as Box<dyn Results>),
-                    Err(reason) => Err(reason.unwrap_or(obstacle)),
+                    Err(reason) if self.hints.keys.is_empty() => Err(reason.unwrap_or(obstacle)),
+                    Err(reason) => {
+                        Err(Unjudgeable { fallback: Some(Fallback::Turns), ..reason.unwrap_or(obstacle) })
+                    }
                 },
             })
         })
+    }
+
+    /// Whether a program that never ends has to be tested turn by turn. Jobs and ticks are found by leaps in virtual
+    /// time, and have neither a critical section nor numbered places.
+    fn is_about_lock(&self) -> bool {
+        let (setup, is_numbered) =
+            (&self.subject.setup, self.replay.as_deref().and_then(Numbered::named).is_some());
+        setup.ends_loops || setup.is_real_time || self.depth > 0 || is_numbered
     }
 
     fn run_once(
@@ -128,6 +151,8 @@ impl OutcomeSearch {
             (findings.is_cold, findings.is_service) = (is_cold, self.subject.is_service());
             findings.references.all().for_each(|run| findings.touched.merge(&run.touched));
             findings.touched.merge(&prepared.touched);
+            (findings.has_own_store, findings.ends_loops) =
+                (!self.subject.setup.stores.is_empty(), self.subject.setup.ends_loops);
             findings.kept = self.keeps_runs.then(Vec::new);
             let mut search = Search {
                 options: self,
@@ -137,6 +162,7 @@ impl OutcomeSearch {
                 profile,
                 findings,
                 follow_ups: Vec::new(),
+                pairs: Vec::new(),
             };
             match search.run() {
                 Err(error) if error.kind() != io::ErrorKind::Interrupted => return Err(error),
@@ -158,12 +184,17 @@ impl Search<'_, '_> {
             self.findings.add(run, verdict);
         }
         let (options, baseline) = (self.options, &self.findings.references.baseline());
-        if options.subject.setup.after.is_none() {
+        // Printed lines show the lock in a server, and `judge::holders` asks whether the work goes there too.
+        let setup = &options.subject.setup;
+        if setup.after.is_none() && !(setup.lines.has_outside() && setup.stores.is_empty()) {
             self.findings.doubts.extend(stores::unseen_data(baseline));
         }
         let mut orders = patterns::orders(&options.subject, baseline);
         let mut faults =
             patterns::faults(&options.subject, baseline, options.hints.table_lease(), &options.kinds);
+        if let Some(numbered) = options.replay.as_deref().and_then(Numbered::named) {
+            return self.replay_numbered(numbered);
+        }
         if let Some(name) = &options.replay {
             let name = patterns::current_name(name, usual.iter());
             return self.replay(&name, [orders, faults].concat(), usual);
@@ -188,6 +219,7 @@ impl Search<'_, '_> {
         self.try_all(&faults)?;
         self.find_margins()?;
         self.compare_with_cold(orders.get(1))?;
+        self.try_numbered()?;
         if !on_waiters.is_empty() {
             self.add_third_copy()?;
         }
@@ -208,7 +240,9 @@ impl Search<'_, '_> {
     }
 
     fn job(&self, schedule: Schedule, is_optional: bool) -> Job {
-        Job { schedule, is_cold: self.findings.is_cold, is_optional }
+        // A server that already knows a script would shift the numbers of the places.
+        let is_cold = self.findings.is_cold || matches!(schedule, Schedule::Numbered(_));
+        Job { schedule, is_cold, is_optional }
     }
 
     fn try_all(&mut self, schedules: &[Schedule]) -> io::Result<()> {
@@ -285,6 +319,7 @@ impl Search<'_, '_> {
         self.findings.touched.merge(&run.touched);
         if !verdict.has_damage() && self.options.replay.is_none() {
             let mut more = follow_ups(&shown, &self.findings.references);
+            more.extend(self.follow_numbered(&shown));
             more.retain(|it| it.fault().is_none_or(|fault| self.options.kinds.contains(&fault.kind())));
             self.findings.planned += more.len();
             self.follow_ups.extend(more);

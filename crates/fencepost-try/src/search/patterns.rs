@@ -4,7 +4,7 @@ use super::drive::LONGEST_WAIT;
 use crate::fault::{FaultType, InjectedFault, OUTAGE};
 use crate::history::baseline::Baseline;
 use crate::history::locks::{self, LockChange, LockKind};
-use crate::history::{History, stores};
+use crate::history::{History, sections, stores};
 use crate::judge::lock::is_renewal;
 use crate::record::{RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
@@ -45,6 +45,10 @@ struct Site<'a> {
     leases: BTreeSet<Span>,
     /// Whether the statement lies between a write to a table and a later effect, so a lease may be running.
     may_hold_lease: bool,
+    /// Whether the line of `--inside` is still to come, and whether this statement is the last before it.
+    is_before_section: bool,
+    enters_section: bool,
+    is_in_section: bool,
 }
 
 impl Site<'_> {
@@ -90,6 +94,7 @@ fn sites<'a>(subject: &Subject, baseline: &'a Baseline<'_>) -> Vec<Site<'a>> {
         let effects: Vec<_> = run.effects_of(0).collect();
         let events: Vec<_> = run.locks_of(0).filter(|it| it.kind != LockKind::Row).collect();
         let steps: Vec<(usize, &Step)> = run.steps(0).filter(|(_, step)| is_place(step)).collect();
+        let entry = sections::entry(run.events, 0).filter(|_| sections::has_exit(run.events));
         let is_effect = |index: usize| effects.iter().any(|effect| effect.index == index);
         let is_grant = |index: usize| events.iter().any(|event| event.index == index && event.is_grant());
         let commits =
@@ -123,6 +128,10 @@ fn sites<'a>(subject: &Subject, baseline: &'a Baseline<'_>) -> Vec<Site<'a>> {
                     .filter(|it| renewals.first() == Some(&index) && step.keys.is_empty() && it.index > index)
                     .map(|it| run.events[it.index].at.since(step.sent)),
                 follows_change: previous.is_some_and(|(index, _)| is_effect(index) || is_grant(index)),
+                is_before_section: entry > Some(index),
+                enters_section: entry > Some(index)
+                    && steps.get(position + 1).is_none_or(|next| Some(next.0) > entry),
+                is_in_section: sections::is_inside(run.events, index),
                 is_last: position + 1 == steps.len(),
                 goes_on: rest.count() > 0,
                 holds_lock: !held.is_empty(),
@@ -146,7 +155,10 @@ pub(super) fn orders(subject: &Subject, baseline: &Baseline<'_>) -> Vec<Schedule
     let before = sites.iter().map(|site| site.overlap(Moment::Before, None, Variant::Plain));
     let inside = sites.iter().filter(|site| site.step.can_hold_commit);
     let inside = inside.map(|site| site.overlap(Moment::Inside, None, Variant::Plain));
-    [Schedule::Together].into_iter().chain(before).chain(inside).collect()
+    // The others stay in the critical section, so that the held copy can join them.
+    let crowded = sites.iter().filter(|site| site.is_before_section);
+    let crowded = crowded.map(|site| site.overlap(Moment::Before, None, Variant::TakenOver));
+    [Schedule::Together].into_iter().chain(before).chain(inside).chain(crowded).collect()
 }
 
 /// The schedules with a fault, the likeliest kinds first, and in turns between kinds and copies.
@@ -202,6 +214,11 @@ fn faults_at(site: &Site<'_>, baseline: &Baseline<'_>, table_lease: Span) -> Vec
         (site.has_idle_lock && site.is_effect).then(|| site.overlap(Before, Some(Cut), Variant::Idle)),
     );
     let lease = site.leases.last().copied();
+    for (moment, is_useful) in [(After, site.enters_section), (Before, site.is_in_section)] {
+        let variants =
+            [Variant::Plain, Variant::TakenOver].into_iter().filter(|_| is_useful && lease.is_none());
+        all.extend(variants.map(|variant| site.overlap(moment, Some(Pause(table_lease)), variant)));
+    }
     for (fault, is_useful) in [(Error, site.is_renewal), (Cut, site.is_needed_renewal)] {
         // The end of a lease in a table cannot be seen, so the next copy begins shortly before the end of the work.
         let lease = lease.filter(|_| is_useful).or(site.work_after_renewal.map(|rest| Span(rest.0 / 10 * 9)));
@@ -209,7 +226,8 @@ fn faults_at(site: &Site<'_>, baseline: &Baseline<'_>, table_lease: Span) -> Vec
     }
     let step = Span::from_secs(lease.unwrap_or(table_lease).as_millis().div_ceil(1000) + 1).0 as i64;
     let is_message = stores::is_message(site.step);
-    let is_change = site.is_effect || site.changes_lock || is_message && site.is_write();
+    let is_change =
+        site.is_effect || site.enters_section || site.changes_lock || is_message && site.is_write();
     // For a protocol that is not known, an error would only be another broken connection.
     let has_errors = !matches!(site.step.facts[..], [Fact::Sent { status: None, .. }]);
     let is_locked_effect = site.is_effect && site.holds_lock;
@@ -303,13 +321,11 @@ pub enum Need {
 }
 
 pub fn need(schedule: &Schedule) -> Need {
-    match schedule.overlap().map(|overlap| overlap.fault.map(|fault| fault.kind())) {
-        None => Need::Nothing,
-        Some(None) => Need::Order,
-        Some(Some(FaultType::SlowWork | FaultType::Error | FaultType::Terminate)) => Need::Hiccup,
-        Some(Some(FaultType::Pause | FaultType::Kill | FaultType::Cut | FaultType::Silence)) => Need::Fault,
-        Some(Some(FaultType::Restart | FaultType::Refuse | FaultType::Clock | FaultType::Failover)) => {
-            Need::Outage
-        }
+    match schedule.fault().map(|fault| fault.kind()) {
+        None if schedule.overlap().is_none() => Need::Nothing,
+        None => Need::Order,
+        Some(FaultType::SlowWork | FaultType::Error | FaultType::Terminate) => Need::Hiccup,
+        Some(FaultType::Pause | FaultType::Kill | FaultType::Cut | FaultType::Silence) => Need::Fault,
+        Some(FaultType::Restart | FaultType::Refuse | FaultType::Clock | FaultType::Failover) => Need::Outage,
     }
 }

@@ -7,7 +7,6 @@ use crate::fault::InjectedFault;
 use crate::record::{Attempt, RunRecord};
 use crate::schedule::{Schedule, Serial, Variant};
 use crate::testbed::{PreparedData, Subject, Testbed};
-use fencepost_machine::in_virtual_time;
 use fencepost_model::Span;
 use std::io;
 use std::sync::Arc;
@@ -132,11 +131,14 @@ impl Worker<'_> {
         if is_ready != Some(true) {
             // A thread can trace for only one testbed at a time.
             self.testbed = None;
-            let host = in_virtual_time()?;
+            let host = self.subject.setup.host()?;
             self.testbed =
                 Some(Testbed::start(self.subject.clone(), host, self.prepared, schedule, self.number)?);
         }
-        drive(self.testbed.as_mut().expect("it has just been started"), self.subject, profile)
+        let record = drive(self.testbed.as_mut().expect("it has just been started"), self.subject, profile);
+        // In real time, the next testbed needs the port.
+        self.testbed.take_if(|_| self.subject.setup.is_real_time);
+        record
     }
 
     /// Lets services work without faults until they answer as usual, or else gives their testbed up.

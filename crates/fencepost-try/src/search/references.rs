@@ -10,7 +10,7 @@ use crate::history::roles::{Hints, Roles};
 use crate::history::work::Progress;
 use crate::judge::{Likeness, Reference, Verdict, judge};
 use crate::record::RunRecord;
-use crate::schedule::{Extent, Moment, Schedule, Serial, Turn};
+use crate::schedule::{Extent, Moment, Place, Schedule, Serial, Turn};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::Doubt;
 use fencepost_wire::{Fact, StatementKind};
@@ -107,6 +107,7 @@ impl References {
             references.extend(whole.map(|history| Reference { history, likeness: *likeness, group }));
         }
         let mut verdict = judge(run, baseline, (!is_serial).then_some(&references));
+        verdict.doubts.retain(|doubt| *doubt != Doubt::UnseenWork || !self.hints.is_checked);
         verdict.doubts.extend(record.troubles.iter().cloned().map(Doubt::Trouble));
         // Before anything is called wrong, run every schedule, and repeat it to learn its noise.
         let with = |runs: usize| {
@@ -170,22 +171,22 @@ impl References {
             (turns(false, None), Likeness::Partial),
             (turns(true, None), retried),
         ];
-        match run.strike().zip(record.schedule.overlap()) {
+        match run
+            .strike()
+            .zip(record.schedule.overlap().map(|it| it.place.clone()).or_else(|| struck_place(run)))
+        {
             // A waiter may write, as to a counter, but it has not begun its work.
             Some((strike, _)) if run.has_killed_waiter() => {
                 works.push((whole(Some(strike.attempt)), Likeness::Partial))
             }
-            Some((strike, overlap)) if strike.fault.is_failure() => {
+            Some((strike, place)) if strike.fault.is_failure() => {
                 // A server that loses a claim would do so without overlap too, and that is no excuse.
                 let fault = if let InjectedFault::Restart { .. } = strike.fault {
                     InjectedFault::Restart { keeps_data: true }
                 } else {
                     strike.fault
                 };
-                works.push((
-                    turns(true, Some((strike.attempt, Extent::Fault(overlap.place.clone(), fault)))),
-                    retried,
-                ));
+                works.push((turns(true, Some((strike.attempt, Extent::Fault(place, fault)))), retried));
             }
             _ => {}
         }
@@ -235,6 +236,17 @@ impl References {
         let is_known = self.runs.keys().any(is_enough) && conflicts::of(run).iter().any(|it| it.is_cycle);
         (!is_known && self.runs(&serial).is_empty()).then_some(serial)
     }
+}
+
+/// The statement at which the first fault of a run has struck.
+fn struck_place(run: &History<'_>) -> Option<Place> {
+    let strike = run.strike()?;
+    let (moment, statement) = strike.at?;
+    let earlier = run
+        .steps(strike.attempt)
+        .filter(|(index, step)| *index < strike.index && step.statement.name == statement.name);
+    let count = earlier.count() as u32 + u32::from(moment == Moment::Before);
+    Some(Place { copy: run.attempts[strike.attempt].copy, name: statement.name.clone(), count, moment })
 }
 
 /// The turn that stands for an attempt which was refused and then wrote something else, such as a line of a log: the

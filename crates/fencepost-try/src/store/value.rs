@@ -48,3 +48,16 @@ pub fn is_changed(before: &LoggedValue, after: &LoggedValue) -> bool {
 pub fn differs(before: Option<&LoggedValue>, after: Option<&LoggedValue>) -> bool {
     before.zip(after).map_or(before.is_some() != after.is_some(), |(before, after)| is_changed(before, after))
 }
+
+impl LoggedValue {
+    pub fn text(&self) -> String {
+        let text = String::from_utf8_lossy(&self.content);
+        let lines: Vec<&str> = text.lines().filter(|line| !is_length_header(line)).collect();
+        lines.join(" ")
+    }
+}
+
+/// Whether this Redis protocol line is a length header, such as `$5` or `*2`.
+fn is_length_header(line: &str) -> bool {
+    line.starts_with(['$', '*', '%', '~']) && line[1..].bytes().all(|byte| byte.is_ascii_digit())
+}

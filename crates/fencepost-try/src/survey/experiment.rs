@@ -1,24 +1,32 @@
 //! Runs a library's test program with a chosen work duration, and injects a fault at one of its steps.
 
-use super::observed::{Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, has_crashed, printed};
+use super::observed::{
+    Consequence, ERROR, LOST, RELEASE_FAILED, STOCK, WORKING, WRITTEN, fault_at, has_crashed, is_harmed,
+    printed,
+};
 use super::{LibrarySurvey, servers_of};
 use crate::fault::{InjectedFault, PlacedFault};
-use crate::lock_search::finding::ProgramFinding;
-use crate::lock_search::obstacle::obstacle;
-use crate::lock_search::places::CandidatePlace;
-use crate::lock_search::report::Results;
-use crate::lock_search::search::{FaultFreeRun, FaultRun, FaultSearch};
-use crate::obstacle::describe_trouble;
-use crate::words::copy_name;
+use crate::history::History;
+use crate::history::locks::{LockChange, LockKind};
+use crate::history::roles::{Hints, Roles};
+use crate::record::{KeyUse, NumberedPlace, RunEvent, RunRecord};
+use crate::schedule::Numbered;
+use crate::search::numbered::{late_start, long_pause, run_alone};
+use crate::story::story;
+use crate::testbed::Subject;
 use fencepost_model::{Instant, Span};
 use fencepost_report::libraries::{LibraryDefect, SurveyRun};
-use fencepost_report::program::{StoryStep, TryFinding};
+use fencepost_report::program::StoryStep;
+use fencepost_report::program::facts::Store;
+use std::collections::BTreeSet;
 use std::io;
 use std::rc::Rc;
+use std::sync::Arc;
 
-/// A fault search, with the command-line options and programs that reproduce it.
+/// A test, with the command-line options and programs that reproduce it.
 pub struct PreparedSearch {
-    pub search: FaultSearch,
+    pub subject: Arc<Subject>,
+    pub hints: Hints,
     pub options: String,
     pub command: String,
 }
@@ -26,6 +34,8 @@ pub struct PreparedSearch {
 /// The time that the second worker spends under the lock: long enough to be still working when the first one
 /// resumes from a pause.
 const SECOND_WORK: Span = Span::from_secs(3);
+/// The search for the longest harmless pause ends once a harmful one is this close.
+const PRECISION: Span = Span::from_millis(20);
 
 /// A request of the first program copy, at which a fault can be injected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,15 +56,18 @@ pub(super) enum InjectionPoint {
 }
 
 pub(super) struct Experiment {
-    pub prepared: PreparedSearch,
-    pub baseline: FaultFreeRun,
+    prepared: PreparedSearch,
+    /// The run without faults.
+    pub baseline: RunRecord,
+    roles: Roles,
     pub work: Span,
 }
 
 /// One run of a library's test program, with its outcome and the library defects that it revealed.
 pub(super) struct Trial {
     experiment: Rc<Experiment>,
-    pub run: FaultRun,
+    faults: Vec<PlacedFault>,
+    pub run: RunRecord,
     pub consequence: Consequence,
     pub defects: Vec<LibraryDefect>,
     pub reported: SurveyRun,
@@ -80,13 +93,15 @@ impl Experiment {
         options: &str,
     ) -> io::Result<Rc<Experiment>> {
         let experiment = Self::unchecked(waiters, survey, command, work, options)?;
-        match obstacle(&experiment.baseline, &command[0]) {
-            Some((message, help)) => Err(io::Error::other(format!("{message}; {help}"))),
-            None => Ok(experiment),
+        let run = &experiment.baseline;
+        if printed(run, 0, WORKING).is_some() {
+            return Ok(experiment);
         }
+        let reason = run.troubles.first().or(run.attempts[0].last_line.as_ref()).map(|it| format!(": {it}"));
+        Err(io::Error::other(format!("the worker printed no line `{WORKING}`{}", reason.unwrap_or_default())))
     }
 
-    /// Like [`Experiment::with_waiters`], but accepts a run in which no lock could be recognised.
+    /// Like [`Experiment::with_waiters`], but accepts a run in which nobody gets the lock.
     pub fn unchecked(
         waiters: &[Span],
         survey: &LibrarySurvey<'_>,
@@ -106,91 +121,137 @@ impl Experiment {
             words.extend([&[separator.to_owned()], command, &[seconds]].concat());
         }
         let prepared = (survey.prepare)(words)?;
-        let baseline = prepared.search.baseline()?;
-        Ok(Rc::new(Experiment { prepared, baseline, work }))
+        let baseline = prepared.run_calm()?;
+        let roles = Roles::learn([&baseline].into_iter(), &prepared.hints);
+        Ok(Rc::new(Experiment { prepared, baseline, roles, work }))
     }
 
-    /// Finds the injection point that `at` describes in the fault-free run. `None` if the program makes no
+    fn history(&self) -> History<'_> {
+        History::of(&self.baseline, &self.roles)
+    }
+
+    /// Whether a key in Redis is the lock. Any other is known only by what the workers print.
+    pub fn has_lock_key(&self) -> bool {
+        self.history().locks.iter().any(|event| event.kind == LockKind::Key)
+    }
+
+    /// The lease or the time-out of a session; `None` if there is none.
+    pub fn lease(&self) -> Option<Span> {
+        if self.has_lock_key() { self.history().longest_lease() } else { self.prepared.hints.lease }
+    }
+
+    pub fn long_pause(&self) -> Span {
+        long_pause(&self.history(), &self.prepared.hints)
+    }
+
+    /// Finds the place that `at` describes in the run without faults. `None` if the program makes no
     /// such request, or does not wait for its reply.
-    pub fn place(&self, at: InjectionPoint) -> Option<&CandidatePlace> {
-        let began = printed(&self.baseline.outcome, 0, WORKING)?;
-        let (InjectionPoint::Request(step) | InjectionPoint::Reply(step)) = at else {
-            return self.baseline.candidates.iter().find(|candidate| candidate.place.copy == 1);
+    pub fn place(&self, at: InjectionPoint) -> Option<&NumberedPlace> {
+        let (run, history, has_key) = (&self.baseline, self.history(), self.has_lock_key());
+        let uses = |event: &RunEvent, is_wanted: &dyn Fn(&KeyUse) -> bool| {
+            event.step().is_some_and(|step| step.keys.iter().any(is_wanted))
         };
-        let places = || self.baseline.candidates.iter().filter(|candidate| candidate.place.copy == 0);
-        let done = began + self.work;
-        let renewals = places().filter(|candidate| {
-            candidate.is_send && candidate.role.changes_lock && (began..done).contains(&candidate.at)
-        });
-        let renewal = first_regular(began, renewals.map(|candidate| candidate.at));
-        let write = places().find(|candidate| {
-            candidate.is_send
-                && candidate.at >= done
-                && candidate.role.writes_data
-                && !candidate.role.concerns_lock
-        });
-        let request = places().filter(|candidate| candidate.is_send).find(|candidate| match step {
-            Step::Acquire => candidate.role.takes_lock,
-            Step::Read => candidate.at >= began && candidate.role.reads_data && !candidate.role.concerns_lock,
-            Step::Renewal => Some(candidate.at) == renewal && candidate.role.changes_lock,
-            Step::Write => write.is_some_and(|write| write.place == candidate.place),
-            // Take the first lock change strictly after the write as the release, because a renewal may
-            // coincide with the write.
-            Step::Release => {
-                write.is_some_and(|write| candidate.at > write.at) && candidate.role.changes_lock
+        let is_lock = |event: &RunEvent| match has_key {
+            true => uses(event, &|key| self.roles.is_lock_key(&key.name)),
+            false => event.step().is_some_and(|step| {
+                run.stores.get(step.server.unwrap_or(0)).is_some_and(|it| it.0 != Store::Redis)
+            }),
+        };
+        let sent = |event: &RunEvent| run.place_of(event, true).map_or(event.at, |place| place.at);
+        let (InjectionPoint::Request(step) | InjectionPoint::Reply(step)) = at else {
+            return run.place_of(run.events.iter().find(|it| it.attempt == 1 && is_lock(it))?, true);
+        };
+        let (began, own) = (printed(run, 0, WORKING)?, run.events.iter().filter(|event| event.attempt == 0));
+        let mut changes =
+            own.clone().filter(|it| is_lock(it) && (!has_key || uses(it, &|key| key.is_written)));
+        let write = own
+            .clone()
+            .find(|it| sent(it) >= began + self.work && uses(it, &|key| key.name == STOCK && key.is_written));
+        let request = match step {
+            Step::Acquire if has_key => {
+                // A lock on several servers is taken once most of them have granted it.
+                let grants: Vec<_> =
+                    history.locks_of(0).filter(|it| it.is_grant() && it.kind == LockKind::Key).collect();
+                let first: Vec<_> = grants.iter().filter(|it| it.lock == grants[0].lock).collect();
+                let servers: BTreeSet<_> = first.iter().map(|it| it.server).collect();
+                &run.events[first.get(servers.len() / 2)?.index]
             }
-        })?;
-        match at {
-            InjectionPoint::Request(_) | InjectionPoint::Waiter => Some(request),
-            InjectionPoint::Reply(_) => {
-                places().find(|candidate| !candidate.is_send && candidate.command == request.command)
+            Step::Acquire => changes.rfind(|it| sent(it) < began)?,
+            Step::Read => own.clone().find(|it| sent(it) >= began && uses(it, &|key| key.name == STOCK))?,
+            Step::Renewal => {
+                let times = changes.clone().map(sent).filter(|at| (began..began + self.work).contains(at));
+                let first = first_regular(began, times)?;
+                changes.find(|it| sent(it) == first)?
             }
-        }
+            Step::Write => write?,
+            // A renewal may coincide with the write.
+            Step::Release => changes.find(|it| write.is_some_and(|write| sent(it) > sent(write)))?,
+        };
+        run.place_of(request, matches!(at, InjectionPoint::Request(_)))
     }
 
     pub fn without_fault(self: &Rc<Self>, what: &str) -> io::Result<Trial> {
-        self.record(self.baseline.clone().into(), what)
+        self.record(Vec::new(), self.baseline.clone(), what)
     }
 
     /// Runs the experiment with `fault` injected at `at`. `what` describes the fault for the report, in a
     /// sentence without a full stop.
     pub fn with(self: &Rc<Self>, fault: InjectedFault, at: InjectionPoint, what: &str) -> io::Result<Trial> {
         let missed = || io::Error::other(format!("the worker did not get to {at:?}"));
-        let run = self.attempt(&[PlacedFault { place: self.place(at).ok_or_else(missed)?.place, fault }])?;
-        if run.was_injected() { self.record(run, what) } else { Err(missed()) }
+        let faults = vec![PlacedFault { place: self.place(at).ok_or_else(missed)?.place, fault }];
+        let run = self.attempt(&faults)?;
+        if run.is_reached { self.record(faults, run, what) } else { Err(missed()) }
     }
 
-    fn attempt(&self, faults: &[PlacedFault]) -> io::Result<FaultRun> {
-        self.prepared.search.attempt(&self.baseline, faults)
+    /// Runs with these faults. If that does no harm, runs again with a worker that starts when the lock is free.
+    fn attempt(&self, faults: &[PlacedFault]) -> io::Result<RunRecord> {
+        let (subject, patience) = (&self.prepared.subject, self.long_pause().saturating_mul(5));
+        let limit = Span(self.baseline.end().0).saturating_mul(2) + patience;
+        let run =
+            |stagger| run_alone(subject, &self.roles, Numbered { faults: faults.to_vec(), stagger }, limit);
+        let first = run(None)?;
+        let stagger =
+            late_start(&History::of(&first, &self.roles), &subject.setup).filter(|_| !is_harmed(&first));
+        Ok(stagger.map(|it| run(Some(it))).transpose()?.filter(is_harmed).unwrap_or(first))
     }
 
-    fn to_report(&self, run: &FaultRun) -> TryFinding {
-        let PreparedSearch { options, command, .. } = &self.prepared;
-        Results::new(command.clone(), options.clone(), String::new(), &self.baseline).to_report(run)
+    fn story(&self, run: &RunRecord) -> Vec<StoryStep> {
+        story(run, None, &self.roles).iter().map(|line| line.step()).collect()
     }
 
-    fn record(self: &Rc<Self>, run: FaultRun, what: &str) -> io::Result<Trial> {
-        if let Some((copy, trouble)) = run.outcome.troubles.first() {
-            return Err(io::Error::other(describe_trouble(&copy_name(*copy), trouble)));
+    fn record(self: &Rc<Self>, faults: Vec<PlacedFault>, run: RunRecord, what: &str) -> io::Result<Trial> {
+        if let Some(trouble) = run.troubles.first() {
+            return Err(io::Error::other(trouble.clone()));
         }
-        let (consequence, TryFinding { repeat, story, .. }) = (Consequence::of(&run), self.to_report(&run));
+        let consequence = Consequence::of(&run);
         // Blame the library for a hang only if its lock has a lease and no worker was killed. Without a
         // lease, any failed release blocks waiters; dead holders are surveyed separately.
-        let should_recover = self.baseline.locks.longest_lease().is_some()
-            && run.faults.iter().all(|it| it.fault != InjectedFault::Kill);
-        let is_foreign = run.judged.findings.contains(&ProgramFinding::RemovedForeignLock);
+        let should_recover =
+            self.lease().is_some() && faults.iter().all(|it| it.fault != InjectedFault::Kill);
+        let is_foreign =
+            History::of(&run, &self.roles).locks.iter().any(|it| it.change == LockChange::RemovedForeign);
         let defects = [
             (should_recover && consequence == Consequence::Stuck).then_some(LibraryDefect::Hang),
             is_foreign.then_some(LibraryDefect::ForeignRelease),
             has_crashed(&run).then_some(LibraryDefect::Crash),
         ];
+        let PreparedSearch { options, command, .. } = &self.prepared;
+        let flags =
+            if faults.is_empty() { "--no-fault".to_owned() } else { format!("--replay {}", run.schedule) };
         let reported = SurveyRun {
             summary: format!("{what}. {}", consequence.descriptions().1),
-            command: repeat,
-            story,
+            command: format!("fencepost try {options}{flags} -- {command}"),
+            story: self.story(&run),
         };
         let defects = defects.into_iter().flatten().collect();
-        Ok(Trial { experiment: self.clone(), run, consequence, defects, reported })
+        Ok(Trial { experiment: self.clone(), faults, run, consequence, defects, reported })
+    }
+}
+
+impl PreparedSearch {
+    fn run_calm(&self) -> io::Result<RunRecord> {
+        let setup = &self.subject.setup;
+        run_alone(&self.subject, &Roles::default(), Numbered::default(), setup.limit)
     }
 }
 
@@ -207,13 +268,35 @@ impl Trial {
     /// Repeats the run, and returns whether it has the same steps in the same order. Tokens and exact times
     /// may differ.
     pub fn repeats(&self) -> io::Result<bool> {
-        let again = match self.run.faults[..] {
-            [] => self.experiment.prepared.search.baseline()?.into(),
-            _ => self.experiment.attempt(&self.run.faults)?,
+        let again = match self.faults[..] {
+            [] => self.experiment.prepared.run_calm()?,
+            _ => self.experiment.attempt(&self.faults)?,
         };
-        let step = |it: &StoryStep| {
-            (it.who.clone(), it.text.split(' ').take(2).collect::<String>(), it.wrong.clone())
-        };
-        Ok(self.experiment.to_report(&again).story.iter().map(step).eq(self.reported.story.iter().map(step)))
+        let step = |it: &StoryStep| (it.who.clone(), it.text.split(' ').take(2).collect::<String>());
+        Ok(self.experiment.story(&again).iter().map(step).eq(self.reported.story.iter().map(step)))
+    }
+
+    /// Shortens the pause of a harmful run. Returns the longest that does no harm, and the shortest that does.
+    pub fn margin(&self, mut harmful: Span) -> io::Result<(Span, Span)> {
+        // The margin is probably the time until the second worker began, unless it was slow to notice the free lock.
+        let taken_over = printed(&self.run, 1, WORKING)
+            .zip(fault_at(&self.run))
+            .map(|(next, at)| next.since(at).as_millis());
+        let (mut safe, mut guesses) = (
+            Span::ZERO,
+            taken_over
+                .into_iter()
+                .flat_map(|it| [it + 10, it.saturating_sub(10), it.saturating_sub(240)])
+                .map(Span::from_millis),
+        );
+        while harmful.saturating_sub(safe) > PRECISION {
+            let middle = Span::from_millis(safe.as_millis().midpoint(harmful.as_millis()));
+            let length = guesses.find(|it| safe < *it && *it < harmful).unwrap_or(middle);
+            let run = self
+                .experiment
+                .attempt(&[PlacedFault { fault: InjectedFault::Pause(length), ..self.faults[0] }])?;
+            *(if is_harmed(&run) || !run.is_reached { &mut harmful } else { &mut safe }) = length;
+        }
+        Ok((safe, harmful))
     }
 }

@@ -1,12 +1,8 @@
 //! Derives the user-visible outcome of a run from the output of the worker programs.
 
 use crate::fault::InjectedFault;
-use crate::lock_search::finding::ProgramFinding;
-use crate::lock_search::log::Observation;
-use crate::lock_search::run::RunOutcome;
-use crate::lock_search::search::FaultRun;
-use crate::output_lines::LineMeaning;
-use fencepost_machine::host::ProgramExit;
+use crate::history::sections;
+use crate::record::{Condition, Happening, RunEvent, RunRecord};
 use fencepost_model::{Instant, Span};
 use fencepost_report::libraries::SurveyGrade;
 use std::collections::BTreeSet;
@@ -17,6 +13,8 @@ pub(super) const WRITTEN: &str = "stock";
 pub(super) const LOST: &str = "lock lost";
 pub(super) const RELEASE_FAILED: &str = "release failed";
 pub(super) const ERROR: &str = "error";
+/// The key of the number that the workers increase.
+pub(super) const STOCK: &str = "stock";
 
 /// The lock counts as blocked if nobody works for this long. Shorter gaps come from ordinary retries.
 const MAX_RETRY_GAP: Span = Span::from_secs(4);
@@ -35,25 +33,20 @@ pub(super) enum Consequence {
 }
 
 impl Consequence {
-    pub fn of(run: &FaultRun) -> Consequence {
-        let (outcome, findings) = (&run.outcome, &run.judged.findings);
-        let outage =
-            run.faults.iter().filter_map(|planned| planned.fault.length()).max().unwrap_or(Span::ZERO);
-        let idle = longest_idle(outcome);
-        let is_lost = |it: &ProgramFinding| {
-            matches!(it, ProgramFinding::LostUpdate { .. } | ProgramFinding::WrongResult { .. })
-        };
+    pub fn of(run: &RunRecord) -> Consequence {
+        let outage = faults(run).filter_map(|(_, fault)| fault.length()).max().unwrap_or(Span::ZERO);
+        let idle = longest_idle(run);
         let seen = [
-            (findings.iter().any(is_lost), Consequence::LostUpdate),
-            (findings.contains(&ProgramFinding::Overlap), Consequence::TwoHolders),
+            (has_lost_update(run), Consequence::LostUpdate),
+            (sections::crowds(&run.events).any(|(_, inside)| inside.len() > 1), Consequence::TwoHolders),
             (
-                (0..2).any(|copy| outcome.ended(copy).is_none() && !has_reported(outcome, copy)),
+                (0..2).any(|copy| run.attempts[copy].answer.is_none() && !has_reported(run, copy)),
                 Consequence::Stuck,
             ),
             (has_crashed(run), Consequence::Crash),
             (idle > outage + MAX_RETRY_GAP, Consequence::Blocked(idle)),
-            (printed(outcome, 0, LOST).is_some(), Consequence::HolderStops),
-            (has_reported(outcome, 0) || printed(outcome, 1, ERROR).is_some(), Consequence::Error),
+            (printed(run, 0, LOST).is_some(), Consequence::HolderStops),
+            (has_reported(run, 0) || printed(run, 1, ERROR).is_some(), Consequence::Error),
         ];
         seen.into_iter().find(|(is_seen, _)| *is_seen).map_or(Consequence::Recovers, |(_, it)| it)
     }
@@ -101,64 +94,96 @@ pub(super) fn format_tenths(span: Span) -> String {
     }
 }
 
+fn line(event: &RunEvent) -> Option<&str> {
+    match &event.what {
+        Happening::Entered { line } | Happening::Left { line } => Some(line),
+        _ => None,
+    }
+}
+
 /// The time at which a program copy first printed a line with this prefix.
-pub(super) fn printed(outcome: &RunOutcome, of: usize, prefix: &str) -> Option<Instant> {
-    outcome.first(|it| match it {
-        Observation::Printed { copy, line, .. } => *copy == of && line.starts_with(prefix),
-        _ => false,
-    })
+pub(super) fn printed(run: &RunRecord, of: usize, prefix: &str) -> Option<Instant> {
+    run.events
+        .iter()
+        .find(|it| it.attempt == of && line(it).is_some_and(|line| line.starts_with(prefix)))
+        .map(|it| it.at)
 }
 
 /// The lines in which the copies reported the numbers that they wrote.
-pub(super) fn written_lines(outcome: &RunOutcome) -> Vec<&str> {
-    let lines = outcome.log.iter().filter_map(|entry| match &entry.what {
-        Observation::Printed { line, .. } if line.starts_with(WRITTEN) => Some(line.as_str()),
+pub(super) fn written_lines(run: &RunRecord) -> Vec<&str> {
+    run.events.iter().filter_map(line).filter(|line| line.starts_with(WRITTEN)).collect()
+}
+
+fn faults(run: &RunRecord) -> impl Iterator<Item = (&RunEvent, InjectedFault)> {
+    run.events.iter().filter_map(|event| match event.what {
+        Happening::Fault(fault) => Some((event, fault)),
         _ => None,
-    });
-    lines.collect()
+    })
+}
+
+pub(super) fn fault_at(run: &RunRecord) -> Option<Instant> {
+    faults(run).next().map(|(event, _)| event.at)
 }
 
 /// The time at which the fault ended.
-pub(super) fn resumed_at(outcome: &RunOutcome) -> Option<Instant> {
-    outcome.first(|it| matches!(it, Observation::FaultEnded { .. }))
+pub(super) fn resumed_at(run: &RunRecord) -> Option<Instant> {
+    run.events.iter().find(|it| it.what == Happening::Resumed).map(|it| it.at)
 }
 
 /// Whether the first worker finished its work before the second one began.
-pub(super) fn kept_lock(outcome: &RunOutcome) -> bool {
-    printed(outcome, 0, WRITTEN).is_some_and(|written| Some(written) <= printed(outcome, 1, WORKING))
+pub(super) fn kept_lock(run: &RunRecord) -> bool {
+    printed(run, 0, WRITTEN).is_some_and(|written| Some(written) <= printed(run, 1, WORKING))
 }
 
-fn has_reported(outcome: &RunOutcome, copy: usize) -> bool {
-    [LOST, RELEASE_FAILED, ERROR].iter().any(|line| printed(outcome, copy, line).is_some())
+/// Whether a worker has written the number although another one had done so since it read it.
+fn has_lost_update(run: &RunRecord) -> bool {
+    let mut up_to_date = BTreeSet::new();
+    run.events.iter().any(|event| {
+        let Some(key) = event.step().and_then(|step| step.keys.iter().find(|key| key.name == STOCK)) else {
+            return false;
+        };
+        // A script may have refused the write.
+        let is_write = key.is_written
+            && (key.condition == Condition::None || printed(run, event.attempt, WRITTEN).is_some());
+        let is_stale = up_to_date.insert(event.attempt);
+        up_to_date.retain(|attempt| !is_write || *attempt == event.attempt);
+        is_write && is_stale
+    })
 }
 
-pub(super) fn has_crashed(run: &FaultRun) -> bool {
+/// Whether an update was lost, or a worker never ended.
+pub(super) fn is_harmed(run: &RunRecord) -> bool {
+    has_lost_update(run) || run.attempts.iter().any(|attempt| attempt.answer.is_none())
+}
+
+fn has_reported(run: &RunRecord, copy: usize) -> bool {
+    [LOST, RELEASE_FAILED, ERROR].iter().any(|line| printed(run, copy, line).is_some())
+}
+
+pub(super) fn has_crashed(run: &RunRecord) -> bool {
     let is_killed =
-        |copy| run.faults.iter().any(|it| it.fault == InjectedFault::Kill && it.place.copy == copy);
-    let has_failed = |copy| run.outcome.ended(copy).is_some_and(|how| how != ProgramExit::Code(0));
-    (0..2).any(|copy| has_failed(copy) && !is_killed(copy) && !has_reported(&run.outcome, copy))
+        |copy| faults(run).any(|(event, fault)| fault == InjectedFault::Kill && event.attempt == copy);
+    let has_failed = |copy: usize| run.attempts[copy].answer().is_some_and(|answer| !answer.is_success());
+    (0..2).any(|copy| has_failed(copy) && !is_killed(copy) && !has_reported(run, copy))
 }
 
 /// The longest time after the fault in which nobody worked, although a copy of the program was waiting for
 /// the lock.
-fn longest_idle(outcome: &RunOutcome) -> Span {
-    let Some(mut since) = outcome.fault_at() else { return Span::ZERO };
+fn longest_idle(run: &RunRecord) -> Span {
+    let Some(mut since) = fault_at(run) else { return Span::ZERO };
     let (mut working, mut longest) = (BTreeSet::new(), Span::ZERO);
-    for entry in &outcome.log {
-        match entry.what {
+    for event in &run.events {
+        match &event.what {
             // A worker that reports a lost lock still counts as working: it releases only when its work ends.
-            Observation::Printed { ref line, .. } if line.starts_with(LOST) => {}
-            Observation::Printed { copy, meaning: LineMeaning::Inside, .. } => {
-                if working.is_empty() && entry.at > since {
-                    longest = longest.max(entry.at.since(since));
+            Happening::Left { line } if line.starts_with(LOST) => {}
+            Happening::Entered { .. } => {
+                if working.is_empty() {
+                    longest = longest.max(event.at.since(since));
                 }
-                working.insert(copy);
+                working.insert(event.attempt);
             }
-            Observation::Printed { copy, meaning: LineMeaning::Outside, .. }
-            | Observation::Ended { copy, .. }
-                if working.remove(&copy) =>
-            {
-                since = since.max(entry.at)
+            Happening::Left { .. } | Happening::Answered if working.remove(&event.attempt) => {
+                since = since.max(event.at)
             }
             _ => {}
         }

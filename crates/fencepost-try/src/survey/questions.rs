@@ -4,13 +4,10 @@ use super::LibrarySurvey;
 use super::experiment::InjectionPoint::{Reply, Request};
 use super::experiment::{Experiment, InjectionPoint, Step, Trial};
 use super::observed::{
-    Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, format_tenths, has_crashed, kept_lock,
-    printed, resumed_at, written_lines,
+    Consequence, ERROR, LOST, RELEASE_FAILED, WORKING, WRITTEN, fault_at, format_tenths, has_crashed,
+    is_harmed, kept_lock, printed, resumed_at, written_lines,
 };
 use crate::fault::{InjectedFault, OUTAGE};
-use crate::lock_search::log::Observation;
-use crate::lock_search::places::long_pause;
-use crate::lock_search::tolerance::HarmfulFault;
 use crate::words::time;
 use fencepost_model::Span;
 use fencepost_report::libraries::SurveyGrade::{self, Broken, Disrupted, Fine, NotTried};
@@ -45,18 +42,13 @@ impl Cell {
 /// a lock that fails here may not be recognised as one.
 pub(super) fn no_fault(survey: &LibrarySurvey<'_>) -> io::Result<Cell> {
     let work = survey.worker.work.unwrap_or(SHORT_WORK);
-    let run = |options| Experiment::unchecked(&[work], survey, &survey.worker.command, work, options);
-    let mut experiment = run("")?;
-    if experiment.baseline.outcome.first(|it| matches!(it, Observation::Executed { .. })).is_none() {
+    let experiment = Experiment::unchecked(&[work], survey, &survey.worker.command, work, "")?;
+    if experiment.baseline.events.iter().all(|event| event.step().is_none()) {
         return Err(io::Error::other("the program sent no command to Redis"));
-    }
-    if experiment.baseline.locks.leases.is_empty() {
-        // `fencepost try` needs this option to repeat a run in which no key looks like a lock.
-        experiment = run("--permits 1")?;
     }
     let what = format!("Each copy works for {}, without any fault", time(work));
     let mut trial = experiment.without_fault(&what)?;
-    let (grade, (text, result)) = match written_lines(&trial.run.outcome)[..] {
+    let (grade, (text, result)) = match written_lines(&trial.run)[..] {
         [] => (Broken, ("nobody gets the lock".to_owned(), "No copy could do its work.")),
         [first, second] if first == second => (Broken, Consequence::LostUpdate.descriptions()),
         _ if trial.consequence == Consequence::Recovers => return Ok(Cell::of(Fine, "works", [trial])),
@@ -90,7 +82,7 @@ impl<'a> SurveyedLibrary<'a> {
                 baseline.reported.summary, baseline.reported.command
             )));
         }
-        let beyond_lease = long_pause(&short.baseline.locks);
+        let beyond_lease = short.long_pause();
         let long = with_work(Span(beyond_lease.0 / 2 * 3))?;
         let steady = with_work(Span(beyond_lease.0 / 2).min(Span::from_secs(10)))?;
         Ok(SurveyedLibrary { survey, short, long, steady, beyond_lease })
@@ -113,7 +105,7 @@ impl<'a> SurveyedLibrary<'a> {
             SurveyQuestion::LostReply => {
                 self.at_each_request(InjectedFault::Cut, Reply, "The connection breaks before the reply to")
             }
-            SurveyQuestion::ErrorReply if self.short.baseline.locks.is_by_lines() => {
+            SurveyQuestion::ErrorReply if !self.short.has_lock_key() => {
                 Ok(Cell::of(NotTried, "not tried", []))
             }
             SurveyQuestion::ErrorReply => {
@@ -130,12 +122,8 @@ impl<'a> SurveyedLibrary<'a> {
 
     /// The time from the start of the work to the first renewal; `None` if no lease is renewed.
     fn renews_after(&self) -> Option<Span> {
-        self.short.baseline.locks.longest_lease().filter(|_| !self.long.baseline.judged.is_harmed())?;
-        Some(self.long.place(Request(Step::Renewal))?.at.since(printed(
-            &self.long.baseline.outcome,
-            0,
-            WORKING,
-        )?))
+        self.short.lease().filter(|_| !is_harmed(&self.long.baseline))?;
+        Some(self.long.place(Request(Step::Renewal))?.at.since(printed(&self.long.baseline, 0, WORKING)?))
     }
 
     /// The place at which a fault hits a server that keeps the lock, and the name of that server in a
@@ -153,7 +141,7 @@ impl<'a> SurveyedLibrary<'a> {
         }
         let mut trial = self.long.with(fault, at, &format!("{what} a renewal"))?;
         let is_silent =
-            trial.consequence >= Consequence::TwoHolders && printed(&trial.run.outcome, 0, LOST).is_none();
+            trial.consequence >= Consequence::TwoHolders && printed(&trial.run, 0, LOST).is_none();
         trial.defects.extend(is_silent.then_some(LibraryDefect::RenewalEnds));
         Ok(Some(trial))
     }
@@ -161,7 +149,7 @@ impl<'a> SurveyedLibrary<'a> {
     fn long_work(&self) -> io::Result<Cell> {
         let mut trial =
             self.long.without_fault(&format!("w1 works for {}, without any fault", time(self.long.work)))?;
-        if printed(&trial.run.outcome, 1, LOST).is_some() {
+        if printed(&trial.run, 1, LOST).is_some() {
             trial.defects.push(LibraryDefect::LateStart);
             trial.reported.summary += " But w2 was told that its lock was lost as soon as it had got it.";
             return Ok(Cell::of(Disrupted, "renewed, but the waiter is aborted", [trial]));
@@ -169,7 +157,7 @@ impl<'a> SurveyedLibrary<'a> {
         let text = match trial.consequence {
             Consequence::Recovers if self.renews_after().is_some() => "lease is renewed",
             Consequence::Recovers => "no lease",
-            Consequence::LostUpdate if printed(&trial.run.outcome, 0, RELEASE_FAILED).is_some() => {
+            Consequence::LostUpdate if printed(&trial.run, 0, RELEASE_FAILED).is_some() => {
                 "update lost, error at release"
             }
             Consequence::LostUpdate => "update lost, no error",
@@ -194,22 +182,17 @@ impl<'a> SurveyedLibrary<'a> {
         let paused =
             |length| experiment.with(InjectedFault::Pause(length), Request(Step::Write), &what(length));
         let mut long = paused(self.beyond_lease)?;
-        let Some(harmful) = HarmfulFault::of(&long.run) else {
-            return Ok(if kept_lock(&long.run.outcome) {
+        if !is_harmed(&long.run) {
+            return Ok(if kept_lock(&long.run) {
                 Cell::of(Fine, format!("at least {}", time(self.beyond_lease)), [long])
             } else {
                 Cell::worst([long])
             });
-        };
-        let found = experiment.prepared.search.tolerance(&experiment.baseline, &[harmful], &|_| true)?;
-        let found =
-            found.ok_or_else(|| io::Error::other("the search for the longest pause was cut short"))?;
-        long.reported.summary += &format!(
-            " A pause of {} did no damage, and one of {} did.",
-            time(found.safe),
-            time(found.harmful)
-        );
-        Ok(Cell::of(Fine, format_tenths(found.safe), [long]))
+        }
+        let (safe, harmful) = long.margin(self.beyond_lease)?;
+        long.reported.summary +=
+            &format!(" A pause of {} did no damage, and one of {} did.", time(safe), time(harmful));
+        Ok(Cell::of(Fine, format_tenths(safe), [long]))
     }
 
     fn notice_of_loss(&self) -> io::Result<Cell> {
@@ -219,19 +202,19 @@ impl<'a> SurveyedLibrary<'a> {
             time(length)
         );
         let at = if self.renews_after().is_some() { Request(Step::Renewal) } else { Reply(Step::Read) };
-        let trial = match self.long.baseline.judged.is_harmed() {
+        let trial = match is_harmed(&self.long.baseline) {
             true => self.long.without_fault("The lease ends while w1 works, without any fault")?,
             false => self.long.with(InjectedFault::Silence(length), at, &what)?,
         };
-        let first = |line| printed(&trial.run.outcome, 0, line);
+        let first = |line| printed(&trial.run, 0, line);
         let lost = first(LOST).filter(|lost| first(WRITTEN).is_none_or(|written| *lost < written));
-        let (grade, text) = match (lost, printed(&trial.run.outcome, 1, WORKING)) {
+        let (grade, text) = match (lost, printed(&trial.run, 1, WORKING)) {
             (Some(lost), Some(next)) if lost > next => {
                 (Disrupted, format!("{} late", format_tenths(lost.since(next))))
             }
             (Some(lost), Some(next)) => (Fine, format!("{} ahead", format_tenths(next.since(lost)))),
             (None, _) if has_crashed(&trial.run) => (Disrupted, "by a crash".to_owned()),
-            (None, _) if kept_lock(&trial.run.outcome) => (Fine, "keeps the lock".to_owned()),
+            (None, _) if kept_lock(&trial.run) => (Fine, "keeps the lock".to_owned()),
             _ if trial.consequence < Consequence::TwoHolders => return Ok(Cell::worst([trial])),
             _ if first(RELEASE_FAILED).or(first(LOST)).is_some() => (Broken, "after the work".to_owned()),
             _ => (Broken, "never".to_owned()),
@@ -242,13 +225,13 @@ impl<'a> SurveyedLibrary<'a> {
     fn dead_holder(&self) -> io::Result<Cell> {
         let mut trial =
             self.short.with(InjectedFault::Kill, Request(Step::Write), "w1 is killed before it writes")?;
-        let outcome = &trial.run.outcome;
+        let outcome = &trial.run;
         let after =
-            printed(outcome, 1, WORKING).zip(outcome.fault_at()).map(|(next, killed)| next.since(killed));
+            printed(outcome, 1, WORKING).zip(fault_at(outcome)).map(|(next, killed)| next.since(killed));
         Ok(match after {
             Some(after) => Cell::of(Fine, format_tenths(after), [trial]),
             None if trial.consequence != Consequence::Stuck => Cell::worst([trial]),
-            None if self.short.baseline.locks.longest_lease().is_some() => {
+            None if self.short.lease().is_some() => {
                 trial.defects.push(LibraryDefect::NeverFree);
                 Cell::of(Broken, "waiter is not woken", [trial])
             }
@@ -275,15 +258,14 @@ impl<'a> SurveyedLibrary<'a> {
     }
 
     fn late_grant(&self) -> io::Result<Cell> {
-        let locks = &self.short.baseline.locks;
-        if locks.longest_lease().is_none() {
+        if self.short.lease().is_none() {
             return Ok(Cell::of(NotTried, "no lease", []));
         }
         let what =
             format!("w1 is paused for {} before it sees that it got the lock", time(self.beyond_lease));
         let mut trial =
             self.short.with(InjectedFault::Pause(self.beyond_lease), Reply(Step::Acquire), &what)?;
-        let outcome = &trial.run.outcome;
+        let outcome = &trial.run;
         // A worker that starts working the instant it resumes is using the expired grant, because reacquiring
         // takes at least a round trip.
         let is_at_once = resumed_at(outcome) == printed(outcome, 0, WORKING);
@@ -302,7 +284,7 @@ impl<'a> SurveyedLibrary<'a> {
     /// Tests whether a release sent after the lease has expired frees the next holder's lock. If it does, a
     /// third worker gets the lock too early.
     fn late_release(&self) -> io::Result<Cell> {
-        let Some(lease) = self.short.baseline.locks.longest_lease() else {
+        let Some(lease) = self.short.lease() else {
             return Ok(Cell::of(NotTried, "no lease", []));
         };
         // Make the waiters work long enough that the next holder still has the lock when the late release
@@ -321,7 +303,7 @@ impl<'a> SurveyedLibrary<'a> {
             _ => (Request(Step::Release), None),
         };
         let mut trial = three.with(InjectedFault::Pause(self.beyond_lease), at, &what)?;
-        let outcome = &trial.run.outcome;
+        let outcome = &trial.run;
         let [second, third] =
             [1, 2].map(|copy| Some(printed(outcome, copy, WORKING)?..printed(outcome, copy, WRITTEN)?));
         let resumed = resumed_at(outcome);
@@ -355,8 +337,7 @@ impl<'a> SurveyedLibrary<'a> {
     ) -> io::Result<Cell> {
         let mut acquire = self.short.with(fault, at(Step::Acquire), &format!("{what} the acquire"))?;
         let is_blocked = matches!(acquire.consequence, Consequence::Blocked(_) | Consequence::Stuck);
-        let is_own =
-            fault == InjectedFault::Cut && is_blocked && printed(&acquire.run.outcome, 0, ERROR).is_none();
+        let is_own = fault == InjectedFault::Cut && is_blocked && printed(&acquire.run, 0, ERROR).is_none();
         acquire.defects.extend(is_own.then_some(LibraryDefect::OwnKey));
         let mut trials = vec![acquire];
         trials.extend(self.at_renewal(fault, at(Step::Renewal), what)?);

@@ -154,12 +154,22 @@ impl Testbed {
                     let help = "name a request for it, as in `--request 'POST /buy'`";
                     self.trouble(Role::Copy(copy), &format!("listens on port {port}; {help}"));
                 }
-                let is_silent = |it: &&Connection| it.role == Role::Copy(copy) && it.session.is_none();
+                let is_silent = |it: &&Connection| {
+                    it.role == Role::Copy(copy)
+                        && it.session.is_none()
+                        && self.named_server(it.port).is_none()
+                };
                 let silent = self.connections.values().find(is_silent).map(Connection::address);
                 if let Some(address) = silent.filter(|_| self.is_working(copy)) {
                     let help = "if that is MySQL or MariaDB, name the port with `--mysql PORT`, and else start it \
                                 with `--store COMMAND`";
                     self.trouble(Role::Copy(copy), &format!("waits for {address} to speak first; {help}"));
+                }
+                if self.programs.get(&Role::Copy(copy)).is_some_and(|it| self.host.only_reads_clock(it.id)) {
+                    self.trouble(
+                        Role::Copy(copy),
+                        "reads the clock in an endless loop; let the loop end, or sleep in it",
+                    );
                 }
                 self.keep_last_line(copy);
                 self.remove(Role::Copy(copy))?;

@@ -35,6 +35,12 @@ impl Testbed {
         if let Some(dump) = connection.server().and_then(|server| self.servers[server].dump.as_mut()) {
             dump.note(&access.words);
         }
+        if access.words.first().is_some_and(|it| it.eq_ignore_ascii_case(b"SENTINEL"))
+            && self.subject.setup.replication.is_none()
+        {
+            let help = "name its port and its primary, as in `--sentinel 26379=mymaster`";
+            self.record.troubles.push(format!("the program expects a Redis Sentinel; {help}"));
+        }
         self.library = self.library.or_else(|| library::sender_of(&access.words));
         let (condition, sets_scores) = (condition(&access), access.sets_scores());
         let key = |name: &[u8]| StoreKey { database: access.database, name: name.to_vec() };

@@ -19,6 +19,7 @@ mod spinning;
 mod steps;
 mod stores;
 mod subject;
+mod turns;
 mod work;
 
 pub use login::Logins;

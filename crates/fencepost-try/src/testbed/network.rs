@@ -193,6 +193,11 @@ impl Testbed {
                 Some(Queued { step: self.new_step(role, id, server, &request), request })
             }
         };
+        if let Some(step) = queued.as_ref().and_then(|it| it.step.as_ref())
+            && self.end_turn_at(role, step)?
+        {
+            return Ok(Woken::Any);
+        }
         self.connections.get_mut(&id).expect("it was there a moment ago").waiting.push_back(queued);
         self.forward_waiting(id)?;
         Ok(if server.is_some() { Woken::Servers } else { Woken::Any })

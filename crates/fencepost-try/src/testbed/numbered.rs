@@ -29,12 +29,12 @@ enum Due {
 
 impl Testbed {
     /// Starts the copies `stagger` apart, and injects each fault at its place. Returns once all have finished, or
-    /// `limit` after the last start.
+    /// `limit` after the last start, plus the lengths of the faults.
     pub fn run_numbered(&mut self, faults: &[PlacedFault], stagger: Span, limit: Span) -> io::Result<()> {
         let (copies, mut left) = (0..self.copies.len(), faults.to_vec());
         let start = |copy: usize| Instant::START + stagger.saturating_mul(copy as u64);
         let mut due: BTreeSet<_> = copies.clone().map(|copy| (start(copy), Due::Start(copy))).collect();
-        let (end, mut stopped) = (start(copies.end - 1) + limit, BTreeSet::new());
+        let (mut end, mut stopped) = (start(copies.end - 1) + limit, BTreeSet::new());
         left.sort();
         (self.counts_places, self.is_spent) = (true, self.is_spent || !faults.is_empty());
         while self.now() < end && !self.is_overfull() {
@@ -56,6 +56,7 @@ impl Testbed {
                 self.begin_fault(planned)?;
                 let lag = (planned.fault == InjectedFault::Failover).then_some(REPLICATION_LAG);
                 due.extend(planned.fault.length().or(lag).map(|it| (self.now() + it, Due::EndOf(planned))));
+                end += planned.fault.length().or(lag).unwrap_or(Span::ZERO);
                 stopped.extend(planned.fault.is_delay().then_some(planned.place.copy));
             } else if is_over(self) {
                 break;
@@ -70,6 +71,7 @@ impl Testbed {
                 }
             }
         }
+        copies.for_each(|copy| self.set_gate(copy, None));
         self.record.is_reached &= left.is_empty();
         // A service may commit after its answer.
         self.wait(Span::from_millis(if self.subject.is_service() { 1000 } else { 1 }))?;

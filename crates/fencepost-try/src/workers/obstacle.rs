@@ -42,7 +42,7 @@ pub fn check(job: &Job, driver: &Driver<'_>) -> Result<(), Option<Unjudgeable>> 
             "name that program only once",
         )
     } else if job.is_empty() {
-        let fallback = job.works_under_a_lock.then_some(Fallback::LockSearch);
+        let fallback = job.works_under_a_lock.then_some(Fallback::Turns);
         Unjudgeable { fallback, ..obstacle(no_work(job), &hint(job, subject.setup.before.is_some())) }
     } else if let Some(line) = &record.failed_check {
         obstacle(format!("your check failed without a fault: {line}"), "it has to pass once the job is done")

@@ -1,37 +1,27 @@
 //! Tests that damage is detected however a program writes, and that a program whose work is not observable
 //! never passes.
 
-use crate::{pause_search, shell};
+use crate::harness::{Test, damage};
+use crate::shell;
 use fencepost_report::program::TryReport;
-use fencepost_try::lock_search::report::Results;
 
-/// Tests a shell script that runs `work` under a lock, pausing its first instance at each injection point.
+/// Tests a shell script that runs `work` under a lock, with pauses.
 /// Like most libraries, the script fails if it has lost its lock.
 fn paused(lease: u32, work: &str) -> TryReport {
-    let search = pause_search(shell(&format!(
+    let test = Test::on_model(shell(&format!(
         r#"
 until [ "$(ask "SET lock $$ NX EX {lease}")" = "+OK" ]; do sleep $(({lease} / 4)); done
 {work}
 [ "$(ask "GET lock")" = $$ ] && ask "DEL lock"
 "#
     )));
-    let baseline = search.baseline().expect("the run without faults succeeds");
-    assert_eq!(baseline.judged.findings, [], "without faults");
-    let mut results = Results::new(String::new(), String::new(), String::new(), &baseline);
-    for planned in search.plan(&baseline).into_iter().filter(|planned| planned.place.copy == 0) {
-        results.add(search.attempt(&baseline, &[planned]).expect("the run with faults succeeds"));
-    }
-    results.program(None, true)
-}
-
-fn damage(program: &TryReport) -> Option<&str> {
-    program.findings.first().filter(|found| found.is_harm).map(|found| found.what.as_str())
+    test.search()
 }
 
 #[test]
 fn an_update_of_a_hash_is_lost() {
     let work = r#"n=$(ask "HGET item n"); sleep 0.1; ask "HSET item n $((n + 1))""#;
-    assert_eq!(damage(&paused(4, work)), Some("item is n 1 instead of n 2: an update was lost"));
+    assert_eq!(damage(&paused(4, work)), Some("item.n is 1 instead of 2: an update was lost"));
 }
 
 #[test]

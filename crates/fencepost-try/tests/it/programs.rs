@@ -1,12 +1,11 @@
 //! Runs the example programs of `scenarios/programs` in the same way as users would.
 
-use crate::{command, loses_update, on_real_redis, transcript};
+use crate::command;
+use crate::harness::{Test, assert_ok, damage, loses_update, transcript};
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::Span;
-use fencepost_try::fault::{FaultMoment, FaultType, InjectedFault, PlacedFault};
-use fencepost_try::lock_search::log::Observation;
+use fencepost_try::fault::FaultType;
 use serde::Deserialize;
-use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The languages whose programs the gate runs. Those in Java and Rust take minutes to build, so a long sweep has them.
@@ -52,23 +51,12 @@ fn check_pauses(languages: &[&str]) {
         for (kind, is_harmed) in [("unfenced", true), ("fenced", false)] {
             let name = format!("{language}/{kind}");
             let Some(program) = program(&name) else { continue };
-            let search = on_real_redis(program);
-            let baseline = search.baseline().unwrap_or_else(|error| panic!("{name}: {error}"));
-            assert_eq!(baseline.judged.findings, [], "{name} without faults");
-            // Each copy's first planned fault is a pause just before its write, and only pausing the first
-            // holder does harm. With a JVM, the first holder varies between runs, so try every copy.
-            let mut plan = search.plan(&baseline);
-            let mut copies = BTreeSet::new();
-            plan.retain(|planned| copies.insert(planned.place.copy));
-            if language != "java" {
-                plan.truncate(1);
-            }
-            let is_lost = plan.into_iter().any(|planned| {
-                let paused = search.attempt(&baseline, &[planned]).expect("the run with faults succeeds");
-                assert!(is_harmed || !paused.judged.is_harmed(), "{name}: {:?}", paused.judged.findings);
-                loses_update(&paused)
-            });
-            assert_eq!(is_lost, is_harmed, "{name}");
+            let report = Test::on_real_redis(program).pause_before_write();
+            assert_eq!(
+                (loses_update(&report), damage(&report).is_some()),
+                (is_harmed, is_harmed),
+                "{name}: {report:#?}"
+            );
         }
     }
 }
@@ -76,13 +64,8 @@ fn check_pauses(languages: &[&str]) {
 #[test]
 fn long_sweep_a_fenced_program_comes_out_clean_under_every_kind_of_fault() {
     let Some(program) = program("go/fenced") else { return };
-    let mut search = on_real_redis(program);
-    search.kinds = FaultType::ALL.into_iter().filter(|kind| *kind != FaultType::Failover).collect();
-    let baseline = search.baseline().expect("the run succeeds");
-    for planned in search.plan(&baseline).into_iter().filter(|planned| planned.place.copy == 0) {
-        let run = search.attempt(&baseline, &[planned]).expect("the run with faults succeeds");
-        assert!(!run.judged.is_harmed(), "{planned:?}: {:?}", run.judged.findings);
-    }
+    let kinds = FaultType::ALL.into_iter().filter(|kind| *kind != FaultType::Failover).collect();
+    assert_ok(&Test { kinds, depth: 1, ..Test::on_real_redis(program) }.search());
 }
 
 #[test]
@@ -100,10 +83,10 @@ fn long_sweep_of_repeated_runs() {
 fn check_repeats(languages: &[&str], runs: usize) {
     for language in languages {
         let Some(program) = program(&format!("{language}/unfenced")) else { continue };
-        let search = on_real_redis(program);
-        let first = transcript(&search.baseline().expect("the run succeeds").outcome.log);
+        let test = Test::on_real_redis(program);
+        let first = transcript(&test.run(&[]));
         for _ in 1..runs {
-            let second = transcript(&search.baseline().expect("the run succeeds").outcome.log);
+            let second = transcript(&test.run(&[]));
             let difference = first.iter().zip(&second).find(|(first, second)| first != second);
             assert_eq!(difference, None, "{language} took another course");
             assert_eq!(first.len(), second.len(), "{language}");
@@ -116,15 +99,9 @@ fn check_repeats(languages: &[&str], runs: usize) {
 fn an_error_during_a_renewal_loses_an_update() {
     let Some(mut program) = program("python-redis-lock/unfenced") else { return };
     program.arguments.push("45".into());
-    let search = on_real_redis(program);
-    let baseline = search.baseline().expect("the run succeeds");
-    assert_eq!(baseline.judged.findings, [], "without faults");
-    let renewal = baseline.outcome.log.iter().find_map(|entry| match &entry.what {
-        Observation::Sent { copy: 0, place, .. } if entry.at.0 > Span::from_secs(10).0 => Some(*place),
-        _ => None,
-    });
-    let place = FaultMoment { copy: 0, number: renewal.expect("the program renews its lock") };
-    let planned = PlacedFault { place, fault: InjectedFault::Error };
-    let run = search.attempt(&baseline, &[planned]).expect("the run with faults succeeds");
-    assert!(loses_update(&run), "{:?}", run.judged.findings);
+    let test = Test::on_real_redis(program);
+    let renewal =
+        test.place(|step| step.sent.0 > Span::from_secs(10).0 && step.keys.iter().any(|key| key.is_written));
+    let report = test.replay(&format!("{renewal}:error"));
+    assert!(loses_update(&report), "{report:#?}");
 }

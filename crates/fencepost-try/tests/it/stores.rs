@@ -1,28 +1,18 @@
 //! Tests the servers of a run, as a program sees them.
 
+use crate::harness::{Test, assert_ok, damage, loses_update};
 use crate::programs::{LANGUAGES, program};
-use crate::{loses_update, on_real_redis, pause_search, shell, transcript};
+use crate::shell;
 use fencepost_model::Span;
-use fencepost_try::fault::{FaultType, InjectedFault};
-use fencepost_try::lock_search::finding::ProgramFinding;
-use fencepost_try::lock_search::search::{FaultRun, FaultSearch};
+use fencepost_try::fault::FaultType;
 use fencepost_try::output_lines::LinePatterns;
+use fencepost_try::record::Happening;
 use fencepost_try::store::{Replication, ServerKind};
 
 /// Whether to skip a test because its server is not installed. `cargo xtask test` installs the servers, and
 /// fails in CI if it cannot.
 fn is_missing(kind: ServerKind) -> bool {
     kind.installed().inspect_err(|error| eprintln!("not run: {error}")).is_err()
-}
-
-/// Runs the program with the fault of this kind that the search would try first.
-fn first_fault(mut search: FaultSearch, kind: FaultType) -> FaultRun {
-    search.kinds = vec![kind];
-    let baseline = search.baseline().expect("the run succeeds");
-    assert_eq!(baseline.judged.findings, [], "without faults");
-    let mut plan = search.plan(&baseline);
-    plan.sort_by_key(|planned| planned.place.copy);
-    search.attempt(&baseline, &plan[..1]).expect("the run with faults succeeds")
 }
 
 #[test]
@@ -42,13 +32,13 @@ fn compare_with_the_model(languages: &[&str]) {
     }
     for language in languages {
         let Some(program) = program(&format!("{language}/unfenced")) else { continue };
-        let [model, real] = [pause_search, on_real_redis]
-            .map(|search| first_fault(search(program.clone()), FaultType::Pause));
+        let tests = [Test::on_model, Test::on_real_redis].map(|test| test(program.clone()));
+        let [model, real] = tests.each_ref().map(Test::pause_before_write);
         assert!(loses_update(&model), "{language}");
-        assert_eq!(model.judged.findings, real.judged.findings, "{language}");
-        let [model, real] = [model, real].map(|run| {
-            let sent = transcript(&run.outcome.log).into_iter().filter(|line| line.contains(" sends "));
-            sent.map(|line| line.split(' ').take(3).collect::<String>()).collect::<Vec<_>>()
+        assert_eq!(damage(&model), damage(&real), "{language}");
+        let [model, real] = tests.map(|test| {
+            let sent = test.run(&[]).events.into_iter();
+            sent.filter_map(|it| Some((it.attempt, it.step()?.statement.name.clone()))).collect::<Vec<_>>()
         });
         assert_eq!(model, real, "{language}");
     }
@@ -56,10 +46,10 @@ fn compare_with_the_model(languages: &[&str]) {
 
 /// A program that increments a counter under a lock granted by a majority of these ports. It reconnects for
 /// each command.
-fn with_lock_on(ports: &[u16]) -> FaultSearch {
+fn with_lock_on(ports: &[u16]) -> Test {
     let (list, majority) =
         (ports.iter().map(u16::to_string).collect::<Vec<_>>().join(" "), ports.len() / 2 + 1);
-    let mut search = on_real_redis(shell(&format!(
+    let mut test = Test::on_real_redis(shell(&format!(
         r#"
 trap '' PIPE
 on() {{ ask "$2" 3<>/dev/tcp/127.0.0.1/$1; }}
@@ -72,12 +62,11 @@ n=$(on 6379 "GET n"); sleep 1; on 6379 "SET n $((n + 1))"
 all "DEL lock"
 "#
     )));
-    search.setup.stagger = Span::from_millis(50);
-    search
-        .setup
+    test.setup.stagger = Span::from_millis(50);
+    test.setup
         .servers
         .extend(ports.iter().filter(|port| **port != 6379).map(|port| (ServerKind::Redis, *port)));
-    search
+    test
 }
 
 #[test]
@@ -85,17 +74,13 @@ fn a_failover_loses_the_lock_only_if_the_replica_is_behind() {
     if is_missing(ServerKind::Redis) {
         return;
     }
-    let mut search = with_lock_on(&[6379]);
-    search.setup.replication = Some(Replication::Managed);
-    let behind = first_fault(search.clone(), FaultType::Failover);
-    assert!(loses_update(&behind), "{:?}", behind.judged.findings);
-    let mut after_grant = behind.faults[0];
-    after_grant.place.number += 1;
-    let up_to_date = search
-        .attempt(&search.baseline().expect("the run succeeds"), &[after_grant])
-        .expect("the run succeeds");
-    assert!(up_to_date.was_injected());
-    assert_eq!(up_to_date.judged.findings, []);
+    let mut test = with_lock_on(&[6379]);
+    test.setup.replication = Some(Replication::Managed);
+    assert_ok(&test.replay("w1:2:failover"));
+    (test.kinds, test.depth) = (vec![FaultType::Failover], 1);
+    let behind = test.search();
+    assert!(loses_update(&behind), "{behind:#?}");
+    assert!(loses_update(&test.replay("w1:1:failover")));
 }
 
 /// The sentinel's timer has a random jitter, and a time-out that is too short shows in one run of five.
@@ -104,7 +89,7 @@ fn long_sweep_of_failovers_in_which_the_sentinel_trusts_the_new_primary() {
     if is_missing(ServerKind::Redis) {
         return;
     }
-    let mut search = on_real_redis(shell(
+    let mut test = Test::on_real_redis(shell(
         r#"
 exec 4<>/dev/tcp/127.0.0.1/26379
 printf 'SUBSCRIBE +sdown\r\n' >&4
@@ -113,15 +98,20 @@ timeout 6 cat <&4
 true
 "#,
     ));
-    search.setup.copies.truncate(1);
-    search.setup.replication = Some(Replication::Sentinel { port: 26379, name: "main".to_owned() });
-    (search.locks, search.kinds) = (vec!["lock".to_owned()], vec![FaultType::Failover]);
-    let baseline = search.baseline().expect("the run succeeds");
+    test.setup.copies.truncate(1);
+    test.setup.replication = Some(Replication::Sentinel { port: 26379, name: "main".to_owned() });
+    test.setup.lines = LinePatterns::new(None, None, Some("^master")).expect("the pattern is valid");
+    let acquire = test.place(|step| step.statement.name.starts_with("SET"));
     for _ in 0..25 {
-        let run = search.attempt(&baseline, &search.plan(&baseline)[..1]).expect("the run succeeds");
-        let seen = transcript(&run.outcome.log).concat();
-        let is_down = |port| seen.contains(&format!("\nmaster main 127.0.0.1 {port}"));
-        assert!(is_down(16379) && !is_down(16380), "{seen}");
+        let run = test.run(&[&format!("{acquire}:failover")]);
+        let says = |text: &str| {
+            run.events.iter().any(|it| matches!(&it.what, Happening::Printed { line, .. } if line == text))
+        };
+        assert!(
+            says("master main 127.0.0.1 16379") && !says("master main 127.0.0.1 16380"),
+            "{:?}",
+            run.events
+        );
     }
 }
 
@@ -129,18 +119,23 @@ true
 /// update.
 #[test]
 fn a_majority_survives_a_lost_request_or_a_restart_but_not_both() {
-    let mut search = with_lock_on(&[6380, 6381, 6382]);
-    (search.setup.uses_model, search.kinds) = (true, vec![FaultType::Cut, FaultType::Restart]);
-    let baseline = search.baseline().expect("the run without faults succeeds");
-    let run = |faults: &[_]| search.attempt(&baseline, faults).expect("the run with faults succeeds");
-    let (plan, forgets) = (search.plan(&baseline), InjectedFault::Restart { keeps_data: false });
-    assert!(plan.iter().filter(|it| it.fault == forgets).all(|it| !run(&[*it]).judged.is_harmed()));
-    let second_request =
-        plan.iter().find(|it| it.place.to_string() == "w1:3").expect("the script sends a second request");
-    let cut = run(&[*second_request]);
-    assert!(!cut.judged.is_harmed(), "{:?}", cut.judged.findings);
-    let pairs = search.second_faults(&baseline, &cut);
-    assert!(pairs.iter().filter(|pair| pair[1].fault == forgets).any(|pair| loses_update(&run(pair))));
+    let mut test = with_lock_on(&[6380, 6381, 6382]);
+    test.setup.uses_model = true;
+    let restart =
+        format!("w1:{}:restart-empty", test.place(|step| step.statement.name == "GET n").number + 1);
+    assert_ok(&test.replay(&restart));
+    assert_ok(&test.replay("w1:3:cut"));
+    // The lost request has no answer, so the later places come one earlier.
+    let restart = format!("w1:{}:restart-empty", test.place(|step| step.statement.name == "GET n").number);
+    assert!(loses_update(&test.replay(&format!("w1:3:cut+{restart}"))));
+}
+
+#[test]
+fn long_sweep_only_pairs_of_faults_break_a_majority() {
+    let mut test = with_lock_on(&[6380, 6381, 6382]);
+    (test.setup.uses_model, test.kinds, test.depth) = (true, vec![FaultType::Cut, FaultType::Restart], 1);
+    assert!(!loses_update(&test.search()));
+    assert!(loses_update(&Test { depth: 2, ..test }.search()));
 }
 
 /// A pause loses an update if the lock has a time-out (ZooKeeper, etcd), but not if it is tied to a database
@@ -156,14 +151,13 @@ fn long_sweep_locks_in_other_servers_run_in_virtual_time() {
         let Some(program) = program(&format!("{project}/unfenced")).filter(|_| !is_missing(kind)) else {
             continue;
         };
-        let mut search = pause_search(program);
-        search.setup.servers.push((kind, port));
-        search.setup.lines =
+        let mut test = Test::on_model(program);
+        test.setup.servers.push((kind, port));
+        test.setup.lines =
             LinePatterns::new(Some("^working"), Some("^stock"), None).expect("the patterns are valid");
-        (search.lease, search.setup.stagger) = (lease.map(Span::from_secs), Span::from_millis(200));
-        let paused = first_fault(search, FaultType::Pause);
-        assert!(paused.was_injected(), "{project}");
-        assert_eq!(loses_update(&paused), lease.is_some(), "{project}: {:?}", paused.judged.findings);
+        (test.hints.lease, test.setup.stagger) = (lease.map(Span::from_secs), Span::from_millis(200));
+        let report = test.pause_before_write();
+        assert_eq!(loses_update(&report), lease.is_some(), "{project}: {report:#?}");
     }
 }
 
@@ -176,16 +170,16 @@ fn a_late_change_of_a_database_is_seen() {
         if is_missing(kind) {
             continue;
         }
-        let mut search = pause_search(shell(&format!(
+        let mut test = Test::on_model(shell(&format!(
             r#"
 until [ "$(ask "SET lock $$ NX EX 4")" = "+OK" ]; do sleep 0.5; done
-sleep 0.1; {client} "insert into jobs values (1)"; ask "DEL lock"
+{client} "select id + 41 from jobs" | grep -q 42 || {client} "insert into jobs values (1)"; ask "DEL lock"
 "#
         )));
-        search.setup.servers.push((kind, port));
-        search.setup.before = Some(shell(&format!("{client} 'create table jobs (id int)'")));
-        let findings = first_fault(search, FaultType::Pause).judged.findings;
-        let late = ProgramFinding::LateStatement("insert into jobs values (1)".to_owned());
-        assert!(findings.contains(&late), "{kind:?}: {findings:?}");
+        test.setup.servers.push((kind, port));
+        test.setup.before = Some(shell(&format!("{client} 'create table jobs (id int)'")));
+        let insert = test.place(|step| step.statement.name.starts_with("insert"));
+        let report = test.replay(&format!("{insert}:pause:5s"));
+        assert_eq!(damage(&report), Some("jobs has one row too many: id = 1"), "{kind:?}");
     }
 }

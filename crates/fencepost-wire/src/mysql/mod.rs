@@ -10,7 +10,6 @@ mod journal;
 mod packet;
 mod requests;
 mod session;
-pub mod skim;
 #[cfg(test)]
 mod tests;
 mod values;

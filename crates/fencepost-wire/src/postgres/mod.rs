@@ -7,13 +7,13 @@ mod client;
 mod contents;
 mod journal;
 mod message;
+pub mod relay;
 mod requests;
 mod restore;
 mod roles;
 pub mod scram;
 mod session;
 mod settings;
-pub mod skim;
 #[cfg(test)]
 mod tests;
 mod values;

@@ -1,7 +1,7 @@
 //! `fencepost survey`: tests an example program for each of many lock libraries, records the results, and
 //! writes comparison pages.
 
-use super::try_program::{TestSetup, TryArgs};
+use super::try_program::{self, TestSetup, TryArgs};
 use crate::output::print_stderr;
 use crate::output_file::{save, save_and_say};
 use crate::stopwatch::Stopwatch;
@@ -213,8 +213,14 @@ fn prepare(words: Vec<String>, folder: &Path, stop: &StopFlag) -> io::Result<Pre
     let args = command.try_get_matches_from(words).and_then(|matches| TryArgs::from_arg_matches(&matches));
     let mut test = TestSetup::of(&args.map_err(io::Error::other)?, stop)
         .map_err(|it| io::Error::other(format!("{it:?}")))?;
-    test.search.setup.copies.iter_mut().for_each(|copy| copy.folder = Some(folder.to_owned()));
-    Ok(PreparedSearch { options: test.options(), command: test.command_line(), search: test.search })
+    test.setup.copies.iter_mut().for_each(|copy| copy.folder = Some(folder.to_owned()));
+    let search = try_program::prepare(&test).map_err(|it| io::Error::other(format!("{it:?}")))?;
+    Ok(PreparedSearch {
+        options: test.options(),
+        command: test.command_line(),
+        subject: search.subject,
+        hints: search.hints,
+    })
 }
 
 /// Whether two survey results for a library match. Times in their texts may differ by half a second, because

@@ -3,11 +3,9 @@
 use fencepost_explore::advise::{AdviseOptions, PlaceSample, formula};
 use fencepost_explore::{Catalogue, Refused};
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
+use fencepost_report::program::words::time;
 use fencepost_scenario::parse_advice;
-use fencepost_try::fault::FaultType;
-use fencepost_try::library::{KNOWN, LockLibrary, recognise};
-use fencepost_try::lock_search::report::AdvisedLimit;
-use fencepost_try::lock_search::search::FaultFreeRun;
+use fencepost_try::library::{KNOWN, LockLibrary};
 use fencepost_try::search::references::References;
 
 /// Fails if no preset has this name.
@@ -16,6 +14,30 @@ pub(super) fn check_name(preset: &str) -> Result<(), Refused> {
         return Ok(());
     }
     Err(Refused::not_among(["preset", "presets"], preset, KNOWN.iter().map(|library| library.preset)))
+}
+
+/// The longest harmless pause, as `fencepost advise` computes it from the lock's settings.
+pub(super) struct AdvisedLimit {
+    /// `None` if a pause is harmless however long it lasts.
+    longest: Option<Span>,
+    /// The settings, such as `redis-py with timeout = "30s"`.
+    settings: String,
+    /// How the library was identified, such as `recognised by its scripts`.
+    reason: &'static str,
+}
+
+impl AdvisedLimit {
+    /// Compares the computed limit with the margin that was measured for the program.
+    pub fn compared(&self, safe: Span, harmful: Span) -> String {
+        let AdvisedLimit { longest, settings, reason } = self;
+        let computed = longest.map_or_else(|| "no limit".to_owned(), time);
+        let text = format!("`fencepost advise` computes {computed} for {settings} ({reason})");
+        let longest = longest.unwrap_or(Span::LONGEST);
+        if safe.saturating_sub(longest).max(longest.saturating_sub(harmful)).0 <= safe.0 / 10 {
+            return format!("{text}.");
+        }
+        format!("{text}. Trust the program: its options or its version may differ from this preset.")
+    }
 }
 
 /// A lock as a run without faults has shown it.
@@ -28,17 +50,6 @@ pub(super) struct SeenLock {
 }
 
 impl SeenLock {
-    /// `None` if the lock has no lease.
-    pub fn of(calm: &FaultFreeRun) -> Option<SeenLock> {
-        let (lease, hold) = (calm.locks.longest_lease()?, calm.longest_hold()?);
-        Some(SeenLock {
-            library: recognise(&calm.outcome.log),
-            lease,
-            hold,
-            is_renewed: calm.judged.has_renewals(),
-        })
-    }
-
     pub fn in_references(references: &References) -> Option<SeenLock> {
         let preset = references.all().find_map(|run| run.library.as_deref());
         let library = KNOWN.into_iter().find(|library| Some(library.preset) == preset);
@@ -47,19 +58,12 @@ impl SeenLock {
     }
 }
 
-/// The longest harmless fault according to `advise`. `None` if no preset fits, or `advise` does not cover this
-/// fault.
+/// The longest harmless pause according to `advise`; `None` if no preset fits.
 pub(super) fn limit(
     catalogue: &Catalogue,
     SeenLock { library, lease, hold, is_renewed }: SeenLock,
     preset: Option<&str>,
-    kind: FaultType,
 ) -> Option<AdvisedLimit> {
-    let hazard = match kind {
-        FaultType::Pause => Hazard::Pause,
-        FaultType::Refuse | FaultType::Silence => Hazard::Unreachable,
-        _ => return None,
-    };
     let (library, reason) = match preset {
         Some(preset) => {
             (*KNOWN.iter().find(|library| library.preset == preset)?, "the preset that you named")
@@ -71,7 +75,8 @@ pub(super) fn limit(
     let renewal = if is_renewed { library.renewal? } else { "" };
     let options = format!("{} = \"{lease}\", {renewal}", library.lease);
     let options = options.trim_end_matches([',', ' ']);
-    let longest = tolerated(catalogue, hazard, &format!("preset = \"{}\", {options}", library.preset), hold)?;
+    let longest =
+        tolerated(catalogue, Hazard::Pause, &format!("preset = \"{}\", {options}", library.preset), hold)?;
     Some(AdvisedLimit { longest, settings: format!("{} with {options}", library.preset), reason })
 }
 

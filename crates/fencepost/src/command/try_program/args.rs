@@ -1,11 +1,10 @@
 //! The command line of `fencepost try`.
 
-use super::options::{LOCK_SEARCH, OUTPUT, Options, SEARCH};
+use super::options::{OUTPUT, Options, SEARCH};
 use crate::scheduler::PartitionArg;
 use clap::{Args, ValueEnum};
 use fencepost_explore::{Refused, TextFile};
-use fencepost_model::Span;
-use fencepost_try::fault::{FaultMoment, InjectedFault, PlacedFault};
+use fencepost_try::fault::{InjectedFault, PlacedFault};
 use std::path::{Path, PathBuf};
 
 /// The options that replace the search by a single run.
@@ -24,15 +23,15 @@ pub(crate) struct TryArgs {
     /// Run once, with the order or fault that an earlier search has named under "Repeat"
     #[arg(long, value_name = "RUN", conflicts_with_all = ["pause", "cut", "fault", "no_fault", "partition"], help_heading = SEARCH)]
     pub replay: Option<String>,
-    /// Run once, with a pause at a place that an earlier run has named, such as `w1:9:31s`
-    #[arg(long, value_name = "PLACE:TIME", value_parser = pause, help_heading = LOCK_SEARCH)]
+    /// Run once, with a pause at a numbered place: `w1:9:31s` is the first copy's ninth send or answer
+    #[arg(long, value_name = "PLACE:TIME", value_parser = pause, help_heading = SEARCH)]
     pub pause: Vec<PlacedFault>,
     /// Run once, and break the connection at this place, so that a command or its reply is lost
-    #[arg(long, value_name = "PLACE", value_parser = cut, help_heading = LOCK_SEARCH)]
+    #[arg(long, value_name = "PLACE", value_parser = cut, help_heading = SEARCH)]
     pub cut: Vec<PlacedFault>,
     /// Run once with another fault: `PLACE:kill`, `term`, `error`, `refuse:TIME`, `silence:TIME`, `restart`,
     /// `restart-empty`, `clock:TIME`, `server-clock:TIME`, `slow-work:TIME`, `failover`
-    #[arg(long, value_name = "PLACE:FAULT", value_parser = planned, help_heading = LOCK_SEARCH)]
+    #[arg(long, value_name = "PLACE:FAULT", help_heading = SEARCH)]
     pub fault: Vec<PlacedFault>,
     /// Run once without a fault, and show what happens
     #[arg(long, conflicts_with_all = ["pause", "cut", "fault"], help_heading = SEARCH)]
@@ -57,7 +56,7 @@ pub(crate) struct TryArgs {
     /// Also write the runs without overlap and the run of each finding, as JSON. With `--verbose`, all runs
     #[arg(long, value_name = "FILE", help_heading = OUTPUT)]
     pub log: Option<PathBuf>,
-    #[command(flatten, next_help_heading = LOCK_SEARCH)]
+    #[command(flatten, next_help_heading = OUTPUT)]
     pub monitoring: crate::command::monitoring::MonitoringArgs,
     /// Output format
     #[arg(long, value_enum, default_value_t, help_heading = OUTPUT)]
@@ -113,35 +112,9 @@ fn invalid_file(path: &Path, text: &str, error: &toml::de::Error) -> Refused {
 
 fn pause(text: &str) -> Result<PlacedFault, String> {
     let (place, time) = text.rsplit_once(':').ok_or("it looks like `w1:9:31s`")?;
-    Ok(PlacedFault { place: place.parse()?, fault: InjectedFault::Pause(span(time)?) })
+    format!("{place}:pause:{time}").parse()
 }
 
 fn cut(text: &str) -> Result<PlacedFault, String> {
     Ok(PlacedFault { place: text.parse()?, fault: InjectedFault::Cut })
-}
-
-fn planned(text: &str) -> Result<PlacedFault, String> {
-    let mut parts = text.splitn(4, ':');
-    let place: FaultMoment =
-        format!("{}:{}", parts.next().unwrap_or(""), parts.next().unwrap_or("")).parse()?;
-    let (kind, time) = (parts.next().unwrap_or(""), parts.next());
-    let length = || span(time.ok_or_else(|| format!("`{kind}` needs a time, such as `{kind}:31s`"))?);
-    let shift = || {
-        let time = time.ok_or_else(|| format!("`{kind}` needs a time, such as `{kind}:-31s`"))?;
-        let (sign, time) = time.strip_prefix('-').map_or((1, time), |time| (-1, time));
-        Ok::<i64, String>(sign * span(time)?.0 as i64)
-    };
-    let name = if kind == "redis-clock" { "server-clock" } else { kind };
-    let fault = match InjectedFault::KINDS.into_iter().find(|fault| fault.name() == name) {
-        None => return Err(format!("no fault is called `{kind}`; `--help` lists them")),
-        Some(InjectedFault::SetClock(_)) => InjectedFault::SetClock(shift()?),
-        Some(InjectedFault::SetStoreClock(_)) => InjectedFault::SetStoreClock(shift()?),
-        Some(fault) if fault.length().is_some() => fault.with_length(length()?),
-        Some(fault) => fault,
-    };
-    Ok(PlacedFault { place, fault })
-}
-
-fn span(text: &str) -> Result<Span, String> {
-    text.parse().map_err(|_| format!("`{text}` is not a duration; a duration looks like `31s` or `500ms`"))
 }

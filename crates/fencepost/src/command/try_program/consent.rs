@@ -45,7 +45,7 @@ pub(super) fn seal(test: &mut TestSetup) -> Result<(), Refused> {
             seal.files = FileSource::default();
         }
     }
-    test.search.setup.seal = seal;
+    test.setup.seal = seal;
     Ok(())
 }
 

@@ -5,7 +5,7 @@ mod args;
 mod consent;
 mod example;
 mod limits;
-mod lock_search;
+mod metrics;
 mod options;
 mod outcome;
 pub(super) mod part;
@@ -17,6 +17,7 @@ mod test_setup;
 
 pub(crate) use args::TryArgs;
 pub(super) use options::Options;
+pub(super) use outcome::prepare;
 pub(super) use test_setup::TestSetup;
 
 use super::new::TestFile;
@@ -30,7 +31,6 @@ use fencepost_machine::probe::check_tracing;
 use fencepost_report::program::{self as report, TryReport};
 use fencepost_try::search::learn::Fallback;
 use limits::Limit;
-use lock_search::TryCommand;
 use options::Exposure;
 use std::io::IsTerminal;
 use std::path::Path;
@@ -50,7 +50,7 @@ pub(crate) fn try_program(
         consent::seal(&mut test)?;
         let result = match run_within_limits(catalogue, &mut test, &stop) {
             Err(refused) if consent::allows_files(&refused) => {
-                test.search.setup.seal.files = FileSource::default();
+                test.setup.seal.files = FileSource::default();
                 test.args.options.allow.push(Exposure::Files);
                 run_within_limits(catalogue, &mut test, &stop)
             }
@@ -74,8 +74,8 @@ fn check_machine(test: &TestSetup) -> Result<(), Refused> {
 /// Runs the test, and ends it at its limits.
 fn run_within_limits(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFlag) -> Result<Exit, Refused> {
     let runs = StopFlag::new();
-    test.search.setup.stop = runs.clone();
-    let watch = limits::watch(stop, &runs, test.time_limit(), test.search.jobs);
+    test.setup.stop = runs.clone();
+    let watch = limits::watch(stop, &runs, test.time_limit(), test.jobs);
     let result = run(catalogue, test, stop);
     runs.raise();
     match (result, watch.join().expect("the watch only reads a clock and a file")) {
@@ -88,41 +88,27 @@ fn run_within_limits(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFla
     }
 }
 
-/// Judges the outcome if that is possible, and otherwise follows the lock.
+/// Searches the program, and again in another way if its first runs ask for that.
 fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit, Refused> {
     let args = &test.args;
     check_writable(&[args.html.as_deref(), args.junit.as_deref(), args.log.as_deref()])?;
     args.monitoring.check()?;
     args.options.preset.as_deref().map(advised::check_name).transpose()?;
-    let outcome_option = outcome::outcome_option(args);
-    if let Some(lock_option) = outcome::lock_search_option(args) {
-        if let Some(option) = outcome_option {
-            let message = format!("`--{option}` does not work {lock_option}");
-            return Err(Refused::bad(
-                message,
-                "leave one of them out; the outcome is judged without any hint about the lock",
-            ));
-        }
-        return TryCommand::run(catalogue, test, stop)?
-            .map_err(|(message, help)| Refused::Bad { message, help });
-    }
-    let mut obstacle = match outcome::search(catalogue, test, stop)? {
+    let obstacle = match outcome::search(catalogue, test, stop)? {
         Ok(exit) => return Ok(exit),
         Err(obstacle) => obstacle,
     };
-    if obstacle.fallback != Some(Fallback::OneCopy) && !args.options.lock.is_empty() {
-        obstacle.fallback = Some(Fallback::LockSearch);
-    }
     if obstacle.fallback == Some(Fallback::OneCopy)
         && let Some(alone) = test.with_one_copy()
     {
         return run(catalogue, &alone, stop);
     }
-    if obstacle.fallback == Some(Fallback::LockSearch)
-        && outcome_option.is_none()
-        && let Ok(Ok(exit)) = TryCommand::run(catalogue, test, stop)
-    {
-        return Ok(exit);
+    if obstacle.fallback == Some(Fallback::Turns) {
+        let mut turns = test.clone();
+        turns.setup.ends_loops = true;
+        if let Ok(exit) = outcome::search(catalogue, &turns, stop)? {
+            return Ok(exit);
+        }
     }
     outcome::explain(test, obstacle, stop)
 }

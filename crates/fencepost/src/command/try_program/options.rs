@@ -19,7 +19,7 @@ const PROGRAM: &str = "Your program";
 const SERVERS: &str = "Servers, outside calls and files";
 pub(super) const SEARCH: &str = "Search and verdict";
 pub(super) const OUTPUT: &str = "Output";
-pub(super) const LOCK_SEARCH: &str = "Lock search (semaphores, locks outside Redis, real time)";
+const SECTIONS: &str = "Semaphores, and locks that only printed lines show";
 
 /// Options that can also be set in a file.
 #[derive(Clone, Debug, Default, Args, Serialize, Deserialize)]
@@ -175,21 +175,21 @@ pub(crate) struct Options {
     pub preset: Option<String>,
 
     /// Pattern of output lines that mean "I am in the critical section"
-    #[arg(long, value_name = "REGEX", help_heading = LOCK_SEARCH)]
+    #[arg(long, value_name = "REGEX", help_heading = SECTIONS)]
     pub inside: Option<String>,
-    /// Pattern of output lines that mean "I have left the critical section". A lock that is not in Redis
-    /// needs both patterns
-    #[arg(long, value_name = "REGEX", help_heading = LOCK_SEARCH)]
+    /// Pattern of output lines that mean "I have left the critical section". The holders are counted
+    /// only with both patterns
+    #[arg(long, value_name = "REGEX", help_heading = SECTIONS)]
     pub outside: Option<String>,
     /// Test a semaphore: at most this many copies may be between `--inside` and `--outside`
-    #[arg(long, value_name = "N", help_heading = LOCK_SEARCH)]
+    #[arg(long, value_name = "N", help_heading = SECTIONS)]
     pub permits: Option<usize>,
     /// If no single fault does damage, go on with two faults in each run
-    #[arg(long, help_heading = LOCK_SEARCH)]
+    #[arg(long, help_heading = SEARCH)]
     pub pairs: bool,
     /// Run in real time, if programs cannot be traced: on macOS and in some containers.
     /// Pauses take their full time, so fewer faults are tried
-    #[arg(long, help_heading = LOCK_SEARCH)]
+    #[arg(long, help_heading = SEARCH)]
     pub real_time: bool,
 }
 

@@ -1,10 +1,9 @@
 //! The search that judges a program by its outcome.
 
 use super::advised::{self, SeenLock};
-use super::args::{TryArgs, TryFormat};
-use super::options::FaultKindArg;
+use super::args::TryFormat;
 use super::test_setup::shell;
-use super::{TestSetup, request};
+use super::{TestSetup, example, metrics, request};
 use crate::output::{print, print_stderr};
 use crate::output_file::save_and_say;
 use crate::progress::ProgressLine;
@@ -13,7 +12,6 @@ use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
 use fencepost_model::Span;
 use fencepost_report::program::facts::{Role, Setting};
 use fencepost_report::program::{self as report, TryFinding, TryReport};
-use fencepost_try::fault::FaultType;
 use fencepost_try::history::roles::Hints;
 use fencepost_try::result::Policy;
 use fencepost_try::search::learn::Unjudgeable;
@@ -23,37 +21,6 @@ use fencepost_try::words::{shorten, time};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-
-/// The first option that only this search understands; `None` if none is set.
-pub(super) fn outcome_option(args: &TryArgs) -> Option<&'static str> {
-    let keys = [
-        "request", "send", "header", "data", "stub", "mock", "store", "cold", "accept", "forbid", "floor",
-        "grace", "role",
-    ];
-    args.options
-        .first_set(&keys)
-        .or(args.replay.as_ref().map(|_| "replay"))
-        .or(args.options.faults.contains(&FaultKindArg::None).then_some("faults none"))
-        .or(args.log.as_ref().map(|_| "log"))
-}
-
-/// The reason why only the search that follows a lock will do, such as "with `--real-time`"; `None` if there
-/// is none.
-pub(super) fn lock_search_option(args: &TryArgs) -> Option<String> {
-    let options = &args.options;
-    let is_service = !options.request.is_empty() || !options.send.is_empty();
-    let other_servers =
-        options.first_set(&["replica", "sentinel", "etcd", "zookeeper", "consul"]).filter(|_| !is_service);
-    let option = options.first_set(&["real-time", "inside", "outside", "permits", "pairs"]).or(other_servers);
-    let reasons = [
-        (args.program.is_empty(), "without a program after `--`"),
-        (options.postgres.iter().any(|it| it.contains('=')), "with a database of your own"),
-        (args.monitoring.is_wanted(), "with `--metrics` or `--alerts`"),
-        (args.planned().is_some_and(|faults| !faults.is_empty()), "with `--pause`, `--cut` or `--fault`"),
-    ];
-    let reason = reasons.into_iter().find(|(applies, _)| *applies).map(|(_, reason)| reason.to_owned());
-    reason.or(option.map(|option| format!("with `--{option}`")))
-}
 
 /// Prints the results while the search runs.
 struct Printer<'a> {
@@ -79,10 +46,17 @@ pub(super) fn search(
         Printer { test, setting, watch: &watch, line: ProgressLine::new(), learned_at: None, shown: None };
     printer.line.show("running the work without overlap");
     let (budget, partition) = (test.budget, test.partition);
+    // The built-in example ends at its first finding.
+    let (is_example, has_finding) = (test.is_short_example(), StopFlag::new());
     let result = search.run(&mut SearchHooks {
-        is_over: &|| watch.elapsed() > budget,
+        is_over: &|| watch.elapsed() > budget || has_finding.is_raised(),
         is_own: &|name| partition.is_none_or(|partition| partition.contains(name)),
-        on_progress: &mut |findings| printer.progress(findings),
+        on_progress: &mut |findings| {
+            printer.progress(findings);
+            if is_example && findings.has_leading_finding() {
+                has_finding.raise();
+            }
+        },
     });
     printer.line.end();
     let findings = match result {
@@ -93,11 +67,11 @@ pub(super) fn search(
     };
     let summary = findings.summary();
     let mut program = summary.report(&printer.setting);
+    program.unclear.retain(|_| !has_finding.is_raised());
     if let Some(((safe, harmful), references)) = summary.margin.zip(findings.references()) {
         let preset = test.args.options.preset.as_deref();
-        let limit = SeenLock::in_references(references)
-            .and_then(|it| advised::limit(catalogue, it, preset, FaultType::Pause));
-        program.advised = limit.map(|limit| limit.compared(FaultType::Pause, safe, harmful));
+        let limit = SeenLock::in_references(references).and_then(|it| advised::limit(catalogue, it, preset));
+        program.advised = limit.map(|limit| limit.compared(safe, harmful));
     }
     if test.args.format != TryFormat::Json {
         if printer.shown.is_none() {
@@ -105,8 +79,12 @@ pub(super) fn search(
             printer.shown = first.cloned().or_else(|| summary.harmless_replay());
             printer.shown.iter().for_each(|found| test.print_finding(found));
         }
-        print(&test.summary(&program, printer.shown.as_ref()));
-        print_stderr(&format!("{watch}\n"));
+        if has_finding.is_raised() {
+            print(&example::summary(&program, example::try_cure(stop)?));
+        } else {
+            print(&test.summary(&program, printer.shown.as_ref()));
+            print_stderr(&format!("{watch}\n"));
+        }
     }
     if let Some(each) = printer.setting.time_per_run.filter(|_| test.args.verbose) {
         let seconds = Duration::from_nanos(each.0).as_secs_f64() * program.runs as f64;
@@ -114,6 +92,9 @@ pub(super) fn search(
     }
     if let Some(path) = &test.args.log {
         save_and_say("Wrote  ", path, &test.secrets.hide_in_json(&findings.log(test.args.verbose)))?;
+    }
+    if !stop.is_raised() {
+        metrics::write(test, &search, findings.runs())?;
     }
     super::write(test, &program, stop).map(Ok)
 }
@@ -152,8 +133,8 @@ pub(super) fn out_of_time(test: &TestSetup) -> Unjudgeable {
     }
 }
 
-pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
-    let (args, setup) = (&test.args, test.search.setup.clone());
+pub(crate) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
+    let (args, setup) = (&test.args, test.setup.clone());
     let options = &args.options;
     let stubs = options
         .stub
@@ -177,22 +158,18 @@ pub(super) fn prepare(test: &TestSetup) -> Result<OutcomeSearch, Refused> {
     };
     Ok(OutcomeSearch {
         subject: Arc::new(subject),
-        hints: Hints {
-            keys: options.lock.clone(),
-            lease: options.lease,
-            roles: roles(&options.role)?,
-            ..Hints::default()
-        },
+        hints: Hints { roles: roles(&options.role)?, ..test.hints() },
         policy: Policy {
             accepted: options.accept.clone(),
             forbidden: options.forbid.clone(),
             floor: options.floor,
         },
-        kinds: test.search.kinds.clone(),
-        jobs: test.search.jobs,
-        replay: args.replay.clone().or(args.no_fault.then(|| "together".to_owned())),
+        kinds: test.kinds.clone(),
+        jobs: test.jobs,
+        depth: test.depth(),
+        replay: test.replay(),
         grace: options.grace,
-        keeps_runs: args.log.is_some() && args.verbose,
+        keeps_runs: args.log.is_some() && args.verbose || args.monitoring.is_wanted(),
     })
 }
 
@@ -242,10 +219,16 @@ impl Printer<'_> {
         if self.test.args.format != TryFormat::Json && (is_first || is_due) {
             let program = findings.summary().report(&self.setting);
             self.line.end();
-            if is_first {
+            if is_first && self.test.is_short_example() {
+                print(example::INTRODUCTION);
+            } else if is_first {
                 self.test.print_setup(&program);
             }
             self.shown = program.findings.into_iter().next().filter(|_| is_due);
+            if let Some(found) = self.shown.as_mut().filter(|_| self.test.is_short_example()) {
+                // The example explains itself.
+                (found.why, found.remedy) = (None, None);
+            }
             self.shown.iter().for_each(|found| self.test.print_finding(found));
         }
         let left = self.test.budget.saturating_sub(elapsed).as_secs();

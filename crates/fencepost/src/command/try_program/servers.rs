@@ -61,16 +61,6 @@ fn check(setup: &Setup, options: &Options) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Lists the servers, such as `etcd behind port 2379`.
-pub(super) fn describe(setup: &Setup) -> String {
-    let servers = setup.servers.iter().map(|(kind, port)| kind.describe(*port, setup.uses_model));
-    let replica = setup.replication.iter().map(|replication| match replication {
-        Replication::Managed => "a replica".to_owned(),
-        Replication::Sentinel { port, .. } => format!("a replica, a sentinel behind port {port}"),
-    });
-    servers.chain(replica).collect::<Vec<_>>().join(", ")
-}
-
 fn sentinel(text: &str) -> Result<Replication, Refused> {
     let (port, name) = text.split_once('=').unwrap_or((text, "mymaster"));
     let port = port.parse().ok().filter(|_| !name.is_empty() && !name.contains(char::is_whitespace));

@@ -9,9 +9,10 @@ use fencepost_explore::store::quoted;
 use fencepost_explore::{Partition, Refused, StopFlag, threads};
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::{Span, UseCase};
-use fencepost_try::fault::FaultType;
-use fencepost_try::lock_search::search::FaultSearch;
+use fencepost_try::fault::{FaultType, PlacedFault};
+use fencepost_try::history::roles::{ASSUMED_LEASE, Hints};
 use fencepost_try::output_lines::LinePatterns;
+use fencepost_try::schedule::Numbered;
 use fencepost_try::setup::{Setup, USUAL_LIMIT};
 use std::io;
 use std::path::Path;
@@ -25,9 +26,8 @@ const SEPARATOR: &str = "//";
 /// additional copies rarely reveal anything new.
 const MAX_COPIES: usize = 64;
 
-/// Default time limits of a search: for a user's program, and for the example program.
+/// The default time limit of a search.
 const DEFAULT_BUDGET: Duration = Duration::from_secs(300);
-const EXAMPLE_BUDGET: Duration = Duration::from_secs(4);
 /// With `--real-time`, the search's time limit also caps each run, but that cap is never lower than this.
 const SHORTEST_LIMIT: Duration = Duration::from_secs(60);
 /// The default limit on parallel runs. Each has its own servers and copies of the program.
@@ -37,7 +37,10 @@ const MAX_JOBS: usize = 8;
 pub(crate) struct TestSetup {
     pub args: TryArgs,
     pub secrets: Secrets,
-    pub search: FaultSearch,
+    pub setup: Setup,
+    pub kinds: Vec<FaultType>,
+    /// The number of runs at the same time.
+    pub jobs: usize,
     pub budget: Duration,
     pub use_case: Option<UseCase>,
     /// This machine's share of the faults, from `--partition`; `None` for all of them.
@@ -70,16 +73,21 @@ impl TestSetup {
             after: options.after.as_deref().map(shell),
             lines: line_patterns(options)?,
             permits: options.permits,
+            is_real_time: options.real_time,
             ignored_files: options.ignore_file.clone(),
             stop: stop.clone(),
             ..Setup::new(copies(&args)?)
         };
         check_permits(&setup)?;
+        let needs_tracing = options.first_set(&["request", "send", "store", "stub", "mock"]);
+        if let Some(option) = needs_tracing.filter(|_| options.real_time) {
+            let help = "in real time, fencepost sees only the connections of a job to Redis";
+            return Err(Refused::bad(format!("`--{option}` does not work with `--real-time`"), help));
+        }
         servers::choose(&mut setup, options, is_example)?;
         let kinds = fault_kinds(&args, &setup)?;
         let jobs = options.jobs.unwrap_or_else(|| threads(None).min(MAX_JOBS)).max(1);
-        let usual = if is_example && !options.real_time { EXAMPLE_BUDGET } else { DEFAULT_BUDGET };
-        let budget = options.budget.map_or(usual, |budget| Duration::from_nanos(budget.0));
+        let budget = options.budget.map_or(DEFAULT_BUDGET, |budget| Duration::from_nanos(budget.0));
         // Disable parallel runs with `--real-time` or with the user's own database, because the runs would
         // share a port or data.
         let jobs = if options.real_time || !setup.databases.is_empty() { 1 } else { jobs };
@@ -87,17 +95,9 @@ impl TestSetup {
             let budget = budget.max(SHORTEST_LIMIT);
             setup.limit = setup.limit.min(Span(budget.as_nanos() as u64));
         }
-        let search = FaultSearch {
-            setup,
-            locks: options.lock.clone(),
-            kinds,
-            jobs,
-            lease: options.lease,
-            real_time: options.real_time,
-        };
         let partition = args.partition.map(PartitionArg::resolve).transpose()?;
         let use_case = options.workload.as_deref().map(use_case).transpose()?;
-        Ok(TestSetup { search, use_case, budget, partition, args, secrets })
+        Ok(TestSetup { setup, kinds, jobs, use_case, budget, partition, args, secrets })
     }
 
     /// The same test with a single copy; `None` if the user has chosen the copies.
@@ -106,8 +106,48 @@ impl TestSetup {
             self.args.options.copies.is_some() || self.args.program.iter().any(|it| it == SEPARATOR);
         let mut test = (!is_chosen).then(|| self.clone())?;
         test.args.options.copies = Some(1);
-        test.search.setup.copies.truncate(1);
+        test.setup.copies.truncate(1);
         Some(test)
+    }
+
+    /// The things that the user has said about the lock.
+    pub fn hints(&self) -> Hints {
+        let (options, setup) = (&self.args.options, &self.setup);
+        let lease = options.lease.unwrap_or(ASSUMED_LEASE);
+        // A Consul session may last twice its TTL, and its lock then stays blocked for the default lock-delay.
+        // ZooKeeper ends a session only at its next tick.
+        let lateness =
+            [(options.consul, lease + Span::from_secs(20)), (options.zookeeper, Span::from_secs(2))];
+        let lateness = lateness.into_iter().find_map(|(port, time)| port.map(|_| time)).unwrap_or(Span::ZERO);
+        let is_assumed = setup.lines.has_inside() || setup.is_real_time || setup.has_opaque_server();
+        Hints {
+            keys: options.lock.clone(),
+            lease: options.lease,
+            pause: is_assumed.then(|| lease + lateness + Span::from_secs(1)),
+            permits: options.permits,
+            is_checked: options.after.is_some(),
+            ..Hints::default()
+        }
+    }
+
+    /// The most faults in a run with numbered places. A job gets such runs by default if its lock cannot be followed
+    /// from key to key, or can be lost in a failover.
+    pub fn depth(&self) -> usize {
+        let (options, setup) = (&self.args.options, &self.setup);
+        let is_hidden = setup.lines.has_inside() || setup.has_opaque_server() || setup.replication.is_some();
+        if options.pairs {
+            2
+        } else {
+            usize::from(is_hidden && options.first_set(&["request", "send"]).is_none())
+        }
+    }
+
+    /// The name of the only run to do; `None` for a search.
+    pub fn replay(&self) -> Option<String> {
+        self.args
+            .replay
+            .clone()
+            .or(self.args.planned().map(|faults| Numbered { faults, stagger: None }.to_string()))
     }
 
     /// The real time after which runs are ended; `None` for the built-in example, which a slow machine may finish.
@@ -117,7 +157,10 @@ impl TestSetup {
 
     /// Whether this is the built-in example, with brief output.
     pub fn is_short_example(&self) -> bool {
-        self.args.program.is_empty() && !self.args.verbose && self.args.options.faults.is_empty()
+        self.args.program.is_empty()
+            && !self.args.verbose
+            && self.args.options.faults.is_empty()
+            && self.replay().is_none()
     }
 
     /// The command line of the program under test.
@@ -133,12 +176,6 @@ impl TestSetup {
     /// Formats the command-line options that reproduce this test setup, each followed by a space.
     pub fn options(&self) -> String {
         self.args.options.flags()
-    }
-
-    pub fn store_name(&self) -> String {
-        let time = if self.args.options.real_time { ", in real time (runs may differ)" } else { "" };
-        let part = self.partition.map(|part| format!(", part {part} of the faults")).unwrap_or_default();
-        format!("{}{time}{part}", servers::describe(&self.search.setup))
     }
 
     /// Converts an I/O error that prevented a run into a message with a hint for the user.
@@ -186,6 +223,11 @@ fn has_queue(args: &TryArgs) -> bool {
         && !args.program.iter().any(|word| word == SEPARATOR)
 }
 
+/// The faults that the user has put at numbered places.
+fn numbered(args: &TryArgs) -> Vec<PlacedFault> {
+    args.planned().or_else(|| Some(Numbered::named(args.replay.as_deref()?)?.faults)).unwrap_or_default()
+}
+
 fn check_permits(setup: &Setup) -> Result<(), Refused> {
     match setup.permits {
         Some(permits) if !(1..setup.copies.len()).contains(&permits) => Err(Refused::bad(
@@ -223,8 +265,7 @@ fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {
         .copies
         .unwrap_or(args.options.permits.unwrap_or(1).saturating_add(1).max(2).max(requests));
     // A single copy can race with itself, if it has threads.
-    let is_enough =
-        count > 1 || count == 1 && requests == 0 && super::outcome::lock_search_option(args).is_none();
+    let is_enough = count > 1 || count == 1 && requests == 0 && args.options.inside.is_none();
     let copies: Vec<_> = match (programs.as_slice(), count) {
         ([only], copies @ ..=MAX_COPIES) if is_enough => vec![ProgramCommand::new(only); copies],
         ([_], _) => {
@@ -233,7 +274,7 @@ fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {
         }
         (different, _) => different.iter().map(|program| ProgramCommand::new(program)).collect(),
     };
-    if let Some(planned) = args.planned().into_iter().flatten().find(|it| it.place.copy >= copies.len()) {
+    if let Some(planned) = numbered(args).into_iter().find(|it| it.place.copy >= copies.len()) {
         let message =
             format!("there is no place {}, because only {} copies run", planned.place, copies.len());
         return Err(Refused::bad(message, "start more with `--copies N`"));
@@ -257,7 +298,7 @@ fn fault_kinds(args: &TryArgs, setup: &Setup) -> Result<Vec<FaultType>, Refused>
         _ => None,
     };
     let kinds: Vec<FaultType> = args.options.faults.iter().copied().filter_map(FaultKindArg::kind).collect();
-    let planned = args.planned().into_iter().flatten().map(|planned| planned.fault.kind());
+    let planned = numbered(args).into_iter().map(|planned| planned.fault.kind());
     match kinds.iter().copied().chain(planned).find_map(impossible) {
         Some(refused) => Err(refused),
         None if !args.options.faults.is_empty() => Ok(kinds),

@@ -7,7 +7,7 @@ pub(crate) struct Server {
     /// The package in Debian and Ubuntu; `None` if there is none.
     pub package: Option<&'static str>,
     /// Words in the names of images, URL schemes and variables. ZooKeeper, etcd and Consul have none, because
-    /// they often serve other software, and naming them selects the lock search.
+    /// they often serve other software, and naming them starts all servers anew for each run.
     names: &'static str,
     /// Client libraries for Python, Node, Go and Java.
     clients: &'static str,
