@@ -375,6 +375,10 @@ impl Driver<'_> {
             Span::ZERO
         };
         let wait = self.time_to_expiry(&self.left_locks()).max(unseen);
+        if self.subject.setup.has_opaque_server() {
+            // Waiters that doze would lose their sessions, and that would end a deadlock.
+            return self.advance(copy, wait, |_| false);
+        }
         self.skip(wait)?;
         Ok(wait > Span::ZERO && self.advance(copy, self.profile.patience, |_| false)?)
     }
