@@ -12,6 +12,8 @@ pub type Cells = Vec<(String, String)>;
 /// The value that stands for any value of a column that varies, except for NULL.
 pub const MASKED: &str = "*";
 pub const NULL: &str = "NULL";
+/// The value of a field that a JSON document or a hash does not have.
+pub const MISSING: &str = "missing";
 /// The columns with the full name of a Redis key, with the port and database of a row, and with the path of a call.
 pub const KEY_COLUMN: &str = "(key)";
 pub const HOME_COLUMN: &str = "(in)";

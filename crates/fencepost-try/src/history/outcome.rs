@@ -3,7 +3,7 @@
 use super::History;
 use crate::record::{Answer, Happening};
 use fencepost_report::program::facts::{
-    Cells, Difference, HOME_COLUMN, Item, ItemKind, KEY_COLUMN, NULL, TARGET_COLUMN, Wrong,
+    Cells, Difference, HOME_COLUMN, Item, ItemKind, KEY_COLUMN, MISSING, NULL, TARGET_COLUMN, Wrong,
 };
 use fencepost_wire::{Call, Change, Fact, shape};
 use serde_json::{Value, json};
@@ -137,8 +137,8 @@ pub fn difference(item: &Item, found: &Outcome, expected: &Outcome, writers: usi
     let row = extra.first().or(missing.first()).cloned().unwrap_or_default();
     let closest = missing.iter().min_by_key(|other| row.iter().filter(|cell| !other.contains(cell)).count());
     let value = closest.and_then(|closest| {
-        let (column, value) = row.iter().find(|cell| !closest.contains(cell))?;
-        let expected = cell(closest, column)?;
+        let (column, _) = row.iter().find(|it| !closest.contains(it)).or(closest.iter().find(|it| !row.contains(it)))?;
+        let [value, expected] = [&row, closest].map(|row| cell(row, column).unwrap_or(MISSING));
         // A lost update leaves a number too close to its old value.
         let old =
             own.rows.iter().filter(|it| *it.1 < 0).find_map(|(row, _)| cell(row, column)).unwrap_or("0");
@@ -147,7 +147,7 @@ pub fn difference(item: &Item, found: &Outcome, expected: &Outcome, writers: usi
         let is_lost = writers > 1 && !item.kind.is_sent() && !is_overdone;
         Some(Wrong::Value {
             column: column.clone(),
-            found: value.clone(),
+            found: value.to_owned(),
             expected: expected.to_owned(),
             is_lost,
         })

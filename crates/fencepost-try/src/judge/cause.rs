@@ -288,7 +288,7 @@ impl Case<'_> {
     /// A queue of waiters and a lock in a store cannot be seen. But the same order without the fault has done no damage.
     fn unseen_lock(&self) -> Option<Explanation> {
         let strike = self.run.strike()?;
-        let is_done = self.run.effects_of(strike.attempt).all(|effect| effect.index < strike.index);
+        let is_done = self.run.work_of(strike.attempt).all(|effect| effect.index < strike.index);
         let has_third = self.run.attempts[1..].iter().any(|it| it.copy == self.run.attempts[0].copy);
         let cause = match strike.fault {
             _ if self.run.has_killed_waiter() => Cause::TwoHolders,

@@ -119,7 +119,7 @@ pub(super) fn after_expiry(
     margin: Option<Span>,
     baseline: &Baseline<'_>,
 ) -> Option<Explanation> {
-    let last_effect = run.effects_of(lost.attempt).next_back().map(|effect| effect.index);
+    let last_effect = run.work_of(lost.attempt).next_back().map(|effect| effect.index);
     let removal = on_keys(run, lost.attempt).find(|it| it.change == LockChange::RemovedForeign);
     if let Some(removal) = removal.filter(|_| last_effect < Some(lost.index)) {
         return Some(Explanation { margin, ..blame(Cause::ForeignRelease, Some(removal.index)) });
@@ -170,7 +170,7 @@ fn checks_before_write(run: &History<'_>, attempt: usize, renewal: &Step, baseli
 /// The cause if the copy of this attempt has an effect after its lease even when it works alone.
 fn outlasts_lease(run: &History<'_>, attempt: usize, baseline: &Baseline<'_>) -> Option<Cause> {
     let alone = baseline.led_by(run.attempts[attempt].copy).next()?;
-    alone.effects_of(0).find_map(|effect| {
+    alone.work_of(0).find_map(|effect| {
         let last = on_keys(alone, 0).rfind(|event| event.index < effect.index)?;
         let cause = if is_renewal(alone, last) { Cause::RenewalStopped } else { Cause::LeaseTooShort };
         (last.expires()? < alone.at(effect.index)).then_some(cause)

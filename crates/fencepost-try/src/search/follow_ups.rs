@@ -149,7 +149,7 @@ impl Origin<'_> {
     /// first copy has released the lock.
     fn late_waiters(&self) -> Vec<Schedule> {
         let Origin { run, baseline, resumed, .. } = *self;
-        let last_effect = run.effects_of(0).next_back().map(|effect| effect.index);
+        let last_effect = run.work_of(0).next_back().map(|effect| effect.index);
         if !self.is_next_blocked() || self.held_step() != last_effect {
             return Vec::new();
         }
@@ -164,7 +164,7 @@ impl Origin<'_> {
     /// Holds a waiter that has seen the lock free, and works without taking it. Only a third attempt can meet it.
     fn unlocked_waiter(&self) -> Option<Schedule> {
         let Origin { run, baseline, resumed, .. } = *self;
-        run.effects_of(0).next_back().filter(|effect| Some(effect.index) == self.held_step())?;
+        run.work_of(0).next_back().filter(|effect| Some(effect.index) == self.held_step())?;
         let mut effects = run.effects_of(1).map(|effect| effect.index);
         let write = effects.find(|index| *index > resumed && lacks_usual_lock(run, *index, baseline))?;
         Some(self.with(None, Variant::AfterWait(self.of_next(run.events[write].step()?))))
@@ -182,7 +182,7 @@ impl Origin<'_> {
 
     /// Lets a third attempt begin once the first, whose work is done, has released its lock late.
     fn third_attempt(&self, pause: InjectedFault) -> Option<Schedule> {
-        let is_done = self.run.effects_of(0).all(|effect| effect.index < self.held);
+        let is_done = self.run.work_of(0).all(|effect| effect.index < self.held);
         let alone = self.baseline.led_by(self.run.attempts[1].copy).next().filter(|_| is_done)?;
         let step = alone.events[alone.effects_of(0).next()?.index].step()?;
         Some(self.with(Some(pause), Variant::Third(self.of_next(step))))

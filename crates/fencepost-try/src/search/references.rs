@@ -103,7 +103,7 @@ impl References {
             groups.extend((!groups.contains(&work)).then(|| work.clone()));
             let group = groups.iter().position(|it| *it == work).unwrap_or(0);
             let histories = self.runs(serial).iter().map(|run| History::of(run, &self.roles));
-            let whole = histories.filter(|it| !is_locked_out(serial, it, baseline));
+            let whole = histories.filter(|it| !is_locked_out(serial, it, baseline) && !does_less(serial, it, run, baseline));
             references.extend(whole.map(|history| Reference { history, likeness: *likeness, group }));
         }
         let mut verdict = judge(run, baseline, (!is_serial).then_some(&references));
@@ -265,6 +265,15 @@ fn refusal(run: &History<'_>, attempt: usize, progress: &Progress<'_>) -> Option
         super::patterns::place(run.attempts[attempt].copy, step, Moment::Before),
         InjectedFault::Error,
     ))
+}
+
+/// Whether the copy that meets a fault does less of its work than it did in the run. That would explain a lost update.
+fn does_less(serial: &Serial, reference: &History<'_>, run: &History<'_>, baseline: &Baseline<'_>) -> bool {
+    let done = |run: &History<'_>, attempt| Progress::of(run, attempt, baseline).done();
+    serial.turns.iter().take(reference.attempts.len()).enumerate().any(|(index, turn)| {
+        let own = run.attempts.iter().position(|attempt| attempt.copy == turn.copy);
+        matches!(turn.extent, Extent::Fault(..)) && own.is_some_and(|own| done(reference, index) < done(run, own))
+    })
 }
 
 /// Whether a lock that a cut-off copy left behind has kept another from its turn. Such a run has not done the
