@@ -54,6 +54,8 @@ mod sql;
 mod store;
 mod support;
 mod try_clients;
+mod try_cures;
+mod try_disguises;
 mod try_jobs;
 mod try_limits;
 mod try_locks;

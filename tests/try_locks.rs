@@ -6,7 +6,7 @@ use crate::support::CommandOutput;
 use crate::try_jobs::{ADD, job, unwrapped};
 
 /// A correct lock with a lease of 1 s. Each test replaces one of its functions.
-const LOCK: &str = r#"
+pub const LOCK: &str = r#"
 me=$SRANDOM
 script() { ask "EVAL \"local c, k, me = redis.call, KEYS[1], ARGV[1] $1\" 1 lock $me $2"; }
 owned() { [ "$(script "if c('get', k) ~= me then return 0 end return $1" $2)" = :1 ]; }

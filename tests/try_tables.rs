@@ -25,12 +25,12 @@ committed = lambda *texts: [sql(text) for text in ["begin", *texts, "commit"]][1
 send(b"", b"\0\3\0\0user\0postgres\0\0")
 "#;
 
-fn try_orders(schema: &str, work: &str) -> CommandOutput {
+pub fn try_orders(schema: &str, work: &str) -> CommandOutput {
     try_copies(schema, work, "--faults none -- JOB")
 }
 
 /// Runs `try` with these arguments, in which `JOB` is the command of the work.
-fn try_copies(schema: &str, work: &str, arguments: &str) -> CommandOutput {
+pub fn try_copies(schema: &str, work: &str, arguments: &str) -> CommandOutput {
     let project = TempProject::new();
     project.write("schema.py", format!("{CLIENT}sql({schema:?})\n"));
     project.write("job.py", format!("{CLIENT}{work}\n"));

@@ -51,13 +51,22 @@ pub enum JobDamage {
     },
 }
 
-/// A copy that has touched the lock of another.
+/// A copy that has mishandled a lock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Culprit {
     pub copy: usize,
     pub key: String,
-    /// Whether it keeps the lock alive. If not, it has removed it.
-    pub renews: bool,
+    pub deed: Misdeed,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Misdeed {
+    /// It removes the lock of another copy.
+    Removes,
+    /// It keeps the lock of an ended copy alive.
+    Renews,
+    /// It ends while it has a lock without an expiry.
+    Leaves,
 }
 
 /// The point of a job at which a fault has struck.
@@ -131,7 +140,10 @@ impl JobDamage {
             }
         };
         match culprit {
-            Some(Culprit { copy, key, renews: true }) => {
+            Some(Culprit { copy, key, deed: Misdeed::Leaves }) => {
+                format!("{what}, because {} has left {key} without an expiry", copy_name(*copy))
+            }
+            Some(Culprit { copy, key, deed: Misdeed::Renews }) => {
                 format!("{what}, because {} keeps renewing {key} for a copy that has ended", copy_name(*copy))
             }
             Some(Culprit { copy, key, .. }) => {
@@ -285,8 +297,10 @@ impl Cause {
                 "Mark the work as done after it, or in the same transaction, and send an idempotency key with each call.",
             ],
             Cause::StuckLock => [
-                "A copy renews the lock of one that has ended. So the lock never expires, and nobody does its work.",
-                "Renew a lock only if it still has the holder's own token. If a library does that, this is its defect.",
+                "The lock of a copy that has ended never expires: it has no expiry, or another copy renews it. So nobody \
+                 does its work.",
+                "Take each lock with an expiry, and renew it only if it still has the holder's own token. If a library \
+                 does that, this is its defect.",
             ],
             Cause::NoLeader => [
                 "No copy takes over, and none goes on firing.",

@@ -20,7 +20,7 @@ impl Line {
             Remark::Overtakes => Some("overtakes that read"),
             Remark::Damage => Some("the damage"),
             Remark::ForeignLock => Some("the lock of another copy"),
-            Remark::OrphanedLock => Some("the lock of a copy that has ended"),
+            Remark::OrphanedLock => Some("this lock outlives its holder"),
         });
         StoryStep {
             at: seconds(self.at),

@@ -6,7 +6,7 @@ use super::leases::Leases;
 use super::trial::{WorkerFault, WorkerRun};
 use crate::history::History;
 use crate::history::outcome::{difference, differing};
-use crate::record::{Happening, RunEvent, RunRecord};
+use crate::record::{Condition, Happening, RunEvent, RunRecord};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::Difference;
 use std::collections::BTreeMap;
@@ -49,7 +49,8 @@ pub struct Verdict {
     pub gap: Option<(Span, u64)>,
     /// The event in which a copy removed the lock of another, and the key.
     pub removed_lock: Option<(usize, String)>,
-    /// The event from which on a copy kept the lock of an ended one alive, and the key.
+    /// The event from which on a copy kept the lock of an ended one alive, or in which that one took
+    /// it without an expiry, and the key.
     pub stuck_lock: Option<(usize, String)>,
 }
 
@@ -76,7 +77,7 @@ pub fn judge(job: &Job, run: &WorkerRun) -> Verdict {
             let is_consumed = !usual.removed.is_empty() && usual.added.is_empty() && !usual.expires;
             is_consumed && !run.record.changes.iter().any(|change| change.object == usual.object)
         }),
-        stuck_lock: leases.stuck(),
+        stuck_lock: leases.stuck().or_else(|| left_lock(job, run)),
         removed_lock: leases.removed,
         ..Verdict::default()
     };
@@ -104,6 +105,20 @@ pub fn judge(job: &Job, run: &WorkerRun) -> Verdict {
     let damage = damage.or_else(|| failed_client(job, run, swept?));
     verdict.damage = damage.or_else(|| run.record.failed_check.clone().map(Damage::CheckFailed));
     verdict
+}
+
+/// Finds a key that the victim has taken without an expiry and left for ever, although a copy without a fault gives it
+/// back.
+fn left_lock(job: &Job, run: &WorkerRun) -> Option<(usize, String)> {
+    let is_given_back = |name: &String| {
+        let mut keys = job.source.record.events.iter().filter_map(RunEvent::step).flat_map(|step| &step.keys);
+        keys.any(|key| key.name == *name && key.is_written && key.after.is_none())
+    };
+    let is_left = |name: &String| run.record.changes.iter().any(|it| it.object == *name && !it.expires && it.removed.is_empty());
+    let steps = run.record.steps(run.victim().filter(|_| !job.is_periodic())?);
+    let taken = steps.flat_map(|(index, step)| step.keys.iter().map(move |key| (index, key)));
+    let taken = taken.filter(|(index, key)| key.is_written && key.condition == Condition::IfMissing && job.is_idle(&run.record.events[*index]));
+    taken.filter(|(_, key)| is_left(&key.name) && is_given_back(&key.name)).last().map(|(index, key)| (index, key.name.clone()))
 }
 
 fn wrong_work(job: &Job, run: &WorkerRun, effects: &[Effect]) -> Option<Damage> {

@@ -9,6 +9,7 @@ use crate::fault::InjectedFault;
 use crate::record::{Happening, RunEvent};
 use crate::story::{Weight, shortened};
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::causes::Cause;
 use fencepost_report::program::facts::{Deed, Ending, Line, Remark, Result};
 use fencepost_report::program::jobs::Position;
 use std::collections::BTreeMap;
@@ -20,7 +21,7 @@ pub fn story(job: &Job, judged: &Judged) -> Vec<Line> {
     let remarks = [
         (damage, Remark::Damage),
         (verdict.removed_lock.as_ref().map(|it| it.0), Remark::ForeignLock),
-        (verdict.stuck_lock.as_ref().map(|it| it.0), Remark::OrphanedLock),
+        (verdict.stuck_lock.as_ref().map(|it| it.0).filter(|_| judged.cause == Some(Cause::StuckLock)), Remark::OrphanedLock),
     ];
     let since = if job.is_periodic() && run.fault.is_some() {
         job.begin().min(run.struck_at())

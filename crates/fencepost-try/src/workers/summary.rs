@@ -18,7 +18,7 @@ use fencepost_report::program::causes::{Cause, Note};
 use fencepost_report::program::facts::{
     Doubt, Found, ItemKind, Omission, Searched, Situation, Symptom, Tried, Trigger,
 };
-use fencepost_report::program::jobs::{Culprit, JobDamage, JobFacts, JobFault, JobTrigger, Work};
+use fencepost_report::program::jobs::{Culprit, JobDamage, JobFacts, JobFault, JobTrigger, Misdeed, Work};
 use std::collections::BTreeSet;
 
 impl Results for WorkerResults {
@@ -204,9 +204,11 @@ impl WorkerResults {
         let culprit = verdict.stuck_lock.clone().or(removed);
         let culprit = culprit.map(|(index, key)| Culprit {
             copy: attempt(index).copy,
-            key,
-            renews: verdict.stuck_lock.is_some(),
-        });
+            key, deed: match verdict.stuck_lock {
+ None => Misdeed::Removes,
+ Some(_) if Some(run.record.events[index].attempt) == run.victim() => Misdeed::Leaves,
+ Some(_) => Misdeed::Renews,
+ } });
         Some(Symptom::Job { damage, watched: run.end.since(run.resumed.unwrap_or(run.struck_at())), culprit })
     }
 

@@ -163,8 +163,9 @@ impl Transaction {
         let lock = call.lock.clone();
         match (call.verb, outcome.confirms(call)) {
             (LockVerb::ReleaseAll, _) => release(&mut self.connection_locks, facts),
-            (LockVerb::Release, false) => {}
-            (LockVerb::Release, true) => {
+            // `DO` gives no result, but a connection that holds a lock always succeeds in releasing it.
+(LockVerb::Release, false) if !self.connection_locks.contains(&lock) => {}
+ (LockVerb::Release, _) => {
                 if let Some(index) = self.connection_locks.iter().position(|held| *held == lock) {
                     self.connection_locks.remove(index);
                 }
