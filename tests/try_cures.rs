@@ -52,7 +52,11 @@ fn locks_that_let_two_in() {
     cures("lock-not-atomic:n", "none", two_steps, "Take the lock in one step", locked);
     let twice = r#"acquire; n=$(ask "GET n"); release; acquire; ask "SET n $((n + 1))"; release"#;
     cures("not-covered:n", "none", twice, "Hold one lock from the first read", locked);
-    let slow = |step| format!(r#"acquire; n=$(ask "GET n"); for _ in 1 2; do sleep 0.6; {step}; done; ask "SET n $((n + 1))"; release"#);
+    let slow = |step| {
+        format!(
+            r#"acquire; n=$(ask "GET n"); for _ in 1 2; do sleep 0.6; {step}; done; ask "SET n $((n + 1))"; release"#
+        )
+    };
     cures("lease-too-short:n", "none", &slow("true"), "Renew the lease during the work", &slow("renew"));
 }
 
@@ -66,15 +70,36 @@ fn leases_that_end() {
 
 #[test]
 fn faults_between_two_steps() {
-    let pay = |key| format!(r#"acquire; [ $(ask "GET paid") = 1 ] || {{ charge {key}; ask "SET paid 1"; }}; release"#);
+    let pay = |key| {
+        format!(r#"acquire; [ $(ask "GET paid") = 1 ] || {{ charge {key}; ask "SET paid 1"; }}; release"#)
+    };
     cures("not-idempotent:POST", "kill", &pay(""), "Send an idempotency key", &pay("order-7"));
     let forever = r#"until [ $(ask "SETNX lock $me") = :1 ]; do sleep 0.5; done; ask "INCR n"; release"#;
-    cures("stuck-lock:lock", "kill", forever, "Take the lock and set its expiry", "acquire; ask 'INCR n'; release");
-    let in_script = |first, second| format!(r#"ask "EVAL \"redis.call({first}) redis.call({second})\" 2 a b""#);
+    cures(
+        "stuck-lock:lock",
+        "kill",
+        forever,
+        "Take the lock and set its expiry",
+        "acquire; ask 'INCR n'; release",
+    );
+    let in_script =
+        |first, second| format!(r#"ask "EVAL \"redis.call({first}) redis.call({second})\" 2 a b""#);
     let counter = r#"[ $(ask "INCR a") = :1 ] && ask "EXPIRE a 60"; true"#;
-    cures("no-expiry:a", "kill", counter, "Write the key and set its expiry", &in_script("'incr', 'a'", "'expire', 'a', 60"));
+    cures(
+        "no-expiry:a",
+        "kill",
+        counter,
+        "Write the key and set its expiry",
+        &in_script("'incr', 'a'", "'expire', 'a', 60"),
+    );
     let both = in_script("'incr', 'a'", "'incr', 'b'") + " # INCR b";
-    cures("no-overlap:check", "kill", "ask 'INCR a'; ask 'INCR b'", "Do all writes in one transaction", &both);
+    cures(
+        "no-overlap:check",
+        "kill",
+        "ask 'INCR a'; ask 'INCR b'",
+        "Do all writes in one transaction",
+        &both,
+    );
 }
 
 #[test]
@@ -83,7 +108,7 @@ fn waits_that_never_end() {
         let take = |key| format!(r#"until [ $(ask "SETNX {key} $me") = :1 ]; do sleep 3; done"#);
         format!(r#"{}; {}; ask "INCR n"; ask "DEL a b""#, take(first), take(second))
     };
-    
+
     let either = format!("if [ $1 ]; then {}; else {}; fi", both("b", "a"), both("a", "b"));
     cures("deadlock:hang", "none", &either, "Take locks and update rows in one fixed order", &both("a", "b"));
     let pool = |give_back: &str| {

@@ -15,7 +15,9 @@ const WORDS: [&str; 10] = ["make", "get", "array", "json", "lock", "cache", "ans
 /// `FENCEPOST_SEED` selects other names.
 fn names<const N: usize>() -> [String; N] {
     let mut random = StdRng::seed_from_u64(env_number("FENCEPOST_SEED").unwrap_or(7));
-    std::array::from_fn(|index| format!("{}_{}", WORDS.choose(&mut random).unwrap(), ["seat", "place", "spot"][index]))
+    std::array::from_fn(|index| {
+        format!("{}_{}", WORDS.choose(&mut random).unwrap(), ["seat", "place", "spot"][index])
+    })
 }
 
 #[test]
@@ -66,8 +68,11 @@ fn a_role_accepts_a_stale_value_in_one_column() {
 sql(f"update page set shown = {{sql('select count(*) from view')}}, sold = {sold} + 1")"#
         )
     };
-    let run = |sold, role| crate::try_tables::try_copies(schema, &work(sold), &format!("--faults none --role {role} -- JOB"));
-    run("sold", "page.shwon=noise").expect(1, &["page.shown is 1", "Given a role, but not seen: `page.shwon`"]);
+    let run = |sold, role| {
+        crate::try_tables::try_copies(schema, &work(sold), &format!("--faults none --role {role} -- JOB"))
+    };
+    run("sold", "page.shwon=noise")
+        .expect(1, &["page.shown is 1", "Given a role, but not seen: `page.shwon`"]);
     run("sold", "page.shown=noise").expect(0, &["page.shown = noise (as you said)"]);
     run("{sql('select sold from page')}", "page.shown=noise").expect(1, &["page.sold is 1"]);
     run("sold", "page=nois").expect(254, &["noise"]);

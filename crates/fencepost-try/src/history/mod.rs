@@ -70,10 +70,14 @@ impl<'a> History<'a> {
     /// The effects of an attempt that its lock is for: those up to its last release, apart from messages, which may
     /// only announce that release.
     pub fn work_of(&self, attempt: usize) -> impl DoubleEndedIterator<Item = &Effect> + Clone {
-        let is_release = |it: &&LockEvent| it.is_proper() && matches!(it.change, LockChange::Released | LockChange::RemovedForeign);
+        let is_release = |it: &&LockEvent| {
+            it.is_proper() && matches!(it.change, LockChange::Released | LockChange::RemovedForeign)
+        };
         let release = self.locks_of(attempt).next_back().filter(is_release).map(|event| event.index);
-        let end = release.filter(|end| self.effects_of(attempt).any(|it| it.index < *end)).unwrap_or(usize::MAX);
-        self.effects_of(attempt).filter(move |it| it.index <= end && it.items.iter().any(|it| it.kind != ItemKind::Messages))
+        let end =
+            release.filter(|end| self.effects_of(attempt).any(|it| it.index < *end)).unwrap_or(usize::MAX);
+        self.effects_of(attempt)
+            .filter(move |it| it.index <= end && it.items.iter().any(|it| it.kind != ItemKind::Messages))
     }
 
     pub fn locks_of(&self, attempt: usize) -> impl DoubleEndedIterator<Item = &LockEvent> + Clone {

@@ -137,7 +137,8 @@ pub fn difference(item: &Item, found: &Outcome, expected: &Outcome, writers: usi
     let row = extra.first().or(missing.first()).cloned().unwrap_or_default();
     let closest = missing.iter().min_by_key(|other| row.iter().filter(|cell| !other.contains(cell)).count());
     let value = closest.and_then(|closest| {
-        let (column, _) = row.iter().find(|it| !closest.contains(it)).or(closest.iter().find(|it| !row.contains(it)))?;
+        let (column, _) =
+            row.iter().find(|it| !closest.contains(it)).or(closest.iter().find(|it| !row.contains(it)))?;
         let [value, expected] = [&row, closest].map(|row| cell(row, column).unwrap_or(MISSING));
         // A lost update leaves a number too close to its old value.
         let old =

@@ -103,7 +103,8 @@ impl References {
             groups.extend((!groups.contains(&work)).then(|| work.clone()));
             let group = groups.iter().position(|it| *it == work).unwrap_or(0);
             let histories = self.runs(serial).iter().map(|run| History::of(run, &self.roles));
-            let whole = histories.filter(|it| !is_locked_out(serial, it, baseline) && !does_less(serial, it, run, baseline));
+            let whole = histories
+                .filter(|it| !is_locked_out(serial, it, baseline) && !does_less(serial, it, run, baseline));
             references.extend(whole.map(|history| Reference { history, likeness: *likeness, group }));
         }
         let mut verdict = judge(run, baseline, (!is_serial).then_some(&references));
@@ -272,7 +273,8 @@ fn does_less(serial: &Serial, reference: &History<'_>, run: &History<'_>, baseli
     let done = |run: &History<'_>, attempt| Progress::of(run, attempt, baseline).done();
     serial.turns.iter().take(reference.attempts.len()).enumerate().any(|(index, turn)| {
         let own = run.attempts.iter().position(|attempt| attempt.copy == turn.copy);
-        matches!(turn.extent, Extent::Fault(..)) && own.is_some_and(|own| done(reference, index) < done(run, own))
+        matches!(turn.extent, Extent::Fault(..))
+            && own.is_some_and(|own| done(reference, index) < done(run, own))
     })
 }
 

@@ -114,11 +114,18 @@ fn left_lock(job: &Job, run: &WorkerRun) -> Option<(usize, String)> {
         let mut keys = job.source.record.events.iter().filter_map(RunEvent::step).flat_map(|step| &step.keys);
         keys.any(|key| key.name == *name && key.is_written && key.after.is_none())
     };
-    let is_left = |name: &String| run.record.changes.iter().any(|it| it.object == *name && !it.expires && it.removed.is_empty());
+    let is_left = |name: &String| {
+        run.record.changes.iter().any(|it| it.object == *name && !it.expires && it.removed.is_empty())
+    };
     let steps = run.record.steps(run.victim().filter(|_| !job.is_periodic())?);
     let taken = steps.flat_map(|(index, step)| step.keys.iter().map(move |key| (index, key)));
-    let taken = taken.filter(|(index, key)| key.is_written && key.condition == Condition::IfMissing && job.is_idle(&run.record.events[*index]));
-    taken.filter(|(_, key)| is_left(&key.name) && is_given_back(&key.name)).last().map(|(index, key)| (index, key.name.clone()))
+    let taken = taken.filter(|(index, key)| {
+        key.is_written && key.condition == Condition::IfMissing && job.is_idle(&run.record.events[*index])
+    });
+    taken
+        .filter(|(_, key)| is_left(&key.name) && is_given_back(&key.name))
+        .last()
+        .map(|(index, key)| (index, key.name.clone()))
 }
 
 fn wrong_work(job: &Job, run: &WorkerRun, effects: &[Effect]) -> Option<Damage> {

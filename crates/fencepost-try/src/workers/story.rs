@@ -21,7 +21,10 @@ pub fn story(job: &Job, judged: &Judged) -> Vec<Line> {
     let remarks = [
         (damage, Remark::Damage),
         (verdict.removed_lock.as_ref().map(|it| it.0), Remark::ForeignLock),
-        (verdict.stuck_lock.as_ref().map(|it| it.0).filter(|_| judged.cause == Some(Cause::StuckLock)), Remark::OrphanedLock),
+        (
+            verdict.stuck_lock.as_ref().map(|it| it.0).filter(|_| judged.cause == Some(Cause::StuckLock)),
+            Remark::OrphanedLock,
+        ),
     ];
     let since = if job.is_periodic() && run.fault.is_some() {
         job.begin().min(run.struck_at())

@@ -204,11 +204,13 @@ impl WorkerResults {
         let culprit = verdict.stuck_lock.clone().or(removed);
         let culprit = culprit.map(|(index, key)| Culprit {
             copy: attempt(index).copy,
-            key, deed: match verdict.stuck_lock {
- None => Misdeed::Removes,
- Some(_) if Some(run.record.events[index].attempt) == run.victim() => Misdeed::Leaves,
- Some(_) => Misdeed::Renews,
- } });
+            key,
+            deed: match verdict.stuck_lock {
+                None => Misdeed::Removes,
+                Some(_) if Some(run.record.events[index].attempt) == run.victim() => Misdeed::Leaves,
+                Some(_) => Misdeed::Renews,
+            },
+        });
         Some(Symptom::Job { damage, watched: run.end.since(run.resumed.unwrap_or(run.struck_at())), culprit })
     }
 

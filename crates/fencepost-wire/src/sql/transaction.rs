@@ -164,8 +164,8 @@ impl Transaction {
         match (call.verb, outcome.confirms(call)) {
             (LockVerb::ReleaseAll, _) => release(&mut self.connection_locks, facts),
             // `DO` gives no result, but a connection that holds a lock always succeeds in releasing it.
-(LockVerb::Release, false) if !self.connection_locks.contains(&lock) => {}
- (LockVerb::Release, _) => {
+            (LockVerb::Release, false) if !self.connection_locks.contains(&lock) => {}
+            (LockVerb::Release, _) => {
                 if let Some(index) = self.connection_locks.iter().position(|held| *held == lock) {
                     self.connection_locks.remove(index);
                 }
