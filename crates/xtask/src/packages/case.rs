@@ -135,13 +135,6 @@ pub struct Explanation {
     pub why: String,
 }
 
-impl Explanation {
-    /// Whether this is about the finding with this name, or with this sentence if it has no name.
-    pub fn explains(&self, label: &str) -> bool {
-        label.contains(&self.finding)
-    }
-}
-
 /// One program and command, which runs with one version of a package or with two.
 #[derive(Clone, Debug)]
 pub struct Case {

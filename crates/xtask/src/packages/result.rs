@@ -70,6 +70,9 @@ pub struct Report {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Finding {
     pub names: Vec<String>,
+    /// The names that earlier releases gave this finding. A `package.toml` may still use them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_names: Vec<String>,
     pub is_harm: bool,
     pub is_accepted: bool,
     pub what: String,
@@ -93,9 +96,20 @@ pub struct Step {
 }
 
 impl Finding {
-    /// Whether one of the names begins with this text. A finding without a name has to contain it.
+    /// Whether a name or a former name begins with this text. A finding without a name has to contain it.
     pub fn is(&self, name: &str) -> bool {
-        self.names.iter().any(|it| it.starts_with(name)) || self.names.is_empty() && self.what.contains(name)
+        self.names.iter().chain(&self.former_names).any(|it| it.starts_with(name))
+            || self.names.is_empty() && self.what.contains(name)
+    }
+
+    /// Whether one of its labels, or a former name of that label, contains this text.
+    pub fn label_matches(&self, label: &str, text: &str) -> bool {
+        let subject = |name: &str| name.split_once(':').map(|it| it.1.to_owned());
+        // A former name with the subject of another label belongs to that label.
+        let is_own = |former: &&String| {
+            subject(former) == subject(label) || self.names.iter().all(|it| subject(it) != subject(former))
+        };
+        label.contains(text) || self.former_names.iter().filter(is_own).any(|it| it.contains(text))
     }
 
     /// The names of the finding, or its sentence if it has none.
@@ -159,9 +173,10 @@ impl Run {
         format!("{:?} [{}]", self.verdict, names.join(", "))
     }
 
-    /// The labels of all findings that did damage.
-    pub fn damage(&self) -> Vec<&str> {
-        self.report.findings.iter().filter(|it| it.is_harm).flat_map(Finding::labels).collect()
+    /// The findings that did damage, once with each of their labels.
+    pub fn damage(&self) -> impl Iterator<Item = (&Finding, &str)> {
+        let harmful = self.report.findings.iter().filter(|it| it.is_harm);
+        harmful.flat_map(|it| it.labels().into_iter().map(move |label| (it, label)))
     }
 
     /// Whether the search was finished and left nothing open. Only then does a missing finding mean something.

@@ -42,12 +42,12 @@ impl Detection {
 struct Judgement {
     detection: Detection,
     /// The damage that is reported for the fixed version, and is not known to be true of it.
-    false_alarms: Vec<String>,
+    false_alarms: BTreeSet<String>,
 }
 
 fn judge(keys: &CaseKeys, broken: &Run, fixed: &Run) -> Judgement {
     let is_expected = |run: &Run| run.report.findings.iter().any(|it| it.is(&keys.finding));
-    let damage = |run: &Run| -> BTreeSet<String> { run.damage().into_iter().map(str::to_owned).collect() };
+    let damage = |run: &Run| -> BTreeSet<String> { run.damage().map(|it| it.1.to_owned()).collect() };
     let detection = match (is_expected(broken), is_expected(fixed)) {
         (true, true) => Detection::OnBoth,
         (true, false) if fixed.is_clear() => Detection::Found,
@@ -56,8 +56,10 @@ fn judge(keys: &CaseKeys, broken: &Run, fixed: &Run) -> Judgement {
         _ if broken.is_clear() => Detection::Missed,
         _ => Detection::Unclear,
     };
-    let is_false = |name: &String| !keys.also_true.iter().any(|it| it.explains(name));
-    Judgement { detection, false_alarms: damage(fixed).into_iter().filter(is_false).collect() }
+    let unexplained = fixed
+        .damage()
+        .filter(|(found, label)| !keys.also_true.iter().any(|it| found.label_matches(label, &it.finding)));
+    Judgement { detection, false_alarms: unexplained.map(|it| it.1.to_owned()).collect() }
 }
 
 fn latest(row: &Row) -> Judgement {
@@ -221,18 +223,18 @@ fn table_row(row: &Row) -> Markup {
 
 fn false_alarms(judgement: &Judgement, fixed: &Run) -> Markup {
     html! {
-        @if !judgement.false_alarms.is_empty() { span.bad { "✗ " } (judgement.false_alarms.join(", ")) }
+        @if !judgement.false_alarms.is_empty() { span.bad { "✗ " } (Vec::from_iter(judgement.false_alarms.clone()).join(", ")) }
         @else if fixed.is_clear() { "none" } @else { "none, but the result is unclear" }
     }
 }
 
 pub fn summary(row: &Row) -> Markup {
-    let (keys, judgement, damage) = (&row.case.keys, latest(row), row.run("fixed").damage());
+    let (keys, judgement, fixed) = (&row.case.keys, latest(row), row.run("fixed"));
     html! {
         p { (bug(keys)) " Source: " (prose(&keys.source)) }
         p { b { (judgement.detection.label()) "." } " The expected finding is " code { (keys.finding) } ". The programs have " (count(lines(row), "line")) "." }
-        p { "False alarms: " (false_alarms(&judgement, row.run("fixed"))) "." }
-        @for true_one in keys.also_true.iter().filter(|it| damage.iter().any(|name| it.explains(name))) {
+        p { "False alarms: " (false_alarms(&judgement, fixed)) "." }
+        @for true_one in keys.also_true.iter().filter(|it| fixed.damage().any(|(found, label)| found.label_matches(label, &it.finding))) {
             p { code { (true_one.finding) } " is true of the fixed version too. " (prose(&true_one.why)) }
         }
     }
@@ -243,14 +245,21 @@ mod tests {
     use super::*;
     use crate::packages::case::Explanation;
 
-    /// A run with one damage for each word. The word `?` makes it unclear instead.
+    /// A run with one damage for each word, such as `name` or `name/former-name`. `?` makes it unclear instead.
     fn run(words: &str) -> Run {
         let mut run = Run::default();
         for word in words.split_whitespace().map(str::to_owned) {
             if word == "?" {
                 run.report.unclear.push(word);
             } else {
-                run.report.findings.push(Finding { names: vec![word], is_harm: true, ..Finding::default() });
+                let mut names: Vec<String> = word.split('/').map(str::to_owned).collect();
+                let former_names = names.split_off(1);
+                run.report.findings.push(Finding {
+                    names,
+                    former_names,
+                    is_harm: true,
+                    ..Finding::default()
+                });
             }
         }
         run
@@ -264,6 +273,7 @@ mod tests {
         let cases = [
             ("no-lock:a ?", "lease-ran-out:a", Detection::Found, 0),
             ("no-lock:a", "deadlock:a", Detection::Found, 1),
+            ("stale-read:a/no-lock:a", "late:a/lease-ran-out:a", Detection::Found, 0),
             ("no-lock:a", "?", Detection::Unconfirmed, 0),
             ("no-lock:a", "no-lock:a", Detection::OnBoth, 1),
             ("wrong-key:a", "", Detection::OtherName, 0),
