@@ -30,9 +30,9 @@ use std::sync::Arc;
 /// The number of runs that each testbed does before their results are looked at.
 const RUNS_PER_ROUND: usize = 8;
 
-/// A search for the orders and faults that spoil the outcome of a program.
+/// The settings of a search for the orders and faults that spoil the outcome of a program.
 #[derive(Debug)]
-pub struct OutcomeSearch {
+pub struct SearchOptions {
     pub subject: Arc<Subject>,
     pub hints: Hints,
     pub policy: Policy,
@@ -86,7 +86,7 @@ pub struct SearchHooks<'a> {
 }
 
 struct Search<'a, 'b> {
-    options: &'a OutcomeSearch,
+    options: &'a SearchOptions,
     hooks: &'a mut SearchHooks<'b>,
     pool: &'a Pool,
     /// The testbeds with a third copy, for faults on waiters; `None` if no copy may be added.
@@ -99,7 +99,7 @@ struct Search<'a, 'b> {
     pairs: Vec<(usize, Schedule)>,
 }
 
-impl OutcomeSearch {
+impl SearchOptions {
     /// Searches until everything is tried, the time is over, or the user stops it. Fails if the program
     /// cannot be started.
     pub fn run(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Box<dyn Results>, Unjudgeable>> {
