@@ -37,6 +37,27 @@ fn the_parts_give_the_result_of_one_machine() {
 }
 
 #[test]
+fn parts_of_release_00210ff7_give_the_same_result() {
+    let project = project_with_parts();
+    project.run("merge parts --out new").expect(1, &[]);
+    let write_part = |part: u8, planned: &str| {
+        let mut value = stored(&project, &format!("parts/{part}"));
+        let report = value["report"].as_object_mut().unwrap();
+        for field in ["whole_setting", "tried_counts", "workers"] {
+            report.remove(field).expect(field);
+        }
+        report["setting"] = report["setting"].as_str().unwrap().replace("of the runs", planned).into();
+        project.write(&format!("released/{part}/try.json"), value.to_string());
+    };
+    write_part(1, "of the runs");
+    write_part(2, "of the runs");
+    project.run("merge released --out old").expect(1, &[]);
+    assert_eq!(stored(&project, "old"), stored(&project, "new"));
+    write_part(2, "of the faults");
+    project.run("merge released --out mixed").expect(1, &["the parts chose different searches"]);
+}
+
+#[test]
 fn parts_that_are_not_the_whole_never_pass() {
     let project = project_with_parts();
     let write_part = |part: u8, change: &dyn Fn(&mut Value)| {

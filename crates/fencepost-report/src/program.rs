@@ -14,6 +14,8 @@ pub mod facts;
 #[doc(hidden)]
 pub mod faults;
 #[doc(hidden)]
+pub mod figures;
+#[doc(hidden)]
 pub mod jobs;
 #[doc(hidden)]
 pub mod searched;
@@ -27,6 +29,7 @@ pub(crate) use page::story as story_table;
 pub use text::{finding_text, hint, margin_note, setup_text, summary, unfinished};
 
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// The results of `fencepost try` as ready-made texts. None of them depends on how much real time it took.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +37,9 @@ pub struct TryReport {
     pub command: String,
     /// Says how many copies of the program ran, and against which store.
     pub setting: String,
+    /// The `setting` of the whole search; `None` unless this report is about one part of it.
+    #[serde(default)]
+    pub whole_setting: Option<String>,
     /// Describes the fault-free run: which locks the program took, and whether anything went wrong.
     pub calm: String,
     /// Everything that went wrong, most severe first.
@@ -44,6 +50,12 @@ pub struct TryReport {
     pub advised: Option<String>,
     /// The kinds of faults that were tried.
     pub tried: Vec<String>,
+    /// The numbers in `tried`.
+    #[serde(default)]
+    pub tried_counts: BTreeMap<facts::Tried, usize>,
+    /// `None` unless the copies are workers, which never end.
+    #[serde(default)]
+    pub workers: Option<figures::WorkerFigures>,
     /// Faults that could not be tried with this program or setup, and how to include them.
     pub untried: Option<String>,
     /// Problems that prevented a clear verdict, each with advice.
@@ -98,6 +110,9 @@ pub struct TryFinding {
     /// Sentences about the cause and about its cure; `None` if the cause is not known.
     pub why: Option<String>,
     pub remedy: Option<String>,
+    /// `None` unless the copies are workers, which never end.
+    #[serde(default)]
+    pub workers: Option<figures::WorkerFinding>,
 }
 
 /// An alias, because serde would otherwise try to borrow the text from its input.

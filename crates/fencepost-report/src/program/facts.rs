@@ -3,6 +3,7 @@
 use super::causes::{Cause, Note};
 use super::faults::{FaultType, InjectedFault};
 use super::jobs::{Culprit, JobDamage, JobFacts, JobTrigger, Position};
+use fencepost_explore::Partition;
 use fencepost_model::{Instant, Span, UseCase};
 use serde::{Deserialize, Serialize};
 
@@ -439,6 +440,8 @@ pub struct Setting {
     pub options: String,
     /// Says what each copy is given to do, such as ` that each get POST /buy`.
     pub work: String,
+    /// This machine's share of the runs; `None` for all of them.
+    pub partition: Option<Partition>,
     pub use_case: Option<UseCase>,
     /// The real time that each run has taken so far; `None` before the first.
     pub time_per_run: Option<Span>,

@@ -114,31 +114,39 @@ fn deed(work: &Work) -> (String, &'static str) {
 }
 
 impl JobDamage {
-    /// Describes the damage. `watched` is the time for which the run went on after its fault.
-    pub(super) fn sentence(&self, watched: Span, culprit: Option<&Culprit>) -> String {
+    /// Describes the damage without its evidence. `watched` is the time for which the run went on after its fault.
+    pub(super) fn effect(&self, watched: Span) -> String {
         let watched = long_time(watched);
-        let again = |summary: &str, work| format!("{summary}: {} was {} again", deed(work).0, deed(work).1);
-        let what = match self {
-            JobDamage::Twice { work, is_tick: true } => again("a tick fires twice", work),
-            JobDamage::Twice { work, .. } => again("the job runs twice", work),
-            JobDamage::TwoLeaders(work) => again("two copies go on firing", work),
-            JobDamage::Lost { work, is_stored } => {
-                let ((what, verb), stored) =
-                    (deed(work), if *is_stored { ", although it is still stored" } else { "" });
-                format!("the job was not done within {watched}{stored}: {what} was never {verb}")
+        match self {
+            JobDamage::Twice { is_tick: true, .. } => "a tick fires twice".to_owned(),
+            JobDamage::Twice { .. } | JobDamage::Data { is_surplus: true, .. } => {
+                "the job runs twice".to_owned()
+            }
+            JobDamage::TwoLeaders(_) => "two copies go on firing".to_owned(),
+            JobDamage::Lost { is_stored: true, .. } => {
+                format!("the job was not done within {watched}, although it is still stored")
+            }
+            JobDamage::Lost { .. } | JobDamage::Data { .. } => {
+                format!("the job was not done within {watched}")
             }
             JobDamage::NoLeader => format!("the ticks stopped, and did not go on within {watched}"),
-            JobDamage::Data { difference, is_surplus: true } => {
-                format!("the job runs twice: {}", difference.sentence())
+            JobDamage::ClientFailed { copy, .. } => {
+                format!("the job was done, but {} was told that it failed", copy_name(*copy))
             }
-            JobDamage::Data { difference, .. } => {
-                format!("the job was not done within {watched}: {}", difference.sentence())
+        }
+    }
+
+    pub(super) fn sentence(&self, watched: Span, culprit: Option<&Culprit>) -> String {
+        let evidence = match self {
+            JobDamage::Twice { work, .. } | JobDamage::TwoLeaders(work) => {
+                Some(format!("{} was {} again", deed(work).0, deed(work).1))
             }
-            JobDamage::ClientFailed { copy, line } => {
-                let line = line.as_ref().map(|line| format!(": {}", shorten(line, 120))).unwrap_or_default();
-                format!("the job was done, but {} was told that it failed{line}", copy_name(*copy))
-            }
+            JobDamage::Lost { work, .. } => Some(format!("{} was never {}", deed(work).0, deed(work).1)),
+            JobDamage::NoLeader => None,
+            JobDamage::Data { difference, .. } => Some(difference.sentence()),
+            JobDamage::ClientFailed { line, .. } => line.as_ref().map(|line| shorten(line, 120)),
         };
+        let what = self.effect(watched) + &evidence.map(|it| format!(": {it}")).unwrap_or_default();
         match culprit {
             Some(Culprit { copy, key, deed: Misdeed::Leaves }) => {
                 format!("{what}, because {} has left {key} without an expiry", copy_name(*copy))
@@ -167,19 +175,20 @@ impl Position {
 }
 
 impl JobTrigger {
-    pub(super) fn sentence(&self) -> String {
+    /// Describes the fault without its place.
+    pub(super) fn fault_words(&self) -> String {
         let fault = match self.fault {
             JobFault::Order(delay) => format!("no fault, only a copy that is {} late", long_time(delay)),
             JobFault::Pause { length, lease: Some(lease) } => {
                 format!(
-                    "a pause of {} at least, when the lease ends, and of {} in this run,",
+                    "a pause of {} at least, when the lease ends, and of {} in this run",
                     long_time(lease),
                     long_time(length)
                 )
             }
             JobFault::Pause { length, .. } => format!("a pause of {}", long_time(length)),
             JobFault::Delay(delay) => {
-                format!("a delay ({} in this run) while the rest of the copy goes on,", long_time(delay))
+                format!("a delay ({} in this run) while the rest of the copy goes on", long_time(delay))
             }
             JobFault::Kill => "a kill".to_owned(),
             JobFault::Cut => "a lost reply".to_owned(),
@@ -191,9 +200,15 @@ impl JobTrigger {
             }
             JobFault::Deployment(None) => "a deployment, with SIGTERM".to_owned(),
         };
+        let earlier = self.redeployed.map(|copy| format!("a deployment of {}, and then ", copy_name(copy)));
+        earlier.unwrap_or_default() + &fault
+    }
+
+    pub(super) fn sentence(&self) -> String {
+        let has_aside = matches!(self.fault, JobFault::Pause { lease: Some(_), .. } | JobFault::Delay(_));
+        let comma = if has_aside { "," } else { "" };
         let parts = [
-            self.redeployed.map(|copy| format!("a deployment of {}, and then ", copy_name(copy))),
-            Some(format!("{fault} {}", self.position.words(QUOTE_CHARS))),
+            Some(format!("{}{comma} {}", self.fault_words(), self.position.words(QUOTE_CHARS))),
             self.again.map(|time| format!(". It runs again {} later", long_time(time))),
             self.places.map(|(own, all)| format!(" ({own} of {all} places)")),
         ];

@@ -2,21 +2,23 @@
 
 use super::causes::Cause;
 use super::facts::{
-    Doubt, Ending, Found, Item, ItemKind, KEY_COLUMN, Omission, Searched, Setting, Symptom, Tried, Wrong,
+    Doubt, Ending, Found, Item, ItemKind, KEY_COLUMN, Omission, Searched, Setting, Symptom, Trigger, Wrong,
 };
-use super::jobs::JobFacts;
-use super::symptoms::{LOST_UPDATE, answers};
+use super::figures::{Time, WorkerFigures, WorkerFinding};
+use super::jobs::{JobFacts, JobFault};
+use super::symptoms::answers;
 use super::words::{MAX_SENTENCE_CHARS, list, runs_of, shorten, some_of, time};
 use super::{TryFinding, TryReport, unfinished};
 use fencepost_model::{Span, property_name};
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 const CHECK_STORE: &str = "the data in the store cannot be compared, so check them with `--after COMMAND`";
 
 impl Searched {
     pub fn report(&self, setting: &Setting) -> TryReport {
         let Searched { done, planned, missed, copies, .. } = *self;
-        let kinds: BTreeSet<Tried> = self.tried.iter().copied().collect();
+        let mut tried_counts = BTreeMap::new();
+        self.tried.iter().for_each(|kind| *tried_counts.entry(*kind).or_default() += 1);
         let omissions: Vec<String> = self.omissions.iter().map(Omission::sentence).collect();
         let rest = setting.time_per_run.map(|each| each.saturating_mul(planned.saturating_sub(done) as u64));
         let reason = "the program does not repeat its statements";
@@ -33,14 +35,13 @@ impl Searched {
             format!(", with {}", list(self.servers.clone()))
         };
         let calm = self.job.as_ref().map_or_else(|| self.without_overlap(), JobFacts::without_faults);
+        let noun = if copies == 1 { "copy" } else { "copies" };
+        let program = format!("{copies} {noun} of `{}`{}", setting.command, setting.work);
+        let part = setting.partition.map(|part| format!(", part {part} of the runs")).unwrap_or_default();
         TryReport {
             command: setting.command.clone(),
-            setting: format!(
-                "{copies} {} of `{}`{}{servers}",
-                if copies == 1 { "copy" } else { "copies" },
-                setting.command,
-                setting.work
-            ),
+            setting: format!("{program}{part}{servers}"),
+            whole_setting: setting.partition.map(|_| format!("{program}{servers}")),
             calm: shorten(&calm, MAX_SENTENCE_CHARS),
             findings: self.found.iter().map(|found| found.entry(setting)).collect(),
             tolerance: self
@@ -48,10 +49,14 @@ impl Searched {
                 .as_ref()
                 .map_or_else(|| self.tolerance(done >= planned), |job| job.times(self.floor)),
             advised: None,
-            tried: kinds
-                .into_iter()
-                .map(|kind| runs_of(kind, self.tried.iter().filter(|it| **it == kind).count()))
-                .collect(),
+            tried: tried_counts.iter().map(|(kind, count)| runs_of(*kind, *count)).collect(),
+            tried_counts,
+            workers: self.job.as_ref().map(|job| WorkerFigures {
+                takeover: job.takeover.map(Time::from),
+                recovery: job.recovery.map(Time::from),
+                times_vary: job.is_slow,
+                deployment_is_kill: self.omissions.contains(&Omission::Deployments),
+            }),
             untried: (!omissions.is_empty() && self.replayed.is_none()).then(|| omissions.join(" ")),
             unclear: doubts.chain(missing.into_iter().flatten()).collect(),
             is_complete: done >= planned,
@@ -72,7 +77,11 @@ impl Searched {
     fn without_overlap(&self) -> String {
         let ends = match self.endings.first() {
             Some(Ending::Code(_) | Ending::Signal(_)) => {
-                format!("end with {}", answers(&self.endings).replace("exit ", "code "))
+                let label = |ending: &Ending| match ending {
+                    Ending::Code(code) => format!("code {code}"),
+                    other => other.label(),
+                };
+                format!("end with {}", list(self.endings.iter().map(label)))
             }
             _ => format!("answer {}", answers(&self.endings)),
         };
@@ -133,7 +142,9 @@ impl Found {
         if let Some(loss) =
             setting.use_case.and_then(|it| it.loss(property_name::NO_LOST_UPDATE)).filter(|_| is_lost)
         {
-            what = format!("{}: {}", what.trim_end_matches(LOST_UPDATE), loss.sentence);
+            let seen =
+                self.symptom.difference().map_or(what, |it| shorten(&it.observation(), MAX_SENTENCE_CHARS));
+            what = format!("{seen}: {}", loss.sentence);
         }
         let faults =
             self.faults.iter().map(|kind| kind.name()).chain(self.faults.is_empty().then_some("none"));
@@ -156,7 +167,24 @@ impl Found {
             needs: Some(self.trigger.sentence()),
             why: self.cause.map(|cause| why(cause).to_owned()),
             remedy: self.cause.map(|cause| cause.cure(&self.situation)),
+            workers: self.in_workers(),
         }
+    }
+
+    fn in_workers(&self) -> Option<WorkerFinding> {
+        let Trigger::Job(trigger) = &self.trigger else { return None };
+        Some(WorkerFinding {
+            effect: match &self.symptom {
+                Symptom::Job { damage, watched, .. } => damage.effect(*watched),
+                other => shorten(&other.sentence(), MAX_SENTENCE_CHARS),
+            },
+            fault: trigger.as_ref().map_or_else(|| self.trigger.sentence(), |it| it.fault_words()),
+            pause: trigger.as_ref().and_then(|it| match it.fault {
+                JobFault::Pause { length, lease } => Some(lease.unwrap_or(length).into()),
+                _ => None,
+            }),
+            places: trigger.as_ref().and_then(|it| it.places),
+        })
     }
 }
 

@@ -8,7 +8,6 @@ use super::facts::{
 use super::faults::InjectedFault;
 use super::words::{copy_name, list, long_time, shorten, time};
 
-pub(super) const LOST_UPDATE: &str = ": an update was lost";
 /// The column that holds the whole value of a Redis string.
 const VALUE_COLUMN: &str = "value";
 
@@ -88,6 +87,12 @@ fn noted(note: Note, names: &str) -> String {
 
 impl Difference {
     pub fn sentence(&self) -> String {
+        let is_lost = matches!(self.wrong, Wrong::Value { is_lost: true, .. });
+        self.observation() + if is_lost { ": an update was lost" } else { "" }
+    }
+
+    /// Describes the difference without interpreting it.
+    pub(super) fn observation(&self) -> String {
         let name = self.exact_name();
         let column_of = |column: &str| match self.item.kind {
             ItemKind::Keys if column == VALUE_COLUMN => name.clone(),
@@ -95,10 +100,9 @@ impl Difference {
         };
         match &self.wrong {
             Wrong::Count { found, expected } => self.wrong_count(&name, *found, *expected),
-            Wrong::Value { column, found, expected, is_lost } => {
-                let lost = if *is_lost { LOST_UPDATE } else { "" };
+            Wrong::Value { column, found, expected, .. } => {
                 format!(
-                    "{} is {} instead of {}{lost}",
+                    "{} is {} instead of {}",
                     column_of(column),
                     shorten(found, 40),
                     shorten(expected, 40)

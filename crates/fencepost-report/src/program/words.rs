@@ -135,7 +135,7 @@ impl InjectedFault {
 }
 
 /// A number of runs of one kind, such as `2 killed copies`.
-pub(super) fn runs_of(kind: Tried, count: usize) -> String {
+pub fn runs_of(kind: Tried, count: usize) -> String {
     let word = match kind {
         Tried::Order => "order",
         Tried::Deployment => "deployment",

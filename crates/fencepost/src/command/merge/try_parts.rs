@@ -6,8 +6,10 @@ use crate::output::{print, print_data};
 use crate::output_file::save_and_say;
 use fencepost_explore::{Exit, Partition, Refused, TextFile};
 use fencepost_report::json::read_numbered;
+use fencepost_report::program::figures::WorkerFigures;
+use fencepost_report::program::words::runs_of;
 use fencepost_report::program::{self as report, TryFinding, TryReport};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -63,6 +65,7 @@ fn read(file: &Path) -> Result<TryPart, Refused> {
     let help = "run this part again";
     let text = TextFile::RESULTS.read(file).map_err(|error| Refused::unreadable(file, error, help))?;
     read_numbered(&text)
+        .map(TryPart::migrated)
         .map_err(|why| Refused::bad(format!("`{}` cannot be read: {why}", file.display()), help))
 }
 
@@ -100,20 +103,14 @@ fn join(parts: &[TryPart]) -> TryReport {
     let union = |list: fn(&TryReport) -> &Vec<String>| {
         reports().flat_map(list).cloned().collect::<BTreeSet<_>>().into_iter().collect()
     };
-    // A report says "part 1/2 of the runs" or "of the faults", which tells the two searches apart.
-    let settings = parts.iter().map(|part| {
-        let setting = &part.report.setting;
-        match setting.rsplit_once(&format!(", part {} of the ", part.partition)) {
-            Some((head, tail)) => {
-                let (search, rest) = tail.split_at(tail.find(',').unwrap_or(tail.len()));
-                (format!("{head}{rest}"), Some(search))
-            }
-            None => (setting.clone(), None),
-        }
-    });
-    let (settings, searches): (Vec<String>, BTreeSet<Option<&str>>) = settings.unzip();
+    let settings = reports().map(|report| report.whole_setting.as_ref().unwrap_or(&report.setting));
+    let mut tried_counts = BTreeMap::new();
+    for (kind, count) in reports().flat_map(|report| &report.tried_counts) {
+        *tried_counts.entry(*kind).or_default() += count;
+    }
     let mut unclear = by_part(parts, |report| report.unclear.clone());
-    if searches.into_iter().flatten().count() > 1 {
+    let searched = || parts.iter().filter(|part| part.report.whole_setting.is_some());
+    if searched().any(|part| part.is_of_lock_search) && searched().any(|part| !part.is_of_lock_search) {
         unclear.push("the parts chose different searches, so runs are missing; run them again".to_owned());
     }
     let sentences = |text: fn(&TryReport) -> &Option<String>| {
@@ -122,12 +119,15 @@ fn join(parts: &[TryPart]) -> TryReport {
     };
     TryReport {
         command: parts[0].report.command.clone(),
-        setting: settings.into_iter().max_by_key(String::len).unwrap_or_default(),
+        setting: settings.max_by_key(|it| it.len()).cloned().unwrap_or_default(),
+        whole_setting: None,
         calm: reports().map(|report| report.calm.clone()).find(|calm| !calm.is_empty()).unwrap_or_default(),
         findings: findings(parts),
         tolerance: sentences(|report| &report.tolerance),
         advised: sentences(|report| &report.advised),
-        tried: add_counts(reports().flat_map(|report| &report.tried)),
+        tried: tried_counts.iter().map(|(kind, count)| runs_of(*kind, *count)).collect(),
+        tried_counts,
+        workers: reports().filter_map(|report| report.workers.clone()).reduce(WorkerFigures::join),
         untried: sentences(|report| &report.untried),
         unclear,
         is_complete: reports().all(|report| report.is_complete),
@@ -169,39 +169,15 @@ fn findings(parts: &[TryPart]) -> Vec<TryFinding> {
     for (_, finding) in all {
         match joined.iter_mut().find(|known| cause(known) == cause(finding)) {
             Some(known) => {
-                let new: Vec<_> = finding.names.iter().filter(|name| !known.names.contains(name)).collect();
-                known.names.extend(new.into_iter().cloned());
+                for (all, names) in
+                    [(&mut known.names, &finding.names), (&mut known.former_names, &finding.former_names)]
+                {
+                    let new: Vec<_> = names.iter().filter(|name| !all.contains(name)).cloned().collect();
+                    all.extend(new);
+                }
             }
             None => joined.push(finding.clone()),
         }
     }
     joined
-}
-
-/// Adds up texts such as `1 killed copy` and `2 killed copies`.
-fn add_counts<'a>(texts: impl Iterator<Item = &'a String>) -> Vec<String> {
-    let plural = |noun: &str| noun.strip_suffix('y').map_or(format!("{noun}s"), |stem| format!("{stem}ies"));
-    let mut sums: Vec<(String, &str, usize)> = Vec::new();
-    for (count, noun) in texts.filter_map(|text| text.split_once(' ')) {
-        let count = count.parse().unwrap_or(0);
-        let several = if count == 1 && !noun.ends_with('s') { plural(noun) } else { noun.to_owned() };
-        match sums.iter_mut().find(|sum| sum.0 == several) {
-            Some(sum) => sum.2 += count,
-            None => sums.push((several, noun, count)),
-        }
-    }
-    sums.into_iter()
-        .map(|(several, one, count)| format!("{count} {}", if count == 1 { one } else { &several }))
-        .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn counts_are_added_whatever_their_number() {
-        let texts = ["1 killed copy", "1 order", "2 killed copies", "1 order", "1 SIGTERM"].map(String::from);
-        assert_eq!(add_counts(texts.iter()), ["3 killed copies", "2 orders", "1 SIGTERM"]);
-    }
 }

@@ -189,14 +189,15 @@ pub(super) fn setting(test: &TestSetup, work: &[Work]) -> Setting {
     Setting {
         command: test.command_line(),
         options: test.options(),
-        work: describe_work(test, work),
+        work: describe_work(work),
+        partition: test.partition,
         use_case: test.use_case,
         time_per_run: None,
     }
 }
 
-/// Says what the copies are given to do, and which part of the search this is.
-fn describe_work(test: &TestSetup, work: &[Work]) -> String {
+/// Says what the copies are given to do.
+fn describe_work(work: &[Work]) -> String {
     let describe = |work: &Work| match work {
         Work::Run => None,
         Work::Request { request, .. } => Some(shorten(&format!("{} {}", request.method, request.target), 60)),
@@ -204,9 +205,7 @@ fn describe_work(test: &TestSetup, work: &[Work]) -> String {
     };
     let mut requests: Vec<String> = work.iter().filter_map(describe).collect();
     requests.dedup();
-    let requests =
-        if requests.is_empty() { String::new() } else { format!(" that get {}", requests.join(" and ")) };
-    requests + &test.partition.map(|part| format!(", part {part} of the runs")).unwrap_or_default()
+    if requests.is_empty() { String::new() } else { format!(" that get {}", requests.join(" and ")) }
 }
 
 impl Printer<'_> {

@@ -5,6 +5,8 @@ use crate::output_file::{check_writable, save_and_say};
 use fencepost_explore::{Exit, Partition, Refused};
 use fencepost_report::json::Numbered;
 use fencepost_report::program::TryReport;
+use fencepost_report::program::facts::Tried;
+use fencepost_report::program::words::runs_of;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::fs;
@@ -22,9 +24,34 @@ pub(crate) struct TryPart {
     pub partition: Partition,
     pub exit: Exit,
     pub report: TryReport,
+    /// Whether the lock search of release 00210ff7 wrote this part. It planned other runs than the present search.
+    #[serde(skip)]
+    pub is_of_lock_search: bool,
 }
 
 impl TryPart {
+    /// Migrates a part of release 00210ff7, which has `whole_setting` and `tried_counts` only inside its sentences.
+    /// Its "pairs of faults" are no kind of run any more, and count only in `runs`.
+    pub fn migrated(mut self) -> TryPart {
+        let report = &mut self.report;
+        if report.whole_setting.is_some() || !report.tried_counts.is_empty() {
+            return self;
+        }
+        for (planned, is_of_lock_search) in [("runs", false), ("faults", true)] {
+            let part = format!(", part {} of the {planned}", self.partition);
+            if let Some((head, tail)) = report.setting.rsplit_once(&part) {
+                report.whole_setting = Some(format!("{head}{tail}"));
+                self.is_of_lock_search = is_of_lock_search;
+            }
+        }
+        for text in &report.tried {
+            let count = text.split(' ').next().and_then(|it| it.parse().ok()).unwrap_or(0);
+            let kind = Tried::all().find(|kind| runs_of(*kind, count) == *text);
+            report.tried_counts.extend(kind.map(|kind| (kind, count)));
+        }
+        self
+    }
+
     pub fn save(&self, folder: &Path) -> Result<(), Refused> {
         let text =
             serde_json::to_string_pretty(&Numbered::new(self)).expect("plain data can be written as JSON");
@@ -59,6 +86,7 @@ pub(super) fn store(
         partition: partition.unwrap_or(Partition { part: 1, of: 1 }),
         exit,
         report: report.clone(),
+        is_of_lock_search: false,
     };
     part.save(folder)
 }
