@@ -61,6 +61,10 @@ pub struct Report {
     /// The margin of a lock, or the times of a worker.
     pub tolerance: Option<String>,
     pub tried: Vec<String>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub tried_counts: BTreeMap<String, usize>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub workers: Option<WorkerFigures>,
     pub untried: Option<String>,
     pub unclear: Vec<String>,
     pub is_complete: bool,
@@ -84,6 +88,29 @@ pub struct Finding {
     /// The number of steps that are missing in `story`.
     #[serde(default)]
     pub omitted_steps: usize,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub workers: Option<WorkerFinding>,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct WorkerFigures {
+    pub recovery: Option<Time>,
+    pub times_vary: bool,
+    pub deployment_is_kill: bool,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct WorkerFinding {
+    pub effect: String,
+    pub fault: String,
+    pub pause: Option<Time>,
+    pub places: Option<(usize, usize)>,
+}
+
+/// A duration, rounded as the pages show it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Time {
+    pub text: String,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

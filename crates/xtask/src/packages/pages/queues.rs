@@ -3,7 +3,7 @@
 use maud::{Markup, html};
 
 use super::Row;
-use super::parts::{cards, cell, columns, package, packages, prose};
+use super::parts::{cards, cell, columns, count, package, packages, prose};
 use super::runs::anchor;
 use crate::packages::result::{Finding, Run};
 
@@ -85,8 +85,9 @@ impl Answers<'_> {
 
     /// The answer if there is no finding. It needs a clear search in which this fault was tried.
     fn otherwise(&self, short: &str, fault: &str) -> Answer {
-        let tried = self.0.report.tried.iter().find(|it| it.contains(fault));
-        let detail = tried.map_or(format!("no {fault} was tried"), |tried| format!("{tried} tried"));
+        let tried = self.0.report.tried_counts.get(if fault == "kill" { "worker-kill" } else { fault });
+        let detail =
+            tried.map_or(format!("no {fault} was tried"), |tried| format!("{} tried", count(*tried, fault)));
         let (fate, short) =
             if tried.is_some() && self.0.is_clear() { (Fate::Kept, short) } else { (Fate::Unclear, UNCLEAR) };
         Answer { fate, short: short.to_owned(), detail, finding: None }
@@ -105,8 +106,8 @@ impl Answers<'_> {
     }
 
     fn recovery(&self) -> Answer {
-        let times = self.0.report.tolerance.as_deref().unwrap_or_default();
-        let Some(time) = between(times, "runs again in ", ". ") else {
+        let figures = self.0.report.workers.clone().unwrap_or_default();
+        let Some(time) = figures.recovery else {
             let answer = self.otherwise("it did not run again", "kill");
             return Answer {
                 fate: if answer.fate == Fate::Kept { Fate::NotJudged } else { answer.fate },
@@ -114,26 +115,15 @@ impl Answers<'_> {
             };
         };
         let finding = self.findings("kill").find(|(_, it)| !is_loss(it)).map(|it| it.0);
-        let detail = if times.contains("vary a lot") { "this time varies a lot" } else { "" };
-        Answer {
-            fate: Fate::NotJudged,
-            short: time.trim_end_matches('.').to_owned(),
-            detail: detail.to_owned(),
-            finding,
-        }
+        let detail = if figures.times_vary { "this time varies a lot" } else { "" };
+        Answer { fate: Fate::NotJudged, short: time.text, detail: detail.to_owned(), finding }
     }
 
     /// The length of each pause that doubles the work, in the order of the findings.
     fn pause(&self) -> Answer {
         let doubling = || self.findings("pause").filter(|(_, it)| it.is_harm && !is_loss(it));
         let length = |(_, finding): (usize, &Finding)| {
-            let needs = finding.after.concat();
-            between(&needs, "a pause of ", ",")
-                .unwrap_or_default()
-                .split(' ')
-                .take(2)
-                .collect::<Vec<_>>()
-                .join(" ")
+            finding.workers.clone().and_then(|it| it.pause).map(|it| it.text).unwrap_or_default()
         };
         match (doubling().next(), self.findings("pause").find(|(_, it)| is_loss(it))) {
             (Some(first), _) => Answer {
@@ -149,13 +139,7 @@ impl Answers<'_> {
         let effects: Vec<&str> = self.findings("term").map(|(_, it)| effect(it)).collect();
         match self.findings("term").min_by_key(|(_, it)| !is_loss(it)) {
             Some(worst) => Self::from(&effects.join(", or "), worst),
-            None if self
-                .0
-                .report
-                .untried
-                .as_ref()
-                .is_some_and(|it| it.contains("each deployment is a kill")) =>
-            {
+            None if self.0.report.workers.as_ref().is_some_and(|it| it.deployment_is_kill) => {
                 let kill = self.kill();
                 Answer {
                     fate: if kill.fate == Fate::Kept && kill.finding.is_some() {
@@ -179,26 +163,18 @@ fn is_loss(finding: &Finding) -> bool {
 
 /// The headline of a finding without the quoted line, such as `the job runs twice`.
 fn effect(finding: &Finding) -> &str {
-    finding.what.split_once(": ").filter(|_| finding.is_harm).map_or(&finding.what, |it| it.0)
+    finding.workers.as_ref().map_or(&finding.what, |it| &it.effect)
 }
 
 /// The fault that a finding needs, without the statement at which it strikes, such as `a pause of 249 s`.
 fn fault(finding: &Finding) -> String {
-    let needs = finding.after.concat();
-    let ends = [" before: ", " in the wait after: ", " after: "].iter().filter_map(|it| needs.find(it));
-    needs[..ends.min().unwrap_or(needs.len())].trim_end_matches(',').to_owned()
+    finding.workers.as_ref().map_or_else(|| finding.after.concat(), |it| it.fault.clone())
 }
 
 /// The share of places at which the fault does the damage, such as `at 2 of 4 places`. Empty if it is not known.
 fn places(finding: &Finding) -> String {
-    let needs = finding.after.concat();
-    let share = needs.strip_suffix(" places)").and_then(|rest| rest.rsplit_once('('));
-    share.map(|(_, share)| format!("at {share} places")).unwrap_or_default()
-}
-
-/// The text after `start`, up to `end` if that follows.
-fn between<'a>(text: &'a str, start: &str, end: &str) -> Option<&'a str> {
-    text.split_once(start)?.1.split(end).next()
+    let share = finding.workers.as_ref().and_then(|it| it.places);
+    share.map(|(own, all)| format!("at {own} of {all} places")).unwrap_or_default()
 }
 
 fn is_scheduler(row: &Row) -> bool {
@@ -258,9 +234,9 @@ fn table_row(row: &Row, names: &[&str]) -> Markup {
     let answers = Answers(run);
     let answers = [answers.kill(), answers.recovery(), answers.pause(), answers.deployment()];
     let is_elsewhere = |(index, it): &(usize, &Finding)| {
-        let is_odd =
-            it.faults.len() != 1 || it.after == ["no fault"] || it.faults == ["pause"] && is_loss(it);
-        it.is_harm && is_odd && answers.iter().all(|answer| answer.finding != Some(*index))
+        let has_column =
+            it.faults == ["kill"] || it.faults == ["term"] || it.faults == ["pause"] && !is_loss(it);
+        it.is_harm && !has_column && answers.iter().all(|answer| answer.finding != Some(*index))
     };
     html! {
         tr {
@@ -290,10 +266,21 @@ pub fn summary(row: &Row) -> Markup {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::packages::result::{Time, WorkerFigures, WorkerFinding};
 
-    fn finding(name: &str, fault: &str, what: &str, needs: &str) -> Finding {
-        let (names, faults, after) = (vec![name.into()], vec![fault.into()], vec![needs.into()]);
-        Finding { names, faults, after, what: what.into(), is_harm: true, ..Finding::default() }
+    fn finding(name: &str, fault: &str, effect: &str) -> Finding {
+        let pause = (fault == "pause").then(|| Time { text: "15 minutes".into() });
+        let workers =
+            WorkerFinding { effect: effect.into(), pause, places: Some((1, 6)), ..WorkerFinding::default() };
+        let (names, faults) = (vec![name.into()], vec![fault.into()]);
+        Finding { names, faults, workers: Some(workers), is_harm: true, ..Finding::default() }
+    }
+
+    /// A run without findings, which has tried each of these faults twice.
+    fn tried(faults: &[&str]) -> Run {
+        let mut run = Run::default();
+        run.report.tried_counts = faults.iter().map(|it| (it.to_string(), 2)).collect();
+        run
     }
 
     fn answers(run: &Run) -> [String; 4] {
@@ -303,18 +290,12 @@ mod tests {
 
     #[test]
     fn each_cell_comes_from_the_findings_of_its_fault() {
-        let mut run = Run::default();
-        run.report.tried = vec!["2 deployments".into(), "2 kills".into(), "4 pauses".into()];
-        run.report.tolerance =
-            Some("After a kill, the job runs again in 15.5 s. These times vary a lot.".into());
+        let mut run = tried(&["deployment", "worker-kill", "pause"]);
+        let recovery = Some(Time { text: "15.5 s".into() });
+        run.report.workers = Some(WorkerFigures { recovery, ..WorkerFigures::default() });
         run.report.findings = vec![
-            finding("job-lost:after-kill", "kill", "the job was not done within 24 hours: x", "a kill"),
-            finding(
-                "lease-ran-out:after-pause",
-                "pause",
-                "the job runs twice: x",
-                "a pause of 15 minutes before: a, b",
-            ),
+            finding("job-lost:after-kill", "kill", "the job was not done within 24 hours"),
+            finding("lease-ran-out:after-pause", "pause", "the job runs twice"),
         ];
         let expected =
             ["yes: the job was not done within 24 hours", "15.5 s", "15 minutes", "the work is done once"];
@@ -322,27 +303,23 @@ mod tests {
     }
 
     #[test]
-    fn a_cell_tells_a_lost_job_from_a_kept_one_and_quotes_no_command() {
-        let mut run = Run::default();
-        run.report.tried = vec!["2 kills".into(), "4 pauses".into()];
-        run.report.untried = Some("each deployment is a kill".into());
-        let needs = "a pause of 249 s before: EXEC [HSET rq:5ca292049d (x)… (1 of 6 places)";
-        run.report.findings = vec![finding("job-lost:after-pause", "pause", "it was not done: x", needs)];
+    fn a_cell_tells_a_lost_job_from_a_kept_one() {
+        let mut run = tried(&["worker-kill", "pause"]);
+        run.report.workers = Some(WorkerFigures { deployment_is_kill: true, ..WorkerFigures::default() });
+        run.report.findings = vec![finding("job-lost:after-pause", "pause", "it was not done")];
         let fates =
             |run: &Run| [Answers::kill, Answers::pause, Answers::deployment].map(|of| of(&Answers(run)).fate);
         assert_eq!(fates(&run), [Fate::Kept, Fate::Lost, Fate::Kept]);
         assert_eq!(Answers(&run).pause().detail, "at 1 of 6 places");
-        assert_eq!(fault(&run.report.findings[0]), "a pause of 249 s");
-        run.report.findings = vec![finding("not-idempotent:after-kill", "kill", "twice: x", "a kill")];
+        run.report.findings = vec![finding("not-idempotent:after-kill", "kill", "twice")];
         assert_eq!(fates(&run), [Fate::Kept, Fate::Kept, Fate::Repeated]);
-        run.report.findings = vec![finding("job-lost:after-kill", "kill", "lost: x", "a kill")];
+        run.report.findings = vec![finding("job-lost:after-kill", "kill", "lost")];
         assert_eq!(fates(&run), [Fate::Lost, Fate::Kept, Fate::Lost]);
     }
 
     #[test]
     fn a_fault_that_was_not_searched_to_the_end_is_unclear() {
-        let mut run = Run::default();
-        run.report.tried = vec!["2 kills".into()];
+        let mut run = tried(&["worker-kill"]);
         assert_eq!(answers(&run), ["no", "it did not run again", UNCLEAR, UNCLEAR]);
         run.report.unclear = vec!["no damage in 2 of 9 runs".into()];
         assert_eq!(answers(&run), [UNCLEAR; 4]);
