@@ -63,7 +63,7 @@ pub fn annotations(
             Some(unused) => format!("{} is not used as given", unused.key),
             None => format!("headroom for {} falls", name(shortfall)),
         };
-        annotation_at("error", file, shortfall.line, &title, &sentence(advice, old, shortfall))
+        annotation_at("error", file, shortfall.line, &title, &sentence(advice, old, shortfall), "")
     };
     shortfalls.iter().map(annotation).collect()
 }

@@ -25,36 +25,43 @@ fn annotation(finding: &CiFinding, file: &dyn Fn(&str) -> Option<String>) -> Str
     let level = if finding.status == RowStatus::Unclear { "warning" } else { "error" };
     let CiFinding { scenario, variant, title, text, next, line, .. } = finding;
     let title = format!("{scenario}/{variant}: {title}");
-    annotation_at(level, file(&finding.path).as_deref(), *line, &title, &format!("{text}\nNext  {next}"))
+    annotation_at(
+        level,
+        file(&finding.path).as_deref(),
+        *line,
+        &title,
+        &format!("{text}\n"),
+        &format!("Next  {next}"),
+    )
 }
 
 /// Formats an `error` or `warning`. `file` is relative to the root of the repository.
+/// `command` follows the message, and is never cut in the middle.
 pub(crate) fn annotation_at(
     level: &str,
     file: Option<&str>,
     line: usize,
     title: &str,
     message: &str,
+    command: &str,
 ) -> String {
     let title: String = visible(title).chars().take(MAX_TITLE).collect();
     let place = file.map(|file| format!("file={},line={line},", escape_parameter(file))).unwrap_or_default();
     format!(
         "::{level} {place}title={}::{}\n",
         escape_parameter(&title),
-        escape_message(&shortened(&visible(message)))
+        escape_message(&shortened(&visible(message), &visible(command)))
     )
 }
 
 /// Leaves out the middle of a message that GitHub would cut off, because the command to repeat it comes last.
-fn shortened(message: &str) -> String {
+fn shortened(story: &str, command: &str) -> String {
     const GAP: &str = "\n… the log of this step has the rest …\n";
     let size = |text: &str| escape_message(text).len();
-    if size(message) <= MAX_MESSAGE {
-        return message.to_owned();
+    if size(story) + size(command) <= MAX_MESSAGE {
+        return format!("{story}{command}");
     }
     let room = MAX_MESSAGE - size(GAP);
-    let start = ["\nRepeat: ", "\nNext  "].iter().filter_map(|label| message.rfind(label)).max();
-    let (story, command) = message.split_at(start.unwrap_or(message.len()));
     // A part of a command would do something else than the whole.
     let command = if size(command) <= room { command } else { "" };
     let half = (room - size(command)) / 2;
@@ -72,7 +79,7 @@ fn shortened(message: &str) -> String {
 
 /// Returns a warning if `rows` lack runs, and else nothing. `whose` names them, such as `this run`.
 pub fn missing_runs_annotation(rows: &[StoredRow], whose: &str) -> String {
-    let warning = |missing| annotation_at("warning", None, 1, &format!("{whose} is incomplete"), missing);
+    let warning = |missing| annotation_at("warning", None, 1, &format!("{whose} is incomplete"), missing, "");
     missing_runs(rows).as_deref().map(warning).unwrap_or_default()
 }
 
@@ -89,13 +96,13 @@ pub fn regression_annotations(
         let row = rows.iter().find(is_it)?;
         let case = quoted(change.case.as_deref().unwrap_or_default());
         let title = format!("{}/{}: {} got worse", change.scenario, change.variant, change.property);
-        let text = format!("{}\nNext  fencepost replay {case}", change_in_words(change));
         Some(annotation_at(
             "error",
             file(&row.of.path).as_deref(),
             row.line_of(&change.property),
             &title,
-            &text,
+            &format!("{}\n", change_in_words(change)),
+            &format!("Next  fencepost replay {case}"),
         ))
     };
     comparison.worse().filter_map(finding).collect()
@@ -118,13 +125,13 @@ mod tests {
     #[test]
     fn a_long_annotation_keeps_its_command() {
         let story = format!("first\n{}last\n", "a step at 100 %, größer\n".repeat(500));
-        let text = annotation_at("error", None, 1, "t", &format!("{story}Repeat: fencepost try -- worker"));
+        let text = annotation_at("error", None, 1, "t", &story, "Repeat: fencepost try -- worker");
         let message = text.strip_prefix("::error title=t::first%0A").expect(&text);
         assert!(
             message.len() <= 4096 && message.ends_with("last%0ARepeat: fencepost try -- worker\n"),
             "{text}"
         );
-        let text = annotation_at("error", None, 1, "t", &format!("first\nRepeat: {}", "a ".repeat(3000)));
+        let text = annotation_at("error", None, 1, "t", "first\n", &format!("Repeat: {}", "a ".repeat(3000)));
         assert!(text.contains("first") && !text.contains("Repeat"), "{text}");
     }
 

@@ -15,7 +15,7 @@ pub fn junit(program: &TryReport) -> String {
     };
     for found in program.findings.iter().filter(|found| found.is_harm) {
         let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
-        status.set_message(found.what.as_str()).set_description(story(found));
+        status.set_message(found.what.as_str()).set_description(story_text(&found.story) + &repeat(found));
         add(&found.what, status);
     }
     for unclear in &program.unclear {
@@ -35,14 +35,17 @@ pub fn junit(program: &TryReport) -> String {
 /// at the first line of `file`, if there is one.
 pub fn annotations(program: &TryReport, file: Option<&str>) -> String {
     let harm = program.findings.iter().filter(|found| found.is_harm);
-    let harm = harm.map(|found| annotation_at("error", file, 1, &found.what, &story(found)));
-    let unclear =
-        program.unclear.iter().map(|it| annotation_at("warning", file, 1, "fencepost try is unclear", it));
+    let harm = harm
+        .map(|found| annotation_at("error", file, 1, &found.what, &story_text(&found.story), &repeat(found)));
+    let unclear = program
+        .unclear
+        .iter()
+        .map(|it| annotation_at("warning", file, 1, "fencepost try is unclear", it, ""));
     harm.chain(unclear).collect()
 }
 
-fn story(found: &TryFinding) -> String {
-    format!("{}Repeat: {}", story_text(&found.story), found.repeat)
+fn repeat(found: &TryFinding) -> String {
+    format!("Repeat: {}", found.repeat)
 }
 
 pub(crate) fn story_text(story: &[StoryStep]) -> String {

@@ -116,8 +116,7 @@ fn delayed_arrow(
     let (x, end) = (layout.columns.flights + 6 + column.min(2) * FLIGHT, layout.columns.resource - 7);
     let lasted = row.at.since(operation.sent).in_seconds();
     let title = format!("from {}: {lasted} under way", layout.run.roster.owner(operation.owner));
-    let number = format!("#{}", operation.tenure.0);
-    let is_departure = |row: &Row| row.departs && row.at == operation.sent && row.text.ends_with(&number);
+    let is_departure = |row: &Row| row.departs == Some(operation.tenure) && row.at == operation.sent;
     // Start the arrow at the row in which the operation was sent. If its owner is not shown, there is no such
     // row, so start at the height of the send time.
     let start = match layout.placed_rows().find(|(row, _)| is_departure(row)) {

@@ -7,13 +7,10 @@ use crate::replay::focus::Focus;
 use crate::replay::mark::{LONG_DELAY, Lane, Mark, Marker};
 use crate::replay::recorded_run::{RecordedRun, violations_by_event};
 use fencepost_model::{
-    Access, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, Roster, TenureEvent,
-    TenureId, Violation, WorldEvent,
+    Access, ClientEvent, Event, EventKind, Evidence, Instant, OwnerId, ResourceEvent, Roster, Span,
+    TenureEvent, TenureId, Violation, WorldEvent,
 };
 use std::mem::discriminant;
-
-/// The end of the text about a lock that a server dropped before its lease was over.
-const TOO_EARLY: &str = "too early";
 
 #[derive(Clone, Debug)]
 pub(super) struct Row {
@@ -24,8 +21,8 @@ pub(super) struct Row {
     pub text: String,
     /// The response of the resource.
     pub answer: Option<String>,
-    /// Whether this row marks the sending of an operation that arrives much later.
-    pub departs: bool,
+    /// The tenure of an operation that is sent in this row and arrives much later.
+    pub departs: Option<TenureId>,
     /// Short names of the properties violated here.
     pub flags: Vec<&'static str>,
     /// Whether the worst violation rests on the event.
@@ -42,7 +39,7 @@ pub(super) struct DelayedOperation {
 
 impl Row {
     fn new(at: Instant, lane: Lane, text: String) -> Row {
-        Row { at, event: None, lane, text, answer: None, departs: false, flags: Vec::new(), is_proof: false }
+        Row { at, event: None, lane, text, answer: None, departs: None, flags: Vec::new(), is_proof: false }
     }
 
     /// The kind of the event in this row; `None` for a row without an event.
@@ -133,7 +130,7 @@ fn ranks(run: &RecordedRun<'_>, rows: &[Row]) -> Vec<Rank> {
 
 fn rank(run: &RecordedRun<'_>, row: &Row) -> Rank {
     match row.kind(run) {
-        _ if row.departs => Rank::Cause,
+        _ if row.departs.is_some() => Rank::Cause,
         _ if extends(run, row) => Rank::Extra,
         Some(EventKind::World(WorldEvent::CalmTail | WorldEvent::Healed { .. })) => Rank::Routine,
         Some(
@@ -144,7 +141,11 @@ fn rank(run: &RecordedRun<'_>, row: &Row) -> Rank {
             | EventKind::Resource(ResourceEvent::Decided { accepted: false, .. }),
         ) => Rank::Ending,
         Some(EventKind::World(_) | EventKind::Client(ClientEvent::BeliefStarted { .. })) => Rank::Cause,
-        Some(EventKind::Tenure(event)) if is_loss(event) || row.text.ends_with(TOO_EARLY) => Rank::Cause,
+        Some(EventKind::Tenure(event))
+            if is_loss(event) || row.event.is_some_and(|index| early_loss(run, index).is_some()) =>
+        {
+            Rank::Cause
+        }
         _ => Rank::Routine,
     }
 }
@@ -183,12 +184,13 @@ fn of_events(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Vec<Row
             Some(answer) => (Some(with_token(event, answer) + &remark), mark.text),
             None => (None, mark.text.trim_matches(['─', ' ']).to_owned() + &remark),
         };
+        let early = early_loss(run, index).map(|time| format!(", {} too early", time.in_seconds()));
         let mut row = Row {
             event: Some(index),
             answer,
             flags,
             is_proof: focus.proof.contains(event),
-            ..Row::new(event.at, mark.lane, with_early_loss(run, index, text))
+            ..Row::new(event.at, mark.lane, text + &early.unwrap_or_default())
         };
         // A delayed operation is described in the resource's lane, where it arrives.
         if let Some(operation) = row.delayed_operation(run)
@@ -216,15 +218,13 @@ fn deadline(run: &RecordedRun<'_>, focus: &Focus, index: usize, every_event: boo
     (!ends_now).then(|| Mark::new(lane, "deadline passes"))
 }
 
-/// If a server dropped a lock at this event before the lease was over, appends how much too early that was.
-fn with_early_loss(run: &RecordedRun<'_>, index: usize, text: String) -> String {
+/// The rest of the lease of a lock that a server dropped at this event; `None` if it dropped none early.
+fn early_loss(run: &RecordedRun<'_>, index: usize) -> Option<Span> {
     let event = &run.history[index];
-    let EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) = &event.kind else { return text };
+    let EventKind::Tenure(TenureEvent::Gone { tenure, node, .. }) = &event.kind else { return None };
     let end = EventKind::Tenure(TenureEvent::PromiseEnded { tenure: *tenure, node: *node });
-    match run.history[index..].iter().find(|later| later.kind == end).map(|end| end.at) {
-        Some(end) if end > event.at => format!("{text}, {} {TOO_EARLY}", end.since(event.at).in_seconds()),
-        _ => text,
-    }
+    let end = run.history[index..].iter().find(|later| later.kind == end)?.at;
+    (end > event.at).then(|| end.since(event.at))
 }
 
 fn with_token(event: &Event, answer: String) -> String {
@@ -241,7 +241,7 @@ fn departures(run: &RecordedRun<'_>, focus: &Focus, rows: &[Row]) -> Vec<Row> {
     let began = |row: &Row| {
         let DelayedOperation { owner, tenure, access, sent } = row.delayed_operation(run)?;
         let text = format!("sends {} #{}", access.word(), tenure.0);
-        Some(Row { departs: true, ..Row::new(sent, focus.lane(owner)?, text) })
+        Some(Row { departs: Some(tenure), ..Row::new(sent, focus.lane(owner)?, text) })
     };
     rows.iter().filter_map(began).collect()
 }

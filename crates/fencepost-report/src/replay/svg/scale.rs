@@ -133,7 +133,7 @@ fn touched(row: &Row, lanes: &[Lane]) -> Vec<usize> {
     match (row.lane, &row.answer) {
         (Lane::Across, _) => (0..lanes.len()).collect(),
         (Lane::Owner(index), Some(_)) => (index + 1..lanes.len()).collect(),
-        (Lane::Owner(index), None) if row.departs => (index + 1..lanes.len() - 1).collect(),
+        (Lane::Owner(index), None) if row.departs.is_some() => (index + 1..lanes.len() - 1).collect(),
         (lane, _) => (0..lanes.len()).filter(|place| lanes[*place] == lane).collect(),
     }
 }
