@@ -2,7 +2,7 @@
 //!
 //! The database runs in real time while virtual time stands still, so queries take no time.
 
-use crate::store::read_available;
+use crate::program_socket::read_available;
 use fencepost_machine::host::short_sleep;
 use fencepost_machine::seal::OutsideNetwork;
 use fencepost_model::StopFlag;

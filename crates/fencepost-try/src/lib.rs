@@ -18,6 +18,7 @@ pub mod record;
 pub mod result;
 pub mod saved;
 pub mod schedule;
+mod scratch;
 pub mod seal;
 pub mod search;
 pub mod setup;

@@ -1,10 +1,9 @@
 //! Fencepost's end of a connection that a program has opened.
 
-use crate::store::{FULL_SOCKET_BYTES, read_available};
 use fencepost_machine::host::{
     Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramId, Socket, Traffic, short_sleep,
 };
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
 
 /// A socket whose bytes have always arrived before virtual time goes on.
@@ -25,6 +24,9 @@ pub struct ProgramSocket {
     was_full: bool,
 }
 
+/// After sending this much at once, the sender may be blocked with more to send.
+pub(crate) const FULL_SOCKET_BYTES: usize = 32 * 1024;
+
 /// The size of the largest request or reply. Fencepost keeps several copies of each in memory.
 const MAX_MESSAGE_BYTES: usize = 32 << 20;
 
@@ -35,6 +37,13 @@ pub(crate) fn check_message_size(bytes: usize) -> io::Result<()> {
     }
     let message = format!("a request, a reply or a value is larger than {} MiB", MAX_MESSAGE_BYTES >> 20);
     Err(io::Error::new(ErrorKind::QuotaExceeded, message))
+}
+
+/// Returns everything that has arrived, and whether the other end has closed the connection.
+pub(crate) fn read_available(stream: &mut TcpStream) -> (Vec<u8>, bool) {
+    let mut bytes = Vec::with_capacity(16 * 1024);
+    let is_open = stream.read_to_end(&mut bytes).is_err_and(|error| error.kind() == ErrorKind::WouldBlock);
+    (bytes, !is_open)
 }
 
 impl ProgramSocket {

@@ -1,6 +1,6 @@
 //! Keeps the programs of a test away from the user's network and files, as far as this machine allows.
 
-use crate::store::scratch;
+use crate::scratch;
 use fencepost_machine::files::{FileSource, Files};
 use fencepost_machine::seal::{OutsideNetwork, Overlays, enter_private_network};
 use std::io;

@@ -7,7 +7,6 @@ mod process;
 mod recipe;
 mod replicated;
 mod saved;
-pub(crate) mod scratch;
 mod session;
 pub mod value;
 
@@ -15,12 +14,12 @@ pub use cluster::answer as cluster_answer;
 pub use fencepost_wire::redis::keys::{is_script, keys_of};
 pub use keys::{KeyReader, KeyWatch};
 pub use model::RedisModel;
-pub use process::{ServerProcess, read_available};
+pub use process::ServerProcess;
 pub use recipe::ServerKind;
 pub use replicated::Replication;
 pub use session::{AtomicStep, RedisSession};
 
-use crate::setup::Setup;
+use crate::program_socket::FULL_SOCKET_BYTES;
 use fencepost_machine::host::{Footprint, Host, ProgramId, Woken};
 use fencepost_model::Instant;
 use fencepost_wire::redis::frame;
@@ -32,31 +31,23 @@ pub type StoreLink = usize;
 /// Data that a server has sent, by connection; `None` if it has closed the connection.
 pub type Received = Vec<(StoreLink, Option<Vec<u8>>)>;
 
-/// After sending this much at once, the sender may be blocked with more to send.
-pub(crate) const FULL_SOCKET_BYTES: usize = 32 * 1024;
-
 /// Whether the server may be blocked with more to send.
 pub(crate) fn has_large_reply(received: &Received) -> bool {
     received.iter().flat_map(|(_, bytes)| bytes).any(|bytes| bytes.len() >= FULL_SOCKET_BYTES)
 }
 
-/// Starts the server with this index. Fails if it is not installed or does not become ready.
-pub fn start(setup: &Setup, server: usize, host: &mut dyn Host) -> io::Result<Box<dyn TestServer>> {
-    match setup.replication.as_ref().filter(|_| server == 0) {
-        Some(replication) => Ok(Box::new(replicated::ReplicatedRedis::start(host, replication)?)),
-        None => start_single(setup.servers[server].0, setup.uses_model, host),
-    }
-}
-
-/// Starts a server without a replica. With `uses_model`, the model stands in for Redis.
-pub fn start_single(
+/// Starts a server, with its replica if it has one. With `uses_model`, the model stands in for Redis.
+/// Fails if it is not installed or does not become ready.
+pub fn start(
     kind: ServerKind,
+    replication: Option<&Replication>,
     uses_model: bool,
     host: &mut dyn Host,
 ) -> io::Result<Box<dyn TestServer>> {
-    Ok(match kind {
-        ServerKind::Redis if uses_model => Box::new(RedisModel::start(host)),
-        kind => Box::new(ServerProcess::start(host, kind.into())?),
+    Ok(match (kind, replication) {
+        (_, Some(replication)) => Box::new(replicated::ReplicatedRedis::start(host, replication)?),
+        (ServerKind::Redis, None) if uses_model => Box::new(RedisModel::start(host)),
+        (kind, None) => Box::new(ServerProcess::start(host, kind.into())?),
     })
 }
 

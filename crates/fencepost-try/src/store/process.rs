@@ -1,8 +1,9 @@
 //! Runs a real, unmodified server for one run, on its own port and in its own folder.
 
 use super::recipe::{Ready, ServerRecipe, free_port};
-use super::{Received, ServerKind, StoreLink, TestServer, ask, saved, scratch};
-use crate::program_socket::check_message_size;
+use super::{Received, ServerKind, StoreLink, TestServer, ask, saved};
+use crate::program_socket::{check_message_size, read_available};
+use crate::scratch;
 use fencepost_machine::host::{Host, ProgramCommand, ProgramId, StartedProgram, Woken};
 use fencepost_model::{Instant, Span};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
@@ -258,12 +259,4 @@ fn readable<'a>(streams: impl Iterator<Item = &'a TcpStream>) -> Vec<bool> {
     let mut polled: Vec<_> = streams.map(|stream| PollFd::new(stream.as_fd(), PollFlags::POLLIN)).collect();
     let has_failed = poll(&mut polled, PollTimeout::ZERO).is_err();
     polled.iter().map(|polled| has_failed || polled.any() != Some(false)).collect()
-}
-
-/// Returns everything that has arrived, and whether the other end has closed the connection.
-pub fn read_available(stream: &mut TcpStream) -> (Vec<u8>, bool) {
-    let mut bytes = Vec::with_capacity(16 * 1024);
-    let is_open =
-        stream.read_to_end(&mut bytes).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock);
-    (bytes, !is_open)
 }

@@ -2,7 +2,7 @@
 //!
 //! All settings that affect locks keep their defaults, which for MariaDB are those of MySQL. Syncing is off, because no power is cut.
 
-use super::scratch;
+use crate::scratch;
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};

@@ -3,7 +3,8 @@
 use super::connection::{Connection, Queued, Reply, Upstream};
 use super::{Hold, Message, Role, Testbed};
 use crate::obstacle::usual_server;
-use crate::store::{Received, ServerKind, has_large_reply, read_available};
+use crate::program_socket::read_available;
+use crate::store::{Received, ServerKind, has_large_reply};
 use fencepost_machine::host::{Host, MAX_SHORT_SLEEPS, ProgramId, UncontrolledAction, Woken};
 use fencepost_model::{Instant, Span};
 use fencepost_wire::protocol::{self, HTTP, OPAQUE, STORE};

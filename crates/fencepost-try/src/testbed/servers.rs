@@ -108,8 +108,8 @@ impl Testbed {
                 _ if files.is_some() => {
                     Box::new(ServerProcess::start_with(host, kind.into(), files.map(TempDir::path))?)
                 }
-                Some(named) => store::start(setup, named, host)?,
-                None => store::start_single(kind, setup.uses_model, host)?,
+                Some(0) => store::start(kind, setup.replication.as_ref(), setup.uses_model, host)?,
+                _ => store::start(kind, None, setup.uses_model, host)?,
             };
         self.servers.push(Server {
             kind,

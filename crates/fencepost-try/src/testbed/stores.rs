@@ -4,7 +4,7 @@
 //! again for each.
 
 use super::{NAP, Role, Testbed};
-use crate::store::scratch;
+use crate::scratch;
 use fencepost_machine::files::{FileSource, Files, shown};
 use fencepost_machine::host::{Footprint, ProgramCommand};
 use fencepost_model::Span;

@@ -1,8 +1,8 @@
 //! The programs under test, their work, and the outside world that they see.
 
 use super::Logins;
+use crate::scratch;
 use crate::setup::Setup;
-use crate::store::scratch;
 use fencepost_machine::host::ProgramCommand;
 use fencepost_wire::http::{ServiceRequest, Stub};
 use fencepost_wire::tls::{Authority, trust_variables};

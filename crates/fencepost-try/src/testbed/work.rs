@@ -3,8 +3,8 @@
 use super::command::FIRST_COPY_MACHINE;
 use super::network::write_to_program;
 use super::{Role, Testbed, Work};
+use crate::program_socket::read_available;
 use crate::record::{Answer, Attempt, Happening};
-use crate::store::read_available;
 use crate::words::{shorten, time};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
