@@ -3,6 +3,7 @@
 #![cfg(unix)]
 pub mod contention;
 pub mod database;
+mod dispatch;
 pub mod fault;
 pub mod footprint;
 pub mod history;
@@ -15,7 +16,6 @@ pub mod plan;
 mod program_output;
 mod program_socket;
 pub mod record;
-pub mod result;
 pub mod saved;
 pub mod schedule;
 mod scratch;

@@ -1,44 +1,17 @@
-//! The runs of a search as a file, from which they can be judged again without the program.
+//! Reads the file of `--log`, and judges its runs again without the program.
 
-use crate::history::roles::Hints;
-use crate::record::{Happening, RunRecord};
-use crate::result::{Findings, Policy};
+pub use crate::search::saved::SavedRuns;
+
+use crate::record::Happening;
 use crate::search::Results;
 use crate::search::references::References;
+use crate::search::result::{Findings, Policy};
+use crate::search::saved::VERSION;
 use crate::workers::saved::SavedWorkerRuns;
 use fencepost_report::program::facts::Searched;
 use fencepost_wire::Verb;
-use serde::{Deserialize, Serialize};
-
-/// Version 1 has no verbs, and knows neither the servers of a run nor its time of day.
-pub(crate) const VERSION: u32 = 2;
-
-/// The content of the file that `--log` writes.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct SavedRuns {
-    version: u32,
-    hints: Hints,
-    pub without_overlap: Vec<RunRecord>,
-    /// The run of each finding, and the run that was replayed. With `--verbose`, all runs.
-    pub runs: Vec<RunRecord>,
-}
 
 impl SavedRuns {
-    pub fn of(findings: &Findings, has_all_runs: bool) -> SavedRuns {
-        let mut runs: Vec<RunRecord> = Vec::new();
-        let shown = findings.sorted().into_iter().map(|finding| &finding.run).chain(&findings.replayed);
-        for run in shown.chain(findings.kept.iter().flatten().filter(|_| has_all_runs)) {
-            runs.extend(runs.iter().all(|it| it.schedule != run.schedule).then(|| run.clone()));
-        }
-        let references = &findings.references;
-        SavedRuns {
-            version: VERSION,
-            hints: references.hints.clone(),
-            without_overlap: references.all().cloned().collect(),
-            runs,
-        }
-    }
-
     /// Judges the runs again, by the references that were saved.
     fn judge(&self) -> Findings {
         let mut findings = Findings::new(
@@ -87,8 +60,4 @@ impl Log {
             Log::Workers(saved) => Some(saved.judge()?.summary()),
         }
     }
-}
-
-pub(crate) fn to_json(saved: &impl Serialize) -> String {
-    serde_json::to_string(saved).expect("plain data can be written as JSON") + "\n"
 }

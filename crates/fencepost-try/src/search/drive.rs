@@ -1,6 +1,7 @@
 //! Carries out the moves of a plan on a testbed.
 
 use super::follow_ups::USUAL_WAITING;
+use super::patterns::LONGEST_WAIT;
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
 use crate::history::effects;
@@ -19,8 +20,6 @@ use std::io;
 
 /// The time after which an attempt hangs, on top of its usual duration and its leases.
 const PATIENCE: Span = Span::from_secs(60);
-/// Longer waits are skipped by setting the clocks, because idle servers and services cost time too.
-pub(super) const LONGEST_WAIT: Span = Span::from_secs(60);
 /// The time after which a sentinel has promoted the replica.
 pub(super) const PROMOTION: Span = Span::from_secs(4);
 

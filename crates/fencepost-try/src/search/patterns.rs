@@ -1,6 +1,5 @@
 //! Chooses the orders and faults to try, from the runs without overlap.
 
-use super::drive::LONGEST_WAIT;
 use crate::fault::{FaultType, InjectedFault, OUTAGE};
 use crate::history::baseline::Baseline;
 use crate::history::locks::{self, LockChange, LockKind};
@@ -14,6 +13,8 @@ use fencepost_report::program::facts::ItemKind;
 use fencepost_wire::{Fact, StatementKind};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Longer waits are skipped by setting the clocks, because idle servers and services cost time too.
+pub(super) const LONGEST_WAIT: Span = Span::from_secs(60);
 /// Of the repeats of a statement in a loop, this many and the last are places.
 pub const MAX_REPEATS: u32 = 8;
 

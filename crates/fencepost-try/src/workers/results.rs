@@ -10,7 +10,7 @@ use crate::history::History;
 use crate::history::noise::Noise;
 use crate::history::roles::Hints;
 use crate::record::RunEvent;
-use crate::result::Policy;
+use crate::search::result::Policy;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::causes::{Cause, Note};
 use fencepost_report::program::facts::Doubt;

@@ -3,7 +3,7 @@
 use super::results::WorkerResults;
 use super::trial::WorkerRun;
 use crate::history::roles::Hints;
-use crate::saved::VERSION;
+use crate::search::saved::VERSION;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 

@@ -11,8 +11,8 @@ use crate::fault::{FaultType, InjectedFault};
 use crate::history::noise::Comparison;
 use crate::history::outcome::LINES;
 use crate::record::Happening;
-use crate::result::is_named_in;
 use crate::search::Results;
+use crate::search::result::is_named_in;
 use fencepost_model::Span;
 use fencepost_report::program::causes::{Cause, Note};
 use fencepost_report::program::facts::{
@@ -27,7 +27,7 @@ impl Results for WorkerResults {
     }
 
     fn log(&self, has_all_runs: bool) -> String {
-        crate::saved::to_json(&SavedWorkerRuns::of(self, has_all_runs))
+        crate::search::saved::to_json(&SavedWorkerRuns::of(self, has_all_runs))
     }
 
     fn summary(&self) -> Searched {

@@ -1,5 +1,9 @@
 //! Collects the symptoms of all runs by their cause, and decides which of them fail the test.
 
+use super::Results;
+use super::patterns::{self, MAX_REPEATS, Need, need};
+use super::references::References;
+use super::saved::{SavedRuns, VERSION, to_json};
 use crate::fault::InjectedFault;
 use crate::footprint::Touched;
 use crate::history::noise::{Comparison, Noise};
@@ -9,11 +13,7 @@ use crate::history::{History, stores};
 use crate::judge::cause::{Explanation, explain};
 use crate::judge::{Sign, Verdict, sorted_labels};
 use crate::record::RunRecord;
-use crate::saved::{self, SavedRuns};
 use crate::schedule::{Moment, Schedule, Variant};
-use crate::search::Results;
-use crate::search::patterns::{self, MAX_REPEATS, Need, need};
-use crate::search::references::References;
 use crate::story::story;
 use fencepost_model::Span;
 use fencepost_report::program::causes::{Cause, Note};
@@ -413,7 +413,18 @@ impl Results for Findings {
     }
 
     fn log(&self, has_all_runs: bool) -> String {
-        saved::to_json(&SavedRuns::of(self, has_all_runs))
+        let mut runs: Vec<RunRecord> = Vec::new();
+        let shown = self.sorted().into_iter().map(|finding| &finding.run).chain(&self.replayed);
+        for run in shown.chain(self.kept.iter().flatten().filter(|_| has_all_runs)) {
+            runs.extend(runs.iter().all(|it| it.schedule != run.schedule).then(|| run.clone()));
+        }
+        let references = &self.references;
+        to_json(&SavedRuns {
+            version: VERSION,
+            hints: references.hints.clone(),
+            without_overlap: references.all().cloned().collect(),
+            runs,
+        })
     }
 
     fn runs(&self) -> &[RunRecord] {
