@@ -2,11 +2,11 @@
 
 use crate::schedule::Numbered;
 use crate::search::learn::{Fallback, Unjudgeable};
-use crate::search::{Results, SearchHooks, SearchOptions};
+use crate::search::{Results, SearchHooks, TryOptions};
 use crate::testbed::Testbed;
 use std::io;
 
-impl SearchOptions {
+impl TryOptions {
     /// Searches until everything is tried, the time is over, or the user stops it. Fails if the program
     /// cannot be started.
     pub fn run(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Box<dyn Results>, Unjudgeable>> {

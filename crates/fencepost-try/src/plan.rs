@@ -50,6 +50,8 @@ pub enum Move {
     EndLeases,
     /// Gives a copy that was turned away its work again, once the locks that were left behind have expired.
     ComeBack(usize),
+    /// Gives a copy its work again, once every lease has ended.
+    Retry(usize),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -106,7 +108,10 @@ impl Schedule {
                 moves.extend((overlap.fault == Some(InjectedFault::Terminate)).then_some(Move::Kill(copy)));
                 let comes_back =
                     overlap.fault.is_some() && timing.copies > 1 && overlap.variant != Variant::Waiter;
-                moves.extend(comes_back.then(|| Move::ComeBack((copy + 1) % timing.copies)));
+                moves.extend(match overlap.variant {
+                    Variant::Retry => Some(Move::Retry(copy)),
+                    _ => comes_back.then(|| Move::ComeBack((copy + 1) % timing.copies)),
+                });
                 moves
             }
         }

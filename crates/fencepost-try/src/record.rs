@@ -7,7 +7,8 @@ use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::{Ending, Store};
 use fencepost_wire::{Change, Fact, Statement, StatementKind};
-use serde::{Deserialize, Serialize};
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize};
 
 /// A run with more events than this does not end, as far as a search is concerned.
 pub const MAX_EVENTS: usize = 20_000;
@@ -36,11 +37,17 @@ pub struct RunRecord {
     #[serde(default)]
     pub stores: Vec<(Store, u16)>,
     /// The time of day at the start, as the time since 1970; zero if it is not known.
-    #[serde(default)]
+    #[serde(default, deserialize_with = "time_since_1970")]
     pub wall: Span,
     /// The sends and answers with their numbers. Only a run with numbered places lists them.
     #[serde(skip)]
     pub places: Vec<NumberedPlace>,
+}
+
+/// Reads a span that is longer than any that a user may write.
+pub(crate) fn time_since_1970<'de, D: Deserializer<'de>>(from: D) -> Result<Span, D::Error> {
+    let time = humantime::parse_duration(&String::deserialize(from)?).map_err(D::Error::custom)?;
+    u64::try_from(time.as_nanos()).map(Span).map_err(D::Error::custom)
 }
 
 /// A send of a copy, or an answer that has arrived for it.

@@ -118,6 +118,8 @@ pub enum Variant {
     Waiter,
     /// The fault hits the other connections of the copy, which stays held while the others work.
     Idle,
+    /// They work as usual. When every lease has ended, the first copy gets its work again.
+    Retry,
 }
 
 impl Variant {
@@ -224,6 +226,7 @@ impl fmt::Display for Schedule {
             Variant::AfterLease(_) => f.write_str(":after-lease"),
             Variant::Waiter => f.write_str(":waiter"),
             Variant::Idle => f.write_str(":idle"),
+            Variant::Retry => f.write_str(":retry"),
         }
     }
 }

@@ -1,11 +1,11 @@
 //! Chooses the few steps of a run that matter: the stale read, the write that overtook it, the locks and the damage.
 
 use crate::fault::InjectedFault;
-use crate::history::effects::named_items;
 use crate::history::locks::{LockChange, LockEvent, LockKind};
+use crate::history::outcome::named_items;
 use crate::history::roles::Roles;
 use crate::history::{History, stores};
-use crate::judge::cause::Explanation;
+use crate::judge::explanation::Explanation;
 use crate::record::{Happening, RunEvent, RunRecord, Step};
 use crate::schedule::Schedule;
 use crate::words::round_lease;

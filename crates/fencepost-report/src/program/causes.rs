@@ -61,7 +61,7 @@ fencepost_model::named! {
         JobAborted = "job-aborted",
         /// Only workers have this cause.
         JobLost = "job-lost",
-        /// Only workers have this cause.
+        /// The first write counts as the whole work, and the fault comes before the next. So nobody does the rest.
         HalfDone = "half-done",
         /// Only workers have this cause.
         NoLeader = "no-leader",
@@ -216,14 +216,12 @@ impl Cause {
                 "Listen first and try the lock afterwards, or keep the signal until it is read. Give the wait a time-out."
             }
             (
-                Cause::LateCopy
-                | Cause::TwoLeaders
-                | Cause::JobAborted
-                | Cause::JobLost
-                | Cause::HalfDone
-                | Cause::NoLeader,
+                Cause::LateCopy | Cause::TwoLeaders | Cause::JobAborted | Cause::JobLost | Cause::NoLeader,
                 ..,
             ) => "",
+            (Cause::HalfDone, ..) => {
+                "Do both writes in one transaction or script. Across two stores, make the second safe to repeat, and do it first."
+            }
             (Cause::NoExpiry, ..) => "Write the key and set its expiry in one MULTI or script.",
             (Cause::EndlessWait, ..) => {
                 "Give back what a refused try has taken, such as its connection, and give each wait a time-out."
@@ -248,6 +246,7 @@ impl Cause {
             Cause::UnhandledConflict => "not handled",
             Cause::LostWakeup => "the waiter misses this",
             Cause::NoExpiry => "without an expiry",
+            Cause::HalfDone => "this counts as the whole work",
             _ => return None,
         })
     }

@@ -1,7 +1,7 @@
 //! Finds stale reads: one attempt reads something, and another commits the next write to it.
 
 use super::History;
-use super::effects::named_items;
+use super::outcome::named_items;
 use crate::record::Step;
 use fencepost_report::program::facts::{Item, ItemKind};
 use fencepost_wire::{Fact, Failure, shape};

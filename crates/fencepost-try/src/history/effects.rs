@@ -80,11 +80,3 @@ pub fn of(run: &RunRecord, roles: &Roles) -> Vec<Effect> {
     }
     effects
 }
-
-/// The tables and shapes of keys that a step names.
-pub fn named_items(step: &Step) -> BTreeSet<Item> {
-    match step.keys.is_empty() {
-        true => step.statement.objects.iter().map(|name| ItemKind::Table.named(name)).collect(),
-        false => step.keys.iter().map(|key| ItemKind::Keys.named(shape(&key.name))).collect(),
-    }
-}

@@ -1,13 +1,13 @@
 //! The outcome of a run as rows: tables, keys, calls, messages, the lines of `--effect`, and the answers.
 
 use super::History;
-use crate::record::{Answer, Happening};
+use crate::record::{Answer, Happening, Step};
 use fencepost_report::program::facts::{
     Cells, Difference, HOME_COLUMN, Item, ItemKind, KEY_COLUMN, MISSING, NULL, TARGET_COLUMN, Wrong,
 };
 use fencepost_wire::{Call, Change, Fact, shape};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the item with the lines of `--effect`.
 pub const LINES: &str = "printed lines";
@@ -189,6 +189,14 @@ pub fn changed_item(change: &Change) -> Item {
         ItemKind::Keys.named(shape(&change.object))
     } else {
         ItemKind::Table.named(&change.object)
+    }
+}
+
+/// The tables and shapes of keys that a step names.
+pub fn named_items(step: &Step) -> BTreeSet<Item> {
+    match step.keys.is_empty() {
+        true => step.statement.objects.iter().map(|name| ItemKind::Table.named(name)).collect(),
+        false => step.keys.iter().map(|key| ItemKind::Keys.named(shape(&key.name))).collect(),
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A guess chooses where to pause a copy, and explains damage. It never excuses a difference: see `judge::outcome`.
 
-use super::effects::named_items;
+use super::outcome::named_items;
 use super::{History, outcome, sections};
 use crate::record::{Condition, KeyUse, RunRecord, Step};
 use fencepost_model::Span;
@@ -62,8 +62,8 @@ pub struct Roles {
     pub tables: BTreeSet<String>,
     /// The tables that this work leaves changed. They are data, even if they serve as a lock too.
     data_tables: BTreeSet<String>,
-    /// The lock tables in which the work updates a row and then deletes it, as with a job or a single-use token.
-    pub consumed: BTreeSet<String>,
+    /// The lock tables in which the work uses a row up, as with a job or a single-use token, or adds one that stays.
+    pub records: BTreeSet<String>,
     /// The names of the statements that renew a lock in a table, by table. No set is empty.
     renewals: BTreeMap<String, BTreeSet<String>>,
     pub permits: Option<usize>,
@@ -124,8 +124,9 @@ impl Roles {
             return;
         }
         let verbs: Vec<Verb> = writes_to(steps, &table).map(|step| step.statement.verb).collect();
-        if matches!(verbs[..], [Verb::Update, .., Verb::Remove]) {
-            self.consumed.insert(table.clone());
+        let stays = self.data_tables.contains(&table) && verbs.first() == Some(&Verb::Add);
+        if stays || matches!(verbs[..], [Verb::Update, .., Verb::Remove]) {
+            self.records.insert(table.clone());
         }
         // In a table with data, only a statement that repeats itself is a heartbeat. Others may record progress.
         let is_heartbeat = |name: &String| {

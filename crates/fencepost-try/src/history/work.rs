@@ -4,9 +4,11 @@ use super::History;
 use super::baseline::Baseline;
 use super::effects::Effect;
 use super::locks::LockChange;
+use super::outcome::changed_item;
 use crate::record::{Answer, Attempt};
-use fencepost_wire::shape;
-use std::collections::BTreeSet;
+use fencepost_report::program::facts::{Item, Role};
+use fencepost_wire::{Change, Fact, shape};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The work of one attempt. One that was refused or fenced off has done less than its whole work, and one that began
 /// again has done more.
@@ -66,6 +68,44 @@ impl<'a> Progress<'a> {
     pub fn is_short(&self) -> bool {
         self.done() < self.fewest
     }
+}
+
+/// A lasting write that a failure has cut off from the first part of a request's work, and that nobody has made since.
+/// What follows a call is left out, because no transaction could hold both.
+pub fn undone(run: &History<'_>, baseline: &Baseline<'_>) -> Option<Item> {
+    let attempt = run.strike().filter(|it| it.fault.is_failure())?.attempt;
+    let done: Vec<&Effect> = run.effects_of(attempt).collect();
+    let begins_so = |path: &Vec<&Effect>| path.iter().zip(&done).all(|(a, b)| a.statements == b.statements);
+    let paths = baseline.paths(run.attempts[attempt].copy).into_iter();
+    let path = paths.filter(begins_so).max_by_key(Vec::len).filter(|_| !done.is_empty())?;
+    let is_lost = |item: &&Item| {
+        let lasts = |change: &Change| changed_item(change) == **item && !change.expires;
+        baseline.roles.of(item).0 == Role::Data
+            && baseline.usual.iter().all(|usual| usual.changes.iter().any(lasts))
+            && run.effects.iter().all(|it| !it.items.contains(item))
+    };
+
+    let is_request = run.attempts.iter().any(|it| matches!(it.answer(), Some(Answer::Http { .. })));
+    let rest = path.iter().skip(done.len()).flat_map(|it| &it.items).filter(|_| is_request);
+    rest.take_while(|item| !item.kind.is_sent()).find(is_lost).cloned()
+}
+
+/// Whether an effect was committed while its attempt had written or locked rows in another, still open transaction
+/// on the same server.
+pub fn has_escaped(run: &History<'_>, effect: &Effect) -> bool {
+    let mut open = BTreeMap::new();
+    for (_, step) in run.steps(effect.attempt).filter(|(index, _)| *index <= effect.index) {
+        for fact in &step.facts {
+            match fact {
+                Fact::Wrote { .. } | Fact::Granted { is_row: true, .. } => {
+                    _ = open.insert(step.connection, step.server)
+                }
+                Fact::Committed | Fact::RolledBack => _ = open.remove(&step.connection),
+                _ => {}
+            }
+        }
+    }
+    run.events[effect.index].step().is_some_and(|step| open.values().any(|server| *server == step.server))
 }
 
 /// An exit code claims nothing if another copy does the same work, because the attempt may have left it to that one.

@@ -1,12 +1,13 @@
 //! Explains damage by the stale read behind it, and by the locks of its reader and its writer.
 
+use super::explanation::{Explanation, blame};
 use super::lock;
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
 use crate::history::conflicts::{self, Conflict, is_read};
-use crate::history::effects::{Effect, named_items};
+use crate::history::effects::Effect;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
-use crate::history::outcome::SCHEMA;
+use crate::history::outcome::{SCHEMA, named_items};
 use crate::history::{History, sections, stores};
 use crate::record::Happening;
 use fencepost_model::Span;
@@ -15,23 +16,6 @@ use fencepost_report::program::facts::{Item, ItemKind, Moment, Situation, Store,
 use fencepost_wire::{Fact, Failure, StatementKind};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
-
-/// The cause of damage, with the steps that show it best.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Explanation {
-    pub cause: Cause,
-    /// The index of the event in the record; `None` if no single step is to blame.
-    pub index: Option<usize>,
-    /// The time from the start of a delay to the end of the lease, or of another copy's patience; `None` if
-    /// neither is known to have ended.
-    pub margin: Option<Span>,
-    pub stale: Option<Conflict>,
-    pub situation: Situation,
-}
-
-pub(super) fn blame(cause: Cause, index: Option<usize>) -> Explanation {
-    Explanation { cause, index, margin: None, stale: None, situation: Situation::default() }
-}
 
 struct Case<'a> {
     run: &'a History<'a>,
@@ -66,7 +50,7 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
     let mut locks = guarding_locks(run);
     // If an order is enough to spoil a table, or to use one of its rows up twice, then it was never a lock.
     let is_data =
-        |lock: &String| baseline.roles.consumed.contains(lock) || damaged.is_some_and(|it| it.name == *lock);
+        |lock: &String| baseline.roles.records.contains(lock) || damaged.is_some_and(|it| it.name == *lock);
     locks.retain(|it| run.fault().is_some() || it.kind == LockKind::Row || !is_data(&it.lock));
     let items: BTreeSet<Item> = damaged.into_iter().cloned().collect();
     let matters = |it: &&Conflict| match symptom {
@@ -77,9 +61,14 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
         }
     };
     let rank = |it: &&Conflict| (it.reaches(run, &items), it.is_plain, damaged == Some(&it.item), it.read);
+    // A write is the stale read only if no plain read of its item was stale.
+    let is_read = |it: &&Conflict| {
+        it.is_plain || !conflicts.iter().filter(matters).any(|other| other.is_plain && other.item == it.item)
+    };
     let stale = conflicts
         .iter()
         .filter(matters)
+        .filter(is_read)
         .max_by_key(rank)
         .filter(|it| it.is_plain || it.reaches(run, &items))
         .cloned();
@@ -89,6 +78,7 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
         found.cause,
         Cause::StuckLock
             | Cause::NoExpiry
+            | Cause::HalfDone
             | Cause::Deadlock
             | Cause::LostWakeup
             | Cause::EndlessWait
@@ -127,7 +117,7 @@ impl Case<'_> {
     /// Whether the copy of this attempt takes a lock when it works first.
     fn usually_locks(&self, attempt: usize) -> bool {
         let is_data = |it: &LockEvent| {
-            self.baseline.roles.consumed.contains(&it.lock)
+            self.baseline.roles.records.contains(&it.lock)
                 || it.kind == LockKind::Table && self.damaged.is_some_and(|item| item.name == it.lock)
         };
         let mut usual = self.baseline.led_by(self.run.attempts[attempt].copy).flat_map(guarding_locks);
@@ -157,6 +147,7 @@ impl Case<'_> {
                 blame(Cause::TwoHolders, fullest.map(|(index, _)| index))
             }
             Symptom::Stuck(_) => blame(Cause::StuckLock, None),
+            Symptom::Undone(_) => blame(Cause::HalfDone, run.effects_of(0).last().map(|it| it.index)),
             Symptom::NoExpiry(name) => {
                 let writes = run
                     .all_steps()

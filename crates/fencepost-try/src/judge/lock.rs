@@ -1,10 +1,10 @@
 //! Recognises the defects of a lock itself, which must not pass as the weakness of every lease.
 
-use super::cause::{Explanation, blame};
+use super::explanation::{Explanation, blame};
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
-use crate::history::effects::named_items;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
+use crate::history::outcome::named_items;
 use crate::history::roles::{Roles, blames_lock, names_lease};
 use crate::history::{History, Strike};
 use crate::record::{Answer, Happening, RunEvent, Step};

@@ -3,6 +3,7 @@
 //! The judge sees histories, and neither the plan of a run nor the text of a statement. Locks only explain damage.
 
 pub mod cause;
+pub mod explanation;
 mod holders;
 pub mod lock;
 mod outcome;

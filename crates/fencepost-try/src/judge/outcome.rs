@@ -5,10 +5,11 @@ use crate::fault::InjectedFault;
 use crate::history::History;
 use crate::history::baseline::Baseline;
 use crate::history::conflicts;
+use crate::history::effects::Effect;
 use crate::history::locks::{self, LockChange};
 use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
-use crate::history::work::Progress;
+use crate::history::work::{Progress, has_escaped};
 use crate::record::Step;
 use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{
@@ -66,6 +67,7 @@ pub(super) fn judge(
         |verdict: &Verdict| !verdict.signs[damage_before..].iter().any(|it| it.symptom.is_damage());
     if !explaining.contains(&Likeness::Whole) && is_right(verdict) {
         it.repeated_calls(verdict);
+        it.repeated_writes(verdict);
         it.short_work(verdict);
     }
     if is_right(verdict) {
@@ -287,6 +289,27 @@ impl Comparison<'_> {
                     verdict.suspect(Symptom::Doubled(self.difference(item, most)), None);
                 }
                 most => verdict.is_open |= most.is_none(),
+            }
+        }
+    }
+
+    /// Finds a write that has escaped a transaction of its own attempt, so that it outlives the failure of that
+    /// transaction, and is made more often than in the whole work.
+    fn repeated_writes(&self, verdict: &mut Verdict) {
+        let Some(strike) = self.run.strike().filter(|it| it.fault.is_failure()) else { return };
+        let count = |run: &History<'_>, write: &Effect| {
+            run.effects.iter().filter(|it| it.statements == write.statements).count()
+        };
+        let whole = || self.with(Likeness::Whole);
+        for write in self.run.effects_of(strike.attempt).filter(|it| has_escaped(self.run, it)) {
+            let is_more =
+                |known: &Known<'_>| (1..count(self.run, write)).contains(&count(&known.0.history, write));
+            let is_wrong = |item: &&Item| whole().all(|it| is_more(it) && self.wrong(it).contains(item));
+            match (write.items.iter().find(is_wrong), whole().next()) {
+                (Some(item), Some(known)) => {
+                    verdict.suspect(Symptom::Doubled(self.difference(item, &known.1)), None)
+                }
+                (_, known) => verdict.is_open |= known.is_none(),
             }
         }
     }

@@ -5,8 +5,9 @@ use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
 use crate::history::outcome::changed_item;
+use crate::history::work::undone;
 use crate::history::{History, stores};
-use crate::record::{Answer, Step};
+use crate::record::{Answer, Attempt, Step};
 use fencepost_model::Span;
 use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{Role, Symptom};
@@ -22,6 +23,10 @@ pub(super) fn judge(run: &History<'_>, baseline: &Baseline<'_>, verdict: &mut Ve
     verdict.add(stuck.map(Symptom::Stuck).or_else(|| hang(run)));
     let without_expiry = run.changes.iter().find(|change| lacks_expiry(change, baseline));
     verdict.add(without_expiry.map(|change| Symptom::NoExpiry(change.object.clone())));
+    let is_retried = |last: &Attempt| last.is_success() && last.copy == run.attempts[0].copy;
+    if has_come_back(run) && run.attempts.last().is_some_and(is_retried) {
+        verdict.add(undone(run, baseline).map(|item| Symptom::Undone(item.name)));
+    }
 }
 
 /// Whether the last attempt is a copy's second one, which begins only after every lease has ended.

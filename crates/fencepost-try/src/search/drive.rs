@@ -158,6 +158,9 @@ impl Driver<'_> {
                 self.testbed.expire_keys(&left)?;
             }
             Move::ComeBack(copy) => self.come_back(copy)?,
+            Move::Retry(copy) => {
+                self.work_again(copy, self.time_to_expiry(&self.left_locks()).max(self.profile.table_lease))?
+            }
         }
         Ok(true)
     }
@@ -289,7 +292,11 @@ impl Driver<'_> {
             return Ok(());
         }
         let unseen = if is_short { self.profile.table_lease } else { Span::ZERO };
-        self.pass(self.time_to_expiry(&left).max(unseen), record.attempts[0].copy)?;
+        self.work_again(copy, self.time_to_expiry(&left).max(unseen))
+    }
+
+    fn work_again(&mut self, copy: usize, wait: Span) -> io::Result<()> {
+        self.pass(wait, self.testbed.record.attempts[0].copy)?;
         self.testbed.begin(copy)?;
         self.finish(copy).map(drop)
     }

@@ -4,8 +4,9 @@ use super::patterns::place;
 use super::references::References;
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
-use crate::history::effects::named_items;
 use crate::history::locks::{self, LockChange};
+use crate::history::outcome::named_items;
+use crate::history::work::undone;
 use crate::history::{History, stores};
 use crate::judge::lock::lacks_usual_lock;
 use crate::record::{Happening, RunRecord, Step};
@@ -34,6 +35,10 @@ struct Origin<'a> {
 /// The schedules that a harmless run suggests.
 pub(super) fn follow_ups(record: &RunRecord, references: &References) -> Vec<Schedule> {
     let (run, baseline) = (&History::of(record, &references.roles), &references.baseline());
+    let plain = record.schedule.overlap().filter(|it| it.variant == Variant::Plain);
+    if let Some(overlap) = plain.filter(|_| undone(run, baseline).is_some()) {
+        return vec![Schedule::Overlap(Overlap { variant: Variant::Retry, ..overlap.clone() })];
+    }
     let position = |is_wanted: fn(&Happening) -> bool| {
         run.events.iter().position(|it| it.attempt == 0 && is_wanted(&it.what))
     };

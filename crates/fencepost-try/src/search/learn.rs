@@ -1,8 +1,10 @@
 //! Runs the work without overlap, and checks that a search can build on these runs.
 
 use super::drive::Profile;
+use super::patterns::place;
 use super::pool::{Job, Pool};
 use super::references::References;
+use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
 use crate::history::locks::LockKind;
 use crate::history::outcome::{Outcome, difference, differing};
@@ -10,7 +12,7 @@ use crate::history::roles::{Hints, Roles};
 use crate::history::{History, sections, stores};
 use crate::judge::lock::fails_by_renewal;
 use crate::record::{Answer, Attempt, Happening, MAX_EVENTS, RunRecord};
-use crate::schedule::{Schedule, Serial};
+use crate::schedule::{Extent, Moment, Schedule, Serial};
 use crate::testbed::Subject;
 use fencepost_model::Span;
 use fencepost_report::program::facts::{Item, ItemKind, Role};
@@ -24,6 +26,8 @@ use std::sync::Arc;
 const ENDLESS: Span = Span::from_secs(60);
 /// A program that has sent fewer statements by then gets the whole time limit.
 const FEW_EVENTS: usize = 100;
+/// The time that a first request may take longer than later ones.
+const WARM_UP: Span = Span::from_millis(64);
 
 /// The reason why the outcome of a program cannot be judged.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,13 +105,17 @@ pub(super) fn learn(
     let mut learned = match subject.is_service() {
         true if subject.is_cold => Learned { references: References::default(), is_cold: true },
         true => {
-            let references =
+            let mut references =
                 References::new(hints.clone(), run([orders.clone(), varied.clone()].concat(), false, limit)?);
-            let (baseline, cold) =
-                (references.baseline(), first.iter().map(|it| History::of(it, &references.roles)));
-            let is_cold =
-                cold.chain(baseline.usual.clone()).any(|run| unlike_its_repeats(&run, &baseline).is_some());
-            Learned { references, is_cold }
+            // A first request is slower, which may be all that differs.
+            if remembers(&first, &references) {
+                references.extend(run(
+                    references.usual().filter_map(slowed).take(1).collect(),
+                    false,
+                    limit,
+                )?);
+            }
+            Learned { is_cold: remembers(&first, &references), references }
         }
         false => Learned {
             references: References::new(hints.clone(), [first, run(varied.clone(), false, limit)?].concat()),
@@ -118,6 +126,20 @@ pub(super) fn learn(
         learned.references = References::new(hints.clone(), run([orders, varied].concat(), true, limit)?);
     }
     Ok(without_basis(subject, &learned.references).map_or(Ok(learned), Err))
+}
+
+/// Whether the runs from a cold start, or any later ones, are unlike their repeats.
+fn remembers(cold: &[RunRecord], references: &References) -> bool {
+    let (baseline, cold) = (references.baseline(), cold.iter().map(|it| History::of(it, &references.roles)));
+    cold.chain(baseline.usual.clone()).any(|run| unlike_its_repeats(&run, &baseline).is_some())
+}
+
+/// The order of this run, with a first statement that is late.
+fn slowed(run: &RunRecord) -> Option<Serial> {
+    let mut serial = Serial::whole(run.attempts.iter().map(|attempt| attempt.copy));
+    let first = place(run.attempts.first()?.copy, run.steps(0).next()?.1, Moment::Before);
+    serial.turns[0].extent = Extent::Fault(first, InjectedFault::SlowWork(WARM_UP));
+    Some(serial)
 }
 
 /// Explains a first attempt that crashes or hangs, although nobody else works.

@@ -34,7 +34,7 @@ const RUNS_PER_ROUND: usize = 8;
 
 /// The settings of a search for the orders and faults that spoil the outcome of a program.
 #[derive(Debug)]
-pub struct SearchOptions {
+pub struct TryOptions {
     pub subject: Arc<Subject>,
     pub hints: Hints,
     pub policy: Policy,
@@ -88,7 +88,7 @@ pub struct SearchHooks<'a> {
 }
 
 struct Search<'a, 'b> {
-    options: &'a SearchOptions,
+    options: &'a TryOptions,
     hooks: &'a mut SearchHooks<'b>,
     pool: &'a Pool,
     /// The testbeds with a third copy, for faults on waiters; `None` if no copy may be added.
@@ -101,7 +101,7 @@ struct Search<'a, 'b> {
     pairs: Vec<(usize, Schedule)>,
 }
 
-impl SearchOptions {
+impl TryOptions {
     pub(crate) fn run_once(
         &self,
         prepared: &PreparedData,
@@ -351,7 +351,7 @@ impl Search<'_, '_> {
         let is_origin = |it: &&Schedule| {
             !is_planned
                 && name.starts_with(&format!("{it}:"))
-                && it.fault().is_none_or(|_| name.ends_with(":third"))
+                && it.fault().is_none_or(|_| name.ends_with(":third") || name.ends_with(":retry"))
         };
         if let Some(origin) = planned.iter().filter(is_origin).max_by_key(|it| it.to_string().len()).cloned()
         {

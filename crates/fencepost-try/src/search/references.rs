@@ -1,5 +1,6 @@
 //! Keeps the runs without overlap, and chooses the references of a run: the same plan without the overlap.
 
+use super::patterns::place;
 use crate::fault::InjectedFault;
 use crate::history::History;
 use crate::history::baseline::Baseline;
@@ -9,11 +10,12 @@ use crate::history::noise::Noise;
 use crate::history::roles::{Hints, Roles};
 use crate::history::work::Progress;
 use crate::judge::{Likeness, Reference, Verdict, judge};
-use crate::record::RunRecord;
+use crate::record::{RunRecord, Step};
 use crate::schedule::{Extent, Moment, Place, Schedule, Serial, Turn};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::Doubt;
 use fencepost_wire::{Fact, StatementKind};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// All orders are listed for up to this many turns. With more, only the order that the run suggests is.
@@ -146,7 +148,13 @@ impl References {
                     turns.push((0, Turn { copy, extent }));
                     continue;
                 }
-                if own.has_sent_all && own.tries.len() < 2 {
+                // The fault of a server also hits the others, which may then do nothing but log their failure.
+                let is_hit = instead.is_some()
+                    && run.fault().is_some_and(|it| it.affects_server())
+                    && !run.attempts[attempt].is_success();
+                if own.has_sent_all && own.tries.len() < 2
+                    || is_hit && own.tries.is_empty() && !own.strays.is_empty()
+                {
                     let last = run.steps(attempt).last().map_or(0, |(index, _)| index);
                     turns.push((last, Turn { copy, extent: Extent::Whole }));
                     continue;
@@ -223,19 +231,35 @@ impl References {
         if waited <= LATE { Span::ZERO } else { ended.map_or(rounded, |it| rounded.max(it + EXTRA)) }
     }
 
-    /// The schedule in which the held copy of this run is at least as late, but works after all others. It shows what
-    /// the delay itself changes. If there is a stale read, any such run will do.
+    /// The next schedule in which a copy is at least as late as in this run, but works after all others: the one that
+    /// was held, and then the one that has waited longest for a server. It shows what the delay itself changes. If
+    /// there is a stale read, any such run of the copy will do.
     fn late_alone(&self, record: &RunRecord, run: &History<'_>, baseline: &Baseline<'_>) -> Option<Serial> {
-        let (overlap, (since, _)) = (record.schedule.overlap()?, run.delay()?);
-        let delay = Span::from_millis((run.end().since(since) + EXTRA).as_millis().next_power_of_two());
-        let fault = overlap.fault.filter(|it| it.is_delay()).unwrap_or(InjectedFault::SlowWork(delay));
-        let (copy, copies) = (overlap.place.copy, baseline.first()?.attempts.len());
-        let mut serial = Serial::whole((1..copies).map(|distance| (copy + distance) % copies));
-        serial.turns.push(Turn { copy, extent: Extent::Fault(overlap.place.clone(), fault) });
-        let is_enough =
-            |known: &Serial| lateness(known).is_some_and(|it| it.0 == copy && Some(it.1) >= fault.length());
-        let is_known = self.runs.keys().any(is_enough) && conflicts::of(run).iter().any(|it| it.is_cycle);
-        (!is_known && self.runs(&serial).is_empty()).then_some(serial)
+        let slow = |since| {
+            InjectedFault::SlowWork(Span::from_millis(
+                (run.end().since(since) + EXTRA).as_millis().next_power_of_two(),
+            ))
+        };
+        let held = record.schedule.overlap().zip(run.delay()).map(|(overlap, (since, _))| {
+            (overlap.place.clone(), overlap.fault.filter(|it| it.is_delay()).unwrap_or(slow(since)))
+        });
+        let wait = |(index, step): &(usize, &Step)| run.at(*index).since(step.sent);
+        let steps = run.all_steps().filter(|it| held.is_none() || wait(it) > Span::ZERO);
+        let waited = steps.min_by_key(|it| Reverse(wait(it))).map(|(index, step)| {
+            (place(run.attempts[run.events[index].attempt].copy, step, Moment::Before), slow(step.sent))
+        });
+        let copies = baseline.first().map_or(0, |usual| usual.attempts.len());
+        let alone = |(place, fault): (Place, InjectedFault)| {
+            let copy = place.copy;
+            let mut serial = Serial::whole((1..copies).map(|distance| (copy + distance) % copies));
+            serial.turns.push(Turn { copy, extent: Extent::Fault(place, fault) });
+            let is_enough = |known: &Serial| {
+                lateness(known).is_some_and(|it| it.0 == copy && Some(it.1) >= fault.length())
+            };
+            let is_known = self.runs.keys().any(is_enough) && conflicts::of(run).iter().any(|it| it.is_cycle);
+            (!is_known && self.runs(&serial).is_empty()).then_some(serial)
+        };
+        held.into_iter().chain(waited).find_map(alone)
     }
 }
 
@@ -262,18 +286,19 @@ fn refusal(run: &History<'_>, attempt: usize, progress: &Progress<'_>) -> Option
     let refusal = before().find(|(index, step)| is_refusal(*index) || step.facts.iter().any(is_lost));
     let (_, step) = refusal
         .or(before().filter(|(_, it)| is_read(it) && it.statement.kind != StatementKind::Rollback).last())?;
-    Some(Extent::Fault(
-        super::patterns::place(run.attempts[attempt].copy, step, Moment::Before),
-        InjectedFault::Error,
-    ))
+    Some(Extent::Fault(place(run.attempts[attempt].copy, step, Moment::Before), InjectedFault::Error))
 }
 
-/// Whether the copy that meets a fault does less of its work than it did in the run. That would explain a lost update.
+fn has_crashed(run: &History<'_>, attempt: usize) -> bool {
+    run.attempts.get(attempt).and_then(|it| it.answer()).is_some_and(|it| it.is_crash())
+}
+
+/// Whether a copy that meets a fault does less of its work than it did in the run. That would explain a lost update.
 fn does_less(serial: &Serial, reference: &History<'_>, run: &History<'_>, baseline: &Baseline<'_>) -> bool {
     let done = |run: &History<'_>, attempt| Progress::of(run, attempt, baseline).done();
     serial.turns.iter().take(reference.attempts.len()).enumerate().any(|(index, turn)| {
         let own = run.attempts.iter().position(|attempt| attempt.copy == turn.copy);
-        matches!(turn.extent, Extent::Fault(..))
+        (matches!(turn.extent, Extent::Fault(..)) || !serial.is_whole() && has_crashed(reference, index))
             && own.is_some_and(|own| done(reference, index) < done(run, own))
     })
 }
@@ -290,7 +315,9 @@ fn is_locked_out(serial: &Serial, run: &History<'_>, baseline: &Baseline<'_>) ->
             Extent::Fault(..) => true,
         };
         // A copy may also read a lock and leave, which shows only in how little it does.
-        !has_done_its_turn && (effects < fewest || own.any(|event| event.change == LockChange::Refused))
+        !has_done_its_turn
+            && !has_crashed(run, attempt)
+            && (effects < fewest || own.any(|event| event.change == LockChange::Refused))
     };
     !serial.is_whole() && serial.turns.iter().enumerate().any(is_short)
 }

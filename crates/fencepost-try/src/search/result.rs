@@ -10,7 +10,8 @@ use crate::history::noise::{Comparison, Noise};
 use crate::history::outcome::LINES;
 use crate::history::roles::ASSUMED_LEASE;
 use crate::history::{History, stores};
-use crate::judge::cause::{Explanation, explain};
+use crate::judge::cause::explain;
+use crate::judge::explanation::Explanation;
 use crate::judge::{Sign, Verdict, sorted_labels};
 use crate::record::RunRecord;
 use crate::schedule::{Moment, Schedule, Variant};
@@ -190,6 +191,7 @@ fn subject_of(symptom: &Symptom) -> (Option<Note>, String) {
             unreachable!("workers name their findings by the fault")
         }
         Symptom::WrongData(difference) | Symptom::Doubled(difference) => (None, difference.item.name.clone()),
+        Symptom::Undone(name) => (None, name.clone()),
         Symptom::RepeatedJob(_) => (None, LINES.to_owned()),
         Symptom::MoreSuccesses { .. } => (None, "successes".to_owned()),
         Symptom::Failed { .. } => (None, "failure".to_owned()),
@@ -360,7 +362,14 @@ impl Results for Findings {
                 found.len() - 1
             });
             found[index].1.names.push(finding.name.clone());
-            found[index].1.former_names.extend(finding.former_names.iter().cloned());
+            let known = &mut found[index].1.former_names;
+            *known = known
+                .iter()
+                .chain(&finding.former_names)
+                .cloned()
+                .collect::<BTreeSet<_>>()
+                .into_iter()
+                .collect();
         }
         let changed = |run| Noise::default().outcome(run, roles).into_keys();
         let is_data = |item: &Item| item.kind != ItemKind::Answers && roles.of(item).0 == Role::Data;

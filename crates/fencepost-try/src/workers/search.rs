@@ -10,7 +10,7 @@ use crate::fault::FaultType;
 use crate::parallel::in_parallel;
 use crate::search::learn::Unjudgeable;
 use crate::search::patterns::current_name;
-use crate::search::{SearchHooks, SearchOptions};
+use crate::search::{SearchHooks, TryOptions};
 use crate::testbed::PreparedData;
 use fencepost_model::StopFlag;
 use fencepost_report::program::facts::Doubt;
@@ -19,7 +19,7 @@ use std::io;
 use std::sync::Arc;
 
 struct Search<'a, 'b> {
-    options: &'a SearchOptions,
+    options: &'a TryOptions,
     lengths: Lengths,
     driver: Driver<'a>,
     hooks: &'a mut SearchHooks<'b>,
@@ -29,7 +29,7 @@ struct Search<'a, 'b> {
 /// Searches for the faults that make a job run twice or never. The inner error says why nothing can be judged; it is
 /// `None` if the program is no worker.
 pub(crate) fn search(
-    options: &SearchOptions,
+    options: &TryOptions,
     prepared: &PreparedData,
     hooks: &mut SearchHooks<'_>,
 ) -> io::Result<Result<WorkerResults, Option<Unjudgeable>>> {

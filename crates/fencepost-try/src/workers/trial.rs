@@ -70,6 +70,7 @@ pub struct WorkerRun {
     /// The end of the observation.
     pub end: Instant,
     /// The time of day at the start, as the time since 1970.
+    #[serde(deserialize_with = "crate::record::time_since_1970")]
     pub wall_at_start: Span,
     /// The statements that still waited for their answer at the end.
     pub waiting: Vec<Statement>,

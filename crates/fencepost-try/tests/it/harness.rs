@@ -11,7 +11,7 @@ use fencepost_try::schedule::Numbered;
 use fencepost_try::search::learn::Unjudgeable;
 use fencepost_try::search::numbered::run_alone;
 use fencepost_try::search::result::Policy;
-use fencepost_try::search::{Results, SearchHooks, SearchOptions};
+use fencepost_try::search::{Results, SearchHooks, TryOptions};
 use fencepost_try::setup::Setup;
 use fencepost_try::testbed::{Certificates, Subject, Work};
 use std::io;
@@ -52,7 +52,7 @@ impl Test {
     }
 
     pub fn try_search(&self, replay: Option<&str>) -> io::Result<Result<Box<dyn Results>, Unjudgeable>> {
-        let search = SearchOptions {
+        let search = TryOptions {
             subject: self.subject(),
             hints: Hints {
                 permits: self.setup.permits,

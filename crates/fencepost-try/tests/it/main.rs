@@ -9,6 +9,7 @@ mod obstacles;
 mod printed_lines;
 mod programs;
 mod real_time;
+mod records;
 mod saved_logs;
 mod stores;
 mod time;

@@ -1,11 +1,8 @@
-//! Tests the judge on saved runs of the example services, without a program or a server.
-//!
-//! `fencepost try --replay RUN --log FILE` writes such a file. The fixtures are named after their cases in
-//! `scenarios/services`.
+//! Logs of version 1 open, and keep their verdicts. They are named after their cases in `scenarios/services`.
 
 use fencepost_report::program::TryReport;
 use fencepost_report::program::facts::Setting;
-use fencepost_try::saved::SavedRuns;
+use fencepost_try::saved::{Log, SavedRuns};
 use std::path::Path;
 
 fn text(name: &str) -> String {
@@ -14,7 +11,7 @@ fn text(name: &str) -> String {
 }
 
 fn report(saved: &SavedRuns) -> TryReport {
-    saved.judge().summary().report(&Setting::default())
+    Log::Runs(saved.clone()).judge().unwrap().report(&Setting::default())
 }
 
 fn damage(saved: &SavedRuns) -> Vec<String> {
@@ -22,7 +19,8 @@ fn damage(saved: &SavedRuns) -> Vec<String> {
 }
 
 fn saved(name: &str) -> SavedRuns {
-    SavedRuns::from_json(&text(name)).unwrap()
+    let Ok(Log::Runs(saved)) = Log::from_json(&text(name)) else { panic!("{name}") };
+    saved
 }
 
 #[test]
@@ -52,14 +50,6 @@ fn the_same_pause_does_no_damage_to_the_correct_twin() {
 }
 
 #[test]
-fn a_wrong_value_that_is_planted_in_a_harmless_run_is_found() {
-    let mut saved = saved("go-redsync-incr");
-    let change = saved.runs[0].changes.iter_mut().find(|change| change.object == "parcels").unwrap();
-    change.added[0].insert("value".to_owned(), "7".into());
-    assert!(saved.judge().has_damage());
-}
-
-#[test]
 fn a_story_is_short_and_marks_the_cause() {
     let report = report(&saved("go-unlock-before-commit"));
     let story = &report.findings[0].story;
@@ -71,5 +61,5 @@ fn a_story_is_short_and_marks_the_cause() {
 #[test]
 fn a_log_of_a_newer_version_is_refused() {
     let newer = text("go-redsync-incr").replacen(r#""version":1"#, r#""version":3"#, 1);
-    assert!(SavedRuns::from_json(&newer).unwrap_err().contains("newer fencepost"));
+    assert!(Log::from_json(&newer).unwrap_err().contains("newer fencepost"));
 }

@@ -7,14 +7,14 @@ use fencepost_try::contention;
 use fencepost_try::history::roles::Roles;
 use fencepost_try::record::RunRecord;
 use fencepost_try::schedule::Numbered;
-use fencepost_try::search::SearchOptions;
+use fencepost_try::search::TryOptions;
 use fencepost_try::search::numbered::run_alone;
 
 /// The time for which copies that do not end are measured, unless `--limit` says otherwise.
 const MEASURED: Span = Span::from_secs(60);
 
 /// Measures these runs of the search, and one more in which all copies work at once without a fault.
-pub(super) fn write(test: &TestSetup, search: &SearchOptions, runs: &[RunRecord]) -> Result<(), Refused> {
+pub(super) fn write(test: &TestSetup, search: &TryOptions, runs: &[RunRecord]) -> Result<(), Refused> {
     let monitoring = &test.args.monitoring;
     if !monitoring.is_wanted() {
         return Ok(());

@@ -15,7 +15,7 @@ use fencepost_report::program::{self as report, TryFinding, TryReport};
 use fencepost_try::history::roles::Hints;
 use fencepost_try::search::learn::Unjudgeable;
 use fencepost_try::search::result::Policy;
-use fencepost_try::search::{Results, SearchHooks, SearchOptions};
+use fencepost_try::search::{Results, SearchHooks, TryOptions};
 use fencepost_try::testbed::{Certificates, Subject, Work};
 use fencepost_try::words::{shorten, time};
 use std::collections::BTreeMap;
@@ -133,7 +133,7 @@ pub(super) fn out_of_time(test: &TestSetup) -> Unjudgeable {
     }
 }
 
-pub(crate) fn prepare(test: &TestSetup) -> Result<SearchOptions, Refused> {
+pub(crate) fn prepare(test: &TestSetup) -> Result<TryOptions, Refused> {
     let (args, setup) = (&test.args, test.setup.clone());
     let options = &args.options;
     let stubs = options
@@ -156,7 +156,7 @@ pub(crate) fn prepare(test: &TestSetup) -> Result<SearchOptions, Refused> {
         is_cold: options.cold || !options.store.is_empty(),
         setup,
     };
-    Ok(SearchOptions {
+    Ok(TryOptions {
         subject: Arc::new(subject),
         hints: Hints { roles: roles(&options.role)?, ..test.hints() },
         policy: Policy {

@@ -1,0 +1,164 @@
+//! Judges the records of whole searches again, without a program or a server, as they are and in disguise.
+//!
+//! `fencepost try --verbose --log NAME.json` and `gzip -n` make a record. `records/expected.txt` has the names of its
+//! damage.
+
+use fencepost_report::program::facts::{Found, Searched};
+use fencepost_try::saved::Log;
+use fencepost_wire::shape;
+use rand::seq::IndexedRandom;
+use rand::{SeedableRng, rngs::StdRng};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/records");
+
+/// Each record with its name and its expected damage.
+fn records() -> Vec<(String, Value, String)> {
+    let expected = std::fs::read_to_string(format!("{FOLDER}/expected.txt")).unwrap();
+    assert_eq!(expected.lines().count() + 1, std::fs::read_dir(FOLDER).unwrap().count());
+    let read = |line: &str| {
+        let (name, damage) = line.split_once(' ').unwrap();
+        let file = std::fs::File::open(format!("{FOLDER}/{name}.json.gz")).unwrap();
+        let text = std::io::read_to_string(flate2::read::GzDecoder::new(file)).unwrap();
+        (name.to_owned(), serde_json::from_str(&text).unwrap(), damage.to_owned())
+    };
+    expected.lines().map(read).collect()
+}
+
+fn judge(log: &Value) -> Searched {
+    Log::from_json(&log.to_string()).unwrap().judge().unwrap()
+}
+
+fn damage(log: &Value) -> String {
+    let names = judge(log).found.into_iter().filter(|it| it.fails).flat_map(|it| it.names);
+    let names = Vec::from_iter(names.collect::<BTreeSet<_>>());
+    if names.is_empty() { "ok".to_owned() } else { names.join(", ") }
+}
+
+fn visit(value: &mut Value, change: &mut impl FnMut(&mut Value)) {
+    match value {
+        Value::Array(all) => all.iter_mut().for_each(|it| visit(it, change)),
+        Value::Object(all) => all.values_mut().for_each(|it| visit(it, change)),
+        _ => {}
+    }
+    change(value);
+}
+
+fn changed_objects(log: &mut Value) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    visit(log, &mut |it| names.extend(it.get("added").and(it["object"].as_str()).map(str::to_owned)));
+    names
+}
+
+/// Asserts that each broken record that this disguise accepts stays broken.
+fn stays_broken(mut disguise: impl FnMut(&mut Value, &str) -> bool) {
+    let broken = records().into_iter().filter(|it| it.2 != "ok");
+    let disguised: Vec<_> = broken
+        .filter_map(|(name, mut log, expected)| disguise(&mut log, &expected).then(|| (name, damage(&log))))
+        .collect();
+    assert!(disguised.len() >= 20, "{disguised:?}");
+    assert_eq!(Vec::from_iter(disguised.iter().filter(|it| it.1 == "ok").map(|it| &it.0)), [""; 0]);
+}
+
+#[test]
+fn each_record_keeps_its_verdict() {
+    let wrong = records().into_iter().filter_map(|(name, log, expected)| {
+        Some(damage(&log)).filter(|found| *found != expected).map(|found| format!("{name} {found}\n"))
+    });
+    let wrong: String = wrong.collect();
+    assert!(wrong.is_empty(), "these verdicts are not the expected ones:\n{wrong}");
+}
+
+#[test]
+fn other_names_hide_no_damage() {
+    let seed = std::env::var("FENCEPOST_SEED").map_or(7, |seed| seed.parse().unwrap());
+    let mut random = StdRng::seed_from_u64(seed);
+    stays_broken(|log, _| {
+        let word = ["lock", "cache", "tmp", "log", "queue", "session", "pg"].choose(&mut random).unwrap();
+        let names = changed_objects(log);
+        visit(log, &mut |it| {
+            if let Some(name) = it.as_str().filter(|name| names.contains(*name)) {
+                *it = format!("{word}_{name}").into();
+            }
+        });
+        true
+    });
+}
+
+#[test]
+fn an_expiry_hides_no_damage() {
+    stays_broken(|log, expected| {
+        visit(log, &mut |it| {
+            if it["is_key"] == true {
+                it["expires"] = true.into();
+            } else if it["text"].is_string() && it.get("expires") == Some(&Value::Null) {
+                it["expires"] = 86_400_000_000_000_u64.into();
+            }
+        });
+        // An expiry is the cure for these.
+        !expected.contains("no-expiry") && !expected.contains("stuck-lock")
+    });
+}
+
+#[test]
+fn an_unrelated_write_hides_no_damage() {
+    let count = |run: &mut Value| {
+        let (mut events, mut hits) = (Vec::new(), 0);
+        for event in run["events"].as_array().unwrap() {
+            if event["what"] == "Answered" {
+                let [before, after] = [hits, hits + 1].map(|it| json!({"text": it.to_string()}));
+                let step = json!({
+                    "statement": {"name": "INCR hits", "text": "INCR hits", "kind": "Write", "objects": ["hits"], "verb": "Add"},
+                    "count": 1, "sent": event["at"], "connection": 99, "server": 9, "facts": [], "can_hold_commit": false,
+                    "keys": [{"name": "hits", "before": before, "after": after, "is_written": true, "condition": "None"}],
+                });
+                events.push(json!({"at": event["at"], "attempt": event["attempt"], "what": {"Step": step}}));
+                hits += 1;
+            }
+            events.push(event.clone());
+        }
+        run["events"] = events.into();
+        run["changes"].as_array_mut().unwrap().push(json!({
+            "object": "hits", "server": 9, "database": "0", "is_key": true, "expires": false,
+            "added": [{"value": hits.to_string()}], "removed": [{"value": "0"}], "generated": [],
+        }));
+    };
+    stays_broken(|log, _| {
+        let is_worker = log.get("worker_runs").is_some();
+        visit(log, &mut |it| it.get("attempts").is_some().then(|| count(it)).unwrap_or_default());
+        !is_worker
+    });
+}
+
+#[test]
+fn a_wrong_number_that_is_planted_in_a_correct_record_is_found() {
+    let (mut planted, mut missed) = (0, Vec::new());
+    for (name, mut log, _) in records().into_iter().filter(|it| it.2 == "ok" && it.1.get("runs").is_some()) {
+        log["runs"].as_array_mut().unwrap().retain(|it| it["schedule"] == "Together");
+        let Searched { masked, roles, .. } = judge(&log);
+        for (index, change) in log["runs"][0]["changes"].as_array().unwrap().iter().enumerate() {
+            let object = shape(change["object"].as_str().unwrap());
+            // The report names what is masked or taken for a lock.
+            let is_compared = |column: &String| {
+                !change["generated"].as_array().unwrap().contains(&json!(column))
+                    && !masked.iter().any(|it| it.0.name == object && (it.1 == *column || it.1.is_empty()))
+                    && !roles.iter().any(|it| it.name == object)
+            };
+            let row = change["added"][0].as_object().into_iter().flatten();
+            let is_number = |value: &Value| value.to_string().trim_matches('"').parse::<i16>().is_ok();
+            for (column, _) in row.filter(|(column, value)| is_number(value) && is_compared(column)).take(2) {
+                let mut wrong = log.clone();
+                wrong["runs"][0]["changes"][index]["added"][0][column] = "100000000".into();
+                // A row that only a refused request writes has no reference, and gets a note.
+                let is_told = |it: &Found| it.fails || it.names.contains(&format!("side-write:{object}"));
+                planted += 1;
+                missed.extend(
+                    (!judge(&wrong).found.iter().any(is_told)).then(|| format!("{name}: {object}.{column}")),
+                );
+            }
+        }
+    }
+    assert!(planted >= 20, "{planted}");
+    assert_eq!(missed, [""; 0], "of {planted}");
+}
