@@ -3,7 +3,7 @@
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
 use crate::support::{CommandOutput, ROOT};
-use crate::try_jobs::{ADD, job, unwrapped};
+use crate::try_jobs::{ADD, job, service, try_with, unwrapped};
 use crate::try_locks::LOCK;
 use fencepost::report::program::causes::Cause;
 
@@ -57,7 +57,10 @@ fn locks_that_let_two_in() {
             r#"acquire; n=$(ask "GET n"); for _ in 1 2; do sleep 0.6; {step}; done; ask "SET n $((n + 1))"; release"#
         )
     };
-    cures("lease-too-short:n", "none", &slow("true"), "Renew the lease during the work", &slow("renew"));
+    run(&slow("true"), "none").expect(1, &["lease-too-short:n", "Cure Renew the lease during the work"]);
+    // A delay that outlasts the lease still breaks this lock.
+    let renewed = run(&slow("renew"), "none").expect(1, &["Safe up to a pause of"]);
+    assert!(!renewed.contains("lease-too-short"), "{renewed}");
 }
 
 #[test]
@@ -100,6 +103,18 @@ fn faults_between_two_steps() {
         "Do all writes in one transaction",
         &both,
     );
+}
+
+#[test]
+fn a_request_that_is_left_half_done() {
+    let run = |handler| {
+        try_with(&service(handler), &["--server", "model", "--faults", "kill", "--request", "POST /"])
+    };
+    let two_steps = "if ask('SADD seen 7') == '1': ask('INCR credits')";
+    run(two_steps)
+        .expect(1, &["half-done:credits", "Cure Do both writes in one transaction or script", ":kill:retry"]);
+    let script = r#"ask("""EVAL "if redis.call('sadd', 'seen', 7) == 1 then redis.call('incr', 'credits') end return 1" 2 seen credits""")"#;
+    run(script).expect(0, &["Tried"]);
 }
 
 #[test]

@@ -48,14 +48,14 @@ pub fn job(script: &str) -> TempProject {
     project
 }
 
-fn service(handler: &str) -> TempProject {
+pub fn service(handler: &str) -> TempProject {
     let project = TempProject::new();
     project.write("service.py", SERVICE);
     project.write("handler.py", handler);
     project
 }
 
-fn try_with(project: &TempProject, options: &[&str]) -> CommandOutput {
+pub fn try_with(project: &TempProject, options: &[&str]) -> CommandOutput {
     let is_service = project.path("service.py").exists();
     let program = if is_service { ["python3", "service.py"] } else { ["bash", "job.sh"] };
     unwrapped(project.command("try").args(options).arg("--").args(program))

@@ -220,7 +220,7 @@ impl Cause {
                 ..,
             ) => "",
             (Cause::HalfDone, ..) => {
-                "Do both writes in one transaction or script. Across two stores, make the second safe to repeat, and do it first."
+                "Do both writes in one transaction or script, and roll it back after any error. Across two stores, make the second safe to repeat, and do it first."
             }
             (Cause::NoExpiry, ..) => "Write the key and set its expiry in one MULTI or script.",
             (Cause::EndlessWait, ..) => {

@@ -174,7 +174,7 @@ pub enum Symptom {
     Stuck(Option<String>),
     /// This key always gets an expiry, and is left without one.
     NoExpiry(String),
-    /// A fault has cut off the write to this table or key, and a retry has succeeded without making it.
+    /// A fault has cut off the write to this table or key, and the request or its retry answers as usual.
     Undone(String),
     /// A copy that works alone loses this lock by its own renewal, and fails with this line.
     DroppedLock {

@@ -9,7 +9,7 @@ use crate::history::effects::Effect;
 use crate::history::locks::{self, LockChange};
 use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
-use crate::history::work::{Progress, has_escaped};
+use crate::history::work::{Interrupted, Progress, has_escaped};
 use crate::record::Step;
 use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{
@@ -293,15 +293,18 @@ impl Comparison<'_> {
         }
     }
 
-    /// Finds a write that has escaped a transaction of its own attempt, so that it outlives the failure of that
-    /// transaction, and is made more often than in the whole work.
+    /// Finds a write of an interrupted request that another has made again, more often than the whole work does. It has
+    /// escaped its own transaction, or is in a table that the rest of the work leaves alone, and so is no claim.
     fn repeated_writes(&self, verdict: &mut Verdict) {
-        let Some(strike) = self.run.strike().filter(|it| it.fault.is_failure()) else { return };
+        let Some(work) = Interrupted::of(self.run, self.baseline) else { return };
+        let is_final = |item: &Item| item.kind == ItemKind::Table && work.rest().all(|it| it != item);
         let count = |run: &History<'_>, write: &Effect| {
             run.effects.iter().filter(|it| it.statements == write.statements).count()
         };
         let whole = || self.with(Likeness::Whole);
-        for write in self.run.effects_of(strike.attempt).filter(|it| has_escaped(self.run, it)) {
+        for write in work.done.iter().filter(|it| {
+            has_escaped(self.run, it) || work.rest().next().is_some() && it.items.iter().all(is_final)
+        }) {
             let is_more =
                 |known: &Known<'_>| (1..count(self.run, write)).contains(&count(&known.0.history, write));
             let is_wrong = |item: &&Item| whole().all(|it| is_more(it) && self.wrong(it).contains(item));

@@ -5,7 +5,7 @@ use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
 use crate::history::outcome::changed_item;
-use crate::history::work::undone;
+use crate::history::work::Interrupted;
 use crate::history::{History, stores};
 use crate::record::{Answer, Attempt, Step};
 use fencepost_model::Span;
@@ -23,10 +23,14 @@ pub(super) fn judge(run: &History<'_>, baseline: &Baseline<'_>, verdict: &mut Ve
     verdict.add(stuck.map(Symptom::Stuck).or_else(|| hang(run)));
     let without_expiry = run.changes.iter().find(|change| lacks_expiry(change, baseline));
     verdict.add(without_expiry.map(|change| Symptom::NoExpiry(change.object.clone())));
-    let is_retried = |last: &Attempt| last.is_success() && last.copy == run.attempts[0].copy;
-    if has_come_back(run) && run.attempts.last().is_some_and(is_retried) {
-        verdict.add(undone(run, baseline).map(|item| Symptom::Undone(item.name)));
-    }
+    // A retry that answers as a request does without a fault tells its client that nothing is left to do.
+    let is_retried = |last: &Attempt| {
+        last.copy == run.attempts[0].copy
+            && baseline.usual.iter().any(|it| it.endings().contains(&last.ending()))
+    };
+    let is_retried = has_come_back(run) && run.attempts.last().is_some_and(is_retried);
+    let lost = Interrupted::of(run, baseline).and_then(|it| it.torn().or(it.undone().filter(|_| is_retried)));
+    verdict.add(lost.map(|item| Symptom::Undone(item.name.clone())));
 }
 
 /// Whether the last attempt is a copy's second one, which begins only after every lease has ended.

@@ -6,7 +6,7 @@ use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
 use crate::history::locks::{self, LockChange};
 use crate::history::outcome::named_items;
-use crate::history::work::undone;
+use crate::history::work::Interrupted;
 use crate::history::{History, stores};
 use crate::judge::lock::lacks_usual_lock;
 use crate::record::{Happening, RunRecord, Step};
@@ -36,7 +36,8 @@ struct Origin<'a> {
 pub(super) fn follow_ups(record: &RunRecord, references: &References) -> Vec<Schedule> {
     let (run, baseline) = (&History::of(record, &references.roles), &references.baseline());
     let plain = record.schedule.overlap().filter(|it| it.variant == Variant::Plain);
-    if let Some(overlap) = plain.filter(|_| undone(run, baseline).is_some()) {
+    if let Some(overlap) = plain.filter(|_| Interrupted::of(run, baseline).is_some_and(|it| it.needs_retry()))
+    {
         return vec![Schedule::Overlap(Overlap { variant: Variant::Retry, ..overlap.clone() })];
     }
     let position = |is_wanted: fn(&Happening) -> bool| {

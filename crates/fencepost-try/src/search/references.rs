@@ -289,8 +289,12 @@ fn refusal(run: &History<'_>, attempt: usize, progress: &Progress<'_>) -> Option
     Some(Extent::Fault(place(run.attempts[attempt].copy, step, Moment::Before), InjectedFault::Error))
 }
 
-fn has_crashed(run: &History<'_>, attempt: usize) -> bool {
-    run.attempts.get(attempt).and_then(|it| it.answer()).is_some_and(|it| it.is_crash())
+/// Whether a whole turn has broken down by the fault of another.
+fn has_crashed(serial: &Serial, run: &History<'_>, attempt: usize) -> bool {
+    let has_fault = serial.turns.iter().any(|turn| matches!(turn.extent, Extent::Fault(..)));
+    has_fault
+        && serial.turns[attempt].extent == Extent::Whole
+        && run.attempts.get(attempt).and_then(|it| it.answer()).is_some_and(|it| it.is_crash())
 }
 
 /// Whether a copy that meets a fault does less of its work than it did in the run. That would explain a lost update.
@@ -298,7 +302,7 @@ fn does_less(serial: &Serial, reference: &History<'_>, run: &History<'_>, baseli
     let done = |run: &History<'_>, attempt| Progress::of(run, attempt, baseline).done();
     serial.turns.iter().take(reference.attempts.len()).enumerate().any(|(index, turn)| {
         let own = run.attempts.iter().position(|attempt| attempt.copy == turn.copy);
-        (matches!(turn.extent, Extent::Fault(..)) || !serial.is_whole() && has_crashed(reference, index))
+        (matches!(turn.extent, Extent::Fault(..)) || has_crashed(serial, reference, index))
             && own.is_some_and(|own| done(reference, index) < done(run, own))
     })
 }
@@ -316,7 +320,7 @@ fn is_locked_out(serial: &Serial, run: &History<'_>, baseline: &Baseline<'_>) ->
         };
         // A copy may also read a lock and leave, which shows only in how little it does.
         !has_done_its_turn
-            && !has_crashed(run, attempt)
+            && !has_crashed(serial, run, attempt)
             && (effects < fewest || own.any(|event| event.change == LockChange::Refused))
     };
     !serial.is_whole() && serial.turns.iter().enumerate().any(is_short)

@@ -1,7 +1,8 @@
 //! Judges the records of whole searches again, without a program or a server, as they are and in disguise.
 //!
 //! `fencepost try --verbose --log NAME.json` and `gzip -n` make a record. `records/expected.txt` has the names of its
-//! damage.
+//! damage. `b_` is a broken handler and `c_` a correct one, both model-labelled; `w_` tests a protocol, and `r_` a
+//! public report.
 
 use fencepost_report::program::facts::{Found, Searched};
 use fencepost_try::saved::Log;
