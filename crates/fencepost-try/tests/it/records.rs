@@ -127,7 +127,11 @@ fn an_unrelated_write_hides_no_damage() {
     };
     stays_broken(|log, _| {
         let is_worker = log.get("worker_runs").is_some();
-        visit(log, &mut |it| it.get("attempts").is_some().then(|| count(it)).unwrap_or_default());
+        visit(log, &mut |it| {
+            if it.get("attempts").is_some() {
+                count(it);
+            }
+        });
         !is_worker
     });
 }
