@@ -88,8 +88,12 @@ impl Part {
     /// The first column whose measures are too far apart. A row that only one run has touched has no counterpart.
     pub fn distant_column<'a>(&'a self, other: &Part) -> Option<&'a String> {
         let without = |own: &[Measure], other: &[Measure]| {
-            let mut own: Vec<Measure> =
-                own.iter().filter(|it| other.iter().all(|o| o.value != it.value)).copied().collect();
+            let mut own = own.to_vec();
+            for shared in other {
+                if let Some(index) = own.iter().position(|it| it.value == shared.value) {
+                    own.swap_remove(index);
+                }
+            }
             own.sort_by(|one, other| one.value.total_cmp(&other.value));
             own
         };

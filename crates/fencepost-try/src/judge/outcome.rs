@@ -364,7 +364,13 @@ impl Comparison<'_> {
         let mut whole = self.with(Likeness::Whole).map(|it| it.0.history.endings());
         let usual = whole.clone().find(|it| *it == run.endings()).or(whole.next()).unwrap_or_default();
         let found = run.endings();
-        if self.known.iter().all(|it| successes(&it.0.history) < successes(run)) {
+        // After a stale read, the reference that explains the data has to explain the successes too.
+        let has_same_data = |known: &&Known<'_>| self.wrong(known).is_empty();
+        let is_strict = run.fault().is_none()
+            && self.with(Likeness::Whole).any(|it| has_same_data(&it))
+            && conflicts::of(run).iter().any(|it| it.is_cycle && it.is_plain);
+        let mut fitting = self.known.iter().filter(|it| !is_strict || has_same_data(it));
+        if fitting.all(|it| successes(&it.0.history) < successes(run)) {
             let name = former(Note::OtherAnswers, &sorted_labels(&found));
             return verdict.suspect(Symptom::MoreSuccesses { found, usual }, Some(name));
         }

@@ -156,6 +156,7 @@ fn method(rows: &[Row]) -> Markup {
                 "random sample: each needs an installable package, and a server that fencepost supports."
             }
             p { (costs) " Times include waiting for a processor that other work uses too." }
+            p { "A result stays until its case is run again, so the results come from different releases of fencepost." }
         }
     }
 }
