@@ -19,7 +19,12 @@ pub enum Files {
     Guarded(PathBuf),
     /// The real files under a private layer, which takes all changes.
     Private(Arc<Overlay>),
+    /// The real files, read-only, with this folder at [`MOUNT_POINT`]. A machine of a cluster has these.
+    Mounted(PathBuf),
 }
+
+/// The place of a machine's own files. Every Linux has this folder, and it rarely holds files of the user.
+pub const MOUNT_POINT: &str = "/var/tmp";
 
 /// Gives each run its files.
 #[derive(Clone, Debug)]
@@ -57,8 +62,18 @@ impl Files {
     pub fn view(&self, path: &Path) -> PathBuf {
         match (self, std::path::absolute(path)) {
             (Files::Private(overlay), Ok(path)) => below(&overlay.root(), &path),
+            (Files::Mounted(folder), Ok(path)) => {
+                path.strip_prefix(MOUNT_POINT).map_or_else(|_| path.clone(), |rest| folder.join(rest))
+            }
             _ => path.to_owned(),
         }
+    }
+
+    /// Whether programs cannot create this file, although fencepost could create it in their [`Files::view`].
+    pub fn is_read_only(&self, path: &Path) -> bool {
+        let Files::Mounted(folder) = self else { return false };
+        let parent = self.view(path).parent().and_then(|it| it.canonicalize().ok());
+        parent.zip(folder.canonicalize().ok()).is_none_or(|(parent, folder)| !parent.starts_with(folder))
     }
 
     /// Prepares the way of a new process into these files and into its working directory. A server keeps its
@@ -87,7 +102,7 @@ impl Entrance {
         match &self.files {
             Files::Private(overlay) if self.is_folder_real => overlay.enter_except(&self.folder)?,
             Files::Private(overlay) => overlay.enter()?,
-            Files::Real | Files::Guarded(_) => {}
+            Files::Real | Files::Guarded(_) | Files::Mounted(_) => {}
         }
         Ok(nix::unistd::chdir(self.folder.as_c_str())?)
     }

@@ -3,6 +3,7 @@
 
 #![cfg(unix)]
 
+mod cluster;
 pub mod files;
 pub mod host;
 pub mod probe;
@@ -12,6 +13,8 @@ pub mod runtimes;
 pub mod seal;
 #[cfg(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64")))]
 pub mod tracer;
+
+pub use cluster::{ClockReading, Cluster, MachineId, MachineInput, MachineOutput, StreamId};
 
 use host::Host;
 use std::io;

@@ -1,6 +1,6 @@
 //! Environment variables for the runtimes of programs. They do not change what a program does.
 
-use crate::files::Files;
+use crate::files::{Files, MOUNT_POINT};
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 
@@ -22,7 +22,12 @@ pub fn environment(own: &[(OsString, OsString)], files: &Files) -> BTreeMap<OsSt
     // Turn off Python's output buffering, so that lines are seen as soon as they are printed.
     all.insert("PYTHONUNBUFFERED".into(), "1".into());
     all.extend(own.iter().cloned());
-    if let Files::Guarded(folder) = files {
+    let temporary = match files {
+        Files::Guarded(folder) => Some(folder.as_path()),
+        Files::Mounted(_) => Some(MOUNT_POINT.as_ref()),
+        Files::Real | Files::Private(_) => None,
+    };
+    if let Some(folder) = temporary {
         all.insert("TMPDIR".into(), folder.into());
         let java = all.entry("JAVA_TOOL_OPTIONS".into()).or_default();
         java.push(format!(" \"-Djava.io.tmpdir={}\"", folder.display()));

@@ -56,6 +56,11 @@ impl Clocks {
         self.step_offset += nanos;
     }
 
+    /// Sets the wall clock so that it shows `wall` at this instant.
+    pub fn set_wall(&mut self, wall: i64, at: Instant) {
+        self.step(wall - self.read(Clock::Wall, at));
+    }
+
     /// The reading of the clock at an instant, in nanoseconds.
     pub fn read(&self, clock: Clock, at: Instant) -> i64 {
         self.zero(clock) + at.0 as i64

@@ -3,6 +3,7 @@
 
 use super::registers::Registers;
 use super::{inject, sys};
+use crate::host::Socket;
 use libc::pid_t;
 use nix::errno::Errno;
 use std::cell::OnceCell;
@@ -47,6 +48,12 @@ impl Processes {
             Err(Errno::EPERM | Errno::ENOSYS) => inject::copy_descriptor(of.thread, call, of.number),
             copied => copied,
         }
+    }
+
+    /// A process and a descriptor under which the program has this socket; `None` if it has closed it.
+    pub fn find(&self, socket: Socket) -> Option<(pid_t, i32)> {
+        let mut places = [(socket.process, socket.descriptor)].into_iter().chain(self.descriptors());
+        places.find(|(process, descriptor)| inode(*process, *descriptor) == Some(socket.inode))
     }
 
     /// All open descriptors, each with its process.

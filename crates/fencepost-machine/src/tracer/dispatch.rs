@@ -15,11 +15,12 @@ const SECOND: i64 = 1_000_000_000;
 /// The unit of `times` in nanoseconds.
 const CLOCK_TICK: i64 = 10_000_000;
 /// The most bytes that one `getrandom` returns, as in older kernels.
-const MAX_RANDOM_BYTES: u64 = (32 << 20) - 1;
+pub(super) const MAX_RANDOM_BYTES: u64 = (32 << 20) - 1;
 
 /// The work that is left for the tracer when a call returns.
 #[derive(Debug)]
 pub(super) enum Sequel {
+    None,
     ChangeFiles(Vec<FileChange>),
     ShowFileTimes,
     ShowUptime,
@@ -158,11 +159,16 @@ impl Tracer {
         }
         wait.keep_deadline(thread.interrupted.take().as_deref(), now);
         thread.readings.record_wait(wait.deadline, now);
+        self.enter_wait(id, wait).map(|()| false)
+    }
+
+    /// Like [`Tracer::begin_wait`], for a wait whose deadline is final.
+    pub(super) fn enter_wait(&mut self, id: pid_t, wait: Wait) -> nix::Result<()> {
         wait.remove_timeout(id)?;
+        let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         thread.state = State::Waiting(Box::new(wait));
         self.busy = Some(id);
-        sys::resume_until_return(id)?;
-        Ok(false)
+        sys::resume_until_return(id)
     }
 
     /// Handles the return of a system call.
@@ -198,6 +204,7 @@ impl Tracer {
                 }
                 call.finish_call(id, 0)
             }
+            Sequel::None => Ok(()),
             _ if result < 0 => Ok(()),
             Sequel::ChangeFiles(changes) => {
                 self.finish_file_changes(id, call, changes);

@@ -1,6 +1,6 @@
 //! Compiles the table of system calls to a seccomp filter.
 
-use super::table::{CALLS, Class, UNKNOWN, When};
+use super::table::{CALLS, Class, MACHINE_CALLS, UNKNOWN, When, name_of};
 use libc::{BPF_ABS, BPF_ALU, BPF_AND, BPF_JEQ, BPF_JGT, BPF_JMP, BPF_JSET, BPF_LD, BPF_RET, BPF_W};
 use libc::{SECCOMP_RET_ALLOW, SECCOMP_RET_ERRNO, SECCOMP_RET_TRACE};
 use seccompiler::{BpfProgram, sock_filter};
@@ -13,32 +13,43 @@ const ARCHITECTURE_FIELD: u32 = 4;
 const ARGUMENTS_FIELD: u32 = 16;
 
 /// Selects the calls that are not intercepted in every program.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct FilterOptions {
-    /// Whether the program is a server. Servers see the real times of files, and yield at full speed.
-    pub is_server: bool,
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FilterOptions {
+    Program,
+    /// Servers see the real times of files, and yield at full speed.
+    Server,
+    /// A machine of a cluster, which also stops at the calls of [`MACHINE_CALLS`].
+    Machine,
 }
 
 impl FilterOptions {
     fn action(self, class: Class) -> u32 {
-        match class {
-            Class::Refuse(error) => SECCOMP_RET_ERRNO | error as u32,
-            Class::Pass | Class::Read => SECCOMP_RET_ALLOW,
-            Class::FileLock | Class::FileWrite | Class::FileStatus | Class::Yield if self.is_server => {
-                SECCOMP_RET_ALLOW
-            }
+        use FilterOptions::{Machine, Server};
+        match (class, self) {
+            (Class::Refuse(error), _) => SECCOMP_RET_ERRNO | error as u32,
+            (Class::Read, Machine) => SECCOMP_RET_TRACE,
+            (Class::Pass | Class::Read, _)
+            | (Class::FileLock | Class::FileWrite | Class::FileStatus | Class::Yield, Server)
+            | (Class::FileStatus, Machine) => SECCOMP_RET_ALLOW,
             _ => SECCOMP_RET_TRACE,
         }
+    }
+
+    fn rule(self, number: usize, (class, when): (Class, When)) -> Vec<sock_filter> {
+        let name = name_of(number as i64);
+        if self == FilterOptions::Machine && MACHINE_CALLS.split_whitespace().any(|it| it == name) {
+            return rule(SECCOMP_RET_TRACE, When::Always);
+        }
+        rule(self.action(class), when)
     }
 }
 
 /// Compiles a filter that compares the call's number with each range of numbers that have the same rule.
 pub(super) fn filter(options: FilterOptions) -> BpfProgram {
-    let action = |class| options.action(class);
-    let unknown = statement(BPF_RET, action(UNKNOWN.0));
+    let unknown = statement(BPF_RET, options.action(UNKNOWN.0));
     let mut program = vec![load(ARCHITECTURE_FIELD), jump(BPF_JEQ, ARCHITECTURE, 1, 0), unknown.clone()];
     program.push(load(NUMBER_FIELD));
-    let rules: Vec<_> = CALLS.iter().map(|(class, when)| rule(action(*class), *when)).collect();
+    let rules: Vec<_> = CALLS.iter().enumerate().map(|(number, row)| options.rule(number, *row)).collect();
     let mut end = 0;
     for range in rules.chunk_by(PartialEq::eq) {
         end += range.len() as u32;

@@ -21,7 +21,7 @@ pub(super) struct Launch {
     arguments: CStringArray,
     environment: CStringArray,
     entrance: Entrance,
-    input: OwnedFd,
+    pub input: OwnedFd,
     output: OwnedFd,
     errors: OwnedFd,
     filter: BpfProgram,
@@ -63,7 +63,7 @@ impl Launch {
             program: text(program.as_os_str())?,
             arguments: CStringArray::new(arguments)?,
             environment: CStringArray::new(environment)?,
-            entrance: files.entrance(command.folder.as_deref(), options.is_server)?,
+            entrance: files.entrance(command.folder.as_deref(), options == FilterOptions::Server)?,
             input: std::fs::File::open("/dev/null")?.into(),
             output,
             errors,
@@ -88,9 +88,25 @@ impl Launch {
             // Start a new process group, so that Ctrl-C reaches only fencepost, which then kills the
             // programs.
             libc::setpgid(0, 0);
-            libc::dup2(self.input.as_raw_fd(), 0);
-            libc::dup2(self.output.as_raw_fd(), 1);
-            libc::dup2(self.errors.as_raw_fd(), 2);
+            self.redirect();
+            self.execute(|| _ = libc::raise(libc::SIGSTOP))
+        }
+    }
+
+    /// Gives the child process its standard input, output and error.
+    #[allow(unsafe_code, reason = "`dup2` replaces descriptors that the standard library owns")]
+    pub fn redirect(&self) {
+        for (number, file) in [&self.input, &self.output, &self.errors].into_iter().enumerate() {
+            // SAFETY: the child does not use the former descriptors.
+            unsafe { libc::dup2(file.as_raw_fd(), number as i32) };
+        }
+    }
+
+    /// Executes the program in the child process. `await_tracer` returns once the process is traced.
+    #[allow(unsafe_code, reason = "only system calls, on memory that was prepared before the fork")]
+    pub fn execute(&self, await_tracer: impl Fn()) -> ! {
+        // SAFETY: every pointer was made before the fork and lives in this copy of the memory.
+        unsafe {
             let mut signals = std::mem::zeroed();
             libc::sigemptyset(&raw mut signals);
             libc::sigprocmask(libc::SIG_SETMASK, &raw const signals, std::ptr::null_mut());
@@ -100,7 +116,7 @@ impl Launch {
             // A descriptor that fencepost has inherited may lead outside the run.
             libc::syscall(libc::SYS_close_range, 3, u32::MAX, libc::CLOSE_RANGE_CLOEXEC);
             let in_folder = self.entrance.enter().is_ok();
-            libc::raise(libc::SIGSTOP);
+            await_tracer();
             // Make reading the time-stamp counter a fault, so that the tracer can answer it.
             #[cfg(target_arch = "x86_64")]
             if !self.has_real_counter {

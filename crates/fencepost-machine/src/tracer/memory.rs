@@ -103,7 +103,7 @@ impl Message {
     pub fn of(thread: pid_t, call: &Registers) -> nix::Result<Message> {
         let (name, buffers) = match call.number {
             libc::SYS_sendmsg | libc::SYS_sendmmsg => return Message::at(thread, call.arguments[1]),
-            libc::SYS_writev => (None, buffers(thread, call.arguments[1], call.arguments[2])?),
+            libc::SYS_writev => return Message::of_vector(thread, call),
             libc::SYS_sendto => (
                 (call.arguments[4] != 0).then_some((call.arguments[4], call.arguments[5])),
                 vec![(call.arguments[1], call.arguments[2])],
@@ -121,6 +121,15 @@ impl Message {
             [0, 1, 2, 3].map(|it| u64::from_ne_bytes(fields.as_chunks().0[it]));
         let name = (name != 0 && length as u32 != 0).then_some((name, length));
         Ok(Message { name, buffers: buffers(thread, vector, count)? })
+    }
+
+    /// The buffers of `writev` or a similar call.
+    pub fn of_vector(thread: pid_t, call: &Registers) -> nix::Result<Message> {
+        Ok(Message { name: None, buffers: buffers(thread, call.arguments[1], call.arguments[2])? })
+    }
+
+    pub fn length(&self) -> u64 {
+        self.buffers.iter().fold(0, |sum, (_, length)| sum.saturating_add(*length))
     }
 
     /// Keeps only the first buffer.

@@ -8,6 +8,7 @@
 //! returns when all of them wait. Then the caller has to deliver a message or let the next deadline expire.
 
 mod clocks;
+pub(crate) mod cluster;
 #[cfg(target_arch = "x86_64")]
 mod counter;
 mod descriptor;
@@ -88,6 +89,8 @@ pub struct Tracer {
     _pinned: processor::PinnedThread,
     tick: tick::Tick,
     woken: Woken,
+    /// Whether dropping the tracer waits for all children of its thread.
+    reaps_all: bool,
 }
 
 impl Tracer {
@@ -112,6 +115,7 @@ impl Tracer {
             busy: None,
             _pinned: processor::PinnedThread::pin()?,
             woken: Woken::Any,
+            reaps_all: true,
             tick: tick::Tick::start()?,
         })
     }

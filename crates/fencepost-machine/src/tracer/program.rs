@@ -97,6 +97,12 @@ impl Program {
         self.ending.successor.unwrap_or(self.root)
     }
 
+    /// Makes all further random bytes depend on this number.
+    pub fn mix_into_seed(&mut self, number: u64) {
+        let bytes = self.random_bytes(8).try_into().expect("eight bytes were asked for");
+        self.random = u64::from_ne_bytes(bytes) ^ number;
+    }
+
     /// The next random bytes: the same in each run, different for each program (`SplitMix64`).
     pub fn random_bytes(&mut self, length: usize) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(length + 8);

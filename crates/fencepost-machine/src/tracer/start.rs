@@ -46,19 +46,25 @@ impl Tracer {
         reach: Reach,
     ) -> io::Result<StartedProgram> {
         let ((output, write_output), (errors, write_errors)) = (output_pipe()?, output_pipe()?);
-        let options = FilterOptions { is_server: reach.is_server() };
+        let options = if reach.is_server() { FilterOptions::Server } else { FilterOptions::Program };
         let files = self.server_files.as_ref().filter(|_| reach.is_server()).unwrap_or(&self.files).clone();
         let data_folder =
             command.folder.as_ref().filter(|_| reach.is_server()).map(std::fs::canonicalize).transpose()?;
         let (pipes, network) = ((write_output, write_errors), Network::new(reach)?);
         let root = sys::start(&Launch::new(command, pipes, options, &files)?)?;
-        let (number, mut program) = (self.programs.len(), Program::new(root, machine, network, files));
+        let mut program = Program::new(root, machine, network, files);
         program.data_folder = data_folder;
         program.clocks.step(self.wall_step);
+        Ok(StartedProgram { program: ProgramId(self.add_program(program)), output, errors })
+    }
+
+    /// Returns the index of the program.
+    pub(super) fn add_program(&mut self, program: Program) -> usize {
+        let (number, root) = (self.programs.len(), program.root);
         self.programs.push(program);
         self.live.insert(number);
         self.add_thread(root, number, root);
-        Ok(StartedProgram { program: ProgramId(number), output, errors })
+        number
     }
 
     /// Kills a program, waits until its threads are gone, and drops everything but its exit and troubles.
@@ -105,8 +111,8 @@ impl Tracer {
         self.threads.insert(id, Thread::new(id, program, process, number));
     }
 
-    /// Handles the start of another thread or process.
-    pub(super) fn handle_clone(&mut self, id: pid_t) -> nix::Result<bool> {
+    /// Records the thread or process that a thread has started, and returns it.
+    pub(super) fn add_child(&mut self, id: pid_t) -> nix::Result<pid_t> {
         let child = sys::related_thread(id)?;
         let (program, process) = (self.threads[&id].program, self.threads[&id].process);
         let own_process = if is_thread_of(child, process) { process } else { child };
@@ -114,6 +120,12 @@ impl Tracer {
         if own_process != process {
             self.programs[program].add_child(process, child);
         }
+        Ok(child)
+    }
+
+    /// Handles the start of another thread or process.
+    pub(super) fn handle_clone(&mut self, id: pid_t) -> nix::Result<bool> {
+        let child = self.add_child(id)?;
         if let Some(place) = self.unassigned_threads.iter().position(|thread| *thread == child) {
             self.unassigned_threads.remove(place);
             sys::resume(child, 0)?;
@@ -149,7 +161,9 @@ impl Drop for Tracer {
         for thread in &self.unassigned_threads {
             let _ = kill(Pid::from_raw(*thread), Signal::SIGKILL);
         }
-        while let Ok(change) = sys::next_change(true) {
+        while self.reaps_all
+            && let Ok(change) = sys::next_change(true)
+        {
             if let Some((id, change)) = change
                 && !matches!(change, Change::Ended(_))
             {

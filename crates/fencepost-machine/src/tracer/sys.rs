@@ -57,11 +57,26 @@ pub(super) fn start(launch: &Launch) -> nix::Result<pid_t> {
     if !libc::WIFSTOPPED(status) {
         return Err(Errno::ECHILD);
     }
-    let seized = request(libc::PTRACE_SEIZE, pid, 0, OPTIONS as usize);
+    let seized = seize(pid);
     let signal = if seized.is_ok() { libc::SIGCONT } else { libc::SIGKILL };
     // SAFETY: sends a signal to a child that was not waited for yet.
     Errno::result(unsafe { libc::kill(pid, signal) })?;
-    seized.map(|_| pid)
+    seized.map(|()| pid)
+}
+
+/// Traces a process and all that it starts, without stopping it.
+pub(super) fn seize(process: pid_t) -> nix::Result<()> {
+    request(libc::PTRACE_SEIZE, process, 0, OPTIONS as usize).map(drop)
+}
+
+/// Lets a stopped thread run without the tracer.
+pub(super) fn detach(thread: pid_t) -> nix::Result<()> {
+    request(libc::PTRACE_DETACH, thread, 0, 0).map(drop)
+}
+
+/// Whether a thread that the tracer has left stopped still is. Only SIGKILL ends such a stop.
+pub(super) fn is_stopped(thread: pid_t) -> bool {
+    related_thread(thread).is_ok()
 }
 
 /// The next change of a thread that the calling thread traces. `None` means that there is no change

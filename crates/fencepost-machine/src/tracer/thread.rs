@@ -182,11 +182,17 @@ impl Thread {
 
 /// Whether a signal is in one of the sets in a thread's `status` file, such as `SigCgt:`.
 pub(super) fn has_signal(thread: pid_t, set: &str, signal: i32) -> bool {
+    signal_sets(thread, [set])[0] >> (signal - 1) & 1 == 1
+}
+
+/// These sets of signals from a thread's `status` file. They are empty if the thread is gone.
+pub(super) fn signal_sets<const N: usize>(thread: pid_t, sets: [&str; N]) -> [u64; N] {
     let status = std::fs::read(format!("/proc/{thread}/status")).unwrap_or_default();
     let status = String::from_utf8_lossy(&status);
-    let mask = status.lines().find_map(|line| line.strip_prefix(set));
-    let mask = mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
-    mask.is_some_and(|mask| mask >> (signal - 1) & 1 == 1)
+    sets.map(|set| {
+        let mask = status.lines().find_map(|line| line.strip_prefix(set));
+        mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).unwrap_or(0)
+    })
 }
 
 /// The letter for the state of a thread, from its `stat` file; `None` if the thread is gone.

@@ -113,6 +113,37 @@ impl Wait {
         Ok(wait(deadline).filter(|_| duration != Some(0)))
     }
 
+    /// The wait of a call that reads from a descriptor. `timeout` is that of its socket, in nanoseconds.
+    pub fn for_descriptor(call: &Registers, timeout: Option<i64>, now: Instant) -> Wait {
+        let deadline = timeout.map(|nanos| Instant(now.0.saturating_add(nanos as u64)));
+        Wait { entered: *call, deadline, expired: false, timeout: Timeout::OfSocket, error: libc::EAGAIN }
+    }
+
+    /// Whether the call replaces the thread's signal mask while it waits.
+    pub fn has_signal_mask(&self) -> bool {
+        let [.., fourth, fifth, sixth] = self.entered.arguments;
+        match name_of(self.entered.number) {
+            "ppoll" => fourth != 0,
+            "epoll_pwait" | "epoll_pwait2" => fifth != 0,
+            "pselect6" => sixth != 0,
+            _ => false,
+        }
+    }
+
+    /// Writes what the kernel writes at a time-out, for a call that it has not seen. Returns the call's result.
+    pub fn time_out(&self, thread: pid_t, now: Instant) -> i64 {
+        let (call, result) = (&self.entered, -i64::from(self.error));
+        if matches!(name_of(call.number), "poll" | "ppoll") {
+            // `revents` is the last field of the 8 bytes of `struct pollfd`.
+            for entry in 0..u64::from(call.int(1) as u32) {
+                let _ = memory::write(thread, call.arguments[0] + 8 * entry + 6, &[0; 2]);
+            }
+        }
+        self.clear_descriptor_sets(thread);
+        self.write_time_left(thread, result, now);
+        result
+    }
+
     /// Lets a long wait for descriptors end late, as Linux does by up to 0.1 %. Programs rely on it without knowing: an
     /// event loop that sets a key for 5 s and then waits for 5 s finds the key gone.
     pub fn add_slack(&mut self, now: Instant) {

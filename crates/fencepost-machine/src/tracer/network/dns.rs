@@ -12,7 +12,11 @@ const TIME_TO_LIVE: u32 = 3600;
 
 /// The names that a program has resolved.
 #[derive(Debug)]
-pub(super) struct Names {
+pub(in crate::tracer) struct Names {
+    /// The name of the program's machine in a cluster; `None` for other programs.
+    pub own: Option<String>,
+    /// The machines of the cluster.
+    machines: BTreeMap<String, Ipv4Addr>,
     by_address: BTreeMap<IpAddr, String>,
     /// The domain that resolvers on this machine append first to a short name, with a leading dot.
     search_domain: Option<String>,
@@ -26,7 +30,18 @@ impl Names {
             let domain = matches!(words.next()?, "search" | "domain").then(|| words.next())??;
             Some(format!(".{}", domain.trim_matches('.').to_lowercase()))
         });
-        Names { by_address: BTreeMap::new(), search_domain }
+        Names { own: None, machines: BTreeMap::new(), by_address: BTreeMap::new(), search_domain }
+    }
+
+    /// Adds a machine of the cluster.
+    pub fn add(&mut self, name: &str, address: Ipv4Addr) {
+        self.machines.insert(name.to_lowercase(), address);
+        self.by_address.insert(address.into(), name.to_owned());
+    }
+
+    /// Whether the address stands for the name of another host.
+    pub fn is_foreign(&self, address: IpAddr) -> bool {
+        self.by_address.contains_key(&address) && !self.is_localhost(address)
     }
 
     /// The reply to a query, which has only A records. `None` if the bytes are no query.
@@ -52,6 +67,9 @@ impl Names {
     fn address_of(&mut self, name: &str) -> Ipv4Addr {
         let name = name.to_lowercase();
         let name = self.search_domain.as_ref().and_then(|it| name.strip_suffix(it)).unwrap_or(&name);
+        if let Some(address) = self.machines.get(name) {
+            return *address;
+        }
         let mut hash =
             name.bytes().fold(0x811c_9dc5_u32, |it, byte| (it ^ u32::from(byte)).wrapping_mul(0x0100_0193));
         loop {
@@ -77,7 +95,10 @@ impl Names {
                 || address == Ipv4Addr::LOCALHOST
                 || address == Ipv6Addr::LOCALHOST;
         };
-        let own_name = nix::unistd::gethostname().unwrap_or_default();
+        let own_name = match &self.own {
+            Some(name) => name.into(),
+            None => nix::unistd::gethostname().unwrap_or_default(),
+        };
         name.rsplit('.').next() == Some("localhost") || own_name.eq_ignore_ascii_case(name)
     }
 

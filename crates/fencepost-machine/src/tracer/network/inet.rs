@@ -202,7 +202,7 @@ impl Network {
             (_, Some(own)) => return Ok(Some(own)),
             (Reach::Anywhere, None) => Some(None),
             (Reach::Server { peers, .. }, None) => peers.get(&port).map(|peer| Some(*peer)),
-            (Reach::Ports(_), None) => None,
+            (Reach::Ports(_) | Reach::Machine, None) => None,
         };
         call.contacts.insert(host_and_port(&host, port));
         call.troubles.extend(route.is_none().then_some(UncontrolledAction::Refused(host, port)));

@@ -6,7 +6,7 @@
 mod datagram;
 mod dns;
 mod inet;
-mod socket;
+pub(super) mod socket;
 mod unix;
 
 use super::descriptor::{Descriptor, Processes};
@@ -34,11 +34,13 @@ pub(super) enum Reach {
     Ports(Vec<u16>),
     /// A server really listens on `port`. `peers` maps each port that it may dial to that of another server.
     Server { port: u16, peers: BTreeMap<u16, u16> },
+    /// A machine of a cluster, which handles TCP itself.
+    Machine,
 }
 
 impl Reach {
     pub fn is_server(&self) -> bool {
-        matches!(self, Reach::Server { .. })
+        matches!(self, Reach::Server { .. } | Reach::Machine)
     }
 }
 
@@ -59,7 +61,7 @@ pub(super) struct Network {
     stand_ins: BTreeMap<(SocketAddr, bool), UdpSocket>,
     /// The stream sockets that were seen. A send on one of them needs no inspection.
     streams: BTreeSet<u64>,
-    names: dns::Names,
+    pub names: dns::Names,
     unix: Vec<unix::Bound>,
 }
 

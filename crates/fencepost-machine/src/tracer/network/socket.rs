@@ -1,7 +1,7 @@
 //! Gives the tracer access to a program's sockets and to the addresses in its memory.
 
 use crate::host::Socket;
-use crate::tracer::descriptor::{Descriptor, Processes, inode};
+use crate::tracer::descriptor::{Descriptor, Processes};
 use crate::tracer::memory;
 use crate::tracer::registers::Registers;
 use libc::pid_t;
@@ -81,13 +81,12 @@ impl OpenSocket {
 }
 
 /// Whether the program still has the socket, under any descriptor of any process.
-pub(super) fn is_open(processes: &Processes, origin: Socket) -> bool {
-    let is_same = |(process, descriptor)| inode(process, descriptor) == Some(origin.inode);
-    is_same((origin.process, origin.descriptor)) || processes.descriptors().any(is_same)
+pub(in crate::tracer) fn is_open(processes: &Processes, origin: Socket) -> bool {
+    processes.find(origin).is_some()
 }
 
 /// Allows only the sockets whose traffic the tracer controls, and those that ask the kernel for its interfaces.
-pub(super) fn check_kind(family: i32, kind: i32, protocol: i32) -> nix::Result<()> {
+pub(in crate::tracer) fn check_kind(family: i32, kind: i32, protocol: i32) -> nix::Result<()> {
     match (family, kind & !(libc::SOCK_NONBLOCK | libc::SOCK_CLOEXEC), protocol) {
         (libc::AF_UNIX, ..)
         | (libc::AF_NETLINK, _, libc::NETLINK_ROUTE)
@@ -99,7 +98,7 @@ pub(super) fn check_kind(family: i32, kind: i32, protocol: i32) -> nix::Result<(
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Address {
+pub(in crate::tracer) enum Address {
     /// An internet address. IPv4 addresses are never in their IPv6 form.
     Inet(SocketAddr),
     /// A path, or an abstract name that begins with a zero byte.

@@ -78,7 +78,11 @@ impl Network {
         program: usize,
     ) -> nix::Result<Action> {
         if asked.first().is_some_and(|first| *first != 0) {
-            files.create(&call.files.view(&resolve(call.thread, &asked)), program)?;
+            let path = resolve(call.thread, &asked);
+            if call.files.is_read_only(&path) {
+                return Err(Errno::EROFS);
+            }
+            files.create(&call.files.view(&path), program)?;
         }
         bind(call.socket.raw(), &UnixAddr::new_unnamed())?;
         let real = getsockname(call.socket.raw())?;

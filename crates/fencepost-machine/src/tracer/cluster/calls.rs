@@ -1,0 +1,243 @@
+//! Handles the system calls of a machine's running thread. Each handler returns whether the thread still runs.
+
+use super::Step;
+use super::disk::SyncRequest;
+use super::forks::Handle;
+use super::schedule::Turn;
+use super::waits::Awaited;
+use crate::cluster::MachineOutput;
+use crate::tracer::clocks::Clock;
+use crate::tracer::descriptor::Descriptor;
+use crate::tracer::dispatch::{MAX_RANDOM_BYTES, Sequel};
+use crate::tracer::registers::Registers;
+use crate::tracer::table::{Class, class_of, name_of};
+use crate::tracer::thread::State;
+use crate::tracer::wait::Wait;
+use crate::tracer::{memory, sys};
+use libc::pid_t;
+use nix::errno::Errno;
+use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use nix::poll::PollFlags;
+use nix::sys::stat::{FileStat, fstat};
+use std::os::unix::fs::MetadataExt;
+
+/// `/dev/random` and `/dev/urandom`.
+const RANDOM_DEVICES: [libc::dev_t; 2] = [libc::makedev(1, 8), libc::makedev(1, 9)];
+
+/// A copy of a thread's descriptor.
+pub(super) struct OpenFile {
+    pub copy: Handle,
+    pub status: FileStat,
+}
+
+impl OpenFile {
+    pub fn is(&self, kind: libc::mode_t) -> bool {
+        self.status.st_mode & libc::S_IFMT == kind
+    }
+
+    pub fn flags(&self) -> nix::Result<OFlag> {
+        fcntl(&*self.copy, FcntlArg::F_GETFL).map(OFlag::from_bits_retain)
+    }
+}
+
+impl Step<'_> {
+    pub(super) fn handle_call(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        match self.dispatch(id, call) {
+            Err(error @ (Errno::ESRCH | Errno::EINTR)) => Err(error),
+            Err(error) => call.skip_call(id, -(error as i64)).map(|()| true),
+            runs => runs,
+        }
+    }
+
+    fn dispatch(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        match name_of(call.number) {
+            "futex" => self.handle_futex(id, call),
+            "sched_yield" => self.yield_with(id, call, 0),
+            "read" | "readv" | "preadv2" | "recvfrom" | "recvmsg" | "recvmmsg" | "accept" | "accept4" => {
+                self.handle_receive(id, call)
+            }
+            "write" | "writev" | "pwrite64" | "pwritev" | "pwritev2" | "sendto" | "sendmsg" | "sendmmsg"
+            | "sendfile" => self.handle_write(id, call, call.int(0)),
+            "splice" | "copy_file_range" => self.handle_write(id, call, call.int(2)),
+            "socket" => self.create_socket(id, call),
+            "bind" | "connect" | "listen" | "getsockname" | "getpeername" | "getsockopt" | "setsockopt" => {
+                self.handle_socket_call(id, call)
+            }
+            "fsync" | "fdatasync" | "sync_file_range" => {
+                let file = self.open(id, call, call.int(0))?;
+                if !file.is(libc::S_IFREG) && !file.is(libc::S_IFDIR) {
+                    return Err(Errno::EINVAL);
+                }
+                self.begin_sync(id, call, self.disk.request(Some(&file.status)))
+            }
+            "msync" if call.int(2) & libc::MS_SYNC == 0 => pass(id),
+            "sync" | "syncfs" | "msync" => self.begin_sync(id, call, self.disk.request(None)),
+            "kill" | "tkill" | "tgkill" | "rt_sigqueueinfo" | "rt_tgsigqueueinfo" | "pidfd_send_signal" => {
+                self.life.schedule.may_have_signals = true;
+                self.pass_until_return(id, call)
+            }
+            // The processor time that a program has used differs from run to run, so it is always zero.
+            "getrusage" => memory::write(id, call.arguments[1], &[0; size_of::<libc::rusage>()])
+                .and_then(|()| call.skip_call(id, 0).map(|()| true)),
+            "clock_gettime" if Clock::of(call.int(0)).is_none() => {
+                memory::write_time(id, call.arguments[1], 0, 1)
+                    .and_then(|()| call.skip_call(id, 0).map(|()| true))
+            }
+            _ => match class_of(call.number) {
+                Class::Wait => self.handle_wait(id, call),
+                Class::Clock if self.pause_if_spinning(id, Some(call), 1) => Ok(false),
+                Class::Clock | Class::Timer | Class::Random => self.delegate(id, call),
+                _ => self.pass_until_return(id, call),
+            },
+        }
+    }
+
+    /// Handles a call as for any other traced program.
+    pub(super) fn delegate(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        self.tracer.execute(id, *call).map(|_| true)
+    }
+
+    /// Lets the kernel execute a call. If it blocks there, the thread stops before it runs its own code again.
+    pub(super) fn pass_until_return(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        self.tracer.pass_with_sequel(id, call, Sequel::None)
+    }
+
+    pub(super) fn handle_return(&mut self, id: pid_t) -> nix::Result<bool> {
+        let call = match &self.tracer.threads[&id].state {
+            State::Calling(calling) => Some(calling.0),
+            State::Waiting(wait) => Some(wait.entered),
+            _ => None,
+        };
+        if let Some(call) = call {
+            match self.finish_call(id, &call, Registers::result(id)?) {
+                // The call has named a bad address.
+                Err(Errno::EFAULT) => {}
+                finished => finished?,
+            }
+        }
+        self.tracer.handle_return(id)
+    }
+
+    fn finish_call(&mut self, id: pid_t, call: &Registers, result: i64) -> nix::Result<()> {
+        let status = |descriptor| std::fs::metadata(format!("/proc/{id}/fd/{descriptor}"));
+        let resized = match name_of(call.number) {
+            "socket" => return self.finish_socket(id, call, result),
+            _ if result < 0 => return Ok(()),
+            "accept" | "accept4" => return self.finish_accept(id, call, result as i32),
+            "recvfrom" | "recvmsg" | "recvmmsg" => {
+                return self
+                    .program()
+                    .network
+                    .as_ref()
+                    .map_or(Ok(()), |it| it.rewrite_sources(id, call, result));
+            }
+            "open" | "openat" | "creat" => status(result as i32).ok().filter(|file| file.len() == 0),
+            "ftruncate" => status(call.int(0)).ok(),
+            "fallocate" if call.int(1) & libc::FALLOC_FL_KEEP_SIZE == 0 => status(call.int(0)).ok(),
+            "truncate" => {
+                let path = String::from_utf8_lossy(&memory::text(id, call.arguments[0])?).into_owned();
+                let start = if path.starts_with('/') { "root" } else { "cwd" };
+                std::fs::metadata(format!("/proc/{id}/{start}/{path}")).ok()
+            }
+            _ => None,
+        };
+        if let Some(file) = resized {
+            self.disk.record_length((file.dev(), file.ino()), file.len());
+        }
+        Ok(())
+    }
+
+    pub(super) fn copy(&mut self, id: pid_t, call: &Registers, number: i32) -> nix::Result<Handle> {
+        let descriptor = Descriptor { thread: id, process: self.tracer.threads[&id].process, number };
+        self.program().processes.copy_descriptor(descriptor, call).map(Handle::from)
+    }
+
+    pub(super) fn open(&mut self, id: pid_t, call: &Registers, number: i32) -> nix::Result<OpenFile> {
+        let copy = self.copy(id, call, number)?;
+        Ok(OpenFile { status: fstat(&*copy)?, copy })
+    }
+
+    fn handle_receive(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        let (file, name) = (self.open(id, call, call.int(0))?, name_of(call.number));
+        if file.is(libc::S_IFCHR) && RANDOM_DEVICES.contains(&file.status.st_rdev) && name == "read" {
+            let bytes = self.program().random_bytes(call.arguments[2].min(MAX_RANDOM_BYTES) as usize);
+            memory::write(id, call.arguments[1], &bytes)?;
+            return call.skip_call(id, bytes.len() as i64).map(|()| true);
+        }
+        if file.is(libc::S_IFREG) {
+            return pass(id);
+        }
+        let flags = match name {
+            "recvfrom" | "recvmmsg" => call.int(3),
+            "recvmsg" => call.int(2),
+            _ => 0,
+        };
+        if flags & libc::MSG_DONTWAIT != 0 || file.flags()?.contains(OFlag::O_NONBLOCK) {
+            drop(file);
+            return self.execute_receive(id, call);
+        }
+        let timeout = self.program().socket_timeouts.of_call(id, call);
+        let wait = Wait::for_descriptor(call, timeout, self.life.now);
+        self.begin_wait(id, wait, Some(Awaited::Files(vec![(file.copy, PollFlags::POLLIN)])))
+    }
+
+    /// Lets the kernel execute a call that receives, and that does not block.
+    pub(super) fn execute_receive(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
+        match name_of(call.number) {
+            "read" | "readv" | "preadv2" => pass(id),
+            "recvfrom" if call.arguments[4] == 0 && call.int(3) & libc::MSG_WAITALL == 0 => pass(id),
+            _ => self.pass_until_return(id, call),
+        }
+    }
+
+    fn handle_write(&mut self, id: pid_t, call: &Registers, descriptor: i32) -> nix::Result<bool> {
+        let file = self.open(id, call, descriptor)?;
+        let flags = file.flags()?;
+        if file.is(libc::S_IFREG) {
+            let is_synced = flags.contains(OFlag::O_DSYNC)
+                || name_of(call.number) == "pwritev2"
+                    && call.int(5) & (libc::RWF_DSYNC | libc::RWF_SYNC) != 0;
+            if is_synced {
+                return self.begin_sync(id, call, self.disk.request(Some(&file.status)));
+            }
+            return self.disk.record_write(id, call, &file, flags).and_then(|()| pass(id));
+        }
+        if file.is(libc::S_IFSOCK) && !self.life.sockets.is_tcp(&file) {
+            drop(file);
+            return self.delegate(id, call);
+        }
+        drop(file);
+        if flags.contains(OFlag::O_NONBLOCK) {
+            return pass(id);
+        }
+        match self.program().socket_timeouts.of_call(id, call) {
+            Some(_) => self.tracer.pass_call(id, call).map(|_| true),
+            None => self.pass_until_return(id, call),
+        }
+    }
+
+    fn begin_sync(&mut self, id: pid_t, call: &Registers, request: SyncRequest) -> nix::Result<bool> {
+        self.life.wires.emit(MachineOutput::Sync)?;
+        self.life.schedule.spins.remove(&id);
+        self.park(id, None, None, Awaited::Sync(Box::new(*call), request));
+        Ok(false)
+    }
+
+    pub(super) fn finish_sync(&mut self) {
+        let mut done = None;
+        self.unpark(
+            1,
+            |it| matches!(it.awaited, Awaited::Sync(..)),
+            |it| {
+                let Awaited::Sync(call, request) = it.awaited else { unreachable!("only syncs are chosen") };
+                done = Some(request);
+                if name_of(call.number).contains("sync") { Turn::Return(call, 0) } else { Turn::Resume }
+            },
+        );
+        done.into_iter().for_each(|request| self.disk.finish_sync(request));
+    }
+}
+
+pub(super) fn pass(id: pid_t) -> nix::Result<bool> {
+    sys::resume(id, 0).map(|()| true)
+}

@@ -1,0 +1,316 @@
+//! Runs each program as a machine that does something only during a call of [`Cluster::step`].
+//!
+//! One thread runs at a time, in an order that depends only on the inputs. A thread that would block stays stopped
+//! before its call, so the kernel's scheduler decides nothing.
+
+mod boot;
+mod calls;
+mod disk;
+mod forks;
+mod schedule;
+mod tcp;
+mod waits;
+mod wires;
+
+use super::Tracer;
+use super::network::{Network, Reach};
+use super::program::Program;
+use super::sys::{self, Change};
+use crate::cluster::{ClockReading, MachineId, MachineInput, MachineOutput, StreamId};
+use crate::files::{Files, MOUNT_POINT};
+use crate::host::{Host, ProgramCommand, ProgramId, UncontrolledAction};
+use disk::Disk;
+use fencepost_model::{Instant, StopFlag};
+use libc::pid_t;
+use nix::errno::Errno;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use schedule::{Halt, Schedule, Turn};
+use std::collections::BTreeSet;
+use std::io;
+use std::net::Ipv4Addr;
+use std::path::{Path, PathBuf};
+use tcp::Sockets;
+use wires::Wires;
+
+/// The machines have the addresses after this one.
+const NETWORK: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 0);
+const MAX_MACHINES: usize = 250;
+/// The folder for the disks, below the mount point.
+const DISKS: &str = "fencepost";
+
+/// Machines that run real programs. They reach only each other, and only through the caller.
+///
+/// Only the thread that created a cluster may use it. That thread stays on one processor, gets SIGUSR2 as a timer,
+/// and must not wait for children of its own meanwhile. Nothing has to be done at the start of the process.
+/// Dropping the cluster kills all programs and removes their folders.
+#[derive(Debug)]
+pub struct Cluster {
+    tracer: Tracer,
+    seed: u64,
+    machines: Vec<Machine>,
+    streams: u64,
+    folder: PathBuf,
+}
+
+#[derive(Debug)]
+struct Machine {
+    name: String,
+    starts: u64,
+    disk: Disk,
+    /// `None` while no program runs.
+    life: Option<Life>,
+}
+
+/// The state of a machine from a start until its program ends.
+#[derive(Debug)]
+struct Life {
+    program: usize,
+    /// The first process of the machine's PID namespace. All others die with it.
+    init: pid_t,
+    now: Instant,
+    next_deadline: Option<Instant>,
+    schedule: Schedule,
+    sockets: Sockets,
+    wires: Wires,
+    reported: BTreeSet<UncontrolledAction>,
+}
+
+/// A machine during a step, with the parts of the cluster that it needs.
+struct Step<'a> {
+    tracer: &'a mut Tracer,
+    life: &'a mut Life,
+    disk: &'a mut Disk,
+    machine: MachineId,
+    machines: usize,
+    streams: &'a mut u64,
+}
+
+fn address_of(machine: MachineId) -> Ipv4Addr {
+    Ipv4Addr::from_bits(NETWORK.to_bits() + 1 + machine.0 as u32)
+}
+
+impl Cluster {
+    /// The seed decides all random bytes. Once `stop` is raised, steps fail with [`io::ErrorKind::Interrupted`].
+    pub fn new(seed: u64, stop: StopFlag) -> io::Result<Cluster> {
+        let mut tracer = Tracer::new()?;
+        (tracer.stop, tracer.reaps_all) = (stop, false);
+        let folder = nix::unistd::mkdtemp(&std::env::temp_dir().join("fencepost-cluster-XXXXXX"))?;
+        Ok(Cluster { tracer, seed, machines: Vec::new(), streams: 0, folder })
+    }
+
+    /// Adds a machine with an empty folder. `name` is its host name, and resolves to its address on all machines.
+    pub fn add_machine(&mut self, name: &str) -> io::Result<MachineId> {
+        let is_host_name = name.len() < 64
+            && name.starts_with(|it: char| it.is_ascii_alphanumeric())
+            && name.chars().all(|it| it.is_ascii_alphanumeric() || "-._".contains(it));
+        let problem = match () {
+            () if !is_host_name => Some("it is no host name"),
+            () if self.machines.iter().any(|it| it.name.eq_ignore_ascii_case(name)) => Some("it exists"),
+            () => (self.machines.len() == MAX_MACHINES).then_some("there are too many"),
+        };
+        if let Some(problem) = problem {
+            let message = format!("cannot add the machine `{name}`: {problem}");
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
+        }
+        let id = MachineId(self.machines.len());
+        let disk = Disk::new(self.folder.join(name), &Path::new(DISKS).join(name))?;
+        self.machines.push(Machine { name: name.to_owned(), starts: 0, disk, life: None });
+        for network in self.tracer.programs.iter_mut().filter_map(|it| it.network.as_mut()) {
+            network.names.add(name, address_of(id));
+        }
+        Ok(id)
+    }
+
+    pub fn address(&self, machine: MachineId) -> Ipv4Addr {
+        address_of(machine)
+    }
+
+    /// The machine's disk, as its programs see it. It is the same in each run.
+    pub fn folder(&self, machine: MachineId) -> PathBuf {
+        [MOUNT_POINT, DISKS, &self.machines[machine.0].name].iter().collect()
+    }
+
+    /// The path under which the caller finds the files of [`Cluster::folder`].
+    pub fn real_folder(&self, machine: MachineId) -> PathBuf {
+        self.machines[machine.0].disk.folder.clone()
+    }
+
+    /// Starts a program with a pipe as standard input, and runs it until all threads wait. Without a folder in the
+    /// command, it starts in that of the machine. An earlier program of the machine is killed.
+    pub fn start(
+        &mut self,
+        machine: MachineId,
+        command: &ProgramCommand,
+        now: ClockReading,
+    ) -> io::Result<Vec<MachineOutput>> {
+        self.kill(machine)?;
+        let folder = command.folder.clone().or_else(|| Some(self.folder(machine)));
+        let command = ProgramCommand { folder, ..command.clone() };
+        let mut network = Network::new(Reach::Machine)?;
+        for (index, it) in self.machines.iter().enumerate() {
+            network.names.add(&it.name, address_of(MachineId(index)));
+        }
+        let own = &mut self.machines[machine.0];
+        network.names.own = Some(own.name.clone());
+        own.starts += 1;
+        let files = Files::Mounted(own.disk.root.clone());
+        let mut program = Program::new(0, 0, network, files);
+        for part in [self.seed, machine.0 as u64, own.starts] {
+            program.mix_into_seed(part);
+        }
+        // Programs seed random numbers with their process id, so machines must differ in it.
+        let first_id = 100 + u32::from(program.random_bytes(1)[0]) * 16;
+        let (wires, pipes) = Wires::new()?;
+        let sockets = Sockets::new()?;
+        let (init, root) = boot::start(&command, pipes, &program.files, &own.name, first_id)?;
+        program.root = root;
+        program.processes = Default::default();
+        program.processes.insert(root);
+        let number = self.tracer.add_program(program);
+        let mut schedule = Schedule::default();
+        schedule.ready.push_back((root, Turn::Collect));
+        own.life = Some(Life {
+            program: number,
+            init,
+            now: Instant(now.mono),
+            next_deadline: None,
+            schedule,
+            sockets,
+            wires,
+            reported: BTreeSet::new(),
+        });
+        self.step(machine, now, MachineInput::Time)
+    }
+
+    /// Sets the machine's clocks, applies the input, and runs only this machine until all its threads wait.
+    /// A machine without a program refuses connections and ignores other inputs.
+    pub fn step(
+        &mut self,
+        machine: MachineId,
+        now: ClockReading,
+        input: MachineInput,
+    ) -> io::Result<Vec<MachineOutput>> {
+        let machines = self.machines.len();
+        let Machine { life: Some(life), disk, .. } = &mut self.machines[machine.0] else {
+            let MachineInput::Connect { stream, .. } = input else { return Ok(Vec::new()) };
+            return Ok(vec![MachineOutput::Closed { stream, reset: true }]);
+        };
+        life.now = life.now.max(Instant(now.mono));
+        self.tracer.now = life.now;
+        self.tracer.programs[life.program].clocks.set_wall(now.wall, life.now);
+        let mut step =
+            Step { tracer: &mut self.tracer, life, disk, machine, machines, streams: &mut self.streams };
+        let halt = step.apply(input).and_then(|()| step.run());
+        let last = match halt {
+            Ok(Halt::Idle) => None,
+            Ok(Halt::Ended(exit)) => Some(MachineOutput::Ended(exit)),
+            Ok(Halt::Busy) | Err(schedule::TOO_BUSY) => Some(MachineOutput::Busy),
+            Err(error) => return self.kill(machine).and(Err(error.into())),
+        };
+        let mut outputs = step.take_outputs(last.is_some())?;
+        if let Some(last) = last {
+            outputs.push(last);
+            self.kill(machine)?;
+        }
+        Ok(outputs)
+    }
+
+    /// An id for the end of a connection that [`MachineInput::Connect`] creates.
+    pub fn new_stream(&mut self) -> StreamId {
+        self.streams += 1;
+        StreamId(self.streams)
+    }
+
+    /// When the machine next needs [`MachineInput::Time`], on its monotonic clock; `None` if it has no time-out.
+    pub fn next_deadline(&self, machine: MachineId) -> Option<u64> {
+        Some(self.machines[machine.0].life.as_ref()?.next_deadline?.0)
+    }
+
+    /// Kills all processes of the machine. Its streams vanish without any output, and its files stay.
+    pub fn kill(&mut self, machine: MachineId) -> io::Result<()> {
+        let Some(life) = self.machines[machine.0].life.take() else { return Ok(()) };
+        kill(Pid::from_raw(life.init), Signal::SIGKILL)?;
+        // The end of `init` is reported after that of all others.
+        loop {
+            match sys::next_change(true) {
+                Ok(Some((id, Change::Ended(_)))) if id == life.init => break,
+                Ok(_) => {}
+                Err(Errno::ECHILD) => break,
+                Err(error) => return Err(error.into()),
+            }
+        }
+        self.tracer.threads.retain(|_, thread| thread.program != life.program);
+        Ok(self.tracer.forget(ProgramId(life.program))?)
+    }
+
+    /// Kills the machine, and undoes the writes that it has not synced, as a power cut may.
+    pub fn lose_unsynced(&mut self, machine: MachineId) -> io::Result<()> {
+        self.kill(machine)?;
+        self.machines[machine.0].disk.lose_unsynced()
+    }
+
+    /// Kills the machine, and empties its folder.
+    pub fn wipe(&mut self, machine: MachineId) -> io::Result<()> {
+        self.kill(machine)?;
+        self.machines[machine.0].disk.wipe()
+    }
+}
+
+impl Drop for Cluster {
+    fn drop(&mut self) {
+        for machine in 0..self.machines.len() {
+            // Nothing can be done about a failure.
+            let _ = self.kill(MachineId(machine));
+        }
+        let _ = std::fs::remove_dir_all(&self.folder);
+    }
+}
+
+impl Step<'_> {
+    fn apply(&mut self, input: MachineInput) -> nix::Result<()> {
+        match input {
+            MachineInput::Time => Ok(()),
+            MachineInput::Line(line) => {
+                self.life.wires.send_line(line);
+                Ok(())
+            }
+            MachineInput::Connect { stream, from, port } => self.connect_from(stream, from, port),
+            MachineInput::Data { stream, bytes } => {
+                self.life.wires.send(stream, bytes);
+                Ok(())
+            }
+            MachineInput::Close { stream, reset: false } => {
+                self.life.wires.finish(stream);
+                Ok(())
+            }
+            MachineInput::Close { stream, reset: true } => {
+                self.life.wires.reset(stream, &self.tracer.programs[self.life.program].processes);
+                Ok(())
+            }
+            MachineInput::Synced => {
+                self.finish_sync();
+                Ok(())
+            }
+        }
+    }
+
+    fn program(&mut self) -> &mut Program {
+        &mut self.tracer.programs[self.life.program]
+    }
+
+    fn take_outputs(&mut self, is_last: bool) -> nix::Result<Vec<MachineOutput>> {
+        if is_last {
+            self.life.wires.drain_at_end()?;
+        }
+        let mut troubles = std::mem::take(&mut self.program().troubles);
+        if std::mem::take(&mut self.program().footprint).contacts.iter().any(|it| it.ends_with("(UDP)")) {
+            troubles.insert(UncontrolledAction::Call("UDP"));
+        }
+        let (mut outputs, has_lost) = self.life.wires.take_outputs();
+        troubles.extend(has_lost.then_some(UncontrolledAction::LostOutput));
+        troubles.retain(|trouble| self.life.reported.insert(trouble.clone()));
+        outputs.extend(troubles.into_iter().map(MachineOutput::Uncontrolled));
+        Ok(outputs)
+    }
+}

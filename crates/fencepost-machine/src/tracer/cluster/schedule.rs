@@ -1,0 +1,278 @@
+//! Runs the threads of a machine one at a time, until all of them wait.
+
+use super::Step;
+use super::waits::{Awaited, Parked, Spin};
+use crate::host::{Host, ProgramExit, ProgramId};
+use crate::tracer::BUSY_LIMIT;
+use crate::tracer::registers::Registers;
+use crate::tracer::sys::{self, Change};
+use crate::tracer::table::name_of;
+use crate::tracer::thread::{Activity, Thread};
+use crate::tracer::wait::Wait;
+use libc::pid_t;
+use nix::errno::Errno;
+use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
+
+/// Ends a step that has used too much processor time, or sent too much.
+pub(super) const TOO_BUSY: Errno = Errno::ETIME;
+/// The most stops of a thread before others get their turn.
+const TURN_LENGTH: u32 = 2_000;
+/// The number of ticks between two checks of the processor time.
+const TICKS_PER_CHECK: u32 = 256;
+
+#[derive(Debug, Default)]
+pub(super) struct Schedule {
+    /// The threads that can run, in that order.
+    pub ready: VecDeque<(pid_t, Turn)>,
+    /// The threads that are stopped before a call that would block, in the order in which they stopped.
+    pub parked: Vec<Parked>,
+    /// The threads that are blocked in the kernel, in calls whose end the tracer cannot predict.
+    in_kernel: Vec<pid_t>,
+    /// The changes of threads that came before their turn.
+    early: BTreeMap<pid_t, Change>,
+    pub spins: BTreeMap<pid_t, Spin>,
+    /// Whether a parked thread may have got a signal, or have been killed.
+    pub may_have_signals: bool,
+    pub has_had_signals: bool,
+    ticks: u32,
+    /// The processor time of the machine at the first check of this step.
+    used: Option<Duration>,
+}
+
+/// The way in which a thread goes on.
+#[derive(Debug)]
+pub(super) enum Turn {
+    /// The thread is not known to be stopped. Its next change comes first.
+    Collect,
+    Resume,
+    /// The call before which the thread is stopped returns this result.
+    Return(Box<Registers>, i64),
+    /// The call before which the thread is stopped is handled anew.
+    Call(Box<Registers>),
+    /// The kernel executes the wait before which the thread is stopped.
+    Wait(Box<Wait>),
+}
+
+pub(super) enum Halt {
+    Idle,
+    Ended(ProgramExit),
+    Busy,
+}
+
+impl Step<'_> {
+    pub(super) fn run(&mut self) -> nix::Result<Halt> {
+        (self.life.schedule.ticks, self.life.schedule.used) = (0, None);
+        loop {
+            if let Some(exit) = self.exit() {
+                return Ok(Halt::Ended(exit));
+            }
+            if self.life.schedule.ready.is_empty() {
+                self.wake()?;
+            }
+            if self.life.wires.is_flooded() {
+                return Ok(Halt::Busy);
+            }
+            match self.life.schedule.ready.pop_front() {
+                Some((id, turn)) => self.take_turn(id, turn)?,
+                None => break,
+            }
+        }
+        let parked = self.life.schedule.parked.iter().filter_map(|it| it.deadline);
+        self.life.next_deadline = parked.chain(self.tracer_deadline()).min();
+        self.tracer.tick.reset().map(|()| Halt::Idle)
+    }
+
+    fn exit(&mut self) -> Option<ProgramExit> {
+        let program = self.program();
+        program.ended.or((!program.contains(program.root)).then_some(ProgramExit::Code(0)))
+    }
+
+    /// The next deadline of a timer, or of a thread that waits in the kernel.
+    fn tracer_deadline(&self) -> Option<fencepost_model::Instant> {
+        let waits =
+            self.life.schedule.in_kernel.iter().filter_map(|id| self.tracer.threads.get(id)?.deadline());
+        waits.chain(self.tracer.timers.next(&self.tracer.programs[self.life.program])).min()
+    }
+
+    /// Finds the threads that can go on. Deadlines come last, one at a time.
+    pub(super) fn wake(&mut self) -> nix::Result<()> {
+        self.life.wires.exchange()?;
+        loop {
+            for id in std::mem::take(&mut self.life.schedule.in_kernel) {
+                match self.is_blocked(id) {
+                    true => self.life.schedule.in_kernel.push(id),
+                    false => self.life.schedule.ready.push_back((id, Turn::Collect)),
+                }
+            }
+            if self.life.schedule.may_have_signals {
+                self.life.schedule.may_have_signals = self.wake_by_signal();
+            }
+            self.wake_by_files()?;
+            if !self.life.schedule.ready.is_empty() || self.wake_by_deadline() {
+                return Ok(());
+            }
+            if self.tracer_deadline().is_none_or(|deadline| deadline > self.life.now) {
+                return Ok(());
+            }
+            self.tracer.expire(ProgramId(self.life.program)).map_err(|_| Errno::EIO)?;
+            self.life.schedule.may_have_signals = true;
+        }
+    }
+
+    fn take_turn(&mut self, id: pid_t, turn: Turn) -> nix::Result<()> {
+        if !self.tracer.threads.contains_key(&id) {
+            return Ok(());
+        }
+        let mut runs = match turn {
+            Turn::Collect => Ok(true),
+            Turn::Resume => sys::resume(id, 0).map(|()| true),
+            Turn::Return(call, result) => call.skip_call(id, result).map(|()| true),
+            Turn::Call(call) => self.handle_call(id, &call),
+            Turn::Wait(wait) => self.tracer.enter_wait(id, *wait).map(|()| true),
+        };
+        for stops in 0.. {
+            // After `ESRCH`, the thread has been killed, and its end is its next change.
+            if runs != Err(Errno::ESRCH) && !runs? {
+                break;
+            }
+            let Some(change) = self.next_change(id)? else { break };
+            if stops == TURN_LENGTH {
+                self.life.schedule.early.insert(id, change);
+                return self.give_way(id, Turn::Collect);
+            }
+            runs = self.handle_change(id, change);
+        }
+        Ok(())
+    }
+
+    /// Lets all other threads that can run go first.
+    pub(super) fn give_way(&mut self, id: pid_t, turn: Turn) -> nix::Result<()> {
+        self.wake()?;
+        self.life.schedule.ready.push_back((id, turn));
+        Ok(())
+    }
+
+    /// Handles a change of the running thread, and returns whether it still runs.
+    fn handle_change(&mut self, id: pid_t, change: Change) -> nix::Result<bool> {
+        match change {
+            Change::CallEntered => self.handle_call(id, &Registers::read(id)?),
+            Change::CallReturned => self.handle_return(id),
+            Change::Ended(status) => {
+                self.handle_exit(id, status);
+                Ok(false)
+            }
+            Change::Cloned => self.handle_clone(id),
+            Change::Executed => {
+                self.end_vfork(id);
+                self.tracer.handle_exec(id)
+            }
+            // Only the caller pauses a machine.
+            Change::Trap | Change::Stopped => sys::resume(id, 0).map(|()| true),
+            #[cfg(target_arch = "x86_64")]
+            Change::Signal(libc::SIGSEGV) if crate::tracer::Tracer::reads_counter(id) == Ok(true) => {
+                // After a pause, the thread executes the instruction again.
+                if self.pause_if_spinning(id, None, 1) { Ok(false) } else { self.tracer.answer_counter(id) }
+            }
+            Change::Signal(signal) => self.tracer.handle_signal(id, signal),
+        }
+    }
+
+    fn handle_clone(&mut self, id: pid_t) -> nix::Result<bool> {
+        let (child, call) = (self.tracer.add_child(id)?, Registers::read(id)?);
+        self.life.schedule.ready.push_back((child, Turn::Collect));
+        let name = name_of(call.number);
+        if name == "vfork" || name == "clone" && call.int(0) & libc::CLONE_VFORK != 0 {
+            self.park(id, None, None, Awaited::Exec(child));
+            return Ok(false);
+        }
+        sys::resume(id, 0).map(|()| true)
+    }
+
+    fn end_vfork(&mut self, child: pid_t) {
+        self.unpark(
+            usize::MAX,
+            |it| matches!(it.awaited, Awaited::Exec(id) if id == child),
+            |_| Turn::Resume,
+        );
+    }
+
+    fn handle_exit(&mut self, id: pid_t, status: i32) {
+        self.forget(id);
+        self.tracer.handle_exit(id, status);
+        self.end_vfork(id);
+        self.life.schedule.may_have_signals = true;
+        self.wake_changed_futexes();
+    }
+
+    fn forget(&mut self, id: pid_t) {
+        let schedule = &mut self.life.schedule;
+        schedule.ready.retain(|(other, _)| *other != id);
+        schedule.parked.retain(|it| it.id != id);
+        schedule.in_kernel.retain(|other| *other != id);
+        schedule.early.remove(&id);
+        schedule.spins.remove(&id);
+    }
+
+    /// Waits for the next change of the running thread; `None` if it has blocked in the kernel or is gone.
+    fn next_change(&mut self, id: pid_t) -> nix::Result<Option<Change>> {
+        if let Some(change) = self.life.schedule.early.remove(&id) {
+            return Ok(Some(change));
+        }
+        loop {
+            if self.tracer.stop.is_raised() {
+                return Err(Errno::EINTR);
+            }
+            let change = sys::next_change(true)?;
+            self.check_processor_time(change.is_none())?;
+            match change {
+                Some((thread, change)) if thread == id => return Ok(Some(change)),
+                Some((thread, Change::Ended(status))) => self.handle_exit(thread, status),
+                // The running thread has executed a program, and has thereby got the id of its process.
+                Some((process, Change::Executed)) if sys::related_thread(process) == Ok(id) => {
+                    self.forget(process);
+                    self.life.schedule.early.insert(process, Change::Executed);
+                    self.life.schedule.ready.push_front((process, Turn::Collect));
+                    return Ok(None);
+                }
+                Some((thread, change)) => _ = self.life.schedule.early.insert(thread, change),
+                None if self.is_blocked(id) => {
+                    self.life.schedule.in_kernel.push(id);
+                    return Ok(None);
+                }
+                None => self.tracer.tick.slow_down()?,
+            }
+        }
+    }
+
+    /// Whether a thread that the tracer has resumed cannot go on.
+    fn is_blocked(&self, id: pid_t) -> bool {
+        let Some(thread) = self.tracer.threads.get(&id) else { return false };
+        let is_blocked = match thread.activity() {
+            Activity::Running => false,
+            Activity::Waiting => thread.is_off_processor(),
+            // A first thread that has exited alone. If the others have been killed, their ends come first.
+            Activity::Ended => true,
+        };
+        is_blocked && !self.life.schedule.early.contains_key(&id) && !sys::has_change(id)
+    }
+
+    /// Counts a tick or a stop, and fails if the step has used too much processor time.
+    fn check_processor_time(&mut self, is_tick: bool) -> nix::Result<()> {
+        const STOPS_PER_TICK: u32 = 256;
+        let schedule = &mut self.life.schedule;
+        let before = schedule.ticks / (TICKS_PER_CHECK * STOPS_PER_TICK);
+        schedule.ticks = schedule.ticks.wrapping_add(if is_tick { STOPS_PER_TICK } else { 1 });
+        if schedule.ticks / (TICKS_PER_CHECK * STOPS_PER_TICK) == before {
+            return Ok(());
+        }
+        let threads = self.tracer.threads_of(ProgramId(self.life.program)).map(Thread::processor_time);
+        let own = nix::time::clock_gettime(nix::time::ClockId::CLOCK_THREAD_CPUTIME_ID)?;
+        let used = threads.map(|used| used.user + used.kernel).sum::<Duration>() + own.into();
+        if used.saturating_sub(*schedule.used.get_or_insert(used)) > BUSY_LIMIT {
+            Err(TOO_BUSY)
+        } else {
+            Ok(())
+        }
+    }
+}

@@ -1,0 +1,66 @@
+//! Syncs and power cuts.
+
+use super::world::{SECOND, World};
+use crate::python;
+use fencepost_machine::{ClockReading, MachineInput, MachineOutput};
+
+/// The content of the file `f` after the script and a power cut. `f` is also its descriptor.
+fn after_power_cut(script: &str) -> String {
+    let mut world = World::new(1, &["solo"]);
+    let script = format!("f = os.open('f', os.O_RDWR | os.O_CREAT)\n{script}\nprint('done'); time.sleep(99)");
+    world.start(0, &python(&script));
+    world.run_for(SECOND);
+    assert_eq!(world.printed(0), "done\n");
+    world.cluster.lose_unsynced(world.machines[0]).unwrap();
+    std::fs::read_to_string(world.cluster.real_folder(world.machines[0]).join("f"))
+        .unwrap()
+        .replace('\0', "0")
+}
+
+#[test]
+fn a_power_cut_undoes_the_writes_since_the_last_sync() {
+    let synced = "os.write(f, b'abcd'); os.fsync(f)";
+    for (script, left) in [
+        ("os.write(f, b'ef'); os.pwrite(f, b'XYZ', 1); os.writev(f, [b'g', b'h'])", "abcd"),
+        ("os.write(f, b'ef'); os.fdatasync(f); os.write(f, b'g')", "abcdef"),
+        ("os.write(f, b'ef'); os.fsync(os.open('other', os.O_CREAT))", "abcd"),
+        ("os.write(f, b'ef'); os.sync()", "abcdef"),
+        ("os.write(os.open('f', os.O_WRONLY), b'XY')", "abcd"),
+        ("os.write(os.open('f', os.O_WRONLY | os.O_APPEND), b'ef')", "abcd"),
+        ("os.write(os.open('f', os.O_WRONLY | os.O_DSYNC), b'XY')", "XYcd"),
+        ("os.pwrite(f, b'X', 0); open('f', 'w').write('new')", ""),
+        ("open('new', 'w').write('new'); os.rename('new', 'f')", ""),
+    ] {
+        assert_eq!(after_power_cut(&format!("{synced}; {script}")), left, "{script}");
+    }
+}
+
+#[test]
+fn a_power_cut_keeps_lengths_that_were_set_and_writes_through_mmap() {
+    for (script, left) in [
+        ("os.write(f, b'ab'); os.ftruncate(f, 4); os.pwrite(f, b'cdef', 3)", "0000"),
+        ("os.write(f, b'ab'); os.posix_fallocate(f, 0, 3)", "000"),
+        ("os.write(f, b'abcd'); os.fsync(f); os.pwrite(f, b'XYZ', 1); os.truncate('f', 2)", "ab"),
+        ("import mmap; os.write(f, b'a'); os.ftruncate(f, 4); mmap.mmap(f, 4)[2:] = b'cd'", "00cd"),
+    ] {
+        assert_eq!(after_power_cut(script), left, "{script}");
+    }
+}
+
+#[test]
+fn a_sync_blocks_only_its_thread_and_covers_only_earlier_writes() {
+    let mut world = World::new(1, &["solo"]);
+    let script = "
+import threading
+f = os.open('f', os.O_RDWR | os.O_CREAT)
+os.write(f, b'before')
+threading.Thread(target=lambda: (os.fsync(f), print('synced'))).start()
+input(), os.write(f, b'during'), print('written'), input()";
+    let (machine, now) = (world.machines[0], ClockReading { mono: 0, wall: 0 });
+    assert_eq!(world.cluster.start(machine, &python(script), now).unwrap(), [MachineOutput::Sync]);
+    for (input, line) in [(MachineInput::Line(String::new()), "written"), (MachineInput::Synced, "synced")] {
+        assert_eq!(world.cluster.step(machine, now, input).unwrap(), [MachineOutput::Line(line.into())]);
+    }
+    world.cluster.lose_unsynced(machine).unwrap();
+    assert_eq!(std::fs::read(world.cluster.real_folder(machine).join("f")).unwrap(), b"before");
+}

@@ -1,0 +1,63 @@
+//! The same seed and inputs give the same outputs.
+
+use super::world::{self, SECOND, World};
+use crate::python;
+
+/// Runs twice at the same time, compares all outputs, and returns the lines of all machines.
+fn repeated(seed: u64, names: &[&str], run: impl Fn(&mut World) + Sync) -> String {
+    let once = || {
+        let mut world = World::new(seed, names);
+        run(&mut world);
+        let printed: String = (0..names.len()).map(|machine| world.printed(machine)).collect();
+        (world.history, printed)
+    };
+    let (first, second) = std::thread::scope(|scope| {
+        let other = scope.spawn(once);
+        (once(), other.join().unwrap())
+    });
+    assert_eq!(first.0.iter().zip(&second.0).find(|(one, other)| one != other), None);
+    assert_eq!(first.0.len(), second.0.len());
+    first.1
+}
+
+#[test]
+fn random_bytes_depend_on_the_seed_the_machine_and_the_start() {
+    let script = "print(os.urandom(8).hex(), open('/dev/urandom', 'rb').read(8).hex(), hash('a'))";
+    let run = |world: &mut World| [0, 1, 0].into_iter().for_each(|it| world.start(it, &python(script)));
+    let printed = repeated(1, &["a", "b"], run) + &repeated(2, &["a", "b"], run);
+    let words: std::collections::BTreeSet<_> = printed.split_whitespace().collect();
+    assert_eq!(words.len(), 2 * 3 * 3, "{printed}");
+}
+
+#[test]
+fn threads_that_wake_together_run_in_one_order() {
+    let script = "
+import threading
+barrier = threading.Barrier(8)
+def work():
+    for _ in range(20):
+        barrier.wait(), time.sleep(0.01)
+        print(os.getpid(), threading.get_native_id(), id(object()), time.process_time())
+for _ in range(8): threading.Thread(target=work).start()";
+    let printed = repeated(1, &["solo"], |world| {
+        world.start(0, &python(script));
+        world.run_for(SECOND);
+    });
+    assert_eq!(printed.lines().count(), 160);
+}
+
+#[test]
+fn etcd_repeats_its_elections() {
+    let printed = repeated(1, &["m1", "m2", "m3"], |world| {
+        (0..3).for_each(|member| world.start(member, &world::etcd(member)));
+        world.run_for(3 * SECOND);
+        let leader = (0..3).find(|it| world.printed(*it).contains("became leader")).unwrap();
+        world.kill(leader);
+        world.cluster.lose_unsynced(world.machines[leader]).unwrap();
+        world.run_for(4 * SECOND);
+        world.start(leader, &world::etcd(leader));
+        world.run_for(2 * SECOND);
+    });
+    assert!(printed.matches("became leader").count() >= 2, "{printed}");
+    assert_eq!(printed.matches("ready to serve client requests").count(), 4, "{printed}");
+}
