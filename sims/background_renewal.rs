@@ -5,16 +5,15 @@ use fencepost_lock::{
     ReentryResult, Released, Status, TaskHandle, race,
 };
 use fencepost_model::{Mono, Span};
-use fencepost_sim::{SimEnv, SimTask};
 use std::rc::Rc;
 use std::sync::Arc;
 
 /// Wraps `lock` so that each lease is extended at the interval `every`, until it is released or lost. With
 /// `loss_notice`, the owner is notified of a loss. With `retries`, failed renewals are retried as in
 /// node-redlock, which also gives the owner no deadline. Returns `lock` unchanged if `every` is `None`.
-pub(crate) fn renewed(
+pub(crate) fn renewed<E: Env>(
     lock: Rc<dyn AnyLock>,
-    env: SimEnv,
+    env: E,
     every: Option<Span>,
     loss_notice: bool,
     retries: Option<RenewalRetries>,
@@ -33,16 +32,16 @@ pub(crate) struct RenewalRetries {
 }
 
 #[derive(Clone)]
-struct RenewedLock {
+struct RenewedLock<E> {
     lock: Rc<dyn AnyLock>,
-    env: SimEnv,
+    env: E,
     every: Span,
     loss_notice: bool,
     retries: Option<RenewalRetries>,
 }
 
 /// A background task that is cancelled on drop.
-pub(crate) struct OwnedTask<T: TaskHandle = SimTask>(pub T);
+pub(crate) struct OwnedTask<T: TaskHandle>(pub T);
 
 impl<T: TaskHandle> Drop for OwnedTask<T> {
     fn drop(&mut self) {
@@ -51,7 +50,7 @@ impl<T: TaskHandle> Drop for OwnedTask<T> {
 }
 
 /// Waits until the lease's deadline passes without a renewal. Never returns if there is no deadline.
-pub(crate) async fn until_expired(env: &SimEnv, lease: &Lease) {
+pub(crate) async fn until_expired(env: &impl Env, lease: &Lease) {
     loop {
         match lease.deadline() {
             Some(deadline) if env.mono() >= deadline => return,
@@ -61,7 +60,7 @@ pub(crate) async fn until_expired(env: &SimEnv, lease: &Lease) {
     }
 }
 
-impl RenewedLock {
+impl<E: Env> RenewedLock<E> {
     /// Keeps renewing the lease, and gives up when a round of failed retries has run past the lease's `end`.
     /// No timer signals the expiry, so the owner keeps working while a renewal waits for its answer.
     async fn renew_without_timer(
@@ -112,8 +111,8 @@ impl RenewedLock {
     }
 }
 
-impl Lock for RenewedLock {
-    type Proof = (AnyProof, OwnedTask);
+impl<E: Env> Lock for RenewedLock<E> {
+    type Proof = (AnyProof, OwnedTask<E::Task>);
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
         match self.lock.acquire(ask).await {

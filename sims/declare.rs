@@ -18,11 +18,14 @@ use fencepost_model::{SettingKind, SettingSpec, SettingValue, Settings, Span};
 
 const MILLISECOND: Span = Span::from_millis(1);
 pub(crate) const HOUR: Span = Span::from_secs(3600);
+/// The longest lease that settings accept: two years. Schedulers hold a lock for a day, and some
+/// for a year.
+pub(crate) const LONGEST_LEASE: Span = Span::from_secs(2 * 31_557_600);
 
 /// The valid range of a lease or a renewal interval.
-pub(crate) const LEASE: SettingKind = span(MILLISECOND, crate::lease::LONGEST_LEASE);
+pub(crate) const LEASE: SettingKind = span(MILLISECOND, LONGEST_LEASE);
 /// The valid range of a part of a lease, such as a safety margin. Includes zero.
-pub(crate) const PART_OF_LEASE: SettingKind = span(Span::ZERO, crate::lease::LONGEST_LEASE);
+pub(crate) const PART_OF_LEASE: SettingKind = span(Span::ZERO, LONGEST_LEASE);
 /// The valid range of a time-out, or of a pause that must not be zero.
 pub(crate) const TIMEOUT: SettingKind = span(MILLISECOND, HOUR);
 /// The valid range of a pause that may be zero.
@@ -162,12 +165,26 @@ macro_rules! settings {
                 read
             }
 
+            /// The value of each setting, in the order of `SPECS`.
+            #[doc(hidden)]
+            #[inline]
+            #[allow(dead_code, reason = "only locks that run on real servers need it")]
+            pub fn values(&self) -> Vec<fencepost_model::SettingValue> {
+                vec![$(<$type as crate::declare::SettingType>::value(self.$field)),+]
+            }
+
             /// Reads the settings of a run, with its defects.
             #[allow(dead_code, reason = "settings may be a part of others, which are read instead")]
             pub(crate) fn of_plan(plan: &fencepost_model::Plan) -> $Settings {
                 let read = plan.variant.settings.parse_cached($Settings::of);
                 $(let read = read.with($Defect::switches(&plan.variant.defects));)?
                 read
+            }
+        }
+
+        impl Default for $Settings {
+            fn default() -> $Settings {
+                $Settings::of(&fencepost_model::Settings::default())
             }
         }
 

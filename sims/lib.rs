@@ -17,30 +17,51 @@
 //! assert_eq!(with_mine.external_locks().collect::<Vec<_>>(), ["mine"]);
 //! assert!(with_mine.system("raft").is_some());
 //! ```
+//!
+//! **Features.** `simulator` is on by default. Without it, only the clients of the locks on Redis and their port
+//! remain, which is all that a program on real servers needs.
+
+#![cfg_attr(
+    not(feature = "simulator"),
+    allow(dead_code, unused_imports, reason = "the clients share their files with helpers of the simulator")
+)]
 
 #[macro_use]
 mod declare;
 mod background_renewal;
+#[cfg(feature = "simulator")]
 mod compat;
+#[cfg(feature = "simulator")]
 mod contender_queue;
 mod enabled_defects;
+#[cfg(feature = "simulator")]
 mod external;
+#[cfg(feature = "simulator")]
 mod holder_rows;
 
+#[cfg(feature = "simulator")]
 mod lease;
+#[cfg(feature = "simulator")]
 mod owner_claims;
+#[cfg(feature = "simulator")]
 mod polling;
+#[cfg(feature = "simulator")]
 pub mod presets;
+#[cfg(feature = "simulator")]
 mod recipe;
+#[cfg(feature = "simulator")]
 mod session;
 pub mod stores;
+#[cfg(feature = "simulator")]
 mod system_parts;
 mod unused;
+#[cfg(feature = "simulator")]
 pub mod workloads;
 
 // Every module from here on is a folder of locks. `build.rs` adds them to the catalogue in this order.
 
 // Trivial locks for tests, such as one that grants every request.
+#[cfg(feature = "simulator")]
 pub mod trivial;
 
 // Locks on Redis.
@@ -49,41 +70,62 @@ pub mod redis_failover;
 pub mod redlock;
 
 // Algorithms that rely on a majority.
+#[cfg(feature = "simulator")]
 pub mod naive;
+#[cfg(feature = "simulator")]
 pub mod paxos;
+#[cfg(feature = "simulator")]
 pub mod raft;
 
 // Locks on coordination services.
+#[cfg(feature = "simulator")]
 pub mod consul;
+#[cfg(feature = "simulator")]
 pub mod etcd;
+#[cfg(feature = "simulator")]
 pub mod kubernetes;
+#[cfg(feature = "simulator")]
 pub mod zookeeper;
 
 // Locks on databases and files.
+#[cfg(feature = "simulator")]
 pub mod coordinator;
+#[cfg(feature = "simulator")]
 pub mod dynamodb;
+#[cfg(feature = "simulator")]
 pub mod file;
+#[cfg(feature = "simulator")]
 pub mod optimistic;
+#[cfg(feature = "simulator")]
 pub mod sql_session;
+#[cfg(feature = "simulator")]
 pub mod sql_table;
 
 pub use enabled_defects::EnabledDefects;
+#[cfg(feature = "simulator")]
 pub use external::ExternalSystem;
+#[cfg(feature = "simulator")]
 pub use system_parts::SystemParts;
 
+#[cfg(feature = "simulator")]
 use fencepost_explore::{COMPARISON, Catalogue, FOUR_LOCKS, LockList};
+#[cfg(feature = "simulator")]
 use include_dir::{Dir, include_dir};
 
 /// The name and the files of each suite of scenarios. They are embedded, so that `fencepost run classics`
 /// works without a checkout.
+#[cfg(feature = "simulator")]
 static SUITES: &[(&str, Dir<'_>)] = include!(concat!(env!("OUT_DIR"), "/suites.rs"));
 
+#[cfg(feature = "simulator")]
 const SYSTEMS: &[system_parts::Systems] = include!(concat!(env!("OUT_DIR"), "/systems.rs"));
 
 /// The text of `explain.txt` in each folder of locks, for `fencepost explain`.
+#[cfg(feature = "simulator")]
 pub const EXPLANATIONS: &[&str] = include!(concat!(env!("OUT_DIR"), "/explanations.rs"));
 
 /// Returns all locks, workloads, presets and scenarios that ship.
+#[cfg(feature = "simulator")]
 pub fn catalogue() -> Catalogue {
     let comparison = LockList { name: COMPARISON, text: include_str!("comparison.toml") };
     let four_locks = LockList { name: FOUR_LOCKS, text: include_str!("four_locks.toml") };

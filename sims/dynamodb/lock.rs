@@ -10,7 +10,7 @@ use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lock, Notify, Released, Reply, Status, TaskHandle,
 };
 use fencepost_model::{Mono, Refusal};
-use fencepost_sim::{ClientContext, SimEnv};
+use fencepost_sim::{ClientContext, SimEnv, SimTask};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -31,7 +31,7 @@ pub(super) struct DynamoDbLock {
 pub(super) struct DynamoDbProof {
     item: Rc<LockItem>,
     /// The background tasks that send heartbeats and notify the owner when the lease expires.
-    tasks: Vec<OwnedTask>,
+    tasks: Vec<OwnedTask<SimTask>>,
 }
 
 impl DynamoDbLock {

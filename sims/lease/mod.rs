@@ -8,10 +8,6 @@ pub(crate) use renewals::{Outage, Renewals, transmissions};
 use crate::redis::FailedRenewal;
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
-/// The longest lease that settings accept: two years. Schedulers hold a lock for a day, and some
-/// for a year.
-pub(crate) const LONGEST_LEASE: Span = Span::from_secs(2 * 31_557_600);
-
 /// The timing of a lock: its lease, its renewals, and how it is acquired.
 #[derive(Clone)]
 pub(crate) struct LeaseTiming {

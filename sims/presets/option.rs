@@ -1,6 +1,6 @@
 //! Declares the options of libraries, and formats their values.
 
-use crate::lease::LONGEST_LEASE;
+use crate::declare::LONGEST_LEASE;
 use fencepost_model::{
     OptionConflict, PresetOption, SettingKind, SettingSpec, SettingValue, Settings, Span, VERSION,
 };

@@ -5,7 +5,8 @@
 //! is answered, but its key is treated as rolled back from the start. No tenure ends when the primary dies,
 //! because only a restart or a promotion shows what was lost.
 
-use super::{FailoverSettings, processes};
+use super::FailoverSettings;
+use super::simulation::processes;
 use crate::redis::Keys;
 use crate::stores::{gone, granted, locks_of, removed};
 use fencepost_model::{

@@ -4,6 +4,7 @@
 use crate::declare::{PAUSE, TIMEOUT, number};
 use crate::redis::RedisSettings;
 use crate::stores::kv::RequiredCopies;
+#[cfg(feature = "simulator")]
 use crate::stores::kv::failover::{FailoverTimes, SentinelSettings};
 use crate::unused::Unused;
 use fencepost_model::{Plan, SettingSpec, Settings, Span};
@@ -49,7 +50,7 @@ settings! {
 }
 
 /// All settings of the lock.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FailoverSettings {
     pub redis: RedisSettings,
     pub replicas: ReplicaSettings,
@@ -70,11 +71,13 @@ impl FailoverSettings {
 }
 
 impl ReplicaSettings {
+    #[cfg(feature = "simulator")]
     pub fn sentinel(&self) -> SentinelSettings {
         let ReplicaSettings { down_after, failover_timeout, sentinel_quorum, .. } = *self;
         SentinelSettings { down_after, failover_timeout, quorum: sentinel_quorum }
     }
 
+    #[cfg(feature = "simulator")]
     pub fn failover_times(&self) -> FailoverTimes {
         FailoverTimes { detect: self.detect, promote: self.promote, redirect: self.redirect }
     }

@@ -1,12 +1,14 @@
 //! The settings of Redlock.
 
 use super::RedlockDefect;
-use crate::background_renewal::RenewalRetries;
+use crate::background_renewal::{RenewalRetries, renewed};
 use crate::declare::{DRIFT, LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, joined_without, number};
 use crate::redis_failover::ReplicaSettings;
 use crate::stores::kv::{Pace, Persistence};
 use crate::unused::Unused;
+use fencepost_lock::{AnyLock, Env};
 use fencepost_model::{SettingSpec, Settings, Span, UnusedValue};
+use std::rc::Rc;
 
 words! {
     /// The order in which nodes are asked.
@@ -93,6 +95,12 @@ impl RedlockSettings {
         RedlockSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
     }
 
+    /// Adds the background renewal that these settings ask for. Redlock and your own lock on its nodes have none
+    /// by themselves.
+    pub fn with_renewal(&self, env: impl Env, lock: Rc<dyn AnyLock>) -> Rc<dyn AnyLock> {
+        renewed(lock, env, self.renew, self.loss_notice, self.retries())
+    }
+
     /// The retry schedule for renewals without an expiry timer; `None` if the owner has a deadline instead.
     pub(super) fn retries(&self) -> Option<RenewalRetries> {
         let lead = self.validity().saturating_sub(self.renew?);
@@ -156,6 +164,7 @@ impl RedlockSettings {
 }
 
 /// The settings that the lock ignores or replaces.
+#[cfg(feature = "simulator")]
 pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
     let (redlock, replication) = (RedlockSettings::of(settings), super::topology::replication(settings));
     let unused = ReplicaSettings::add_all_unused(Unused::of(settings), replication.is_none());

@@ -12,6 +12,7 @@ use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply,
 };
 use fencepost_model::{Digest, Mode, Mono, Refusal, Span};
+use fencepost_sim::SimTask;
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
@@ -34,7 +35,7 @@ pub(super) struct SessionProof {
     /// pool.
     users: Rc<()>,
     holds: Cell<u32>,
-    monitor: Option<OwnedTask>,
+    monitor: Option<OwnedTask<SimTask>>,
     /// Tells the task that pings the connection to stop. Cancelling it in mid-statement would close the
     /// connection.
     is_released: Rc<Cell<bool>>,
@@ -136,7 +137,7 @@ impl SessionLock {
     }
 
     /// Starts a task that pings the session to prevent an idle time-out and to detect its loss.
-    fn monitor(&self, proof: &SessionProof, lease: Lease, mut confirmed: Mono) -> Option<OwnedTask> {
+    fn monitor(&self, proof: &SessionProof, lease: Lease, mut confirmed: Mono) -> Option<OwnedTask<SimTask>> {
         let every = self.settings.renew?;
         let SessionLock { driver, settings, .. } = self.clone();
         let (on, is_released) = (proof.connection.clone(), proof.is_released.clone());

@@ -9,6 +9,7 @@ use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status, TaskHandle, race,
 };
 use fencepost_model::{Mono, Refusal, Span, Token};
+use fencepost_sim::SimTask;
 use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -26,7 +27,7 @@ struct OwnRow {
 
 pub(super) struct TableProof {
     row: Rc<OwnRow>,
-    renewal: Option<OwnedTask>,
+    renewal: Option<OwnedTask<SimTask>>,
 }
 
 /// A guard that frees the lock's row in the background if an acquire ends with an unknown outcome.

@@ -1,5 +1,6 @@
 //! Labels each request with its purpose, such as `acquire`, so that faults in scenario files can select it.
 
+#[cfg(feature = "simulator")]
 use fencepost_sim::MessageLabel;
 
 /// The purpose of a request. Faults in scenario files choose messages by it.
@@ -14,6 +15,7 @@ pub enum Purpose {
     Listen,
 }
 
+#[cfg(feature = "simulator")]
 impl Purpose {
     /// Names of the request and of its reply, as scenario files use them.
     pub(crate) const fn label(self) -> MessageLabel {

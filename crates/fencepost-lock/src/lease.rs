@@ -77,9 +77,10 @@ impl Lease {
         }
     }
 
-    /// Sets a function that is called at each renewal or loss. The guard uses it to report these to the
-    /// checkers.
-    pub(crate) fn listen(&self, listener: impl Fn(LeaseChange) + 'static) {
+    /// Sets the one function that is called at each renewal or loss. It belongs to the guard, so a lock must
+    /// not call this.
+    #[doc(hidden)]
+    pub fn listen(&self, listener: impl Fn(LeaseChange) + 'static) {
         *self.shared.listener.borrow_mut() = Some(Box::new(listener));
     }
 

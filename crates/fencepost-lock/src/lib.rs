@@ -2,8 +2,8 @@
 //!
 //! A lock is ordinary async Rust that implements [`Lock`]. It uses two small interfaces: its environment
 //! ([`Env`]: clocks, sleep, randomness, tasks) and a store's client interface, called a port.
-//! `fencepost-catalogue` has a port for each kind of store. The same code runs in the simulator and, later,
-//! against real servers.
+//! `fencepost-catalogue` has a port for each kind of store. The same code runs in the simulator and, with
+//! `fencepost-tokio`, against real Redis servers.
 //!
 //! The smallest possible lock grants every request, so it protects nothing:
 //!

@@ -130,6 +130,7 @@ impl Command {
     #[track_caller]
     pub fn redis(words: &[&str]) -> Command {
         let words: Vec<Vec<u8>> = words.iter().map(|word| word.as_bytes().to_vec()).collect();
+        #[cfg(feature = "simulator")]
         if let Err(why) = fencepost_resp::check_single_command(&words) {
             panic!("{why}");
         }

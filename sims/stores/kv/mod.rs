@@ -7,25 +7,43 @@
 
 mod clean_up;
 mod command;
+mod durability;
 mod entry;
-pub mod failover;
-mod keyspace;
-mod log;
 mod port;
-mod redis_commands;
-mod replication;
-#[cfg(test)]
 mod script_texts;
-mod server;
-mod subscriptions;
 
 pub use clean_up::{CleanUp, Pace};
 pub use command::{Answer, Command, KeyLimit, Script};
+pub use durability::{Eviction, Persistence, RequiredCopies};
 pub use entry::Entry;
+pub use port::{KeyValue, PubSub, SubscriptionConnection, SubscriptionRequest};
+#[doc(hidden)]
+pub use script_texts::{LuaArgument, LuaCall, text_of, value_of};
 
-pub use keyspace::{KeyState, Keyspace};
-pub use port::{KeyValue, PubSub, SimKeyValue, SimSubscription, SubscriptionConnection};
-pub use replication::RequiredCopies;
+#[cfg(feature = "simulator")]
+pub mod failover;
+#[cfg(feature = "simulator")]
+mod keyspace;
+#[cfg(feature = "simulator")]
+mod log;
+#[cfg(feature = "simulator")]
+mod redis_commands;
+#[cfg(feature = "simulator")]
+mod replication;
+#[cfg(all(test, feature = "simulator"))]
+mod script_twins;
+#[cfg(feature = "simulator")]
+mod server;
+#[cfg(feature = "simulator")]
+mod sim_port;
+#[cfg(feature = "simulator")]
+mod subscriptions;
+
+#[cfg(feature = "simulator")]
 pub(super) use server::arm;
-pub use server::{Eviction, KvServer, Persistence};
-pub use subscriptions::SubscriptionRequest;
+#[cfg(feature = "simulator")]
+pub use {
+    keyspace::{KeyState, Keyspace},
+    server::KvServer,
+    sim_port::{SimKeyValue, SimSubscription},
+};

@@ -1,11 +1,11 @@
 //! The interface through which a lock uses a key-value server.
 
-use super::{Answer, Command, SubscriptionRequest};
+use super::{Answer, Command};
 use crate::stores::Purpose;
 use fencepost_lock::Reply;
-use fencepost_model::{Mono, ProcessId};
-use fencepost_sim::{self as sim, SimEnv};
+use fencepost_model::Mono;
 use std::future::Future;
+use std::sync::Arc;
 
 /// A connection to a key-value server.
 pub trait KeyValue: Clone + 'static {
@@ -45,57 +45,12 @@ pub trait SubscriptionConnection: 'static {
     ) -> impl Future<Output = Reply<Answer>> + 'static;
 }
 
-/// A simulated connection to one key-value server.
-#[derive(Clone)]
-pub struct SimKeyValue {
-    env: SimEnv,
-    server: ProcessId,
-}
-
-impl SimKeyValue {
-    pub fn new(env: SimEnv, server: ProcessId) -> SimKeyValue {
-        SimKeyValue { env, server }
-    }
-}
-
-impl KeyValue for SimKeyValue {
-    fn run(
-        &self,
-        purpose: Purpose,
-        command: Command,
-        deadline: Mono,
-    ) -> impl Future<Output = Reply<Answer>> + 'static {
-        self.env.request(self.server, purpose.label(), command, deadline)
-    }
-}
-
-impl PubSub for SimKeyValue {
-    type Subscription = SimSubscription;
-
-    fn subscription_connection(&self) -> SimSubscription {
-        SimSubscription::new(self.env.dedicated_connection(self.server))
-    }
-}
-
-/// A subscription's connection in the simulated world.
-pub struct SimSubscription(sim::DedicatedConnection);
-
-impl SimSubscription {
-    pub fn new(connection: sim::DedicatedConnection) -> SimSubscription {
-        SimSubscription(connection)
-    }
-}
-
-impl SubscriptionConnection for SimSubscription {
-    fn ask(
-        &self,
-        asked: SubscriptionRequest,
-        deadline: Mono,
-    ) -> impl Future<Output = Reply<Answer>> + 'static {
-        let purpose = match asked {
-            SubscriptionRequest::Subscribe { .. } => Purpose::Subscribe,
-            SubscriptionRequest::Next => Purpose::Listen,
-        };
-        self.0.request(purpose.label(), asked, deadline)
-    }
+/// A request on a subscription's connection.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SubscriptionRequest {
+    /// `SUBSCRIBE channel`: [`Answer::Ok`].
+    Subscribe { channel: Arc<str> },
+    /// Asks for the next message: [`Answer::Ok`] when there is one, or [`Answer::Nil`] at once if
+    /// this connection has no subscription.
+    Next,
 }

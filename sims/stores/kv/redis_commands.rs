@@ -3,7 +3,7 @@
 //! The commands are those of [`resp`](fencepost_resp). What they change is reported like any
 //! other change, so persistence, replicas and projections work for them too.
 
-use super::{Answer, KeyState, Keyspace, KvServer};
+use super::{Answer, KeyState, Keyspace, KvServer, text_of, value_of};
 use fencepost_model::{EndReason, StoreValue, Wall};
 use fencepost_resp::{DatabaseEntry, RespReply, SingleCommands, Text, Value, format_double};
 use sha1::{Digest, Sha1};
@@ -99,22 +99,6 @@ impl KeyState {
         let content = if number.is_some() { None } else { Some(Arc::new(entry.value)) };
         KeyState { value, content, holds: 1, expires_at }
     }
-}
-
-/// Formats a value as a Redis string: integers in decimal, opaque values in hexadecimal.
-pub(super) fn text_of(value: StoreValue) -> Vec<u8> {
-    match value {
-        StoreValue::Integer(number) => number.to_string().into_bytes(),
-        StoreValue::Opaque(bits) => format!("{bits:016x}").into_bytes(),
-    }
-}
-
-/// The inverse of `text_of`; `None` if no value has exactly this text.
-fn value_of(text: &[u8]) -> Option<StoreValue> {
-    let text = std::str::from_utf8(text).ok()?;
-    let number = text.parse().ok().map(StoreValue::Integer);
-    let values = number.into_iter().chain(u64::from_str_radix(text, 16).ok().map(StoreValue::Opaque));
-    values.into_iter().find(|value| text_of(*value) == text.as_bytes())
 }
 
 /// Hashes a value to identify the lock's owner. Ignores scores and integer hash values, such as Redisson's

@@ -3,9 +3,9 @@
 use super::failover::FailoverMessage;
 use super::keyspace::{KeyState, Keyspace};
 use super::redis_commands::RedisCommands;
-use super::replication::{CommandWithWait, Replication, RequiredCopies};
-use super::subscriptions::{SubscriptionRequest, Subscriptions};
-use super::{Answer, Command, log};
+use super::replication::{CommandWithWait, Replication};
+use super::subscriptions::Subscriptions;
+use super::{Answer, Command, Eviction, Persistence, RequiredCopies, SubscriptionRequest, log};
 use crate::stores::log_file::drop_torn_tail;
 use crate::stores::purpose::Purpose;
 use fencepost_model::{EndReason, Mono, ProcessId, RowChange, Span};
@@ -29,28 +29,6 @@ const REWRITE_MIN: usize = 4096;
 const CYCLE_TIMER: u32 = 0;
 const SYNC_TIMER: u32 = 1;
 const SILENCE_TIMER: u32 = 2;
-
-words! {
-    /// The data that the server keeps across a restart.
-    pub enum Persistence {
-        /// a restart loses every key
-        None = "none",
-        /// a power cut loses up to one second of writes, a kill loses nothing
-        AofEverySecond = "aof-everysec",
-        /// a restart loses nothing that was acknowledged
-        AofAlways = "aof-always",
-    }
-}
-
-words! {
-    /// The data that the server removes when it is short of memory.
-    pub enum Eviction {
-        /// nothing is evicted
-        Never = "noeviction",
-        /// a random key that has an expiry
-        VolatileRandom = "volatile-random",
-    }
-}
 
 enum Input {
     Command(ReplyTo, Box<Command>, Option<RequiredCopies>),

@@ -5,20 +5,10 @@
 //! asks for each message. If one is published before the client asks, it waits on the connection,
 //! as in a socket.
 
-use super::Answer;
+use super::{Answer, SubscriptionRequest};
 use fencepost_sim::{ConnectionId, ReplyTo};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-
-/// A request on a subscription's connection.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum SubscriptionRequest {
-    /// `SUBSCRIBE channel`: [`Answer::Ok`].
-    Subscribe { channel: Arc<str> },
-    /// Asks for the next message: [`Answer::Ok`] when there is one, or [`Answer::Nil`] at once if
-    /// this connection has no subscription.
-    Next,
-}
 
 /// The subscriptions of a server, by connection.
 #[derive(Default)]

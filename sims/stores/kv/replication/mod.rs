@@ -6,6 +6,7 @@ mod primary;
 mod replica;
 mod role;
 
+use super::RequiredCopies;
 pub(super) use message::{CommandWithWait, FromPrimary, FromReplica};
 use primary::WAIT_TIMER;
 
@@ -21,15 +22,6 @@ const CRON: Span = Span::from_secs(1);
 const PING_EVERY: u64 = 10;
 /// A link that has been silent for this long is closed (`repl-timeout 60`).
 const TIMEOUT: Span = Span::from_secs(60);
-
-/// The number of replicas that must acknowledge a write before it is answered, as with `WAIT`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct RequiredCopies {
-    pub replicas: usize,
-    /// The time to wait for the replicas. On a time-out, the answer is [`Answer::TooFewCopies`], and the
-    /// write is not undone.
-    pub timeout: Span,
-}
 
 pub(super) struct Replication {
     /// This server's primary; `None` if it is a primary itself. This survives a restart, because Redis writes

@@ -1,0 +1,34 @@
+//! The settings that decide whether a key survives a restart, a lack of memory and a failover.
+
+use fencepost_model::Span;
+
+words! {
+    /// The data that the server keeps across a restart.
+    pub enum Persistence {
+        /// a restart loses every key
+        None = "none",
+        /// a power cut loses up to one second of writes, a kill loses nothing
+        AofEverySecond = "aof-everysec",
+        /// a restart loses nothing that was acknowledged
+        AofAlways = "aof-always",
+    }
+}
+
+words! {
+    /// The data that the server removes when it is short of memory.
+    pub enum Eviction {
+        /// nothing is evicted
+        Never = "noeviction",
+        /// a random key that has an expiry
+        VolatileRandom = "volatile-random",
+    }
+}
+
+/// The number of replicas that must acknowledge a write before it is answered, as with `WAIT`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RequiredCopies {
+    pub replicas: usize,
+    /// The time to wait for the replicas. On a time-out, the answer is [`Answer::TooFewCopies`], and the
+    /// write is not undone.
+    pub timeout: Span,
+}
