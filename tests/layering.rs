@@ -5,7 +5,7 @@ use crate::support::ROOT;
 use cargo_metadata::MetadataCommand;
 
 /// The crates from the lowest layer to the highest, as in docs/architecture.md.
-const LAYERS: [&str; 15] = [
+const LAYERS: [&str; 16] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
@@ -16,6 +16,7 @@ const LAYERS: [&str; 15] = [
     "fencepost-explore",
     "fencepost-report",
     "fencepost-catalogue",
+    "fencepost-tokio",
     "fencepost-machine",
     "fencepost-wire",
     "fencepost-try",

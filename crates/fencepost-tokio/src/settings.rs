@@ -1,0 +1,47 @@
+//! Refuses settings that no scenario accepts, or that only simulated servers can obey.
+
+use crate::SetupError;
+use fencepost_catalogue::redis::RedisSettings;
+use fencepost_catalogue::redis_failover::{FailoverSettings, ReplicaSettings};
+use fencepost_catalogue::redlock::RedlockSettings;
+use fencepost_model::{SettingSpec, SettingValue, Span};
+
+pub(crate) fn check_redis(settings: &RedisSettings) -> Result<(), SetupError> {
+    check_ranges(RedisSettings::SPECS, settings.values())?;
+    check_times(settings.validity(), settings.renew, settings.retry_min, settings.retry_max)?;
+    refuse_if(settings.max_hold == Some(Span::ZERO), "`max_hold` is zero; for no limit, write `None`")?;
+    refuse_if(settings.reentrant, "`reentrant` is available only in the simulator; share the guard instead")
+}
+
+pub(crate) fn check_failover(settings: &FailoverSettings) -> Result<(), SetupError> {
+    check_redis(&settings.redis)?;
+    check_ranges(ReplicaSettings::SPECS, settings.replicas.values())?;
+    refuse_if(settings.replicas.fence_epoch, "`fence_epoch` is not available: a real Redis has no epochs")
+}
+
+pub(crate) fn check_redlock(settings: &RedlockSettings) -> Result<(), SetupError> {
+    check_ranges(RedlockSettings::SPECS, settings.values())?;
+    check_times(settings.validity(), settings.renew, settings.retry_min, settings.retry_max)?;
+    refuse_if(settings.replicas > 0, "`replicas` of Redlock's nodes are available only in the simulator")
+}
+
+fn check_ranges(specs: &[SettingSpec], values: Vec<SettingValue>) -> Result<(), SetupError> {
+    specs.iter().zip(values).try_for_each(|(spec, value)| {
+        spec.kind.check(&value).map_err(|why| SetupError(format!("`{}`: {why}", spec.name.replace('-', "_"))))
+    })
+}
+
+fn check_times(
+    validity: Span,
+    renew: Option<Span>,
+    retry_min: Span,
+    retry_max: Span,
+) -> Result<(), SetupError> {
+    refuse_if(validity == Span::ZERO, "the safety margins leave nothing of `ttl`")?;
+    refuse_if(renew == Some(Span::ZERO), "`renew` is zero; for no renewal, write `None`")?;
+    refuse_if(retry_min > retry_max, "`retry_min` is longer than `retry_max`")
+}
+
+fn refuse_if(is_wrong: bool, why: &str) -> Result<(), SetupError> {
+    if is_wrong { Err(SetupError(why.to_owned())) } else { Ok(()) }
+}
