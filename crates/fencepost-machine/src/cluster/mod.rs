@@ -50,6 +50,13 @@ pub enum MachineInput {
         stream: StreamId,
         reset: bool,
     },
+    /// A UDP datagram. It is dropped if no socket has the port, or if that socket's buffer is full.
+    Datagram {
+        from: MachineId,
+        from_port: u16,
+        port: u16,
+        bytes: Vec<u8>,
+    },
     /// The oldest pending sync is done.
     Synced,
 }
@@ -74,6 +81,13 @@ pub enum MachineOutput {
     Closed {
         stream: StreamId,
         reset: bool,
+    },
+    /// A UDP datagram for another machine.
+    Datagram {
+        to: MachineId,
+        from_port: u16,
+        port: u16,
+        bytes: Vec<u8>,
     },
     /// A thread syncs a file, and stays blocked until [`MachineInput::Synced`].
     Sync,

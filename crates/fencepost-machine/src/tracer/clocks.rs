@@ -31,7 +31,7 @@ pub(super) enum Clock {
 
 impl Clock {
     /// Maps a Linux clock id, such as `CLOCK_REALTIME`, to its virtual clock. `None` for CPU-time clocks.
-    pub fn of(id: i32) -> Option<Clock> {
+    pub const fn of(id: i32) -> Option<Clock> {
         match id {
             libc::CLOCK_REALTIME
             | libc::CLOCK_REALTIME_COARSE

@@ -92,6 +92,11 @@ pub(super) fn finish_counter_reading(
     arch::write(thread, raw, None)
 }
 
+#[cfg(target_arch = "x86_64")]
+pub(super) fn set_stack_pointer(thread: pid_t, address: u64) -> nix::Result<()> {
+    arch::write(thread, user_regs_struct { rsp: address, ..sys::registers(thread)? }, None)
+}
+
 /// The call number with which the kernel executes and restarts nothing.
 const NO_CALL: i64 = -1;
 

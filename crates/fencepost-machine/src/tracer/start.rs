@@ -16,10 +16,21 @@ use nix::unistd::{Pid, getpgid};
 use std::io;
 
 /// Entries of the auxiliary vector that the kernel gives to a program (`linux/auxvec.h`).
-const VDSO: u64 = 33;
+pub(super) const VDSO: u64 = 33;
 const RANDOM: u64 = 25;
 /// The type of auxiliary vector entry that programs skip (`AT_IGNORE`).
 const IGNORE: u64 = 1;
+
+/// Addresses on the stack of a process that has just executed a program.
+#[cfg_attr(not(target_arch = "x86_64"), expect(dead_code, reason = "only x86-64 gets a vDSO of the tracer"))]
+pub(super) struct AuxiliaryVector {
+    /// The stack pointer.
+    pub stack: u64,
+    /// The entry of the hidden vDSO; `None` if the kernel has none.
+    pub vdso: Option<u64>,
+    /// The address after the last entry.
+    pub end: u64,
+}
 
 impl Tracer {
     /// Starts a server, or a program that can reach only some ports.
@@ -135,6 +146,12 @@ impl Tracer {
 
     /// Handles a process that now executes another program. All its other threads are gone.
     pub(super) fn handle_exec(&mut self, id: pid_t) -> nix::Result<bool> {
+        self.record_exec(id)?;
+        sys::resume(id, 0).map(|()| true)
+    }
+
+    /// Like [`Tracer::handle_exec`], but leaves the process stopped.
+    pub(super) fn record_exec(&mut self, id: pid_t) -> nix::Result<AuxiliaryVector> {
         let former = sys::related_thread(id)?;
         let (program, process) = (self.threads[&id].program, self.threads[&id].process);
         self.threads.retain(|other, thread| *other == id || thread.process != process);
@@ -146,8 +163,7 @@ impl Tracer {
         self.programs[program].ending.networked.remove(&process);
         let registers = Registers::read(id)?;
         let random = self.programs[program].random_bytes(16);
-        edit_auxiliary_vector(id, &registers, &random)?;
-        sys::resume(id, 0).map(|()| true)
+        edit_auxiliary_vector(id, &registers, &random)
     }
 }
 
@@ -183,17 +199,18 @@ fn is_thread_of(id: pid_t, process: pid_t) -> bool {
 ///
 /// From the stack pointer upwards, the stack holds `argc`, the null-terminated `argv` and `envp`, and the
 /// type-value pairs of the auxiliary vector.
-fn edit_auxiliary_vector(id: pid_t, registers: &Registers, random: &[u8]) -> nix::Result<()> {
+fn edit_auxiliary_vector(id: pid_t, registers: &Registers, random: &[u8]) -> nix::Result<AuxiliaryVector> {
     let arguments = memory::word(id, registers.stack_pointer())?;
     let mut place = registers.stack_pointer() + 8 * (arguments + 2);
     while memory::word(id, place)? != 0 {
         place += 8;
     }
     place += 8;
+    let mut vdso = None;
     loop {
         match memory::word(id, place)? {
-            0 => return Ok(()),
-            VDSO => memory::write(id, place, &IGNORE.to_ne_bytes())?,
+            0 => return Ok(AuxiliaryVector { stack: registers.stack_pointer(), vdso, end: place + 16 }),
+            VDSO => memory::write(id, *vdso.insert(place), &IGNORE.to_ne_bytes())?,
             RANDOM => memory::write(id, memory::word(id, place + 8)?, random)?,
             _ => {}
         }

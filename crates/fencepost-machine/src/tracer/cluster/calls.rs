@@ -1,14 +1,16 @@
 //! Handles the system calls of a machine's running thread. Each handler returns whether the thread still runs.
 
-use super::Step;
 use super::disk::SyncRequest;
 use super::forks::Handle;
 use super::schedule::Turn;
+use super::vdso;
 use super::waits::Awaited;
+use super::{Step, machine_at};
 use crate::cluster::MachineOutput;
 use crate::tracer::clocks::Clock;
 use crate::tracer::descriptor::Descriptor;
 use crate::tracer::dispatch::{MAX_RANDOM_BYTES, Sequel};
+use crate::tracer::network::Datagram;
 use crate::tracer::registers::Registers;
 use crate::tracer::table::{Class, class_of, name_of};
 use crate::tracer::thread::State;
@@ -85,7 +87,7 @@ impl Step<'_> {
             }
             _ => match class_of(call.number) {
                 Class::Wait => self.handle_wait(id, call),
-                Class::Clock if self.pause_if_spinning(id, Some(call), 1) => Ok(false),
+                Class::Clock if self.pause_if_spinning(id, Some(call), vdso::readings_of(call)) => Ok(false),
                 Class::Clock | Class::Timer | Class::Random => self.delegate(id, call),
                 _ => self.pass_until_return(id, call),
             },
@@ -204,7 +206,8 @@ impl Step<'_> {
         }
         if file.is(libc::S_IFSOCK) && !self.life.sockets.is_tcp(&file) {
             drop(file);
-            return self.delegate(id, call);
+            let runs = self.delegate(id, call);
+            return self.emit_datagrams().and(runs);
         }
         drop(file);
         if flags.contains(OFlag::O_NONBLOCK) {
@@ -214,6 +217,14 @@ impl Step<'_> {
             Some(_) => self.tracer.pass_call(id, call).map(|_| true),
             None => self.pass_until_return(id, call),
         }
+    }
+
+    fn emit_datagrams(&mut self) -> nix::Result<()> {
+        let sent = self.program().network.as_mut().map(|it| std::mem::take(&mut it.outgoing));
+        sent.into_iter().flatten().try_for_each(|Datagram { from_port, to, bytes }| {
+            let (to, port) = (machine_at(*to.ip()), to.port());
+            self.life.wires.emit(MachineOutput::Datagram { to, from_port, port, bytes })
+        })
     }
 
     fn begin_sync(&mut self, id: pid_t, call: &Registers, request: SyncRequest) -> nix::Result<bool> {

@@ -9,6 +9,7 @@ mod disk;
 mod forks;
 mod schedule;
 mod tcp;
+mod vdso;
 mod waits;
 mod wires;
 
@@ -26,7 +27,7 @@ use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use schedule::{Halt, Schedule, Turn};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
@@ -71,6 +72,8 @@ struct Life {
     now: Instant,
     next_deadline: Option<Instant>,
     schedule: Schedule,
+    /// By process.
+    clock_blocks: BTreeMap<pid_t, vdso::ClockBlock>,
     sockets: Sockets,
     wires: Wires,
     reported: BTreeSet<UncontrolledAction>,
@@ -88,6 +91,11 @@ struct Step<'a> {
 
 fn address_of(machine: MachineId) -> Ipv4Addr {
     Ipv4Addr::from_bits(NETWORK.to_bits() + 1 + machine.0 as u32)
+}
+
+/// The inverse of [`address_of`]. The machine may not exist.
+fn machine_at(address: Ipv4Addr) -> MachineId {
+    MachineId(address.to_bits().wrapping_sub(NETWORK.to_bits() + 1) as usize)
 }
 
 impl Cluster {
@@ -176,6 +184,7 @@ impl Cluster {
             now: Instant(now.mono),
             next_deadline: None,
             schedule,
+            clock_blocks: BTreeMap::new(),
             sockets,
             wires,
             reported: BTreeSet::new(),
@@ -288,6 +297,12 @@ impl Step<'_> {
                 self.life.wires.reset(stream, &self.tracer.programs[self.life.program].processes);
                 Ok(())
             }
+            MachineInput::Datagram { from, from_port, port, bytes } => {
+                let (from, to) = ((address_of(from), from_port), (address_of(self.machine), port));
+                let Program { network, processes, .. } = self.program();
+                let network = network.as_mut().expect("a running program has a network");
+                network.deliver(from.into(), to.into(), &bytes, processes)
+            }
             MachineInput::Synced => {
                 self.finish_sync();
                 Ok(())
@@ -304,9 +319,12 @@ impl Step<'_> {
             self.life.wires.drain_at_end()?;
         }
         let mut troubles = std::mem::take(&mut self.program().troubles);
-        if std::mem::take(&mut self.program().footprint).contacts.iter().any(|it| it.ends_with("(UDP)")) {
-            troubles.insert(UncontrolledAction::Call("UDP"));
-        }
+        // Datagrams to hosts outside the cluster are dropped.
+        let contacts = std::mem::take(&mut self.program().footprint).contacts;
+        troubles.extend(contacts.iter().filter_map(|contact| {
+            let (host, port) = contact.strip_suffix(" (UDP)")?.rsplit_once(':')?;
+            Some(UncontrolledAction::Refused(host.to_owned(), port.parse().ok()?))
+        }));
         let (mut outputs, has_lost) = self.life.wires.take_outputs();
         troubles.extend(has_lost.then_some(UncontrolledAction::LostOutput));
         troubles.retain(|trouble| self.life.reported.insert(trouble.clone()));

@@ -1,7 +1,7 @@
 //! Runs the threads of a machine one at a time, until all of them wait.
 
-use super::Step;
 use super::waits::{Awaited, Parked, Spin};
+use super::{Step, vdso};
 use crate::host::{Host, ProgramExit, ProgramId};
 use crate::tracer::BUSY_LIMIT;
 use crate::tracer::registers::Registers;
@@ -124,6 +124,7 @@ impl Step<'_> {
         if !self.tracer.threads.contains_key(&id) {
             return Ok(());
         }
+        self.show_clocks(id);
         let mut runs = match turn {
             Turn::Collect => Ok(true),
             Turn::Resume => sys::resume(id, 0).map(|()| true),
@@ -163,10 +164,7 @@ impl Step<'_> {
                 Ok(false)
             }
             Change::Cloned => self.handle_clone(id),
-            Change::Executed => {
-                self.end_vfork(id);
-                self.tracer.handle_exec(id)
-            }
+            Change::Executed => self.handle_exec(id),
             // Only the caller pauses a machine.
             Change::Trap | Change::Stopped => sys::resume(id, 0).map(|()| true),
             #[cfg(target_arch = "x86_64")]
@@ -181,11 +179,23 @@ impl Step<'_> {
     fn handle_clone(&mut self, id: pid_t) -> nix::Result<bool> {
         let (child, call) = (self.tracer.add_child(id)?, Registers::read(id)?);
         self.life.schedule.ready.push_back((child, Turn::Collect));
+        let [parent, process] = [id, child].map(|it| self.tracer.threads[&it].process);
+        let block = self.life.clock_blocks.get(&parent).copied();
+        self.life.clock_blocks.extend(block.map(|block| (process, block)));
         let name = name_of(call.number);
         if name == "vfork" || name == "clone" && call.int(0) & libc::CLONE_VFORK != 0 {
             self.park(id, None, None, Awaited::Exec(child));
             return Ok(false);
         }
+        sys::resume(id, 0).map(|()| true)
+    }
+
+    fn handle_exec(&mut self, id: pid_t) -> nix::Result<bool> {
+        self.end_vfork(id);
+        self.life.clock_blocks.remove(&id);
+        let block = vdso::install(id, &self.tracer.record_exec(id)?)?;
+        self.life.clock_blocks.extend(block.map(|block| (id, block)));
+        self.show_clocks(id);
         sys::resume(id, 0).map(|()| true)
     }
 
@@ -199,6 +209,7 @@ impl Step<'_> {
 
     fn handle_exit(&mut self, id: pid_t, status: i32) {
         self.forget(id);
+        self.life.clock_blocks.remove(&id);
         self.tracer.handle_exit(id, status);
         self.end_vfork(id);
         self.life.schedule.may_have_signals = true;

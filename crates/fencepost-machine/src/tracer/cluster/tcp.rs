@@ -4,7 +4,7 @@
 
 use super::calls::{OpenFile, pass};
 use super::forks::Handle;
-use super::{NETWORK, Step, address_of};
+use super::{Step, address_of, machine_at};
 use crate::cluster::{MachineId, MachineOutput, StreamId};
 use crate::host::{Socket, UncontrolledAction};
 use crate::tracer::descriptor::inode;
@@ -242,18 +242,14 @@ impl Step<'_> {
         let port = bound.map_or_else(|| sockets.next_port(OWN_PORTS), |it| it.port());
         let host = if to.ip().is_loopback() { Ipv4Addr::LOCALHOST } else { address_of(self.machine) };
         let own = SocketAddrV4::new(host, port);
-        let machine = to.ip().to_bits().wrapping_sub(NETWORK.to_bits() + 1) as usize;
+        let machine = machine_at(*to.ip());
         if is_own {
             sockets.connect_to_listener(&file.copy, Connection { from: own, to, stream: None })?;
-        } else if machine < self.machines {
+        } else if machine.0 < self.machines {
             let end = sockets.connect_to_gateway(&file.copy)?;
             *self.streams += 1;
             let stream = StreamId(*self.streams);
-            self.life.wires.emit(MachineOutput::Connect {
-                stream,
-                to: MachineId(machine),
-                port: to.port(),
-            })?;
+            self.life.wires.emit(MachineOutput::Connect { stream, to: machine, port: to.port() })?;
             self.life.wires.add(stream, end)?;
             self.life.wires.set_their_end(stream, origin);
         } else {

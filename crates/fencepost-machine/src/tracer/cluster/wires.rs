@@ -133,6 +133,10 @@ impl Wires {
     /// Adds an output after all that the program has written so far.
     pub fn emit(&mut self, output: MachineOutput) -> nix::Result<()> {
         self.drain()?;
+        self.amounts.sent += size_of_val(&output);
+        if let MachineOutput::Datagram { bytes, .. } = &output {
+            self.amounts.sent += bytes.len();
+        }
         self.outputs.push(output);
         Ok(())
     }

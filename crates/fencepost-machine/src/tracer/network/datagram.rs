@@ -1,24 +1,46 @@
-//! Delivers a program's datagrams to its own sockets, answers DNS queries, and drops all others.
+//! Delivers a program's datagrams to its own sockets and to other machines, answers DNS queries, and drops all others.
 
 use super::socket::{Address, Kind};
 use super::{Action, Call, Network, errno, unix};
 use crate::host::host_and_port;
+use crate::tracer::descriptor::Processes;
 use crate::tracer::memory::{self, Message};
 use crate::tracer::registers::Registers;
 use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::socket::{MsgFlags, sendto};
 use std::collections::btree_map::Entry;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, UdpSocket};
 
 const MAX_DATAGRAM_BYTES: u64 = 1 << 18;
+const MAX_UDP_BYTES: usize = 65_507;
 /// The size of `struct mmsghdr`, and the offset of its field for the number of bytes sent.
 const BATCH_ENTRY: u64 = 64;
 const BATCH_LENGTH: u64 = 56;
 /// The most messages that the kernel takes in one `sendmmsg`.
 const MAX_BATCH: u32 = 1024;
 
+/// A datagram for another machine of the cluster.
+#[derive(Debug)]
+pub(in crate::tracer) struct Datagram {
+    pub from_port: u16,
+    pub to: SocketAddrV4,
+    pub bytes: Vec<u8>,
+}
+
 impl Network {
+    /// Delivers a datagram from another machine, if the program has a socket for it.
+    pub fn deliver(
+        &mut self,
+        from: SocketAddr,
+        to: SocketAddr,
+        bytes: &[u8],
+        processes: &Processes,
+    ) -> nix::Result<()> {
+        let Some(port) = self.real_datagram_port(to, processes) else { return Ok(()) };
+        self.stand_in(from, false)?.send_to(bytes, (Ipv4Addr::LOCALHOST, port)).map(drop).map_err(errno)
+    }
+
     pub(super) fn send_datagrams(&mut self, call: &mut Call) -> nix::Result<Action> {
         let (thread, registers) = (call.thread, call.registers);
         match registers.number {
@@ -49,6 +71,14 @@ impl Network {
             None => Address::Inet(self.dialled.get(&socket.inode).ok_or(Errno::EDESTADDRREQ)?.address),
         };
         match to {
+            Address::Inet(SocketAddr::V4(to)) if !socket.is_unix && self.names.is_other_machine(*to.ip()) => {
+                if bytes.len() > MAX_UDP_BYTES {
+                    return Err(Errno::EMSGSIZE);
+                }
+                let real = self.ensure_bound(call)?;
+                let from_port = self.bound.get(&socket.inode).map_or(real, |sender| sender.asked.port());
+                self.outgoing.push(Datagram { from_port, to, bytes: bytes.clone() });
+            }
             Address::Inet(to) if !socket.is_unix => {
                 let (from, is_on_ipv6) = (self.ensure_bound(call)?, self.is_on_ipv6(socket));
                 if let Some(own) = self.own_socket(call, to) {

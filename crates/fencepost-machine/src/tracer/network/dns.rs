@@ -39,6 +39,15 @@ impl Names {
         self.by_address.insert(address.into(), name.to_owned());
     }
 
+    /// The address of the program's machine in a cluster; `None` for other programs.
+    pub fn own_address(&self) -> Option<Ipv4Addr> {
+        self.machines.get(&self.own.as_ref()?.to_lowercase()).copied()
+    }
+
+    pub fn is_other_machine(&self, address: Ipv4Addr) -> bool {
+        self.machines.values().any(|it| *it == address) && self.own_address() != Some(address)
+    }
+
     /// Whether the address stands for the name of another host.
     pub fn is_foreign(&self, address: IpAddr) -> bool {
         self.by_address.contains_key(&address) && !self.is_localhost(address)

@@ -13,6 +13,8 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 const UNCONNECTED: u8 = 7;
 /// The most short sleeps while the kernel completes a handshake on loopback, which rarely needs any.
 const MAX_HANDSHAKE_SLEEPS: usize = 20_000;
+/// The lowest port that a machine of a cluster gives to a socket that asks for any.
+const FIRST_FREE_PORT: u16 = 32_768;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Dialled {
@@ -92,7 +94,12 @@ impl Network {
         setsockopt(&socket.copy, sockopt::ReusePort, &sharing.reuses_port)?;
         setsockopt(&socket.copy, sockopt::ReuseAddr, &sharing.reuses_address)?;
         new.real_port = socket.real_port()?;
-        if asked.port() == 0 {
+        if asked.port() == 0 && self.reach == Reach::Machine {
+            // The real port differs from run to run, and other machines would see it.
+            self.bound.retain(|_, old| old.receives(call.processes));
+            let is_free = |port: &u16| self.bound.values().all(|old| old.asked.port() != *port);
+            new.asked.set_port((FIRST_FREE_PORT..=u16::MAX).find(is_free).ok_or(Errno::EADDRINUSE)?);
+        } else if asked.port() == 0 {
             new.asked.set_port(new.real_port);
         }
         let real = |it: &Bound| (it.kind, it.real_port, it.is_on_ipv6);
@@ -137,6 +144,13 @@ impl Network {
     pub fn listeners(&self, processes: &Processes) -> Vec<(u16, SocketAddr)> {
         let open = self.listening_sockets().filter(|it| it.receives(processes));
         open.map(|it| (it.asked.port(), (Ipv4Addr::LOCALHOST, it.real_port).into())).collect()
+    }
+
+    /// The real port of the socket that gets the datagrams for this address; `None` if there is none.
+    pub(super) fn real_datagram_port(&self, to: SocketAddr, processes: &Processes) -> Option<u16> {
+        let fits =
+            |it: &&Bound| it.kind == Kind::Datagram && it.asked.port() == to.port() && it.covers(to.ip());
+        self.bound.values().filter(fits).find(|it| it.receives(processes)).map(|it| it.real_port)
     }
 
     fn listening_sockets(&self) -> impl Iterator<Item = &Bound> {
@@ -262,7 +276,9 @@ impl Network {
             }
         };
         if address.ip().is_unspecified() {
-            address.set_ip(Ipv4Addr::LOCALHOST.into());
+            let is_remote = self.dialled.get(&socket.inode).is_some_and(|it| !it.address.ip().is_loopback());
+            address
+                .set_ip(self.names.own_address().filter(|_| is_remote).unwrap_or(Ipv4Addr::LOCALHOST).into());
         }
         Some(address)
     }

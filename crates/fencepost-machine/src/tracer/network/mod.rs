@@ -23,6 +23,7 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
 
+pub(super) use datagram::Datagram;
 pub(super) use unix::SocketFiles;
 
 /// The TCP ports that a program reaches, on any host.
@@ -52,6 +53,8 @@ pub(super) struct Network {
     gateway: TcpListener,
     /// The connections that the caller has not accepted yet.
     pub incoming: Vec<IncomingConnection>,
+    /// The datagrams for other machines of the cluster that the caller has not taken yet.
+    pub outgoing: Vec<Datagram>,
     dialled: BTreeMap<u64, inet::Dialled>,
     bound: BTreeMap<u64, inet::Bound>,
     /// The TCP sockets on which the program has called `listen`, in that order.
@@ -95,6 +98,7 @@ impl Network {
             reach,
             gateway,
             incoming: Vec::new(),
+            outgoing: Vec::new(),
             dialled: BTreeMap::new(),
             bound: BTreeMap::new(),
             listening: Vec::new(),

@@ -51,6 +51,53 @@ for line in sys.stdin:
 }
 
 #[test]
+fn datagrams_reach_other_machines_and_show_their_sender() {
+    let mut world = World::new(1, &["server", "client"]);
+    let server = "
+own = socket(type=SOCK_DGRAM)
+own.bind(('server', 53))
+while True:
+    data, sender = own.recvfrom(99)
+    own.sendto(data + repr(sender).encode(), sender)";
+    let client = "
+loose, connected = socket(type=SOCK_DGRAM), socket(type=SOCK_DGRAM)
+loose.sendto(b'lost', ('server', 54)), loose.sendto(b'a', ('server', 53)), print(loose.recvfrom(99))
+connected.connect(('server', 53)), connected.send(b'b'), print(connected.recv(99), connected.getsockname())
+loose.sendto(b'c', ('elsewhere.test', 54))";
+    world.start(0, &python(server));
+    world.start(1, &python(client));
+    world.run_for(SECOND);
+    let expected = r#"(b"a('10.77.0.2', 32768)", ('10.77.0.1', 53))
+b"b('10.77.0.2', 32769)" ('10.77.0.2', 32769)
+"#;
+    assert_eq!(world.printed(1), expected);
+    let report = MachineOutput::Uncontrolled(UncontrolledAction::Refused("elsewhere.test".into(), 54));
+    assert!(world.history.iter().any(|it| it.2 == report));
+}
+
+#[test]
+fn all_ways_to_read_a_clock_agree_also_after_a_fork() {
+    let number = libc::SYS_clock_gettime;
+    let script = format!(
+        "
+import ctypes
+c, pair = ctypes.CDLL(None), (ctypes.c_long * 2)()
+def check():
+    for clock in 0, 1, 4, 5, 6, 7, 11:
+        c.syscall({number}, clock, pair)
+        assert time.clock_gettime_ns(clock) == pair[0] * 10**9 + pair[1]
+    c.gettimeofday(pair, None)
+    assert list(pair) == [c.time(None), time.time_ns() // 1000 % 10**6]
+    print(pair[0] % 100)
+check()
+child = os.fork()
+time.sleep(1.5 if child else 2.5), check()
+sys.exit(child and os.wait()[1])"
+    );
+    assert_eq!(output_of(&script), "0\n1\n2\n");
+}
+
+#[test]
 fn a_closed_port_and_a_killed_peer_reset_the_connection() {
     let mut world = World::new(1, &["server", "client"]);
     world.start(0, &python("listener = create_server(('', 80)); peer = listener.accept(); time.sleep(99)"));

@@ -98,6 +98,10 @@ impl World {
                     let (to, stream) = self.peers[&stream];
                     self.send(to, MachineInput::Close { stream, reset });
                 }
+                MachineOutput::Datagram { to, from_port, port, bytes } => {
+                    let (from, to) = (self.machines[machine], self.machines.iter().position(|it| *it == to));
+                    self.send(to.unwrap(), MachineInput::Datagram { from, from_port, port, bytes });
+                }
                 MachineOutput::Sync => self.send(machine, MachineInput::Synced),
                 _ => {}
             }
