@@ -14,6 +14,9 @@ const JAVA_OPTIONS: &str = "-XX:TieredStopAtLevel=1 -XX:-UsePerfData";
 /// The environment of a program: that of fencepost, the settings for runtimes, and `own`.
 pub fn environment(own: &[(OsString, OsString)], files: &Files) -> BTreeMap<OsString, OsString> {
     let mut all: BTreeMap<OsString, OsString> = std::env::vars_os().collect();
+    if matches!(files, Files::Mounted(_)) {
+        all.retain(|name, _| name.to_str().is_some_and(reaches_machines));
+    }
     let java = all.entry("JAVA_TOOL_OPTIONS".into()).or_default();
     if !java.is_empty() {
         java.push(" ");
@@ -33,4 +36,10 @@ pub fn environment(own: &[(OsString, OsString)], files: &Files) -> BTreeMap<OsSt
         java.push(format!(" \"-Djava.io.tmpdir={}\"", folder.display()));
     }
     all
+}
+
+/// Whether a machine of a cluster inherits this variable. It gets only those that say where software is, because
+/// any change of the environment moves a program's data, and with it the order of its hash tables.
+fn reaches_machines(name: &str) -> bool {
+    ["PATH", "HOME", "ROOT"].iter().any(|end| name.ends_with(end)) || matches!(name, "LANG" | "USER")
 }

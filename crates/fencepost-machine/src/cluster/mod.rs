@@ -33,7 +33,7 @@ pub enum MachineInput {
     Time,
     /// A line for standard input, without the newline.
     Line(String),
-    /// An incoming connection. If nobody listens, the output is `Closed { reset: true }`.
+    /// An incoming connection. The output is `Data` without bytes, or `Closed { reset: true }` if nobody listens.
     Connect {
         stream: StreamId,
         from: MachineId,
@@ -67,7 +67,8 @@ pub enum MachineOutput {
     /// A line of standard output. Invalid UTF-8 is replaced.
     Line(String),
     ErrorLine(String),
-    /// The program has dialled another machine. Its `connect` has succeeded.
+    /// The program has dialled another machine. Its `connect` succeeds at the first `Data` on the stream, which may be
+    /// empty. It is refused if `Close` comes first.
     Connect {
         stream: StreamId,
         to: MachineId,
@@ -93,7 +94,7 @@ pub enum MachineOutput {
     Sync,
     /// The first process has ended. The machine is now as after `kill`.
     Ended(ProgramExit),
-    /// The machine ran past the limit without waiting, and has been killed.
+    /// The machine has computed, sent or written too much without waiting, or has too many threads. It has been killed.
     Busy,
     /// Each action is reported once for each start.
     Uncontrolled(UncontrolledAction),

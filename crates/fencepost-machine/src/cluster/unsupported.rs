@@ -60,6 +60,10 @@ impl Cluster {
         match *self {}
     }
 
+    pub fn has_mapped_files(&self, _: MachineId) -> bool {
+        match *self {}
+    }
+
     pub fn wipe(&mut self, _: MachineId) -> io::Result<()> {
         match *self {}
     }

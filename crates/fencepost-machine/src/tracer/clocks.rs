@@ -56,9 +56,11 @@ impl Clocks {
         self.step_offset += nanos;
     }
 
-    /// Sets the wall clock so that it shows `wall` at this instant.
-    pub fn set_wall(&mut self, wall: i64, at: Instant) {
-        self.step(wall - self.read(Clock::Wall, at));
+    /// Sets the wall clock so that it shows `wall` at this instant. Returns how far it has jumped.
+    pub fn set_wall(&mut self, wall: i64, at: Instant) -> i64 {
+        let jump = wall - self.read(Clock::Wall, at);
+        self.step(jump);
+        jump
     }
 
     /// The reading of the clock at an instant, in nanoseconds.

@@ -18,7 +18,7 @@ pub(super) enum FilterOptions {
     Program,
     /// Servers see the real times of files, and yield at full speed.
     Server,
-    /// A machine of a cluster, which also stops at the calls of [`MACHINE_CALLS`].
+    /// A machine of a cluster, which also stops at the calls of [`MACHINE_CALLS`], and at shared mappings.
     Machine,
 }
 
@@ -39,6 +39,9 @@ impl FilterOptions {
         let name = name_of(number as i64);
         if self == FilterOptions::Machine && MACHINE_CALLS.split_whitespace().any(|it| it == name) {
             return rule(SECCOMP_RET_TRACE, When::Always);
+        }
+        if self == FilterOptions::Machine && name == "mmap" {
+            return rule(SECCOMP_RET_TRACE, When::AnyBit { argument: 3, bits: libc::MAP_SHARED });
         }
         rule(self.action(class), when)
     }

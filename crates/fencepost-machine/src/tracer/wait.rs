@@ -113,10 +113,11 @@ impl Wait {
         Ok(wait(deadline).filter(|_| duration != Some(0)))
     }
 
-    /// The wait of a call that reads from a descriptor. `timeout` is that of its socket, in nanoseconds.
+    /// The wait of a call that reads or connects. `timeout` is that of its socket, in nanoseconds.
     pub fn for_descriptor(call: &Registers, timeout: Option<i64>, now: Instant) -> Wait {
         let deadline = timeout.map(|nanos| Instant(now.0.saturating_add(nanos as u64)));
-        Wait { entered: *call, deadline, expired: false, timeout: Timeout::OfSocket, error: libc::EAGAIN }
+        let error = if call.number == libc::SYS_connect { libc::EINPROGRESS } else { libc::EAGAIN };
+        Wait { entered: *call, deadline, expired: false, timeout: Timeout::OfSocket, error }
     }
 
     /// Whether the call replaces the thread's signal mask while it waits.
@@ -152,6 +153,13 @@ impl Wait {
             && let Some(deadline) = self.deadline.as_mut().filter(|it| it.since(now) >= Span::from_secs(1))
         {
             deadline.0 = deadline.0.saturating_add(Span::from_millis(1).0);
+        }
+    }
+
+    /// Moves a deadline that the program has given as a date, after the wall clock has jumped.
+    pub fn follow_wall_clock(&mut self, jump: i64) {
+        if let (Timeout::At(_, Clock::Wall), Some(deadline)) = (self.timeout, &mut self.deadline) {
+            deadline.0 = deadline.0.saturating_add_signed(jump.saturating_neg());
         }
     }
 

@@ -12,6 +12,7 @@ use crate::tracer::launch::Launch;
 use crate::tracer::sys::{self, Change};
 use libc::{c_long, pid_t};
 use nix::errno::Errno;
+use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{WaitStatus, waitpid};
 use nix::unistd::{Pid, getegid, geteuid};
@@ -24,6 +25,8 @@ use std::ptr::null;
 
 /// The descriptor on which the first process and the tracer wait for each other.
 const CONTROL: i32 = 3;
+/// The limit for each process. Some size their tables by it, so it should not depend on the real machine.
+const MAX_DESCRIPTORS: u64 = 4_096;
 
 /// Everything that the first process needs. It must not allocate memory.
 struct Setup {
@@ -33,6 +36,9 @@ struct Setup {
     root: CString,
     mount_point: CString,
     last_id: String,
+    /// Files, each with the one that it covers.
+    covers: Vec<[CString; 2]>,
+    descriptor_limit: u64,
     /// The maps of a user namespace, for users and for groups; `None` for root, who needs none.
     id_maps: Option<[String; 2]>,
 }
@@ -44,6 +50,7 @@ pub(super) fn start(
     files: &Files,
     name: &str,
     first_id: u32,
+    covers: Vec<[CString; 2]>,
 ) -> io::Result<(pid_t, pid_t)> {
     let mut launch = Launch::new(command, (output, errors), FilterOptions::Machine, files)?;
     launch.input = input;
@@ -56,6 +63,8 @@ pub(super) fn start(
         root: CString::new(files.view(MOUNT_POINT.as_ref()).as_os_str().as_bytes())?,
         mount_point: CString::new(MOUNT_POINT)?,
         last_id: (first_id - 1).to_string(),
+        covers,
+        descriptor_limit: getrlimit(Resource::RLIMIT_NOFILE)?.1.min(MAX_DESCRIPTORS),
         id_maps: (!geteuid().is_root()).then(|| ids.map(|id| format!("{id} {id} 1"))),
     };
     let namespaces = libc::CLONE_NEWPID | libc::CLONE_NEWNS | libc::CLONE_NEWUTS | libc::CLONE_NEWIPC;
@@ -154,6 +163,15 @@ impl Setup {
         // A container may forbid both. `/proc/self` works in the old `/proc` too.
         let _ = mount(c"proc", c"/proc", libc::MS_NOSUID | libc::MS_NODEV | libc::MS_NOEXEC);
         let _ = write(c"/proc/sys/kernel/ns_last_pid", &self.last_id);
+        // When memory runs out, the kernel should kill a program and not fencepost.
+        let _ = write(c"/proc/self/oom_score_adj", "1000");
+        setrlimit(Resource::RLIMIT_NOFILE, self.descriptor_limit, self.descriptor_limit)?;
+        setrlimit(Resource::RLIMIT_CORE, 0, 0)?;
+        for [file, covered] in &self.covers {
+            let _ = mount(file, covered, libc::MS_BIND);
+        }
+        // The JVM reads its group's memory use there.
+        let _ = mount(c"tmpfs", c"/sys/fs/cgroup", 0);
         let (here, flags) = (libc::AT_FDCWD, libc::OPEN_TREE_CLONE | libc::OPEN_TREE_CLOEXEC);
         let read_only =
             libc::mount_attr { attr_set: libc::MOUNT_ATTR_RDONLY, attr_clr: 0, propagation: 0, userns_fd: 0 };

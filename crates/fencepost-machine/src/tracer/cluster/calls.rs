@@ -3,9 +3,9 @@
 use super::disk::SyncRequest;
 use super::forks::Handle;
 use super::schedule::Turn;
-use super::vdso;
 use super::waits::Awaited;
 use super::{Step, machine_at};
+use super::{constants, vdso};
 use crate::cluster::MachineOutput;
 use crate::tracer::clocks::Clock;
 use crate::tracer::descriptor::Descriptor;
@@ -65,15 +65,28 @@ impl Step<'_> {
             "bind" | "connect" | "listen" | "getsockname" | "getpeername" | "getsockopt" | "setsockopt" => {
                 self.handle_socket_call(id, call)
             }
-            "fsync" | "fdatasync" | "sync_file_range" => {
+            "fsync" | "fdatasync" => {
                 let file = self.open(id, call, call.int(0))?;
                 if !file.is(libc::S_IFREG) && !file.is(libc::S_IFDIR) {
                     return Err(Errno::EINVAL);
                 }
                 self.begin_sync(id, call, self.disk.request(Some(&file.status)))
             }
-            "msync" if call.int(2) & libc::MS_SYNC == 0 => pass(id),
-            "sync" | "syncfs" | "msync" => self.begin_sync(id, call, self.disk.request(None)),
+            // It makes nothing durable.
+            "sync_file_range" => call.skip_call(id, 0).map(|()| true),
+            "mmap" if call.int(2) & libc::PROT_WRITE != 0 && call.int(3) & libc::MAP_ANONYMOUS == 0 => {
+                let file = self.open(id, call, call.int(4))?;
+                self.disk.record_mapping(&file.status);
+                drop(file);
+                pass(id)
+            }
+            "msync" => {
+                match mapped_file(id, call.arguments[0]).filter(|_| call.int(2) & libc::MS_SYNC != 0) {
+                    Some(file) => self.begin_sync(id, call, self.disk.request(Some(&file))),
+                    None => pass(id),
+                }
+            }
+            "sync" | "syncfs" => self.begin_sync(id, call, self.disk.request(None)),
             "kill" | "tkill" | "tgkill" | "rt_sigqueueinfo" | "rt_tgsigqueueinfo" | "pidfd_send_signal" => {
                 self.life.schedule.may_have_signals = true;
                 self.pass_until_return(id, call)
@@ -81,6 +94,11 @@ impl Step<'_> {
             // The processor time that a program has used differs from run to run, so it is always zero.
             "getrusage" => memory::write(id, call.arguments[1], &[0; size_of::<libc::rusage>()])
                 .and_then(|()| call.skip_call(id, 0).map(|()| true)),
+            "sysinfo" => {
+                let uptime = self.tracer.read_clock(id, Clock::Monotonic) / 1_000_000_000;
+                memory::write(id, call.arguments[0], &constants::sysinfo(uptime))?;
+                call.skip_call(id, 0).map(|()| true)
+            }
             "clock_gettime" if Clock::of(call.int(0)).is_none() => {
                 memory::write_time(id, call.arguments[1], 0, 1)
                     .and_then(|()| call.skip_call(id, 0).map(|()| true))
@@ -133,7 +151,12 @@ impl Step<'_> {
                     .as_ref()
                     .map_or(Ok(()), |it| it.rewrite_sources(id, call, result));
             }
-            "open" | "openat" | "creat" => status(result as i32).ok().filter(|file| file.len() == 0),
+            "open" | "openat" | "creat" => {
+                if let Some(file) = status(result as i32).ok().filter(|file| file.len() == 0) {
+                    self.disk.record_creation((file.dev(), file.ino()));
+                }
+                None
+            }
             "ftruncate" => status(call.int(0)).ok(),
             "fallocate" if call.int(1) & libc::FALLOC_FL_KEEP_SIZE == 0 => status(call.int(0)).ok(),
             "truncate" => {
@@ -251,4 +274,15 @@ impl Step<'_> {
 
 pub(super) fn pass(id: pid_t) -> nix::Result<bool> {
     sys::resume(id, 0).map(|()| true)
+}
+
+/// The file that a thread has mapped at this address; `None` if there is none, or if it has been deleted.
+fn mapped_file(id: pid_t, address: u64) -> Option<FileStat> {
+    let maps = std::fs::read(format!("/proc/{id}/maps")).ok()?;
+    String::from_utf8_lossy(&maps).lines().find_map(|line| {
+        let (start, end) = line.split(' ').next()?.split_once('-')?;
+        let range = u64::from_str_radix(start, 16).ok()?..u64::from_str_radix(end, 16).ok()?;
+        let path = line.split_once('/').filter(|_| range.contains(&address))?.1;
+        nix::sys::stat::stat(format!("/proc/{id}/root/{path}").as_str()).ok()
+    })
 }

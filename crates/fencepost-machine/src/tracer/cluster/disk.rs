@@ -1,6 +1,7 @@
 //! The folder of a machine, and the writes that a power cut would undo.
 //!
-//! Only the content of writes is lost. Names, lengths that a program has set, and writes through `mmap` are kept.
+//! Only the content of writes is lost. Names, lengths that a program has set, and files that it has mapped for
+//! writing are kept.
 
 use super::calls::OpenFile;
 use crate::tracer::memory::{self, Message};
@@ -10,27 +11,34 @@ use libc::pid_t;
 use nix::fcntl::OFlag;
 use nix::sys::stat::FileStat;
 use nix::unistd::{Whence, lseek};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
-use std::io;
+use std::io::{self, Read, Seek, SeekFrom};
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::{FileExt, MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-/// The most overwritten bytes that are kept for a machine.
+/// The most memory for the unsynced writes of a machine.
 const MAX_SAVED_BYTES: usize = 256 << 20;
+/// A machine that writes more in one step counts as busy.
+const MAX_WRITTEN_BYTES: u64 = 1 << 30;
 
 /// A device and an inode.
 type FileId = (u64, u64);
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Disk {
     /// The machine's temporary folder, which contains `folder`.
     pub root: PathBuf,
     pub folder: PathBuf,
     unsynced: BTreeMap<FileId, Vec<Write>>,
+    /// The files that a program has mapped for writing.
+    mapped: BTreeSet<FileId>,
+    device: u64,
     writes: u64,
     saved_bytes: usize,
+    /// The bytes that were written in the current step.
+    written: u64,
     /// Whether a write could not be recorded.
     is_incomplete: bool,
 }
@@ -58,7 +66,33 @@ impl Disk {
     pub fn new(root: PathBuf, folder: &Path) -> io::Result<Disk> {
         let folder = root.join(folder);
         fs::create_dir_all(&folder)?;
-        Ok(Disk { root, folder, unsynced: BTreeMap::new(), writes: 0, saved_bytes: 0, is_incomplete: false })
+        Ok(Disk { device: folder.metadata()?.dev(), root, folder, ..Disk::default() })
+    }
+
+    pub fn begin_step(&mut self) {
+        self.written = 0;
+    }
+
+    pub fn is_flooded(&self) -> bool {
+        self.written > MAX_WRITTEN_BYTES
+    }
+
+    /// Records that a file may change without a system call. Undoing a write could then undo a later change.
+    pub fn record_mapping(&mut self, file: &FileStat) {
+        if file.st_dev == self.device {
+            self.mapped.insert((file.st_dev, file.st_ino));
+            self.finish_sync(self.request(Some(file)));
+        }
+    }
+
+    /// Records that a file is new or empty. It may have the inode of a mapped file that was deleted.
+    pub fn record_creation(&mut self, file: FileId) {
+        self.mapped.remove(&file);
+        self.record_length(file, 0);
+    }
+
+    pub fn has_mapped_files(&self) -> bool {
+        !self.mapped.is_empty()
     }
 
     /// Records a write to a regular file before it happens.
@@ -89,9 +123,15 @@ impl Disk {
             Some(offset) => offset,
             None => lseek(&*file.copy, 0, Whence::SeekCur)? as u64,
         };
+        // The calls that copy between files are often asked for more than there is.
+        self.written =
+            self.written.saturating_add(if name.contains("write") { count } else { count.min(1 << 20) });
+        if self.mapped.contains(&(file.status.st_dev, file.status.st_ino)) {
+            return Ok(());
+        }
         let end = start.saturating_add(count);
         let overwritten = end.min(length).saturating_sub(start) as usize;
-        if self.saved_bytes + overwritten > MAX_SAVED_BYTES {
+        if self.saved_bytes + overwritten + size_of::<Write>() > MAX_SAVED_BYTES {
             self.is_incomplete = true;
             return Ok(());
         }
@@ -102,13 +142,13 @@ impl Disk {
             self.is_incomplete |= readable.and_then(|it| it.read_exact_at(&mut old, start)).is_err();
         }
         self.writes += 1;
-        self.saved_bytes += overwritten;
         let write = Write { number: self.writes, start, end, old, length: Some(length) };
+        self.saved_bytes += write.size();
         self.unsynced.entry((file.status.st_dev, file.status.st_ino)).or_default().push(write);
         Ok(())
     }
 
-    /// Records that a program has set the length of a file, or has created it.
+    /// Records that a program has set the length of a file.
     pub fn record_length(&mut self, file: FileId, length: u64) {
         let Some(writes) = self.unsynced.get_mut(&file) else { return };
         for write in writes.iter_mut() {
@@ -116,7 +156,7 @@ impl Disk {
             self.saved_bytes -= write.old.drain(kept..).len();
             (write.end, write.length) = (write.end.min(length), None);
         }
-        writes.retain(|write| write.start < write.end);
+        self.saved_bytes -= writes.extract_if(.., |it| it.start >= it.end).map(|it| it.size()).sum::<usize>();
     }
 
     pub fn request(&self, file: Option<&FileStat>) -> SyncRequest {
@@ -127,7 +167,7 @@ impl Disk {
         self.unsynced.retain(|file, writes| {
             if request.file.is_none_or(|synced| synced == *file) {
                 let synced = writes.partition_point(|write| write.number <= request.writes);
-                self.saved_bytes -= writes.drain(..synced).map(|write| write.old.len()).sum::<usize>();
+                self.saved_bytes -= writes.drain(..synced).map(|write| write.size()).sum::<usize>();
             }
             !writes.is_empty()
         });
@@ -136,8 +176,9 @@ impl Disk {
     pub fn lose_unsynced(&mut self) -> io::Result<()> {
         if self.is_incomplete {
             let limit = MAX_SAVED_BYTES >> 20;
-            let reason =
-                format!("the program has overwritten more than {limit} MiB, or a file that it may not read");
+            let reason = format!(
+                "the program has more than {limit} MiB of them, or has overwritten a file that it may not read"
+            );
             return Err(io::Error::other(format!("cannot undo the unsynced writes: {reason}")));
         }
         self.undo_in(&self.root.clone())?;
@@ -167,17 +208,25 @@ impl Disk {
     pub fn wipe(&mut self) -> io::Result<()> {
         fs::remove_dir_all(&self.root)?;
         (self.unsynced, self.saved_bytes, self.is_incomplete) = (BTreeMap::new(), 0, false);
+        self.mapped.clear();
         fs::create_dir_all(&self.folder)
     }
 }
 
 impl Write {
+    fn size(&self) -> usize {
+        size_of::<Write>() + self.old.len()
+    }
+
     fn undo(&self, file: &File) -> io::Result<()> {
         file.write_all_at(&self.old, self.start)?;
         let appended = self.start + self.old.len() as u64;
         match self.length {
             Some(length) => file.set_len(length),
-            None => file.write_all_at(&vec![0; (self.end - appended) as usize], appended),
+            None => {
+                (&*file).seek(SeekFrom::Start(appended))?;
+                io::copy(&mut io::repeat(0).take(self.end - appended), &mut &*file).map(drop)
+            }
         }
     }
 }

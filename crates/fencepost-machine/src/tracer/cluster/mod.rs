@@ -5,8 +5,10 @@
 
 mod boot;
 mod calls;
+mod constants;
 mod disk;
 mod forks;
+mod handshake;
 mod schedule;
 mod tcp;
 mod vdso;
@@ -22,8 +24,10 @@ use crate::files::{Files, MOUNT_POINT};
 use crate::host::{Host, ProgramCommand, ProgramId, UncontrolledAction};
 use disk::Disk;
 use fencepost_model::{Instant, StopFlag};
+use handshake::Handshake;
 use libc::pid_t;
 use nix::errno::Errno;
+use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use schedule::{Halt, Schedule, Turn};
@@ -52,7 +56,11 @@ pub struct Cluster {
     machines: Vec<Machine>,
     streams: u64,
     folder: PathBuf,
+    strays: Strays,
 }
+
+/// The changes of threads that came while another machine ran, as when the kernel kills a process.
+type Strays = Vec<(pid_t, Change)>;
 
 #[derive(Debug)]
 struct Machine {
@@ -87,6 +95,7 @@ struct Step<'a> {
     machine: MachineId,
     machines: usize,
     streams: &'a mut u64,
+    strays: &'a mut Strays,
 }
 
 fn address_of(machine: MachineId) -> Ipv4Addr {
@@ -101,10 +110,13 @@ fn machine_at(address: Ipv4Addr) -> MachineId {
 impl Cluster {
     /// The seed decides all random bytes. Once `stop` is raised, steps fail with [`io::ErrorKind::Interrupted`].
     pub fn new(seed: u64, stop: StopFlag) -> io::Result<Cluster> {
+        // The tracer has descriptors for each thread and each connection, and the usual limit is 1,024.
+        let (_, most) = getrlimit(Resource::RLIMIT_NOFILE)?;
+        setrlimit(Resource::RLIMIT_NOFILE, most, most)?;
         let mut tracer = Tracer::new()?;
         (tracer.stop, tracer.reaps_all) = (stop, false);
         let folder = nix::unistd::mkdtemp(&std::env::temp_dir().join("fencepost-cluster-XXXXXX"))?;
-        Ok(Cluster { tracer, seed, machines: Vec::new(), streams: 0, folder })
+        Ok(Cluster { tracer, seed, machines: Vec::new(), streams: 0, folder, strays: Vec::new() })
     }
 
     /// Adds a machine with an empty folder. `name` is its host name, and resolves to its address on all machines.
@@ -171,7 +183,14 @@ impl Cluster {
         let first_id = 100 + u32::from(program.random_bytes(1)[0]) * 16;
         let (wires, pipes) = Wires::new()?;
         let sockets = Sockets::new()?;
-        let (init, root) = boot::start(&command, pipes, &program.files, &own.name, first_id)?;
+        let (init, root) = boot::start(
+            &command,
+            pipes,
+            &program.files,
+            &own.name,
+            first_id,
+            constants::write(&self.folder)?,
+        )?;
         program.root = root;
         program.processes = Default::default();
         program.processes.insert(root);
@@ -207,9 +226,17 @@ impl Cluster {
         };
         life.now = life.now.max(Instant(now.mono));
         self.tracer.now = life.now;
-        self.tracer.programs[life.program].clocks.set_wall(now.wall, life.now);
-        let mut step =
-            Step { tracer: &mut self.tracer, life, disk, machine, machines, streams: &mut self.streams };
+        let jump = self.tracer.programs[life.program].clocks.set_wall(now.wall, life.now);
+        life.schedule.parked.iter_mut().for_each(|parked| parked.follow_wall_clock(jump));
+        let mut step = Step {
+            tracer: &mut self.tracer,
+            life,
+            disk,
+            machine,
+            machines,
+            streams: &mut self.streams,
+            strays: &mut self.strays,
+        };
         let halt = step.apply(input).and_then(|()| step.run());
         let last = match halt {
             Ok(Halt::Idle) => None,
@@ -244,12 +271,13 @@ impl Cluster {
         loop {
             match sys::next_change(true) {
                 Ok(Some((id, Change::Ended(_)))) if id == life.init => break,
-                Ok(_) => {}
+                Ok(change) => self.strays.extend(change),
                 Err(Errno::ECHILD) => break,
                 Err(error) => return Err(error.into()),
             }
         }
         self.tracer.threads.retain(|_, thread| thread.program != life.program);
+        self.strays.retain(|(id, _)| self.tracer.threads.contains_key(id));
         Ok(self.tracer.forget(ProgramId(life.program))?)
     }
 
@@ -257,6 +285,12 @@ impl Cluster {
     pub fn lose_unsynced(&mut self, machine: MachineId) -> io::Result<()> {
         self.kill(machine)?;
         self.machines[machine.0].disk.lose_unsynced()
+    }
+
+    /// Whether the machine has mapped a file for writing. The tracer cannot see such writes, so
+    /// [`Cluster::lose_unsynced`] keeps all of that file.
+    pub fn has_mapped_files(&self, machine: MachineId) -> bool {
+        self.machines[machine.0].disk.has_mapped_files()
     }
 
     /// Kills the machine, and empties its folder.
@@ -279,12 +313,22 @@ impl Drop for Cluster {
 impl Step<'_> {
     fn apply(&mut self, input: MachineInput) -> nix::Result<()> {
         match input {
+            MachineInput::Data { stream, .. } => self.end_handshake(stream, Handshake::Accepted),
+            MachineInput::Close { stream, .. } => self.end_handshake(stream, Handshake::Refused),
+            _ => {}
+        }
+        match input {
             MachineInput::Time => Ok(()),
             MachineInput::Line(line) => {
                 self.life.wires.send_line(line);
                 Ok(())
             }
             MachineInput::Connect { stream, from, port } => self.connect_from(stream, from, port),
+            MachineInput::Data { stream, .. } if self.life.wires.is_congested() => {
+                self.program().troubles.insert(UncontrolledAction::Call("TCP flow control"));
+                self.apply(MachineInput::Close { stream, reset: true })?;
+                self.life.wires.emit(MachineOutput::Closed { stream, reset: true })
+            }
             MachineInput::Data { stream, bytes } => {
                 self.life.wires.send(stream, bytes);
                 Ok(())

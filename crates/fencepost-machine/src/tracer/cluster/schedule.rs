@@ -1,5 +1,6 @@
 //! Runs the threads of a machine one at a time, until all of them wait.
 
+use super::calls::pass;
 use super::waits::{Awaited, Parked, Spin};
 use super::{Step, vdso};
 use crate::host::{Host, ProgramExit, ProgramId};
@@ -14,10 +15,12 @@ use nix::errno::Errno;
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-/// Ends a step that has used too much processor time, or sent too much.
+/// Ends a step that has used too much processor time, or has too many threads.
 pub(super) const TOO_BUSY: Errno = Errno::ETIME;
 /// The most stops of a thread before others get their turn.
 const TURN_LENGTH: u32 = 2_000;
+/// The most threads of a machine, in all its processes.
+const MAX_THREADS: usize = 1_000;
 /// The number of ticks between two checks of the processor time.
 const TICKS_PER_CHECK: u32 = 256;
 
@@ -52,6 +55,8 @@ pub(super) enum Turn {
     Call(Box<Registers>),
     /// The kernel executes the wait before which the thread is stopped.
     Wait(Box<Wait>),
+    /// The thread takes its signals, and then makes the call of this wait again.
+    Repeat(Box<Wait>),
 }
 
 pub(super) enum Halt {
@@ -63,6 +68,10 @@ pub(super) enum Halt {
 impl Step<'_> {
     pub(super) fn run(&mut self) -> nix::Result<Halt> {
         (self.life.schedule.ticks, self.life.schedule.used) = (0, None);
+        self.disk.begin_step();
+        for (thread, change) in std::mem::take(self.strays) {
+            self.note_change(thread, change);
+        }
         loop {
             if let Some(exit) = self.exit() {
                 return Ok(Halt::Ended(exit));
@@ -70,7 +79,7 @@ impl Step<'_> {
             if self.life.schedule.ready.is_empty() {
                 self.wake()?;
             }
-            if self.life.wires.is_flooded() {
+            if self.life.wires.is_flooded() || self.disk.is_flooded() {
                 return Ok(Halt::Busy);
             }
             match self.life.schedule.ready.pop_front() {
@@ -131,6 +140,11 @@ impl Step<'_> {
             Turn::Return(call, result) => call.skip_call(id, result).map(|()| true),
             Turn::Call(call) => self.handle_call(id, &call),
             Turn::Wait(wait) => self.tracer.enter_wait(id, *wait).map(|()| true),
+            Turn::Repeat(wait) => {
+                let repeated = wait.entered.repeat_call(id);
+                self.tracer.threads.entry(id).and_modify(|thread| thread.interrupted = Some(wait));
+                repeated.and_then(|()| pass(id))
+            }
         };
         for stops in 0.. {
             // After `ESRCH`, the thread has been killed, and its end is its next change.
@@ -178,6 +192,9 @@ impl Step<'_> {
 
     fn handle_clone(&mut self, id: pid_t) -> nix::Result<bool> {
         let (child, call) = (self.tracer.add_child(id)?, Registers::read(id)?);
+        if self.tracer.threads_of(ProgramId(self.life.program)).nth(MAX_THREADS).is_some() {
+            return Err(TOO_BUSY);
+        }
         self.life.schedule.ready.push_back((child, Turn::Collect));
         let [parent, process] = [id, child].map(|it| self.tracer.threads[&it].process);
         let block = self.life.clock_blocks.get(&parent).copied();
@@ -238,7 +255,6 @@ impl Step<'_> {
             self.check_processor_time(change.is_none())?;
             match change {
                 Some((thread, change)) if thread == id => return Ok(Some(change)),
-                Some((thread, Change::Ended(status))) => self.handle_exit(thread, status),
                 // The running thread has executed a program, and has thereby got the id of its process.
                 Some((process, Change::Executed)) if sys::related_thread(process) == Ok(id) => {
                     self.forget(process);
@@ -246,13 +262,24 @@ impl Step<'_> {
                     self.life.schedule.ready.push_front((process, Turn::Collect));
                     return Ok(None);
                 }
-                Some((thread, change)) => _ = self.life.schedule.early.insert(thread, change),
+                Some((thread, change)) => self.note_change(thread, change),
                 None if self.is_blocked(id) => {
                     self.life.schedule.in_kernel.push(id);
                     return Ok(None);
                 }
                 None => self.tracer.tick.slow_down()?,
             }
+        }
+    }
+
+    /// Handles the change of a thread whose turn it is not.
+    fn note_change(&mut self, id: pid_t, change: Change) {
+        match change {
+            _ if self.tracer.threads.get(&id).is_some_and(|it| it.program != self.life.program) => {
+                self.strays.push((id, change));
+            }
+            Change::Ended(status) => self.handle_exit(id, status),
+            _ => _ = self.life.schedule.early.insert(id, change),
         }
     }
 

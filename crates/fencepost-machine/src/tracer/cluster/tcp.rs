@@ -4,6 +4,7 @@
 
 use super::calls::{OpenFile, pass};
 use super::forks::Handle;
+use super::handshake::{self, Handshake};
 use super::{Step, address_of, machine_at};
 use crate::cluster::{MachineId, MachineOutput, StreamId};
 use crate::host::{Socket, UncontrolledAction};
@@ -36,12 +37,15 @@ pub(super) struct Sockets {
     gateway: OwnedFd,
     gateway_name: UnixAddr,
     ports: usize,
+    /// The inodes of the sockets whose handshake is pending.
+    pub dialling: BTreeMap<StreamId, u64>,
 }
 
 #[derive(Debug, Default)]
-struct Tcp {
+pub(super) struct Tcp {
     own: Option<SocketAddrV4>,
     peer: Option<SocketAddrV4>,
+    pub handshake: Option<Handshake>,
     /// The connections that a listener has not accepted yet; `None` for other sockets.
     backlog: Option<VecDeque<Connection>>,
     /// The options of TCP and IP that the program has set. They have no effect.
@@ -75,14 +79,21 @@ impl Sockets {
     pub fn new() -> nix::Result<Sockets> {
         let gateway = unix_socket()?;
         let gateway_name = listen_under_name(&gateway)?;
-        Ok(Sockets { all: BTreeMap::new(), bound: Vec::new(), gateway, gateway_name, ports: 0 })
+        Ok(Sockets {
+            all: BTreeMap::new(),
+            bound: Vec::new(),
+            gateway,
+            gateway_name,
+            ports: 0,
+            dialling: BTreeMap::new(),
+        })
     }
 
     pub fn is_tcp(&self, file: &OpenFile) -> bool {
         file.is(libc::S_IFSOCK) && self.all.contains_key(&file.status.st_ino)
     }
 
-    fn get(&mut self, inode: u64) -> &mut Tcp {
+    pub fn get(&mut self, inode: u64) -> &mut Tcp {
         self.all.entry(inode).or_default()
     }
 
@@ -161,7 +172,10 @@ impl Step<'_> {
     pub(super) fn handle_socket_call(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
         let file = self.open(id, call, call.int(0))?;
         let (name, inode) = (name_of(call.number), file.status.st_ino);
+        let is_refused =
+            self.life.sockets.all.get(&inode).is_some_and(|it| it.handshake == Some(Handshake::Refused));
         let is_for_kernel = name.ends_with("sockopt")
+            && !(is_refused && call.int(2) == libc::SO_ERROR)
             && call.int(1) == libc::SOL_SOCKET
             && !matches!(call.int(2), libc::SO_DOMAIN | libc::SO_PROTOCOL | libc::SO_REUSEPORT);
         if !self.life.sockets.is_tcp(&file) || is_for_kernel {
@@ -174,7 +188,11 @@ impl Step<'_> {
         let tcp = self.life.sockets.get(inode);
         match name {
             "bind" => self.bind(origin, address_in(id, call)?)?,
-            "connect" => self.connect(&file, origin, address_in(id, call)?)?,
+            "connect" if tcp.handshake.is_some() => return self.await_handshake(id, call, file, false),
+            "connect" => {
+                self.connect(&file, origin, address_in(id, call)?)?;
+                return self.await_handshake(id, call, file, true);
+            }
             "listen" if tcp.backlog.is_some() => {}
             "listen" => {
                 if tcp.own.is_none() {
@@ -184,6 +202,9 @@ impl Step<'_> {
                 self.life.sockets.get(inode).backlog = Some(VecDeque::new());
             }
             "getsockname" => show(id, call, tcp.own.unwrap_or(any), room()?)?,
+            "getpeername" if tcp.handshake.is_some_and(|it| it != Handshake::Accepted) => {
+                return Err(Errno::ENOTCONN);
+            }
             "getpeername" => show(id, call, tcp.peer.ok_or(Errno::ENOTCONN)?, room()?)?,
             "setsockopt" => {
                 let value = memory::read(id, call.arguments[3]).map_or(0, i32::from_ne_bytes);
@@ -250,7 +271,9 @@ impl Step<'_> {
             *self.streams += 1;
             let stream = StreamId(*self.streams);
             self.life.wires.emit(MachineOutput::Connect { stream, to: machine, port: to.port() })?;
-            self.life.wires.add(stream, end)?;
+            self.life.wires.add(stream, end, handshake::fill(&file.copy)?)?;
+            self.life.sockets.dialling.insert(stream, origin.inode);
+            self.life.sockets.get(origin.inode).handshake = Some(Handshake::Pending(stream));
             self.life.wires.set_their_end(stream, origin);
         } else {
             let program = self.program();
@@ -271,17 +294,21 @@ impl Step<'_> {
         let from = SocketAddrV4::new(address_of(from), sockets.next_port(CALLER_PORTS));
         let to = SocketAddrV4::new(address_of(self.machine), port);
         match sockets.connect_to_listener(&end, Connection { from, to, stream: Some(stream) }) {
-            Ok(()) => self.life.wires.add(stream, end),
+            Ok(()) => {
+                self.life.wires.emit(MachineOutput::Data { stream, bytes: Vec::new() })?;
+                self.life.wires.add(stream, end, 0)
+            }
             Err(_) => self.life.wires.emit(MachineOutput::Closed { stream, reset: true }),
         }
     }
 }
 
 impl Tcp {
-    /// Answers `getsockopt`. A structure, such as that of `TCP_INFO`, is all zeros.
+    /// Answers `getsockopt`, with `SO_ERROR` only for a refused socket. A structure, such as that of `TCP_INFO`, is all zeros.
     fn show_option(&self, id: pid_t, call: &Registers) -> nix::Result<()> {
         const MAX_BYTES: u32 = 256;
         let value = match (call.int(1), call.int(2)) {
+            (libc::SOL_SOCKET, libc::SO_ERROR) => libc::ECONNREFUSED,
             (libc::SOL_SOCKET, libc::SO_DOMAIN) => libc::AF_INET,
             (libc::SOL_SOCKET, libc::SO_PROTOCOL) => libc::IPPROTO_TCP,
             (libc::IPPROTO_IP, libc::IP_OPTIONS) => return memory::write(id, call.arguments[4], &[0; 4]),

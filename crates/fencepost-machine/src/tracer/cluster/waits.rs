@@ -4,6 +4,7 @@ use super::Step;
 use super::disk::SyncRequest;
 use super::forks::Handle;
 use super::schedule::Turn;
+use crate::cluster::StreamId;
 use crate::tracer::registers::Registers;
 use crate::tracer::table::{FUTEX_OPERATION, name_of};
 use crate::tracer::thread::signal_sets;
@@ -39,6 +40,8 @@ pub(super) enum Awaited {
     Futex(Futex),
     /// Any of these events, on copies of the thread's descriptors.
     Files(Vec<(Handle, PollFlags)>),
+    /// The answer to a `connect`.
+    Handshake(StreamId),
     Sync(Box<Registers>, SyncRequest),
     /// The child of a `vfork` executes a program or ends.
     Exec(pid_t),
@@ -63,7 +66,14 @@ pub(super) struct Spin {
 }
 
 impl Parked {
-    fn wait(self) -> Box<Wait> {
+    pub fn follow_wall_clock(&mut self, jump: i64) {
+        if let Some(wait) = &mut self.wait {
+            wait.follow_wall_clock(jump);
+            self.deadline = wait.deadline;
+        }
+    }
+
+    pub fn wait(self) -> Box<Wait> {
         self.wait.expect("only a thread in a wait is woken in this way")
     }
 }
@@ -300,7 +310,11 @@ impl Step<'_> {
             let is_exposed = wait.has_signal_mask() || matches!(it.awaited, Awaited::Files(_));
             (own | shared) & if is_exposed { !0 } else { !blocked } != 0
         };
-        killed + self.unpark(1, has_signal, |it| Turn::Wait(it.wait())) > 0
+        let turn = |it: Parked| match it.awaited {
+            Awaited::Handshake(_) => Turn::Repeat(it.wait()),
+            _ => Turn::Wait(it.wait()),
+        };
+        killed + self.unpark(1, has_signal, turn) > 0
     }
 }
 

@@ -20,6 +20,7 @@ const MAX_LINES: usize = 20_000;
 const MAX_PRINTED_BYTES: usize = 8 << 20;
 /// A machine that sends more in one step counts as busy.
 const MAX_SENT_BYTES: usize = 128 << 20;
+const MAX_UNREAD_BYTES: usize = 256 << 20;
 const BUFFER_BYTES: usize = 64 << 10;
 /// The keys of standard output and standard error among those of the streams.
 const PIPES: [u64; 2] = [u64::MAX - 1, u64::MAX];
@@ -55,6 +56,8 @@ struct Stream {
     /// The program's end; `None` until it has accepted the connection.
     theirs: Option<Socket>,
     unsent: VecDeque<u8>,
+    /// The bytes at the start that are not the program's. They stay unread while the handshake is pending.
+    filler: usize,
     has_peer_closed: bool,
     has_program_closed: bool,
 }
@@ -83,17 +86,30 @@ impl Wires {
         Ok((wires, [their_input.into(), their_output, their_errors]))
     }
 
-    pub fn add(&mut self, stream: StreamId, end: Handle) -> nix::Result<()> {
+    pub fn add(&mut self, stream: StreamId, end: Handle, filler: usize) -> nix::Result<()> {
         self.readable.add(&*end, EpollEvent::new(EpollFlags::EPOLLIN | EpollFlags::EPOLLET, stream.0))?;
         let new = Stream {
             end,
             theirs: None,
             unsent: VecDeque::new(),
+            filler,
             has_peer_closed: false,
             has_program_closed: false,
         };
         self.streams.insert(stream, new);
         Ok(())
+    }
+
+    /// Makes the program's end writable, after the handshake.
+    pub fn establish(&mut self, id: StreamId) {
+        if let Some(stream) = self.streams.get_mut(&id) {
+            stream.skip_filler(&mut self.buffer);
+            self.read_stream(id, EpollFlags::empty());
+        }
+    }
+
+    pub fn remove(&mut self, id: StreamId) {
+        self.streams.remove(&id);
     }
 
     pub fn set_their_end(&mut self, stream: StreamId, socket: Socket) {
@@ -213,6 +229,10 @@ impl Wires {
 
     fn read_stream(&mut self, id: StreamId, events: EpollFlags) {
         let Some(stream) = self.streams.get_mut(&id) else { return };
+        if stream.filler > 0 && !events.contains(EpollFlags::EPOLLHUP) {
+            return;
+        }
+        stream.skip_filler(&mut self.buffer);
         while !stream.has_program_closed {
             match nix::unistd::read(&*stream.end, &mut self.buffer) {
                 Err(Errno::EAGAIN) => return,
@@ -251,6 +271,12 @@ impl Wires {
         self.amounts.sent > MAX_SENT_BYTES
     }
 
+    /// Whether the program has left too much unread. No sender is slowed down, as it would be by TCP.
+    pub fn is_congested(&self) -> bool {
+        let unread = self.pending.iter().filter_map(|id| self.streams.get(id)).map(|it| it.unsent.len());
+        unread.sum::<usize>() > MAX_UNREAD_BYTES
+    }
+
     /// Returns the outputs of the step, and whether any lines were dropped or cut.
     pub fn take_outputs(&mut self) -> (Vec<MachineOutput>, bool) {
         (std::mem::take(&mut self.outputs), std::mem::take(&mut self.amounts).has_lost)
@@ -258,6 +284,15 @@ impl Wires {
 }
 
 impl Stream {
+    fn skip_filler(&mut self, buffer: &mut [u8]) {
+        while self.filler > 0 {
+            let part = &mut buffer[..self.filler.min(BUFFER_BYTES)];
+            // The bytes are there, so this neither blocks nor fails.
+            self.filler -=
+                nix::unistd::read(&*self.end, part).ok().filter(|it| *it > 0).unwrap_or(self.filler);
+        }
+    }
+
     /// Sends what the socket can take. Returns whether nothing is left.
     fn deliver(&mut self) -> bool {
         while !self.unsent.is_empty() {

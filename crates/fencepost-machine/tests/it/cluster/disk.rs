@@ -11,6 +11,8 @@ fn after_power_cut(script: &str) -> String {
     world.start(0, &python(&script));
     world.run_for(SECOND);
     assert_eq!(world.printed(0), "done\n");
+    let writes_through_mapping = script.contains("mmap") && !script.contains("PROT_READ");
+    assert_eq!(world.cluster.has_mapped_files(world.machines[0]), writes_through_mapping);
     world.cluster.lose_unsynced(world.machines[0]).unwrap();
     std::fs::read_to_string(world.cluster.real_folder(world.machines[0]).join("f"))
         .unwrap()
@@ -25,6 +27,12 @@ fn a_power_cut_undoes_the_writes_since_the_last_sync() {
         ("os.write(f, b'ef'); os.fdatasync(f); os.write(f, b'g')", "abcdef"),
         ("os.write(f, b'ef'); os.fsync(os.open('other', os.O_CREAT))", "abcd"),
         ("os.write(f, b'ef'); os.sync()", "abcdef"),
+        ("import mmap; m = mmap.mmap(f, 4, prot=mmap.PROT_READ); os.pwrite(f, b'X', 0)", "abcd"),
+        (
+            "import mmap; g = os.open('g', os.O_RDWR | os.O_CREAT); os.write(g, b'g'); os.write(f, b'ef'); \
+             mmap.mmap(g, 1).flush()",
+            "abcd",
+        ),
         ("os.write(os.open('f', os.O_WRONLY), b'XY')", "abcd"),
         ("os.write(os.open('f', os.O_WRONLY | os.O_APPEND), b'ef')", "abcd"),
         ("os.write(os.open('f', os.O_WRONLY | os.O_DSYNC), b'XY')", "XYcd"),
@@ -36,12 +44,16 @@ fn a_power_cut_undoes_the_writes_since_the_last_sync() {
 }
 
 #[test]
-fn a_power_cut_keeps_lengths_that_were_set_and_writes_through_mmap() {
+fn a_power_cut_keeps_lengths_that_were_set_and_files_that_are_mapped_for_writing() {
     for (script, left) in [
         ("os.write(f, b'ab'); os.ftruncate(f, 4); os.pwrite(f, b'cdef', 3)", "0000"),
         ("os.write(f, b'ab'); os.posix_fallocate(f, 0, 3)", "000"),
         ("os.write(f, b'abcd'); os.fsync(f); os.pwrite(f, b'XYZ', 1); os.truncate('f', 2)", "ab"),
-        ("import mmap; os.write(f, b'a'); os.ftruncate(f, 4); mmap.mmap(f, 4)[2:] = b'cd'", "00cd"),
+        ("import mmap; os.write(f, b'a'); os.ftruncate(f, 4); mmap.mmap(f, 4)[2:] = b'cd'", "a0cd"),
+        (
+            "import mmap; os.write(f, b'abcd'); m = mmap.mmap(f, 4); os.pwrite(f, b'X', 0); m[:2] = b'YZ'",
+            "YZcd",
+        ),
     ] {
         assert_eq!(after_power_cut(script), left, "{script}");
     }

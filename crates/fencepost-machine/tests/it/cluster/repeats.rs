@@ -2,6 +2,7 @@
 
 use super::world::{self, SECOND, World};
 use crate::python;
+use fencepost_machine::host::ProgramCommand;
 
 /// Runs twice at the same time, compares all outputs, and returns the lines of all machines.
 fn repeated(seed: u64, names: &[&str], run: impl Fn(&mut World) + Sync) -> String {
@@ -27,6 +28,16 @@ fn random_bytes_depend_on_the_seed_the_machine_and_the_start() {
     let printed = repeated(1, &["a", "b"], run) + &repeated(2, &["a", "b"], run);
     let words: std::collections::BTreeSet<_> = printed.split_whitespace().collect();
     assert_eq!(words.len(), 2 * 3 * 3, "{printed}");
+}
+
+#[test]
+fn the_load_and_the_environment_of_the_real_machine_are_hidden() {
+    let printed = repeated(1, &["solo"], |world| {
+        world.start(0, &ProgramCommand::new(&["cat", "/proc/loadavg", "/proc/stat", "/proc/meminfo"]));
+        world.start(0, &ProgramCommand::new(&["env"]));
+    });
+    assert!(printed.starts_with("0.00 0.00 0.00 1/100 100\ncpu  0 0"), "{printed}");
+    assert!(printed.contains("\nPATH=") && !printed.contains("\nPWD="), "{printed}");
 }
 
 #[test]

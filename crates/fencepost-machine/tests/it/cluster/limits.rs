@@ -1,0 +1,89 @@
+//! Programs that misbehave, and runs that are stopped.
+
+use super::world::{SECOND, World};
+use crate::{bash, python};
+use fencepost_machine::host::{ProgramCommand, ProgramExit, UncontrolledAction};
+use fencepost_machine::{ClockReading, Cluster, MachineOutput};
+use fencepost_model::StopFlag;
+use std::io::ErrorKind;
+use std::time::Duration;
+
+fn last_output(command: &ProgramCommand) -> MachineOutput {
+    let mut world = World::new(1, &["solo"]);
+    world.start(0, command);
+    world.run_for(SECOND);
+    world.history.pop().unwrap().2
+}
+
+/// Whether a process has this word in its command line.
+fn is_running(word: &str) -> bool {
+    let lines = std::fs::read_dir("/proc").unwrap().map(|it| std::fs::read(it?.path().join("cmdline")));
+    lines.flatten().any(|line| String::from_utf8_lossy(&line).contains(word))
+}
+
+#[test]
+fn a_flood_of_lines_is_cut_and_reported() {
+    let mut world = World::new(1, &["solo"]);
+    world.start(0, &bash("seq 100000"));
+    assert_eq!(world.printed(0).lines().count(), 20_000);
+    assert!(
+        world.history.iter().any(|it| it.2 == MachineOutput::Uncontrolled(UncontrolledAction::LostOutput))
+    );
+}
+
+#[test]
+fn a_crash_is_an_output() {
+    let crash = python("import ctypes; ctypes.string_at(0)");
+    assert_eq!(last_output(&crash), MachineOutput::Ended(ProgramExit::Signal(libc::SIGSEGV)));
+}
+
+#[test]
+fn too_many_processes_end_the_machine() {
+    assert_eq!(last_output(&bash("for _ in {1..1100}; do read -t 9 <&0 & done; wait")), MachineOutput::Busy);
+}
+
+#[test]
+fn a_flood_of_bytes_ends_the_sender_or_else_the_connection() {
+    for (pause, expected) in [
+        ("pass", MachineOutput::Busy),
+        ("time.sleep(0.01)", MachineOutput::Uncontrolled(UncontrolledAction::Call("TCP flow control"))),
+    ] {
+        let mut world = World::new(1, &["deaf", "loud"]);
+        world.start(0, &python("listener = create_server(('', 80)); peer = listener.accept(); input()"));
+        let flood = format!(
+            "peer = create_connection(('deaf', 80))\nwhile True: peer.sendall(bytes(1 << 23)); {pause}"
+        );
+        world.start(1, &python(&flood));
+        let has_happened = (0..100).any(|_| {
+            world.run_for(SECOND / 100);
+            world.history.drain(..).any(|it| it.2 == expected)
+        });
+        assert!(has_happened, "{pause}");
+    }
+}
+
+#[test]
+fn a_stop_ends_a_spinning_machine_and_leaves_nothing() {
+    let stop = StopFlag::new();
+    let mut cluster = Cluster::new(1, stop.clone()).unwrap();
+    let machine = cluster.add_machine("solo").unwrap();
+    let (folder, word) = (cluster.real_folder(machine), format!("spinner-{}", std::process::id()));
+    let script = "
+if os.fork() == 0: os.setsid(), time.sleep(99)
+time.sleep(0), open('spins', 'w')
+while True: pass";
+    let error = std::thread::scope(|scope| {
+        scope.spawn(|| {
+            while !folder.join("spins").exists() {
+                std::thread::sleep(Duration::from_millis(10));
+            }
+            let was_running = is_running(&word);
+            stop.raise();
+            assert!(was_running);
+        });
+        cluster.start(machine, &python(&format!("{script} # {word}")), ClockReading { mono: 0, wall: 0 })
+    });
+    assert_eq!(error.unwrap_err().kind(), ErrorKind::Interrupted);
+    drop(cluster);
+    assert!(!is_running(&word) && !folder.exists());
+}
