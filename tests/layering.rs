@@ -5,7 +5,7 @@ use crate::support::ROOT;
 use cargo_metadata::MetadataCommand;
 
 /// The crates from the lowest layer to the highest, as in docs/architecture.md.
-const LAYERS: [&str; 16] = [
+const LAYERS: [&str; 17] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
@@ -18,6 +18,7 @@ const LAYERS: [&str; 16] = [
     "fencepost-catalogue",
     "fencepost-tokio",
     "fencepost-machine",
+    "fencepost-systems",
     "fencepost-wire",
     "fencepost-try",
     "fencepost",

@@ -38,6 +38,7 @@ mod patterns;
 mod pictures;
 mod plain_logs;
 mod raft;
+mod real_systems;
 mod redis;
 mod redis_failover;
 mod redis_settings;

@@ -4,6 +4,7 @@ use crate::measure::{Measures, Meter};
 use crate::property::{EventSource, Properties, RunEnd};
 use crate::sometimes::MetConditions;
 use crate::{Findings, LockState, Rules};
+use fencepost_model::property_name::SEEN_BY_CLIENTS;
 use fencepost_model::{
     EndOfRun, Event, EventKind, Instant, Judgement, Roster, StoreEvent, UnclearReason, Verdict,
 };
@@ -46,7 +47,8 @@ impl Judge {
             #[inline(always)]
             |index, property| {
                 assert!(index < 64, "at most 64 properties can be judged");
-                let is_offered = property.offered(&rules, &roster);
+                let is_observed = !rules.is_real || SEEN_BY_CLIENTS.contains(&property.name());
+                let is_offered = is_observed && property.offered(&rules, &roster);
                 findings.register(property.name(), is_offered);
                 active |= u64::from(is_offered) << index;
                 needs_store_events |= is_offered && property.subscribes_to(EventSource::Store, &roster);

@@ -41,6 +41,8 @@ pub struct Rules {
     pub period: Span,
     /// The kind of each planned fault, such as `pause`, indexed by the fault's number.
     pub fault_names: Vec<&'static str>,
+    /// Whether the servers are real programs, so that grants are known only from the clients' answers.
+    pub is_real: bool,
 }
 
 /// Extra time in the final fault-free period, so that a missed time limit is detected before the run ends.
@@ -92,7 +94,7 @@ impl Rules {
                 .map(move |claim| (site, claim))
         };
         let gates = [(Site::Resource, Some(plan.variant.gate)), (Site::Provider, plan.workload.provider)];
-        let quorum = (descriptor.quorum)(settings);
+        let (quorum, is_real) = ((descriptor.quorum)(settings), descriptor.is_real());
         let replicas =
             (0..u64::BITS).zip(&plan.machines).filter(|(_, it)| quorum > 1 && it.role == "replica");
         Rules {
@@ -102,7 +104,9 @@ impl Rules {
             site_claims: sites.flat_map(of_site).collect(),
             claims,
             bounds,
-            progress_bound: plan.progress_bound,
+            // The lease of a dead holder cannot be seen in real servers, so the bound has to include it.
+            progress_bound: plan.progress_bound + if is_real { settings.span("ttl") } else { Span::ZERO },
+            is_real,
             features,
             call_time: (plan.network.latency.max() + plan.disk.sync.max()).saturating_mul(MESSAGES_PER_CALL),
             obeys_deadline: plan.workload.obeys_deadline,
@@ -174,6 +178,7 @@ impl Default for Rules {
             checks_versions: Vec::new(),
             period: Span::from_secs(1),
             fault_names: Vec::new(),
+            is_real: false,
         }
     }
 }

@@ -39,6 +39,8 @@ pub struct Catalogue {
     /// The file names of the scenarios, which must be unique.
     scenario_names: BTreeSet<&'static OsStr>,
     plan_monitor: Option<Arc<PlanMonitor>>,
+    /// The paths by which the user has named real systems, each with the system's name.
+    system_files: Vec<(String, &'static str)>,
 }
 
 struct NamedSystem {
@@ -95,6 +97,19 @@ impl Catalogue {
         self
     }
 
+    /// Adds a real system, which the `paths` of its file name too. Unlike an external lock, it runs only where it is
+    /// named.
+    #[doc(hidden)]
+    pub fn with_real_system(mut self, system: impl SimSystem + 'static, paths: &[String]) -> Catalogue {
+        let name = system.descriptor().name;
+        self.system_files.extend(paths.iter().map(|path| (path.clone(), name)));
+        self.with(name, system)
+    }
+
+    pub(crate) fn is_real(&self, name: &str) -> bool {
+        self.system(name).is_some_and(|system| system.descriptor().is_real())
+    }
+
     /// Whether the lock is built in, that is, was added before `mark_as_shipped`.
     pub(crate) fn is_shipped(&self, name: &str) -> bool {
         self.systems.iter().take(self.shipped).any(|entry| entry.name == name)
@@ -107,12 +122,15 @@ impl Catalogue {
 
     /// Returns the current name of a renamed lock, unless another lock has taken the old name.
     pub fn lock_name<'a>(&self, name: &'a str) -> &'a str {
+        if let Some((_, system)) = self.system_files.iter().find(|(path, _)| path == name) {
+            return system;
+        }
         if self.systems.iter().any(|entry| entry.name == name) { name } else { compat::LOCKS.current(name) }
     }
 
     pub fn external_locks(&self) -> impl Iterator<Item = &'static str> + '_ {
         let external_locks = if self.shipped == 0 { &[] } else { &self.systems[self.shipped..] };
-        external_locks.iter().map(|entry| entry.name)
+        external_locks.iter().filter(|entry| !entry.system.descriptor().is_real()).map(|entry| entry.name)
     }
 
     /// Adds a workload. The first one is the default for scenarios without `workload.use`.

@@ -36,14 +36,21 @@ pub(crate) fn keep<'a>(
 }
 
 /// Adds the locks to every scenario that the list names or that are the user's own, unless a scenario file has them. Each
-/// gets a second variant whose resource checks its tokens, if it has any.
-pub(crate) fn add_guests(catalogue: &Catalogue, selection: &mut Selection, list: Option<&str>) {
+/// gets a second variant whose resource checks its tokens, if it has any. Only locks that `may_join` are added.
+pub(crate) fn add_guests(
+    catalogue: &Catalogue,
+    selection: &mut Selection,
+    list: Option<&str>,
+    may_join: impl Fn(&str) -> bool,
+) {
     let own = selection.variants().map(|(_, variant)| variant.name.as_str());
     let own = own.filter(|name| catalogue.external_locks().any(|external| external == *name));
     let listed = list.into_iter().flat_map(entries).map(|entry| entry.strip_suffix(FENCED).unwrap_or(entry));
+    let listed = listed.map(|lock| if catalogue.is_real(lock) { catalogue.lock_name(lock) } else { lock });
     let in_files = || selection.scenarios.iter().flat_map(|chosen| chosen.scenario.own_variants());
-    let guests =
-        own.chain(listed).filter(|lock| !in_files().any(|variant| selects(catalogue, lock, variant)));
+    let guests = own
+        .chain(listed)
+        .filter(|lock| may_join(lock) && !in_files().any(|variant| selects(catalogue, lock, variant)));
     let names: Vec<String> = guests.flat_map(|lock| [lock.to_owned(), format!("{lock}{FENCED}")]).collect();
     for chosen in &mut selection.scenarios {
         let known = chosen.scenario.variants.len();

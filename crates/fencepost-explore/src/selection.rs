@@ -73,7 +73,11 @@ impl Selection {
         index: &ScenarioIndex,
         request: &RunRequest,
     ) -> Result<Selection, Refused> {
-        Selection::unfiltered(catalogue, index, request)?.filtered(catalogue, request)
+        let mut selection = Selection::unfiltered(catalogue, index, request)?;
+        lock_filter::add_guests(catalogue, &mut selection, request.lock.as_deref(), |lock| {
+            catalogue.is_real(lock)
+        });
+        selection.filtered(catalogue, request)
     }
 
     /// Like [`resolve`](Selection::resolve), but a selected lock that no scenario names joins them all, with and without
@@ -84,7 +88,7 @@ impl Selection {
         request: &RunRequest,
     ) -> Result<Selection, Refused> {
         let mut selection = Selection::unfiltered(catalogue, index, request)?;
-        lock_filter::add_guests(catalogue, &mut selection, request.lock.as_deref());
+        lock_filter::add_guests(catalogue, &mut selection, request.lock.as_deref(), |_| true);
         selection.filtered(catalogue, request)
     }
 

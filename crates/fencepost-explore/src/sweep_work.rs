@@ -51,7 +51,7 @@ impl<'a> SweepWork<'a> {
                 let seeds = Seeds { to: fatal_run.map_or(asked.to, |run| run.seed), ..asked };
                 let name = row_digest(&scenario.id, &variant.name);
                 rows.push(RowWork { scenario, variant, called, asked, seeds, fatal_run, partition, name });
-                starts.push(starts[row] + seeds.count().div_ceil(RUNS_PER_CHUNK));
+                starts.push(starts[row] + seeds.count().div_ceil(runs_per_chunk(variant)));
             }
         }
         SweepWork { rows, starts }
@@ -75,10 +75,15 @@ impl<'a> SweepWork<'a> {
     /// The index of a chunk's scenario variant, and its seeds; `None` after the last chunk.
     pub fn chunk(&self, number: u64) -> Option<(usize, Seeds)> {
         let row = self.starts.partition_point(|start| *start <= number) - 1;
-        let seeds = self.rows.get(row)?.seeds;
-        let from = seeds.from + (number - self.starts[row]) * RUNS_PER_CHUNK;
-        Some((row, Seeds { from, to: seeds.to.min(from + RUNS_PER_CHUNK) }))
+        let RowWork { seeds, variant, .. } = self.rows.get(row)?;
+        let from = seeds.from + (number - self.starts[row]) * runs_per_chunk(variant);
+        Some((row, Seeds { from, to: seeds.to.min(from + runs_per_chunk(variant)) }))
     }
+}
+
+/// A run of a real system takes seconds, so it is a chunk of its own.
+fn runs_per_chunk(variant: &Variant) -> u64 {
+    if variant.descriptor.is_real() { 1 } else { RUNS_PER_CHUNK }
 }
 
 impl RowWork<'_> {

@@ -30,6 +30,7 @@ impl TextFile {
     pub const SCENARIO: TextFile = TextFile::toml("a scenario");
     pub const ADVICE: TextFile = TextFile::toml("an advice file");
     pub const TRY: TextFile = TextFile::toml("a try file");
+    pub const SYSTEM: TextFile = TextFile::toml("a system file");
     pub const CONFIG: TextFile = TextFile::toml("a configuration file");
     pub const PLAN: TextFile = TextFile { noun: "a plan", max_bytes: 1 << 28 };
     pub const RESULTS: TextFile = TextFile { noun: "a file of results", max_bytes: 1 << 28 };

@@ -55,6 +55,25 @@ impl Descriptor {
         bounds: |_| None,
         tolerances: |_| Vec::new(),
     };
+
+    /// The data sheet from which that of a real system is built.
+    pub const REAL: Descriptor = Descriptor {
+        not_modelled: "nothing, because servers and clients are real programs; only the clients' answers are \
+                       observed",
+        ..Descriptor::EMPTY
+    };
+
+    /// Whether servers and clients are real programs instead of models.
+    pub fn is_real(&self) -> bool {
+        self.not_modelled == Descriptor::REAL.not_modelled
+    }
+
+    /// The name of the lock that a system file describes: `real-etcd` for `systems/etcd.toml`. `None` if the path
+    /// does not end in `.toml`.
+    pub fn name_of_system_file(path: &str) -> Option<String> {
+        let stem = path.rsplit(['/', '\\']).next()?.strip_suffix(".toml")?;
+        Some(format!("real-{stem}"))
+    }
 }
 
 /// Everything that a lock's claims may depend on.

@@ -516,4 +516,9 @@ pub enum TraceEvent {
         /// Why the connection broke: `reset` or `timed out`.
         how: &'static str,
     },
+    /// A program of a real system printed a line.
+    Printed {
+        process: ProcessId,
+        line: Arc<str>,
+    },
 }

@@ -30,6 +30,25 @@ pub enum Finding {
     StartedThread,
     /// The code called `std::thread::sleep`, in which no virtual time passes.
     SleptInRealTime,
+    /// A client or server of a real system crashed, hung or printed nonsense.
+    ProgramFailed(Box<ProgramFailure>),
+}
+
+/// What went wrong with a program of a real system.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct ProgramFailure {
+    /// A sentence without a full stop, such as "node-1 ended with code 2".
+    pub what: String,
+    /// The last lines of the programs concerned, each after the name of its machine.
+    pub last_lines: Vec<String>,
+}
+
+impl ProgramFailure {
+    pub fn new(what: String, last_lines: Vec<String>) -> Box<ProgramFailure> {
+        Box::new(ProgramFailure { what, last_lines })
+    }
 }
 
 impl Finding {

@@ -72,7 +72,7 @@ pub use fault::{
     FaultScope, PacketFault, Placement, PlannedFault, Point, PointKind, ShownAs, Split, Target, Trigger,
     TriggerEvent,
 };
-pub use finding::Finding;
+pub use finding::{Finding, ProgramFailure};
 pub use hazard::{Hazard, Tolerance, ToleratedAmount};
 pub use id::{FaultId, LockId, MachineId, NodeId, OpTag, OwnerId, ProcessId, Slot, TenureId, Token};
 pub use log_change::LogChange;

@@ -54,6 +54,10 @@ pub const OPERATION_PROPERTIES: &[&str] = &[EXCLUSIVE_EFFECT, NO_LOST_UPDATE];
 /// The properties whose violations are always shown, but fail a scenario only if its `[expect]` names them.
 pub const ON_REQUEST: [&str; 1] = [LEASE_EXPIRES];
 
+/// The properties that can be judged without a view into the servers, and so for a real system too.
+pub const SEEN_BY_CLIENTS: [&str; 7] =
+    [EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, FENCING, NO_LOST_UPDATE, COMPLETE, PROGRESS, WELL_BEHAVED];
+
 pub fn is_operation_property(property: &str) -> bool {
     OPERATION_PROPERTIES.contains(&property)
 }

@@ -1,7 +1,8 @@
 //! Verdicts and their evidence, as data. Reports turn them into sentences.
 
 use crate::{
-    Call, Finding, Instant, LockId, NodeId, OpTag, Outcome, OwnerId, Site, Span, Standing, TenureId, Token,
+    Call, Finding, Instant, LockId, NodeId, OpTag, Outcome, OwnerId, ProgramFailure, Site, Span, Standing,
+    TenureId, Token,
 };
 use serde::Serialize;
 
@@ -28,6 +29,10 @@ pub enum UnclearReason {
     NobodyAsked,
     /// The checker panicked, with this message.
     CheckerPanicked(String),
+    /// A real system did not start, or one of its programs failed and so ended the run.
+    ProgramFailed(Box<ProgramFailure>),
+    /// A real system cannot be given this part of the plan, such as "the fault `evict`".
+    NotPossible(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

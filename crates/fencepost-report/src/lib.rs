@@ -38,7 +38,7 @@ pub mod width;
 pub use comparison::{change_in_words, comparison};
 pub use replay::{
     HistoryDiagram, Picture, PictureOptions, PlacedText, ReplayOptions, failure_pictures, messages, picture,
-    replay_html, replay_story, replay_text,
+    program_log, replay_html, replay_story, replay_text,
 };
 pub use terminal::{SweepReport, Verbosity};
 pub use text_renderer::StoredTextRenderer;

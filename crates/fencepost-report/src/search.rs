@@ -81,6 +81,9 @@ pub fn end_text(
     }
     if let Some((property, _)) = &findings.unclear {
         let _ = writeln!(text, "  unclear: {property} could not be judged in some runs");
+        text.extend(
+            findings.unclear_reason.iter().map(|why| wrapped("    ", "    ", &sentence::why(why), TEXT)),
+        );
     }
     if findings.breaks.is_empty() {
         text += "  no violation was found\n";

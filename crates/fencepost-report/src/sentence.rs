@@ -4,8 +4,8 @@ mod use_cases;
 
 use crate::assumption_text;
 use fencepost_model::{
-    Call, Evidence, Finding, Instant, LeaseFlaw, LockId, OpTag, Outcome, OwnerId, Refusal, Roster, Site,
-    Span, Standing, TenureId, UnclearReason, Violation, property_name,
+    Call, Evidence, Finding, Instant, LeaseFlaw, LockId, OpTag, Outcome, OwnerId, ProgramFailure, Refusal,
+    Roster, Site, Span, Standing, TenureId, UnclearReason, Violation, property_name,
 };
 
 /// Describes a violation in a sentence without a full stop: who did what, when and for how long.
@@ -62,6 +62,7 @@ fn facts(property: &str, violation: &Violation, roster: &Roster) -> String {
             let (call, (reply, truth)) = (call_name(*call), false_reply(outcome));
             format!("{whose}'s {call} of `{lock}` (started at {since}) {reply}, but {truth}")
         }
+        Evidence::Misbehaviour { finding: Finding::ProgramFailed(failure), .. } => program_failure(failure),
         Evidence::Misbehaviour { owner, finding: found } => {
             let caller = owner.map(|owner| format!(", called by {}", roster.owner(owner)));
             format!("the lock's code {}{}{}", finding(found), caller.unwrap_or_default(), replacement(found))
@@ -247,6 +248,15 @@ pub fn finding(finding: &Finding) -> String {
         Finding::CalledTokio => "used tokio".to_owned(),
         Finding::StartedThread => "tried to start a thread".to_owned(),
         Finding::SleptInRealTime => "used `std::thread::sleep`".to_owned(),
+        Finding::ProgramFailed(failure) => format!("failed: {}", program_failure(failure)),
+    }
+}
+
+fn program_failure(failure: &ProgramFailure) -> String {
+    let lines: Vec<String> = failure.last_lines.iter().map(|line| one_line(line)).collect();
+    match &lines[..] {
+        [] => format!("{}. It printed nothing", one_line(&failure.what)),
+        lines => format!("{}. Last lines: `{}`", one_line(&failure.what), lines.join("`, `")),
     }
 }
 
@@ -282,6 +292,8 @@ pub fn why(why: &UnclearReason) -> String {
         UnclearReason::TailCutShort => "the run used up its budget before its end".to_owned(),
         UnclearReason::NobodyAsked => "nobody asked for the lock at the end of the run".to_owned(),
         UnclearReason::CheckerPanicked(message) => format!("the checker panicked: {}", one_line(message)),
+        UnclearReason::ProgramFailed(failure) => program_failure(failure),
+        UnclearReason::NotPossible(what) => format!("a real system cannot be given {}", one_line(what)),
     }
 }
 

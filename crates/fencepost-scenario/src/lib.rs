@@ -131,6 +131,8 @@ impl Vocabulary {
 
     pub fn system(&self, name: &str) -> Option<&Descriptor> {
         let find = |name: &str| self.systems.iter().find(|system| system.name == name);
-        find(name).or_else(|| find(fencepost_model::compat::LOCKS.current(name)))
+        let of_file = name.strip_prefix("systems/").filter(|file| !file.contains('/'));
+        let real = of_file.and_then(Descriptor::name_of_system_file);
+        find(name).or_else(|| find(real.as_deref().unwrap_or(fencepost_model::compat::LOCKS.current(name))))
     }
 }

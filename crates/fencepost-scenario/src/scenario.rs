@@ -10,7 +10,7 @@ use crate::{
     Diagnostics, Expectations, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants, workload,
     world,
 };
-use fencepost_model::property_name::FENCING;
+use fencepost_model::property_name::{self, FENCING};
 use fencepost_model::{
     Commit, Descriptor, Digest, Features, Gate, MachineSpec, Settings, UnusedValue, UseCase, WorkloadPlan,
 };
@@ -96,7 +96,8 @@ impl Variant {
 
     /// Whether the property applies to the lock. Only `fencing` may not: it needs tokens.
     pub fn offers(&self, property: &str) -> bool {
-        property != FENCING || self.has_tokens()
+        let is_observed = !self.descriptor.is_real() || property_name::SEEN_BY_CLIENTS.contains(&property);
+        is_observed && (property != FENCING || self.has_tokens())
     }
 
     /// Whether the variant breaks its claims on purpose, by a defect or a flawed gate.

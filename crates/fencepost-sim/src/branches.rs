@@ -109,7 +109,7 @@ pub fn run_branches(
         // memory region.
         let plan = Arc::new(own_copy(plan));
         let topology = Topology::of(Arc::new(Rules::clone(topology.rules())), &plan);
-        let inputs = RunInputs { topology: &topology, plan: &plan, system, workload };
+        let inputs = RunInputs { topology: &topology, plan: &plan, system, workload, real: None };
         run_trunk(&inputs, &mut region, branches, begin, &mut results);
     };
     // Leak the panic payload instead of dropping it, because it was allocated in the run's memory region.

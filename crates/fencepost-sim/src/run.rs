@@ -5,6 +5,7 @@ use crate::client::{Shared, SimEnv};
 use crate::fault::{FaultOutcome, FaultPlace, FaultPlaceListing};
 use crate::observer::EventLog;
 use crate::panics::message_of;
+use crate::real::{RealRun, make_unclear, not_started};
 use crate::runtime::{Runtime, RuntimeClock};
 use crate::server::{ResourceServer, Server};
 use crate::system::{ClientContext, SimSystem};
@@ -121,12 +122,17 @@ pub fn run_on(
     options: RunOptions,
 ) -> RunResult {
     debug_assert!(topology.fits(plan), "a run with the participants of another one");
-    let inputs = RunInputs { topology, plan, system, workload };
+    let real = match system.start_programs(plan, &topology.roster) {
+        Ok(real) => real,
+        Err(reason) => return not_started(topology, plan, &reason),
+    };
+    let inputs = RunInputs { topology, plan, system, workload, real: real.as_deref() };
     let on_runtime = |clock| run_at(&inputs, buffers, options, clock);
     // Skip madsim for code that uses only the simulated environment, because starting it dominates a short
     // run. Recorded runs start it anyway, so that a replay exposes code that is wrongly declared
     // self-contained.
-    let runtime = if inputs.is_self_contained() && !options.record { Runtime::Bare } else { options.runtime };
+    let is_bare = real.is_some() || inputs.is_self_contained() && !options.record;
+    let runtime = if is_bare { Runtime::Bare } else { options.runtime };
     let result = catch_unwind(AssertUnwindSafe(|| runtime.run(plan.key, on_runtime)));
     result.unwrap_or_else(|payload| {
         let text = format!("case {}: {}", plan.case, message_of(&*payload));
@@ -140,6 +146,7 @@ pub(crate) struct RunInputs<'a> {
     pub plan: &'a Arc<Plan>,
     pub system: &'a dyn SimSystem,
     pub workload: &'a dyn Workload<SimEnv>,
+    pub real: Option<&'a dyn RealRun>,
 }
 
 fn run_at(
@@ -154,12 +161,15 @@ fn run_at(
     let shared = world.shared.clone();
     world.begin();
     let end = world.run_until(u64::MAX).unwrap_or(EndOfRun::Complete);
-    if end == EndOfRun::Complete {
+    if end == EndOfRun::Complete && !shared.state.borrow().is_abandoned {
         let tail_began = shared.state.borrow().tail_began;
         world.find_calls_that_never_returned(tail_began);
     }
     let tasks = world.close();
-    let result = conclude(&mut shared.state.borrow_mut(), end);
+    let mut result = conclude(&mut shared.state.borrow_mut(), end);
+    if let Some(reason) = inputs.real.and_then(|real| real.doubt(&result.fault_outcomes)) {
+        make_unclear(&mut result.judgement, &reason);
+    }
     // Keep the buffers for the next run, unless some code still holds a handle to the simulated world.
     if let Ok(shared) = Rc::try_unwrap(shared) {
         buffers.put(shared.state.into_inner().into_buffers(), tasks);
@@ -206,7 +216,7 @@ impl RunInputs<'_> {
             RefCell::new(WorldState::new(buffers, plan, topology, self.event_log(options), projection));
         let shared = Rc::new(Shared { state, spawned: RefCell::default() });
         schedule_beginning(&mut shared.state.borrow_mut(), topology);
-        let servers = servers_of(plan, &topology.roster, system);
+        let servers = servers_of(plan, &topology.roster, system, self.real);
 
         let mut world = World::new(shared, servers, tasks, start_client, clock);
         world.has_early_tail = options.early_tail;
@@ -229,9 +239,12 @@ impl RunInputs<'_> {
 
     /// Starts the owners in a client process.
     pub fn start_client(&self, env: &SimEnv, role: ProcessRole, servers: &Rc<[ProcessId]>) {
-        let RunInputs { topology, plan, system, workload } = *self;
+        let RunInputs { topology, plan, system, workload, real } = *self;
         let context = ClientContext { env: env.clone(), plan: plan.clone(), servers: servers.clone() };
-        let lock = system.lock(context);
+        let lock = match real {
+            Some(real) => real.lock(context),
+            None => system.lock(context),
+        };
         let owners = topology.roster.owners.iter().enumerate();
         let of_process = owners.filter(|(_, owner)| owner.process == env.process);
         for (position, (index, _)) in of_process.enumerate() {
@@ -288,9 +301,17 @@ fn ids_of(roster: &Roster, role: ProcessRole) -> impl Iterator<Item = ProcessId>
     roster.processes.iter().enumerate().filter(of_role).map(|(index, _)| ProcessId(index as u32))
 }
 
-fn servers_of(plan: &Plan, roster: &Roster, system: &dyn SimSystem) -> Vec<Option<Box<dyn Server>>> {
+fn servers_of(
+    plan: &Plan,
+    roster: &Roster,
+    system: &dyn SimSystem,
+    real: Option<&dyn RealRun>,
+) -> Vec<Option<Box<dyn Server>>> {
     let mut next_server = 0;
-    let server = |process: &ProcessEntry| -> Option<Box<dyn Server>> {
+    let server = |(index, process): (u32, &ProcessEntry)| -> Option<Box<dyn Server>> {
+        if let Some(real) = real.filter(|_| process.role != ProcessRole::Resource) {
+            return Some(real.program(ProcessId(index)));
+        }
         match process.role {
             ProcessRole::Server => {
                 next_server += 1;
@@ -306,5 +327,5 @@ fn servers_of(plan: &Plan, roster: &Roster, system: &dyn SimSystem) -> Vec<Optio
             ProcessRole::Client | ProcessRole::Probe => None,
         }
     };
-    roster.processes.iter().map(server).collect()
+    (0..).zip(&roster.processes).map(server).collect()
 }

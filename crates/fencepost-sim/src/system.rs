@@ -1,12 +1,12 @@
 //! The interface that a lock system implements for the simulator: its servers, its client code, and how to
 //! interpret store changes as grants.
 
-use crate::{Server, SimEnv, WithDescriptor, WithProjection};
+use crate::{RealRun, Server, SimEnv, WithDescriptor, WithProjection};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
     Descriptor, EndReason, LockId, Mode, NodeId, OpTag, Plan, ProcessId, Roster, Slot, Span, StoreEvent,
-    Token, UnusedSettings, Wall,
+    Token, UnclearReason, UnusedSettings, Wall,
 };
 use std::rc::Rc;
 use std::sync::Arc;
@@ -41,6 +41,17 @@ pub trait SimSystem: Send + Sync {
     /// states. By default, every setting is used as given.
     fn unused_settings(&self) -> UnusedSettings {
         |_| Vec::new()
+    }
+
+    /// Starts the programs of a real system, which then replace [`server`](SimSystem::server) and
+    /// [`lock`](SimSystem::lock). `None` for a model. Fails with the reason why the plan cannot run.
+    #[doc(hidden)]
+    fn start_programs(
+        &self,
+        _plan: &Plan,
+        _roster: &Roster,
+    ) -> Result<Option<Box<dyn RealRun>>, UnclearReason> {
+        Ok(None)
     }
 
     /// Returns the same system with a changed descriptor. `change` may replace the description, the

@@ -6,7 +6,6 @@ use crate::command::shared_args::RuntimeArg;
 use crate::toml_format;
 use clap::ValueEnum;
 use fencepost_explore::{Refused, Seeds, TextFile};
-use fencepost_scenario::{Diagnostic, Diagnostics, pasted_character};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
@@ -60,7 +59,14 @@ pub(crate) fn with_profile(args: &RunArgs) -> Result<RunArgs, Refused> {
 /// Reads a profile from `text`. `path` appears in error messages.
 fn profile_of(path: &str, text: &str, name: Option<&str>) -> Result<Profile, Refused> {
     let text = &*toml_format::check(path, text, FORMAT)?;
-    let config: Config = toml::from_str(text).map_err(|error| mistake(path, text, &error))?;
+    let config: Config = toml::from_str(text).map_err(|error| {
+        toml_format::mistake(
+            (path, text),
+            &error,
+            "config",
+            "a profile contains long options of `fencepost run`",
+        )
+    })?;
     let wanted = name.unwrap_or(DEFAULT);
     match (config.profile.get(wanted), name) {
         (Some(profile), _) => Ok(profile.clone()),
@@ -74,24 +80,6 @@ fn profile_of(path: &str, text: &str, name: Option<&str>) -> Result<Profile, Ref
             Err(Refused::no_such("profile", name, names, &help))
         }
     }
-}
-
-/// Converts an error of the TOML parser to a message that points at its place in the file.
-fn mistake(path: &str, text: &str, error: &toml::de::Error) -> Refused {
-    let message = error.message().lines().next().unwrap_or_default();
-    let (message, help) = match message.split_once(", expected ") {
-        Some((message, expected)) => (message, format!("expected {expected}")),
-        None => (message, "a profile contains long options of `fencepost run`".to_owned()),
-    };
-    let pasted = error.span().and_then(|span| pasted_character(text, span.start));
-    let mistake = Diagnostic {
-        code: "config",
-        span: error.span().unwrap_or(0..0),
-        message: message.to_owned(),
-        label: "here".to_owned(),
-        help: pasted.map_or(help, str::to_owned),
-    };
-    Refused::Diagnostics(vec![Diagnostics::one(path, text, mistake)])
 }
 
 impl Profile {

@@ -70,6 +70,8 @@ mod scheduler;
 mod stopwatch;
 mod supervisor;
 #[cfg(feature = "full")]
+mod system_files;
+#[cfg(feature = "full")]
 mod text_source;
 mod toml_format;
 mod trial;
@@ -179,6 +181,11 @@ const fn edits_plans(command: &Command) -> bool {
 }
 
 fn dispatch(catalogue: Catalogue, command: &Command, supervision: &Supervision) -> Exit {
+    #[cfg(feature = "full")]
+    let catalogue = match system_files::add_systems(catalogue, command) {
+        Ok(catalogue) => catalogue,
+        Err(refused) => return command::report_error(&refused.into()),
+    };
     let catalogue = &if edits_plans(command) {
         catalogue.with_plan_monitor(supervision.watch_plans())
     } else {

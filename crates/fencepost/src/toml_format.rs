@@ -1,7 +1,8 @@
-//! Checks the key `format` at the top of a profile or try file, before the other keys are read.
+//! What profiles, try files and system files have in common: the key `format`, and the messages of the TOML parser.
 
 use fencepost_explore::Refused;
 use fencepost_model::format_number;
+use fencepost_scenario::{Diagnostic, Diagnostics, pasted_character};
 use serde::Deserialize;
 use toml::Spanned;
 
@@ -23,4 +24,28 @@ pub(crate) fn check(path: &str, text: &str, newest: u32) -> Result<String, Refus
         rest.replace_range(start..=start, "#");
     }
     Ok(rest)
+}
+
+/// Converts an error of the TOML parser to a message that points at its place in the file. `help` is
+/// used if the parser has none.
+pub(crate) fn mistake(
+    (path, text): (&str, &str),
+    error: &toml::de::Error,
+    code: &'static str,
+    help: &str,
+) -> Refused {
+    let message = error.message().lines().next().unwrap_or_default();
+    let (message, help) = match message.split_once(", expected ") {
+        Some((message, expected)) => (message, format!("expected {expected}")),
+        None => (message, help.to_owned()),
+    };
+    let pasted = error.span().and_then(|span| pasted_character(text, span.start));
+    let mistake = Diagnostic {
+        code,
+        span: error.span().unwrap_or(0..0),
+        message: message.to_owned(),
+        label: "here".to_owned(),
+        help: pasted.map_or(help, str::to_owned),
+    };
+    Refused::Diagnostics(vec![Diagnostics::one(path, text, mistake)])
 }

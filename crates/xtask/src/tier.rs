@@ -27,6 +27,7 @@ const SLOW_TESTS: &[&str] = &[
     "aborted_tries::",
     "libraries::",
     "monitoring::a_real_program_is_measured",
+    "real_systems::",
     "saved_tests::",
     "try_jobs::",
     "try_limits::",

@@ -88,8 +88,9 @@ impl ExclusiveEffect {
             return None;
         }
         let marks = self.marks_of(tenure, site);
-        let newest = marks.conflicting(tenure.mode).filter(|mark| mark.rank > rank);
-        marks.raise(tenure.mode, Mark { rank, tenure: id, tag, at: event.at });
+        let newest =
+            marks.conflicting(tenure.mode).filter(|it| it.tenure != id && state.is_newer(it.tenure, id));
+        marks.raise(tenure.mode, Mark { rank, tenure: id, tag, at: event.at }, state);
         let newer = newest.filter(|_| access.is_write() && !is_harmless)?;
         let evidence = Evidence::Inversion {
             site,
@@ -132,9 +133,9 @@ impl Marks {
         shared.into_iter().chain(self.other).max_by_key(|mark| mark.rank)
     }
 
-    fn raise(&mut self, mode: Mode, mark: Mark) {
+    fn raise(&mut self, mode: Mode, mark: Mark, state: &LockState) {
         let highest = if mode == Mode::Shared { &mut self.shared } else { &mut self.other };
-        if highest.is_none_or(|highest| highest.rank < mark.rank) {
+        if highest.is_none_or(|it| it.tenure != mark.tenure && state.is_newer(mark.tenure, it.tenure)) {
             *highest = Some(mark);
         }
     }

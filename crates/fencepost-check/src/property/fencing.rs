@@ -104,6 +104,9 @@ impl Fencing {
 
     fn judge(&mut self, tenure: &Tenure, new: RankedToken, state: &LockState, findings: &mut Findings) {
         let place = (tenure.lock, tenure.slot);
+        if state.rules().is_real {
+            return judge_late(place, new, state, findings);
+        }
         let Some((_, mark)) = self.marks.iter_mut().find(|(marked, _)| *marked == place) else {
             self.marks.push((place, HighWaterMark { newest_rank: new.rank, largest: new, second: None }));
             return;
@@ -129,7 +132,7 @@ fn judge_late(place: (LockId, Slot), late: RankedToken, state: &LockState, findi
             continue;
         }
         let Some((_, other)) = ranked(id, state) else { continue };
-        let (older, newer) = if late.rank < other.rank { (late, other) } else { (other, late) };
+        let (older, newer) = if state.is_newer(id, late.tenure) { (late, other) } else { (other, late) };
         if newer.token <= older.token {
             report(newer, older, state, findings);
             return;

@@ -291,4 +291,20 @@ impl LockState {
     pub(crate) fn attempt(&self, tag: OpTag) -> Option<&AcquireAttempt> {
         self.owners.get(tag.owner.index())?.attempt(tag)
     }
+
+    /// Whether the first of two ranked tenures was granted after the second.
+    ///
+    /// Real servers are not observed, and an owner may learn of its grant late. So if two acquires were open at the
+    /// same time, either may have been granted first, and their tokens tell which.
+    pub(crate) fn is_newer(&self, first: TenureId, second: TenureId) -> bool {
+        let (Some(first), Some(second)) = (self.tenure(first), self.tenure(second)) else { return false };
+        let was_asked_before = |one: &Tenure, other: &Tenure| {
+            self.attempt(one.attempt).is_some_and(|attempt| Some(attempt.invoked) <= other.belief.since)
+        };
+        let tokens_decide = self.rules.is_real
+            && first.token != second.token
+            && was_asked_before(first, second)
+            && was_asked_before(second, first);
+        if tokens_decide { first.token > second.token } else { first.rank > second.rank }
+    }
 }

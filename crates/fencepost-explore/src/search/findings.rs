@@ -3,7 +3,7 @@
 use super::SearchTarget;
 use crate::shrink::severity_rank;
 use crate::{Crash, StandingKind, ViolationSignature};
-use fencepost_model::{Instant, Plan, Roster, Span, Verdict, Violation};
+use fencepost_model::{Instant, Plan, Roster, Span, UnclearReason, Verdict, Violation};
 use fencepost_sim::{BranchResult, RunResult};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,6 +24,8 @@ pub struct SearchFindings {
     pub breaks: Vec<FoundViolation>,
     /// The first run without a clear verdict on some property, and that property.
     pub unclear: Option<(&'static str, Arc<Plan>)>,
+    /// The reason why that run had none.
+    pub unclear_reason: Option<UnclearReason>,
     /// Runs in which fencepost itself panicked.
     pub crashes: u64,
     pub first_crash: Option<Crash>,
@@ -64,8 +66,9 @@ impl SearchFindings {
         };
         self.count_behaviour(&BranchResult::of(&result), || plan.clone());
         for report in &result.judgement.properties {
-            if matches!(report.verdict, Verdict::Unclear(_)) && self.unclear.is_none() {
+            if let (Verdict::Unclear(reason), None) = (&report.verdict, &self.unclear) {
                 self.unclear = Some((report.property, plan.clone()));
+                self.unclear_reason = Some(reason.clone());
             }
             let violations = report.verdict.violations();
             if violations.is_empty() || !target.variant.offers(report.property) {
@@ -137,6 +140,7 @@ impl SearchFindings {
             }
         }
         self.unclear = self.unclear.take().or(later.unclear);
+        self.unclear_reason = self.unclear_reason.take().or(later.unclear_reason);
         self.first_crash = self.first_crash.take().or(later.first_crash);
         self.runs += later.runs;
         self.virtual_time += later.virtual_time;

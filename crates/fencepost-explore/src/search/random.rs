@@ -56,7 +56,7 @@ impl Strategy for RandomStrategy {
             }
             let mut plan = target.plan(seed);
             if !self.as_written {
-                draw_configuration(&mut plan);
+                draw_configuration(&mut plan, !target.variant.descriptor.is_real());
             }
             let plan = Arc::new(plan);
             findings.count(&plan, target.run(&plan, false), target);
@@ -67,7 +67,7 @@ impl Strategy for RandomStrategy {
 
 /// Reduces a plan at random: its faults, its clients and its length. Some plans get a second owner
 /// in each client, to find state that a lock wrongly keeps for the whole process.
-fn draw_configuration(plan: &mut Plan) {
+fn draw_configuration(plan: &mut Plan, may_add_owners: bool) {
     let key = plan.key;
     let drawn = |name: &str, bound: u64| {
         let mut digest = Digest::default();
@@ -83,7 +83,7 @@ fn draw_configuration(plan: &mut Plan) {
         plan.machines.retain(|machine| !removed.contains(&machine.name));
         plan.faults.retain(|fault| !names_any_client(fault, &removed));
     }
-    if drawn("owners", 4) == 0 {
+    if may_add_owners && drawn("owners", 4) == 0 {
         for client in plan.clients.iter_mut().filter(|client| client.owners.len() == 1) {
             client.owners.push(format!("{}.2", client.name));
         }
@@ -121,7 +121,7 @@ mod tests {
         for seed in 0..SEEDS {
             let mut drawn = plan(seed);
             let full = drawn.clone();
-            draw_configuration(&mut drawn);
+            draw_configuration(&mut drawn, true);
             let part = (full.length.0 / drawn.length.0) as usize;
             assert_eq!(drawn.length.0 * part as u64, full.length.0);
             lengths[part / 2] += 1;

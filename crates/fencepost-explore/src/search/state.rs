@@ -153,9 +153,11 @@ impl SearchState {
             alone.count(&plan, target.run(&plan, false), target);
             alone
         };
+        let SearchFindings { unclear, unclear_reason, .. } = self.unclear.map(run_again).unwrap_or_default();
         let mut findings = SearchFindings {
             first_crash: self.first_crash,
-            unclear: self.unclear.and_then(|plan| run_again(plan).unclear),
+            unclear,
+            unclear_reason,
             behaviours: self.behaviours.into_iter().collect(),
             nearest: self.nearest.map(|(gap, plan)| (gap, Arc::new(plan))),
             ..SearchFindings::default()

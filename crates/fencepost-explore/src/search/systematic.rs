@@ -95,7 +95,12 @@ struct Step {
 
 impl SystematicStrategy {
     /// Lists the faults that can be injected into the fault-free run. Fails if fencepost itself panics.
-    pub fn new(target: &SearchTarget<'_>, options: SystematicOptions) -> Result<SystematicStrategy, String> {
+    pub fn new(
+        target: &SearchTarget<'_>,
+        mut options: SystematicOptions,
+    ) -> Result<SystematicStrategy, String> {
+        // The state of a real program cannot be compared.
+        options.merge &= !target.variant.descriptor.is_real();
         let menu = Menu::of(target, &options.kinds);
         let baseline = target.fault_free_plan(options.seed);
         let within =

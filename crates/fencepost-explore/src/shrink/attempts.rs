@@ -12,6 +12,8 @@ use fencepost_sim::{RunResult, Runtime};
 
 /// The maximum number of attempts, because a user is waiting for the result.
 const MAX_ATTEMPTS: u64 = 20_000;
+/// The same for a real system, whose runs take seconds. Its shrinking usually ends at this limit.
+const MAX_REAL_ATTEMPTS: u64 = 40;
 
 /// Runs smaller versions of a failing scenario, and counts how many of them still fail in the same way.
 pub(super) struct Attempts<'a> {
@@ -24,6 +26,7 @@ pub(super) struct Attempts<'a> {
     stop: &'a StopFlag,
     /// Control runs that each remove a suspected cause, with their verdicts in the smallest scenario so far.
     pub twins: Vec<(Twin, Verdicts)>,
+    is_real: bool,
     pub tried: u64,
     pub succeeded: u64,
 }
@@ -31,7 +34,7 @@ pub(super) struct Attempts<'a> {
 impl<'a> Attempts<'a> {
     pub fn new(
         catalogue: &'a Catalogue,
-        case: &'a CaseId,
+        plan: &'a Plan,
         runtime: Runtime,
         stop: &'a StopFlag,
     ) -> Attempts<'a> {
@@ -39,7 +42,8 @@ impl<'a> Attempts<'a> {
         Attempts {
             catalogue,
             vocabulary,
-            case,
+            case: &plan.case,
+            is_real: catalogue.is_real(&plan.variant.lock),
             kept: Vec::new(),
             runtime,
             stop,
@@ -49,8 +53,12 @@ impl<'a> Attempts<'a> {
         }
     }
 
-    /// Whether the user has stopped the shrinking, or the limit on attempts is reached.
     pub fn must_stop(&self) -> bool {
+        self.was_cut_short() || self.is_real && self.tried >= MAX_REAL_ATTEMPTS
+    }
+
+    /// Whether the user has stopped the shrinking, or the limit on attempts is reached.
+    pub fn was_cut_short(&self) -> bool {
         self.stop.is_raised() || self.tried >= MAX_ATTEMPTS
     }
 

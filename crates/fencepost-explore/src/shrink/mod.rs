@@ -96,7 +96,7 @@ pub fn shrink(
     let (plan, scenario) = case_of(catalogue, index, what)?;
     let result = run_guarded(catalogue, &plan, runtime, false).map_err(ReplayError::Internal)?;
     let most_severe = violation_to_keep(&result, property, what)?;
-    let attempts = Attempts::new(catalogue, &plan.case, runtime, stop);
+    let attempts = Attempts::new(catalogue, &plan, runtime, stop);
     if property.is_some() || most_severe.violation(&result).is_some_and(Violation::ends_the_run) {
         return shrink_keeping(attempts, &scenario, &plan, |_| vec![most_severe]);
     }
@@ -121,7 +121,7 @@ pub fn shrink_found(
     runtime: Runtime,
     stop: &StopFlag,
 ) -> Result<Shrunk, ReplayError> {
-    let attempts = Attempts::new(catalogue, &plan.case, runtime, stop);
+    let attempts = Attempts::new(catalogue, plan, runtime, stop);
     shrink_keeping(attempts, scenario, plan, |result| kept::with_worst(signature, result))
 }
 
@@ -162,7 +162,7 @@ fn shrink_keeping(
         after: RunSize::of(&smallest_plan, &smallest),
         attempts: attempts.tried,
         successes: attempts.succeeded,
-        stopped: attempts.must_stop(),
+        stopped: attempts.was_cut_short(),
         holds: attempts.preventing_changes(),
         roster: smallest.roster.clone(),
         violation,

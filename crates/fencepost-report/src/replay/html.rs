@@ -75,9 +75,9 @@ fn verdicts(replayed: &Replayed) -> Markup {
     let (held, lacking) = (run.judged(&Verdict::Holds), run.judged(&Verdict::NotOffered));
     html! {
         @for (property, violation) in run.violations() { (violated(replayed, property, violation)) }
-        @for (property, why) in run.unclear() { p { strong.open { (property) } " is unclear: " (why) } }
+        @for (property, why) in run.unclear() { p { strong.open { (property) } @if property.contains(',') { " are" } @else { " is" } " unclear: " (why) } }
         @if !held.is_empty() { p.note { "Not violated in this run: " (held) "." } }
-        @if !lacking.is_empty() { p.note { "Not offered by this lock: " (lacking) "." } }
+        @if !lacking.is_empty() { p.note { "Not " (super::verdicts::why_lacking(replayed)) ": " (lacking) "." } }
     }
 }
 

@@ -342,6 +342,7 @@ impl Marker<'_> {
             }
             TraceEvent::HeldUp { source, label, by, .. } => (source, format!("{label}: {by}")),
             TraceEvent::Broken { at, peer, how } => (at, format!("{how}: {}", name(peer))),
+            TraceEvent::Printed { .. } => return None,
         };
         Some(Mark::new(self.lane_of(*process)?, text))
     }

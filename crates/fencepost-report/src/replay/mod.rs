@@ -11,6 +11,7 @@ mod lane_state;
 mod lanes;
 mod mark;
 mod narrative;
+mod program_log;
 mod proof;
 pub(crate) mod recorded_run;
 mod svg;
@@ -28,6 +29,7 @@ pub use figure::failure_pictures;
 pub(crate) use figure::first_screen;
 pub use history_diagram::HistoryDiagram;
 pub use html::replay_html;
+pub use program_log::program_log;
 pub use svg::{Picture, PictureOptions, PlacedText, messages, picture};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -48,9 +48,12 @@ impl<'a> RecordedRun<'a> {
     }
 
     /// The properties that could not be judged, each with the reason in words.
-    pub fn unclear(self) -> impl Iterator<Item = (&'static str, String)> {
-        self.judgement.properties.iter().filter_map(|report| match &report.verdict {
-            Verdict::Unclear(why) => Some((report.property, crate::sentence::why(why))),
+    pub fn unclear(self) -> impl Iterator<Item = (String, String)> {
+        let reports = &self.judgement.properties;
+        reports.iter().enumerate().filter_map(move |(index, report)| match &report.verdict {
+            Verdict::Unclear(why) if reports[..index].iter().all(|it| it.verdict != report.verdict) => {
+                Some((self.judged(&report.verdict), crate::sentence::why(why)))
+            }
             _ => None,
         })
     }

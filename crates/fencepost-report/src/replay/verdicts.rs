@@ -12,10 +12,13 @@ pub(super) fn verdicts(replayed: &Replayed) -> String {
     let run = RecordedRun::of(replayed);
     let mut text: String = run.violations().map(|(property, it)| violated(replayed, property, it)).collect();
     for (property, why) in run.unclear() {
-        text += &format!("{} {property} is unclear: {why}\n\n", paint(UNCLEAR, "?"));
+        let verb = if property.contains(',') { "are" } else { "is" };
+        let line = wrapped("", "  ", &format!("{property} {verb} unclear: {why}"), TEXT - 2);
+        text += &format!("{} {line}\n", paint(UNCLEAR, "?"));
     }
     let (held, lacking) = (run.judged(&Verdict::Holds), run.judged(&Verdict::NotOffered));
-    let groups = [(held, "held in this run", GOOD, "✓"), (lacking, "not offered by this lock", MUTED, "-")];
+    let why_lacking = format!("not {}", why_lacking(replayed));
+    let groups = [(held, "held in this run", GOOD, "✓"), (lacking, &why_lacking, MUTED, "-")];
     for (names, label, style, mark) in groups {
         if !names.is_empty() {
             let line = wrapped("", "  ", &format!("{label}: {names}"), TEXT - 2);
@@ -23,6 +26,15 @@ pub(super) fn verdicts(replayed: &Replayed) -> String {
         }
     }
     text + "\n"
+}
+
+/// The reason why some properties were not judged, to follow the word "not".
+pub(super) fn why_lacking(replayed: &Replayed) -> &'static str {
+    let variant = replayed.scenario.as_ref().and_then(|it| it.variant(&replayed.plan.case.variant));
+    match variant.is_some_and(|variant| variant.descriptor.is_real()) {
+        true => "observed in real servers, or not offered",
+        false => "offered by this lock",
+    }
 }
 
 fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> String {

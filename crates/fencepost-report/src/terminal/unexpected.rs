@@ -70,8 +70,17 @@ fn of_property(row: &Row, property: &PropertyTally, opinion: PropertyResult) -> 
         }
         PropertyResult::Unclear => {
             let Some((seed, why)) = &property.first_unclear else { return String::new() };
+            // Properties that are unclear for one reason share a paragraph.
+            let alike = row
+                .properties()
+                .filter(|(it, result)| *result == opinion && it.first_unclear == property.first_unclear);
+            let names: Vec<&str> = alike.map(|(it, _)| it.property).collect();
+            if names[0] != name {
+                return String::new();
+            }
             let (mark, case) = (paint(UNCLEAR, "UNCLEAR"), row.case(*seed));
-            format!("\n{mark} {case}: {name}\n  {}\n", sentence::why(why))
+            format!("\n{mark} {case}: {}\n", names.join(", "))
+                + &wrapped("  ", "  ", &sentence::why(why), TEXT)
         }
         _ => String::new(),
     }

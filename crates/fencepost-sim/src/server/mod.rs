@@ -112,7 +112,7 @@ impl Requester {
 
 /// The simulated world, as a server sees it in one of its handlers.
 pub struct ServerContext<'a> {
-    state: &'a mut WorldState,
+    pub(crate) state: &'a mut WorldState,
     process: ProcessId,
     cause: Option<Requester>,
 }

@@ -139,9 +139,9 @@ impl<'a> World<'a> {
             state.clients.reset_calls();
             (state.machines[process].role, state.machines[process].incarnation)
         };
+        let boot = if incarnation == 0 { StartKind::First } else { StartKind::Again };
         match role {
             ProcessRole::Server | ProcessRole::Resource => {
-                let boot = if incarnation == 0 { StartKind::First } else { StartKind::Again };
                 let state = &mut self.shared.state.borrow_mut();
                 self.servers.serve(state, process, |server, world| server.start(world, boot));
             }
@@ -151,6 +151,9 @@ impl<'a> World<'a> {
                 if let Err(finding) = catch_finding(|| start(&env, role)) {
                     self.shared.state.borrow_mut().misbehaved(None, finding);
                 }
+                // Only a real client has a program beside its tasks.
+                let state = &mut self.shared.state.borrow_mut();
+                self.servers.serve(state, process, |program, world| program.start(world, boot));
             }
         }
     }

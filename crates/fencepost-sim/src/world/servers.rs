@@ -111,6 +111,10 @@ impl Servers {
         handler: impl FnOnce(&mut dyn Server, &mut ServerContext<'_>),
     ) {
         let Some(server) = &mut self.0[process.index()] else { return };
+        if state.has_real_programs {
+            // The handlers are our own code, and may wait long for a program.
+            return handler(&mut **server, &mut ServerContext::new(state, process));
+        }
         let result = catch_finding(|| handler(&mut **server, &mut ServerContext::new(state, process)));
         if let Err(finding) = result {
             self.crash(state, process, finding);

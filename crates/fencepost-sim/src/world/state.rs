@@ -50,6 +50,9 @@ pub(crate) struct WorldState {
     pub budget: Budget,
     pub steps: u64,
     pub in_tail: bool,
+    pub has_real_programs: bool,
+    /// Whether the run ends early, because a real program has failed.
+    pub is_abandoned: bool,
     /// When the final fault-free period began, or is planned to begin.
     pub tail_began: Instant,
     /// The counts of delivered messages and completed syncs when the final fault-free period began.
@@ -84,6 +87,8 @@ impl WorldState {
             budget: plan.budget,
             steps: 0,
             in_tail: false,
+            has_real_programs: topology.rules.is_real,
+            is_abandoned: false,
             tail_began: Instant::START + plan.length,
             before_tail: None,
             plan: plan.clone(),

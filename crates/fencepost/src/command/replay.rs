@@ -11,7 +11,9 @@ use fencepost_explore::{
     Catalogue, Exit, Refused, ReplayError, Replayed, plan_of, replay as replay_case, stored_digest,
 };
 use fencepost_model::Finding;
-use fencepost_report::{PictureOptions, ReplayOptions, json, messages, picture, replay_html, replay_text};
+use fencepost_report::{
+    PictureOptions, ReplayOptions, json, messages, picture, program_log, replay_html, replay_text,
+};
 use fencepost_sim::Runtime;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -28,6 +30,9 @@ pub(crate) struct ReplayArgs {
     /// Show every event, not only those of the tenures that matter
     #[arg(long)]
     pub all: bool,
+    /// Print what the servers and clients of a real system have printed, instead of the story
+    #[arg(long, conflicts_with_all = ["plan", "format", "verbose", "all", "export", "svg", "messages", "html"])]
+    pub log: bool,
     /// Print the plan as JSON instead of running it
     #[arg(long)]
     pub plan: bool,
@@ -83,6 +88,7 @@ fn show_run(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayErro
     let options = ReplayOptions { width: terminal_width(), messages: args.verbose, every_event: args.all };
     match (args.export, args.common.format) {
         _ if picture_paths(args) != [None; 3] => draw(args, &replayed)?,
+        _ if args.log => print(&program_log(&replayed)),
         (Some(export), _) => print_data(&exported(catalogue, &replayed, export)),
         (None, Format::Pretty) => print(&replay_text(&replayed, &options)),
         (None, Format::Json) => print_data(&json::replay(&replayed)),

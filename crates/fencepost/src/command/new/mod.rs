@@ -14,6 +14,8 @@ mod scenario;
 mod source;
 mod sweep;
 #[cfg(feature = "full")]
+mod system;
+#[cfg(feature = "full")]
 mod try_program;
 mod workflow;
 
@@ -21,7 +23,7 @@ mod workflow;
 pub(super) use regression_test::TestFile;
 pub(super) use scenario::schema_line;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 use created::CreatedFiles;
 use fencepost_explore::{Catalogue, Refused};
 use std::fs::{self, OpenOptions};
@@ -31,7 +33,7 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Args)]
 pub(crate) struct NewArgs {
     /// `NAME` for a scenario in `scenarios/NAME.toml`; `lock NAME` for a project with your own
-    /// lock; `advice` for an advice file; `try` for a try file that fits the project here;
+    /// lock; `system NAME` for a real lock service with a client; `advice` for an advice file; `try` for a try file that fits the project here;
     /// `workflow scenarios`, `workflow advice`, `workflow try` or `workflow lock` for a check on
     /// GitHub Actions; `sweep
     /// slurm`, `sweep kubernetes` or `sweep github` to split a run between machines
@@ -44,6 +46,9 @@ pub(crate) struct NewArgs {
     /// here, or else the source that this program was installed from]
     #[arg(long, value_name = "FOLDER")]
     pub checkout: Option<PathBuf>,
+    /// For `system`: the language of the client [default: python]
+    #[arg(long, value_enum)]
+    pub language: Option<ClientLanguage>,
     /// For GitHub: address of a release archive or wheel for the runner to install [default: the runner
     /// builds fencepost once, from the source of this program]
     #[arg(long, value_name = "URL")]
@@ -57,6 +62,15 @@ pub(crate) struct NewArgs {
     pub words: Vec<String>,
 }
 
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum ClientLanguage {
+    Python,
+    Node,
+    Go,
+    Java,
+    Rust,
+}
+
 pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refused> {
     check_options(args)?;
     let words: Vec<&str> = args.what.iter().map(String::as_str).collect();
@@ -68,11 +82,20 @@ pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refus
         ["sweep", scheduler @ ..] => {
             sweep::new(scheduler.first().copied(), out, binary, args.parts, &args.words)
         }
+        #[cfg(feature = "full")]
+        ["system", name] => system::new(name, out, args.language),
+        #[cfg(not(feature = "full"))]
+        ["system", _] => Err(crate::left_out::refusal("new system")),
         ["advice"] => advice::new(out),
         #[cfg(feature = "full")]
         ["try"] => try_program::new(out, &args.words),
         #[cfg(not(feature = "full"))]
         ["try"] => Err(crate::left_out::refusal("new try")),
+        ["system"] if args.language.is_some() => {
+            Err(Refused::bad("the system has no name", "type one: `fencepost new system mine`"))
+        }
+        ["system"] => Ok(scenario::new("system", out)?
+            + "Note   For a real lock service, type `fencepost new system NAME`\n"),
         ["scenario", name] | [name] => scenario::new(name, out),
         words => {
             let message = format!("`new` cannot create `{}`", words.join(" "));
@@ -87,6 +110,7 @@ fn check_options(args: &NewArgs) -> Result<(), Refused> {
     let kind = args.what.first().map_or("", String::as_str);
     for (is_given, option, kinds) in [
         (args.checkout.is_some(), "`--checkout`", ["lock"].as_slice()),
+        (args.language.is_some(), "`--language`", &["system"]),
         (args.binary.is_some(), "`--binary`", &["workflow", "sweep"]),
         (args.parts.is_some(), "`--parts`", &["sweep", "workflow"]),
         (!args.words.is_empty(), "what comes after `--`", &["try", "workflow", "sweep"]),

@@ -24,8 +24,8 @@ pub(crate) struct RunArgs {
     /// Number of seeds (`500`) or a range (`50..100`) [default: as declared in each scenario]
     #[arg(long, value_name = "N|A..B")]
     pub seeds: Option<Seeds>,
-    /// Run only these locks or variants, such as `redis,quorum` or `'sql-*'`. With `--grid`, a
-    /// lock that no scenario has joins them all
+    /// Run only these locks or variants, such as `redis,quorum` or `'sql-*'`. A real system, such as
+    /// `systems/etcd.toml`, joins every scenario, and so does any other lock with `--grid`
     #[arg(long, value_name = "LIST")]
     pub lock: Vec<String>,
     /// Run only scenarios whose id matches

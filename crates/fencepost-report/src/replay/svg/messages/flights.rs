@@ -76,7 +76,7 @@ fn record_trace(all: &mut Vec<Message>, trace: &TraceEvent, at: Instant) {
         TraceEvent::HeldUp { source, target, label, by } => {
             all.push(Message { source, target, label, sent: at, arrived: None, held_up: Some(by) });
         }
-        TraceEvent::Sent { .. } | TraceEvent::Broken { .. } => {}
+        TraceEvent::Sent { .. } | TraceEvent::Broken { .. } | TraceEvent::Printed { .. } => {}
     }
 }
 

@@ -1,0 +1,29 @@
+//! The lines that the programs of a real system printed during a run, between the faults.
+
+use fencepost_explore::Replayed;
+use fencepost_model::{EventKind, TraceEvent, WorldEvent};
+
+pub fn program_log(replayed: &Replayed) -> String {
+    let (roster, history) = (&replayed.result.roster, &replayed.result.history);
+    let word = |fault: fencepost_model::FaultId| replayed.plan.faults[fault.index()].what.word();
+    let (mut text, mut has_lines) = (String::new(), false);
+    for event in history {
+        let (who, what) = match &event.kind {
+            EventKind::Trace(TraceEvent::Printed { process, line }) => {
+                has_lines = true;
+                (roster.process(*process), line.replace(char::is_control, " "))
+            }
+            EventKind::World(WorldEvent::Fired { fault, target, .. }) => {
+                ("fault", format!("{} of {target}", word(*fault)))
+            }
+            EventKind::World(WorldEvent::Healed { fault }) => ("fault", format!("{} is over", word(*fault))),
+            _ => continue,
+        };
+        text += &format!("{:>9}  {who:<10}  {what}\n", event.at.in_seconds());
+    }
+    if has_lines {
+        text
+    } else {
+        "No program printed anything in this run. Only a real system has programs.\n".to_owned()
+    }
+}

@@ -1,0 +1,32 @@
+//! Runs the real servers and clients of a lock service in the simulator's world.
+//!
+//! A [`SystemFile`] names their commands, and a [`RealSystem`] is a lock of the catalogue like any other. The simulator
+//! keeps time, the network, the faults, the workload and the resource. So sweeps, searches and reports do not differ.
+//!
+//! | file | contents |
+//! | --- | --- |
+//! | `file.rs`, `placeholders.rs` | the system file |
+//! | `descriptor.rs`, `system.rs` | the system as the catalogue sees it |
+//! | `run.rs` | the state of one run, and what it cannot vouch for |
+//! | `programs.rs`, `streams.rs` | the processes, and the connections between them |
+//! | `warm_up.rs` | the time before the run, in which the servers find each other |
+//! | `machine.rs` | passes the simulator's events to a program, and its output back |
+//! | `protocol.rs`, `conversation.rs`, `lock.rs` | the client's lines of JSON, as a lock for the workload |
+
+#![cfg(unix)]
+
+mod conversation;
+mod descriptor;
+mod file;
+mod lock;
+mod machine;
+mod placeholders;
+mod programs;
+mod protocol;
+mod run;
+mod streams;
+mod system;
+mod warm_up;
+
+pub use file::{FileMistake, SYSTEM_FORMAT, SystemFile};
+pub use system::RealSystem;

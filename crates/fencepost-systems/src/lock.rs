@@ -1,0 +1,72 @@
+//! The lock that the workload uses. Its calls are requests to the client's program.
+
+use crate::conversation::{Notice, Reply};
+use crate::run::SharedRun;
+use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Receiver, Released};
+use fencepost_model::{Mode, Mono, Refusal, Span};
+use fencepost_sim::SimEnv;
+use std::sync::Arc;
+
+/// The wait after an acquire that failed at once. Without it, no time would pass between attempts.
+const PAUSE_AFTER_FAILURE: Span = Span::from_millis(10);
+
+pub(crate) struct ClientLock {
+    pub env: SimEnv,
+    pub run: SharedRun,
+    pub obeys_deadline: bool,
+}
+
+impl ClientLock {
+    async fn ask(&self, lock: Arc<str>, wait_until: Option<Mono>) -> Reply {
+        let mut reply = self.run.borrow_mut().conversation(self.env.process()).ask(lock, wait_until);
+        self.env.wake_program();
+        reply.receive().await.unwrap_or(Reply::Error)
+    }
+}
+
+/// Passes the client's notices on to the owner, until the lock is released.
+async fn pass_on(mut notices: Receiver<Notice>, lease: Lease, env: SimEnv, obeys_deadline: bool) {
+    while let Some(notice) = notices.receive().await {
+        // An owner that has stopped at its deadline does not begin again.
+        let has_stopped = obeys_deadline && lease.deadline().is_some_and(|deadline| deadline <= env.mono());
+        match notice {
+            Notice::Renewed(until) if !has_stopped => lease.renew(Some(until)),
+            Notice::Renewed(_) | Notice::Lost => lease.lose(),
+        }
+    }
+}
+
+impl Lock for ClientLock {
+    type Proof = Arc<str>;
+
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<Arc<str>> {
+        if ask.mode != Mode::Exclusive {
+            self.run.borrow_mut().cannot_give("a workload with shared locks");
+        }
+        let asked = self.env.mono();
+        let failure = match self.ask(ask.name.clone(), Some(ask.wait_until)).await {
+            Reply::Granted { token, until, notices } => {
+                let lease = Lease::until(until);
+                self.env.spawn(pass_on(notices, lease.clone(), self.env.clone(), self.obeys_deadline));
+                return Acquired::Granted(Grant::new(ask.name, lease, token));
+            }
+            Reply::No => Acquired::Refused(Refusal::TimedOut),
+            Reply::Released | Reply::Error => Acquired::Unknown,
+        };
+        self.env.sleep_until(asked + PAUSE_AFTER_FAILURE).await;
+        failure
+    }
+
+    async fn extend(&self, _: &Arc<str>) -> Extended {
+        self.run.borrow_mut().cannot_give("a workload that extends its locks");
+        Extended::Unreachable
+    }
+
+    async fn release(&self, lock: &Arc<str>) -> Released {
+        match self.ask(lock.clone(), None).await {
+            Reply::Released => Released::Released,
+            Reply::No => Released::NotHeld,
+            Reply::Granted { .. } | Reply::Error => Released::Unknown,
+        }
+    }
+}

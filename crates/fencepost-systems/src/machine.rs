@@ -1,0 +1,298 @@
+//! Passes the simulator's events for one machine to its program, and what the program does back to the simulator.
+
+use crate::programs::{Output, Stop};
+use crate::run::{Run, SharedRun};
+use crate::warm_up::SHORTEST_SLEEP;
+use fencepost_machine::{ClockReading, MachineInput, StreamId};
+use fencepost_model::{Instant, Mono, ProcessId};
+use fencepost_sim::{DeathCause, LinkId, ReplyTo, Server, ServerContext, StartKind};
+use std::any::Any;
+
+/// The label of every message between programs, whose contents are not read.
+const DATA: &str = "data";
+/// The number of the timers that a machine sets itself.
+const DEADLINE: u32 = 1;
+
+pub(crate) struct Machine {
+    run: SharedRun,
+    state: MachineState,
+}
+
+struct MachineState {
+    process: ProcessId,
+    /// What to add to the simulator's monotonic clock, with wrapping, to get the program's.
+    mono_shift: u64,
+    /// The earliest timer that is set.
+    timer: Option<Mono>,
+    /// When a client counts as hung, unless it answers.
+    answer_due: Option<Instant>,
+    /// Since when a client has answered with nothing but errors.
+    errors_since: Option<Instant>,
+}
+
+/// A machine while it handles one event.
+struct Turn<'a, 'b> {
+    run: &'a mut Run,
+    machine: &'a mut MachineState,
+    world: &'a mut ServerContext<'b>,
+}
+
+impl Machine {
+    pub fn new(run: SharedRun, process: ProcessId) -> Machine {
+        Machine {
+            run,
+            state: MachineState { process, mono_shift: 0, timer: None, answer_due: None, errors_since: None },
+        }
+    }
+
+    fn act(
+        &mut self,
+        world: &mut ServerContext<'_>,
+        work: impl FnOnce(&mut Turn<'_, '_>) -> Result<(), Stop>,
+    ) {
+        let run = &mut *self.run.borrow_mut();
+        if !run.has_stopped
+            && let Err(stop) = work(&mut Turn { run, machine: &mut self.state, world })
+        {
+            run.stop(world, stop);
+        }
+    }
+
+    /// Like `act`, for a program that lives on.
+    fn handle(
+        &mut self,
+        world: &mut ServerContext<'_>,
+        work: impl FnOnce(&mut Turn<'_, '_>) -> Result<(), Stop>,
+    ) {
+        self.act(world, |turn| {
+            work(turn)?;
+            turn.converse()?;
+            turn.drop_finished_streams();
+            turn.set_timer();
+            Ok(())
+        });
+    }
+}
+
+impl Server for Machine {
+    fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
+        self.handle(world, |turn| turn.start(boot));
+    }
+
+    fn message(&mut self, _: &mut ServerContext<'_>, _: ReplyTo, _: Box<dyn Any>) {
+        unreachable!("programs talk over links")
+    }
+
+    fn timer(&mut self, world: &mut ServerContext<'_>, timer: u32) {
+        self.handle(world, |turn| {
+            let (now, reading) = (turn.world.mono(), turn.clocks().mono);
+            turn.machine.timer.take_if(|timer| *timer <= now);
+            let is_due =
+                turn.run.programs.next_deadline(turn.machine.process).is_some_and(|at| at <= reading);
+            // Other timers announce a request, or a jump of the wall clock, for which the program may be waiting.
+            if is_due || timer != DEADLINE { turn.step(MachineInput::Time) } else { Ok(()) }
+        });
+    }
+
+    fn linked(&mut self, world: &mut ServerContext<'_>, link: LinkId, _: ProcessId) {
+        self.handle(world, |Turn { run, machine, world }| {
+            let streams = &mut run.programs.streams;
+            match streams
+                .on_link(machine.process, link)
+                .and_then(|stream| streams.get(stream)?.waiting.take())
+            {
+                Some(waiting) => waiting.into_iter().for_each(|input| world.write(link, DATA, input)),
+                None => world.close(link),
+            }
+            Ok(())
+        });
+    }
+
+    fn stream(&mut self, world: &mut ServerContext<'_>, _: LinkId, body: Box<dyn Any>) {
+        self.handle(world, |turn| turn.step(*body.downcast().expect("links carry events for programs")));
+    }
+
+    fn datagram(&mut self, world: &mut ServerContext<'_>, _: ProcessId, body: Box<dyn Any>) {
+        self.handle(world, |turn| turn.step(*body.downcast().expect("datagrams are events for programs")));
+    }
+
+    fn unlinked(&mut self, world: &mut ServerContext<'_>, link: LinkId) {
+        self.handle(world, |turn| {
+            let streams = &mut turn.run.programs.streams;
+            let Some(stream) = streams.on_link(turn.machine.process, link) else { return Ok(()) };
+            let end = streams.remove(stream).expect("the stream was just found");
+            if streams.get(end.peer_stream).is_some_and(|peer| !peer.is_known && peer.waiting.is_some()) {
+                streams.remove(end.peer_stream);
+            }
+            if end.is_known { turn.step(MachineInput::Close { stream, reset: true }) } else { Ok(()) }
+        });
+    }
+
+    fn synced(&mut self, world: &mut ServerContext<'_>, _: u32) {
+        self.handle(world, |turn| turn.step(MachineInput::Synced));
+    }
+
+    fn died(&mut self, world: &mut ServerContext<'_>, death: DeathCause) {
+        self.act(world, |Turn { run, machine, .. }| {
+            (machine.timer, machine.answer_due, machine.errors_since) = (None, None, None);
+            if death == DeathCause::PowerLost
+                && run.keeps_data
+                && run.programs.has_mapped_files(machine.process)
+            {
+                run.cannot_give("a `power-cut` while it writes to files that are mapped into memory");
+            }
+            run.programs.kill(machine.process)?;
+            if death == DeathCause::PowerLost {
+                machine.mono_shift = 0;
+                run.programs.lose_unsynced(machine.process)?;
+            }
+            if !run.keeps_data {
+                run.programs.wipe(machine.process)?;
+            }
+            Ok(())
+        });
+    }
+}
+
+impl Turn<'_, '_> {
+    fn clocks(&mut self) -> ClockReading {
+        let mono = self.world.mono().0.wrapping_add(self.machine.mono_shift);
+        ClockReading { mono, wall: self.world.wall().0.saturating_add(self.run.warmed_up.length.0 as i64) }
+    }
+
+    fn start(&mut self, boot: StartKind) -> Result<(), Stop> {
+        let process = self.machine.process;
+        if boot == StartKind::First {
+            self.machine.mono_shift = self.run.warmed_up.length.0.wrapping_sub(self.world.mono().0);
+            if !self.run.is_client(process) {
+                return self.take_over();
+            }
+        }
+        let now = self.clocks();
+        let outputs = self.run.programs.start(process, now)?;
+        self.take(outputs)
+    }
+
+    /// Goes on with a server that has run since the warm-up.
+    fn take_over(&mut self) -> Result<(), Stop> {
+        let process = self.machine.process;
+        if self.run.warmed_up.leader == Some(process) {
+            self.world.leads_at_first();
+        }
+        let unlinked = self.run.programs.streams.of(process).filter(|(_, end)| end.link.is_none());
+        unlinked
+            .map(|(stream, _)| stream)
+            .collect::<Vec<_>>()
+            .into_iter()
+            .for_each(|stream| self.link(stream));
+        let own = self.run.warmed_up.under_way.iter().filter(|(_, receiver, _)| *receiver == process);
+        own.map(|(.., input)| input.clone())
+            .collect::<Vec<_>>()
+            .into_iter()
+            .try_for_each(|input| self.step(input))
+    }
+
+    /// Opens the link for both ends of a stream.
+    fn link(&mut self, stream: StreamId) {
+        let streams = &mut self.run.programs.streams;
+        let Some((peer, theirs)) = streams.get(stream).map(|end| (end.peer, end.peer_stream)) else { return };
+        let link = self.world.connect(peer);
+        for stream in [stream, theirs] {
+            streams.get(stream).into_iter().for_each(|end| end.link = Some(link));
+        }
+    }
+
+    fn step(&mut self, input: MachineInput) -> Result<(), Stop> {
+        let now = self.clocks();
+        let outputs = self.run.programs.step(self.machine.process, now, input)?;
+        self.take(outputs)
+    }
+
+    fn take(&mut self, outputs: Vec<Output>) -> Result<(), Stop> {
+        let process = self.machine.process;
+        for output in outputs {
+            match output {
+                Output::Printed { line, leads } => {
+                    self.world.report_printed(&line);
+                    if leads {
+                        self.world.promoted();
+                    }
+                }
+                Output::Said(line) => {
+                    self.world.report_printed(&format!("← {line}"));
+                    let heard = self.run.conversation(process).hear(&line, self.world.mono());
+                    heard.map_err(|what| self.run.programs.failed(process, &what))?;
+                }
+                Output::Sent(stream, input) => self.send(stream, input),
+                Output::Datagram(to, input) => self.world.send(to, DATA, input),
+                Output::Sync => self.world.sync(0),
+            }
+        }
+        Ok(())
+    }
+
+    fn send(&mut self, stream: StreamId, input: MachineInput) {
+        if matches!(input, MachineInput::Connect { .. }) {
+            self.link(stream);
+        }
+        let Some(end) = self.run.programs.streams.get(stream) else { return };
+        match &mut end.waiting {
+            Some(waiting) => waiting.push(input),
+            None => self.world.write(end.link.expect("an open stream has a link"), DATA, input),
+        }
+    }
+
+    fn drop_finished_streams(&mut self) {
+        let streams = &mut self.run.programs.streams;
+        let finished =
+            streams.of(self.machine.process).filter(|(_, end)| end.is_finished() && end.waiting.is_none());
+        for stream in finished.map(|(stream, _)| stream).collect::<Vec<_>>() {
+            streams
+                .remove(stream)
+                .and_then(|end| end.link)
+                .into_iter()
+                .for_each(|link| self.world.close(link));
+        }
+    }
+
+    /// Hands a client its next requests, and fails if it is stuck although all faults are over.
+    fn converse(&mut self) -> Result<(), Stop> {
+        let (process, now) = (self.machine.process, self.world.true_time());
+        if !self.run.is_client(process) {
+            return Ok(());
+        }
+        let (calm_from, patience) = (self.run.calm_from, self.run.patience);
+        while let Some((line, wait)) = self.run.conversation(process).next_line(self.world.mono()) {
+            self.machine.answer_due = Some(calm_from.max(now) + wait + patience);
+            self.world.report_printed(&format!("→ {line}"));
+            self.step(MachineInput::Line(line))?;
+        }
+        let (conversation, machine) = (self.run.conversation(process), &mut *self.machine);
+        machine.answer_due.take_if(|_| conversation.is_answered());
+        machine.errors_since =
+            conversation.last_error.as_ref().and(machine.errors_since.or(Some(now.max(calm_from))));
+        let what = match (&conversation.last_error, machine.errors_since, machine.answer_due) {
+            (_, _, Some(due)) if now >= due => "has not answered".to_owned(),
+            (Some(error), Some(since), _) if now >= since + patience => format!("still answers `{error}`"),
+            _ => return Ok(()),
+        };
+        let name = self.run.programs.name(process);
+        Err(self
+            .run
+            .programs
+            .stuck(process, format!("{patience} after all faults, the client on {name} {what}")))
+    }
+
+    fn set_timer(&mut self) {
+        let (now, true_now) = (self.world.mono(), self.world.true_time());
+        let reading = Mono(self.clocks().mono);
+        let deadline =
+            self.run.programs.next_deadline(self.machine.process).map(|at| Mono(at).since(reading));
+        let waits = deadline.into_iter().chain(self.machine.answer_due.map(|due| due.since(true_now)));
+        let Some(at) = waits.min().map(|wait| now + wait.max(SHORTEST_SLEEP)) else { return };
+        if self.machine.timer.is_none_or(|timer| at < timer) {
+            self.machine.timer = Some(at);
+            self.world.timer(at, DEADLINE);
+        }
+    }
+}

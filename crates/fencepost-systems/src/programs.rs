@@ -1,0 +1,299 @@
+//! The processes of a run: starts them, hands them events, and sorts what they do.
+
+use crate::descriptor::TTL;
+use crate::placeholders::{self, OWN, fill};
+use crate::streams::Streams;
+use crate::system::RealSystem;
+use fencepost_machine::host::{ProgramCommand, UncontrolledAction, host_and_port};
+use fencepost_machine::{ClockReading, Cluster, MachineId, MachineInput, MachineOutput, StreamId};
+use fencepost_model::{
+    Cause, Digest, DrawPurpose, Origin, Plan, ProcessId, ProcessRole, ProgramFailure, Roster, Span, StopFlag,
+};
+use std::collections::{BTreeMap, VecDeque};
+use std::hash::Hash;
+use std::sync::Arc;
+use std::{fs, io};
+
+/// The number of lines that a failure shows of the program that failed.
+pub(crate) const LAST_LINES: usize = 5;
+/// The most events that a machine may need within one second of its clock. More would keep a run from ending.
+const STEPS_PER_SECOND: u32 = 100_000;
+
+/// Programs seed their random numbers with the time, and no two real machines agree to the nanosecond. So each clock is
+/// ahead by up to this much.
+const MAX_LEAD: Span = Span::from_micros(10);
+
+/// The reason why a run cannot go on.
+pub(crate) enum Stop {
+    /// A program has misbehaved.
+    Failed(Box<ProgramFailure>),
+    /// The program cannot be run or observed here.
+    Unobserved(Box<ProgramFailure>),
+}
+
+impl From<io::Error> for Stop {
+    fn from(error: io::Error) -> Stop {
+        Stop::Unobserved(ProgramFailure::new(
+            format!("the system cannot run in virtual time: {error}"),
+            Vec::new(),
+        ))
+    }
+}
+
+/// Something that a program has done.
+pub(crate) enum Output {
+    /// A line for people. `leads` means that a server has said with it that it is the leader.
+    Printed {
+        line: String,
+        leads: bool,
+    },
+    /// A line of a client's standard output.
+    Said(String),
+    /// An event for the other end of this stream. The first one of a stream is `Connect`.
+    Sent(StreamId, MachineInput),
+    Datagram(ProcessId, MachineInput),
+    Sync,
+}
+
+struct Program {
+    name: Arc<str>,
+    is_server: bool,
+    machine: MachineId,
+    command: ProgramCommand,
+    files: Vec<(String, String)>,
+    last_lines: VecDeque<String>,
+    /// The nanoseconds by which its clocks are ahead.
+    lead: u64,
+    /// A second of the monotonic clock, and the number of events in it.
+    steps: (u64, u32),
+}
+
+impl Program {
+    fn clocks(&self, now: ClockReading) -> ClockReading {
+        ClockReading { mono: now.mono + self.lead, wall: now.wall.saturating_add(self.lead as i64) }
+    }
+}
+
+pub(crate) struct Programs {
+    cluster: Cluster,
+    all: BTreeMap<ProcessId, Program>,
+    leader_text: Option<String>,
+    pub streams: Streams,
+}
+
+impl Programs {
+    /// Sets up a machine for each server, each client and the probe.
+    pub fn new(system: &RealSystem, plan: &Plan, roster: &Roster) -> io::Result<Programs> {
+        let mut cluster = Cluster::new(plan.key.0 ^ plan.key.1, StopFlag::new())?;
+        let (mut machines, mut values) = (Vec::new(), BTreeMap::new());
+        for (index, entry) in (0..).zip(&roster.processes).filter(|(_, it)| it.role != ProcessRole::Resource)
+        {
+            let machine = cluster.add_machine(&entry.name)?;
+            values.insert(entry.name.to_string(), cluster.address(machine).to_string());
+            machines.push((ProcessId(index), entry.name.clone(), machine));
+        }
+        let (groups, mut servers) = (system.file.groups(), BTreeMap::new());
+        for (prefix, group) in &groups {
+            let names: Vec<_> =
+                (1..=*group.servers.get_ref()).map(|number| format!("{prefix}-{number}")).collect();
+            let hosts: Vec<&str> = names.iter().map(|name| &*values[name]).collect();
+            values.insert(placeholders::hosts_of(prefix), hosts.join(","));
+            servers.extend(names.into_iter().map(|name| (name, group)));
+        }
+        let mut all = BTreeMap::new();
+        for (process, name, machine) in machines {
+            let number = name.trim_start_matches(|letter: char| !letter.is_ascii_digit());
+            let own = [
+                name.to_string(),
+                if number.is_empty() { "0" } else { number }.to_owned(),
+                cluster.address(machine).to_string(),
+                cluster.folder(machine).display().to_string(),
+                plan.variant.settings.span(TTL).as_millis().to_string(),
+            ];
+            values.extend(OWN.map(str::to_owned).into_iter().zip(own));
+            let group = servers.get(&*name);
+            let text = fill(group.map_or(&system.file.client, |group| &group.server).get_ref(), &values);
+            let mut command = ProgramCommand::new(&["sh", "-c", &text]);
+            command.folder = Some(system.folder.clone());
+            let files = group.iter().flat_map(|group| &group.files);
+            let files =
+                files.map(|(name, text)| (name.get_ref().clone(), fill(text.get_ref(), &values))).collect();
+            let (is_server, last_lines, lead) =
+                (group.is_some(), VecDeque::new(), draw(plan, &name, MAX_LEAD).0);
+            all.insert(
+                process,
+                Program { name, is_server, machine, command, files, last_lines, lead, steps: (0, 0) },
+            );
+        }
+        let leader_text = system.file.leader.as_ref().map(|text| text.get_ref().clone());
+        let mut programs = Programs { cluster, all, leader_text, streams: Streams::default() };
+        programs.servers().into_iter().try_for_each(|server| programs.write_files(server))?;
+        Ok(programs)
+    }
+
+    pub fn servers(&self) -> Vec<ProcessId> {
+        self.all.iter().filter(|(_, program)| program.is_server).map(|(process, _)| *process).collect()
+    }
+
+    pub fn name(&self, process: ProcessId) -> &str {
+        &self.all[&process].name
+    }
+
+    fn write_files(&mut self, process: ProcessId) -> io::Result<()> {
+        let Program { machine, files, .. } = &self.all[&process];
+        for (name, text) in files {
+            let path = self.cluster.real_folder(*machine).join(name);
+            path.parent().map_or(Ok(()), fs::create_dir_all)?;
+            fs::write(path, text)?;
+        }
+        Ok(())
+    }
+
+    pub fn start(&mut self, process: ProcessId, now: ClockReading) -> Result<Vec<Output>, Stop> {
+        let program = &self.all[&process];
+        let outputs = self.cluster.start(program.machine, &program.command, program.clocks(now))?;
+        self.sort(process, outputs)
+    }
+
+    pub fn step(
+        &mut self,
+        process: ProcessId,
+        now: ClockReading,
+        input: MachineInput,
+    ) -> Result<Vec<Output>, Stop> {
+        let Program { steps, .. } = self.all.get_mut(&process).expect("the process has a program");
+        let second = now.mono / 1_000_000_000;
+        *steps = (second, if steps.0 == second { steps.1 + 1 } else { 1 });
+        if steps.1 > STEPS_PER_SECOND {
+            return Err(
+                self.failed(process, &format!("woke up more than {STEPS_PER_SECOND} times in a second"))
+            );
+        }
+        self.streams.note_received(&input);
+        let program = &self.all[&process];
+        let outputs = self.cluster.step(program.machine, program.clocks(now), input)?;
+        self.sort(process, outputs)
+    }
+
+    /// The reading of its monotonic clock at which a program has to wake up.
+    pub fn next_deadline(&self, process: ProcessId) -> Option<u64> {
+        let program = &self.all[&process];
+        Some(self.cluster.next_deadline(program.machine)?.saturating_sub(program.lead))
+    }
+
+    pub fn kill(&mut self, process: ProcessId) -> io::Result<()> {
+        self.streams.forget_ends_of(process);
+        self.cluster.kill(self.all[&process].machine)
+    }
+
+    pub fn has_mapped_files(&self, process: ProcessId) -> bool {
+        self.cluster.has_mapped_files(self.all[&process].machine)
+    }
+
+    pub fn lose_unsynced(&mut self, process: ProcessId) -> io::Result<()> {
+        self.cluster.lose_unsynced(self.all[&process].machine)
+    }
+
+    /// Returns a machine's folder to what it was before the first start.
+    pub fn wipe(&mut self, process: ProcessId) -> io::Result<()> {
+        self.cluster.wipe(self.all[&process].machine)?;
+        self.write_files(process)
+    }
+
+    fn sort(&mut self, process: ProcessId, outputs: Vec<MachineOutput>) -> Result<Vec<Output>, Stop> {
+        let (mut sorted, from) = (Vec::new(), self.all[&process].machine);
+        for output in outputs {
+            let output = match output {
+                MachineOutput::Line(line) if !self.all[&process].is_server => Output::Said(line),
+                MachineOutput::Line(line) | MachineOutput::ErrorLine(line) => self.printed(process, line),
+                MachineOutput::Connect { stream, to, port } => {
+                    let theirs = self.cluster.new_stream();
+                    self.streams.add((process, stream), (self.process_on(to), theirs));
+                    Output::Sent(stream, MachineInput::Connect { stream: theirs, from, port })
+                }
+                MachineOutput::Data { stream, bytes } => {
+                    let Some(end) = self.streams.get(stream) else { continue };
+                    Output::Sent(stream, MachineInput::Data { stream: end.peer_stream, bytes })
+                }
+                MachineOutput::Closed { stream, reset } => {
+                    let Some(theirs) = self.streams.note_closed(stream, reset) else { continue };
+                    Output::Sent(stream, MachineInput::Close { stream: theirs, reset })
+                }
+                MachineOutput::Datagram { to, from_port, port, bytes } => Output::Datagram(
+                    self.process_on(to),
+                    MachineInput::Datagram { from, from_port, port, bytes },
+                ),
+                MachineOutput::Sync => Output::Sync,
+                MachineOutput::Ended(exit) => return Err(self.failed(process, &exit.to_string())),
+                MachineOutput::Busy => return Err(self.failed(process, "kept running without ever waiting")),
+                MachineOutput::Uncontrolled(action) => {
+                    return Err(Stop::Unobserved(self.failure(process, &uncontrolled(&action))));
+                }
+            };
+            sorted.push(output);
+        }
+        Ok(sorted)
+    }
+
+    fn process_on(&self, machine: MachineId) -> ProcessId {
+        *self.all.iter().find(|(_, it)| it.machine == machine).expect("each machine has a program").0
+    }
+
+    fn printed(&mut self, process: ProcessId, line: String) -> Output {
+        let Program { last_lines, is_server, .. } =
+            self.all.get_mut(&process).expect("the process has a program");
+        if !line.trim().is_empty() {
+            last_lines.push_back(line.trim().chars().take(300).collect());
+            last_lines.drain(..last_lines.len().saturating_sub(LAST_LINES));
+        }
+        let leads = *is_server && self.leader_text.as_ref().is_some_and(|text| line.contains(text));
+        Output::Printed { line, leads }
+    }
+
+    /// A failure of one program. `what` follows its name.
+    pub fn failed(&self, process: ProcessId, what: &str) -> Stop {
+        Stop::Failed(self.failure(process, what))
+    }
+
+    fn failure(&self, process: ProcessId, what: &str) -> Box<ProgramFailure> {
+        let Program { name, is_server, last_lines, .. } = &self.all[&process];
+        let kind = if *is_server { "server" } else { "client" };
+        ProgramFailure::new(format!("the {kind} on {name} {what}"), last_lines.iter().cloned().collect())
+    }
+
+    /// A failure for which the client or any server may be to blame.
+    pub fn stuck(&self, client: ProcessId, what: String) -> Stop {
+        let concerned = self.all.iter().filter(|(process, program)| program.is_server || **process == client);
+        let last_lines = concerned.flat_map(|(_, Program { name, last_lines, .. })| {
+            last_lines
+                .iter()
+                .skip(last_lines.len().saturating_sub(2))
+                .map(move |line| format!("{name}: {line}"))
+        });
+        Stop::Failed(ProgramFailure::new(what, last_lines.collect()))
+    }
+}
+
+/// A time below `limit` that depends on the plan's seed and on the name of a machine.
+pub(crate) fn draw(plan: &Plan, name: &str, limit: Span) -> Span {
+    let mut digest = Digest::default();
+    ("machine", name, limit.0).hash(&mut digest);
+    Span(
+        plan.key
+            .below(Cause { purpose: DrawPurpose::Plan, origin: Origin::Plan(digest.value()), n: 0 }, limit.0),
+    )
+}
+
+fn uncontrolled(action: &UncontrolledAction) -> String {
+    match action {
+        UncontrolledAction::Call(call) => format!("uses `{call}`, which does not work in virtual time"),
+        UncontrolledAction::Refused(host, port) => {
+            format!("tried to reach {}, which is not part of the system", host_and_port(host, *port))
+        }
+        UncontrolledAction::UnixSocket(path) => {
+            format!("tried to reach {path}, which is not part of the system")
+        }
+        UncontrolledAction::LostOutput => "printed more than could be read".to_owned(),
+        other => format!("did something that cannot be controlled: {other:?}"),
+    }
+}

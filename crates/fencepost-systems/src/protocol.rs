@@ -1,0 +1,96 @@
+//! The lines of JSON that a client reads and prints.
+
+use fencepost_model::{Span, Token};
+use serde::Deserialize;
+use serde_json::json;
+
+pub(crate) fn acquire(id: u64, lock: &str, ttl: Span, wait: Span) -> String {
+    // Many libraries take a wait of 0 to mean "for ever".
+    let (ttl, wait) = (ttl.as_millis(), wait.as_millis().max(1));
+    json!({ "id": id, "op": "acquire", "lock": lock, "ttl_ms": ttl, "wait_ms": wait }).to_string()
+}
+
+pub(crate) fn release(id: u64, lock: &str) -> String {
+    json!({ "id": id, "op": "release", "lock": lock }).to_string()
+}
+
+/// A line of a client's standard output.
+#[derive(Debug, PartialEq)]
+pub(crate) enum Said {
+    Answer(u64, Answer),
+    Lost(String),
+    Renewed(String, Span),
+}
+
+#[derive(Debug, PartialEq)]
+pub(crate) enum Answer {
+    Yes { token: Option<Token>, valid: Option<Span> },
+    No,
+    Error(String),
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Fields {
+    id: Option<u64>,
+    ok: Option<bool>,
+    token: Option<u64>,
+    valid_ms: Option<f64>,
+    error: Option<String>,
+    lost: Option<String>,
+    renewed: Option<String>,
+}
+
+/// The longest validity that is told apart from a longer one: 100 years.
+const LONGEST_MS: f64 = 3.2e12;
+
+/// Fails with the reason why the line is neither an answer nor a notice.
+pub(crate) fn read(line: &str) -> Result<Said, String> {
+    if !line.trim_start().starts_with('{') {
+        return Err("it is no object of JSON; print other text to standard error".to_owned());
+    }
+    let Fields { id, ok, token, valid_ms, error, lost, renewed } =
+        serde_json::from_str(line).map_err(|error| error.to_string())?;
+    let (token, valid) =
+        (token.map(Token), valid_ms.map(|ms| Span((ms.clamp(0.0, LONGEST_MS) * 1e6) as u64)));
+    match (id, ok, error, lost, renewed, valid) {
+        (Some(id), Some(true), None, None, None, _) => Ok(Said::Answer(id, Answer::Yes { token, valid })),
+        (Some(id), Some(false), None, None, None, _) => Ok(Said::Answer(id, Answer::No)),
+        (Some(id), None | Some(false), Some(error), None, None, _) => {
+            Ok(Said::Answer(id, Answer::Error(error)))
+        }
+        (None, None, None, Some(lock), None, None) => Ok(Said::Lost(lock)),
+        (None, None, None, None, Some(lock), Some(valid)) => Ok(Said::Renewed(lock, valid)),
+        _ => Err("it needs `id` with `ok` or `error`, or `lost`, or `renewed` with `valid_ms`".to_owned()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn null_counts_as_absent_and_a_validity_may_be_any_number() {
+        let granted = |valid| Ok(Said::Answer(1, Answer::Yes { token: None, valid }));
+        assert_eq!(read(r#"{"id": 1, "ok": true, "token": null, "error": null}"#), granted(None));
+        assert_eq!(read(r#"{"id": 1, "ok": true, "valid_ms": 1.5}"#), granted(Some(Span(1_500_000))));
+        assert_eq!(read("{\"id\": 1, \"ok\": true, \"valid_ms\": -3}\r"), granted(Some(Span::ZERO)));
+    }
+
+    #[test]
+    fn a_line_that_is_not_understood_in_full_is_refused() {
+        for line in [
+            "connected",
+            "[1, true]",
+            r#"{"id": 1}"#,
+            r#"{"id": 1, "ok": "true"}"#,
+            r#"{"id": 1, "ok": true, "valid": 5}"#,
+            r#"{"id": 1, "ok": true, "error": "no"}"#,
+            r#"{"id": 1, "ok": true, "token": -1}"#,
+            r#"{"id": 1, "ok": true} {"lost": "a"}"#,
+            r#"{"renewed": "a"}"#,
+        ] {
+            assert!(read(line).is_err(), "{line}");
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! The state that the machines of a run share, and the reasons why a run cannot vouch for anything.
+
+use crate::conversation::Conversation;
+use crate::descriptor::{KEEPS_DATA, TTL};
+use crate::lock::ClientLock;
+use crate::machine::Machine;
+use crate::programs::{Programs, Stop};
+use crate::system::RealSystem;
+use crate::warm_up::{WarmedUp, warm_up};
+use fencepost_lock::{AnyLock, ErasedLock};
+use fencepost_model::{
+    Fault, Instant, Placement, Plan, PlannedFault, ProcessId, Roster, Span, TriggerEvent, UnclearReason,
+};
+use fencepost_sim::{ClientContext, FaultOutcome, RealRun, Server, ServerContext};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+pub(crate) type SharedRun = Rc<RefCell<Run>>;
+
+pub(crate) struct Run {
+    pub programs: Programs,
+    pub warmed_up: WarmedUp,
+    conversations: BTreeMap<ProcessId, Conversation>,
+    pub keeps_data: bool,
+    /// When all faults end.
+    pub calm_from: Instant,
+    /// How long a client may be stuck after that.
+    pub patience: Span,
+    /// Whether a program has failed, so that the run ends at this instant.
+    pub has_stopped: bool,
+    doubt: Option<UnclearReason>,
+}
+
+impl Run {
+    /// Starts the servers, and waits until they grant a lock.
+    pub fn start(
+        system: &RealSystem,
+        plan: &Plan,
+        roster: &Roster,
+    ) -> Result<Box<dyn RealRun>, UnclearReason> {
+        if plan.clients.iter().any(|client| client.owners.len() > 1) {
+            return Err(UnclearReason::NotPossible("several owners in one client".to_owned()));
+        }
+        match Run::warmed_up(system, plan, roster) {
+            Ok(run) => {
+                let (ttl, has_tokens) = (plan.variant.settings.span(TTL), system.file.tokens);
+                Ok(Box::new(Started {
+                    run: Rc::new(RefCell::new(run)),
+                    faults: plan.faults.clone(),
+                    ttl,
+                    has_tokens,
+                }))
+            }
+            Err(Stop::Failed(mut failure) | Stop::Unobserved(mut failure)) => {
+                failure.what.insert_str(0, "the system did not start: ");
+                Err(UnclearReason::ProgramFailed(failure))
+            }
+        }
+    }
+
+    fn warmed_up(system: &RealSystem, plan: &Plan, roster: &Roster) -> Result<Run, Stop> {
+        system.build().map_err(Stop::Failed)?;
+        let (mut programs, settings) = (Programs::new(system, plan, roster)?, &plan.variant.settings);
+        Ok(Run {
+            warmed_up: warm_up(&mut programs, system, plan, roster)?,
+            programs,
+            conversations: BTreeMap::new(),
+            keeps_data: settings.flag(KEEPS_DATA),
+            calm_from: Instant::START + plan.length,
+            patience: plan.progress_bound + settings.span(TTL),
+            has_stopped: false,
+            doubt: None,
+        })
+    }
+
+    pub fn is_client(&self, process: ProcessId) -> bool {
+        self.conversations.contains_key(&process)
+    }
+
+    pub fn conversation(&mut self, client: ProcessId) -> &mut Conversation {
+        self.conversations.get_mut(&client).expect("a client's lock is made before it starts")
+    }
+
+    pub fn cannot_give(&mut self, what: &str) {
+        self.doubt.get_or_insert(UnclearReason::NotPossible(what.to_owned()));
+    }
+
+    /// Ends the run, and keeps the reason.
+    pub fn stop(&mut self, world: &mut ServerContext<'_>, stop: Stop) {
+        let (Stop::Failed(failure) | Stop::Unobserved(failure)) = &stop;
+        (self.has_stopped, self.doubt) = (true, Some(UnclearReason::ProgramFailed(failure.clone())));
+        world.abandon_run(if let Stop::Failed(failure) = stop { Some(failure) } else { None });
+    }
+}
+
+struct Started {
+    run: SharedRun,
+    faults: Vec<PlannedFault>,
+    ttl: Span,
+    has_tokens: bool,
+}
+
+impl RealRun for Started {
+    fn program(&self, process: ProcessId) -> Box<dyn Server> {
+        Box::new(Machine::new(self.run.clone(), process))
+    }
+
+    fn lock(&self, ClientContext { env, plan, .. }: ClientContext) -> Rc<dyn AnyLock> {
+        self.run
+            .borrow_mut()
+            .conversations
+            .insert(env.process(), Conversation::new(self.ttl, self.has_tokens));
+        ErasedLock::boxed(ClientLock {
+            env,
+            run: self.run.clone(),
+            obeys_deadline: plan.workload.obeys_deadline,
+        })
+    }
+
+    fn doubt(&self, outcomes: &[FaultOutcome]) -> Option<UnclearReason> {
+        let mut faults = self.faults.iter().zip(outcomes);
+        let left_out = faults.find_map(|(fault, outcome)| impossible(fault, outcome));
+        self.run.borrow().doubt.clone().or(left_out.map(UnclearReason::NotPossible))
+    }
+}
+
+/// Describes a fault that needs a view into the programs, or into single packets of TCP.
+fn impossible(fault: &PlannedFault, outcome: &FaultOutcome) -> Option<String> {
+    use TriggerEvent::{AcquireSent, Expired, Granted};
+    let (word, is_missed) = (fault.what.word(), *outcome == FaultOutcome::NotFired);
+    match (&fault.what, &fault.place) {
+        (
+            Fault::Evict { .. }
+            | Fault::Cancel { .. }
+            | Fault::Loss { .. }
+            | Fault::Duplicate { .. }
+            | Fault::Reorder { .. },
+            _,
+        ) => Some(format!("the fault `{word}`")),
+        (Fault::Hang { background: true, .. }, _) => Some("a `hang` of its background tasks".to_owned()),
+        (_, Placement::On(trigger)) if matches!(trigger.event, Granted | Expired | AcquireSent) => {
+            Some(format!("a fault on `{}`, because that is not observed", trigger.event.word()))
+        }
+        (_, Placement::WithMessage | Placement::AtPoint(_)) if is_missed => {
+            Some(format!("this `{word}` fault, because its message or point was not observed"))
+        }
+        _ => None,
+    }
+}

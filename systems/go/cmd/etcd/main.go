@@ -1,0 +1,131 @@
+// The Mutex of etcd's own client. The argument lists the hosts of the members.
+package main
+
+import (
+	"context"
+	"errors"
+	"math"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"example.com/systems/protocol"
+	etcd "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/client/v3/concurrency"
+)
+
+// A session, with the time up to which etcd has promised to keep it.
+type session struct {
+	*concurrency.Session
+	sync.Mutex
+	until time.Time
+	held  map[string]bool
+}
+
+// open starts a session. The library tells of its end up to a second after the lease is over. So the
+// client renews the lease itself too, and counts the validity from the moment at which it asked.
+func open(ctx context.Context, client *etcd.Client, ttl time.Duration) (*session, error) {
+	asked := time.Now()
+	lease, err := client.Grant(ctx, int64(math.Ceil(ttl.Seconds())))
+	if err != nil {
+		return nil, err
+	}
+	inner, err := concurrency.NewSession(client, concurrency.WithLease(lease.ID))
+	if err != nil {
+		return nil, err
+	}
+	ttl = time.Duration(lease.TTL) * time.Second
+	opened := &session{Session: inner, until: asked.Add(ttl), held: map[string]bool{}}
+	go opened.renew(ttl)
+	return opened, nil
+}
+
+func (s *session) renew(ttl time.Duration) {
+	for {
+		select {
+		case <-s.Done():
+			s.tell(func(name string) protocol.Message { return protocol.Message{"lost": name} })
+			return
+		case <-time.After(ttl / 3):
+		}
+		asked := time.Now()
+		ctx, cancel := context.WithTimeout(context.Background(), ttl/3)
+		_, err := s.Client().KeepAliveOnce(ctx, s.Lease())
+		cancel()
+		if err != nil {
+			continue
+		}
+		s.Lock()
+		s.until = asked.Add(ttl)
+		s.Unlock()
+		s.tell(func(name string) protocol.Message {
+			return protocol.Message{"renewed": name, "valid_ms": time.Until(s.until).Milliseconds()}
+		})
+	}
+}
+
+func (s *session) tell(notice func(name string) protocol.Message) {
+	s.Lock()
+	defer s.Unlock()
+	for name := range s.held {
+		protocol.Say(notice(name))
+	}
+}
+
+func (s *session) isOver() bool {
+	select {
+	case <-s.Done():
+		return true
+	default:
+		return false
+	}
+}
+
+// acquire ends the session if a key of it may stay behind, because the key would block everybody.
+func (s *session) acquire(ctx context.Context, name string) (*protocol.Grant, error) {
+	mutex := concurrency.NewMutex(s.Session, "/locks/"+name)
+	if err := mutex.Lock(ctx); err != nil {
+		s.Orphan()
+		return nil, err
+	}
+	s.Lock()
+	defer s.Unlock()
+	s.held[name] = true
+	release := func() error {
+		s.Lock()
+		delete(s.held, name)
+		s.Unlock()
+		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
+		defer cancel()
+		err := mutex.Unlock(ctx)
+		if err != nil {
+			s.Orphan()
+		}
+		return err
+	}
+	return &protocol.Grant{Token: mutex.Header().Revision, Until: s.until, Release: release}, nil
+}
+
+func main() {
+	endpoints := strings.Split(strings.ReplaceAll(os.Args[1], ",", ":2379,")+":2379", ",")
+	client, err := etcd.New(etcd.Config{Endpoints: endpoints})
+	if err != nil {
+		panic(err)
+	}
+	var current *session
+	protocol.Serve(func(name string, ttl, wait time.Duration) (*protocol.Grant, error) {
+		ctx, cancel := context.WithTimeout(context.Background(), wait)
+		defer cancel()
+		if current == nil || current.isOver() {
+			if current, err = open(ctx, client, ttl); err != nil {
+				return nil, err
+			}
+		}
+		grant, err := current.acquire(ctx, name)
+		if errors.Is(err, context.DeadlineExceeded) {
+			return nil, nil
+		}
+		return grant, err
+	})
+}

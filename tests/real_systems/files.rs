@@ -1,0 +1,64 @@
+//! System files: how they are named, what is wrong in them, and that stored runs, parts and pages work with them.
+
+use super::{system_file, toy, unwrapped};
+
+#[test]
+fn a_system_joins_any_scenario_and_is_found_again_by_its_name() {
+    let project = toy("none", "");
+    std::fs::rename(project.path("systems"), project.path("elsewhere")).unwrap();
+    let run = "run without-faults --seeds 2 --lock raft,elsewhere/toy.toml";
+    project
+        .run(&format!("{run} --out whole --html page.html"))
+        .expect(0, &["raft", "real-toy", "real-toy-fenced"]);
+    assert!(project.read("page.html").contains("real-toy"));
+    project.run("replay without-faults/real-toy-fenced@1").expect(0, &["repeats exactly"]);
+    for part in 1..=2 {
+        project.run(&format!("{run} --partition {part}/2 --out part-{part}")).expect(0, &[]);
+    }
+    project.run("merge part-1 part-2 --out merged").expect(0, &["8 runs"]);
+    project.write("elsewhere/toy.toml", system_file("client-crashes"));
+    project.run(&format!("{run} --against whole")).expect(1, &["well-behaved"]);
+}
+
+#[test]
+fn a_mistake_in_the_file_is_named_before_anything_runs() {
+    let project = toy("none", "");
+    for (old, new, message) in [
+        ("format = 1", "format = 2", "newer than this fencepost"),
+        ("tokens", "token", "unknown field `token`"),
+        ("servers = 1", "servers = 0", "0 servers are not possible"),
+        ("servers = 1", "servers = 99999999999", "at most 32"),
+        ("{hosts}", "{node-2}", "`{node-2}` is no placeholder"),
+        ("'ready at'", "' '", "this text is empty"),
+        ("tokens = true", "settle = 'soon'", "this is no time"),
+        ("tokens = true", "files.'../outside' = ''", "not in the server's folder"),
+        ("tokens = true", "others.client = { servers = 1, server = 'true' }", "already names a target"),
+    ] {
+        project.write("systems/toy.toml", system_file("none").replace(old, new));
+        project.run("run pause --lock systems/toy.toml").expect(254, &[message, "systems/toy.toml"]);
+    }
+    project.run("run pause --lock redis").expect(0, &["`systems/toy.toml` has a mistake"]);
+    project.run("run pause --lock systems/gone.toml").expect(254, &["`systems/gone.toml` cannot be read"]);
+}
+
+#[test]
+fn a_system_that_does_not_start_is_unclear() {
+    for (old, new, reason) in [
+        ("python3 -S toy.py server", "no-such-server", "no-such-server: not found"),
+        (
+            "tokens = true",
+            "build = 'echo broken; false'",
+            "`build` failed (exit status: 1). Last lines: `broken`",
+        ),
+        ("'ready at'", "'leads'", "no server printed `leads`"),
+        ("tokens = true", "", "lacks `tokens = true`"),
+        ("python3 -S toy.py client", "sleep 1000 #", "the client did not answer"),
+    ] {
+        let project = toy("none", "");
+        project.write("systems/toy.toml", system_file("none").replace(old, new));
+        for command in ["run case", "explore case --runs 1", "replay case/toy@0"] {
+            let text = unwrapped(&project.run(command).expect(2, &[]));
+            assert!(text.contains("the system did not start") && text.contains(reason), "{command}: {text}");
+        }
+    }
+}

@@ -1,0 +1,89 @@
+"""A lock server and its client. Arguments: `server` or `client`, the server's host, a folder, and a bug."""
+
+import json
+import os
+import socket
+import sys
+import time
+
+role, host, folder, bug = sys.argv[1:]
+clock = time.time if bug == "wall-clock" else time.monotonic
+
+
+def serve():
+    file = os.open(f"{folder}/state", os.O_RDWR | os.O_CREAT)
+    token, ttl = json.loads(os.read(file, 64) or "[0, 0]")
+    until = clock() + ttl
+    listener = socket.create_server((host, 7000))
+    print("ready at", int(time.time()), flush=True)
+    while True:
+        with listener.accept()[0] as connection:
+            op, number = json.loads(connection.makefile().readline() or '["none", 0]')
+            if token == 3 and bug == "server-crashes":
+                sys.exit("the server gives up")
+            if token == 3 and bug == "server-hangs":
+                print("the server waits for ever", flush=True)
+                time.sleep(1e6)
+            is_done = clock() >= until if op == "acquire" else op == "release" and number == token
+            if is_done:
+                token, ttl = (token + 1, number) if op == "acquire" else (token, 0)
+                os.pwrite(file, json.dumps([token, ttl]).ljust(64).encode(), 0)
+                if bug != "no-sync":
+                    os.fsync(file)
+                until = clock() + ttl
+            connection.sendall(b"%d\n" % (token if is_done else 0))
+
+
+def ask(op, number):
+    with socket.create_connection((host, 7000), timeout=10) as connection:
+        connection.sendall(json.dumps([op, number]).encode() + b"\n")
+        return int(connection.makefile().readline())
+
+
+def acquire(ttl, wait):
+    until = time.monotonic() + wait
+    while (asked := time.monotonic()) < until:
+        if token := ask("acquire", ttl):
+            return {"ok": True, "token": token, "valid_ms": (ttl * 0.99 + asked - time.monotonic()) * 1000}
+        time.sleep(0.1)
+    return {"ok": False}
+
+
+def misbehave(answer):
+    print("the client's last words", file=sys.stderr, flush=True)
+    if bug == "client-crashes":
+        sys.exit(7)
+    elif bug == "client-hangs":
+        time.sleep(1e6)
+    elif bug == "nonsense":
+        print("\x1b[31mconnected")
+    elif bug == "wrong-id":
+        answer["id"] += 1
+    elif bug == "no-token":
+        del answer["token"]
+
+
+def answer_requests():
+    token = 0
+    for line in sys.stdin:
+        request = json.loads(line)
+        try:
+            if request["op"] == "acquire":
+                answer = acquire(request["ttl_ms"] / 1000, request["wait_ms"] / 1000)
+                token = answer.get("token", 0)
+            else:
+                answer = {"ok": bool(ask("release", token))}
+        except (OSError, ValueError) as error:
+            answer = {"error": type(error).__name__}
+        answer["id"] = request["id"]
+        if answer.get("token") == 3:
+            misbehave(answer)
+        if bug in ("no-deadline", "tells-loss"):
+            valid_ms = answer.pop("valid_ms", None)
+        print(json.dumps(answer), flush=True)
+        if bug == "tells-loss" and valid_ms:
+            time.sleep(valid_ms / 1000)
+            print(json.dumps({"lost": request["lock"]}), flush=True)
+
+
+serve() if role == "server" else answer_requests()
