@@ -9,6 +9,7 @@ mod constants;
 mod disk;
 mod forks;
 mod handshake;
+mod kernel;
 mod schedule;
 mod tcp;
 mod vdso;
@@ -278,7 +279,7 @@ impl Cluster {
         }
         self.tracer.threads.retain(|_, thread| thread.program != life.program);
         self.strays.retain(|(id, _)| self.tracer.threads.contains_key(id));
-        Ok(self.tracer.forget(ProgramId(life.program))?)
+        self.tracer.forget(ProgramId(life.program))
     }
 
     /// Kills the machine, and undoes the writes that it has not synced, as a power cut may.

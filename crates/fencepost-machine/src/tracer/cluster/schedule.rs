@@ -8,7 +8,7 @@ use crate::tracer::BUSY_LIMIT;
 use crate::tracer::registers::Registers;
 use crate::tracer::sys::{self, Change};
 use crate::tracer::table::name_of;
-use crate::tracer::thread::{Activity, Thread};
+use crate::tracer::thread::Thread;
 use crate::tracer::wait::Wait;
 use libc::pid_t;
 use nix::errno::Errno;
@@ -21,6 +21,9 @@ pub(super) const TOO_BUSY: Errno = Errno::ETIME;
 const TURN_LENGTH: u32 = 2_000;
 /// The most threads of a machine, in all its processes.
 const MAX_THREADS: usize = 1_000;
+/// The most blocking calls of a step that end without an input. A loop of short processes makes them, and the processor
+/// time of those is not counted.
+const MAX_BLOCKS: u32 = 10_000;
 /// The number of ticks between two checks of the processor time.
 const TICKS_PER_CHECK: u32 = 256;
 
@@ -31,14 +34,16 @@ pub(super) struct Schedule {
     /// The threads that are stopped before a call that would block, in the order in which they stopped.
     pub parked: Vec<Parked>,
     /// The threads that are blocked in the kernel, in calls whose end the tracer cannot predict.
-    in_kernel: Vec<pid_t>,
+    pub in_kernel: Vec<pid_t>,
     /// The changes of threads that came before their turn.
-    early: BTreeMap<pid_t, Change>,
+    pub early: BTreeMap<pid_t, Change>,
     pub spins: BTreeMap<pid_t, Spin>,
     /// Whether a parked thread may have got a signal, or have been killed.
     pub may_have_signals: bool,
     pub has_had_signals: bool,
     ticks: u32,
+    /// How often a thread has blocked in the kernel in this step.
+    blocks: u32,
     /// The processor time of the machine at the first check of this step.
     used: Option<Duration>,
 }
@@ -67,7 +72,7 @@ pub(super) enum Halt {
 
 impl Step<'_> {
     pub(super) fn run(&mut self) -> nix::Result<Halt> {
-        (self.life.schedule.ticks, self.life.schedule.used) = (0, None);
+        (self.life.schedule.ticks, self.life.schedule.blocks, self.life.schedule.used) = (0, 0, None);
         self.disk.begin_step();
         for (thread, change) in std::mem::take(self.strays) {
             self.note_change(thread, change);
@@ -79,7 +84,10 @@ impl Step<'_> {
             if self.life.schedule.ready.is_empty() {
                 self.wake()?;
             }
-            if self.life.wires.is_flooded() || self.disk.is_flooded() {
+            if self.life.wires.is_flooded()
+                || self.disk.is_flooded()
+                || self.life.schedule.blocks > MAX_BLOCKS
+            {
                 return Ok(Halt::Busy);
             }
             match self.life.schedule.ready.pop_front() {
@@ -106,14 +114,8 @@ impl Step<'_> {
 
     /// Finds the threads that can go on. Deadlines come last, one at a time.
     pub(super) fn wake(&mut self) -> nix::Result<()> {
-        self.life.wires.exchange()?;
         loop {
-            for id in std::mem::take(&mut self.life.schedule.in_kernel) {
-                match self.is_blocked(id) {
-                    true => self.life.schedule.in_kernel.push(id),
-                    false => self.life.schedule.ready.push_back((id, Turn::Collect)),
-                }
-            }
+            self.settle_kernel()?;
             if self.life.schedule.may_have_signals {
                 self.life.schedule.may_have_signals = self.wake_by_signal();
             }
@@ -248,11 +250,8 @@ impl Step<'_> {
             return Ok(Some(change));
         }
         loop {
-            if self.tracer.stop.is_raised() {
-                return Err(Errno::EINTR);
-            }
             let change = sys::next_change(true)?;
-            self.check_processor_time(change.is_none())?;
+            self.check_limits(change.is_none())?;
             match change {
                 Some((thread, change)) if thread == id => return Ok(Some(change)),
                 // The running thread has executed a program, and has thereby got the id of its process.
@@ -265,7 +264,8 @@ impl Step<'_> {
                 Some((thread, change)) => self.note_change(thread, change),
                 None if self.is_blocked(id) => {
                     self.life.schedule.in_kernel.push(id);
-                    return Ok(None);
+                    self.life.schedule.blocks += 1;
+                    return self.tracer.tick.reset().map(|()| None);
                 }
                 None => self.tracer.tick.slow_down()?,
             }
@@ -283,21 +283,12 @@ impl Step<'_> {
         }
     }
 
-    /// Whether a thread that the tracer has resumed cannot go on.
-    fn is_blocked(&self, id: pid_t) -> bool {
-        let Some(thread) = self.tracer.threads.get(&id) else { return false };
-        let is_blocked = match thread.activity() {
-            Activity::Running => false,
-            Activity::Waiting => thread.is_off_processor(),
-            // A first thread that has exited alone. If the others have been killed, their ends come first.
-            Activity::Ended => true,
-        };
-        is_blocked && !self.life.schedule.early.contains_key(&id) && !sys::has_change(id)
-    }
-
-    /// Counts a tick or a stop, and fails if the step has used too much processor time.
-    fn check_processor_time(&mut self, is_tick: bool) -> nix::Result<()> {
+    /// Counts a tick or a stop. Fails if the run is stopped, or if the step has used too much processor time.
+    pub(super) fn check_limits(&mut self, is_tick: bool) -> nix::Result<()> {
         const STOPS_PER_TICK: u32 = 256;
+        if self.tracer.stop.is_raised() {
+            return Err(Errno::EINTR);
+        }
         let schedule = &mut self.life.schedule;
         let before = schedule.ticks / (TICKS_PER_CHECK * STOPS_PER_TICK);
         schedule.ticks = schedule.ticks.wrapping_add(if is_tick { STOPS_PER_TICK } else { 1 });

@@ -18,7 +18,7 @@ const MAX_LINE_BYTES: usize = 64 << 10;
 /// The most lines of one step, and their most bytes. Further lines are dropped.
 const MAX_LINES: usize = 20_000;
 const MAX_PRINTED_BYTES: usize = 8 << 20;
-/// A machine that sends more in one step counts as busy.
+/// A machine that sends or prints more in one step counts as busy.
 const MAX_SENT_BYTES: usize = 128 << 20;
 const MAX_UNREAD_BYTES: usize = 256 << 20;
 const BUFFER_BYTES: usize = 64 << 10;
@@ -157,8 +157,9 @@ impl Wires {
         Ok(())
     }
 
-    /// Delivers what the program can take, and collects what it has written.
-    pub fn exchange(&mut self) -> nix::Result<()> {
+    /// Delivers what the program can take, and collects what it has written. Returns whether anything has changed.
+    pub fn exchange(&mut self) -> nix::Result<bool> {
+        let (before, mut has_delivered) = ((self.amounts.sent, self.unsent_input.len()), false);
         while !self.unsent_input.is_empty()
             && let Ok(written) = nix::unistd::write(&self.input, self.unsent_input.as_slices().0)
         {
@@ -167,13 +168,14 @@ impl Wires {
         self.drain()?;
         self.pending.retain(|id| {
             let Some(stream) = self.streams.get_mut(id) else { return false };
-            let is_done = stream.deliver();
+            let (unsent, is_done) = (stream.unsent.len(), stream.deliver());
+            has_delivered |= is_done || stream.unsent.len() < unsent;
             if is_done && stream.has_peer_closed && stream.has_program_closed {
                 self.streams.remove(id);
             }
             !is_done
         });
-        Ok(())
+        Ok(has_delivered || before != (self.amounts.sent, self.unsent_input.len()))
     }
 
     fn drain(&mut self) -> nix::Result<()> {
@@ -198,6 +200,7 @@ impl Wires {
     fn read_pipe(&mut self, pipe: usize) {
         let mut buffer = std::mem::take(&mut self.buffer);
         while let Ok(length @ 1..) = nix::unistd::read(&self.pipes[pipe].0, &mut buffer) {
+            self.amounts.sent += length;
             for part in buffer[..length].split_inclusive(|byte| *byte == b'\n') {
                 let (line, text) = (&mut self.pipes[pipe].1, part.strip_suffix(b"\n").unwrap_or(part));
                 let room = MAX_LINE_BYTES - line.len();

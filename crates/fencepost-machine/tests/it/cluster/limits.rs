@@ -32,6 +32,11 @@ fn a_flood_of_lines_is_cut_and_reported() {
 }
 
 #[test]
+fn endless_output_ends_the_machine() {
+    assert_eq!(last_output(&bash("cat /dev/zero")), MachineOutput::Busy);
+}
+
+#[test]
 fn a_crash_is_an_output() {
     let crash = python("import ctypes; ctypes.string_at(0)");
     assert_eq!(last_output(&crash), MachineOutput::Ended(ProgramExit::Signal(libc::SIGSEGV)));

@@ -58,6 +58,22 @@ for _ in range(8): threading.Thread(target=work).start()";
 }
 
 #[test]
+fn a_write_that_exceeds_the_buffer_of_its_socket_ends_in_one_step() {
+    let printed = repeated(1, &["server", "client"], |world| {
+        world.start(
+            0,
+            &python("print(len(create_server(('', 80)).accept()[0].recv(20_000_000, MSG_WAITALL)))"),
+        );
+        world.start(
+            1,
+            &python("peer = create_connection(('server', 80)); peer.sendall(bytes(20_000_000)); input()"),
+        );
+        world.run_for(SECOND);
+    });
+    assert_eq!(printed, "20000000\n");
+}
+
+#[test]
 fn etcd_repeats_its_elections() {
     let printed = repeated(1, &["m1", "m2", "m3"], |world| {
         (0..3).for_each(|member| world.start(member, &world::etcd(member)));
