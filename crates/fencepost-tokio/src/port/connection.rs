@@ -1,10 +1,13 @@
 //! One pipelined connection, which all callers of a lock share.
 
+use super::pipeline::Pipeline;
 use crate::{TokioEnv, TokioTask};
-use fencepost_lock::{Env, Notify, TaskHandle, timeout};
+use fencepost_lock::{Either, Env, Notify, TaskHandle, race, timeout};
 use fencepost_model::Span;
 use redis::aio::MultiplexedConnection;
-use redis::{AsyncConnectionConfig, ConnectionAddr, ConnectionInfo, RedisResult};
+use redis::{
+    AsyncConnectionConfig, Cmd, ConnectionAddr, ConnectionInfo, RedisConnectionInfo, RedisResult, Value, cmd,
+};
 use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
 use tokio::net::TcpStream;
@@ -21,9 +24,25 @@ pub(super) struct Connection {
 #[derive(Default)]
 struct State {
     /// The result of opening the connection.
-    opened: OnceCell<Result<MultiplexedConnection, String>>,
+    opened: OnceCell<Result<Pipe, String>>,
     was_opened: Notify,
     is_retired: Cell<bool>,
+}
+
+pub(super) enum Pipe {
+    Tcp(Rc<Pipeline>),
+    /// TLS or a Unix socket, which the crate `redis` drives in a task of tokio.
+    Other(MultiplexedConnection),
+}
+
+impl Pipe {
+    /// An error reply of the server is a `Value`.
+    pub async fn send(&self, command: &Cmd) -> RedisResult<Value> {
+        match self {
+            Pipe::Tcp(pipeline) => pipeline.send(command).await,
+            Pipe::Other(connection) => Box::pin(connection.clone().send_packed_command(command)).await,
+        }
+    }
 }
 
 impl Connection {
@@ -33,10 +52,10 @@ impl Connection {
     }
 
     /// Waits until the connection is open. An error says why it cannot be opened.
-    pub async fn opened(&self) -> Result<MultiplexedConnection, String> {
+    pub async fn opened(&self) -> Result<&Pipe, &String> {
         loop {
             match self.state.opened.get() {
-                Some(opened) => return opened.clone(),
+                Some(opened) => return opened.as_ref(),
                 None => self.state.was_opened.notified().await,
             }
         }
@@ -60,34 +79,48 @@ impl Drop for Connection {
 
 /// Opens the connection, and reads and writes until it breaks.
 async fn drive(env: TokioEnv, server: ConnectionInfo, state: Rc<State>) {
-    let (opened, driver) = match timeout(&env, env.mono() + CONNECT_TIMEOUT, connect(&server)).await {
-        Some(Ok((connection, driver))) => (Ok(connection), driver),
+    let (opened, stream) = match timeout(&env, env.mono() + CONNECT_TIMEOUT, connect(&server)).await {
+        Some(Ok((pipe, stream))) => (Ok(pipe), stream),
         Some(Err(error)) => (Err(error.to_string()), None),
         None => (Err(format!("no connection within {CONNECT_TIMEOUT}")), None),
     };
     state.is_retired.set(opened.is_err());
-    state.opened.get_or_init(|| opened);
+    let opened = state.opened.get_or_init(|| opened);
     state.was_opened.notify_all();
-    if let Some(driver) = driver {
-        driver.await;
+    if let (Ok(Pipe::Tcp(pipeline)), Some(mut stream)) = (opened, stream) {
+        pipeline.drive(&mut stream).await;
         state.is_retired.set(true);
     }
 }
 
-/// For plain TCP, also returns the future that reads and writes. It then runs in the lock's task, which is faster,
-/// and shows at once when the server closes the connection. For TLS and Unix sockets, `redis` spawns it.
-async fn connect(
-    server: &ConnectionInfo,
-) -> RedisResult<(MultiplexedConnection, Option<impl Future<Output = ()>>)> {
-    let config = AsyncConnectionConfig::new().set_response_timeout(None).set_connection_timeout(None);
+/// For plain TCP, also returns the stream, which the caller has to drive.
+async fn connect(server: &ConnectionInfo) -> RedisResult<(Pipe, Option<TcpStream>)> {
     if let ConnectionAddr::Tcp(host, port) = server.addr() {
-        let stream = TcpStream::connect((host.as_str(), *port)).await?;
+        let mut stream = TcpStream::connect((host.as_str(), *port)).await?;
         stream.set_nodelay(true)?;
-        let (connection, driver) =
-            MultiplexedConnection::new_with_config(server.redis_settings(), stream, config).await?;
-        return Ok((connection, Some(driver)));
+        let pipeline = Rc::new(Pipeline::default());
+        let drive = async {
+            pipeline.drive(&mut stream).await;
+            std::future::pending().await
+        };
+        let (Either::First(result) | Either::Second(result)) =
+            race(greet(&pipeline, server.redis_settings()), drive).await;
+        return result.map(|()| (Pipe::Tcp(pipeline), Some(stream)));
     }
+    let config = AsyncConnectionConfig::new().set_response_timeout(None).set_connection_timeout(None);
     let tcp = server.tcp_settings().clone().set_nodelay(true);
     let client = redis::Client::open(server.clone().set_tcp_settings(tcp))?;
-    Ok((client.get_multiplexed_async_connection_with_config(&config).await?, None))
+    Ok((Pipe::Other(client.get_multiplexed_async_connection_with_config(&config).await?), None))
+}
+
+/// Logs in, selects the database, and makes sure that a Redis answers before any command of a lock is sent.
+async fn greet(pipeline: &Pipeline, login: &RedisConnectionInfo) -> RedisResult<()> {
+    if let Some(password) = login.password() {
+        pipeline.send(cmd("AUTH").arg(login.username()).arg(password)).await?.extract_error()?;
+    }
+    if login.db() != 0 {
+        pipeline.send(cmd("SELECT").arg(login.db())).await?.extract_error()?;
+    }
+    // An error such as `LOADING` is an answer too.
+    pipeline.send(&cmd("PING")).await.map(drop)
 }

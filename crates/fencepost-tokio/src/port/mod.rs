@@ -2,6 +2,7 @@
 
 mod commands;
 mod connection;
+mod pipeline;
 mod sentinel;
 mod server;
 mod subscription;

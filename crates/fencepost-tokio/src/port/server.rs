@@ -1,14 +1,13 @@
 //! The port to one real server.
 
 use super::commands::{ScriptHashes, decode, encode, error_text, wrote_nothing};
-use super::connection::Connection;
+use super::connection::{Connection, Pipe};
 use super::subscription::{Publisher, TokioSubscription};
 use crate::TokioEnv;
 use fencepost_catalogue::stores::Purpose;
 use fencepost_catalogue::stores::kv::{Answer, Command, KeyValue, PubSub, RequiredCopies};
 use fencepost_lock::{Reply, timeout};
 use fencepost_model::Mono;
-use redis::aio::MultiplexedConnection;
 use redis::{ConnectionInfo, RedisResult, Value};
 use std::cell::RefCell;
 use std::fmt::Display;
@@ -57,12 +56,12 @@ impl TokioKeyValue {
         deadline: Mono,
     ) -> Reply<Answer> {
         let (env, connection) = (&self.0.env, self.connection());
-        let mut pipe = match timeout(env, deadline, connection.opened()).await {
+        let pipe = match timeout(env, deadline, connection.opened()).await {
             Some(Ok(pipe)) => pipe,
             Some(Err(why)) => return self.failed(why, Reply::Refused),
             None => return self.failed("no connection in time", Reply::Refused),
         };
-        let exchanged = timeout(env, deadline, pin!(self.exchange(&mut pipe, &command, copies))).await;
+        let exchanged = timeout(env, deadline, pin!(self.exchange(pipe, &command, copies))).await;
         let why = match exchanged {
             Some(Ok(reply)) => return reply,
             Some(Err(error)) => error.to_string(),
@@ -74,13 +73,13 @@ impl TokioKeyValue {
 
     async fn exchange(
         &self,
-        pipe: &mut MultiplexedConnection,
+        pipe: &Pipe,
         command: &Command,
         copies: Option<RequiredCopies>,
     ) -> RedisResult<Reply<Answer>> {
         let mut hashes = Some(&self.0.hashes);
         let answer = loop {
-            match pipe.send_packed_command(&encode(command, hashes)).await? {
+            match pipe.send(&encode(command, hashes)).await? {
                 Value::ServerError(error) if error.code() == "NOSCRIPT" && hashes.is_some() => hashes = None,
                 value => match decode(command, value) {
                     Ok(answer) => break answer,
@@ -98,10 +97,11 @@ impl TokioKeyValue {
 }
 
 /// Waits until enough replicas have the last write of this connection.
-async fn are_confirmed(pipe: &mut MultiplexedConnection, copies: RequiredCopies) -> RedisResult<bool> {
+async fn are_confirmed(pipe: &Pipe, copies: RequiredCopies) -> RedisResult<bool> {
     // To Redis, a time-out of zero means none.
     let millis = copies.timeout.as_millis().max(1);
-    let confirmed: usize = redis::cmd("WAIT").arg(copies.replicas).arg(millis).query_async(pipe).await?;
+    let reply = pipe.send(redis::cmd("WAIT").arg(copies.replicas).arg(millis)).await?;
+    let confirmed: usize = redis::from_redis_value(reply.extract_error()?)?;
     Ok(confirmed >= copies.replicas)
 }
 

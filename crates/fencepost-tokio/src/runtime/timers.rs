@@ -50,7 +50,9 @@ impl Future for Sleep {
 
 impl Drop for Sleep {
     fn drop(&mut self) {
-        self.env.0.timers.waiting.borrow_mut().remove(&self.key);
+        if self.was_polled {
+            self.env.0.timers.waiting.borrow_mut().remove(&self.key);
+        }
     }
 }
 

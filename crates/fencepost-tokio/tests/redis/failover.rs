@@ -57,7 +57,9 @@ async fn a_lock_and_its_tokens_survive_a_failover() {
     let guard = copied.acquire("orders", LONG).await.unwrap();
     group.primary.kill();
 
-    let is_promoted = async || group.replica.ask::<String>("INFO replication").await.contains("role:master");
+    // A promotion closes the connections of all clients.
+    let is_promoted =
+        async || group.replica.try_ask("INFO").await.is_ok_and(|it: String| it.contains("role:master"));
     until("the replica is promoted", is_promoted).await;
     let is_held =
         async || plain.acquire("orders", ONCE).await.unwrap_err().to_string().contains("somebody else");

@@ -220,6 +220,39 @@ async fn the_url_gives_the_password_and_the_database() {
     assert!(error.contains("WRONGPASS"), "{error}");
 }
 
+#[tokio::test]
+async fn a_server_of_another_kind_grants_nothing() {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let locks = start(LockSetup::redis(format!("redis://{}", listener.local_addr().unwrap()), patient()));
+    let (result, _stream) = tokio::join!(locks.acquire("orders", ONCE), async {
+        let (stream, _) = listener.accept().await.unwrap();
+        stream.writable().await.unwrap();
+        stream.try_write(b"HTTP/1.1 400 Bad Request\r\n").unwrap();
+        stream
+    });
+    let error = result.unwrap_err();
+    assert!(error.to_string().contains("does not answer like a Redis"), "{error}");
+}
+
+/// The command does not fit into the socket's buffer, and its reply takes many reads.
+#[tokio::test]
+async fn a_large_command_and_its_reply_arrive_whole() {
+    let server = Redis::start().await;
+    let _locks = start(LockSetup::custom_redis(server.url(), patient(), |env, redis, _| {
+        let (port, until) = (redis.clone(), env.mono() + patient().command_timeout);
+        env.spawn(async move {
+            let text = "ab\r\n".repeat(2_000_000);
+            let reply =
+                port.run(Purpose::Status, Command::script("return ARGV[1]", &[], &[&text]), until).await;
+            let is_whole = (reply == Reply::Done(Answer::Text(text.into()))).to_string();
+            port.run(Purpose::Status, Command::redis(&["SET", "whole", &is_whole]), until).await;
+        });
+        Scripted(env, redis)
+    }));
+    until("the reply arrives", async || server.ask("EXISTS whole").await).await;
+    assert_eq!(server.ask::<String>("GET whole").await, "true");
+}
+
 #[test]
 fn unusable_addresses_and_settings_are_refused() {
     let error = |url: &str, settings| LockSetup::redis(url, settings).unwrap_err().to_string();

@@ -1,7 +1,8 @@
 use crate::servers::{Redis, until};
 use crate::{LONG, ONCE, contend, orders, patient, start};
+use fencepost_catalogue::EnabledDefects;
 use fencepost_tokio::model::{Refusal, Span};
-use fencepost_tokio::redlock::{RedlockLock, RedlockSettings};
+use fencepost_tokio::redlock::{RedlockDefect, RedlockLock, RedlockSettings};
 use fencepost_tokio::{AcquireError, LockLost, LockSetup};
 
 async fn five() -> (Vec<Redis>, Vec<String>) {
@@ -53,6 +54,21 @@ async fn the_lease_is_renewed_until_a_majority_has_lost_the_key() {
         server.ask::<()>("DEL orders").await;
     }
     assert_eq!(guard.lost().await, LockLost::Notified);
+}
+
+#[tokio::test]
+async fn only_a_defective_lock_is_granted_by_a_minority() {
+    let (mut servers, urls) = five().await;
+    servers[..3].iter_mut().for_each(Redis::kill);
+    for defect in [None, Some("majority-of-reachable"), Some("majority-off-by-one")] {
+        let defects = EnabledDefects::named(RedlockDefect::SPECS, defect.map(String::from).as_slice());
+        let locks = start(LockSetup::redlock(urls.clone(), settings().with(defects)));
+        assert_eq!(
+            locks.acquire(defect.unwrap_or("orders"), ONCE).await.is_ok(),
+            defect.is_some(),
+            "{defect:?}"
+        );
+    }
 }
 
 #[tokio::test]

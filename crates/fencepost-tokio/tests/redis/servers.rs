@@ -1,6 +1,6 @@
 //! Real servers on free loopback ports, which end with the test.
 
-use redis::FromRedisValue;
+use redis::{FromRedisValue, RedisResult};
 use std::net::TcpListener;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
@@ -60,12 +60,16 @@ impl Redis {
 
     /// Runs a command on a connection of its own. Spaces separate its words.
     pub async fn ask<T: FromRedisValue>(&self, command: &str) -> T {
+        self.try_ask(command).await.expect(command)
+    }
+
+    pub async fn try_ask<T: FromRedisValue>(&self, command: &str) -> RedisResult<T> {
         let config =
             redis::AsyncConnectionConfig::new().set_connection_timeout(None).set_response_timeout(None);
         let client = redis::Client::open(self.url()).unwrap();
-        let mut connection = client.get_multiplexed_async_connection_with_config(&config).await.unwrap();
+        let mut connection = client.get_multiplexed_async_connection_with_config(&config).await?;
         let words = Vec::from_iter(command.split(' '));
-        redis::Cmd::new().arg(words).query_async(&mut connection).await.expect(command)
+        redis::Cmd::new().arg(words).query_async(&mut connection).await
     }
 
     /// Sends a signal such as `STOP` to the process.
