@@ -27,6 +27,8 @@ pub enum Measurement {
     Try,
     /// The cost of a run of `fencepost try` with few and with many rows
     Size,
+    /// Acquires a second of the locks on tokio, beside those of the crate `rslock`
+    Tokio,
 }
 
 const PACKAGE: &str = "fencepost-catalogue";
@@ -41,13 +43,16 @@ const MEMORY_LIMIT: (&str, u64) = ("judged/10000", 64);
 
 pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
     let wanted = |part: &Measurement| {
-        only.map_or(!matches!(part, Measurement::Try | Measurement::Size), |only| only == *part)
+        only.map_or(!matches!(part, Measurement::Try | Measurement::Size | Measurement::Tokio), |only| {
+            only == *part
+        })
     };
     let run = |part: Measurement| match part {
         Measurement::Times => (part, times(root)),
         Measurement::Instructions => (part, instructions(root)),
         Measurement::Memory => (part, memory(root)),
         Measurement::Size => (part, crate::bench_size::run(root)),
+        Measurement::Tokio => (part, tokio(root)),
         Measurement::Try => (part, crate::bench_try::run(root)),
     };
     let outcomes: Vec<(Measurement, TaskOutcome)> =
@@ -68,6 +73,17 @@ fn times(root: &Path) -> TaskOutcome {
         Ok(_) if measured == 0 => TaskOutcome::NotRun("the catalogue has no benches".into()),
         Ok(_) => TaskOutcome::Passed,
         Err(error) => TaskOutcome::NotRun(format!("cargo did not start: {error}")),
+    }
+}
+
+fn tokio(root: &Path) -> TaskOutcome {
+    if let Some(problem) = Tools::find_or_install(["redis-server"].iter()).problem(&["redis-server"]) {
+        return TaskOutcome::NotRun(problem);
+    }
+    let args = ["run", "--release", "-p", "fencepost-tokio", "--all-features", "--example", "beside_rslock"];
+    match process::run(process::cargo(root, BuildRuntime::Madsim, &args)) {
+        Ok(()) => TaskOutcome::Passed,
+        Err(error) => TaskOutcome::Failed(error.to_string()),
     }
 }
 

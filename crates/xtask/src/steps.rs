@@ -28,6 +28,14 @@ pub const STEPS: &[(&str, StepAction)] = &[
             &["clippy", "-p", "fencepost", "--no-default-features", "--", "-D", "warnings"],
         ),
     ),
+    // Only this step builds the catalogue without the simulator.
+    (
+        "tokio lints",
+        StepAction::Cargo(
+            Madsim,
+            &["clippy", "-p", "fencepost-tokio", "--all-targets", "--all-features", "--", "-D", "warnings"],
+        ),
+    ),
     ("tidy", StepAction::Tidy),
     ("tests", StepAction::Cargo(Madsim, &["test", "--workspace", "--no-fail-fast"])),
     ("known bugs", StepAction::KnownBugs),

@@ -28,6 +28,7 @@ const SLOW_TESTS: &[&str] = &[
     "libraries::",
     "monitoring::a_real_program_is_measured",
     "real_systems::",
+    "own_locks::the_lock_of_the_template_runs_on_a_real_redis",
     "saved_tests::",
     "try_jobs::",
     "try_limits::",
@@ -111,7 +112,15 @@ mod tests {
         assert_eq!(skipped(Tier::Quick), ["object stores"]);
         assert_eq!(
             skipped(Tier::Fast),
-            ["programs", "service lints", "minimal lints", "known bugs", "object stores", "documentation"]
+            [
+                "programs",
+                "service lints",
+                "minimal lints",
+                "tokio lints",
+                "known bugs",
+                "object stores",
+                "documentation"
+            ]
         );
     }
 
