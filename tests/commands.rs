@@ -158,9 +158,9 @@ fn cargo_target_exists(command: &str) -> bool {
         ["cargo", "bench", "-p", package, "--bench", name] => {
             file(format!("crates/{package}/benches/{name}.rs"))
         }
-        // `cargo test` is meant for the project that `fencepost new lock` creates, which tests/own_locks.rs
+        // These are meant for the project that `fencepost new lock` creates, which tests/own_locks.rs
         // covers.
-        ["cargo", "test"] => true,
+        ["cargo", "test"] | ["cargo", "run", "--example", "tokio", "--features", "tokio"] => true,
         ["cargo", "test", "-p", package] => file(format!("crates/{package}/Cargo.toml")),
         // `cargo build` and `cargo run` are meant for the projects in scenarios/programs, which
         // `cargo xtask programs` builds.

@@ -12,6 +12,7 @@ use fencepost::stores::kv::SimKeyValue;
 use fencepost::{PropertyResult, Trial, compare, scenario};
 use fencepost_catalogue::EnabledDefects;
 use std::path::Path;
+use std::process::Command;
 use std::sync::Arc;
 
 /// The built-in Redis lock, with a prefix on its keys.
@@ -133,6 +134,9 @@ fn long_sweep_in_the_project_of_the_template_without_madsim() {
     let story = run("replay pause-past-lease/mine-as-plain@0");
     assert!(story.contains("repeats exactly"), "{story}");
 
+    let example = cargo(&mine, "run --offline --release --quiet --example tokio --features tokio");
+    assert!(example.ends_with(END_OF_EXAMPLE), "{example}");
+
     run("run classics variations zoo claims smoke --seeds 3 --out digests");
     compare_digests(&project.read("mine/digests/runs.jsonl"));
 }
@@ -160,6 +164,22 @@ fn the_project_of_the_template_compiles() {
     assert_eq!(type_errors(&project.path("checked")), None);
 }
 
+const END_OF_EXAMPLE: &str = "renewed
+worked for longer than one lease
+a second acquire was refused
+release: Released
+acquired; this lock issues no fencing token
+without renewal: the lease of the lock has ended
+";
+
+#[test]
+fn the_lock_of_the_template_runs_on_a_real_redis() {
+    let example = || Command::new(env!("CARGO_BIN_EXE_tokio-example"));
+    CommandOutput::of(&mut example()).expect(0, &[END_OF_EXAMPLE]);
+    let failed = CommandOutput::of(example().env("PATH", "/no/such/folder"));
+    assert!(failed.code == 1 && failed.stderr.contains("install it, or pass the URL"), "{}", failed.stderr);
+}
+
 #[test]
 fn the_project_of_the_template_has_madsim_and_only_the_simulator() {
     let project = TempProject::new();
@@ -167,7 +187,9 @@ fn the_project_of_the_template_has_madsim_and_only_the_simulator() {
     let mut tree = command_in(project.path("mine"), "cargo", "tree --offline --prefix none");
     tree.env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
     let crates = CommandOutput::of(&mut tree).expect(0, &["\nmadsim v", "\nfencepost-sim v"]);
-    for name in ["fencepost-try", "fencepost-machine", "fencepost-wire", "fencepost-history", "rustls"] {
+    for name in
+        ["fencepost-try", "fencepost-machine", "fencepost-wire", "fencepost-history", "rustls", "redis"]
+    {
         assert!(!crates.contains(&format!("\n{name} v")), "{name} is in:\n{crates}");
     }
 }

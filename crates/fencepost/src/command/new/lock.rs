@@ -13,11 +13,12 @@ use toml::Value;
 const VENDORED: &str = "vendor/fencepost";
 
 /// The files of a project. Placeholders such as `{{name}}` are filled in.
-const FILES: [(&str, &str); 6] = [
+const FILES: [(&str, &str); 7] = [
     ("Cargo.toml", include_str!("project/manifest.toml")),
     ("src/lib.rs", include_str!("project/lib.rs")),
     ("src/main.rs", include_str!("project/main.rs")),
     ("tests/safe.rs", include_str!("project/safe.rs")),
+    ("examples/tokio.rs", include_str!("project/tokio.rs")),
     (".cargo/config.toml", include_str!("project/config.toml")),
     (".gitignore", "/target\n"),
 ];
@@ -57,29 +58,30 @@ pub(super) fn new(
 
 fn fill(folder: &Path, name: &str, source: &Source) -> Result<(), Refused> {
     let failed = |error| unwritable(folder, &error);
-    let dependency = match source {
+    let sources = match source {
         Source::Git { url, revision } => {
-            format!("git = {}, rev = {}", Value::from(url.as_str()), Value::from(revision.as_str()))
+            let git =
+                format!("git = {}, rev = {}", Value::from(url.as_str()), Value::from(revision.as_str()));
+            [git.clone(), git]
         }
-        Source::Checkout(checkout) => path_dependency(folder, checkout).map_err(failed)?,
+        Source::Checkout(checkout) => path_dependencies(folder, checkout).map_err(failed)?,
         _ => {
             let copy = folder.join(VENDORED);
-            source.unpack(&copy).and_then(|()| path_dependency(folder, &copy)).map_err(failed)?
+            source.unpack(&copy).and_then(|()| path_dependencies(folder, &copy)).map_err(failed)?
         }
     };
-    FILES
-        .iter()
-        .try_for_each(|(path, template)| write(&folder.join(path), filled(template, name, &dependency)))
+    FILES.iter().try_for_each(|(path, template)| write(&folder.join(path), filled(template, name, &sources)))
 }
 
-/// Returns the dependency on the source in `checkout`. Copies its `Cargo.lock`, so that the project uses tested
-/// versions of other crates.
-fn path_dependency(folder: &Path, checkout: &Path) -> io::Result<String> {
+/// Returns the dependencies on `fencepost` and `fencepost-tokio` in `checkout`. Copies its `Cargo.lock`, so that
+/// the project uses tested versions of other crates.
+fn path_dependencies(folder: &Path, checkout: &Path) -> io::Result<[String; 2]> {
     if checkout.join("Cargo.lock").is_file() {
         fs::copy(checkout.join("Cargo.lock"), folder.join("Cargo.lock"))?;
     }
     let path = relative_path(&fs::canonicalize(folder)?, &fs::canonicalize(checkout.join(CRATE))?);
-    Ok(format!("path = {}", Value::from(path.to_string_lossy().replace('\\', "/"))))
+    let path = path.to_string_lossy().replace('\\', "/");
+    Ok([path.clone(), path + "-tokio"].map(|path| format!("path = {}", Value::from(path))))
 }
 
 fn describe(folder: &Path) -> String {
@@ -88,7 +90,8 @@ fn describe(folder: &Path) -> String {
         "Wrote  {folder}: a lock that works, in src/lib.rs, and its tests\n\
          Next   cd {typed}\n\
          \x20      cargo run -- compare\n\n\
-         Then change the lock, and compare again: only what got worse is listed.\n"
+         Then change the lock, and compare again: only what got worse is listed.\n\
+         To run it on a real Redis: cargo run --example tokio --features tokio\n"
     )
 }
 
@@ -120,8 +123,14 @@ fn is_taken_by_rust(name: &str) -> bool {
     TAKEN.split_whitespace().any(|taken| taken == name)
 }
 
-fn filled(template: &str, name: &str, source: &str) -> String {
-    let text = template.replace("{{name}}", name).replace("{{crate}}", &name.replace('-', "_"));
+fn filled(template: &str, name: &str, [source, tokio_source]: &[String; 2]) -> String {
+    // The lock's library needs another name than the crates that the example imports.
+    let suffix = if matches!(name, "tokio" | "tempfile") { "_lock" } else { "" };
+    let library = name.replace('-', "_") + suffix;
+    // The example has no placeholder, so that the tests can compile it.
+    let text = template.replace("use my_lock::", "use {{crate}}::");
+    let text = text.replace("{{name}}", name).replace("{{crate}}", &library);
+    let text = text.replace("{{tokio-source}}", tokio_source);
     text.replace("{{source}}", source).replace("{{rust}}", env!("CARGO_PKG_RUST_VERSION"))
 }
 
@@ -150,7 +159,7 @@ mod tests {
     #[test]
     fn a_name_has_to_do_for_a_package_and_a_lock() {
         let catalogue = crate::catalogue();
-        for name in ["mine", "my-lock-2", "a"] {
+        for name in ["mine", "my-lock-2", "a", "tokio"] {
             assert!(check_name(&catalogue, name).is_ok(), "{name}");
         }
         for name in [
@@ -183,10 +192,12 @@ mod tests {
     #[test]
     fn nothing_is_left_to_fill_in() {
         for (path, template) in FILES {
-            let text = filled(template, "my-lock", "version = \"1\"");
+            let text = filled(template, "my-lock", &Default::default());
             assert!(!text.contains("{{"), "{path}: {text}");
         }
-        assert!(filled(FILES[2].1, "my-lock", "").contains(".with(\"my-lock\", my_lock::system())"));
+        let main = |name| filled(FILES[2].1, name, &Default::default());
+        assert!(main("my-lock").contains(".with(\"my-lock\", my_lock::system())"));
+        assert!(main("tokio").contains(".with(\"tokio\", tokio_lock::system())"));
     }
 
     #[test]
