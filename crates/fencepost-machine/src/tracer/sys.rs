@@ -82,10 +82,15 @@ pub(super) fn is_stopped(thread: pid_t) -> bool {
 /// The next change of a thread that the calling thread traces. `None` means that there is no change
 /// now or, with `block`, that a signal came first.
 pub(super) fn next_change(block: bool) -> nix::Result<Option<(pid_t, Change)>> {
+    next_change_of(-1, block)
+}
+
+/// Like [`next_change`], for one thread. The kernel then does not have to look at all others.
+pub(super) fn next_change_of(thread: pid_t, block: bool) -> nix::Result<Option<(pid_t, Change)>> {
     let mut status = 0;
     let flags = libc::__WALL | libc::__WNOTHREAD | if block { 0 } else { libc::WNOHANG };
     // SAFETY: `status` outlives the call.
-    match Errno::result(unsafe { libc::waitpid(-1, &raw mut status, flags) }) {
+    match Errno::result(unsafe { libc::waitpid(thread, &raw mut status, flags) }) {
         Ok(0) | Err(Errno::EINTR) => Ok(None),
         Ok(thread) => Ok(Some((thread, change(status)))),
         Err(error) => Err(error),

@@ -37,6 +37,11 @@ impl Tick {
         self.timer.set(Expiration::Interval(TimeSpec::microseconds(micros)), TimerSetTimeFlags::empty())
     }
 
+    /// Keeps the long interval, for a tracer that rarely lets a thread block in the kernel.
+    pub fn stay_slow(&mut self) -> nix::Result<()> {
+        self.every(TICK * i64::from(SLOWDOWN))
+    }
+
     /// Counts a tick, and lengthens the interval if a program stays busy, as it does at start-up.
     pub fn slow_down(&mut self) -> nix::Result<()> {
         self.count += 1;

@@ -52,7 +52,7 @@ impl Step<'_> {
             Activity::Running => false,
             Activity::Waiting => thread.is_off_processor(),
             // A first thread that has exited alone. If the others have been killed, their ends come first.
-            Activity::Ended => true,
+            Activity::Ended => id == thread.process,
         };
         is_blocked && !self.has_left_kernel(id)
     }

@@ -116,6 +116,7 @@ impl Cluster {
         setrlimit(Resource::RLIMIT_NOFILE, most, most)?;
         let mut tracer = Tracer::new()?;
         (tracer.stop, tracer.reaps_all) = (stop, false);
+        tracer.tick.stay_slow()?;
         let folder = nix::unistd::mkdtemp(&std::env::temp_dir().join("fencepost-cluster-XXXXXX"))?;
         Ok(Cluster { tracer, seed, machines: Vec::new(), streams: 0, folder, strays: Vec::new() })
     }
@@ -319,7 +320,11 @@ impl Step<'_> {
             _ => {}
         }
         match input {
-            MachineInput::Time => Ok(()),
+            // Only time has passed since all threads waited, so no descriptor has to be checked first.
+            MachineInput::Time => {
+                self.wake_by_deadline();
+                Ok(())
+            }
             MachineInput::Line(line) => {
                 self.life.wires.send_line(line);
                 Ok(())

@@ -8,7 +8,7 @@ use crate::tracer::BUSY_LIMIT;
 use crate::tracer::registers::Registers;
 use crate::tracer::sys::{self, Change};
 use crate::tracer::table::name_of;
-use crate::tracer::thread::Thread;
+use crate::tracer::thread::{Activity, Thread};
 use crate::tracer::wait::Wait;
 use libc::pid_t;
 use nix::errno::Errno;
@@ -97,7 +97,7 @@ impl Step<'_> {
         }
         let parked = self.life.schedule.parked.iter().filter_map(|it| it.deadline);
         self.life.next_deadline = parked.chain(self.tracer_deadline()).min();
-        self.tracer.tick.reset().map(|()| Halt::Idle)
+        Ok(Halt::Idle)
     }
 
     fn exit(&mut self) -> Option<ProgramExit> {
@@ -250,26 +250,45 @@ impl Step<'_> {
             return Ok(Some(change));
         }
         loop {
-            let change = sys::next_change(true)?;
+            let change = match sys::next_change_of(id, true) {
+                // The thread may be waiting until others have been collected.
+                Ok(None) => self.collect_others(id, false)?,
+                // It is getting another id.
+                Err(Errno::ECHILD) => self.collect_others(id, true)?,
+                change => change?,
+            };
             self.check_limits(change.is_none())?;
             match change {
                 Some((thread, change)) if thread == id => return Ok(Some(change)),
                 // The running thread has executed a program, and has thereby got the id of its process.
-                Some((process, Change::Executed)) if sys::related_thread(process) == Ok(id) => {
+                Some((process, _)) => {
                     self.forget(process);
                     self.life.schedule.early.insert(process, Change::Executed);
                     self.life.schedule.ready.push_front((process, Turn::Collect));
                     return Ok(None);
                 }
-                Some((thread, change)) => self.note_change(thread, change),
                 None if self.is_blocked(id) => {
                     self.life.schedule.in_kernel.push(id);
                     self.life.schedule.blocks += 1;
-                    return self.tracer.tick.reset().map(|()| None);
+                    // A thread that ends its process kills the others.
+                    self.life.schedule.may_have_signals |=
+                        self.tracer.threads.get(&id).is_some_and(|it| it.activity() == Activity::Ended);
+                    return Ok(None);
                 }
-                None => self.tracer.tick.slow_down()?,
+                None => {}
             }
         }
+    }
+
+    /// Handles the changes of other threads, until there are no more or the running thread has one, which it returns.
+    fn collect_others(&mut self, id: pid_t, block: bool) -> nix::Result<Option<(pid_t, Change)>> {
+        while let Some((thread, change)) = sys::next_change(block)? {
+            if thread == id || change == Change::Executed && sys::related_thread(thread) == Ok(id) {
+                return Ok(Some((thread, change)));
+            }
+            self.note_change(thread, change);
+        }
+        Ok(None)
     }
 
     /// Handles the change of a thread whose turn it is not.

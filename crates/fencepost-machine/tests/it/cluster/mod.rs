@@ -94,6 +94,20 @@ show('spun')";
 }
 
 #[test]
+fn any_thread_can_end_its_process_or_execute_a_program() {
+    let script = "
+import threading
+for action in lambda: os._exit(3), lambda: os.execvp('sh', ['sh', '-c', 'exit 4']):
+    for is_first in True, False:
+        if os.fork() == 0:
+            tasks = [lambda: (time.sleep(1), action()), lambda: time.sleep(50)]
+            threading.Thread(target=tasks[is_first]).start(), tasks[not is_first]()
+        began = time.monotonic()
+        print(os.wait()[1] >> 8, round(time.monotonic() - began))";
+    assert_eq!(output_of(script), "3 1\n3 1\n4 1\n4 1\n");
+}
+
+#[test]
 fn the_end_of_the_first_process_ends_the_machine_and_it_starts_again() {
     let mut world = World::new(1, &["solo"]);
     world.start(0, &bash("echo kept > file; sleep 99 & printf last >&2; exit 3"));
