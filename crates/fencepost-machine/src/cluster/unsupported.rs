@@ -60,6 +60,10 @@ impl Cluster {
         match *self {}
     }
 
+    pub fn write_back(&mut self, _: MachineId) {
+        match *self {}
+    }
+
     pub fn has_mapped_files(&self, _: MachineId) -> bool {
         match *self {}
     }

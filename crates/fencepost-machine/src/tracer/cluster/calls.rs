@@ -143,6 +143,11 @@ impl Step<'_> {
         let resized = match name_of(call.number) {
             "socket" => return self.finish_socket(id, call, result),
             _ if result < 0 => return Ok(()),
+            "read" | "recvfrom" | "recvmsg"
+                if status(call.int(0)).is_ok_and(|it| self.life.sockets.netlink.contains(&it.ino())) =>
+            {
+                return self.rewrite_interfaces(id, call, result as u64);
+            }
             "accept" | "accept4" => return self.finish_accept(id, call, result as i32),
             "recvfrom" | "recvmsg" | "recvmmsg" => {
                 return self
@@ -191,6 +196,10 @@ impl Step<'_> {
         }
         if file.is(libc::S_IFREG) {
             return pass(id);
+        }
+        if file.is(libc::S_IFSOCK) && self.life.sockets.netlink.contains(&file.status.st_ino) {
+            drop(file);
+            return self.pass_until_return(id, call);
         }
         let flags = match name {
             "recvfrom" | "recvmmsg" => call.int(3),

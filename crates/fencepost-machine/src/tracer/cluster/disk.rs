@@ -173,6 +173,10 @@ impl Disk {
         });
     }
 
+    pub fn write_back(&mut self) {
+        (self.unsynced, self.saved_bytes, self.is_incomplete) = (BTreeMap::new(), 0, false);
+    }
+
     pub fn lose_unsynced(&mut self) -> io::Result<()> {
         if self.is_incomplete {
             let limit = MAX_SAVED_BYTES >> 20;
@@ -182,7 +186,7 @@ impl Disk {
             return Err(io::Error::other(format!("cannot undo the unsynced writes: {reason}")));
         }
         self.undo_in(&self.root.clone())?;
-        (self.unsynced, self.saved_bytes) = (BTreeMap::new(), 0);
+        self.write_back();
         Ok(())
     }
 
@@ -207,7 +211,7 @@ impl Disk {
 
     pub fn wipe(&mut self) -> io::Result<()> {
         fs::remove_dir_all(&self.root)?;
-        (self.unsynced, self.saved_bytes, self.is_incomplete) = (BTreeMap::new(), 0, false);
+        self.write_back();
         self.mapped.clear();
         fs::create_dir_all(&self.folder)
     }

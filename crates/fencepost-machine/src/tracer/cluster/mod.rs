@@ -9,6 +9,7 @@ mod constants;
 mod disk;
 mod forks;
 mod handshake;
+mod interfaces;
 mod kernel;
 mod schedule;
 mod tcp;
@@ -287,6 +288,11 @@ impl Cluster {
     pub fn lose_unsynced(&mut self, machine: MachineId) -> io::Result<()> {
         self.kill(machine)?;
         self.machines[machine.0].disk.lose_unsynced()
+    }
+
+    /// Counts all writes so far as synced. Linux writes its cache back by itself, about every 30 s.
+    pub fn write_back(&mut self, machine: MachineId) {
+        self.machines[machine.0].disk.write_back();
     }
 
     /// Whether the machine has mapped a file for writing. The tracer cannot see such writes, so

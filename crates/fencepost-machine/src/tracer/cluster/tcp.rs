@@ -18,7 +18,7 @@ use nix::errno::Errno;
 use nix::sys::socket::{
     AddressFamily, Backlog, SockFlag, SockType, UnixAddr, accept4, bind, connect, listen,
 };
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::os::fd::{AsRawFd, FromRawFd, OwnedFd};
 
@@ -37,6 +37,8 @@ pub(super) struct Sockets {
     gateway: OwnedFd,
     gateway_name: UnixAddr,
     ports: usize,
+    /// The inodes of the netlink sockets.
+    pub netlink: BTreeSet<u64>,
     /// The inodes of the sockets whose handshake is pending.
     pub dialling: BTreeMap<StreamId, u64>,
 }
@@ -85,6 +87,7 @@ impl Sockets {
             gateway,
             gateway_name,
             ports: 0,
+            netlink: BTreeSet::new(),
             dialling: BTreeMap::new(),
         })
     }
@@ -140,12 +143,17 @@ impl Step<'_> {
                 unix.replace_call(id)?;
                 self.pass_until_return(id, call)
             }
+            (libc::AF_NETLINK, _) => self.pass_until_return(id, call),
             _ => pass(id),
         }
     }
 
     pub(super) fn finish_socket(&mut self, id: pid_t, call: &Registers, result: i64) -> nix::Result<()> {
-        self.life.sockets.all.extend(inode(id, result as i32).map(|inode| (inode, Tcp::default())));
+        let (sockets, new) = (&mut self.life.sockets, inode(id, result as i32));
+        match call.int(0) {
+            libc::AF_NETLINK => sockets.netlink.extend(new),
+            _ => sockets.all.extend(new.map(|inode| (inode, Tcp::default()))),
+        }
         call.finish_call(id, result)
     }
 

@@ -76,3 +76,18 @@ input(), os.write(f, b'during'), print('written'), input()";
     world.cluster.lose_unsynced(machine).unwrap();
     assert_eq!(std::fs::read(world.cluster.real_folder(machine).join("f")).unwrap(), b"before");
 }
+
+#[test]
+fn a_power_cut_keeps_what_was_written_back() {
+    let mut world = World::new(1, &["solo"]);
+    let machine = world.machines[0];
+    world.start(
+        0,
+        &python("f = open('f', 'wb', 0); f.write(b'old'), input(), f.write(b'new'), print('done'), input()"),
+    );
+    world.cluster.write_back(machine);
+    world.step(0, MachineInput::Line(String::new()));
+    assert_eq!(world.printed(0), "done\n");
+    world.cluster.lose_unsynced(machine).unwrap();
+    assert_eq!(std::fs::read(world.cluster.real_folder(machine).join("f")).unwrap(), b"old");
+}

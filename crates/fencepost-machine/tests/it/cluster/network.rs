@@ -146,3 +146,20 @@ create_connection(('silent', 80)).send(b'hi'), show('connected')";
     });
     assert_eq!(seen.collect::<Vec<_>>(), ["timed out 2", "EINPROGRESS 3", "hi", "connected 9"]);
 }
+
+#[test]
+fn a_machine_has_only_its_own_interfaces() {
+    let mut world = World::new(1, &["other", "own"]);
+    let script = "
+from ctypes import *
+class Entry(Structure): pass
+Entry._fields_ = [('next', POINTER(Entry)), ('name', c_char_p), ('flags', c_uint), ('address', POINTER(c_ubyte))]
+entry = POINTER(Entry)()
+CDLL(None).getifaddrs(byref(entry))
+while entry:
+    address = entry[0].address
+    print(entry[0].name.decode(), *(address[4:8] if address else []))
+    entry = entry[0].next";
+    world.start(1, &python(script));
+    assert_eq!(world.printed(1), "lo\neth0\nlo 127 0 0 1\neth0 10 77 0 2\n");
+}
