@@ -74,6 +74,7 @@ pub enum MachineOutput {
         to: MachineId,
         port: u16,
     },
+    /// Without bytes, this accepts a connection or is a keep-alive probe. The caller passes it on all the same.
     Data {
         stream: StreamId,
         bytes: Vec<u8>,

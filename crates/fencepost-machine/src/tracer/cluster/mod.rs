@@ -10,6 +10,7 @@ mod disk;
 mod forks;
 mod handshake;
 mod interfaces;
+mod keep_alive;
 mod kernel;
 mod schedule;
 mod tcp;
@@ -342,6 +343,7 @@ impl Step<'_> {
                 self.life.wires.emit(MachineOutput::Closed { stream, reset: true })
             }
             MachineInput::Data { stream, bytes } => {
+                self.life.wires.restart_silence(stream, self.life.now);
                 self.life.wires.send(stream, bytes);
                 Ok(())
             }

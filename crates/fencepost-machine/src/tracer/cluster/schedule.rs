@@ -95,8 +95,9 @@ impl Step<'_> {
                 None => break,
             }
         }
+        let probe = self.send_probes()?;
         let parked = self.life.schedule.parked.iter().filter_map(|it| it.deadline);
-        self.life.next_deadline = parked.chain(self.tracer_deadline()).min();
+        self.life.next_deadline = parked.chain(self.tracer_deadline()).chain(probe).min();
         Ok(Halt::Idle)
     }
 

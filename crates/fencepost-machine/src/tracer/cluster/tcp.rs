@@ -13,6 +13,7 @@ use crate::tracer::memory;
 use crate::tracer::network::socket::{self, Address};
 use crate::tracer::registers::Registers;
 use crate::tracer::table::name_of;
+use fencepost_model::Span;
 use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::socket::{
@@ -50,7 +51,7 @@ pub(super) struct Tcp {
     pub handshake: Option<Handshake>,
     /// The connections that a listener has not accepted yet; `None` for other sockets.
     backlog: Option<VecDeque<Connection>>,
-    /// The options of TCP and IP that the program has set. They have no effect.
+    /// The options of TCP and IP that the program has set. Only those for keep-alive have an effect.
     options: BTreeMap<(i32, i32), i32>,
 }
 
@@ -98,6 +99,15 @@ impl Sockets {
 
     pub fn get(&mut self, inode: u64) -> &mut Tcp {
         self.all.entry(inode).or_default()
+    }
+
+    /// The silence after which a socket sends a probe; `None` if it sends none.
+    pub fn keep_alive(&self, inode: u64) -> Option<Span> {
+        const DEFAULT_SECONDS: i32 = 7_200;
+        let options = &self.all.get(&inode)?.options;
+        options.get(&(libc::SOL_SOCKET, libc::SO_KEEPALIVE)).filter(|it| **it != 0)?;
+        let seconds = options.get(&(libc::IPPROTO_TCP, libc::TCP_KEEPIDLE)).unwrap_or(&DEFAULT_SECONDS);
+        Some(Span::from_secs(*seconds.max(&1) as u64))
     }
 
     fn next_port(&mut self, range: std::ops::Range<u16>) -> u16 {
@@ -185,7 +195,10 @@ impl Step<'_> {
         let is_for_kernel = name.ends_with("sockopt")
             && !(is_refused && call.int(2) == libc::SO_ERROR)
             && call.int(1) == libc::SOL_SOCKET
-            && !matches!(call.int(2), libc::SO_DOMAIN | libc::SO_PROTOCOL | libc::SO_REUSEPORT);
+            && !matches!(
+                call.int(2),
+                libc::SO_DOMAIN | libc::SO_PROTOCOL | libc::SO_REUSEPORT | libc::SO_KEEPALIVE
+            );
         if !self.life.sockets.is_tcp(&file) || is_for_kernel {
             drop(file);
             return self.delegate(id, call);
@@ -304,7 +317,9 @@ impl Step<'_> {
         match sockets.connect_to_listener(&end, Connection { from, to, stream: Some(stream) }) {
             Ok(()) => {
                 self.life.wires.emit(MachineOutput::Data { stream, bytes: Vec::new() })?;
-                self.life.wires.add(stream, end, 0)
+                self.life.wires.add(stream, end, 0)?;
+                self.life.wires.restart_silence(stream, self.life.now);
+                Ok(())
             }
             Err(_) => self.life.wires.emit(MachineOutput::Closed { stream, reset: true }),
         }

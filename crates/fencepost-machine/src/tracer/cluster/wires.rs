@@ -5,6 +5,7 @@ use crate::cluster::{MachineOutput, StreamId};
 use crate::host::{Socket, output_pipe};
 use crate::tracer::descriptor::Processes;
 use crate::tracer::sys;
+use fencepost_model::Instant;
 use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
@@ -58,6 +59,8 @@ struct Stream {
     unsent: VecDeque<u8>,
     /// The bytes at the start that are not the program's. They stay unread while the handshake is pending.
     filler: usize,
+    /// When the peer was last heard or probed; `None` during the handshake.
+    silent_since: Option<Instant>,
     has_peer_closed: bool,
     has_program_closed: bool,
 }
@@ -93,6 +96,7 @@ impl Wires {
             theirs: None,
             unsent: VecDeque::new(),
             filler,
+            silent_since: None,
             has_peer_closed: false,
             has_program_closed: false,
         };
@@ -114,6 +118,16 @@ impl Wires {
 
     pub fn set_their_end(&mut self, stream: StreamId, socket: Socket) {
         self.streams.entry(stream).and_modify(|it| it.theirs = Some(socket));
+    }
+
+    pub fn restart_silence(&mut self, stream: StreamId, now: Instant) {
+        self.streams.entry(stream).and_modify(|it| it.silent_since = Some(now));
+    }
+
+    /// The open streams, each with the inode of the program's end and the start of its silence.
+    pub fn silences(&self) -> impl Iterator<Item = (StreamId, u64, Instant)> {
+        let open = self.streams.iter().filter(|(_, it)| !it.has_program_closed);
+        open.filter_map(|(id, it)| Some((*id, it.theirs?.inode, it.silent_since?)))
     }
 
     pub fn send_line(&mut self, line: String) {

@@ -2,11 +2,10 @@
 
 use super::world::{SECOND, World};
 use crate::{bash, python};
-use fencepost_machine::host::{ProgramCommand, ProgramExit, UncontrolledAction};
+use fencepost_machine::host::{ProgramCommand, ProgramExit, UncontrolledAction, short_sleep};
 use fencepost_machine::{ClockReading, Cluster, MachineOutput};
 use fencepost_model::StopFlag;
 use std::io::ErrorKind;
-use std::time::Duration;
 
 fn last_output(command: &ProgramCommand) -> MachineOutput {
     let mut world = World::new(1, &["solo"]);
@@ -79,14 +78,17 @@ time.sleep(0), open('spins', 'w')
 while True: pass";
     let error = std::thread::scope(|scope| {
         scope.spawn(|| {
-            while !folder.join("spins").exists() {
-                std::thread::sleep(Duration::from_millis(10));
+            while !folder.join("spins").exists() && !stop.is_raised() {
+                short_sleep();
             }
             let was_running = is_running(&word);
             stop.raise();
             assert!(was_running);
         });
-        cluster.start(machine, &python(&format!("{script} # {word}")), ClockReading { mono: 0, wall: 0 })
+        let started =
+            cluster.start(machine, &python(&format!("{script} # {word}")), ClockReading { mono: 0, wall: 0 });
+        stop.raise();
+        started
     });
     assert_eq!(error.unwrap_err().kind(), ErrorKind::Interrupted);
     drop(cluster);

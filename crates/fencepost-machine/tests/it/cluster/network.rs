@@ -163,3 +163,23 @@ while entry:
     world.start(1, &python(script));
     assert_eq!(world.printed(1), "lo\neth0\nlo 127 0 0 1\neth0 10 77 0 2\n");
 }
+
+#[test]
+fn only_a_socket_with_keep_alive_probes_its_silent_peer() {
+    let mut world = World::new(1, &["server", "client"]);
+    let client = "
+plain, probing = create_connection(('server', 80)), create_connection(('server', 80))
+probing.setsockopt(SOL_SOCKET, SO_KEEPALIVE, 1), probing.setsockopt(SOL_TCP, TCP_KEEPIDLE, 15)
+input()";
+    world.start(
+        0,
+        &python(
+            "own = create_server(('', 80)); one, other = own.accept(), own.accept(); print(other[0].recv(1))",
+        ),
+    );
+    world.start(1, &python(client));
+    world.run_for(50 * SECOND);
+    let probes = world.history.iter().filter(|it| it.1 == 1 && matches!(it.2, MachineOutput::Data { .. }));
+    assert_eq!(probes.map(|it| it.0 / SECOND).collect::<Vec<_>>(), [15, 30, 45]);
+    assert_eq!(world.printed(0), "");
+}
