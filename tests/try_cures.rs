@@ -6,6 +6,7 @@ use crate::support::{CommandOutput, ROOT};
 use crate::try_jobs::{ADD, job, service, try_with, unwrapped};
 use crate::try_locks::LOCK;
 use fencepost::report::program::causes::Cause;
+use fencepost::report::program::facts::{Situation, Store};
 
 /// `charge KEY` calls the outside, and `fenced N` writes `n` only if it still has the value that was read.
 const HELPERS: &str = r#"
@@ -40,7 +41,7 @@ fn locks_that_miss_the_work() {
     let own_key = r#"ask "SET lock:$me 1 NX EX 9"; ADD; ask "DEL lock:$me""#;
     cures("wrong-key:n", "none", own_key, "Name the lock after the data", locked);
     let early = r#"n=$(ask "GET n"); acquire; ask "SET n $((n + 1))"; release"#;
-    cures("read-before-lock:n", "none", early, "Take the lock first", locked);
+    cures("read-before-lock:n", "none", early, "Take the lock first, and read afterwards", locked);
     let late = r#"acquire; n=$(ask "GET n"); release; ask "SET n $((n + 1))""#;
     cures("release-before-commit:n", "none", late, "Release the lock after the last write", locked);
 }
@@ -141,11 +142,17 @@ sql("update total set n = n + 1"); sql("select pg_advisory_unlock(1)")"#
     pool("free += 1").expect(0, &["Tried"]);
 }
 
-/// The other causes have their broken program and its cured twin next to the tests of locks and of workers.
+/// The other causes have their broken program and its cured twin next to the tests of locks and of workers. Each
+/// test quotes the cure that its twin applies.
 #[test]
 fn each_cause_has_a_test() {
     let source = |name| std::fs::read_to_string(format!("{ROOT}/tests/try_{name}.rs")).unwrap();
     let sources = ["cures", "locks", "workers"].map(source).concat();
-    let missing = Cause::ALL.iter().map(|it| it.1).filter(|name| !sources.contains(&format!("\"{name}")));
-    assert_eq!(missing.collect::<Vec<_>>(), [""; 0]);
+    let in_redis = Situation { store: Store::Redis, ..Situation::default() };
+    let is_tested = |cause: Cause, name: &str| {
+        let cures = [in_redis, Situation { has_workers: true, ..in_redis }].map(|it| cause.cure(&it));
+        let is_quoted = |cure: &String| cure.get(..20).is_some_and(|start| sources.contains(start));
+        sources.contains(&format!("\"{name}")) && cures.iter().any(is_quoted)
+    };
+    assert_eq!(Vec::from_iter(Cause::ALL.iter().filter(|it| !is_tested(it.0, it.1)).map(|it| it.1)), [""; 0]);
 }

@@ -30,6 +30,30 @@ fn the_names_of_tables_and_functions_do_not_matter() {
     try_orders(&schema, &format!("sql('select {function}()')")).expect(1, &[&format!("no-lock:{table}")]);
 }
 
+/// Each table is as one order leaves it, so only the stale read tells this write skew from steps that pass each other.
+#[test]
+fn a_view_or_a_function_hides_no_stale_read() {
+    let side = |name| {
+        format!(
+            "create table {name} as select 0 as n; create view seen_{name} as table {name};
+             create function get_{name}() returns int stable language sql as 'table {name}';"
+        )
+    };
+    for source in ["seen_{other}", "get_{other}()"] {
+        let work = format!(
+            r#"own, other = sys.argv[1:]
+n = sql(f"select * from {source}")
+sql(f"update {{own}} set n = {{n}} + 1")"#
+        );
+        crate::try_tables::try_copies(
+            &(side("a") + &side("b")),
+            &work,
+            "--faults none -- JOB a b // JOB b a",
+        )
+        .expect(1, &["no-lock:"]);
+    }
+}
+
 #[test]
 fn a_compressed_body_is_compared() {
     let work = |number: &str| {

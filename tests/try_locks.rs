@@ -22,7 +22,8 @@ fn try_lock(functions: &str, work: &str, faults: &str) -> CommandOutput {
     unwrapped(project.command("try").args(options))
 }
 
-/// Checks that only the broken functions give a finding with this name, and returns their report.
+/// Checks that only the broken functions give a finding with this name, and returns their report. The correct ones apply
+/// its first cure.
 fn tell_apart([broken, correct]: [&str; 2], work: &str, faults: &str, name: &str) -> CommandOutput {
     let twin = try_lock(correct, work, faults);
     assert!(
@@ -48,20 +49,22 @@ fn a_waiter_that_gives_up_and_goes_on_sets_the_margin() {
         |end: &str| format!("acquire() {{ for _ in 1 2 3; do take && return; sleep 0.2; done; {end}; }}");
     let work = format!("acquire; {ADD}; release");
     tell_apart([&acquire("true"), &acquire("exit 1")], &work, "pause", "result-ignored:n")
-        .expect(1, &["lease-ran-out:n", "Safe up to a pause of 58"]);
+        .expect(1, &["lease-ran-out:n", "Safe up to a pause of 58", "Check the result of taking"]);
 }
 
 #[test]
 fn a_foreign_release_lets_a_third_attempt_in() {
     let work = format!("acquire; {ADD}; release");
-    tell_apart(["release() { ask 'DEL lock'; }", ""], &work, "pause", "foreign-release:n");
+    tell_apart(["release() { ask 'DEL lock'; }", ""], &work, "pause", "foreign-release:n")
+        .expect(1, &["Release the lock only if you got it"]);
 }
 
 #[test]
 fn a_late_renewal_must_not_take_the_lock_again() {
     let broken = r#"renew() { [ "$(script "if (c('get', k) or me) == me then return c('set', k, me, 'px', 1000) end")" = +OK ]; }"#;
     let work = r#"acquire; n=$(ask "GET n"); sleep 0.01; renew || exit 1; ask "SET n $((n + 1))"; release"#;
-    tell_apart([broken, ""], work, "pause", "silent-reacquire:n");
+    tell_apart([broken, ""], work, "pause", "silent-reacquire:n")
+        .expect(1, &["Renew the lock only if it still has this owner"]);
     let ignores = r#"renew() { owned "c('pexpire', k, ARGV[2])" 1000; true; }"#;
     tell_apart([ignores, ""], work, "pause", "result-ignored:n");
 }
@@ -69,7 +72,8 @@ fn a_late_renewal_must_not_take_the_lock_again() {
 #[test]
 fn renewals_must_go_on_after_an_error() {
     let steps = ["step() { [ $stopped ] || renew || stopped=1; }", "step() { renew || renew || exit 1; }"];
-    tell_apart(steps, &long_work("step"), "error", "renewal-stopped:n");
+    tell_apart(steps, &long_work("step"), "error", "renewal-stopped:n")
+        .expect(1, &["Renew until the release"]);
     try_lock("", &long_work("true"), "term").expect(1, &["lease-too-short:n", "Needs no fault"]);
 }
 
@@ -91,7 +95,8 @@ fn a_renewal_that_fails_must_keep_the_lock() {
         format!("step() {{ renew || renew && return; [ $failed ] && exit 1; failed=1; {on_error}; }}")
     };
     let work = long_work("step").replace("0.6", "0.3");
-    tell_apart([&step("release"), &step("true")], &work, "error", "renewal-drops-lock:n");
+    tell_apart([&step("release"), &step("true")], &work, "error", "renewal-drops-lock:n")
+        .expect(1, &["Correct the renewal: check"]);
 }
 
 #[test]
@@ -103,7 +108,8 @@ release() {{ script "c('del', k, 'signal') c('lpush', 'signal', 1) c('pexpire', 
         )
     };
     let work = format!("acquire; {ADD}; release");
-    tell_apart([&lock("ask 'DEL signal'"), &lock("true")], &work, "none", "lost-wakeup:hang");
+    tell_apart([&lock("ask 'DEL signal'"), &lock("true")], &work, "none", "lost-wakeup:hang")
+        .expect(1, &["Listen first and try the lock afterwards, or keep the signal"]);
 }
 
 #[test]
@@ -116,7 +122,8 @@ release() { script "if c('hincrby', k, me, -1) < 1 then c('hdel', k, me) end"; }
         &format!("acquire; {ADD}; release"),
         "term",
         "two-holders:n",
-    );
+    )
+    .expect(1, &["Give each attempt an owner of its own"]);
 }
 
 /// The waiters stand in a list. A place in it ends after 10 s, or never.
@@ -153,7 +160,8 @@ fn printed_lines_show_waiters_that_block_each_other() {
 fn a_transaction_that_watch_aborts_has_to_be_tried_again() {
     let add = r#"add() { ask "WATCH n"; n=$(ask "GET n"); ask MULTI; ask "SET n $((n + 1))"; [ "$(ask EXEC)" = "*1" ]; }"#;
     let twins = [format!("{add}; work() {{ add; }}"), format!("{add}; work() {{ add || add; }}")];
-    tell_apart([&twins[0], &twins[1]], "work", "none", "unhandled-conflict");
+    tell_apart([&twins[0], &twins[1]], "work", "none", "unhandled-conflict")
+        .expect(1, &["Begin again with WATCH"]);
 }
 
 #[test]

@@ -54,6 +54,31 @@ committed("update turn set taken = false")"#;
 }
 
 #[test]
+fn a_lock_on_a_row_of_its_own_is_not_blamed() {
+    let schema = "create table gift as select generate_series(1, 2) as id; create table receipt (number int);
+        create table log (took int)";
+    let work = |row: &str| {
+        format!(
+            r#"began = time.time()
+sql("select count(*) from gift")
+sql("begin")
+sql(f"select id from gift where id = {row} for update")
+number = sql("select count(*) from receipt")
+sql(f"insert into receipt values ({{number}})")
+sql("commit")
+with socket.create_connection(("mail.test", 80)) as outside:
+    outside.sendall(f"POST /send HTTP/1.0\r\nContent-Length: 1\r\n\r\n{{number}}".encode())
+    outside.recv(999)
+sql(f"insert into log values ({{int((time.time() - began) * 1000)}})")"#
+        )
+    };
+    let run = |row| try_copies(schema, &work(row), "--faults pause -- JOB 1 // JOB 2");
+    let text = run("{sys.argv[1]}").expect(1, &["no-lock:receipt", "no-lock:POST"]);
+    assert!(!text.contains("-before-") && !text.contains(":log"), "{text}");
+    run("1").expect(0, &["pauses"]);
+}
+
+#[test]
 fn a_row_of_totals_that_the_first_copy_creates_is_no_lock() {
     let schema = "create table total (id int primary key, n int); create table vote (id serial)";
     let work = r#"if not sql("select id from total"): sql("insert into total values (1, 0) on conflict do nothing")

@@ -4,6 +4,8 @@
 
 use crate::support::{CommandOutput, TempProject};
 use crate::try_jobs::unwrapped;
+use fencepost_try::saved::SavedRuns;
+use std::collections::BTreeSet;
 
 const CLIENT: &str = r#"
 import os, signal, socket, sys, time
@@ -31,6 +33,7 @@ if has("add"):
     if has("listed"): ask("RPUSH q:new 1")
     while reads := has("status") and sys.argv[-1].split(","):
         status = {key: ask(f"EXISTS {key}") == "1" for key in reads}
+        if has("looks") and not status["q:jobs"]: status["paid:1"] = ask("EXISTS paid:1") == "1"
         status["q:jobs"] or sys.exit(0 if status["paid:1"] else "the job is lost")
         time.sleep(1)
     while has("wait") and ask("LLEN q:jobs") != "0": time.sleep(0.5)
@@ -159,6 +162,24 @@ fn a_job_runs_twice_after_its_lease_unless_it_is_idempotent() {
 }
 
 #[test]
+fn a_log_keeps_its_fields_and_its_verdict() {
+    let project = project(QUEUE);
+    let options = ["--before", "python3 -S w.py add", "--faults", "kill", "--log", "log.json"];
+    run(&project, &options, "w.py count").expect(1, &["not-idempotent:after-kill"]);
+    let log: serde_json::Value = serde_json::from_str(&project.read("log.json")).unwrap();
+    let fields = |it: &serde_json::Value| {
+        let names: BTreeSet<&str> = it.as_object().unwrap().keys().map(String::as_str).collect();
+        Vec::from_iter(names).join(" ")
+    };
+    assert_eq!(fields(&log), "hints surveys version without_faults worker_runs");
+    let shown = &log["worker_runs"][0];
+    assert_eq!(fields(shown), "end fault first_leap listens pace record resumed trial waiting wall_at_start");
+    assert!(shown["record"]["servers"][0].as_str().unwrap().ends_with("behind port 6379"));
+    let again = SavedRuns::from_json(&log.to_string()).unwrap().judge().unwrap();
+    assert_eq!(again.found[0].names, ["not-idempotent:after-kill"]);
+}
+
+#[test]
 fn a_run_is_found_by_its_name_although_its_time_has_moved() {
     let replay = |name| queue("beats", &["--replay", name]);
     replay("w1-at-20ms:kill").expect(0, &["Tried 1 kill"]);
@@ -185,7 +206,16 @@ fn long_sweep_the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
         let text = queue(flags, &["--faults", "pause,kill"]).expect(1, &["may have hidden its second run"]);
         assert!(!text.contains("job-lost"), "{text}");
     }
-    queue("pop", &kill).expect(1, &["not done within 24 hours", "at most once", "job-lost:after-kill"]);
+    queue("pop", &kill).expect(
+        1,
+        &[
+            "not done within 24 hours",
+            "at most once",
+            "job-lost:after-kill",
+            "Let the queue acknowledge only after the work",
+        ],
+    );
+    queue("once", &kill).expect(0, &["survives"]);
     queue("mark-first", &kill).expect(1, &["POST pay.test/charges was never sent", "half-done:after-kill"]);
     queue("call", &kill).expect(1, &["POST pay.test/charges was sent again", "not-idempotent"]);
     queue("call key", &kill).expect(0, &["survives"]);
@@ -201,6 +231,20 @@ fn long_sweep_a_takeover_that_counts_polls_is_not_hidden_by_skipped_time() {
 #[test]
 fn long_sweep_a_job_that_waits_in_a_queue_which_recovers_by_chance_is_not_called_lost() {
     queue("once overlooks counts 300", &["--faults", "kill"]).expect(2, &["may have hidden its second run"]);
+}
+
+#[test]
+fn a_repeated_call_is_not_excused_by_a_stub_that_refuses_every_call() {
+    let options = ["--faults", "kill", "--stub", "POST pay.test/charges -> 404"];
+    let test = |flags, more: &[&str]| {
+        let project = project(
+            &QUEUE.replace(r#"has("call"): call(job)"#, r#"has("call"): call(job); ask("SET paid 1")"#),
+        );
+        run(&project, &[&["--before", "python3 -S w.py add"], &options[..], more].concat(), flags)
+    };
+    test("w.py call", &[]).expect(2, &["POST pay.test/charges was sent too often"]);
+    test("w.py call key", &[]).expect(0, &["survives"]);
+    test("w.py call", &["--role", "POST pay.test/charges=noise"]).expect(0, &["Tried"]);
 }
 
 #[test]
@@ -226,7 +270,9 @@ fn long_sweep_a_leader_whose_term_ends_in_each_leap_still_gets_to_its_sweep() {
 fn long_sweep_a_client_must_not_miss_a_job_that_ends_between_two_of_its_reads() {
     let options = ["--faults", "pause", "--effect", r"charged (\d+)"];
     let reads = |keys| run(&project(QUEUE), &options, &format!("w.py add status {keys} // w.py once"));
-    reads("paid:1,q:jobs").expect(1, &["job-aborted:after-pause", "the job is lost"]);
+    reads("paid:1,q:jobs")
+        .expect(1, &["job-aborted:after-pause", "the job is lost", "Do not take this failure as proof"]);
+    reads("looks paid:1,q:jobs").expect(0, &["pauses"]);
     reads("q:jobs,paid:1").expect(0, &["pauses"]);
 }
 
@@ -269,7 +315,15 @@ fn a_late_copy_fires_a_tick_again_unless_the_lock_names_the_tick() {
     let cron = |flags: &str, faults| {
         run(&project(CRON), &["--effect", r"fired (\d+)", "--faults", faults], &format!("w.py {flags}"))
     };
-    cron("plain", "pause").expect(1, &["a tick fires twice", "a pause of 2.0", "late-copy:after-pause"]);
+    cron("plain", "pause").expect(
+        1,
+        &[
+            "a tick fires twice",
+            "a pause of 2.0",
+            "late-copy:after-pause",
+            "Put the tick's time into the lock's name",
+        ],
+    );
     cron("call", "pause").expect(1, &["was sent again", "late-copy:after-pause"]);
     cron("call no-lock", "pause").expect(1, &["no-lock:no-fault"]);
     cron("call per-tick", "pause,kill").expect(0, &["a tick is skipped", "skipped-tick:after-kill"]);
@@ -296,12 +350,15 @@ fn long_sweep_two_leaders_and_no_leader_are_found() {
     let leader = |flags: &str, faults| {
         run(&project(LEADER), &["--effect", "fired", "--faults", faults], &format!("w.py {flags}"))
     };
-    leader("plain", "pause").expect(1, &["two-leaders:after-pause"]);
+    leader("plain", "pause").expect(1, &["two-leaders:after-pause", "Renew only if the lock still has"]);
     let slow = project(&LEADER.replace("40", "400").replace("sleep(10)", "sleep(120)"));
     run(&slow, &["--effect", "fired", "--faults", "pause"], "w.py").expect(1, &["two-leaders:after-pause"]);
     let checked = leader("checks", "pause").expect(1, &["lease-ran-out:after-pause"]);
     assert!(!checked.contains("two-leaders"), "{checked}");
-    leader("for-ever", "kill").expect(1, &["did not go on within 24 hours", "no-leader:after-kill"]);
+    leader("for-ever", "kill").expect(
+        1,
+        &["did not go on within 24 hours", "no-leader:after-kill", "Give the leader's lock an expiry"],
+    );
     leader("checks", "kill").expect(0, &["ticks are skipped"]);
 }
 

@@ -18,7 +18,11 @@ pub mod figures;
 #[doc(hidden)]
 pub mod jobs;
 #[doc(hidden)]
+pub mod obstacles;
+#[doc(hidden)]
 pub mod searched;
+#[doc(hidden)]
+pub mod troubles;
 #[doc(hidden)]
 pub mod words;
 

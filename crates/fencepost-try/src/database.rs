@@ -6,6 +6,7 @@ use crate::program_socket::read_available;
 use fencepost_machine::host::short_sleep;
 use fencepost_machine::seal::OutsideNetwork;
 use fencepost_model::StopFlag;
+use fencepost_report::program::obstacles::Failure;
 use fencepost_wire::postgres::relay::{expects_answer, is_complete, is_in_transaction, with_database};
 use std::io::{self, Write};
 use std::net::TcpStream;
@@ -40,9 +41,9 @@ const MAX_POLLS: usize = 500;
 
 impl DatabaseSession {
     pub fn open(database: &DatabaseRoute, outside: &OutsideNetwork) -> io::Result<DatabaseSession> {
-        let stream = outside.connect(&database.address).map_err(|error| {
-            io::Error::other(format!("the database at {} does not answer: {error}", database.address))
-        })?;
+        let stream = outside
+            .connect(&database.address)
+            .map_err(|error| Failure::NoDatabase(database.address.clone(), error.to_string()))?;
         stream.set_nodelay(true)?;
         stream.set_nonblocking(true)?;
         Ok(DatabaseSession {

@@ -3,13 +3,11 @@
 #![cfg(unix)]
 pub mod contention;
 pub mod database;
-mod dispatch;
 pub mod fault;
 pub mod footprint;
 pub mod history;
 pub mod judge;
 pub mod library;
-pub mod obstacle;
 pub mod output_lines;
 pub mod parallel;
 pub mod plan;
@@ -28,4 +26,3 @@ pub mod survey;
 pub mod testbed;
 pub mod words;
 pub mod worker;
-pub mod workers;

@@ -1,10 +1,13 @@
 //! The plan of a run as data: a list of moves, which [`Schedule::moves`] makes from a schedule.
 
 use crate::fault::{InjectedFault, PlacedFault};
-use crate::schedule::{Extent, Overlap, Place, Schedule, Serial, Variant};
+use crate::schedule::{
+    Cast, Extent, Overlap, Pace, PauseEnd, Place, Schedule, Serial, Spot, Trial, Variant, Watched,
+    WorkerFault,
+};
 use crate::testbed::Gate;
-use fencepost_model::Span;
-use std::collections::BTreeMap;
+use fencepost_model::{Instant, Span};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The time that covers a few messages between a copy and its servers.
 pub const SLACK: Span = Span::from_millis(5);
@@ -14,6 +17,20 @@ pub const REACTION: Span = Span::from_secs(5);
 const HEAD_START: Span = Span::from_micros(500);
 /// A copy that takes longer than this to send its first statement is started early.
 const SHORT_LEAD: Span = Span::from_millis(50);
+/// The time for which a run of workers waits for the other copies after a fault.
+pub const HORIZON: Span = Span::from_secs(24 * 3600);
+/// The grace period of a deployment, as in Kubernetes.
+pub const GRACE: Span = Span::from_secs(30);
+/// The time for which a fresh worker is watched, to learn what it does without work.
+const IDLE_WATCH: Span = Span::from_secs(300);
+/// The time between the starts of two workers, unless the user has set it.
+const STAGGER: Span = Span::from_secs(1);
+/// The delay of one statement of a worker. A sweep that comes every minute or two falls into it.
+const DELAY: Span = Span::from_secs(125);
+/// The longest time that a worker is taken to need from its start to its first job.
+const LONGEST_START: Span = Span::from_secs(3);
+/// The time by which [`Cast::Later`] is later.
+const LATER: Span = Span::from_secs(3661);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Move {
@@ -52,6 +69,15 @@ pub enum Move {
     ComeBack(usize),
     /// Gives a copy its work again, once every lease has ended.
     Retry(usize),
+    /// Starts a worker after this time, and again whenever it ends.
+    Supervise(usize, Span),
+    /// Lets a worker stay down when it ends.
+    Retire(usize),
+    /// Injects the fault that a run of workers is about. The times of takeovers count from the first such move.
+    Strike(usize, InjectedFault),
+    Pace(Pace),
+    /// Sets all wall clocks forward, without counting that as time of the run.
+    ShiftClocks(Span),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,7 +99,18 @@ pub enum Until {
     Waited(Span),
     Effects(usize),
     /// The copy has answered, or hangs although every lease has ended. A whole turn that hangs ends a serial run.
+    /// Workers have ended when nothing more is to be expected of them.
     Ended,
+    /// The worker has to get to this time with its usual progress, or else the run is missed.
+    Time(Instant),
+    /// The same, but the leap that ends at this time is left out.
+    NearTime(Instant),
+    /// The worker has ended, or this much time has passed.
+    Exited(Span),
+    /// Another copy has taken the worker's job over, or this much time has passed.
+    Relieved(Span),
+    /// Another copy has taken the worker's job over, and finished it.
+    Replaced,
 }
 
 /// The times that a program takes without overlap, as far as a plan depends on them.
@@ -85,6 +122,10 @@ pub struct Timing {
     pub lead: BTreeMap<usize, Span>,
     /// The longest attempt.
     pub duration: Span,
+    /// The first copy that is the same program, for each copy.
+    pub originals: Vec<usize>,
+    /// The copies that end by themselves beside workers.
+    pub clients: BTreeSet<usize>,
 }
 
 impl Schedule {
@@ -96,6 +137,7 @@ impl Schedule {
                 (0..timing.copies).flat_map(|copy| [wait(copy), Move::Start(copy)]).chain(ends).collect()
             }
             Schedule::Serial(serial) => serial.moves(),
+            Schedule::Watched(watched) => watched.moves(timing),
             Schedule::Numbered(it) => {
                 [Move::StartAll(it.stagger.unwrap_or(timing.stagger), it.faults.clone())]
                     .into_iter()
@@ -237,4 +279,80 @@ impl Overlap {
             }
         }
     }
+}
+
+impl Watched {
+    fn moves(&self, timing: &Timing) -> Vec<Move> {
+        use Move::{Pace, Run, ShiftClocks, Strike, Supervise, Wait};
+        let stagger = Some(timing.stagger).filter(|it| *it > Span::ZERO).unwrap_or(STAGGER);
+        let (cast, twins): (Vec<usize>, Vec<usize>) = (0..timing.copies)
+            .partition(|copy| self.cast == Cast::Together || timing.originals[*copy] == *copy);
+        let mut moves = Vec::from_iter((self.cast == Cast::Later).then_some(ShiftClocks(LATER)));
+        moves.extend(cast.iter().map(|copy| Supervise(*copy, stagger.saturating_mul(*copy as u64))));
+        moves.extend(self.trial.iter().flat_map(|trial| trial.arrival(timing)));
+        moves.extend(self.trial.iter().flat_map(|trial| trial.strike(timing, &twins)));
+        moves.push(Pace(self.pace));
+        moves.extend(self.trial.iter().flat_map(|trial| trial.aftermath(timing)));
+        moves.push(Run(0, Until::Ended));
+        if self.cast == Cast::Alone && self.trial.is_none() {
+            moves
+                .extend(cast.iter().map(|copy| Strike(*copy, InjectedFault::Kill)).chain([Wait(IDLE_WATCH)]));
+        }
+        moves
+    }
+}
+
+impl Trial {
+    /// The moves up to the spot of the fault.
+    fn arrival(&self, timing: &Timing) -> Vec<Move> {
+        use Move::{Hold, Inject, Retire, Run, Wait};
+        let mut moves = Vec::from_iter(timing.clients.iter().copied().map(Retire));
+        if let Some((copy, at)) = self.redeployed {
+            moves.extend([Wait(at.since(Instant::START)), Inject(copy, InjectedFault::Terminate)]);
+            moves.extend(grace_period(copy, GRACE));
+        }
+        moves.extend(match (&self.spot, self.fault) {
+            (Spot::Statement(place), _) => {
+                vec![Hold(place.copy, Gate::At(place.clone())), Run(place.copy, Until::Place)]
+            }
+            // A pause comes just before a timer fires, and in the run without faults a leap may have delayed that.
+            (&Spot::Time { copy, at }, WorkerFault::Pause(_)) => vec![Run(copy, Until::NearTime(at))],
+            (&Spot::Time { copy, at }, _) => vec![Run(copy, Until::Time(at))],
+        });
+        moves
+    }
+
+    /// The moves that start the copies which do not run yet, and inject the fault.
+    fn strike(&self, timing: &Timing, twins: &[usize]) -> Vec<Move> {
+        let (copy, fault) = (self.spot.copy(), self.fault.injected());
+        // After a kill, the restarted copy plays the part of the twins, which saves a start.
+        let twins = twins.iter().filter(|_| fault != InjectedFault::Kill);
+        let is_replaced =
+            fault == InjectedFault::Terminate && twins.clone().any(|it| timing.originals[*it] == copy);
+        let starts = twins.map(|twin| Move::Supervise(*twin, Span::ZERO));
+        starts.chain(is_replaced.then_some(Move::Retire(copy))).chain([Move::Strike(copy, fault)]).collect()
+    }
+
+    /// The moves up to the end of the fault.
+    fn aftermath(&self, timing: &Timing) -> Vec<Move> {
+        use Move::{Resume, Run, Wait};
+        let copy = self.spot.copy();
+        let lead = timing.lead.values().copied().fold(Span::ZERO, Span::max).min(LONGEST_START);
+        let pause = |until| vec![Run(copy, until), Resume(copy)];
+        match self.fault {
+            WorkerFault::Kill => Vec::new(),
+            WorkerFault::Cut => vec![Resume(copy)],
+            WorkerFault::Deployment { grace } => grace_period(copy, grace).into(),
+            WorkerFault::Delay => vec![Wait(DELAY), Resume(copy)],
+            WorkerFault::Pause(PauseEnd::After(length)) => pause(Until::For(length)),
+            WorkerFault::Pause(PauseEnd::Brief) => pause(Until::Relieved(lead + STAGGER)),
+            WorkerFault::Pause(PauseEnd::TakenOver) => pause(Until::Relieved(HORIZON)),
+            WorkerFault::Pause(PauseEnd::Finished) => pause(Until::Replaced),
+        }
+    }
+}
+
+/// Gives a copy that got SIGTERM this much time to end, and then kills it.
+fn grace_period(copy: usize, grace: Span) -> [Move; 3] {
+    [Move::Resume(copy), Move::Run(copy, Until::Exited(grace)), Move::Inject(copy, InjectedFault::Kill)]
 }

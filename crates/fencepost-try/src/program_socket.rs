@@ -3,6 +3,7 @@
 use fencepost_machine::host::{
     Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramId, Socket, Traffic, short_sleep,
 };
+use fencepost_report::program::obstacles::Failure;
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
 
@@ -35,8 +36,7 @@ pub(crate) fn check_message_size(bytes: usize) -> io::Result<()> {
     if bytes <= MAX_MESSAGE_BYTES {
         return Ok(());
     }
-    let message = format!("a request, a reply or a value is larger than {} MiB", MAX_MESSAGE_BYTES >> 20);
-    Err(io::Error::new(ErrorKind::QuotaExceeded, message))
+    Err(Failure::TooLarge(MAX_MESSAGE_BYTES).into())
 }
 
 /// Returns everything that has arrived, and whether the other end has closed the connection.

@@ -6,6 +6,7 @@ use crate::schedule::{Moment, Schedule};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::{Ending, Store};
+use fencepost_report::program::troubles::{Served, Trouble};
 use fencepost_wire::{Change, Fact, Statement, StatementKind};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -25,10 +26,9 @@ pub struct RunRecord {
     pub changes: Vec<Change>,
     /// The last line that the user's check printed; `None` if it passed or there is none.
     pub failed_check: Option<String>,
-    /// Sentences about things that could not be seen or controlled.
-    pub troubles: Vec<String>,
-    /// The servers that ran, such as `PostgreSQL behind port 5432`.
-    pub servers: Vec<String>,
+    /// The things that could not be seen or controlled.
+    pub troubles: Vec<Trouble>,
+    pub servers: Vec<Served>,
     /// The preset of the lock library whose scripts were sent; `None` if none is known.
     pub library: Option<String>,
     #[serde(default)]
@@ -39,9 +39,78 @@ pub struct RunRecord {
     /// The time of day at the start, as the time since 1970; zero if it is not known.
     #[serde(default, deserialize_with = "time_since_1970")]
     pub wall: Span,
+    #[serde(skip)]
+    pub watch: Watch,
     /// The sends and answers with their numbers. Only a run with numbered places lists them.
     #[serde(skip)]
     pub places: Vec<NumberedPlace>,
+}
+
+/// The observation of copies that never end; empty for other runs. Their record lacks most repeats of a statement that
+/// changes nothing.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Watch {
+    /// The fault that the run is about; `None` if there is none.
+    pub struck: Option<Struck>,
+    /// The end of the pause or the delay; `None` if there was none.
+    pub resumed: Option<Instant>,
+    /// The start of the first leap after the fault; `None` if time ran normally from there on.
+    pub first_leap: Option<Instant>,
+    pub end: Instant,
+    /// The statements that still waited for their answer at the end.
+    pub waiting: Vec<Statement>,
+    /// Whether a copy listened on a port at the end.
+    pub listens: bool,
+}
+
+/// A fault with the index of its event.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Struck {
+    pub index: usize,
+    pub at: Instant,
+    pub attempt: usize,
+    pub fault: InjectedFault,
+}
+
+impl Watch {
+    /// The index of the fault among the events; 0 if there was none.
+    pub fn index(&self) -> usize {
+        self.struck.map_or(0, |it| it.index)
+    }
+
+    /// The time of the fault; the start of the run if there was none.
+    pub fn struck_at(&self) -> Instant {
+        self.struck.map_or(Instant::START, |it| it.at)
+    }
+
+    /// The attempt that met the fault; `None` if there was none.
+    pub fn victim(&self) -> Option<usize> {
+        self.struck.map(|it| it.attempt)
+    }
+
+    pub fn fault(&self) -> Option<InjectedFault> {
+        self.struck.map(|it| it.fault)
+    }
+
+    /// Whether the fault is that one statement is late, while the rest of its copy goes on.
+    pub fn is_delayed(&self) -> bool {
+        matches!(self.fault(), Some(InjectedFault::SlowWork(_)))
+    }
+
+    /// The length of the pause or the delay; `None` if there was none.
+    pub fn pause(&self) -> Option<Span> {
+        self.resumed.map(|resumed| resumed.since(self.struck_at()))
+    }
+
+    /// The time since which nothing has held the copies back.
+    pub fn free_since(&self) -> Instant {
+        self.resumed.unwrap_or(self.struck_at())
+    }
+
+    /// Whether a moment of a run without faults comes so late that no job can be the cause of its event.
+    pub const fn is_late(&self, at: Instant) -> bool {
+        at.0 >= self.end.0 / 3
+    }
 }
 
 /// Reads a span that is longer than any that a user may write.
@@ -195,6 +264,15 @@ impl Answer {
     }
 }
 
+/// The end of a program; `exit` is `None` if it still runs.
+pub const fn ending(exit: Option<ProgramExit>) -> Ending {
+    match exit {
+        Some(ProgramExit::Code(code)) => Ending::Code(code),
+        Some(ProgramExit::Signal(signal)) => Ending::Signal(signal),
+        None => Ending::Never,
+    }
+}
+
 impl Attempt {
     pub fn answer(&self) -> Option<&Answer> {
         self.answer.as_ref().map(|(_, answer)| answer)
@@ -207,8 +285,7 @@ impl Attempt {
     pub fn ending(&self) -> Ending {
         match self.answer() {
             Some(Answer::Http { status, .. }) => Ending::Status(*status),
-            Some(Answer::Exit(ProgramExit::Code(code))) => Ending::Code(*code),
-            Some(Answer::Exit(ProgramExit::Signal(signal))) => Ending::Signal(*signal),
+            Some(Answer::Exit(exit)) => ending(Some(*exit)),
             Some(Answer::Dropped) => Ending::Dropped,
             None => Ending::Never,
         }

@@ -1,7 +1,7 @@
 //! The pattern of one run, which also gives it its name: who works when, who is held where, and which fault strikes.
 
-use crate::fault::{InjectedFault, PlacedFault, span};
-use fencepost_model::{Digest, Span};
+use crate::fault::{FaultType, InjectedFault, PlacedFault, span};
+use fencepost_model::{Digest, Instant, Span};
 pub use fencepost_report::program::facts::Moment;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -25,6 +25,8 @@ pub enum Schedule {
     Serial(Serial),
     Overlap(Overlap),
     Numbered(Numbered),
+    #[serde(skip)]
+    Watched(Watched),
 }
 
 /// All copies work at once, and meet these faults at numbered places.
@@ -122,6 +124,130 @@ pub enum Variant {
     Retry,
 }
 
+/// Copies that never end are kept going and watched, with one fault or none.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Watched {
+    pub cast: Cast,
+    /// `None` for a run without a fault.
+    pub trial: Option<Trial>,
+    pub pace: Pace,
+}
+
+/// The copies that run from the start.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Cast {
+    Together,
+    /// One copy of each program. Without a fault, they start again at the end, with nothing left to do.
+    Alone,
+    /// One copy of each program, an hour later and with other ids and random numbers.
+    Later,
+}
+
+/// The haste with which a run skips idle time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Pace {
+    /// For the time after the job, in which nothing should happen any more.
+    Hasty,
+    /// A day takes about 50 leaps. A takeover may come late, and one that depends on a count of polls never.
+    #[default]
+    Quick,
+    /// Time runs normally for 200 s after the fault, and then in short leaps.
+    Thorough,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Trial {
+    pub spot: Spot,
+    pub fault: WorkerFault,
+    /// Another copy that is deployed anew before the fault, and the time of that; `None` if there is none.
+    pub redeployed: Option<(usize, Instant)>,
+}
+
+/// The point of a run at which the fault strikes.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Spot {
+    Statement(Place),
+    /// A time at which the copy sleeps: just after a printed line, or just before a timer wakes it.
+    Time {
+        copy: usize,
+        at: Instant,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum WorkerFault {
+    /// SIGTERM, SIGKILL if the copy outlives its grace period, and a new copy.
+    Deployment {
+        grace: Span,
+    },
+    /// SIGKILL, and a restart as by a supervisor.
+    Kill,
+    Pause(PauseEnd),
+    /// One statement is late, while the copy's timers and its other connections go on.
+    Delay,
+    /// The connection breaks before the reply to a statement of the queue.
+    Cut,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum PauseEnd {
+    /// The pause ends as soon as another copy has taken over.
+    TakenOver,
+    /// The pause ends when another copy has finished the job.
+    Finished,
+    After(Span),
+    /// The same as `TakenOver`, but no later than another copy needs to start. That is only an order.
+    Brief,
+}
+
+impl Spot {
+    pub const fn copy(&self) -> usize {
+        match self {
+            Spot::Statement(Place { copy, .. }) | Spot::Time { copy, .. } => *copy,
+        }
+    }
+}
+
+impl WorkerFault {
+    pub const ORDER: WorkerFault = WorkerFault::Pause(PauseEnd::Brief);
+
+    pub const fn injected(self) -> InjectedFault {
+        match self {
+            WorkerFault::Deployment { .. } => InjectedFault::Terminate,
+            WorkerFault::Kill => InjectedFault::Kill,
+            WorkerFault::Cut => InjectedFault::Cut,
+            WorkerFault::Pause(_) => InjectedFault::Pause(Span::ZERO),
+            WorkerFault::Delay => InjectedFault::SlowWork(Span::ZERO),
+        }
+    }
+
+    /// The value of `--faults` that selects this fault; `None` for an order.
+    pub fn kind(self) -> Option<FaultType> {
+        match self {
+            WorkerFault::ORDER => None,
+            WorkerFault::Delay => Some(FaultType::Pause),
+            fault => Some(fault.injected().kind()),
+        }
+    }
+
+    pub const fn name(self) -> &'static str {
+        match self {
+            WorkerFault::Deployment { .. } => "deployment",
+            WorkerFault::Kill => "kill",
+            WorkerFault::Cut => "cut",
+            WorkerFault::ORDER => "order",
+            WorkerFault::Pause(_) => "pause",
+            WorkerFault::Delay => "delay",
+        }
+    }
+}
+
+impl Trial {
+    pub fn with(&self, fault: WorkerFault) -> Trial {
+        Trial { fault, ..self.clone() }
+    }
+}
+
 impl Variant {
     /// The place at which the next copy is held; `None` if it is not held.
     pub const fn second_place(&self) -> Option<&Place> {
@@ -151,6 +277,7 @@ impl Schedule {
     pub const fn variation(&self) -> u32 {
         match self {
             Schedule::Serial(serial) => serial.variation,
+            Schedule::Watched(Watched { cast: Cast::Alone, .. }) => 1,
             _ => 0,
         }
     }
@@ -162,12 +289,24 @@ impl Schedule {
         }
     }
 
-    /// The first fault; `None` if only the order is changed.
+    pub const fn trial(&self) -> Option<&Trial> {
+        match self {
+            Schedule::Watched(watched) => watched.trial.as_ref(),
+            _ => None,
+        }
+    }
+
+    /// The first fault; `None` if only the order is changed, and for workers.
     pub fn fault(&self) -> Option<InjectedFault> {
         match self {
             Schedule::Numbered(numbered) => numbered.faults.first().map(|it| it.fault),
             _ => self.overlap()?.fault,
         }
+    }
+
+    /// The value of `--faults` that selects this schedule; `None` if only the order is changed.
+    pub fn kind(&self) -> Option<FaultType> {
+        self.trial().map_or(self.fault().map(|fault| fault.kind()), |trial| trial.fault.kind())
     }
 
     /// Whether the fault hits a copy that waits for the lock.
@@ -202,7 +341,8 @@ impl fmt::Display for Schedule {
     /// Writes the name for `--replay`. A run that is derived from another has that one's name as a prefix.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let overlap = match self {
-            Schedule::Together => return f.write_str("together"),
+            Schedule::Watched(Watched { trial: Some(trial), .. }) => return trial.fmt(f),
+            Schedule::Together | Schedule::Watched(_) => return f.write_str("together"),
             Schedule::Serial(_) => return f.write_str("serial"),
             Schedule::Numbered(numbered) => return numbered.fmt(f),
             Schedule::Overlap(overlap) => overlap,
@@ -227,6 +367,29 @@ impl fmt::Display for Schedule {
             Variant::Waiter => f.write_str(":waiter"),
             Variant::Idle => f.write_str(":idle"),
             Variant::Retry => f.write_str(":retry"),
+        }
+    }
+}
+
+impl fmt::Display for Trial {
+    /// Writes a name such as `w1-3f9a1c:pause:taken-over`, which needs no quotes in a shell.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some((copy, _)) = self.redeployed {
+            write!(f, "new-w{}:", copy + 1)?;
+        }
+        match &self.spot {
+            Spot::Statement(place) => write!(f, "{place}")?,
+            Spot::Time { copy, at } => {
+                write!(f, "w{}-at-{}ms", copy + 1, at.since(Instant::START).as_millis())?
+            }
+        }
+        write!(f, ":{}", self.fault.name())?;
+        match self.fault {
+            WorkerFault::Deployment { grace: length } | WorkerFault::Pause(PauseEnd::After(length)) => {
+                write!(f, ":{}ms", length.as_millis())
+            }
+            WorkerFault::Pause(PauseEnd::TakenOver) => f.write_str(":taken-over"),
+            _ => Ok(()),
         }
     }
 }

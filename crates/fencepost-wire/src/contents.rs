@@ -26,8 +26,14 @@ pub trait Transport {
 /// The columns of a row, by name.
 pub type Row = BTreeMap<String, serde_json::Value>;
 
-/// The names of the SQL functions that may read or write tables, in lower case and without a schema.
-pub type Functions = Arc<BTreeSet<String>>;
+/// The things that the catalogue says about the names in a statement. The sessions of a database share them.
+#[derive(Clone, Debug, Default)]
+pub struct Definitions {
+    /// The functions of the user, and those of the server that write, in lower case.
+    pub(crate) functions: Arc<BTreeSet<String>>,
+    /// The tables and views that each view reads.
+    pub(crate) views: Arc<BTreeMap<String, Vec<String>>>,
+}
 
 /// The difference between a table or a key and its saved state. An update removes one row and adds one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,10 +73,9 @@ pub trait Contents: Debug {
         Ok(())
     }
 
-    /// Asks the catalogue for the functions of the user, and for those of the server that write. `database` is empty if it
-    /// is not known.
-    fn functions(&mut self, _server: &mut dyn Transport, _database: &str) -> io::Result<Functions> {
-        Ok(Functions::default())
+    /// Asks the catalogue about functions and views. `database` is empty if it is not known.
+    fn definitions(&mut self, _server: &mut dyn Transport, _database: &str) -> io::Result<Definitions> {
+        Ok(Definitions::default())
     }
 
     /// Remembers the data as they are now.

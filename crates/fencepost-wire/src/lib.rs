@@ -20,7 +20,7 @@ pub mod store;
 mod text;
 pub mod tls;
 
-pub use contents::{Change, Contents, Functions, Row, Transport};
+pub use contents::{Change, Contents, Definitions, Row, Transport};
 pub use fact::{Call, Fact, Failure, Statement, StatementKind, Verb};
 pub use protocol::{Peer, Protocol};
 pub use session::{Handling, Login, Output, Request, Session};

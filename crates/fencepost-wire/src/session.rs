@@ -1,7 +1,7 @@
 //! Follows one connection between a program and a server.
 
 use crate::redis::KeyAccess;
-use crate::{Fact, Functions, Statement};
+use crate::{Definitions, Fact, Statement};
 use std::fmt::Debug;
 
 /// The state of one connection. The caller moves the bytes, and decides when each request goes on.
@@ -19,8 +19,8 @@ pub trait Session: Debug {
         bytes.len()
     }
 
-    /// Takes the result of [`Contents::functions`](crate::Contents::functions). Calls of these count as writes from now on.
-    fn set_functions(&mut self, _functions: Functions) {}
+    /// Takes the result of [`Contents::definitions`](crate::Contents::definitions). Calls of its functions count as writes from now on.
+    fn set_definitions(&mut self, _definitions: Definitions) {}
 
     /// Returns whether the next request is part of a message whose earlier statements still run. If it is forwarded
     /// now, the session keeps it until then.

@@ -70,7 +70,7 @@ fencepost_model::named! {
 
 fencepost_model::named! {
     /// A finding that fails a test only if the user forbids it.
-    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
     pub enum Note {
         /// the data are right and no more copies succeed, but the answers differ from those without overlap
         OtherAnswers = "other-answers",

@@ -3,6 +3,7 @@
 use super::causes::{Cause, Note};
 use super::faults::{FaultType, InjectedFault};
 use super::jobs::{Culprit, JobDamage, JobFacts, JobTrigger, Position};
+use super::troubles::{Served, Trouble};
 use fencepost_explore::Partition;
 use fencepost_model::{Instant, Span, UseCase};
 use serde::{Deserialize, Serialize};
@@ -215,8 +216,8 @@ impl Symptom {
 /// Something that keeps a result from being `ok`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Doubt {
-    /// The testbed could not see or control something, as the sentence says.
-    Trouble(String),
+    /// The testbed could not see or control something.
+    Trouble(Trouble),
     /// A run ended after this many statements.
     Overfull(usize),
     /// It is not known what this statement wrote.
@@ -226,6 +227,8 @@ pub enum Doubt {
     GuessedLock(String),
     /// An item differs from every reference, and also between two repeats of one.
     Unstable(String),
+    /// A run has sent this call more often than any reference, and the outside has refused it in all of them.
+    RefusedCall(String),
     /// A store of the user may hold data. The message is one that shows this.
     StoreData(Option<String>),
     /// Two copies had the lock at once, and their work cannot be seen.
@@ -464,7 +467,7 @@ pub struct Searched {
     pub copies: usize,
     /// `None` unless the copies never end.
     pub job: Option<JobFacts>,
-    pub servers: Vec<String>,
+    pub servers: Vec<Served>,
     /// The answers of the copies if they work one after the other, and the items that they change then.
     pub endings: Vec<Ending>,
     pub changed: Vec<Item>,

@@ -32,7 +32,7 @@ impl Searched {
         let servers = if self.servers.is_empty() {
             String::new()
         } else {
-            format!(", with {}", list(self.servers.clone()))
+            format!(", with {}", list(self.servers.iter().map(ToString::to_string)))
         };
         let calm = self.job.as_ref().map_or_else(|| self.without_overlap(), JobFacts::without_faults);
         let noun = if copies == 1 { "copy" } else { "copies" };
@@ -234,7 +234,7 @@ impl Omission {
 impl Doubt {
     pub fn sentence(&self) -> String {
         match self {
-            Doubt::Trouble(sentence) => sentence.clone(),
+            Doubt::Trouble(trouble) => trouble.to_string(),
             Doubt::Overfull(count) => {
                 format!("a run ended early, after {count} statements; let it poll less for the test")
             }
@@ -250,6 +250,10 @@ impl Doubt {
             ),
             Doubt::Unstable(name) => format!(
                 "{name} differs from every run without overlap, but these differ too; `--role '{name}=noise'` leaves it out"
+            ),
+            Doubt::RefusedCall(name) => format!(
+                "{name} was sent too often, but the test always refuses it; let `--stub` or `--mock` accept it, or leave \
+                 it out with `--role '{name}=noise'`"
             ),
             Doubt::StoreData(None) => CHECK_STORE.to_owned(),
             Doubt::StoreData(Some(name)) => {

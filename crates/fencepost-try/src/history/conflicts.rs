@@ -1,7 +1,7 @@
 //! Finds stale reads: one attempt reads something, and another commits the next write to it.
 
 use super::History;
-use super::outcome::named_items;
+use super::items::named_items;
 use crate::record::Step;
 use fencepost_report::program::facts::{Item, ItemKind};
 use fencepost_wire::{Fact, Failure, shape};
@@ -116,6 +116,8 @@ pub fn of(run: &History<'_>) -> Vec<Conflict> {
 fn accesses<'a>(run: &History<'a>) -> Vec<Access<'a>> {
     let (mut all, mut snapshots) = (Vec::new(), BTreeMap::new());
     let locks: BTreeSet<&String> = run.locks.iter().map(|event| &event.lock).collect();
+    let tables: BTreeSet<&Item> =
+        run.effects.iter().flat_map(|it| &it.items).filter(|it| it.kind == ItemKind::Table).collect();
     let mut effects = run.effects.iter().peekable();
     for (index, step) in run.all_steps() {
         if step.facts.contains(&Fact::TookSnapshot) {
@@ -144,7 +146,9 @@ fn accesses<'a>(run: &History<'a>) -> Vec<Access<'a>> {
         let reads =
             is_read(step) && !step.facts.iter().any(is_injected) || step.facts.iter().any(is_answered);
         if step.keys.is_empty() && step.server.is_some() && reads {
-            named_items(step).into_iter().for_each(|item| add((item, None), false));
+            // A stored function may have read any table.
+            let hidden = tables.iter().filter(|_| step.is_function_call()).map(|item| (*item).clone());
+            hidden.chain(named_items(step)).for_each(|item| add((item, None), false));
         }
         while effects.next_if(|effect| effect.index < index).is_some() {}
         let written =

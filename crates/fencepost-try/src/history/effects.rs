@@ -1,6 +1,6 @@
 //! Finds the effects of a run: the steps that have changed the outcome for good.
 
-use super::outcome::{LINES, call_item, is_made};
+use super::items::{LINES, call_item, is_made};
 use super::roles::Roles;
 use crate::record::{Happening, RunRecord, Step};
 use fencepost_report::program::facts::{Item, ItemKind, Role};

@@ -3,6 +3,8 @@
 pub mod baseline;
 pub mod conflicts;
 pub mod effects;
+pub mod items;
+pub mod job;
 pub mod locks;
 pub mod noise;
 pub mod outcome;
@@ -12,13 +14,14 @@ pub mod stores;
 pub mod work;
 
 use crate::fault::InjectedFault;
-use crate::record::{Attempt, Happening, RunEvent, RunRecord, Step};
+use crate::record::{Attempt, Happening, RunEvent, RunRecord, Step, Watch};
 use effects::Effect;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::{Ending, ItemKind, Moment, Store};
 use fencepost_wire::{Change, Fact, Statement};
-use locks::{LockChange, LockEvent};
+use locks::{LockChange, LockEvent, LockKind};
 use roles::Roles;
+use std::collections::BTreeSet;
 
 #[derive(Clone, Debug)]
 pub struct History<'a> {
@@ -26,6 +29,7 @@ pub struct History<'a> {
     pub attempts: &'a [Attempt],
     pub events: &'a [RunEvent],
     pub changes: &'a [Change],
+    pub watch: &'a Watch,
     pub locks: Vec<LockEvent>,
     /// The effects of all attempts, in their order.
     pub effects: Vec<Effect>,
@@ -45,7 +49,8 @@ pub struct Strike<'a> {
 impl<'a> History<'a> {
     pub fn of(run: &'a RunRecord, roles: &Roles) -> History<'a> {
         let (locks, effects) = (locks::events(run, roles), effects::of(run, roles));
-        History { run, attempts: &run.attempts, events: &run.events, changes: &run.changes, locks, effects }
+        let RunRecord { attempts, events, changes, watch, .. } = run;
+        History { run, attempts, events, changes, watch, locks, effects }
     }
 
     /// The steps of an attempt, each with the index of its event.
@@ -82,6 +87,27 @@ impl<'a> History<'a> {
 
     pub fn locks_of(&self, attempt: usize) -> impl DoubleEndedIterator<Item = &LockEvent> + Clone {
         self.locks.iter().filter(move |event| event.attempt == attempt)
+    }
+
+    /// The tables in which one attempt has got a lock on a row while another still had its own.
+    pub fn tables_locked_at_once(&self) -> BTreeSet<&String> {
+        let grants = || self.locks.iter().filter(|it| it.kind == LockKind::Row && it.is_grant());
+        // A waiter gets its answer at the same instant as the commit that lets it in, and perhaps first.
+        let is_held_at = |own: &LockEvent, at: Instant| {
+            let is_end = |it: &&LockEvent| {
+                it.index >= own.index && it.lock == own.lock && it.change == LockChange::Released
+            };
+            self.locks_of(own.attempt).find(is_end).is_some_and(|end| self.at(end.index) > at)
+        };
+        let is_second = |it: &&LockEvent| {
+            grants().any(|first| {
+                first.index < it.index
+                    && first.attempt != it.attempt
+                    && first.lock == it.lock
+                    && is_held_at(first, self.at(it.index))
+            })
+        };
+        grants().filter(is_second).map(|it| &it.lock).collect()
     }
 
     pub fn at(&self, index: usize) -> Instant {

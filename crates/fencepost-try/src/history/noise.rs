@@ -4,7 +4,8 @@
 //! changes with a tolerance. Only what is left is masked.
 
 use super::History;
-use super::outcome::{self, Measure, Outcome, Part, SCHEMA, changed_item, differing, part};
+use super::items::{SCHEMA, changed_item};
+use super::outcome::{self, Measure, Outcome, Part, differing, part};
 use super::roles::Roles;
 use chrono::{DateTime, NaiveDateTime};
 use fencepost_model::{Instant, Span};

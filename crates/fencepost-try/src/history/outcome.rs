@@ -1,18 +1,14 @@
 //! The outcome of a run as rows: tables, keys, calls, messages, the lines of `--effect`, and the answers.
 
 use super::History;
-use crate::record::{Answer, Happening, Step};
+use super::items::{LINES, call_item, changed_item, is_made, named_items};
+use crate::record::{Answer, Happening};
 use fencepost_report::program::facts::{
     Cells, Difference, HOME_COLUMN, Item, ItemKind, KEY_COLUMN, MISSING, NULL, TARGET_COLUMN, Wrong,
 };
-use fencepost_wire::{Call, Change, Fact, shape};
+use fencepost_wire::{Change, Fact, shape};
 use serde_json::{Value, json};
-use std::collections::{BTreeMap, BTreeSet};
-
-/// The name of the item with the lines of `--effect`.
-pub const LINES: &str = "printed lines";
-/// The name under which a database reports new and altered tables.
-pub const SCHEMA: &str = "schema";
+use std::collections::BTreeMap;
 
 pub type Outcome = BTreeMap<Item, Part>;
 
@@ -173,37 +169,6 @@ fn cell<'a>(row: &'a Cells, column: &str) -> Option<&'a str> {
     row.iter().find(|(name, _)| name == column).map(|(_, value)| value.as_str())
 }
 
-/// The item that a call belongs to, such as `POST api.example.com/charges/?`.
-pub fn call_item(call: &Call) -> Item {
-    ItemKind::Calls.named(match call.method.as_str() {
-        "MAIL" => "mail".to_owned(),
-        method => {
-            format!("{method} {}{}", call.host, shape(call.target.split('?').next().unwrap_or_default()))
-        }
-    })
-}
-
-/// Whether the outside has done what a call asks for, or may have.
-pub fn is_made(call: &Call) -> bool {
-    !matches!(call.status, Some(400..500))
-}
-
-pub fn changed_item(change: &Change) -> Item {
-    if change.is_key {
-        ItemKind::Keys.named(shape(&change.object))
-    } else {
-        ItemKind::Table.named(&change.object)
-    }
-}
-
-/// The tables and shapes of keys that a step names.
-pub fn named_items(step: &Step) -> BTreeSet<Item> {
-    match step.keys.is_empty() {
-        true => step.statement.objects.iter().map(|name| ItemKind::Table.named(name)).collect(),
-        false => step.keys.iter().map(|key| ItemKind::Keys.named(shape(&key.name))).collect(),
-    }
-}
-
 /// All rows of a run's outcome.
 pub(super) fn rows<'a>(run: &History<'a>) -> Vec<Row<'a>> {
     let row = |item: Item, value: &Value| {
@@ -250,6 +215,17 @@ pub(super) fn rows<'a>(run: &History<'a>) -> Vec<Row<'a>> {
         }
     }
     rows
+}
+
+/// The names of the items that a run uses, and of the columns that it changes, as in `orders.note`.
+pub fn names(run: &History<'_>) -> Vec<String> {
+    let mut names =
+        Vec::from_iter(run.all_steps().flat_map(|(_, step)| named_items(step)).map(|item| item.name));
+    for row in rows(run) {
+        names.extend(row.cells.iter().map(|(column, _)| format!("{}.{column}", row.item.name)));
+        names.push(row.item.name);
+    }
+    names
 }
 
 /// The added and removed rows of a change. Each element of a Redis list or set is a row.

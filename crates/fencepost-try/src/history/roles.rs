@@ -2,8 +2,7 @@
 //!
 //! A guess chooses where to pause a copy, and explains damage. It never excuses a difference: see `judge::outcome`.
 
-use super::outcome::named_items;
-use super::{History, outcome, sections};
+use super::sections;
 use crate::record::{Condition, KeyUse, RunRecord, Step};
 use fencepost_model::Span;
 use fencepost_report::program::facts::{Evidence, Item, ItemKind, Role, RoleOf};
@@ -172,22 +171,6 @@ impl Roles {
         let guessed =
             guessed.map(|name| RoleOf { name: name.clone(), role: Role::Lock, evidence: Evidence::Guessed });
         said.chain(guessed).collect()
-    }
-
-    /// The names to which the user has given a role, and that mean nothing in these runs.
-    pub fn unseen<'a>(&self, hints: &Hints, runs: impl Iterator<Item = &'a RunRecord>) -> Vec<String> {
-        let mut seen = BTreeSet::new();
-        for run in runs.filter(|_| !hints.roles.is_empty()).map(|run| History::of(run, self)) {
-            seen.extend(run.all_steps().flat_map(|(_, step)| named_items(step)).map(|item| item.name));
-            for row in outcome::rows(&run) {
-                seen.extend(row.cells.iter().map(|(column, _)| format!("{}.{column}", row.item.name)));
-                seen.insert(row.item.name);
-            }
-        }
-        let is_seen = |name: &String| {
-            seen.iter().any(|it| *it == shape(name) || it == name || it.starts_with(&format!("{name}.")))
-        };
-        hints.roles.keys().filter(|name| !is_seen(name)).cloned().collect()
     }
 
     /// The shapes of the keys that locks and semaphores consist of.

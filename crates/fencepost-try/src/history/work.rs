@@ -3,8 +3,8 @@
 use super::History;
 use super::baseline::Baseline;
 use super::effects::Effect;
+use super::items::{changed_item, named_items};
 use super::locks::LockChange;
-use super::outcome::{changed_item, named_items};
 use crate::record::{Answer, Attempt};
 use fencepost_report::program::facts::{Item, ItemKind, Role};
 use fencepost_wire::{Change, Fact, shape};

@@ -6,8 +6,8 @@ use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
 use crate::history::conflicts::{self, Conflict, is_read};
 use crate::history::effects::Effect;
+use crate::history::items::{SCHEMA, named_items};
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
-use crate::history::outcome::{SCHEMA, named_items};
 use crate::history::{History, sections, stores};
 use crate::record::Happening;
 use fencepost_model::Span;
@@ -24,6 +24,8 @@ struct Case<'a> {
     damaged: Option<&'a Item>,
     /// The events of the locks that are meant to guard the work.
     locks: Vec<&'a LockEvent>,
+    /// The tables in which the copies lock different rows. These locks keep nobody out.
+    apart: BTreeSet<&'a String>,
     conflicts: Vec<Conflict>,
     /// The last stale read that the damage may come from.
     stale: Option<Conflict>,
@@ -47,7 +49,8 @@ const QUESTIONS: [fn(&Case<'_>) -> Option<Explanation>; 11] = [
 /// Finds the cause of a run's damage.
 pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) -> Explanation {
     let (damaged, conflicts) = (symptom.difference().map(|it| &it.item), conflicts::of(run));
-    let mut locks = guarding_locks(run);
+    let (mut locks, apart) = (guarding_locks(run), run.tables_locked_at_once());
+    locks.retain(|it| it.kind != LockKind::Row || !apart.contains(&it.lock));
     // If an order is enough to spoil a table, or to use one of its rows up twice, then it was never a lock.
     let is_data =
         |lock: &String| baseline.roles.records.contains(lock) || damaged.is_some_and(|it| it.name == *lock);
@@ -60,7 +63,15 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
                 && (it.refreshed == usize::MAX || it.reaches(run, &items) || damaged == Some(&it.item))
         }
     };
-    let rank = |it: &&Conflict| (it.reaches(run, &items), it.is_plain, damaged == Some(&it.item), it.read);
+    let rank = |it: &&Conflict| {
+        (
+            it.reaches(run, &items),
+            it.is_plain,
+            !apart.contains(&it.item.name),
+            damaged == Some(&it.item),
+            it.read,
+        )
+    };
     // A write is the stale read only if no plain read of its item was stale.
     let is_read = |it: &&Conflict| {
         it.is_plain || !conflicts.iter().filter(matters).any(|other| other.is_plain && other.item == it.item)
@@ -72,7 +83,7 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
         .max_by_key(rank)
         .filter(|it| it.is_plain || it.reaches(run, &items))
         .cloned();
-    let case = Case { run, baseline, symptom, damaged, locks, conflicts, stale };
+    let case = Case { run, baseline, symptom, damaged, locks, apart, conflicts, stale };
     let found = QUESTIONS.iter().find_map(|question| question(&case)).unwrap_or(blame(Cause::NoLock, None));
     let needs_reader = !matches!(
         found.cause,
@@ -118,6 +129,7 @@ impl Case<'_> {
     fn usually_locks(&self, attempt: usize) -> bool {
         let is_data = |it: &LockEvent| {
             self.baseline.roles.records.contains(&it.lock)
+                || it.kind == LockKind::Row && self.apart.contains(&it.lock)
                 || it.kind == LockKind::Table && self.damaged.is_some_and(|item| item.name == it.lock)
         };
         let mut usual = self.baseline.led_by(self.run.attempts[attempt].copy).flat_map(guarding_locks);

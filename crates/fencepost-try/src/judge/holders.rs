@@ -1,6 +1,6 @@
 //! Judges a lock by the number of its holders, whatever they do with it.
 
-use super::Verdict;
+use super::verdict::Verdict;
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
 use crate::history::locks::{LockChange, LockEvent, SECTION};

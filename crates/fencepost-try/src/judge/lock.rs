@@ -3,8 +3,8 @@
 use super::explanation::{Explanation, blame};
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
+use crate::history::items::named_items;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
-use crate::history::outcome::named_items;
 use crate::history::roles::{Roles, blames_lock, names_lease};
 use crate::history::{History, Strike};
 use crate::record::{Answer, Happening, RunEvent, Step};

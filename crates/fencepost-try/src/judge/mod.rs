@@ -5,71 +5,25 @@
 pub mod cause;
 pub mod explanation;
 mod holders;
+pub mod job;
 pub mod lock;
 mod outcome;
 mod progress;
+mod verdict;
 
 pub use outcome::sorted_labels;
+pub use verdict::{Course, Likeness, Reference, Sign, Verdict};
 
 use crate::history::History;
 use crate::history::baseline::Baseline;
+use crate::history::items::{call_item, is_made};
 use crate::history::locks::LockChange;
-use crate::record::{Happening, MAX_EVENTS};
+use crate::history::roles::Roles;
+use crate::record::{Happening, MAX_EVENTS, RunRecord};
 use fencepost_report::program::causes::Note;
-use fencepost_report::program::facts::{Doubt, Symptom};
+use fencepost_report::program::facts::{Doubt, Role, Symptom};
+use fencepost_wire::{Call, Fact};
 use std::collections::BTreeSet;
-
-/// A run without overlap that may explain another one.
-#[derive(Debug)]
-pub struct Reference<'a> {
-    pub history: History<'a>,
-    pub likeness: Likeness,
-    /// The references with one number do the same work with the same waits, in different orders.
-    pub group: usize,
-}
-
-/// The work of a reference, measured against the run that it may explain.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Likeness {
-    /// Each attempt does its whole work.
-    Whole,
-    /// Each attempt does as much as it did in the run, or meets the same fault.
-    Partial,
-    /// An attempt also repeats what it repeated in the run.
-    Retried,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sign {
-    pub symptom: Symptom,
-    /// The name of the note that earlier releases made of this damage.
-    pub former_name: Option<String>,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Verdict {
-    /// Damage comes first.
-    pub signs: Vec<Sign>,
-    pub doubts: Vec<Doubt>,
-    /// Whether further references could clear the run.
-    pub is_open: bool,
-}
-
-impl Verdict {
-    pub fn has_damage(&self) -> bool {
-        self.signs.iter().any(|sign| sign.symptom.is_damage())
-    }
-
-    fn add(&mut self, symptom: Option<Symptom>) {
-        self.signs.extend(symptom.map(|symptom| Sign { symptom, former_name: None }));
-    }
-
-    /// Adds something that only the references at hand have shown.
-    fn suspect(&mut self, symptom: Symptom, former_name: Option<String>) {
-        self.is_open = true;
-        self.signs.push(Sign { symptom, former_name });
-    }
-}
 
 /// Judges a run. One without overlap has no references.
 pub fn judge(run: &History<'_>, baseline: &Baseline<'_>, references: Option<&[Reference<'_>]>) -> Verdict {
@@ -108,6 +62,34 @@ fn check(run: &History<'_>, baseline: &Baseline<'_>, references: &[Reference<'_>
             .is_none_or(|it| it.history.failed_check().is_none())
             .then(|| Symptom::CheckFailed(line.clone())),
     );
+}
+
+/// A refused call has no effect. But if the outside refuses it in every reference too, then the mock may only lack its
+/// address, and nothing says that it would be harmless to send it more often.
+pub fn refused_repeats<'a>(
+    run: &RunRecord,
+    references: impl Iterator<Item = &'a RunRecord>,
+    roles: &Roles,
+) -> Vec<Doubt> {
+    fn calls(run: &RunRecord) -> impl Iterator<Item = &Call> {
+        let mut keys = BTreeSet::new();
+        let all =
+            run.facts().filter_map(|fact| if let Fact::Called(call) = fact { Some(call) } else { None });
+        all.filter(move |call| call.key.as_ref().is_none_or(|key| keys.insert((call_item(call), key))))
+    }
+    let mut refused: BTreeSet<_> = calls(run).filter(|call| !is_made(call)).map(call_item).collect();
+    for reference in references {
+        refused.retain(|item| {
+            let [own, usual] =
+                [run, reference].map(|run| Vec::from_iter(calls(run).filter(|it| call_item(it) == *item)));
+            own.len() > usual.len().max(1) && !usual.into_iter().any(is_made)
+        });
+    }
+    refused
+        .into_iter()
+        .filter(|item| roles.of(item).0 == Role::Data)
+        .map(|item| Doubt::RefusedCall(item.name))
+        .collect()
 }
 
 fn repeated_job(run: &History<'_>) -> Option<Symptom> {

@@ -1,6 +1,6 @@
 //! Compares the outcome of a run with its references. One of them has to explain all of it.
 
-use super::{Likeness, Reference, Verdict};
+use super::verdict::{Likeness, Reference, Verdict};
 use crate::fault::InjectedFault;
 use crate::history::History;
 use crate::history::baseline::Baseline;

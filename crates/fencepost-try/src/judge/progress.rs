@@ -1,10 +1,10 @@
 //! Judges whether the copies get their work done, and whether the next attempt could.
 
-use super::Verdict;
+use super::verdict::Verdict;
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
+use crate::history::items::changed_item;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
-use crate::history::outcome::changed_item;
 use crate::history::work::Interrupted;
 use crate::history::{History, stores};
 use crate::record::{Answer, Attempt, Step};

@@ -57,8 +57,7 @@ impl Search<'_, '_> {
     fn is_harmful(&mut self, overlap: &Overlap, length: Span, shortest: &mut Span) -> io::Result<bool> {
         let schedule =
             Schedule::Overlap(Overlap { fault: Some(InjectedFault::Pause(length)), ..overlap.clone() });
-        let result = self.pool.run(vec![self.job(schedule, false)], 1, &self.profile).remove(0);
-        let Some(run) = self.record_of(result)? else { return Ok(true) };
+        let Some(run) = self.run_one(schedule)? else { return Ok(true) };
         let has_damage = self.judge(&run)?.has_damage();
         *shortest = run.delay().filter(|_| has_damage).map_or(*shortest, |(_, delay)| delay.min(*shortest));
         Ok(has_damage)

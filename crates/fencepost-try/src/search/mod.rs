@@ -2,30 +2,37 @@
 
 mod drive;
 mod follow_ups;
-pub mod learn;
+mod jobs;
+mod learn;
 mod margin;
 pub mod numbered;
+mod obstacles;
 pub mod patterns;
+pub mod policy;
 mod pool;
 pub mod references;
 pub mod result;
 pub(crate) mod saved;
+mod workers;
 
 use crate::fault::FaultType;
 use crate::history::roles::Hints;
 use crate::history::stores;
 use crate::judge::Verdict;
 use crate::record::RunRecord;
-use crate::schedule::{Numbered, Schedule, Serial};
-use crate::testbed::{PreparedData, Subject};
+use crate::schedule::{Numbered, Pace, Schedule, Serial};
+use crate::testbed::{PreparedData, Subject, Testbed};
 use drive::Profile;
 use fencepost_model::Span;
-use fencepost_report::program::facts::{Doubt, Searched};
+use fencepost_report::program::facts::Doubt;
+use fencepost_report::program::obstacles::Failure;
 use follow_ups::follow_ups;
-use learn::{Learned, Unjudgeable, learn};
-use pool::{Job, JobResult, Pool};
-use references::References;
-use result::{Findings, Policy};
+use jobs::spots;
+use learn::{Learned, learn, learn_job};
+pub use obstacles::{Fallback, Unjudgeable};
+use policy::Policy;
+use pool::{Pool, Task, TaskResult};
+use result::Findings;
 use std::io;
 use std::sync::Arc;
 
@@ -51,32 +58,6 @@ pub struct TryOptions {
     pub grace: Option<Span>,
 }
 
-/// The things that a search has found out so far.
-pub trait Results {
-    fn summary(&self) -> Searched;
-
-    /// The numbers of runs that are done and that are planned.
-    fn progress(&self) -> (usize, usize);
-
-    /// The content of the file that `--log` writes.
-    fn log(&self, has_all_runs: bool) -> String;
-
-    /// All runs that were judged; empty unless they were to be kept.
-    fn runs(&self) -> &[RunRecord] {
-        &[]
-    }
-
-    /// Whether a finding fails the test, and no later run can show one that needs less.
-    fn has_leading_finding(&self) -> bool {
-        false
-    }
-
-    /// `None` for programs that never end.
-    fn references(&self) -> Option<&References> {
-        None
-    }
-}
-
 /// The caller's side of a search.
 pub struct SearchHooks<'a> {
     /// Whether the time for the search is over.
@@ -84,7 +65,7 @@ pub struct SearchHooks<'a> {
     /// Whether the run with this name is this machine's to do.
     pub is_own: &'a dyn Fn(&str) -> bool,
     /// Gets the results once the program has been learned, and after each round.
-    pub on_progress: &'a mut dyn FnMut(&dyn Results),
+    pub on_progress: &'a mut dyn FnMut(&Findings),
 }
 
 struct Search<'a, 'b> {
@@ -102,7 +83,41 @@ struct Search<'a, 'b> {
 }
 
 impl TryOptions {
-    pub(crate) fn run_once(
+    /// Searches until everything is tried, the time is over, or the user stops it. Fails if the program
+    /// cannot be started.
+    pub fn run(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {
+        self.subject.with_retries(|| {
+            let prepared = Testbed::prepare(self.subject.clone(), self.subject.setup.host()?)?;
+            self.run_once(&prepared, hooks)
+        })
+    }
+
+    /// Learns the program from runs without overlap. One that never ends is a worker, or else is tested turn by turn.
+    fn learn(&self, hints: &Hints, pool: &Pool) -> io::Result<Result<Learned, Unjudgeable>> {
+        let endless = match learn(&self.subject, hints, pool)? {
+            Err(obstacle) if obstacle.fallback == Some(Fallback::Workers) => obstacle,
+            learned => return Ok(learned),
+        };
+        // Jobs and ticks are found by leaps in virtual time, and have neither a critical section nor numbered places.
+        let (setup, is_numbered) =
+            (&self.subject.setup, self.replay.as_deref().and_then(Numbered::named).is_some());
+        if setup.ends_loops || setup.is_real_time || self.depth > 0 || is_numbered {
+            return Ok(Err(Unjudgeable { fallback: Some(Fallback::Turns), ..endless }));
+        }
+        Ok(learn_job(&self.subject, hints, pool)?.map_err(|reason| {
+            let reason = reason.unwrap_or(endless);
+            Unjudgeable {
+                fallback: if hints.keys.is_empty() { reason.fallback } else { Some(Fallback::Turns) },
+                ..reason
+            }
+        }))
+    }
+
+    const fn lengths(&self) -> spots::Lengths {
+        spots::Lengths { grace: self.grace, floor: self.policy.floor, lease: self.hints.lease }
+    }
+
+    fn run_once(
         &self,
         prepared: &PreparedData,
         hooks: &mut SearchHooks<'_>,
@@ -114,14 +129,16 @@ impl TryOptions {
         std::thread::scope(|scope| {
             let larger_pool = larger.as_ref().map(|it| Pool::start(scope, 1, (it, prepared), is_over));
             let pool = Pool::start(scope, self.jobs, (&self.subject, prepared), is_over);
-            let Learned { references, is_cold } = match learn(&self.subject, &hints, &pool)? {
+            let Learned { references, is_cold } = match self.learn(&hints, &pool)? {
                 Ok(learned) => learned,
                 Err(obstacle) => return Ok(Err(obstacle)),
             };
-            let profile = Arc::new(Profile::of(&references.baseline(), hints.table_lease()));
+            let profile = Arc::new(match &references.job {
+                Some(job) => Profile::of_job(job),
+                None => Profile::of(&references.baseline(), hints.table_lease()),
+            });
             let mut findings = Findings::new(references, self.policy.clone());
             (findings.is_cold, findings.is_service) = (is_cold, self.subject.is_service());
-            findings.references.all().for_each(|run| findings.touched.merge(&run.touched));
             findings.touched.merge(&prepared.touched);
             (findings.has_own_store, findings.ends_loops) =
                 (!self.subject.setup.stores.is_empty(), self.subject.setup.ends_loops);
@@ -150,6 +167,9 @@ impl TryOptions {
 
 impl Search<'_, '_> {
     fn run(&mut self) -> io::Result<()> {
+        if let Some(job) = self.findings.references.job.clone() {
+            return self.try_job(&job);
+        }
         let usual: Vec<RunRecord> = self.findings.references.usual().cloned().collect();
         for run in &usual {
             let verdict = self.judge(run)?;
@@ -177,7 +197,8 @@ impl Search<'_, '_> {
         self.findings.planned = orders.len() + faults.len();
         (self.hooks.on_progress)(&self.findings);
         // Damage that needs no overlap would show in every run, and hide everything else.
-        if self.findings.sorted().first().is_some_and(|it| it.cause().is_some() && options.policy.fails(it)) {
+        if self.findings.sorted().first().is_some_and(|it| it.cause().is_some() && it.fails(&options.policy))
+        {
             self.findings.planned = 0;
             return Ok(());
         }
@@ -203,7 +224,7 @@ impl Search<'_, '_> {
         let Some(pool) = self.larger_pool.take() else { return Ok(()) };
         self.pool = pool;
         let serial =
-            |variation| self.job(Schedule::Serial(Serial { variation, ..Serial::whole(0..3) }), false);
+            |variation| self.task(Schedule::Serial(Serial { variation, ..Serial::whole(0..3) }), false);
         for result in pool.run(vec![serial(0), serial(1)], 1, &self.profile) {
             let run = self.record_of(result)?;
             self.findings.references.extend(run.into_iter().collect());
@@ -211,26 +232,33 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    fn job(&self, schedule: Schedule, is_optional: bool) -> Job {
+    fn task(&self, schedule: Schedule, is_optional: bool) -> Task {
         // A server that already knows a script would shift the numbers of the places.
         let is_cold = self.findings.is_cold || matches!(schedule, Schedule::Numbered(_));
-        Job { schedule, is_cold, is_optional }
+        Task { schedule, is_cold, is_optional }
     }
 
     fn try_all(&mut self, schedules: &[Schedule]) -> io::Result<()> {
-        // The first rounds are short, so that an early finding is shown early.
+        // The first rounds are short, so that an early finding is shown early. Workers need no rounds, because
+        // none of their runs asks for a reference.
         let mut rest = schedules;
         for size in [1, 2, 4].into_iter().chain(std::iter::repeat(RUNS_PER_ROUND)) {
             let round;
-            (round, rest) = rest.split_at(rest.len().min(size * self.pool.size()));
+            let size = if self.findings.jobs.is_some() { rest.len() } else { size * self.pool.size() };
+            (round, rest) = rest.split_at(rest.len().min(size));
             if round.is_empty() {
                 break;
             }
-            let jobs = round.iter().map(|schedule| self.job(schedule.clone(), true)).collect();
-            for result in self.pool.run(jobs, self.pool.size(), &self.profile) {
+            let tasks = round.iter().map(|schedule| self.task(schedule.clone(), true)).collect();
+            for (schedule, result) in round.iter().zip(self.pool.run(tasks, self.pool.size(), &self.profile))
+            {
                 let was_run = result.is_some();
                 match self.record_of(result)? {
                     Some(run) => self.add(&run)?,
+                    // After a deployment, either copy may be the one that gets to the spot.
+                    None if was_run && schedule.trial().is_some_and(|it| it.redeployed.is_some()) => {
+                        self.findings.planned -= 1
+                    }
                     None => self.findings.missed += usize::from(was_run),
                 }
             }
@@ -244,8 +272,14 @@ impl Search<'_, '_> {
         Ok(())
     }
 
+    /// Does a single run; `None` if it does not get to its place.
+    fn run_one(&mut self, schedule: Schedule) -> io::Result<Option<RunRecord>> {
+        let result = self.pool.run(vec![self.task(schedule, false)], 1, &self.profile).next();
+        self.record_of(result.flatten())
+    }
+
     /// The record of a run that got to its place. A run that broke down makes the result unclear.
-    fn record_of(&mut self, result: JobResult) -> io::Result<Option<RunRecord>> {
+    fn record_of(&mut self, result: TaskResult) -> io::Result<Option<RunRecord>> {
         match result.transpose() {
             Err(error)
                 if !matches!(
@@ -267,9 +301,9 @@ impl Search<'_, '_> {
             if missing.is_empty() {
                 return Ok(verdict);
             }
-            let jobs =
-                missing.into_iter().take(self.pool.size()).map(|it| self.job(Schedule::Serial(it), false));
-            for result in self.pool.run(jobs.collect(), self.pool.size(), &self.profile) {
+            let tasks =
+                missing.into_iter().take(self.pool.size()).map(|it| self.task(Schedule::Serial(it), false));
+            for result in Vec::from_iter(self.pool.run(tasks.collect(), self.pool.size(), &self.profile)) {
                 let Some(serial) = self.record_of(result)? else { return Ok(Verdict::default()) };
                 self.findings.references.extend(vec![serial]);
             }
@@ -289,10 +323,9 @@ impl Search<'_, '_> {
         }
         self.findings.tried.push(run.schedule.clone());
         self.findings.touched.merge(&run.touched);
-        if !verdict.has_damage() && self.options.replay.is_none() {
-            let mut more = follow_ups(&shown, &self.findings.references);
-            more.extend(self.follow_numbered(&shown));
-            more.retain(|it| it.fault().is_none_or(|fault| self.options.kinds.contains(&fault.kind())));
+        if self.options.replay.is_none() {
+            let mut more = self.suggested_by(&shown, &verdict);
+            more.retain(|it| it.kind().is_none_or(|kind| self.options.kinds.contains(&kind)));
             self.findings.planned += more.len();
             self.follow_ups.extend(more);
         }
@@ -301,15 +334,30 @@ impl Search<'_, '_> {
         Ok(())
     }
 
+    /// The further schedules that a run suggests.
+    fn suggested_by(&mut self, run: &RunRecord, verdict: &Verdict) -> Vec<Schedule> {
+        match (&verdict.course, &run.schedule) {
+            (Some(course), Schedule::Watched(watched)) if watched.pace == Pace::Quick => {
+                let trials = spots::follow_ups(&self.profile.job, self.options.lengths(), run, course);
+                trials.into_iter().map(|it| spots::schedule(&self.profile.job, it, Pace::Quick)).collect()
+            }
+            (None, _) if !verdict.has_damage() => follow_ups(run, &self.findings.references)
+                .into_iter()
+                .chain(self.follow_numbered(run))
+                .collect(),
+            _ => Vec::new(),
+        }
+    }
+
     /// Repeats a run from a cold start, so that nothing which earlier runs left in a service can be its cause.
     /// If it differs from the `warm` result, it is repeated once more: a race may need open connections.
     fn run_cold(&mut self, schedule: &Schedule, warm: &Verdict) -> io::Result<Option<(RunRecord, Verdict)>> {
         let serial = Serial { variation: 2, ..Serial::whole(0..self.options.subject.work.len()) };
         let schedules =
             [(schedule.clone(), true), (Schedule::Serial(serial), false), (schedule.clone(), false)];
-        let jobs = schedules.map(|(schedule, is_cold)| Job { schedule, is_cold, is_optional: false });
+        let tasks = schedules.map(|(schedule, is_cold)| Task { schedule, is_cold, is_optional: false });
         let mut runs = Vec::new();
-        for result in self.pool.run(jobs.into(), 1, &self.profile) {
+        for result in self.pool.run(tasks.into(), 1, &self.profile) {
             runs.push(self.record_of(result)?);
         }
         self.findings.references.extend(runs.remove(1).into_iter().collect());
@@ -355,21 +403,20 @@ impl Search<'_, '_> {
         };
         if let Some(origin) = planned.iter().filter(is_origin).max_by_key(|it| it.to_string().len()).cloned()
         {
-            let result = self.pool.run(vec![self.job(origin, false)], 1, &self.profile).remove(0);
             planned.extend(
-                self.record_of(result)?.iter().flat_map(|run| follow_ups(run, &self.findings.references)),
+                self.run_one(origin)?.iter().flat_map(|run| follow_ups(run, &self.findings.references)),
             );
         }
-        let Some(schedule) = planned.iter().find_map(|schedule| schedule.named(name)) else {
-            let message = format!("this program has no run `{name}`; its statements may have changed");
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
-        };
+        let schedule = planned.iter().find_map(|schedule| schedule.named(name));
+        self.replay_schedule(schedule.ok_or(Failure::NoSuchRun { name: name.to_owned(), known: Vec::new() })?)
+    }
+
+    fn replay_schedule(&mut self, schedule: Schedule) -> io::Result<()> {
         self.findings.planned = 1;
         if schedule.hits_waiter() {
             self.add_third_copy()?;
         }
-        let result = self.pool.run(vec![self.job(schedule, false)], 1, &self.profile).remove(0);
-        match self.record_of(result)? {
+        match self.run_one(schedule)? {
             Some(run) => {
                 self.add(&run)?;
                 self.findings.replayed = Some(run);

@@ -15,6 +15,7 @@ use crate::setup::Setup;
 use crate::store::Replication;
 use crate::testbed::{Subject, Testbed};
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::obstacles::Failure;
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
@@ -110,13 +111,11 @@ impl Search<'_, '_> {
     }
 
     fn has_failed(&self) -> bool {
-        self.findings.sorted().first().is_some_and(|it| self.options.policy.fails(it))
+        self.findings.sorted().first().is_some_and(|it| it.fails(&self.options.policy))
     }
 
     fn run_numbered(&mut self, plan: Numbered) -> io::Result<Option<RunRecord>> {
-        let result =
-            self.pool.run(vec![self.job(Schedule::Numbered(plan), false)], 1, &self.profile).remove(0);
-        self.record_of(result)
+        self.run_one(Schedule::Numbered(plan))
     }
 
     /// Plans the pairs that begin with the fault of this harmless run. Returns the run with a late start, if it needs one.
@@ -139,12 +138,8 @@ impl Search<'_, '_> {
     pub(super) fn replay_numbered(&mut self, plan: Numbered) -> io::Result<()> {
         let places: Vec<String> = plan.faults.iter().map(|it| it.place.to_string()).collect();
         let Some(mut run) = self.run_numbered(plan)? else {
-            let message = format!(
-                "the program did not get to {} in this run, so nothing was tried",
-                places.join(" and ")
-            );
             return if self.findings.doubts.is_empty() {
-                Err(io::Error::new(io::ErrorKind::InvalidInput, message))
+                Err(Failure::NotReached(places).into())
             } else {
                 Ok(())
             };

@@ -1,6 +1,7 @@
 //! Runs schedules on several testbeds at once, each in a thread of its own.
 //!
-//! The schedules are dealt out by a fixed rule and not by speed, so each testbed sees the same runs every time.
+//! The schedules are dealt out by a fixed rule and not by speed, so each testbed sees the same runs every time. A run of
+//! workers owes nothing to earlier ones, and goes to the first testbed that is free.
 
 use super::drive::{Profile, drive};
 use crate::fault::InjectedFault;
@@ -9,8 +10,8 @@ use crate::schedule::{Schedule, Serial, Variant};
 use crate::testbed::{PreparedData, Subject, Testbed};
 use fencepost_model::Span;
 use std::io;
-use std::sync::Arc;
-use std::sync::mpsc::{Receiver, Sender, channel};
+use std::sync::mpsc::{Sender, channel};
+use std::sync::{Arc, Mutex, Weak};
 use std::thread::Scope;
 
 /// The number of runs that a service gets to recover from a fault, before it is started again.
@@ -18,7 +19,7 @@ const RECOVERY_RUNS: usize = 4;
 
 /// One run to do.
 #[derive(Clone, Debug)]
-pub(super) struct Job {
+pub(super) struct Task {
     pub schedule: Schedule,
     /// Whether servers and services are started anew for this run.
     pub is_cold: bool,
@@ -26,13 +27,14 @@ pub(super) struct Job {
     pub is_optional: bool,
 }
 
-/// The result of a job; `None` if it was left out.
-pub(super) type JobResult = Option<io::Result<RunRecord>>;
+/// The result of a task; `None` if it was left out.
+pub(super) type TaskResult = Option<io::Result<RunRecord>>;
 
-type Assignment = (Job, Arc<Profile>);
+/// A task for the first of its receivers that takes it, and the way back for its result.
+type Assignment = Weak<Mutex<Option<(Task, Arc<Profile>, Sender<TaskResult>)>>>;
 
 pub(super) struct Pool {
-    workers: Vec<(Sender<Assignment>, Receiver<JobResult>)>,
+    workers: Vec<Sender<Assignment>>,
 }
 
 struct Worker<'a> {
@@ -44,7 +46,7 @@ struct Worker<'a> {
     may_be_hurt: bool,
 }
 
-impl Job {
+impl Task {
     /// A guess at the effort, in ordinary runs. A service that was ended has to start again.
     fn cost(&self) -> usize {
         match self.schedule.fault() {
@@ -57,7 +59,7 @@ impl Job {
 }
 
 impl Pool {
-    /// Creates the threads. Each starts its testbed with its first job.
+    /// Creates the threads. Each starts its testbed with its first task.
     pub fn start<'scope>(
         scope: &'scope Scope<'scope, '_>,
         size: usize,
@@ -65,20 +67,20 @@ impl Pool {
         is_over: &'scope (dyn Fn() -> bool + Sync),
     ) -> Pool {
         let start = |number| {
-            let ((to_worker, jobs), (results, from_worker)) = (channel::<Assignment>(), channel());
+            let (to_worker, tasks) = channel::<Assignment>();
             scope.spawn(move || {
                 let mut worker = Worker { number, subject, prepared, testbed: None, may_be_hurt: false };
-                for (job, profile) in jobs {
-                    let result = (!(job.is_optional && is_over())).then(|| worker.run(&job, &profile));
+                for (task, profile, results) in
+                    tasks.iter().filter_map(|it| it.upgrade()?.lock().ok()?.take())
+                {
+                    let result = (!(task.is_optional && is_over())).then(|| worker.run(&task, &profile));
                     if let Some(Err(_)) = result {
                         worker.testbed = None;
                     }
-                    if results.send(result).is_err() {
-                        return;
-                    }
+                    let _ = results.send(result);
                 }
             });
-            (to_worker, from_worker)
+            to_worker
         };
         Pool { workers: (0..size).map(start).collect() }
     }
@@ -87,42 +89,51 @@ impl Pool {
         self.workers.len()
     }
 
-    /// Deals the jobs out to the first `workers` testbeds, and returns the results in the order of the jobs.
-    pub fn run(&self, jobs: Vec<Job>, workers: usize, profile: &Arc<Profile>) -> Vec<JobResult> {
-        let (mut loads, mut dealt) = (vec![0; workers], Vec::new());
-        for job in jobs {
+    /// Deals the tasks out to the first `workers` testbeds, and yields the results in the order of the tasks. Dropping
+    /// the iterator cancels those that have not begun.
+    pub fn run(
+        &self,
+        tasks: Vec<Task>,
+        workers: usize,
+        profile: &Arc<Profile>,
+    ) -> impl Iterator<Item = TaskResult> + use<> {
+        let (mut loads, mut results) = (vec![0; workers], Vec::new());
+        for task in tasks {
             let worker = (0..workers).min_by_key(|worker| loads[*worker]).expect("there is a worker");
-            loads[worker] += job.cost();
-            self.workers[worker].0.send((job, profile.clone())).expect("a worker lives as long as its pool");
-            dealt.push(worker);
+            loads[worker] += task.cost();
+            let takers =
+                if matches!(task.schedule, Schedule::Watched(_)) { 0..workers } else { worker..worker + 1 };
+            let (sender, result) = channel();
+            let assignment = Arc::new(Mutex::new(Some((task, profile.clone(), sender))));
+            for taker in &self.workers[takers] {
+                taker.send(Arc::downgrade(&assignment)).expect("a worker lives as long as its pool");
+            }
+            results.push((assignment, result));
         }
-        dealt
-            .into_iter()
-            .map(|worker| self.workers[worker].1.recv().expect("a worker answers each job"))
-            .collect()
+        results.into_iter().map(|(_kept, result)| result.recv().expect("a worker answers each task"))
     }
 }
 
 impl Worker<'_> {
-    fn run(&mut self, job: &Job, profile: &Profile) -> io::Result<RunRecord> {
+    fn run(&mut self, task: &Task, profile: &Profile) -> io::Result<RunRecord> {
         // A sentinel promotes no replica for a while after its clock has been set, as earlier runs may have done.
-        if job.is_cold || job.schedule.fault() == Some(InjectedFault::Failover) {
+        if task.is_cold || task.schedule.fault() == Some(InjectedFault::Failover) {
             self.testbed = None;
         }
         self.recover(profile)?;
         let was_warm = self.testbed.is_some() && self.subject.is_service();
-        let mut record = self.run_once(&job.schedule, profile)?;
+        let mut record = self.run_once(&task.schedule, profile)?;
         let has_one_place =
-            job.schedule.overlap().is_some_and(|it| !matches!(it.variant, Variant::SecondHold(_)));
+            task.schedule.overlap().is_some_and(|it| !matches!(it.variant, Variant::SecondHold(_)));
         if !record.is_reached && was_warm && has_one_place {
             // Something in the service, such as a rate limit, has outlived the earlier runs.
             self.testbed = None;
-            record = self.run_once(&job.schedule, profile)?;
+            record = self.run_once(&task.schedule, profile)?;
         }
-        let is_whole = !matches!(&job.schedule, Schedule::Serial(serial) if !serial.is_whole());
+        let is_whole = !matches!(&task.schedule, Schedule::Serial(serial) if !serial.is_whole());
         let has_crash = record.attempts.iter().any(|it| it.answer().is_none_or(|answer| answer.is_crash()));
         self.may_be_hurt =
-            !is_whole || has_crash || job.schedule.fault().is_some_and(|fault| !fault.is_delay());
+            !is_whole || has_crash || task.schedule.fault().is_some_and(|fault| !fault.is_delay());
         Ok(record)
     }
 
@@ -136,8 +147,8 @@ impl Worker<'_> {
                 Some(Testbed::start(self.subject.clone(), host, self.prepared, schedule, self.number)?);
         }
         let record = drive(self.testbed.as_mut().expect("it has just been started"), self.subject, profile);
-        // In real time, the next testbed needs the port.
-        self.testbed.take_if(|_| self.subject.setup.is_real_time);
+        // In real time, the next testbed needs the port. Workers always start cold.
+        self.testbed.take_if(|it| self.subject.setup.is_real_time || it.has_workers);
         record
     }
 

@@ -2,21 +2,23 @@
 
 use super::patterns::place;
 use crate::fault::InjectedFault;
-use crate::history::History;
 use crate::history::baseline::Baseline;
 use crate::history::conflicts::{self, is_read};
+use crate::history::job::Job;
 use crate::history::locks::LockChange;
 use crate::history::noise::Noise;
 use crate::history::roles::{Hints, Roles};
 use crate::history::work::Progress;
-use crate::judge::{Likeness, Reference, Verdict, judge};
+use crate::history::{History, outcome};
+use crate::judge::{Likeness, Reference, Verdict, job, judge, refused_repeats};
 use crate::record::{RunRecord, Step};
 use crate::schedule::{Extent, Moment, Place, Schedule, Serial, Turn};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::Doubt;
-use fencepost_wire::{Fact, StatementKind};
+use fencepost_wire::{Fact, StatementKind, shape};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 /// All orders are listed for up to this many turns. With more, only the order that the run suggests is.
 const MAX_PERMUTED: usize = 4;
@@ -29,6 +31,10 @@ const EXTRA: Span = Span::from_millis(20);
 pub struct References {
     /// The runs by their schedule with variation 0.
     runs: BTreeMap<Serial, Vec<RunRecord>>,
+    /// The runs of workers without faults: with all copies, with one of each program, and perhaps with that one later.
+    surveys: Vec<RunRecord>,
+    /// The job that they show; `None` for programs that end.
+    pub job: Option<Arc<Job>>,
     pub hints: Hints,
     pub roles: Roles,
     pub noise: Noise,
@@ -60,7 +66,12 @@ impl References {
         for run in runs {
             if let Schedule::Serial(serial) = &run.schedule {
                 self.runs.entry(Serial { variation: 0, ..serial.clone() }).or_default().push(run);
+            } else if let Schedule::Watched(_) = run.schedule {
+                self.surveys.push(run);
             }
+        }
+        if let [together, alone, later @ ..] = &self.surveys[..] {
+            self.job = Some(Job::learn(together, alone, later.first(), &self.hints).into());
         }
         self.roles = Roles::learn(self.usual(), &self.hints);
         let history = |run| History::of(run, &self.roles);
@@ -80,7 +91,12 @@ impl References {
     }
 
     pub fn all(&self) -> impl Iterator<Item = &RunRecord> {
-        self.runs.values().flatten()
+        self.runs.values().flatten().chain(&self.surveys)
+    }
+
+    /// The run of all workers without a fault; `None` for programs that end.
+    pub fn together(&self) -> Option<&RunRecord> {
+        self.surveys.first()
     }
 
     /// The runs in which the copies do their whole work, one right after the other.
@@ -93,9 +109,25 @@ impl References {
         Baseline { usual, roles: &self.roles, noise: &self.noise }
     }
 
+    /// The names to which the user has given a role, and that mean nothing in these runs.
+    pub fn unseen_roles(&self) -> Vec<String> {
+        let runs = self.all().filter(|_| !self.hints.roles.is_empty());
+        let seen: BTreeSet<String> =
+            runs.flat_map(|run| outcome::names(&History::of(run, &self.roles))).collect();
+        let is_seen = |name: &String| {
+            seen.iter().any(|it| *it == shape(name) || it == name || it.starts_with(&format!("{name}.")))
+        };
+        self.hints.roles.keys().filter(|name| !is_seen(name)).cloned().collect()
+    }
+
     /// Judges a run by the references at hand, and lists those that could still change the verdict.
     pub fn judge(&self, record: &RunRecord) -> (Verdict, Vec<Serial>) {
         let (run, baseline) = (&History::of(record, &self.roles), &self.baseline());
+        let troubles = record.troubles.iter().cloned().map(Doubt::Trouble);
+        let troubles = troubles.chain(refused_repeats(record, self.all(), &self.roles));
+        if let Some(job) = &self.job {
+            return (Verdict { doubts: troubles.collect(), ..job::judge(run, job) }, Vec::new());
+        }
         let is_serial = matches!(record.schedule, Schedule::Serial(_));
         let wanted = if is_serial { Vec::new() } else { self.wanted(record, run, baseline) };
         let (mut groups, mut references) = (Vec::new(), Vec::new());
@@ -111,7 +143,7 @@ impl References {
         }
         let mut verdict = judge(run, baseline, (!is_serial).then_some(&references));
         verdict.doubts.retain(|doubt| *doubt != Doubt::UnseenWork || !self.hints.is_checked);
-        verdict.doubts.extend(record.troubles.iter().cloned().map(Doubt::Trouble));
+        verdict.doubts.extend(troubles);
         // Before anything is called wrong, run every schedule, and repeat it to learn its noise.
         let with = |runs: usize| {
             let lacking = wanted.iter().filter(move |(serial, _)| self.runs(serial).len() == runs);

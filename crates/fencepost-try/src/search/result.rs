@@ -1,13 +1,14 @@
 //! Collects the symptoms of all runs by their cause, and decides which of them fail the test.
 
-use super::Results;
+use super::jobs::JobRuns;
 use super::patterns::{self, MAX_REPEATS, Need, need};
+use super::policy::{Policy, covers};
 use super::references::References;
-use super::saved::{SavedRuns, VERSION, to_json};
+use super::saved::{SavedRuns, VERSION};
 use crate::fault::InjectedFault;
 use crate::footprint::Touched;
+use crate::history::items::LINES;
 use crate::history::noise::{Comparison, Noise};
-use crate::history::outcome::LINES;
 use crate::history::roles::ASSUMED_LEASE;
 use crate::history::{History, stores};
 use crate::judge::cause::explain;
@@ -24,17 +25,6 @@ use fencepost_report::program::facts::{
 };
 use fencepost_wire::shape;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// The findings that a team has decided on.
-#[derive(Clone, Debug, Default)]
-pub struct Policy {
-    /// The names of damage that does not fail the test. A cause alone stands for all its findings.
-    pub accepted: Vec<String>,
-    /// The names of notes that fail the test.
-    pub forbidden: Vec<String>,
-    /// Pauses shorter than this must do no damage, and longer ones may; `None` if nothing is stated.
-    pub floor: Option<Span>,
-}
 
 /// A symptom with the run that shows it best.
 #[derive(Clone, Debug)]
@@ -64,6 +54,8 @@ pub struct Findings {
     pub references: References,
     pub policy: Policy,
     by_name: BTreeMap<String, Finding>,
+    /// The runs of workers, whose findings depend on each other; `None` for other programs.
+    pub jobs: Option<JobRuns>,
     pub doubts: BTreeSet<Doubt>,
     /// The schedules that were run and judged.
     pub tried: Vec<Schedule>,
@@ -137,7 +129,7 @@ impl Finding {
         let delay = self.run.delay().map_or(Span::ZERO, |(_, length)| length).max(Span::from_millis(1));
         let (overlap, shortest) = match &self.run.schedule {
             Schedule::Serial(_) => return Trigger::Nothing,
-            Schedule::Together => return Trigger::SameTime,
+            Schedule::Together | Schedule::Watched(_) => return Trigger::SameTime,
             Schedule::Numbered(numbered) => {
                 return match numbered.faults[..] {
                     [] => Trigger::SameTime,
@@ -173,14 +165,17 @@ impl Finding {
         )
     }
 
-    fn is_named_in(&self, names: &[String]) -> bool {
-        self.former_names.iter().chain([&self.name]).any(|name| is_named_in(name, names))
+    fn names(&self) -> impl Iterator<Item = &String> {
+        self.former_names.iter().chain([&self.name])
     }
-}
 
-/// Whether one of these names is that of a finding, or its part before the colon.
-pub(crate) fn is_named_in(finding: &str, names: &[String]) -> bool {
-    names.iter().any(|name| name == finding || finding.split(':').next() == Some(name))
+    pub fn fails(&self, policy: &Policy) -> bool {
+        policy.fails(
+            self.names(),
+            self.cause().is_some(),
+            self.needs_delay.then(|| self.margin.unwrap_or(Span::ZERO)),
+        )
+    }
 }
 
 /// The note for a symptom, which is `None` for damage, and the thing that it concerns.
@@ -209,27 +204,26 @@ fn subject_of(symptom: &Symptom) -> (Option<Note>, String) {
     }
 }
 
-impl Policy {
-    /// Whether the finding fails the test.
-    pub fn fails(&self, finding: &Finding) -> bool {
-        match (finding.cause(), self.floor) {
-            (None, _) => finding.is_named_in(&self.forbidden),
-            (Some(_), Some(floor)) if finding.needs_delay => {
-                finding.margin.is_none_or(|margin| margin < floor)
-            }
-            (Some(_), _) => !finding.is_named_in(&self.accepted),
-        }
-    }
-}
-
 impl Findings {
     pub fn new(references: References, policy: Policy) -> Findings {
-        Findings { references, policy, ..Findings::default() }
+        let jobs = references.job.clone().map(|job| JobRuns::new(job, policy.clone()));
+        let mut findings = Findings { references, policy, jobs, ..Findings::default() };
+        findings.references.all().for_each(|run| findings.touched.merge(&run.touched));
+        if let Some((together, job)) =
+            findings.references.together().cloned().zip(findings.references.job.clone())
+        {
+            findings.doubts.extend(job.source.troubles.iter().cloned().map(Doubt::Trouble));
+            findings.add(&together, findings.references.judge(&together).0);
+        }
+        findings
     }
 
     pub fn add(&mut self, run: &RunRecord, verdict: Verdict) {
-        self.doubts.extend(verdict.doubts);
+        self.doubts.extend(verdict.doubts.iter().cloned());
         self.kept.iter_mut().for_each(|kept| kept.push(run.clone()));
+        if let Some(jobs) = &mut self.jobs {
+            return jobs.add(run.clone(), verdict);
+        }
         for sign in verdict.signs {
             let finding = Finding::new(run, sign, &self.references);
             let Some(known) = self.by_name.get_mut(&finding.name) else {
@@ -249,9 +243,9 @@ impl Findings {
     pub fn is_news(&self, run: &RunRecord, verdict: &Verdict) -> bool {
         verdict.signs.iter().map(|sign| Finding::new(run, sign.clone(), &self.references)).any(|new| {
             let is_like = |it: &Finding| {
-                it.group() == new.group() && (self.policy.fails(it) || !self.policy.fails(&new))
+                it.group() == new.group() && (it.fails(&self.policy) || !new.fails(&self.policy))
             };
-            (new.cause().is_some() || self.policy.fails(&new)) && !self.by_name.values().any(is_like)
+            (new.cause().is_some() || new.fails(&self.policy)) && !self.by_name.values().any(is_like)
         })
     }
 
@@ -265,7 +259,7 @@ impl Findings {
         all.sort_by_cached_key(|it| {
             let is_usual = matches!(it.symptom, Symptom::Noted(Note::LeftHalfDone, _));
             let position = self.tried.iter().position(|schedule| *schedule == it.schedules[0]);
-            (!self.policy.fails(it), it.cause().is_none(), is_usual, it.need(), position)
+            (!it.fails(&self.policy), it.cause().is_none(), is_usual, it.need(), position)
         });
         all
     }
@@ -296,7 +290,7 @@ impl Findings {
             symptom: finding.symptom.clone(),
             names: Vec::new(),
             former_names: Vec::new(),
-            fails: self.policy.fails(finding),
+            fails: finding.fails(&self.policy),
             trigger: finding.trigger(),
             faults: match &finding.run.schedule {
                 Schedule::Numbered(numbered) => numbered.faults.iter().map(|it| it.fault.kind()).collect(),
@@ -318,10 +312,10 @@ impl Findings {
         let is_emptied = |it: &Schedule| it.fault() == Some(InjectedFault::Restart { keeps_data: false });
         let keeps_data = baseline.longest_lease().is_some() && patterns::keeps_data_in_redis(&baseline);
         let is_unused =
-            |name: &&String| !self.by_name.values().any(|it| it.is_named_in(std::slice::from_ref(name)));
+            |name: &&String| !self.by_name.values().any(|it| it.names().any(|own| covers(name, own)));
         let accepted: Vec<String> = self.policy.accepted.iter().filter(is_unused).cloned().collect();
         let passed_over = Vec::from_iter(patterns::passed_over(&baseline));
-        let unseen = self.references.roles.unseen(&self.references.hints, self.references.all());
+        let unseen = self.references.unseen_roles();
         let all = [
             (!stamps.is_empty(), Omission::Stamps(stamps)),
             (
@@ -346,15 +340,13 @@ impl Findings {
         ];
         all.into_iter().filter(|(applies, _)| *applies).map(|(_, omission)| omission).collect()
     }
-}
 
-impl Results for Findings {
-    fn summary(&self) -> Searched {
+    pub fn summary(&self) -> Searched {
         let (References { roles, hints, noise, .. }, baseline) =
             (&self.references, self.references.baseline());
         let mut found: Vec<(&Finding, Found)> = Vec::new();
         for finding in self.sorted() {
-            let fails = self.policy.fails(finding);
+            let fails = finding.fails(&self.policy);
             let index =
                 found.iter().position(|(first, it)| first.group() == finding.group() && it.fails == fails);
             let index = index.unwrap_or_else(|| {
@@ -380,7 +372,7 @@ impl Results for Findings {
             own.map(|(column, _)| column.clone())
         };
         let unstable = noise.unstable.iter().map(|item| (item.clone(), String::new()));
-        Searched {
+        let common = Searched {
             servers: self
                 .references
                 .all()
@@ -398,11 +390,7 @@ impl Results for Findings {
             found: found.into_iter().map(|(_, found)| found).collect(),
             margin: self.margin(),
             floor: self.policy.floor,
-            tried: self
-                .tried
-                .iter()
-                .map(|it| it.fault().map_or(Tried::Order, |it| Tried::Fault(it.kind())))
-                .collect(),
+            tried: self.tried.iter().map(|it| it.kind().map_or(Tried::Order, Tried::Fault)).collect(),
             done: self.tried.len() + self.missed,
             copies: baseline.first().map_or(0, |run| run.attempts.len()),
             job: None,
@@ -410,42 +398,42 @@ impl Results for Findings {
             missed: self.missed,
             omissions: self.omissions(columns(Comparison::Stamp).collect()),
             doubts: self.doubts.iter().cloned().collect(),
-            is_cold: self.is_cold,
-            replayed: self.replayed.as_ref().map(|run| story(run, None, roles)),
+            is_cold: self.is_cold && self.is_service,
+            replayed: self
+                .replayed
+                .as_ref()
+                .map(|run| if self.jobs.is_some() { Vec::new() } else { story(run, None, roles) }),
             contacts: self.touched.contacts.iter().cloned().collect(),
             files: self.touched.files.iter().cloned().collect(),
+        };
+        match &self.jobs {
+            Some(jobs) => jobs.summary(common, self.has_own_store),
+            None => common,
         }
     }
 
-    fn progress(&self) -> (usize, usize) {
-        (self.tried.len(), self.planned)
-    }
-
-    fn log(&self, has_all_runs: bool) -> String {
-        let mut runs: Vec<RunRecord> = Vec::new();
+    /// The content of the file that `--log` writes.
+    pub fn log(&self, has_all_runs: bool) -> String {
+        let (references, mut runs) = (&self.references, Vec::<RunRecord>::new());
         let shown = self.sorted().into_iter().map(|finding| &finding.run).chain(&self.replayed);
-        for run in shown.chain(self.kept.iter().flatten().filter(|_| has_all_runs)) {
+        let kept =
+            references.together().into_iter().chain(self.kept.iter().flatten()).filter(|_| has_all_runs);
+        for run in shown.chain(kept).chain(self.jobs.iter().flat_map(JobRuns::shown)) {
             runs.extend(runs.iter().all(|it| it.schedule != run.schedule).then(|| run.clone()));
         }
-        let references = &self.references;
-        to_json(&SavedRuns {
-            version: VERSION,
-            hints: references.hints.clone(),
-            without_overlap: references.all().cloned().collect(),
-            runs,
-        })
+        let (hints, without_overlap) = (references.hints.clone(), references.all().cloned().collect());
+        SavedRuns { version: VERSION, hints, without_overlap, runs }
+            .into_json(references.job.as_ref().map(|job| job.source.clone()))
     }
 
-    fn runs(&self) -> &[RunRecord] {
-        self.kept.as_deref().unwrap_or_default()
+    /// All judged runs of programs that end; empty unless they were to be kept.
+    pub fn runs(&self) -> &[RunRecord] {
+        self.kept.as_deref().filter(|_| self.jobs.is_none()).unwrap_or_default()
     }
 
-    fn has_leading_finding(&self) -> bool {
+    /// Whether a finding fails the test, and no later run can show one that needs less.
+    pub fn has_leading_finding(&self) -> bool {
         let reached = self.tried.last().map_or(Need::Nothing, need);
-        self.sorted().first().is_some_and(|finding| self.policy.fails(finding) && finding.need() <= reached)
-    }
-
-    fn references(&self) -> Option<&References> {
-        Some(&self.references)
+        self.sorted().first().is_some_and(|finding| finding.fails(&self.policy) && finding.need() <= reached)
     }
 }

@@ -1,6 +1,7 @@
 //! Finds the keys that a command names, and reads their values.
 
-use super::{AtomicStep, Received, StoreLink, TestServer, ask};
+use super::AtomicStep;
+use super::server::{Received, StoreLink, TestServer, ask};
 use crate::store::value::{LoggedKeyChange, LoggedValue, StoreKey};
 use crate::store::value::{differs, is_changed};
 use fencepost_machine::host::Host;

@@ -1,6 +1,6 @@
 //! Uses fencepost's model of Redis, for machines without a `redis-server`.
 
-use super::{Received, StoreLink, TestServer};
+use super::server::{Received, StoreLink, TestServer};
 use crate::program_socket::check_message_size;
 use fencepost_machine::host::Host;
 use fencepost_model::{Instant, Wall};

@@ -1,11 +1,14 @@
 //! Runs a real, unmodified server for one run, on its own port and in its own folder.
 
-use super::recipe::{Ready, ServerRecipe, free_port};
-use super::{Received, ServerKind, StoreLink, TestServer, ask, saved};
+use super::kinds::row::{Ready, free_port};
+use super::recipe::ServerRecipe;
+use super::server::{Received, StoreLink, TestServer, ask};
+use super::{ServerKind, saved};
 use crate::program_socket::{check_message_size, read_available};
 use crate::scratch;
 use fencepost_machine::host::{Host, ProgramCommand, ProgramId, StartedProgram, Woken};
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::obstacles::Failure;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
@@ -79,8 +82,7 @@ fn launch(
 ) -> io::Result<StartedProgram> {
     let command = ProgramCommand {
         folder: Some(folder.to_owned()),
-        // MariaDB reads it for each row, and only for its statistics.
-        has_real_counter: recipe.kind == ServerKind::Mysql,
+        has_real_counter: recipe.kind.row().has_real_counter,
         ..ProgramCommand::new(&recipe.command(folder, port)?)
     };
     let running = host.start_server(&command, port, &recipe.peers)?;
@@ -88,7 +90,7 @@ fn launch(
         host.step_clock(running.program, recipe.clock_error);
     }
     let ready = await_ready(host, recipe, &running, port);
-    let started = recipe.started(folder);
+    let started = (recipe.kind.row().started)(folder);
     if ready.is_err() {
         host.kill(running.program);
     }
@@ -120,8 +122,7 @@ fn await_ready(
         host.advance(next);
         host.expire(running.program)?;
     }
-    let last = printed.trim_end().lines().last().unwrap_or("it printed nothing");
-    Err(io::Error::other(format!("{} did not start: {last}", recipe.kind.name())))
+    Err(Failure::DidNotStart(recipe.kind.name(), printed.trim_end().lines().last().map(str::to_owned)).into())
 }
 
 fn probe(host: &mut dyn Host, port: u16, request: &str) -> io::Result<String> {
@@ -210,7 +211,11 @@ impl TestServer for ServerProcess {
 
     fn restart(&mut self, host: &mut dyn Host, keeps_data: bool) -> io::Result<()> {
         match self.recipe.kind {
-            ServerKind::Redis if keeps_data => saved::restart_with_data(self, host),
+            ServerKind::Redis if keeps_data => {
+                let commands = saved::restore_commands(self, host)?;
+                self.relaunch(host, false)?;
+                saved::restore(self, host, commands)
+            }
             _ => self.relaunch(host, keeps_data),
         }
     }
@@ -233,7 +238,7 @@ impl TestServer for ServerProcess {
         &mut self,
         host: &mut dyn Host,
         others: &mut Received,
-    ) -> io::Result<Option<ServerProcess>> {
+    ) -> io::Result<Option<Box<dyn TestServer>>> {
         if self.recipe.kind != ServerKind::Redis {
             return Ok(None);
         }
@@ -241,7 +246,7 @@ impl TestServer for ServerProcess {
         ask(self, host, link, b"SAVE\r\n", 1, others)?;
         self.close(link);
         let recipe = ServerRecipe { clock_error: -(LONG_AGO.0 as i64), ..self.recipe.kind.into() };
-        ServerProcess::start_with(host, recipe, Some(self.folder.path())).map(Some)
+        Ok(Some(Box::new(ServerProcess::start_with(host, recipe, Some(self.folder.path()))?)))
     }
 
     fn programs(&self) -> Vec<ProgramId> {

@@ -1,7 +1,8 @@
 //! A real Redis primary with a real replica, which a sentinel or a hosting service promotes.
 
+use super::ServerProcess;
 use super::recipe::ServerRecipe;
-use super::{Received, ServerProcess, StoreLink, TestServer, ask_one};
+use super::server::{Received, StoreLink, TestServer, ask_one};
 use fencepost_machine::host::{Host, ProgramId};
 use fencepost_model::{Instant, Span};
 use std::io;

@@ -1,14 +1,16 @@
 //! Saves and restores a Redis server's data across a restart, because the server runs without persistence.
 
-use super::{ServerProcess, TestServer, ask, ask_one};
+use super::server::{TestServer, ask, ask_one};
 use fencepost_machine::host::Host;
 use fencepost_wire::redis::frame;
 use std::io;
 
-/// Restarts the server and gives it its data back. In real time, keys live a little longer than before.
-pub(super) fn restart_with_data(store: &mut ServerProcess, host: &mut dyn Host) -> io::Result<()> {
-    let commands = restore_commands(store, host)?;
-    store.relaunch(host, false)?;
+/// Gives a restarted server its data back. In real time, keys live a little longer than before.
+pub(super) fn restore(
+    store: &mut dyn TestServer,
+    host: &mut dyn Host,
+    commands: Vec<Vec<u8>>,
+) -> io::Result<()> {
     let link = store.connect(host)?;
     for command in commands {
         let answer = ask(store, host, link, &command, 1, &mut Vec::new())?.swap_remove(0);
@@ -22,7 +24,7 @@ pub(super) fn restart_with_data(store: &mut ServerProcess, host: &mut dyn Host) 
 }
 
 /// The encoded commands that restore all data of the server.
-fn restore_commands(store: &mut ServerProcess, host: &mut dyn Host) -> io::Result<Vec<Vec<u8>>> {
+pub(super) fn restore_commands(store: &mut dyn TestServer, host: &mut dyn Host) -> io::Result<Vec<Vec<u8>>> {
     let link = store.connect(host)?;
     let mut ask = |words: &[&[u8]]| ask_one(store, host, link, words);
     let mut restore = Vec::new();

@@ -4,7 +4,6 @@ use super::observed::{
     Consequence, ERROR, LOST, RELEASE_FAILED, STOCK, WORKING, WRITTEN, fault_at, has_crashed, is_harmed,
     printed,
 };
-use super::{LibrarySurvey, servers_of};
 use crate::fault::{InjectedFault, PlacedFault};
 use crate::history::History;
 use crate::history::locks::{LockChange, LockKind};
@@ -12,16 +11,40 @@ use crate::history::roles::{Hints, Roles};
 use crate::record::{KeyUse, NumberedPlace, RunEvent, RunRecord};
 use crate::schedule::Numbered;
 use crate::search::numbered::{late_start, long_pause, run_alone};
+use crate::store::ServerKind;
 use crate::story::story;
 use crate::testbed::Subject;
 use fencepost_model::{Instant, Span};
-use fencepost_report::libraries::{LibraryDefect, SurveyRun};
+use fencepost_report::libraries::{LibraryDefect, LibraryWorker, SurveyRun, SurveyedStore};
 use fencepost_report::program::StoryStep;
 use fencepost_report::program::facts::Store;
 use std::collections::BTreeSet;
 use std::io;
 use std::rc::Rc;
 use std::sync::Arc;
+
+pub struct LibrarySurvey<'a> {
+    pub worker: &'a LibraryWorker,
+    /// Builds a fault search from arguments of `fencepost try`. Using the same parser ensures that the
+    /// command printed in the report reproduces the run.
+    pub prepare: &'a dyn Fn(Vec<String>) -> io::Result<PreparedSearch>,
+    /// Whether to repeat the run behind each answer, to check that it is reproducible.
+    pub repeats: bool,
+}
+
+/// The kind of server that keeps the lock, and the options of `fencepost try` that start it.
+pub const fn servers_of(store: SurveyedStore) -> (ServerKind, &'static str) {
+    match store {
+        SurveyedStore::Redis => (ServerKind::Redis, ""),
+        SurveyedStore::Redlock => (ServerKind::Redis, "--redis 6379,6380,6381,6382"),
+        SurveyedStore::Sentinel => (ServerKind::Redis, "--sentinel 26379"),
+        SurveyedStore::Etcd => (ServerKind::Etcd, "--etcd 2379"),
+        SurveyedStore::Zookeeper => (ServerKind::Zookeeper, "--zookeeper 2181"),
+        SurveyedStore::Consul => (ServerKind::Consul, "--consul 8500"),
+        SurveyedStore::Postgres => (ServerKind::Postgres, "--postgres 5432"),
+        SurveyedStore::Mysql => (ServerKind::Mysql, "--mysql 3306"),
+    }
+}
 
 /// A test, with the command-line options and programs that reproduce it.
 pub struct PreparedSearch {
@@ -97,7 +120,8 @@ impl Experiment {
         if printed(run, 0, WORKING).is_some() {
             return Ok(experiment);
         }
-        let reason = run.troubles.first().or(run.attempts[0].last_line.as_ref()).map(|it| format!(": {it}"));
+        let reason = run.troubles.first().map(ToString::to_string).or(run.attempts[0].last_line.clone());
+        let reason = reason.map(|it| format!(": {it}"));
         Err(io::Error::other(format!("the worker printed no line `{WORKING}`{}", reason.unwrap_or_default())))
     }
 
@@ -221,7 +245,7 @@ impl Experiment {
 
     fn record(self: &Rc<Self>, faults: Vec<PlacedFault>, run: RunRecord, what: &str) -> io::Result<Trial> {
         if let Some(trouble) = run.troubles.first() {
-            return Err(io::Error::other(trouble.clone()));
+            return Err(io::Error::other(trouble.to_string()));
         }
         let consequence = Consequence::of(&run);
         // Blame the library for a hang only if its lock has a lease and no worker was killed. Without a

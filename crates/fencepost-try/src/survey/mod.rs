@@ -7,23 +7,11 @@ mod experiment;
 mod observed;
 mod questions;
 
-pub use experiment::PreparedSearch;
+pub use experiment::{LibrarySurvey, PreparedSearch, servers_of};
 
-use crate::store::ServerKind;
-use fencepost_report::libraries::{
-    LibraryDefect, LibraryWorker, SurveyAnswer, SurveyQuestion, SurveyRun, SurveyedStore,
-};
+use fencepost_report::libraries::{LibraryDefect, SurveyAnswer, SurveyQuestion, SurveyRun};
 use std::collections::BTreeMap;
 use std::io;
-
-pub struct LibrarySurvey<'a> {
-    pub worker: &'a LibraryWorker,
-    /// Builds a fault search from arguments of `fencepost try`. Using the same parser ensures that the
-    /// command printed in the report reproduces the run.
-    pub prepare: &'a dyn Fn(Vec<String>) -> io::Result<PreparedSearch>,
-    /// Whether to repeat the run behind each answer, to check that it is reproducible.
-    pub repeats: bool,
-}
 
 #[derive(Debug, Default)]
 pub struct SurveyFindings {
@@ -61,19 +49,5 @@ impl LibrarySurvey<'_> {
                 .insert(*question, SurveyAnswer { grade: cell.grade, text: cell.text, runs, repeats });
         }
         Ok(findings)
-    }
-}
-
-/// The kind of server that keeps the lock, and the options of `fencepost try` that start it.
-pub const fn servers_of(store: SurveyedStore) -> (ServerKind, &'static str) {
-    match store {
-        SurveyedStore::Redis => (ServerKind::Redis, ""),
-        SurveyedStore::Redlock => (ServerKind::Redis, "--redis 6379,6380,6381,6382"),
-        SurveyedStore::Sentinel => (ServerKind::Redis, "--sentinel 26379"),
-        SurveyedStore::Etcd => (ServerKind::Etcd, "--etcd 2379"),
-        SurveyedStore::Zookeeper => (ServerKind::Zookeeper, "--zookeeper 2181"),
-        SurveyedStore::Consul => (ServerKind::Consul, "--consul 8500"),
-        SurveyedStore::Postgres => (ServerKind::Postgres, "--postgres 5432"),
-        SurveyedStore::Mysql => (ServerKind::Mysql, "--mysql 3306"),
     }
 }

@@ -2,12 +2,14 @@
 
 use super::connection::Connection;
 use super::{CopyState, PreparedData, Role, Subject, Testbed};
-use crate::obstacle::describe_trouble;
-use crate::record::{Attempt, RunRecord};
+use crate::record::{Attempt, RunRecord, ending};
 use crate::schedule::Schedule;
-use crate::words::{copy_name, shorten};
-use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction};
+use crate::store::usual_server;
+use crate::words::shorten;
+use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction, host_and_port};
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::obstacles::{Failure, silent_failure};
+use fencepost_report::program::troubles::{Problem, Trouble};
 use std::io;
 use std::sync::Arc;
 
@@ -42,7 +44,7 @@ impl Testbed {
         let Some(before) = self.subject.setup.before.clone() else { return Ok(()) };
         self.start_mock()?;
         if let Some(failure) = self.run_command(&before, BEFORE_MACHINE)? {
-            return Err(self.error(&format!("the command that prepares the data failed: {failure}")));
+            return Err(self.error(Failure::Before(failure)));
         }
         self.remove(Role::Mock)?;
         self.take_server_files();
@@ -80,9 +82,7 @@ impl Testbed {
         testbed.began = testbed.host.now();
         let RunRecord { troubles, touched, .. } = std::mem::take(&mut testbed.record);
         if !testbed.reset(schedule)? {
-            return Err(testbed.error(
-                "the data cannot be restored between runs, because the idle service locks or changes tables",
-            ));
+            return Err(testbed.error(Failure::NotRestorable));
         }
         (testbed.record.troubles, testbed.record.touched) = (troubles, touched);
         testbed.is_spent = testbed.subject.setup.is_single_use();
@@ -151,8 +151,7 @@ impl Testbed {
             self.end_faults(copy)?;
             if !self.subject.is_service() || self.is_working(copy) {
                 if let Some(port) = self.ports(copy).first().filter(|_| !self.subject.is_service()) {
-                    let help = "name a request for it, as in `--request 'POST /buy'`";
-                    self.trouble(Role::Copy(copy), &format!("listens on port {port}; {help}"));
+                    self.trouble(Role::Copy(copy), Problem::Listens(*port));
                 }
                 let is_silent = |it: &&Connection| {
                     it.role == Role::Copy(copy)
@@ -161,15 +160,10 @@ impl Testbed {
                 };
                 let silent = self.connections.values().find(is_silent).map(Connection::address);
                 if let Some(address) = silent.filter(|_| self.is_working(copy)) {
-                    let help = "if that is MySQL or MariaDB, name the port with `--mysql PORT`, and else start it \
-                                with `--store COMMAND`";
-                    self.trouble(Role::Copy(copy), &format!("waits for {address} to speak first; {help}"));
+                    self.trouble(Role::Copy(copy), Problem::AwaitsGreeting(address));
                 }
                 if self.programs.get(&Role::Copy(copy)).is_some_and(|it| self.host.only_reads_clock(it.id)) {
-                    self.trouble(
-                        Role::Copy(copy),
-                        "reads the clock in an endless loop; let the loop end, or sleep in it",
-                    );
+                    self.trouble(Role::Copy(copy), Problem::ReadsClock);
                 }
                 self.keep_last_line(copy);
                 self.remove(Role::Copy(copy))?;
@@ -191,7 +185,7 @@ impl Testbed {
         self.check_server_files();
         self.record.library = self.library.map(|library| library.preset.to_owned());
         if let Some(shared) = self.data_files.shared(&self.subject.setup) {
-            self.report(Role::Copy(0), &shared);
+            self.report(Role::Copy(0), shared);
         }
         self.record.touched = self.take_touched();
         self.record.troubles.sort();
@@ -210,23 +204,24 @@ impl Testbed {
         let program = &self.programs[&Role::Command];
         let failure = match self.host.exit_of(program.id) {
             Some(ProgramExit::Code(0)) => None,
-            Some(exit) => Some(program.last_line.clone().unwrap_or_else(|| format!("it {exit}"))),
-            None => Some("it did not end".to_owned()),
+            exit => Some(exit.and(program.last_line.clone()).unwrap_or_else(|| silent_failure(ending(exit)))),
         };
         self.remove(Role::Command)?;
         Ok(failure.map(|failure| shorten(&failure, 200)))
     }
 
-    /// An error with this message, followed by the first trouble, which is often its cause.
-    pub(super) fn error(&self, message: &str) -> io::Error {
-        let cause = self.record.troubles.first().map(|trouble| format!("; {trouble}"));
-        io::Error::new(io::ErrorKind::InvalidInput, format!("{message}{}", cause.unwrap_or_default()))
+    /// The error for a failure, with the first trouble of the run.
+    pub(super) fn error(&self, failure: Failure) -> io::Error {
+        match self.record.troubles.first() {
+            Some(trouble) => Failure::After(Box::new(failure), trouble.clone()).into(),
+            None => failure.into(),
+        }
     }
 
     pub(super) fn collect_troubles(&mut self, role: Role) {
         let Some(id) = self.programs.get(&role).map(|program| program.id) else { return };
         for trouble in self.host.take_troubles(id) {
-            self.report(role, &trouble);
+            self.report(role, trouble);
         }
         let footprint = self.host.take_footprint(id);
         self.record.touched.add(&footprint);
@@ -239,33 +234,30 @@ impl Testbed {
         }
     }
 
-    pub(super) fn report(&mut self, role: Role, trouble: &UncontrolledAction) {
-        self.record.troubles.push(describe_trouble(&role.group(), trouble));
+    pub(super) fn report(&mut self, role: Role, action: UncontrolledAction) {
+        let problem = match action {
+            UncontrolledAction::Call(call) => Problem::SystemCall(call.to_owned()),
+            UncontrolledAction::Refused(host, port) => {
+                let (server, option) = usual_server(port).unwrap_or(("Redis", "redis"));
+                Problem::Refused {
+                    address: host_and_port(&host, port),
+                    port,
+                    server: server.into(),
+                    option: option.into(),
+                }
+            }
+            UncontrolledAction::UnixSocket(path) => Problem::UnixSocket(path),
+            UncontrolledAction::LostOutput => Problem::LostOutput,
+            UncontrolledAction::UnknownProcess(process) => Problem::Intruder(process),
+            UncontrolledAction::UnknownCommand(command) => Problem::UnknownCommand(command),
+            UncontrolledAction::SharedFile(path) => Problem::SharedFile(path),
+            UncontrolledAction::ServerFile(path) => Problem::ServerFile(path),
+        };
+        self.trouble(role, problem);
     }
 
-    /// Records something that could not be controlled. `text` is a sentence without its subject.
-    pub(super) fn trouble(&mut self, role: Role, text: &str) {
-        self.record.troubles.push(format!("{} {text}", role.group()));
-    }
-}
-
-impl Role {
-    pub(super) fn name(self) -> String {
-        match self {
-            Role::Copy(copy) => copy_name(copy),
-            other => other.group(),
-        }
-    }
-
-    /// The name without the number of a copy, so that a trouble of all copies is reported once.
-    fn group(self) -> String {
-        match self {
-            Role::Copy(_) => "the program",
-            Role::Sender(_) => "the command of `--send`",
-            Role::Command => "the command of `--before` or `--after`",
-            Role::Mock => "the mock",
-            Role::Store(_) => "the command of `--store`",
-        }
-        .to_owned()
+    /// Records something that could not be seen or controlled.
+    pub(super) fn trouble(&mut self, role: Role, problem: Problem) {
+        self.record.troubles.push(Trouble::Of(role.actor(), problem));
     }
 }

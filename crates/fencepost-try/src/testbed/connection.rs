@@ -1,6 +1,6 @@
 //! One connection of a program: its encryption, its protocol, and the requests that are under way.
 
-use super::Role;
+use super::role::Role;
 use crate::database::DatabaseSession;
 use crate::program_socket::ProgramSocket;
 use crate::record::Step;

@@ -7,6 +7,7 @@ use crate::store::value::differs;
 use crate::store::value::{LoggedKeyChange, LoggedValue, StoreKey};
 use crate::store::{AtomicStep, KeyReader, ServerKind, cluster_answer};
 use crate::words::shorten;
+use fencepost_report::program::troubles::{Problem, Trouble};
 use fencepost_wire::redis::KeyAccess;
 use fencepost_wire::{Fact, Handling, Output, Request, StatementKind};
 use std::io;
@@ -38,8 +39,8 @@ impl Testbed {
         if access.words.first().is_some_and(|it| it.eq_ignore_ascii_case(b"SENTINEL"))
             && self.subject.setup.replication.is_none()
         {
-            let help = "name its port and its primary, as in `--sentinel 26379=mymaster`";
-            self.record.troubles.push(format!("the program expects a Redis Sentinel; {help}"));
+            let role = connection.role;
+            self.record.troubles.push(Trouble::Of(role.actor(), Problem::NeedsSentinel));
         }
         self.library = self.library.or_else(|| library::sender_of(&access.words));
         let (condition, sets_scores) = (condition(&access), access.sets_scores());

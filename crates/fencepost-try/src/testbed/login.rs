@@ -5,32 +5,12 @@
 
 use super::connection::Reply;
 use super::{Message, Subject, Testbed};
+use fencepost_report::program::troubles::Problem;
 use fencepost_wire::Request;
 use fencepost_wire::postgres::scram::{ScramKey, ScramLogin, ScramProof, ScramStep};
 use fencepost_wire::protocol::POSTGRES;
-use std::collections::BTreeSet;
 use std::io;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-
-/// The knowledge about logins that all runs of a test share.
-#[derive(Clone, Debug, Default)]
-pub struct Logins(Arc<Mutex<KnownLogins>>);
-
-#[derive(Debug, Default)]
-struct KnownLogins {
-    /// The users whose client has closed its connection right after the login.
-    left: BTreeSet<String>,
-    /// The users who are asked for their password.
-    asked: BTreeSet<String>,
-    keys: Vec<ScramKey>,
-}
-
-impl Logins {
-    fn lock(&self) -> MutexGuard<'_, KnownLogins> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
 
 impl Subject {
     /// Runs a search. If it fails after a client has refused a server without TLS or without a password, it runs again
@@ -92,11 +72,7 @@ impl Testbed {
             ScramStep::Close => None,
         };
         let Some(bytes) = answer else {
-            let help = "switch off `channel_binding` and `require_auth` for the test";
-            self.trouble(
-                role,
-                &format!("insists on a login to {address} that fencepost cannot complete; {help}"),
-            );
+            self.trouble(role, Problem::Login(address));
             return self.hang_up(id);
         };
         self.transmit(id, Message::Reply(Reply { bytes, closes: false }));

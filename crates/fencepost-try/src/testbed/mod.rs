@@ -5,6 +5,7 @@
 
 mod command;
 mod connection;
+mod copy;
 mod faults;
 mod keys;
 mod leap;
@@ -14,6 +15,8 @@ mod network;
 mod numbered;
 mod own_database;
 mod own_links;
+mod role;
+mod server;
 mod servers;
 mod spinning;
 mod steps;
@@ -22,24 +25,27 @@ mod subject;
 mod turns;
 mod work;
 
-pub use login::Logins;
+pub use copy::Gate;
 pub use servers::PreparedData;
-pub use subject::{Certificates, Subject, Work};
+pub use subject::{Certificates, Logins, Subject, Work};
 
 use crate::footprint::DataFiles;
 use crate::library::LockLibrary;
 use crate::output_lines::{LineMeaning, is_message};
 use crate::program_output::{self, ProgramOutput};
 use crate::record::{Happening, MAX_EVENTS, RunEvent, RunRecord};
-use crate::schedule::Place;
 use crate::store::ServerKind;
 use connection::Connection;
+use copy::{CopyState, Hold};
 use fencepost_machine::files::FileSource;
 use fencepost_machine::host::{Host, ProgramCommand, ProgramId, Woken};
 use fencepost_machine::runtimes;
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::obstacles::Failure;
+use fencepost_report::program::troubles::Problem;
 use fencepost_wire::Request;
-use servers::Server;
+use role::Role;
+use server::Server;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
@@ -96,76 +102,11 @@ pub struct Testbed {
     store_folders: Vec<tempfile::TempDir>,
 }
 
-/// The job of a program on the testbed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Role {
-    Copy(usize),
-    /// The user's command that sends a request to this copy.
-    Sender(usize),
-    /// The command of `--before` or `--after`.
-    Command,
-    Mock,
-    /// The command of this `--store`.
-    Store(usize),
-}
-
 struct Program {
     id: ProgramId,
     output: ProgramOutput,
     last_line: Option<String>,
     has_ended: bool,
-}
-
-/// The condition on which a copy is held.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Gate {
-    At(Place),
-    NextStatement,
-    NextWrite,
-    NextAnswer,
-    /// The send or the arriving answer with this number, or else the next one.
-    Numbered(u64),
-}
-
-/// The thing that a held copy waits for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Hold {
-    /// A request, a commit or an answer on this connection.
-    Connection(usize),
-    /// The thread that is about to send.
-    Thread,
-    /// An answer on this connection that is about to arrive.
-    Reply(usize),
-}
-
-#[derive(Default)]
-struct CopyState {
-    spinning: spinning::Spinning,
-    /// The index of the copy's latest attempt; `None` if it has had none in this run.
-    attempt: Option<usize>,
-    /// The request that the copy works on, if it is a service.
-    request: Option<work::OpenRequest>,
-    /// The number of times the current attempt has sent each statement, by name.
-    counts: BTreeMap<String, u32>,
-    gate: Option<Gate>,
-    hold: Option<Hold>,
-    /// The time of the copy's latest statement, answer or resumption.
-    active_at: Instant,
-    /// The time of the copy's latest line; `None` if it has printed none.
-    printed_at: Option<Instant>,
-    /// The copy's timers and messages wait until this time.
-    paused_until: Instant,
-    /// The copy's traffic with the lock's servers waits until this time.
-    silent_until: Instant,
-    /// Whether all further writes of the attempt fail.
-    is_cut_off: bool,
-    /// Whether the next statement fails.
-    fails_next: bool,
-    /// The number of places that a service had reached before the attempt.
-    earlier_places: u64,
-    /// The distance of the copy's wall clock from the true time, in nanoseconds.
-    clock_error: i64,
-    starts: usize,
 }
 
 enum Message {
@@ -239,10 +180,7 @@ impl Testbed {
             }
             let outputs = self.programs.values_mut().map(|program| &mut program.output);
             if !program_output::settle(&mut *self.host, outputs)? {
-                return Err(io::Error::new(
-                    io::ErrorKind::QuotaExceeded,
-                    "a program works or prints without a break",
-                ));
+                return Err(Failure::Restless.into());
             }
             if self.collect()? {
                 continue;
@@ -261,6 +199,11 @@ impl Testbed {
             let woken = self.fire(source)?;
             self.host.restrict_to(woken);
         }
+    }
+
+    /// Says how often the copies usually send each statement. In this run, further ones count as polls.
+    pub fn expect_counts(&mut self, usual: &BTreeMap<String, u32>) {
+        self.copies.iter_mut().for_each(|copy| copy.spinning.usual.clone_from(usual));
     }
 
     /// Whether the run has so many events that time does not go on any more.
@@ -368,7 +311,7 @@ impl Testbed {
         if std::mem::take(&mut program.output.is_truncated)
             && (patterns.has_effect() || patterns.has_inside())
         {
-            self.report(role, &fencepost_machine::host::UncontrolledAction::LostOutput);
+            self.trouble(role, Problem::LostOutput);
         }
         for line in lines {
             self.copies[copy].printed_at = Some(self.now());

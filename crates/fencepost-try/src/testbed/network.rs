@@ -2,11 +2,11 @@
 
 use super::connection::{Connection, Queued, Reply, Upstream};
 use super::{Hold, Message, Role, Testbed};
-use crate::obstacle::usual_server;
 use crate::program_socket::read_available;
-use crate::store::{Received, ServerKind, has_large_reply};
+use crate::store::{Received, ServerKind, has_large_reply, usual_server};
 use fencepost_machine::host::{Host, MAX_SHORT_SLEEPS, ProgramId, UncontrolledAction, Woken};
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::troubles::Problem;
 use fencepost_wire::protocol::{self, HTTP, OPAQUE, STORE};
 use fencepost_wire::{Output, Peer, Protocol, Session};
 use std::io::{self, Write};
@@ -86,7 +86,7 @@ impl Testbed {
         let connection = self.connections.get_mut(&id).expect("the caller has read from it");
         let (role, port, address) = (connection.role, connection.port, connection.address());
         let Ok(plain) = connection.decrypt(bytes, &self.subject.certificates.authority) else {
-            self.trouble(role, &untrusted(&address));
+            self.trouble(role, Problem::Untrusted(address));
             self.hang_up(id);
             return Ok(true);
         };
@@ -95,16 +95,12 @@ impl Testbed {
             let by_port = self.protocol_at(role, port);
             if by_port.is_none() && usual_server(port).is_some() {
                 let host = self.connections[&id].host.clone();
-                self.report(role, &UncontrolledAction::Refused(host, port));
+                self.report(role, UncontrolledAction::Refused(host, port));
                 self.hang_up(id);
             } else if let Some(protocol) = by_port.or_else(|| protocol::recognise(&plain)) {
                 self.open(id, protocol)?;
             } else if !plain.is_empty() {
-                let help = "if that is its store, start it with `--store COMMAND`";
-                self.trouble(
-                    role,
-                    &format!("speaks an unknown protocol to {address}, and was cut off; {help}"),
-                );
+                self.trouble(role, Problem::UnknownProtocol(address));
                 self.hang_up(id);
             }
         }
@@ -114,7 +110,7 @@ impl Testbed {
             return Ok(is_answered || !self.connections.contains_key(&id));
         }
         if connection.session.is_some() && !plain.is_empty() {
-            self.update_functions(id)?;
+            self.update_definitions(id)?;
             for request in self.session(id).receive(&plain) {
                 self.transmit_request(id, request);
             }
@@ -129,7 +125,7 @@ impl Testbed {
         if connection.session.as_ref().is_some_and(|(_, session)| session.wanted_tls()) {
             self.subject.offers_tls.store(true, Ordering::Relaxed);
         } else if connection.is_in_handshake() {
-            self.trouble(role, &untrusted(&address));
+            self.trouble(role, Problem::Untrusted(address));
         }
         self.note_leaving(id);
         self.transmit(id, Message::Hangup);
@@ -342,11 +338,4 @@ pub(super) fn write_to_program(
         }
     }
     Ok(())
-}
-
-fn untrusted(address: &str) -> String {
-    format!(
-        "did not accept fencepost's certificate for {address}; let it trust the file in $SSL_CERT_FILE, or \
-         switch TLS off for the test"
-    )
 }

@@ -3,6 +3,7 @@
 use super::connection::Upstream;
 use super::{Role, Testbed};
 use crate::database::DatabaseSession;
+use fencepost_report::program::troubles::Problem;
 use fencepost_wire::Fact;
 use std::collections::VecDeque;
 use std::io;
@@ -55,9 +56,7 @@ impl Testbed {
         let mut facts = steps.filter(|step| step.server.is_none()).flat_map(|step| &step.facts);
         let has_written = facts.any(|fact| matches!(fact, Fact::Wrote { .. } | Fact::Opaque));
         if has_written && !setup.databases.is_empty() && setup.after.is_none() {
-            let text =
-                "writes to your database, whose data cannot be compared; check them with `--after COMMAND`";
-            self.trouble(Role::Copy(0), text);
+            self.trouble(Role::Copy(0), Problem::UncheckedDatabase);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Fencepost's own connections to a server, through which it reads and restores the data.
 
-use crate::store::{Received, ServerProcess, StoreLink, TestServer};
+use crate::store::{Received, StoreLink, TestServer};
 use fencepost_machine::host::{Host, Woken};
 use fencepost_model::Span;
 use fencepost_wire::Transport;
@@ -17,7 +17,7 @@ pub(super) struct OwnLinks {
     links: BTreeSet<StoreLink>,
     /// The bytes that the server has sent on these connections without being asked.
     kept: Received,
-    copy: Option<(ServerProcess, StoreLink)>,
+    copy: Option<(Box<dyn TestServer>, StoreLink)>,
 }
 
 impl OwnLinks {
@@ -46,7 +46,7 @@ impl Transport for OwnConnections<'_> {
 
     fn exchange(&mut self, connection: usize, bytes: &[u8]) -> io::Result<Vec<u8>> {
         if let Some((copy, link)) = self.own.copy.as_mut().filter(|_| connection == COPY) {
-            return exchange(copy, self.host, &mut Received::new(), *link, bytes);
+            return exchange(&mut **copy, self.host, &mut Received::new(), *link, bytes);
         }
         self.unread.splice(..0, self.own.kept.extract_if(.., |(link, _)| *link == connection));
         exchange(self.process, self.host, self.unread, connection, bytes)

@@ -1,6 +1,7 @@
 //! Starts servers when programs connect to them, and saves, compares and restores their data.
 
 use super::own_links::{OwnConnections, OwnLinks};
+use super::server::Server;
 use super::{Role, Testbed};
 use crate::footprint::{self, Touched};
 use crate::record::Step;
@@ -8,36 +9,12 @@ use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, TestServ
 use fencepost_machine::files::{FileSource, Files};
 use fencepost_machine::host::Footprint;
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::facts::Store;
+use fencepost_report::program::troubles::{Backend, Problem, Served};
 use fencepost_wire::redis::Dump;
-use fencepost_wire::{Change, Contents, Fact, Functions, Statement, StatementKind, Transport, protocol};
+use fencepost_wire::{Change, Contents, Fact, Statement, StatementKind, Transport, protocol};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use tempfile::TempDir;
-
-pub(super) struct Server {
-    pub kind: ServerKind,
-    port: u16,
-    pub process: Box<dyn TestServer>,
-    pub keys: KeyWatch,
-    /// `None` if fencepost cannot read this server's data.
-    pub contents: Option<Box<dyn Contents>>,
-    /// The version of each table after the latest write; `None` as long as nothing has needed them.
-    versions: Option<BTreeMap<String, String>>,
-    /// The functions of each database, as far as they are known.
-    pub functions: BTreeMap<String, Functions>,
-    /// Whether an answer has left it open what a statement changed.
-    has_uncertain_writes: bool,
-    /// Whether tables have been written since `versions` were read.
-    are_versions_old: bool,
-    /// Bytes for programs that arrived while fencepost waited for an answer of its own.
-    pub unread: Received,
-    pub own: OwnLinks,
-    /// Whether something was sent to the server since its replies were last collected.
-    pub was_spoken_to: bool,
-    /// The state that `--before` gives to Redis; `None` at other times.
-    pub dump: Option<Dump>,
-}
 
 /// The data that `--before` has left. Each testbed starts with a copy.
 #[derive(Debug, Default)]
@@ -59,14 +36,6 @@ enum SavedData {
 impl PreparedData {
     pub(super) fn with_files(files: FileSource) -> PreparedData {
         PreparedData { files, ..PreparedData::default() }
-    }
-}
-
-impl Server {
-    /// Forgets fencepost's own connections, because the server has restarted.
-    pub fn reconnect(&mut self) {
-        self.keys = KeyWatch::default();
-        self.contents.iter_mut().for_each(|contents| contents.reconnect());
     }
 }
 
@@ -118,7 +87,7 @@ impl Testbed {
             keys: KeyWatch::default(),
             contents: protocol::named(kind.name()).and_then(|it| it.contents).map(|new| new()),
             versions: None,
-            functions: BTreeMap::new(),
+            definitions: BTreeMap::new(),
             has_uncertain_writes: false,
             are_versions_old: false,
             unread: Received::new(),
@@ -141,21 +110,21 @@ impl Testbed {
         contents.as_mut().map(|contents| question(&mut **contents, &mut transport)).transpose()
     }
 
-    /// Tells the session of a copy which functions may write.
-    pub(super) fn update_functions(&mut self, id: usize) -> io::Result<()> {
+    /// Tells the session of a copy which functions may write, and which tables each view reads.
+    pub(super) fn update_definitions(&mut self, id: usize) -> io::Result<()> {
         let connection = self.connections.get(&id).filter(|it| matches!(it.role, Role::Copy(_)));
         let Some((connection, server)) = connection.and_then(|it| Some((it, it.server()?))) else {
             return Ok(());
         };
         let database = connection.login.as_ref().map_or(String::new(), |login| login.database.clone());
-        let functions = match self.servers[server].functions.get(&database) {
+        let definitions = match self.servers[server].definitions.get(&database) {
             Some(known) => known.clone(),
             None => self
-                .ask(server, |contents, transport| contents.functions(transport, &database))?
+                .ask(server, |contents, transport| contents.definitions(transport, &database))?
                 .unwrap_or_default(),
         };
-        self.servers[server].functions.insert(database, functions.clone());
-        self.session(id).set_functions(functions);
+        self.servers[server].definitions.insert(database, definitions.clone());
+        self.session(id).set_definitions(definitions);
         Ok(())
     }
 
@@ -256,7 +225,7 @@ impl Testbed {
     pub(super) fn save(&mut self) -> io::Result<()> {
         self.is_saved = true;
         for server in 0..self.servers.len() {
-            self.servers[server].functions.clear();
+            self.servers[server].definitions.clear();
             self.ask(server, |contents, transport| contents.save(transport))?;
             self.changed_objects(server)?;
         }
@@ -288,23 +257,14 @@ impl Testbed {
 
     /// The changes of all servers' data in this run.
     pub(super) fn changes(&mut self) -> io::Result<Vec<Change>> {
-        let store = |server: &Server| match server.kind {
-            ServerKind::Postgres => (Store::Postgres, server.port),
-            ServerKind::Mysql => (Store::Mysql, server.port),
-            ServerKind::Redis => (Store::Redis, server.port),
-            _ => (Store::Other, server.port),
-        };
-        self.record.stores = self.servers.iter().map(store).collect();
+        self.record.stores = self.servers.iter().map(|it| (it.kind.row().store, it.port)).collect();
         let mut all = Vec::new();
         for server in 0..self.servers.len() {
             // A server whose data cannot be read is judged by its messages, like a store of the user.
             let changes = self.ask(server, |contents, transport| contents.changes(transport))?;
             all.extend(changes.into_iter().flatten().map(|change| Change { server, ..change }));
             for missing in self.servers[server].process.missing_features() {
-                self.report(
-                    Role::Copy(0),
-                    &fencepost_machine::host::UncontrolledAction::UnknownCommand(missing),
-                );
+                self.trouble(Role::Copy(0), Problem::UnknownCommand(missing));
             }
         }
         Ok(all)
@@ -324,7 +284,7 @@ impl Testbed {
         let footprint = self.take_server_files();
         self.is_spent |= !footprint.files.is_empty();
         if let Some(file) = footprint::server_file(&footprint, &self.subject.setup) {
-            self.report(Role::Copy(0), &file);
+            self.report(Role::Copy(0), file);
         }
     }
 
@@ -336,18 +296,17 @@ impl Testbed {
         touched
     }
 
-    /// Lists the servers that run, such as `PostgreSQL behind port 5432`.
-    pub(super) fn server_names(&self) -> Vec<String> {
-        let uses_model = self.subject.setup.uses_model;
+    /// Lists the servers that run.
+    pub(super) fn server_names(&self) -> Vec<Served> {
+        let setup = &self.subject.setup;
+        let backend = |kind| match kind {
+            ServerKind::Redis if setup.uses_model => Backend::RedisModel,
+            ServerKind::Redis => Backend::RealRedis,
+            kind => Backend::Named(kind.name().to_owned()),
+        };
         let ports: BTreeSet<u16> = self.store_listeners().into_iter().map(|(port, _)| port).collect();
-        let stores = ports.into_iter().map(|port| format!("your store behind port {port}"));
-        let own =
-            self.subject.setup.databases.iter().map(|it| format!("your database behind port {}", it.port));
-        self.servers
-            .iter()
-            .map(|server| server.kind.describe(server.port, uses_model))
-            .chain(stores)
-            .chain(own)
-            .collect()
+        let stores = ports.into_iter().map(|port| Served::At(Backend::OwnStore, port));
+        let own = setup.databases.iter().map(|it| Served::At(Backend::OwnDatabase, it.port));
+        self.servers.iter().map(|it| Served::At(backend(it.kind), it.port)).chain(stores).chain(own).collect()
     }
 }

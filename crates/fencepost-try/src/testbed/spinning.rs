@@ -1,6 +1,5 @@
 //! Slows down a copy that polls without sleeping. It would fill the record of a run before any lease ends.
 
-use super::Testbed;
 use crate::record::Step;
 use fencepost_model::{Instant, Span};
 use std::collections::BTreeMap;
@@ -15,7 +14,7 @@ const DELAY: Span = Span::from_millis(40);
 #[derive(Default)]
 pub(super) struct Spinning {
     /// The most times that the copy usually sends each statement, by name; empty if that is not known.
-    usual: BTreeMap<String, u32>,
+    pub usual: BTreeMap<String, u32>,
     polls: u32,
     /// The time before which the copy gets no answer.
     pub delayed_until: Instant,
@@ -31,12 +30,5 @@ impl Spinning {
         if self.polls > FREE_POLLS && now >= self.delayed_until {
             self.delayed_until = now + DELAY;
         }
-    }
-}
-
-impl Testbed {
-    /// Says how often the copies usually send each statement. In this run, further ones count as polls.
-    pub fn expect_counts(&mut self, usual: &BTreeMap<String, u32>) {
-        self.copies.iter_mut().for_each(|copy| copy.spinning.usual.clone_from(usual));
     }
 }

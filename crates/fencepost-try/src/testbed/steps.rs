@@ -132,7 +132,7 @@ impl Testbed {
             connection.server().filter(|_| connection.may_have_defined && facts.contains(&Fact::Committed))
         {
             connection.may_have_defined = false;
-            self.servers[server].functions.clear();
+            self.servers[server].definitions.clear();
         }
         let (Role::Copy(copy), Some(mut step)) = (connection.role, connection.unanswered.remove(&number))
         else {

@@ -6,8 +6,9 @@
 use super::{NAP, Role, Testbed};
 use crate::scratch;
 use fencepost_machine::files::{FileSource, Files, shown};
-use fencepost_machine::host::{Footprint, ProgramCommand};
+use fencepost_machine::host::{Footprint, ProgramCommand, ProgramExit};
 use fencepost_model::Span;
+use fencepost_report::program::troubles::Problem;
 use std::io;
 use std::net::SocketAddr;
 
@@ -59,8 +60,10 @@ impl Testbed {
         for role in (0..self.subject.setup.stores.len()).map(Role::Store) {
             self.collect_troubles(role);
             if let Some(exit) = self.host.exit_of(self.programs[&role].id) {
-                let line = self.programs[&role].last_line.as_ref().map(|line| format!(": {line}"));
-                self.trouble(role, &format!("{exit} during a run{}", line.unwrap_or_default()));
+                let (ProgramExit::Code(code) | ProgramExit::Signal(code)) = exit;
+                let (is_signal, line) =
+                    (exit == ProgramExit::Signal(code), self.programs[&role].last_line.clone());
+                self.trouble(role, Problem::Ended { code, is_signal, line });
             }
         }
     }
@@ -70,11 +73,7 @@ impl Testbed {
         let folder = self.store_folders[store].path().canonicalize().unwrap_or_default();
         let lasting = footprint.files.iter().find(|path| !path.starts_with(&folder));
         if let Some(path) = lasting.filter(|_| !matches!(self.files, FileSource::Private(_))) {
-            let help = "let it keep its files in $TMPDIR";
-            self.trouble(
-                Role::Store(store),
-                &format!("changes {}, which outlasts the run; {help}", shown(path)),
-            );
+            self.trouble(Role::Store(store), Problem::LastingFile(shown(path).to_string()));
         }
     }
 

@@ -1,15 +1,17 @@
 //! The programs under test, their work, and the outside world that they see.
 
-use super::Logins;
 use crate::scratch;
 use crate::setup::Setup;
 use fencepost_machine::host::ProgramCommand;
 use fencepost_wire::http::{ServiceRequest, Stub};
+use fencepost_wire::postgres::scram::ScramKey;
 use fencepost_wire::tls::{Authority, trust_variables};
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use tempfile::TempDir;
 
 /// Everything that is needed to start a testbed.
@@ -90,5 +92,24 @@ impl Subject {
     /// Whether two copies are the same program and get the same work.
     pub fn are_alike(&self, one: usize, other: usize) -> bool {
         self.setup.copies[one] == self.setup.copies[other] && self.work[one] == self.work[other]
+    }
+}
+
+/// The knowledge about logins that all runs of a test share.
+#[derive(Clone, Debug, Default)]
+pub struct Logins(Arc<Mutex<KnownLogins>>);
+
+#[derive(Debug, Default)]
+pub(super) struct KnownLogins {
+    /// The users whose client has closed its connection right after the login.
+    pub left: BTreeSet<String>,
+    /// The users who are asked for their password.
+    pub asked: BTreeSet<String>,
+    pub keys: Vec<ScramKey>,
+}
+
+impl Logins {
+    pub(super) fn lock(&self) -> MutexGuard<'_, KnownLogins> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

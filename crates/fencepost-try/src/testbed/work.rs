@@ -1,15 +1,17 @@
 //! Gives a copy its work, and takes its answer.
 
 use super::command::FIRST_COPY_MACHINE;
+use super::copy::OpenRequest;
 use super::network::write_to_program;
 use super::{Role, Testbed, Work};
 use crate::program_socket::read_available;
-use crate::record::{Answer, Attempt, Happening};
-use crate::words::{shorten, time};
+use crate::record::{Answer, Attempt, Happening, ending};
+use crate::words::shorten;
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::obstacles::Failure;
 use fencepost_wire::Statement;
-use fencepost_wire::http::{HttpResponse, ResponseReader};
+use fencepost_wire::http::HttpResponse;
 use std::collections::BTreeMap;
 use std::io;
 use std::net::{SocketAddr, TcpStream};
@@ -20,16 +22,6 @@ const STARTUP: Span = Span::from_secs(120);
 const SETTLING: Span = Span::from_millis(500);
 /// The starts of one copy get this many different machines, and so different random numbers.
 const MACHINES_PER_COPY: usize = 4;
-
-/// A request that a service has not answered yet.
-#[derive(Default)]
-pub(super) struct OpenRequest {
-    /// The connection to the service; `None` if the user's command sends the request.
-    stream: Option<TcpStream>,
-    reader: ResponseReader,
-    /// The response with the highest status so far.
-    response: Option<HttpResponse>,
-}
 
 impl Testbed {
     /// Starts a service and waits until it listens, unless it runs already.
@@ -66,12 +58,10 @@ impl Testbed {
         }
         self.collect_troubles(role);
         let program = &self.programs[&role];
-        let how = match self.host.exit_of(program.id) {
-            Some(exit) => format!("{exit} before it listened on a port"),
-            None => format!("did not listen on a TCP port within {}", time(STARTUP)),
-        };
-        let line = program.last_line.as_ref().map(|line| format!(": {}", shorten(line, 200)));
-        Err(self.error(&format!("{} {how}{}", role.name(), line.unwrap_or_default())))
+        let copy = if let Role::Copy(copy) = role { Some(copy) } else { None };
+        let (ending, line) =
+            (ending(self.host.exit_of(program.id)), program.last_line.as_ref().map(|it| shorten(it, 200)));
+        Err(self.error(Failure::NoListener { actor: role.actor(), copy, ending, limit: STARTUP, line }))
     }
 
     fn listeners(&self, role: Role) -> Vec<(u16, SocketAddr)> {
@@ -95,7 +85,7 @@ impl Testbed {
     fn listener(&self, copy: usize, wanted: Option<u16>) -> io::Result<(u16, SocketAddr)> {
         let listeners = self.listeners(Role::Copy(copy));
         let named = listeners.iter().find(|(port, _)| Some(*port) == wanted);
-        named.or(listeners.first()).copied().ok_or_else(|| self.error("the service has stopped listening"))
+        named.or(listeners.first()).copied().ok_or_else(|| self.error(Failure::StoppedListening))
     }
 
     /// Begins an attempt: starts the program, or sends the service its request.

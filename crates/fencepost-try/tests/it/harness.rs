@@ -8,10 +8,10 @@ use fencepost_try::fault::{FaultMoment, FaultType};
 use fencepost_try::history::roles::{Hints, Roles};
 use fencepost_try::record::{Happening, RunEvent, RunRecord, Step};
 use fencepost_try::schedule::Numbered;
-use fencepost_try::search::learn::Unjudgeable;
 use fencepost_try::search::numbered::run_alone;
-use fencepost_try::search::result::Policy;
-use fencepost_try::search::{Results, SearchHooks, TryOptions};
+use fencepost_try::search::policy::Policy;
+use fencepost_try::search::result::Findings;
+use fencepost_try::search::{SearchHooks, TryOptions, Unjudgeable};
 use fencepost_try::setup::Setup;
 use fencepost_try::testbed::{Certificates, Subject, Work};
 use std::io;
@@ -51,7 +51,7 @@ impl Test {
         })
     }
 
-    pub fn try_search(&self, replay: Option<&str>) -> io::Result<Result<Box<dyn Results>, Unjudgeable>> {
+    pub fn try_search(&self, replay: Option<&str>) -> io::Result<Result<Findings, Unjudgeable>> {
         let search = TryOptions {
             subject: self.subject(),
             hints: Hints {

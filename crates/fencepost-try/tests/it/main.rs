@@ -5,6 +5,7 @@
 mod evidence;
 mod faults;
 mod harness;
+mod imports;
 mod obstacles;
 mod printed_lines;
 mod programs;

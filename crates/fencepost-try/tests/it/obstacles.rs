@@ -6,9 +6,8 @@ use crate::harness::Test;
 /// Returns the error message and the hint that explain why this shell script cannot be tested.
 fn describe(script: &str) -> (String, String) {
     let test = Test::on_model(command(&["bash", "-c", script], None));
-    let obstacle =
-        test.try_search(None).expect("the runs succeed").err().expect("the script cannot be tested");
-    (obstacle.message, obstacle.help)
+    let reason = test.try_search(None).expect("the runs succeed").expect_err("the script cannot be tested");
+    reason.obstacle.explain(reason.trouble.as_ref())
 }
 
 #[test]

@@ -45,7 +45,7 @@ fn long_sweep_a_search_in_real_time_finds_the_pause() {
 #[test]
 fn whoever_has_the_port_is_named() {
     let (_listener, port) = listener();
-    let error = in_real_time(port).try_search(None).err().expect("the port is taken");
+    let error = in_real_time(port).try_search(None).expect_err("the port is taken");
     assert_eq!(error.kind(), io::ErrorKind::AddrInUse);
     let own = format!("(process {}) listens on port {port}", std::process::id());
     assert!(error.to_string().ends_with(&own), "{error}");

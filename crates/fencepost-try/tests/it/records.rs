@@ -1,11 +1,11 @@
 //! Judges the records of whole searches again, without a program or a server, as they are and in disguise.
 //!
 //! `fencepost try --verbose --log NAME.json` and `gzip -n` make a record. `records/expected.txt` has the names of its
-//! damage. `b_` is a broken handler and `c_` a correct one, both model-labelled; `w_` tests a protocol, and `r_` a
-//! public report.
+//! damage. `b_` is a broken handler and `c_` a correct one, both model-labelled; `w_` tests a protocol, `r_` a
+//! public report, `p_` a package, and `j_` a worker of `tests/try_workers.rs`.
 
 use fencepost_report::program::facts::{Found, Searched};
-use fencepost_try::saved::Log;
+use fencepost_try::saved::SavedRuns;
 use fencepost_wire::shape;
 use rand::seq::IndexedRandom;
 use rand::{SeedableRng, rngs::StdRng};
@@ -18,17 +18,17 @@ const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/records");
 fn records() -> Vec<(String, Value, String)> {
     let expected = std::fs::read_to_string(format!("{FOLDER}/expected.txt")).unwrap();
     assert_eq!(expected.lines().count() + 1, std::fs::read_dir(FOLDER).unwrap().count());
-    let read = |line: &str| {
-        let (name, damage) = line.split_once(' ').unwrap();
-        let file = std::fs::File::open(format!("{FOLDER}/{name}.json.gz")).unwrap();
-        let text = std::io::read_to_string(flate2::read::GzDecoder::new(file)).unwrap();
-        (name.to_owned(), serde_json::from_str(&text).unwrap(), damage.to_owned())
-    };
-    expected.lines().map(read).collect()
+    let lines = expected.lines().map(|line| line.split_once(' ').unwrap());
+    lines.map(|(name, damage)| (name.to_owned(), read(name), damage.to_owned())).collect()
+}
+
+pub fn read(name: &str) -> Value {
+    let file = std::fs::File::open(format!("{FOLDER}/{name}.json.gz")).unwrap();
+    serde_json::from_str(&std::io::read_to_string(flate2::read::GzDecoder::new(file)).unwrap()).unwrap()
 }
 
 fn judge(log: &Value) -> Searched {
-    Log::from_json(&log.to_string()).unwrap().judge().unwrap()
+    SavedRuns::from_json(&log.to_string()).unwrap().judge().unwrap()
 }
 
 fn damage(log: &Value) -> String {

@@ -1,8 +1,12 @@
-//! Logs of version 1 open, and keep their verdicts. They are named after their cases in `scenarios/services`.
+//! Logs of earlier releases open, and keep their verdicts. Those in `logs` have version 1, and are named after their cases
+//! in `scenarios/services`.
 
 use fencepost_report::program::TryReport;
 use fencepost_report::program::facts::Setting;
-use fencepost_try::saved::{Log, SavedRuns};
+use fencepost_try::record::{RunRecord, Watch};
+use fencepost_try::saved::SavedRuns;
+use fencepost_try::schedule::{Schedule, Watched};
+use serde_json::json;
 use std::path::Path;
 
 fn text(name: &str) -> String {
@@ -11,7 +15,7 @@ fn text(name: &str) -> String {
 }
 
 fn report(saved: &SavedRuns) -> TryReport {
-    Log::Runs(saved.clone()).judge().unwrap().report(&Setting::default())
+    saved.judge().unwrap().report(&Setting::default())
 }
 
 fn damage(saved: &SavedRuns) -> Vec<String> {
@@ -19,8 +23,7 @@ fn damage(saved: &SavedRuns) -> Vec<String> {
 }
 
 fn saved(name: &str) -> SavedRuns {
-    let Ok(Log::Runs(saved)) = Log::from_json(&text(name)) else { panic!("{name}") };
-    saved
+    SavedRuns::from_json(&text(name)).unwrap()
 }
 
 #[test]
@@ -61,5 +64,34 @@ fn a_story_is_short_and_marks_the_cause() {
 #[test]
 fn a_log_of_a_newer_version_is_refused() {
     let newer = text("go-redsync-incr").replacen(r#""version":1"#, r#""version":3"#, 1);
-    assert!(Log::from_json(&newer).unwrap_err().contains("newer fencepost"));
+    assert!(SavedRuns::from_json(&newer).unwrap_err().contains("newer fencepost"));
+}
+
+/// An earlier release wrote the records of workers, with a driver and a judge of their own.
+#[test]
+fn a_log_of_workers_opens_whole() {
+    let mut log = crate::records::read("j_queue");
+    let saved = SavedRuns::from_json(&log.to_string()).unwrap();
+    let old_runs = [&log["surveys"], &log["worker_runs"]].map(|it| it.as_array().unwrap().clone()).concat();
+    assert_eq!(saved.without_overlap.len() + saved.runs.len(), old_runs.len());
+    for (run, old) in saved.without_overlap.iter().chain(&saved.runs).zip(&old_runs) {
+        let Watch { struck, resumed, first_leap, end, waiting, listens } = &run.watch;
+        let Schedule::Watched(Watched { trial, pace, .. }) = &run.schedule else {
+            panic!("{:?}", run.schedule)
+        };
+        let mut record = json!(RunRecord { schedule: Schedule::Together, ..run.clone() });
+        record["schedule"] = old["record"]["schedule"].clone();
+        let read = json!({
+            "trial": trial, "pace": pace, "record": record, "fault": struck.map(|it| it.index), "resumed": resumed,
+            "first_leap": first_leap, "end": end, "wall_at_start": run.wall, "waiting": waiting, "listens": listens,
+        });
+        assert!(read == *old, "{}", run.schedule);
+    }
+
+    // Version 1 does not say what the job is.
+    log.as_object_mut().unwrap().retain(|field, _| field != "surveys" && field != "hints");
+    log["version"] = 1.into();
+    let first = SavedRuns::from_json(&log.to_string()).unwrap();
+    assert_eq!((first.without_overlap.len(), &first.runs), (1, &saved.runs));
+    assert!(first.judge().is_none());
 }

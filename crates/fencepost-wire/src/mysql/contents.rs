@@ -4,7 +4,8 @@ use super::catalog::{Catalog, Details, database_row};
 use super::client::identifier;
 use crate::rows::{Record, Rows, fields};
 use crate::saved_tables::{Difference, SavedTable, SavedTables, Survey, TableName};
-use crate::{Change, Contents, Functions, Login, Transport};
+use crate::sql::Dialect;
+use crate::{Change, Contents, Definitions, Login, Transport};
 use std::collections::BTreeMap;
 use std::io;
 
@@ -150,12 +151,12 @@ impl Contents for MysqlContents {
         Ok(())
     }
 
-    fn functions(&mut self, server: &mut dyn Transport, _: &str) -> io::Result<Functions> {
+    fn definitions(&mut self, server: &mut dyn Transport, _: &str) -> io::Result<Definitions> {
         let sql =
             "SELECT LOWER(name) FROM mysql.proc WHERE type = 'FUNCTION'; SELECT LOWER(name) FROM mysql.func";
-        Ok(Functions::new(
-            self.catalog.client(server)?.query(server, sql)?.into_iter().flatten().flatten().collect(),
-        ))
+        let views = "SELECT table_name, view_definition FROM information_schema.views WHERE table_schema NOT IN ('sys', 'mysql')";
+        let client = self.catalog.client(server)?;
+        Ok(Definitions::new(client.query(server, sql)?, client.query(server, views)?, Dialect::Mysql))
     }
 
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {

@@ -7,7 +7,7 @@ use super::packet::{FULL, HEADER, encode, frame, payload};
 use super::requests::{Command, PING, QUERY, RESET_STATEMENT, Requests, Role};
 use crate::sql::Action;
 use crate::tls::is_handshake;
-use crate::{Fact, Failure, Functions, Handling, Output, Request, Session, StatementKind};
+use crate::{Definitions, Fact, Failure, Handling, Output, Request, Session, StatementKind};
 use std::collections::{BTreeSet, VecDeque};
 use std::mem::take;
 
@@ -264,8 +264,8 @@ impl Pending {
 }
 
 impl Session for MysqlSession {
-    fn set_functions(&mut self, functions: Functions) {
-        self.requests.forecast.functions = functions;
+    fn set_definitions(&mut self, definitions: Definitions) {
+        self.requests.forecast.definitions = definitions;
     }
 
     fn is_busy(&self) -> bool {

@@ -8,7 +8,8 @@ use super::roles::{self, Roles};
 use super::settings;
 use crate::rows::{Record, Rows, fields};
 use crate::saved_tables::{Reader, SavedTables, Survey, Table};
-use crate::{Change, Contents, Functions, Login, Transport};
+use crate::sql::Dialect;
+use crate::{Change, Contents, Definitions, Login, Transport};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -57,6 +58,13 @@ pub(super) const FUNCTIONS: &str = "
         WHEN EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype = 'e')
             THEN provolatile <> 'i' AND proparallel <> 's'
         ELSE true END";
+
+/// Each view of the user, with a query of each relation that it reads. `pg_get_viewdef` would wait for their locks.
+const VIEWS: &str = "
+    SELECT DISTINCT v.relname, format('TABLE %I', t.relname) FROM pg_class v JOIN pg_rewrite r ON r.ev_class = v.oid
+        JOIN pg_depend d ON d.classid = 'pg_rewrite'::regclass AND d.objid = r.oid AND d.refclassid = 'pg_class'::regclass
+        JOIN pg_class t ON t.oid = d.refobjid
+    WHERE v.relkind = 'v' AND v.oid >= 16384 ORDER BY 1, 2";
 
 /// A trigger function that waits a millisecond for each row, during the first 20 ms of a statement. The catalog leaves
 /// out the triggers with this name.
@@ -262,15 +270,15 @@ impl Contents for PostgresContents {
         self.roles.set_superuser(admin, server, &login.user, !applies)
     }
 
-    fn functions(&mut self, server: &mut dyn Transport, database: &str) -> io::Result<Functions> {
+    fn definitions(&mut self, server: &mut dyn Transport, database: &str) -> io::Result<Definitions> {
         let is_watched = database != "template1" || !self.sequences.is_empty();
         if is_watched && !database.is_empty() && !self.cluster.databases.contains_key(database) {
             self.cluster.survey(server, database == "template1")?;
         }
-        let Some(database) = self.cluster.databases.get(database) else { return Ok(Functions::default()) };
-        Ok(Functions::new(
-            database.client.query(server, FUNCTIONS)?.into_iter().flatten().flatten().collect(),
-        ))
+        let Some(database) = self.cluster.databases.get(database) else { return Ok(Definitions::default()) };
+        let (functions, views) =
+            (database.client.query(server, FUNCTIONS)?, database.client.query(server, VIEWS)?);
+        Ok(Definitions::new(functions, views, Dialect::Postgres))
     }
 
     fn save(&mut self, server: &mut dyn Transport) -> io::Result<()> {

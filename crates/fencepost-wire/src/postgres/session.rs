@@ -6,7 +6,7 @@ use super::contents::FUNCTIONS;
 use super::message::{Fields, Frame, encode, frame};
 use super::requests::Requests;
 use crate::sql::{Dialect, Transaction};
-use crate::{Functions, Handling, Output, Request, Session};
+use crate::{Definitions, Handling, Output, Request, Session};
 use std::collections::VecDeque;
 use std::mem::take;
 
@@ -142,7 +142,7 @@ impl PostgresSession {
             b'T' | b'C' if self.is_listing => Delivery::Dropped,
             b'D' if self.is_listing => {
                 let name = message.get(7..).and_then(|row| Fields(row).value()?);
-                Functions::make_mut(&mut self.requests.forecast.functions)
+                std::sync::Arc::make_mut(&mut self.requests.forecast.definitions.functions)
                     .extend(name.map(|it| String::from_utf8_lossy(it).into_owned()));
                 Delivery::Dropped
             }
@@ -244,8 +244,8 @@ impl PostgresSession {
 }
 
 impl Session for PostgresSession {
-    fn set_functions(&mut self, functions: Functions) {
-        self.requests.forecast.functions = functions;
+    fn set_definitions(&mut self, definitions: Definitions) {
+        self.requests.forecast.definitions = definitions;
     }
 
     fn is_busy(&self) -> bool {

@@ -1,9 +1,12 @@
 //! Predicts the state of a transaction from the requests, because a pipeline runs ahead of its answers.
 
 use super::locks::LockVerb;
+use super::tables::add;
 use super::{Action, Analysis, Dialect, analyse};
-use crate::{Functions, StatementKind};
-use std::collections::BTreeSet;
+use crate::rows::{Rows, fields};
+use crate::{Definitions, StatementKind};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 #[derive(Debug)]
 pub(crate) struct Forecast {
@@ -17,9 +20,36 @@ pub(crate) struct Forecast {
     may_hold_locks: bool,
     /// Whether MariaDB's `LOCK TABLES` is in force. A `BEGIN` ends it.
     pub has_table_locks: bool,
-    pub functions: Functions,
+    pub definitions: Definitions,
     /// The names that this connection has given to functions, which the catalogue shows only after the commit.
     own_functions: BTreeSet<String>,
+}
+
+impl Definitions {
+    /// Whether the function with this name, in lower case and without a schema, may read or write tables.
+    pub fn uses_tables(&self, function: &str) -> bool {
+        self.functions.contains(function)
+    }
+
+    /// The tables and views that a view reads; empty for any other name.
+    pub fn behind(&self, view: &str) -> &[String] {
+        self.views.get(view).map_or(&[], Vec::as_slice)
+    }
+
+    /// Takes the names of the functions, and the name and the query of each view.
+    pub(crate) fn new(functions: Rows, views: Rows, dialect: Dialect) -> Definitions {
+        let mut tables = BTreeMap::<String, Vec<String>>::new();
+        for [name, query] in views.into_iter().map(fields) {
+            tables
+                .entry(name)
+                .or_default()
+                .extend(analyse(&query, dialect, &[]).into_iter().flat_map(|it| it.access.reads));
+        }
+        Definitions {
+            functions: Arc::new(functions.into_iter().flatten().flatten().collect()),
+            views: tables.into(),
+        }
+    }
 }
 
 impl Forecast {
@@ -32,7 +62,7 @@ impl Forecast {
             needs_commit: false,
             may_hold_locks: false,
             has_table_locks: false,
-            functions: Functions::default(),
+            definitions: Definitions::default(),
             own_functions: BTreeSet::new(),
         }
     }
@@ -56,13 +86,24 @@ impl Forecast {
     }
 
     fn calls_function(&self, analysis: &Analysis) -> bool {
-        let may_write = |name| self.functions.contains(name) || self.own_functions.contains(name);
+        let may_write =
+            |name: &String| self.definitions.uses_tables(name) || self.own_functions.contains(name);
         analysis.access.functions.iter().any(may_write)
+    }
+
+    /// Adds the tables behind each view. A write to one of them makes a read of the view stale.
+    fn look_through_views(&self, reads: &mut Vec<String>) {
+        let mut index = 0;
+        while let Some(name) = reads.get(index) {
+            self.definitions.behind(name).iter().for_each(|table| add(reads, table));
+            index += 1;
+        }
     }
 
     /// Follows a statement, and corrects its kind where that depends on the catalogue or on earlier statements.
     pub fn admit(&mut self, analysis: &mut Analysis) {
         let is_mysql = self.dialect == Dialect::Mysql;
+        self.look_through_views(&mut analysis.access.reads);
         if self.calls_function(analysis) {
             (analysis.kind, analysis.access.is_opaque) = (Some(StatementKind::Write), true);
         } else if analysis.action == Action::Define && analysis.name.contains(" function ") {

@@ -1,10 +1,18 @@
 use super::{Dialect, Forecast, analyse, join};
 use crate::StatementKind::{Lock, Read, Write};
-use crate::{Functions, Statement, Verb};
+use crate::{Definitions, Statement, Verb};
 
 fn statement(sql: &str, dialect: Dialect) -> Option<Statement> {
     let (mut forecast, mut analyses) = (Forecast::new(dialect), analyse(sql, dialect, &[]));
-    forecast.functions = Functions::new(["buy".into(), "make_booking".into(), "log".into()].into());
+    let rows = |rows: &[&[&str]]| {
+        rows.iter().map(|row| row.iter().map(|it| Some((*it).to_owned())).collect()).collect()
+    };
+    let views = rows(&[
+        &["open", "select `s`.`a` from (`shop`.`paid` join `shop`.`stock`)"],
+        &["paid", "TABLE orders"],
+    ]);
+    forecast.definitions =
+        Definitions::new(rows(&[&["buy"], &["make_booking"], &["log"]]), views, Dialect::Mysql);
     analyses.iter_mut().filter(|it| !it.ends_transaction()).for_each(|it| forecast.admit(it));
     join(&analyses)
 }
@@ -54,6 +62,7 @@ fn finds_kinds_and_objects() {
         ("select * from buy(1)", Write, ""),
         ("select make_booking(7)", Write, ""),
         ("select distinct on (a) audit.\"LOG\"(a) from t", Write, "t"),
+        ("select a from open", Read, "open,paid,stock,orders"),
         ("listen jobs", Read, "jobs"),
         ("do $$ begin perform 1; end $$", Write, ""),
         ("create unique index if not exists i on s.t (a, b)", Write, "t"),

@@ -43,9 +43,11 @@ fn changes_are_seen_and_undone() {
     let contents = &mut MysqlContents::default();
     let (server, program) = &mut start(contents);
     program.sql(SCHEMA);
+    program.sql("CREATE TABLE base (n INT); CREATE VIEW shown AS SELECT n FROM base");
     contents.save(server).unwrap();
-    let functions = contents.functions(server, "").unwrap();
-    assert!(functions.contains("make_sale") && !functions.contains("now"), "{functions:?}");
+    let known = contents.definitions(server, "").unwrap();
+    assert!(known.behind("shown").contains(&"base".to_owned()) && known.behind("base").is_empty());
+    assert!(known.uses_tables("make_sale") && !known.uses_tables("now"), "{known:?}");
     contents.admit(server, &Login { user: "late".to_owned(), database: "we`ird'".to_owned() }).unwrap();
     assert_eq!(undo(contents, server), []);
     rows(server, contents, program);

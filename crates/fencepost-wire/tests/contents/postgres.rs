@@ -44,13 +44,14 @@ fn changes_are_seen_and_undone() {
     psql(server, "postgres").sql("DROP DATABASE shop; CREATE DATABASE shop");
     let program = &mut psql(server, "shop");
     program.sql(SCHEMA);
+    program.sql("CREATE TABLE base (n INT); CREATE VIEW shown AS SELECT n FROM base");
     contents.save(server).unwrap();
-    let functions = contents.functions(server, "shop").unwrap();
+    let known = contents.definitions(server, "shop").unwrap();
+    assert!(known.behind("shown").contains(&"base".to_owned()) && known.behind("base").is_empty());
     assert_eq!(
-        ["make_sale", "setval", "make_date", "nextval", "random", "pg_sleep"]
-            .map(|it| functions.contains(it)),
+        ["make_sale", "setval", "make_date", "nextval", "random", "pg_sleep"].map(|it| known.uses_tables(it)),
         [true, true, false, false, false, false],
-        "{functions:?}"
+        "{known:?}"
     );
     contents.admit(server, &login("late", "we\"ird'")).unwrap();
     assert_eq!(undo(contents, server), []);

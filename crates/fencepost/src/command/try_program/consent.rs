@@ -9,9 +9,6 @@ use fencepost_report::program::hint;
 use fencepost_try::seal::Seal;
 use std::io::IsTerminal;
 
-/// The end of the message about files that a program was not allowed to change.
-const NO_PRIVATE_FILES: &str = "and this machine cannot keep files private to a run";
-
 /// Enters the namespaces of the test. In real time nothing else guards it, so the user has to allow what is
 /// missing.
 pub(super) fn seal(test: &mut TestSetup) -> Result<(), Refused> {
@@ -49,17 +46,38 @@ pub(super) fn seal(test: &mut TestSetup) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Explains that a program was not allowed to change these files.
-pub(super) fn refused_files(names: &str) -> Refused {
-    Refused::bad(
-        format!("the program wants to change {names}, {NO_PRIVATE_FILES}"),
-        "they are unchanged; if every run may change them, add `--allow files`",
-    )
+/// The reason why a test has ended without a result.
+pub(super) enum Halt {
+    Refused(Refused),
+    /// The program was not allowed to change the files with these names.
+    Files(String),
 }
 
-/// Whether the test was refused for the files that it changes, and the user now allows that.
-pub(super) fn allows_files(refused: &Refused) -> bool {
-    matches!(refused, Refused::Bad { message, .. } if message.ends_with(NO_PRIVATE_FILES) && is_agreed(message))
+impl From<Refused> for Halt {
+    fn from(refused: Refused) -> Halt {
+        Halt::Refused(refused)
+    }
+}
+
+impl From<Halt> for Refused {
+    fn from(halt: Halt) -> Refused {
+        match halt {
+            Halt::Refused(refused) => refused,
+            Halt::Files(names) => Refused::bad(
+                wants_files(&names),
+                "they are unchanged; if every run may change them, add `--allow files`",
+            ),
+        }
+    }
+}
+
+fn wants_files(names: &str) -> String {
+    format!("the program wants to change {names}, and this machine cannot keep files private to a run")
+}
+
+/// Asks whether every run may change these files.
+pub(super) fn allows_files(names: &str) -> bool {
+    is_agreed(&wants_files(names))
 }
 
 /// Asks whether to go on despite this. False if nobody is at a terminal.

@@ -25,11 +25,12 @@ use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save_and_say};
 use crate::supervisor::Supervision;
 use args::TryFormat;
+use consent::Halt;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
 use fencepost_machine::files::FileSource;
 use fencepost_machine::probe::check_tracing;
 use fencepost_report::program::{self as report, TryReport};
-use fencepost_try::search::learn::Fallback;
+use fencepost_try::search::Fallback;
 use limits::Limit;
 use options::Exposure;
 use std::io::IsTerminal;
@@ -49,14 +50,14 @@ pub(crate) fn try_program(
         check_machine(&test)?;
         consent::seal(&mut test)?;
         let result = match run_within_limits(catalogue, &mut test, &stop) {
-            Err(refused) if consent::allows_files(&refused) => {
+            Err(Halt::Files(names)) if consent::allows_files(&names) => {
                 test.setup.seal.files = FileSource::default();
                 test.args.options.allow.push(Exposure::Files);
                 run_within_limits(catalogue, &mut test, &stop)
             }
             result => result,
         };
-        result.map_err(|refused| match refused {
+        result.map_err(|halt| match halt.into() {
             Refused::Bad { message, help } => {
                 Refused::bad(test.secrets.hide(&message), test.secrets.hide(&help))
             }
@@ -72,24 +73,25 @@ fn check_machine(test: &TestSetup) -> Result<(), Refused> {
 }
 
 /// Runs the test, and ends it at its limits.
-fn run_within_limits(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFlag) -> Result<Exit, Refused> {
+fn run_within_limits(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFlag) -> Result<Exit, Halt> {
     let runs = StopFlag::new();
     test.setup.stop = runs.clone();
     let watch = limits::watch(stop, &runs, test.time_limit(), test.jobs);
     let result = run(catalogue, test, stop);
     runs.raise();
     match (result, watch.join().expect("the watch only reads a clock and a file")) {
-        (Err(_), Some(Limit::Time)) => outcome::explain(test, outcome::out_of_time(test), stop),
+        (Err(_), Some(Limit::Time)) => Ok(outcome::explain(test, &outcome::out_of_time(test), stop)?),
         (Err(_) | Ok(Exit::Unclear), Some(Limit::Megabytes(limit))) => Err(Refused::bad(
             format!("the record of the runs needs more than {limit} MB of memory"),
             "give the program less to do, or smaller values",
-        )),
+        )
+        .into()),
         (result, _) => result,
     }
 }
 
 /// Searches the program, and again in another way if its first runs ask for that.
-fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit, Refused> {
+fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit, Halt> {
     let args = &test.args;
     check_writable(&[args.html.as_deref(), args.junit.as_deref(), args.log.as_deref()])?;
     args.monitoring.check()?;
@@ -110,7 +112,7 @@ fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit,
             return Ok(exit);
         }
     }
-    outcome::explain(test, obstacle, stop)
+    Ok(outcome::explain(test, &obstacle, stop)?)
 }
 
 /// Word-wraps an error message, which may contain long paths and program output.

@@ -2,6 +2,7 @@
 
 use super::advised::{self, SeenLock};
 use super::args::TryFormat;
+use super::consent::Halt;
 use super::test_setup::shell;
 use super::{TestSetup, example, metrics, request};
 use crate::output::{print, print_stderr};
@@ -11,13 +12,14 @@ use crate::stopwatch::Stopwatch;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
 use fencepost_model::Span;
 use fencepost_report::program::facts::{Role, Setting};
+use fencepost_report::program::obstacles::Obstacle;
 use fencepost_report::program::{self as report, TryFinding, TryReport};
 use fencepost_try::history::roles::Hints;
-use fencepost_try::search::learn::Unjudgeable;
-use fencepost_try::search::result::Policy;
-use fencepost_try::search::{Results, SearchHooks, TryOptions};
+use fencepost_try::search::policy::Policy;
+use fencepost_try::search::result::Findings;
+use fencepost_try::search::{SearchHooks, TryOptions, Unjudgeable};
 use fencepost_try::testbed::{Certificates, Subject, Work};
-use fencepost_try::words::{shorten, time};
+use fencepost_try::words::shorten;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -39,7 +41,7 @@ pub(super) fn search(
     catalogue: &Catalogue,
     test: &TestSetup,
     stop: &StopFlag,
-) -> Result<Result<Exit, Unjudgeable>, Refused> {
+) -> Result<Result<Exit, Unjudgeable>, Halt> {
     let (search, watch) = (prepare(test)?, Stopwatch::start());
     let setting = setting(test, &search.subject.work);
     let mut printer =
@@ -63,14 +65,15 @@ pub(super) fn search(
         Ok(Ok(findings)) => findings,
         _ if stop.is_raised() => return Ok(Ok(Exit::Stopped)),
         Ok(Err(obstacle)) => return Ok(Err(obstacle)),
-        Err(error) => return Err(test.explain_io_error(&error)),
+        Err(error) => return Err(test.halt(&error)),
     };
     let summary = findings.summary();
     let mut program = summary.report(&printer.setting);
     program.unclear.retain(|_| !has_finding.is_raised());
-    if let Some(((safe, harmful), references)) = summary.margin.zip(findings.references()) {
+    if let Some((safe, harmful)) = summary.margin {
         let preset = test.args.options.preset.as_deref();
-        let limit = SeenLock::in_references(references).and_then(|it| advised::limit(catalogue, it, preset));
+        let limit = SeenLock::in_references(&findings.references)
+            .and_then(|it| advised::limit(catalogue, it, preset));
         program.advised = limit.map(|limit| limit.compared(safe, harmful));
     }
     if test.args.format != TryFormat::Json {
@@ -96,16 +99,16 @@ pub(super) fn search(
     if !stop.is_raised() {
         metrics::write(test, &search, findings.runs())?;
     }
-    super::write(test, &program, stop).map(Ok)
+    Ok(Ok(super::write(test, &program, stop)?))
 }
 
 /// Reports a program whose outcome cannot be judged.
-pub(super) fn explain(test: &TestSetup, obstacle: Unjudgeable, stop: &StopFlag) -> Result<Exit, Refused> {
-    let Unjudgeable { message, help, has_begun, .. } = obstacle;
+pub(super) fn explain(test: &TestSetup, reason: &Unjudgeable, stop: &StopFlag) -> Result<Exit, Refused> {
+    let (message, help) = reason.obstacle.explain(reason.trouble.as_ref());
     if stop.is_raised() {
         return Ok(Exit::Stopped);
     }
-    if !has_begun {
+    if !reason.has_begun {
         return Err(Refused::Bad { message, help });
     }
     let program = TryReport {
@@ -124,13 +127,7 @@ pub(super) fn explain(test: &TestSetup, obstacle: Unjudgeable, stop: &StopFlag) 
 
 /// Explains that the time ended before the first runs did.
 pub(super) fn out_of_time(test: &TestSetup) -> Unjudgeable {
-    let limit = time(Span(test.budget.as_nanos() as u64));
-    Unjudgeable {
-        message: format!("the time limit of {limit} ended before the program had run without faults"),
-        help: "give it less to do, or more time with `--for TIME`".to_owned(),
-        has_begun: true,
-        fallback: None,
-    }
+    Obstacle::OutOfTime(Span(test.budget.as_nanos() as u64)).into()
 }
 
 pub(crate) fn prepare(test: &TestSetup) -> Result<TryOptions, Refused> {
@@ -209,8 +206,8 @@ fn describe_work(work: &[Work]) -> String {
 }
 
 impl Printer<'_> {
-    fn progress(&mut self, findings: &dyn Results) {
-        let (elapsed, (tried, planned)) = (self.watch.elapsed(), findings.progress());
+    fn progress(&mut self, findings: &Findings) {
+        let (elapsed, tried, planned) = (self.watch.elapsed(), findings.tried.len(), findings.planned);
         let is_first = self.learned_at.is_none();
         let spent = elapsed.saturating_sub(*self.learned_at.get_or_insert(elapsed));
         self.setting.time_per_run = (spent.as_nanos() as u64).checked_div(tried as u64).map(Span);

@@ -1,6 +1,7 @@
 //! The setup of a test: the program, its copies, and the Redis server.
 
 use super::args::TryArgs;
+use super::consent::Halt;
 use super::options::{FaultKindArg, Options, Server};
 use super::secrets::Secrets;
 use super::servers;
@@ -180,7 +181,11 @@ impl TestSetup {
 
     /// Converts an I/O error that prevented a run into a message with a hint for the user.
     pub fn explain_io_error(&self, error: &io::Error) -> Refused {
-        match error.kind() {
+        self.halt(error).into()
+    }
+
+    pub(super) fn halt(&self, error: &io::Error) -> Halt {
+        Halt::Refused(match error.kind() {
             // For a missing executable, the error's text is just the program's name.
             io::ErrorKind::NotFound => {
                 Refused::bad(format!("there is no program `{error}`"), missing_program(&error.to_string()))
@@ -190,7 +195,7 @@ impl TestSetup {
                 "`fencepost try --help` lists the options; each command has to work by hand first",
             ),
             io::ErrorKind::ReadOnlyFilesystem if error.raw_os_error().is_none() => {
-                super::consent::refused_files(&error.to_string())
+                return Halt::Files(error.to_string());
             }
             io::ErrorKind::QuotaExceeded if error.raw_os_error().is_none() => {
                 Refused::bad(error.to_string(), "give it less to do")
@@ -208,7 +213,7 @@ impl TestSetup {
                 Refused::bad(format!("`{error}` is not executable"), missing_program(&error.to_string()))
             }
             _ => Refused::bad(format!("the run broke down: {error}"), "type `fencepost try --help`"),
-        }
+        })
     }
 }
 
