@@ -4,9 +4,9 @@ import json
 import sys
 from typing import Any
 
-from kazoo.client import KazooClient, KazooState
-from kazoo.exceptions import KazooException, LockTimeout
-from kazoo.retry import KazooRetry
+from kazoo.client import KazooClient, KazooState  # type: ignore[import-untyped]
+from kazoo.exceptions import KazooException, LockTimeout  # type: ignore[import-untyped]
+from kazoo.retry import KazooRetry  # type: ignore[import-untyped]
 
 held: dict[str, Any] = {}
 

@@ -29,6 +29,8 @@ pub enum Measurement {
     Size,
     /// Acquires a second of the locks on tokio, beside those of the crate `rslock`
     Tokio,
+    /// Speed and memory of three real etcd members
+    Systems,
 }
 
 const PACKAGE: &str = "fencepost-catalogue";
@@ -43,9 +45,10 @@ const MEMORY_LIMIT: (&str, u64) = ("judged/10000", 64);
 
 pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
     let wanted = |part: &Measurement| {
-        only.map_or(!matches!(part, Measurement::Try | Measurement::Size | Measurement::Tokio), |only| {
-            only == *part
-        })
+        only.map_or(
+            matches!(part, Measurement::Times | Measurement::Instructions | Measurement::Memory),
+            |only| only == *part,
+        )
     };
     let run = |part: Measurement| match part {
         Measurement::Times => (part, times(root)),
@@ -53,6 +56,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Memory => (part, memory(root)),
         Measurement::Size => (part, crate::bench_size::run(root)),
         Measurement::Tokio => (part, tokio(root)),
+        Measurement::Systems => (part, crate::bench_systems::run(root)),
         Measurement::Try => (part, crate::bench_try::run(root)),
     };
     let outcomes: Vec<(Measurement, TaskOutcome)> =

@@ -12,7 +12,8 @@ use std::path::Path;
 const DETECTION: &str = "reports/gallery/detection.jsonl";
 
 /// Runs the suites `four-locks` and `comparison`, and writes their pages to `reports/gallery`. The first also gets a
-/// summary and a decision record. The second is too large for one file, so it gets two pages.
+/// summary and a decision record. The second is too large for one file, so it gets two pages. The last page has
+/// the real systems beside their models, and needs their servers.
 pub fn run(root: &Path) -> io::Result<()> {
     let folder = target(root).join("gallery");
     if folder.exists() {
@@ -30,6 +31,9 @@ pub fn run(root: &Path) -> io::Result<()> {
         fencepost(root, &[&["run", "--grid", "--seeds", "8", "--out", &stored], scenarios].concat())?;
         fencepost(root, &["report", &stored, "--out", &format!("reports/gallery/{page}.html")])?;
     }
+    let stored = folder.join("systems").display().to_string();
+    fencepost(root, &["run", "systems/scenarios", "--ask", "--seeds", "5", "--measure", "--out", &stored])?;
+    fencepost(root, &["report", &stored, "--out", "reports/gallery/systems.html"])?;
     add_navigation(root, "gallery")
 }
 

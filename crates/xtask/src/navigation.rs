@@ -37,6 +37,7 @@ pub fn with_navigation(page: &str, report: &str) -> io::Result<String> {
                 @if (folder, report) == ("gallery", "gallery") {
                     a href="comparison.html" { "All simulated locks" }
                     a href="workloads.html" { "Workloads" }
+                    a href="systems.html" { "Real systems" }
                 }
             }
         }

@@ -8,6 +8,7 @@ mod languages;
 mod plugins;
 mod project;
 pub mod services;
+pub mod systems;
 pub mod tools;
 
 use std::fs;
@@ -114,10 +115,13 @@ fn prepare(root: &Path, selection: ProgramSelection) -> io::Result<Prepared> {
     projects.extend(services::selected(root, selection)?);
     projects.sort_by_key(|project| project.language.name);
     let needed = projects.iter().flat_map(|project| project.language.tools);
-    let tools = Tools::find_or_install(needed.chain(SERVERS));
+    let tools = Tools::find_or_install(needed.chain(SERVERS).chain(systems::TOOLS));
 
     let mut prepared = Prepared::default();
     prepared.problems.extend(tools.problem(SERVERS));
+    prepared
+        .problems
+        .extend(tools.problem(systems::TOOLS).map_or_else(|| systems::install(root), |it| vec![it]));
     for (project, problem) in projects.iter().zip(install(&projects, &tools)) {
         prepared.problems.extend(problem.iter().map(|problem| format!("{}: {problem}", project.name)));
         if project.is_in(&root.join(services::FOLDER)) {
@@ -150,7 +154,8 @@ fn install(projects: &[ExampleProject], tools: &Tools) -> Vec<Option<String>> {
 pub fn is_built(path: &str) -> bool {
     let inside = path.strip_prefix(FOLDER).or_else(|| path.strip_prefix(services::FOLDER));
     let inside = inside.and_then(|path| path.split_once('/'));
-    inside.is_some_and(|(_, folder)| Language::ALL.iter().any(|language| language.built == folder))
+    systems::BUILT.contains(&path)
+        || inside.is_some_and(|(_, folder)| Language::ALL.iter().any(|language| language.built == folder))
 }
 
 #[cfg(test)]

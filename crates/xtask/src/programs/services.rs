@@ -53,7 +53,9 @@ pub fn lint(root: &Path, selection: ProgramSelection) -> TaskOutcome {
         Err(error) => return TaskOutcome::NotRun(format!("{FOLDER} could not be read: {error}")),
     };
     projects.sort_by_key(|project| project.language.name);
-    let tools = Tools::find_or_install(projects.iter().flat_map(|project| project.language.tools));
+    let tools = Tools::find_or_install(
+        projects.iter().flat_map(|project| project.language.tools).chain(super::systems::TOOLS),
+    );
     let (mut failures, mut problems) = (Vec::new(), Vec::new());
     for (project, problem) in projects.iter().zip(super::install(&projects, &tools)) {
         match problem {
@@ -63,6 +65,7 @@ pub fn lint(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     }
     if problems.is_empty() {
         failures.extend(super::plugins::lint(root));
+        failures.extend(super::systems::lint(root));
         failures.extend(crate::packages::lints::lint(root));
     }
     problems.iter().for_each(|problem| println!("not ready: {problem}"));

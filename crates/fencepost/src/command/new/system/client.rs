@@ -10,7 +10,8 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
-const DELETE_OWN: &str = r#""return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0""#;
+const DELETE_OWN: &str =
+    r#""return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0""#;
 
 struct Client {
     hosts: Vec<String>,
@@ -33,7 +34,9 @@ impl Client {
             let asked = Instant::now();
             if self.redis(&format!("SET {name} {value} NX PX {}", ttl.as_millis()))? == "+OK" {
                 self.held.insert(name.to_owned(), value);
-                return Ok(json!({ "ok": true, "valid_ms": ttl.saturating_sub(asked.elapsed()).as_millis() }));
+                return Ok(
+                    json!({ "ok": true, "valid_ms": ttl.saturating_sub(asked.elapsed()).as_millis() }),
+                );
             }
             std::thread::sleep(Duration::from_millis(50));
         }

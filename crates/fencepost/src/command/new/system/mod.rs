@@ -1,5 +1,10 @@
 //! `fencepost new system`: a system file and a client to start from. As they are, they lock a key in one Redis.
 
+// Compiled here only so that the format and the lints cover it.
+#[cfg(test)]
+#[expect(dead_code, clippy::disallowed_types, clippy::disallowed_methods, reason = "a program of its own")]
+mod client;
+
 use super::created::CreatedFiles;
 use super::{ClientLanguage, check_free};
 use crate::system_files::{SYSTEM_FOLDER, is_valid_name};

@@ -1,0 +1,53 @@
+//! Installs and lints the clients in `systems`, the toy system of the tests, and the clients that `new system` writes.
+
+use std::path::Path;
+use std::process::Command;
+
+use crate::process;
+
+/// The tools that the clients need, by their names in `tools.rs`.
+pub const TOOLS: &[&str] = &["python3", "go", "node", "javac"];
+
+/// The folders that the installation creates.
+pub const BUILT: [&str; 2] = ["systems/python/.venv", "systems/go/bin"];
+
+const INSTALL: [&str; 2] = ["sh systems/python/install.sh", "go -C systems/go build -o bin/ ./cmd/..."];
+
+/// Begins each check. The linters are those of the example services.
+const PRELUDE: &str = "PATH=\"$PWD/scenarios/services/django/.venv/bin:$PWD/scenarios/services/express/node_modules/.bin:$PATH\"
+    starters=crates/fencepost/src/command/new/system express=scenarios/services/express
+    python=\"--no-cache --config systems/python/ruff.toml systems/python tests/real_systems $starters\"";
+
+const CHECKS: [&str; 8] = [
+    "ruff check $python",
+    "ruff format --check $python",
+    "mypy --strict --cache-dir \"$1/mypy\" --python-executable systems/python/.venv/bin/python systems/python/*.py $starters/*.py",
+    "eslint --max-warnings 0 --config $express/eslint.config.js $starters/client.mjs",
+    "cd \"$1\" && tsc --ignoreConfig --noEmit --checkJs --strict --module nodenext --target es2022 --types node \
+     --typeRoots \"$OLDPWD/$express/node_modules/@types\" \"$OLDPWD/$starters/client.mjs\"",
+    "! gofmt -l systems/go $starters 2>&1 | grep .",
+    "go -C systems/go vet ./... && go vet $starters/client.go",
+    "javac -Xlint -Werror -d \"$1\" $starters/Client.java",
+];
+
+/// Returns a message for each command that failed.
+pub fn install(root: &Path) -> Vec<String> {
+    run_all(root, &INSTALL)
+}
+
+/// Returns a message for each check that failed.
+pub fn lint(root: &Path) -> Vec<String> {
+    [install(root), run_all(root, &CHECKS)].concat()
+}
+
+/// `$1` is a scratch folder.
+fn run_all(root: &Path, commands: &[&str]) -> Vec<String> {
+    let run = |command: &&str| {
+        println!("systems: {command}");
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("mkdir -p \"$1\"\n{PRELUDE}\n{command}"), "sh"]);
+        shell.arg(process::target(root).join("systems")).current_dir(root);
+        process::run(shell).err().map(|error| format!("systems: {command}: {error}"))
+    };
+    commands.iter().filter_map(run).collect()
+}
