@@ -10,7 +10,8 @@ const LONG_HOLDS: &str = "[workload]\nhold = '1500ms'\n";
 fn broken(bug: &str, rest: &str) -> String {
     let output = toy(bug, rest).run("replay case/toy@0 --format json");
     assert!(output.code <= 1, "{}{}", output.stdout, output.stderr);
-    let replay: Value = serde_json::from_str(output.stdout.lines().last().unwrap()).expect("the output is JSON");
+    let replay: Value =
+        serde_json::from_str(output.stdout.lines().last().unwrap()).expect("the output is JSON");
     let reports = replay["verdicts"]["properties"].as_array().expect("there is a list of verdicts");
     let violated = reports.iter().filter(|report| report["verdict"].get("violated").is_some());
     violated.map(|report| report["property"].as_str().unwrap()).collect::<Vec<_>>().join(" ")
@@ -35,7 +36,7 @@ fn a_clock_jump_moves_only_the_wall_clock() {
 #[test]
 fn a_fast_clock_ends_leases_early() {
     let drift = |ppm| format!("{LONG_HOLDS}[[fault]]\nat = '0s'\ndrift = {{ who = 'store', ppm = {ppm} }}");
-    assert!(broken("none", &drift(900_000)).contains("exclusive-belief"));
+    assert!(broken("none", &drift(500_000)).contains("exclusive-belief"));
     assert_eq!(broken("none", &drift(900)), "");
 }
 
@@ -71,7 +72,7 @@ fn nothing_is_granted_while_the_server_is_cut_off_slow_or_stopped() {
 
 #[test]
 fn a_skewed_server_reads_another_date() {
-    let faults = "[[fault]]\nat = '0s'\nskew = { who = 'node-1', by = '1000000s' }\n\
+    let faults = "[[fault]]\nskew = { who = 'node-1', by = '1000000s' }\n\
                   [[fault]]\nat = '1s'\nrestart = { who = 'node-1' }";
     toy("none", faults).run("replay case/toy@0 --log").expect(0, &["ready at 17682256"]);
 }

@@ -12,6 +12,7 @@ fn a_system_joins_any_scenario_and_is_found_again_by_its_name() {
         .expect(0, &["raft", "real-toy", "real-toy-fenced"]);
     assert!(project.read("page.html").contains("real-toy"));
     project.run("replay without-faults/real-toy-fenced@1").expect(0, &["repeats exactly"]);
+    project.run("run without-faults/real-toy --seeds 1 --lock real-toy").expect(0, &["1 result as expected"]);
     for part in 1..=2 {
         project.run(&format!("{run} --partition {part}/2 --out part-{part}")).expect(0, &[]);
     }
@@ -61,4 +62,12 @@ fn a_system_that_does_not_start_is_unclear() {
             assert!(text.contains("the system did not start") && text.contains(reason), "{command}: {text}");
         }
     }
+}
+
+#[test]
+fn the_log_has_the_warm_up_also_if_that_fails() {
+    let project = toy("none", "");
+    project.run("replay case/toy@0 --log").expect(0, &["(warm-up) ready at", "\"lock\":\"warm-up\""]);
+    project.write("systems/toy.toml", system_file("none").replace("'ready at'", "'leads'"));
+    project.run("replay case/toy@0 --log").expect(2, &["(warm-up) ready at"]);
 }

@@ -74,9 +74,9 @@ impl Selection {
         request: &RunRequest,
     ) -> Result<Selection, Refused> {
         let mut selection = Selection::unfiltered(catalogue, index, request)?;
-        lock_filter::add_guests(catalogue, &mut selection, request.lock.as_deref(), |lock| {
-            catalogue.is_real(lock)
-        });
+        let selected: Vec<&str> = selection.variants().map(|(_, variant)| variant.descriptor.name).collect();
+        let may_join = |lock: &str| catalogue.is_real(lock) && !selected.contains(&lock);
+        lock_filter::add_guests(catalogue, &mut selection, request.lock.as_deref(), may_join);
         selection.filtered(catalogue, request)
     }
 

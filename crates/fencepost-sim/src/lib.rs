@@ -49,7 +49,7 @@ pub use heartbeat::Heartbeat;
 pub use machine::{Disk, EPOCH, MachineClock};
 pub use memory::RunAllocator;
 pub use network::{ConnectionId, LinkId};
-pub use real::RealRun;
+pub use real::{NotStarted, RealRun};
 pub use run::{PROBE, RESOURCE, RunOptions, RunResult, run, run_on};
 pub use runtime::Runtime;
 pub use server::{DeathCause, Pid, Server, ServerContext, StartKind};

@@ -7,8 +7,8 @@ use crate::{ClientContext, FaultOutcome, RunResult, Server, ServerContext, SimEn
 use fencepost_check::Judge;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
-    EndOfRun, Finding, Instant, Judgement, Plan, ProcessId, ProgramFailure, TraceEvent, UnclearReason,
-    Verdict,
+    EndOfRun, Event, EventKind, Finding, Instant, Judgement, Plan, ProcessId, ProgramFailure, TraceEvent,
+    UnclearReason, Verdict,
 };
 use std::rc::Rc;
 
@@ -34,27 +34,44 @@ pub(crate) fn make_unclear(judgement: &mut Judgement, reason: &UnclearReason) {
     }
 }
 
-/// The result of a run whose programs did not start.
-pub(crate) fn not_started(topology: &Topology, plan: &Plan, reason: &UnclearReason) -> RunResult {
-    let (roster, end, ended_at) = (topology.roster.clone(), EndOfRun::Complete, Instant::START);
-    let mut judgement = Judge::new(roster.clone(), topology.rules.clone()).finish(end, ended_at);
-    make_unclear(&mut judgement, reason);
-    RunResult {
-        roster,
-        digest: 0,
-        judgement,
-        measures: None,
-        fault_outcomes: vec![FaultOutcome::NotFired; plan.faults.len()],
-        end,
-        ended_at,
-        messages: 0,
-        syncs: 0,
-        steps: 0,
-        events: 0,
-        history: Vec::new(),
-        places: Vec::new(),
-        fingerprint: 0,
-        smallest_gap: None,
+/// A run whose programs did not get ready.
+#[doc(hidden)]
+pub struct NotStarted {
+    reason: UnclearReason,
+    printed: Vec<(ProcessId, String)>,
+}
+
+impl NotStarted {
+    pub fn new(reason: UnclearReason, printed: Vec<(ProcessId, String)>) -> NotStarted {
+        NotStarted { reason, printed }
+    }
+
+    pub(crate) fn into_result(self, topology: &Topology, plan: &Plan) -> RunResult {
+        let (roster, end, ended_at) = (topology.roster.clone(), EndOfRun::Complete, Instant::START);
+        let mut judgement = Judge::new(roster.clone(), topology.rules.clone()).finish(end, ended_at);
+        make_unclear(&mut judgement, &self.reason);
+        let event = |(process, line): (ProcessId, String)| Event {
+            n: 0,
+            at: ended_at,
+            kind: EventKind::Trace(TraceEvent::Printed { process, line: line.into() }),
+        };
+        RunResult {
+            roster,
+            digest: 0,
+            judgement,
+            measures: None,
+            fault_outcomes: vec![FaultOutcome::NotFired; plan.faults.len()],
+            end,
+            ended_at,
+            messages: 0,
+            syncs: 0,
+            steps: 0,
+            events: 0,
+            history: self.printed.into_iter().map(event).collect(),
+            places: Vec::new(),
+            fingerprint: 0,
+            smallest_gap: None,
+        }
     }
 }
 
@@ -70,8 +87,7 @@ impl ServerContext<'_> {
         self.state.observer.leader = Some(self.me());
     }
 
-    pub fn report_printed(&mut self, line: &str) {
-        let process = self.me();
+    pub fn report_printed(&mut self, process: ProcessId, line: &str) {
         self.state.trace(|| TraceEvent::Printed { process, line: line.into() });
     }
 

@@ -5,7 +5,7 @@ use crate::client::{Shared, SimEnv};
 use crate::fault::{FaultOutcome, FaultPlace, FaultPlaceListing};
 use crate::observer::EventLog;
 use crate::panics::message_of;
-use crate::real::{RealRun, make_unclear, not_started};
+use crate::real::{RealRun, make_unclear};
 use crate::runtime::{Runtime, RuntimeClock};
 use crate::server::{ResourceServer, Server};
 use crate::system::{ClientContext, SimSystem};
@@ -124,7 +124,7 @@ pub fn run_on(
     debug_assert!(topology.fits(plan), "a run with the participants of another one");
     let real = match system.start_programs(plan, &topology.roster) {
         Ok(real) => real,
-        Err(reason) => return not_started(topology, plan, &reason),
+        Err(not_started) => return not_started.into_result(topology, plan),
     };
     let inputs = RunInputs { topology, plan, system, workload, real: real.as_deref() };
     let on_runtime = |clock| run_at(&inputs, buffers, options, clock);

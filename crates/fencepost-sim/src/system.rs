@@ -1,12 +1,12 @@
 //! The interface that a lock system implements for the simulator: its servers, its client code, and how to
 //! interpret store changes as grants.
 
-use crate::{RealRun, Server, SimEnv, WithDescriptor, WithProjection};
+use crate::{NotStarted, RealRun, Server, SimEnv, WithDescriptor, WithProjection};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
     Descriptor, EndReason, LockId, Mode, NodeId, OpTag, Plan, ProcessId, Roster, Slot, Span, StoreEvent,
-    Token, UnclearReason, UnusedSettings, Wall,
+    Token, UnusedSettings, Wall,
 };
 use std::rc::Rc;
 use std::sync::Arc;
@@ -44,13 +44,9 @@ pub trait SimSystem: Send + Sync {
     }
 
     /// Starts the programs of a real system, which then replace [`server`](SimSystem::server) and
-    /// [`lock`](SimSystem::lock). `None` for a model. Fails with the reason why the plan cannot run.
+    /// [`lock`](SimSystem::lock). `None` for a model.
     #[doc(hidden)]
-    fn start_programs(
-        &self,
-        _plan: &Plan,
-        _roster: &Roster,
-    ) -> Result<Option<Box<dyn RealRun>>, UnclearReason> {
+    fn start_programs(&self, _plan: &Plan, _roster: &Roster) -> Result<Option<Box<dyn RealRun>>, NotStarted> {
         Ok(None)
     }
 

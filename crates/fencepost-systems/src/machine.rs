@@ -176,6 +176,11 @@ impl Turn<'_, '_> {
     /// Goes on with a server that has run since the warm-up.
     fn take_over(&mut self) -> Result<(), Stop> {
         let process = self.machine.process;
+        self.run
+            .warmed_up
+            .log
+            .drain(..)
+            .for_each(|(printer, line)| self.world.report_printed(printer, &line));
         if self.run.warmed_up.leader == Some(process) {
             self.world.leads_at_first();
         }
@@ -213,13 +218,13 @@ impl Turn<'_, '_> {
         for output in outputs {
             match output {
                 Output::Printed { line, leads } => {
-                    self.world.report_printed(&line);
+                    self.world.report_printed(process, &line);
                     if leads {
                         self.world.promoted();
                     }
                 }
                 Output::Said(line) => {
-                    self.world.report_printed(&format!("← {line}"));
+                    self.world.report_printed(process, &format!("← {line}"));
                     let heard = self.run.conversation(process).hear(&line, self.world.mono());
                     heard.map_err(|what| self.run.programs.failed(process, &what))?;
                 }
@@ -264,7 +269,7 @@ impl Turn<'_, '_> {
         let (calm_from, patience) = (self.run.calm_from, self.run.patience);
         while let Some((line, wait)) = self.run.conversation(process).next_line(self.world.mono()) {
             self.machine.answer_due = Some(calm_from.max(now) + wait + patience);
-            self.world.report_printed(&format!("→ {line}"));
+            self.world.report_printed(process, &format!("→ {line}"));
             self.step(MachineInput::Line(line))?;
         }
         let (conversation, machine) = (self.run.conversation(process), &mut *self.machine);

@@ -19,6 +19,9 @@ pub(crate) const LAST_LINES: usize = 5;
 /// The most events that a machine may need within one second of its clock. More would keep a run from ending.
 const STEPS_PER_SECOND: u32 = 100_000;
 
+/// Linux writes to the disk by itself what has waited for about this long.
+const WRITE_BACK_SECONDS: u64 = 30;
+
 /// Programs seed their random numbers with the time, and no two real machines agree to the nanosecond. So each clock is
 /// ahead by up to this much.
 const MAX_LEAD: Span = Span::from_micros(10);
@@ -163,11 +166,15 @@ impl Programs {
     ) -> Result<Vec<Output>, Stop> {
         let Program { steps, .. } = self.all.get_mut(&process).expect("the process has a program");
         let second = now.mono / 1_000_000_000;
+        let is_write_back_due = steps.0 / WRITE_BACK_SECONDS != second / WRITE_BACK_SECONDS;
         *steps = (second, if steps.0 == second { steps.1 + 1 } else { 1 });
         if steps.1 > STEPS_PER_SECOND {
             return Err(
                 self.failed(process, &format!("woke up more than {STEPS_PER_SECOND} times in a second"))
             );
+        }
+        if is_write_back_due {
+            self.write_back(process);
         }
         self.streams.note_received(&input);
         let program = &self.all[&process];
@@ -188,6 +195,11 @@ impl Programs {
 
     pub fn has_mapped_files(&self, process: ProcessId) -> bool {
         self.cluster.has_mapped_files(self.all[&process].machine)
+    }
+
+    /// Lets everything that a program has written count as synced.
+    pub fn write_back(&mut self, process: ProcessId) {
+        self.cluster.write_back(self.all[&process].machine);
     }
 
     pub fn lose_unsynced(&mut self, process: ProcessId) -> io::Result<()> {

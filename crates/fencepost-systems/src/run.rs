@@ -6,12 +6,12 @@ use crate::lock::ClientLock;
 use crate::machine::Machine;
 use crate::programs::{Programs, Stop};
 use crate::system::RealSystem;
-use crate::warm_up::{WarmedUp, warm_up};
+use crate::warm_up::{WarmUpLog, WarmedUp, warm_up};
 use fencepost_lock::{AnyLock, ErasedLock};
 use fencepost_model::{
     Fault, Instant, Placement, Plan, PlannedFault, ProcessId, Roster, Span, TriggerEvent, UnclearReason,
 };
-use fencepost_sim::{ClientContext, FaultOutcome, RealRun, Server, ServerContext};
+use fencepost_sim::{ClientContext, FaultOutcome, NotStarted, RealRun, Server, ServerContext};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -34,36 +34,40 @@ pub(crate) struct Run {
 
 impl Run {
     /// Starts the servers, and waits until they grant a lock.
-    pub fn start(
+    pub fn start(system: &RealSystem, plan: &Plan, roster: &Roster) -> Result<Box<dyn RealRun>, NotStarted> {
+        let mut log = WarmUpLog::new();
+        let reason = if plan.clients.iter().any(|client| client.owners.len() > 1) {
+            UnclearReason::NotPossible("several owners in one client".to_owned())
+        } else {
+            match Run::warmed_up(system, plan, roster, &mut log) {
+                Ok(run) => {
+                    let (ttl, has_tokens) = (plan.variant.settings.span(TTL), system.file.tokens);
+                    return Ok(Box::new(Started {
+                        run: Rc::new(RefCell::new(run)),
+                        faults: plan.faults.clone(),
+                        ttl,
+                        has_tokens,
+                    }));
+                }
+                Err(Stop::Failed(mut failure) | Stop::Unobserved(mut failure)) => {
+                    failure.what.insert_str(0, "the system did not start: ");
+                    UnclearReason::ProgramFailed(failure)
+                }
+            }
+        };
+        Err(NotStarted::new(reason, log.into()))
+    }
+
+    fn warmed_up(
         system: &RealSystem,
         plan: &Plan,
         roster: &Roster,
-    ) -> Result<Box<dyn RealRun>, UnclearReason> {
-        if plan.clients.iter().any(|client| client.owners.len() > 1) {
-            return Err(UnclearReason::NotPossible("several owners in one client".to_owned()));
-        }
-        match Run::warmed_up(system, plan, roster) {
-            Ok(run) => {
-                let (ttl, has_tokens) = (plan.variant.settings.span(TTL), system.file.tokens);
-                Ok(Box::new(Started {
-                    run: Rc::new(RefCell::new(run)),
-                    faults: plan.faults.clone(),
-                    ttl,
-                    has_tokens,
-                }))
-            }
-            Err(Stop::Failed(mut failure) | Stop::Unobserved(mut failure)) => {
-                failure.what.insert_str(0, "the system did not start: ");
-                Err(UnclearReason::ProgramFailed(failure))
-            }
-        }
-    }
-
-    fn warmed_up(system: &RealSystem, plan: &Plan, roster: &Roster) -> Result<Run, Stop> {
+        log: &mut WarmUpLog,
+    ) -> Result<Run, Stop> {
         system.build().map_err(Stop::Failed)?;
         let (mut programs, settings) = (Programs::new(system, plan, roster)?, &plan.variant.settings);
         Ok(Run {
-            warmed_up: warm_up(&mut programs, system, plan, roster)?,
+            warmed_up: warm_up(&mut programs, system, plan, roster, log)?,
             programs,
             conversations: BTreeMap::new(),
             keeps_data: settings.flag(KEEPS_DATA),

@@ -5,8 +5,8 @@ use crate::file::{FileMistake, SystemFile, mistake};
 use crate::programs::LAST_LINES;
 use crate::run::Run;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Descriptor, Plan, ProgramFailure, Roster, Span, UnclearReason};
-use fencepost_sim::{ClientContext, NoProjection, Projection, RealRun, Server, SimSystem};
+use fencepost_model::{Descriptor, Plan, ProgramFailure, Roster, Span};
+use fencepost_sim::{ClientContext, NoProjection, NotStarted, Projection, RealRun, Server, SimSystem};
 use nix::fcntl::{Flock, FlockArg};
 use std::fs::File;
 use std::io::{self, Read};
@@ -85,11 +85,7 @@ impl SimSystem for RealSystem {
         Box::new(NoProjection)
     }
 
-    fn start_programs(
-        &self,
-        plan: &Plan,
-        roster: &Roster,
-    ) -> Result<Option<Box<dyn RealRun>>, UnclearReason> {
+    fn start_programs(&self, plan: &Plan, roster: &Roster) -> Result<Option<Box<dyn RealRun>>, NotStarted> {
         Run::start(self, plan, roster).map(Some)
     }
 }

@@ -14,7 +14,7 @@ use std::collections::VecDeque;
 
 /// The time that a message or a sync takes.
 const LATENCY: Span = Span::from_micros(250);
-/// The longest wait for a leader, and then for a grant and its release.
+/// The longest wait for a grant, and for an answer.
 const LIMIT: Span = Span::from_secs(60);
 const WAIT_FOR_LOCK: Span = Span::from_secs(2);
 const RETRY: Span = Span::from_millis(100);
@@ -24,10 +24,19 @@ pub(crate) const SHORTEST_SLEEP: Span = Span::from_micros(1);
 const MAX_START_GAP: Span = Span::from_millis(50);
 const LOCK: &str = "warm-up";
 
+/// How long the client waits for a leader before it starts all the same. Some services elect one only for their first
+/// client.
+const USUAL_ELECTION: Span = Span::from_secs(15);
+const LOGGED_LINES: usize = 5_000;
+
+/// The last lines that the programs have printed or read.
+pub(crate) type WarmUpLog = VecDeque<(ProcessId, String)>;
+
 /// The state in which the simulator takes over.
 pub(crate) struct WarmedUp {
     pub length: Span,
     pub leader: Option<ProcessId>,
+    pub log: WarmUpLog,
     /// The events that are still on their way, each with its arrival and its receiver.
     pub under_way: VecDeque<(Mono, ProcessId, MachineInput)>,
 }
@@ -35,6 +44,7 @@ pub(crate) struct WarmedUp {
 struct WarmUp<'a> {
     programs: &'a mut Programs,
     roster: &'a Roster,
+    log: &'a mut WarmUpLog,
     running: Vec<ProcessId>,
     now: Mono,
     leader: Option<ProcessId>,
@@ -48,29 +58,46 @@ pub(crate) fn warm_up(
     system: &RealSystem,
     plan: &Plan,
     roster: &Roster,
+    log: &mut WarmUpLog,
 ) -> Result<WarmedUp, Stop> {
     let probe =
         roster.processes.iter().position(|it| it.role == ProcessRole::Probe).expect("a run has a probe");
     let (client, servers) = (ProcessId(probe as u32), programs.servers());
     let (running, under_way, conversation) =
         (Vec::new(), VecDeque::new(), Conversation::new(plan.variant.settings.span(TTL), system.file.tokens));
-    let mut warm =
-        WarmUp { programs, roster, running, now: Mono(0), leader: None, under_way, client, conversation };
+    let mut warm = WarmUp {
+        programs,
+        roster,
+        log,
+        running,
+        now: Mono(0),
+        leader: None,
+        under_way,
+        client,
+        conversation,
+    };
     for server in servers {
         warm.run_for(draw(plan, warm.programs.name(server), MAX_START_GAP), |_| false)?;
         warm.start(server)?;
     }
-    if let Some(text) = &system.file.leader
-        && !warm.run_for(LIMIT, |it| it.leader.is_some())?
-    {
-        return Err(warm
-            .programs
-            .stuck(client, format!("no server printed `{}` in {LIMIT}", text.get_ref())));
-    }
+    let is_elected = |it: &WarmUp<'_>| it.leader.is_some() || system.file.leader.is_none();
+    warm.run_for(USUAL_ELECTION, is_elected)?;
     warm.run_for(system.settle, |_| false)?;
     warm.take_and_release()?;
+    if !warm.run_for(USUAL_ELECTION, is_elected)? {
+        let text = system.file.leader.as_ref().map_or("", |text| text.get_ref());
+        return Err(warm
+            .programs
+            .stuck(client, format!("a lock was granted, but no server printed `{text}`")));
+    }
     warm.end_client()?;
-    Ok(WarmedUp { length: Span(warm.now.0), leader: warm.leader, under_way: warm.under_way })
+    warm.programs.servers().into_iter().for_each(|server| warm.programs.write_back(server));
+    Ok(WarmedUp {
+        length: Span(warm.now.0),
+        leader: warm.leader,
+        log: std::mem::take(warm.log),
+        under_way: warm.under_way,
+    })
 }
 
 impl WarmUp<'_> {
@@ -94,6 +121,7 @@ impl WarmUp<'_> {
     fn ask(&mut self, wait_until: Option<Mono>) -> Result<(), Stop> {
         self.conversation.ask(LOCK.into(), wait_until);
         let (line, _) = self.conversation.next_line(self.now).expect("every earlier request is answered");
+        self.note(self.client, &format!("→ {line}"));
         self.step(self.client, MachineInput::Line(line))?;
         match self.run_for(LIMIT, |it| it.conversation.is_answered())? {
             true => Ok(()),
@@ -175,12 +203,21 @@ impl WarmUp<'_> {
         self.take(process, outputs)
     }
 
+    fn note(&mut self, process: ProcessId, line: &str) {
+        self.log.push_back((process, format!("(warm-up) {line}")));
+        self.log.drain(..self.log.len().saturating_sub(LOGGED_LINES));
+    }
+
     fn take(&mut self, process: ProcessId, outputs: Vec<Output>) -> Result<(), Stop> {
         let arrival = self.now + LATENCY;
         for output in outputs {
             match output {
-                Output::Printed { leads, .. } => self.leader = leads.then_some(process).or(self.leader),
+                Output::Printed { line, leads } => {
+                    self.leader = leads.then_some(process).or(self.leader);
+                    self.note(process, &line);
+                }
                 Output::Said(line) => {
+                    self.note(process, &format!("← {line}"));
                     self.conversation
                         .hear(&line, self.now)
                         .map_err(|what| self.programs.failed(process, &what))?;

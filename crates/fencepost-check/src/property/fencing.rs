@@ -198,6 +198,19 @@ mod tests {
     }
 
     #[test]
+    fn a_real_owner_may_learn_of_its_grant_late() {
+        let real = || with_tokens().rules(|rules| rules.is_real = true);
+        let overtaken =
+            |history: HistoryBuilder| history.at("2s").asks("b1").believes_with("b1", Some(2)).at("3s");
+        overtaken(real().asks("a1")).believes_with("a1", Some(1)).judged().holds(FENCING);
+        let twice = overtaken(real().asks("a1")).believes_with("a1", Some(2));
+        let asked_later = overtaken(real()).asks("a1").believes_with("a1", Some(1));
+        for history in [twice, asked_later] {
+            assert_eq!(history.judged().violations(FENCING).len(), 1);
+        }
+    }
+
+    #[test]
     fn a_tenure_keeps_its_token() {
         let granted = || with_tokens().granted_on("a1", "n1", Some(1));
         granted().believes_with("a1", Some(1)).judged().holds(FENCING);
