@@ -43,10 +43,8 @@ fn changes_are_seen_and_undone() {
     let contents = &mut MysqlContents::default();
     let (server, program) = &mut start(contents);
     program.sql(SCHEMA);
-    program.sql("CREATE TABLE base (n INT); CREATE VIEW shown AS SELECT n FROM base");
     contents.save(server).unwrap();
     let known = contents.definitions(server, "").unwrap();
-    assert!(known.behind("shown").contains(&"base".to_owned()) && known.behind("base").is_empty());
     assert!(known.uses_tables("make_sale") && !known.uses_tables("now"), "{known:?}");
     contents.admit(server, &Login { user: "late".to_owned(), database: "we`ird'".to_owned() }).unwrap();
     assert_eq!(undo(contents, server), []);
@@ -165,4 +163,12 @@ fn a_journal_misses_no_change_of_a_large_table() {
     program.sql("UPDATE big SET t = 'b' WHERE id = 7");
     let second = contents.changes(server).unwrap().remove(0).added.remove(0);
     assert!(first["id"] == second["id"] && first["t"] != second["t"]);
+}
+
+#[test]
+fn the_catalogue_says_what_a_view_reads() {
+    let contents = &mut MysqlContents::default();
+    let (server, program) = &mut start(contents);
+    program.sql("CREATE TABLE base (n INT); CREATE VIEW shown AS SELECT n FROM base");
+    assert_eq!(contents.definitions(server, "").unwrap().behind("shown"), ["base"]);
 }
