@@ -97,8 +97,10 @@ fn an_expiry_hides_no_damage() {
                 it["expires"] = 86_400_000_000_000_u64.into();
             }
         });
+        // The expiring keys of a worker are not judged. Without other work, a search then ends as unclear.
+        let has_work = log.get("worker_runs").is_none() || !judge(log).job.unwrap().work.is_empty();
         // An expiry is the cure for these.
-        !expected.contains("no-expiry") && !expected.contains("stuck-lock")
+        has_work && !expected.contains("no-expiry") && !expected.contains("stuck-lock")
     });
 }
 
@@ -148,7 +150,7 @@ fn a_wrong_number_that_is_planted_in_a_correct_record_is_found() {
             let is_compared = |column: &String| {
                 !change["generated"].as_array().unwrap().contains(&json!(column))
                     && !masked.iter().any(|it| it.0.name == object && (it.1 == *column || it.1.is_empty()))
-                    && !roles.iter().any(|it| it.name == object)
+                    && !roles.iter().any(|it| it.name == object || it.name == format!("{object}.{column}"))
             };
             let row = change["added"][0].as_object().into_iter().flatten();
             let is_number = |value: &Value| value.to_string().trim_matches('"').parse::<i16>().is_ok();
