@@ -11,7 +11,7 @@ from redis.lock import Lock
 hosts = sys.argv[1].split(",")
 if len(sys.argv) > 2:
     addresses = [(host, 26379) for host in hosts]
-    sentinels: Any = Sentinel(addresses, socket_timeout=0.5)  # type: ignore[no-untyped-call]
+    sentinels = Sentinel(addresses, socket_timeout=0.5)
     server: Redis = sentinels.master_for(sys.argv[2])
 else:
     server = Redis(hosts[0], socket_timeout=0.5)

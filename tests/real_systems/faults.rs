@@ -54,6 +54,7 @@ fn an_owner_stops_at_its_deadline_or_when_it_is_told() {
     assert!(broken("no-deadline", slow).contains("exclusive-belief"));
     assert_eq!(broken("tells-loss", slow), "");
     assert_eq!(broken("none", slow), "");
+    assert_eq!(broken("grants-too-late", &format!("{LONG_HOLDS}patience = '200ms'")), "");
 }
 
 #[test]

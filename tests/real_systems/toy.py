@@ -78,6 +78,8 @@ def answer_requests():
         answer["id"] = request["id"]
         if answer.get("token") == 3:
             misbehave(answer)
+        if bug == "grants-too-late" and request["op"] == "acquire" and not answer.get("ok"):
+            answer = {"id": request["id"], "ok": True, "token": 1, "valid_ms": -5}
         if bug in ("no-deadline", "tells-loss"):
             valid_ms = answer.pop("valid_ms", None)
         print(json.dumps(answer), flush=True)

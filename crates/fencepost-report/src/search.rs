@@ -15,6 +15,9 @@ pub fn start_text(target: &SearchTarget<'_>, strategy: &dyn Strategy) -> String 
     for line in strategy.bounds() {
         text += &wrapped("  ", "    ", &line, TEXT);
     }
+    if target.variant.descriptor.is_real() {
+        text += "  a real system always has one owner in each client\n";
+    }
     if target.scenario.within_claims {
         text += "  every fault is as large as the lock's claims allow\n";
     }

@@ -45,6 +45,11 @@ impl Lock for ClientLock {
         }
         let asked = self.env.mono();
         let failure = match self.ask(ask.name.clone(), Some(ask.wait_until)).await {
+            // An owner that obeys its deadline never thinks that it holds a lock whose lease is already over.
+            Reply::Granted { until: Some(until), .. } if self.obeys_deadline && until <= self.env.mono() => {
+                self.ask(ask.name, None).await;
+                Acquired::Refused(Refusal::TimedOut)
+            }
             Reply::Granted { token, until, notices } => {
                 let lease = Lease::until(until);
                 self.env.spawn(pass_on(notices, lease.clone(), self.env.clone(), self.obeys_deadline));

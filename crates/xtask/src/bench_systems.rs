@@ -47,7 +47,7 @@ fn measure(root: &Path, binary: &Path, fault: &str) -> io::Result<(f64, u64)> {
     let folder = tempfile::tempdir()?;
     let scenario = folder.path().join("benchmark.toml");
     let text = format!(
-        "format = 2\ntitle = 'Benchmark'\nseeds = 1\nlength = '{SECONDS}s'\nlock = 'real-etcd'\nclients.count = 3\n\
+        "format = 2\ntitle = 'Benchmark'\nseeds = 1\nlength = '{SECONDS}s'\nlocks = ['real-etcd']\nclients.count = 3\n\
          workload.hold = {{ min = '100ms', max = '1s' }}\nexpect.sometimes = ['hand-over']\n{fault}\n"
     );
     fs::write(&scenario, text)?;

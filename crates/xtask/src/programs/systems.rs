@@ -23,7 +23,7 @@ const CHECKS: [&str; 8] = [
     "ruff format --check $python",
     "mypy --strict --cache-dir \"$1/mypy\" --python-executable systems/python/.venv/bin/python systems/python/*.py $starters/*.py",
     "eslint --max-warnings 0 --config $express/eslint.config.js $starters/client.mjs",
-    "cd \"$1\" && tsc --ignoreConfig --noEmit --checkJs --strict --module nodenext --target es2022 --types node \
+    "cd \"$1\" && tsc --noEmit --checkJs --strict --module nodenext --target es2022 --types node \
      --typeRoots \"$OLDPWD/$express/node_modules/@types\" \"$OLDPWD/$starters/client.mjs\"",
     "! gofmt -l systems/go $starters 2>&1 | grep .",
     "go -C systems/go vet ./... && go vet $starters/client.go",

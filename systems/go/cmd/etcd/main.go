@@ -1,4 +1,4 @@
-// The Mutex of etcd's own client. The argument lists the hosts of the members.
+// The Mutex of etcd's own client. The arguments are the hosts of the members, and the number of this client.
 package main
 
 import (
@@ -6,14 +6,25 @@ import (
 	"errors"
 	"math"
 	"os"
+	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"example.com/systems/protocol"
 	etcd "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
 )
+
+var hosts = strings.Split(os.Args[1], ",")
+var member atomic.Int64
+
+// nextMember moves on to another member. The client uses one at a time, as the library's keep-alive stream does.
+// Renewals that went to each in turn would also reach a replaced leader, and hide what it does without them.
+func nextMember() string {
+	return hosts[int(member.Add(1))%len(hosts)] + ":2379"
+}
 
 // A session, with the time up to which etcd has promised to keep it.
 type session struct {
@@ -54,6 +65,7 @@ func (s *session) renew(ttl time.Duration) {
 		_, err := s.Client().KeepAliveOnce(ctx, s.Lease())
 		cancel()
 		if err != nil {
+			s.Client().SetEndpoints(nextMember())
 			continue
 		}
 		s.Lock()
@@ -108,8 +120,9 @@ func (s *session) acquire(ctx context.Context, name string) (*protocol.Grant, er
 }
 
 func main() {
-	endpoints := strings.Split(strings.ReplaceAll(os.Args[1], ",", ":2379,")+":2379", ",")
-	client, err := etcd.New(etcd.Config{Endpoints: endpoints})
+	number, _ := strconv.ParseInt(os.Args[2], 10, 64)
+	member.Store(number)
+	client, err := etcd.New(etcd.Config{Endpoints: []string{nextMember()}})
 	if err != nil {
 		panic(err)
 	}
@@ -119,6 +132,7 @@ func main() {
 		defer cancel()
 		if current == nil || current.isOver() {
 			if current, err = open(ctx, client, ttl); err != nil {
+				client.SetEndpoints(nextMember())
 				return nil, err
 			}
 		}
