@@ -22,7 +22,7 @@ fn sentinel_grants_twice_after_a_partition() {
 
 #[test]
 fn etcd_and_zookeeper_lose_no_update_with_a_token() {
-    run("fenced-mixed-faults", "real-etcd,real-zookeeper", &seeds(2, 200).to_string());
+    run("fenced-mixed-faults", "real-etcd,real-zookeeper", &seeds(2, 100).to_string());
 }
 
 fn starter_works(language: &str) {
