@@ -121,7 +121,9 @@ fn read(catalogue: &Catalogue, name: &str, path: &Path) -> Result<RealSystem, Re
         return Err(Refused::bad(format!("`{shown}` cannot be called `{name}`"), help));
     }
     let unreadable = |error| Refused::unreadable(path, error, HELP);
-    let text = &*toml_format::check(shown, &TextFile::SYSTEM.read(path).map_err(unreadable)?, SYSTEM_FORMAT)?;
+    // A carriage return would become part of a command that has several lines.
+    let text = TextFile::SYSTEM.read(path).map_err(unreadable)?.replace("\r\n", "\n");
+    let text = &*toml_format::check(shown, &text, SYSTEM_FORMAT)?;
     let file =
         toml::from_str(text).map_err(|error| toml_format::mistake((shown, text), &error, "system", HELP))?;
     let mut folder = fs::canonicalize(path).map_err(unreadable)?;
