@@ -61,7 +61,8 @@ fn an_owner_stops_at_its_deadline_or_when_it_is_told() {
 fn nothing_is_granted_while_the_server_is_cut_off_slow_or_stopped() {
     let first_grant = |fault: &str| -> f64 {
         let log = toy("none", fault).run("replay case/toy@0 --log").expect(0, &[]);
-        let line = log.lines().find(|line| line.contains("\"token\"")).expect("the lock is granted");
+        let is_grant = |line: &&str| line.contains("\"token\"") && !line.contains("(warm-up)");
+        let line = log.lines().find(is_grant).expect("the lock is granted");
         line.trim().split('s').next().unwrap().parse().expect("a line begins with its time")
     };
     assert!(first_grant("") < 1.0);

@@ -34,10 +34,10 @@ pub fn to_text(shrunk: &Shrunk) -> String {
     row("length", before.length.to_string(), after.length.to_string());
     let (successes, tried) = (thousands(shrunk.successes), counted(shrunk.attempts, "attempt"));
     let _ = write!(text, "\n{successes} of {tried} kept the violation; ");
-    text + if shrunk.stopped {
-        "stopped before it was as small as possible\n"
-    } else {
+    text + if shrunk.is_smallest {
         "nothing more can be left out\n"
+    } else {
+        "stopped before it was as small as possible\n"
     }
 }
 

@@ -28,7 +28,7 @@ words! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RequiredCopies {
     pub replicas: usize,
-    /// The time to wait for the replicas. On a time-out, the answer is [`Answer::TooFewCopies`], and the
-    /// write is not undone.
+    /// The time to wait for the replicas. On a time-out, the answer is
+    /// [`Answer::TooFewCopies`](super::Answer::TooFewCopies), and the write is not undone.
     pub timeout: Span,
 }

@@ -63,6 +63,8 @@ pub struct Shrunk {
     pub successes: u64,
     /// Whether shrinking was interrupted before it finished.
     pub stopped: bool,
+    /// Whether shrinking ran until no smaller run was left to try. A real system has a limit on attempts.
+    pub is_smallest: bool,
     /// Changes that prevent the violation in the smallest run, such as "without the bug".
     pub holds: Vec<String>,
     /// The violation in the smallest run.
@@ -163,6 +165,7 @@ fn shrink_keeping(
         attempts: attempts.tried,
         successes: attempts.succeeded,
         stopped: attempts.was_cut_short(),
+        is_smallest: !attempts.must_stop(),
         holds: attempts.preventing_changes(),
         roster: smallest.roster.clone(),
         violation,
