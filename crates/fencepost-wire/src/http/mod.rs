@@ -3,10 +3,12 @@
 mod call;
 mod encoding;
 mod message;
+mod recorded;
 mod service;
 mod session;
 mod stub;
 
+pub use recorded::{Exchange, WholeResponse};
 pub use service::{HttpResponse, ResponseReader, ServiceRequest};
 pub use session::HttpSession;
 pub use stub::Stub;
