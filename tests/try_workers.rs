@@ -65,6 +65,7 @@ while not stopping:
     if has("beats"): ask("SET q:beat 1 EX 99")
     if has("overlooks"): ask("SET q:overlooked 1 EX 999999")
     if has("count"): ask("INCR total")
+    elif has("expiring"): exec(open("job.py").read())
     elif has("set"): ask(f"SET paid:{job} {time.time()}")
     elif has("mark-first"): ask(f"SET paid:{job} 1 NX") and call(job)
     elif has("call"): call(job)
@@ -280,6 +281,38 @@ fn long_sweep_a_client_must_not_miss_a_job_that_ends_between_two_of_its_reads() 
 fn the_data_of_the_job_are_judged_and_those_of_the_queue_are_not() {
     queue("count", &["--faults", "kill"]).expect(1, &["total is 2 instead of 1", "own: q:jobs"]);
     queue("set", &["--faults", "kill"]).expect(0, &["changes paid:?"]);
+}
+
+/// Kills a worker that does this job. Its second run comes 15 minutes later.
+fn expiring(job: &str, options: &[&str]) -> CommandOutput {
+    let project = project(QUEUE);
+    project.write("job.py", job);
+    let usual = ["--before", "python3 -S w.py add", "--faults", "kill"];
+    run(&project, &[&usual, options].concat(), "w.py expiring")
+}
+
+#[test]
+fn a_counter_is_judged_although_the_run_outlasts_it() {
+    expiring("ask('INCR total'); ask('EXPIRE total 3600')", &[])
+        .expect(1, &["total is 2 instead of 1", "not-idempotent:after-kill"]);
+    expiring("ask('SET paid 1'); ask(f'SET total {time.time()} EX 3600')", &[])
+        .expect(0, &["changes paid and total", "survives"]);
+}
+
+#[test]
+fn long_sweep_an_expiry_excuses_no_write_of_a_job() {
+    let adds = "ask('SET paid 1'); ask(f'SET total {int(ask(\"GET total\") or 0) + 1} EX 3600')";
+    expiring(adds, &[]).expect(1, &["total is 2 instead of 1"]);
+    expiring(adds, &["--role", "total=noise"]).expect(0, &["survives"]);
+    expiring("ask('INCR total'); ask('EXPIRE total 60')", &[]).expect(1, &["not-idempotent:after-kill"]);
+    let fields = "ask('HINCRBY day count 1'); ask(f'HSET day at {time.time()}'); ask('EXPIRE day 3600')";
+    expiring(fields, &[]).expect(1, &["is 2 instead of 1"]);
+
+    let claims = format!("ask('SET total 0 NX EX 3600'); {adds}");
+    expiring(&claims, &[]).expect(2, &["total looks like a lock"]);
+    expiring(&claims, &["--role", "total=data"]).expect(1, &["total is 2 instead of 1"]);
+    // A framework's copy of the result must not pass for the work.
+    expiring("ask('SET result done EX 3600')", &[]).expect(2, &["no work was seen", "result"]);
 }
 
 #[test]

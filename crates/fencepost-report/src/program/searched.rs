@@ -245,7 +245,7 @@ impl Doubt {
                 "no order and no fault can be judged while a copy fails by itself".to_owned()
             }
             Doubt::GuessedLock(name) => format!(
-                "{name} looks like a lock, and an order leaves it as no run without overlap does; say what it is with \
+                "{name} looks like a lock, and a run leaves it as no run without overlap does; say what it is with \
                  `--role '{name}=lock'` or `=data`"
             ),
             Doubt::Unstable(name) => format!(

@@ -7,11 +7,11 @@ use crate::history::job::Job;
 use crate::history::job::leases::Leases;
 use crate::history::job::marks::{Effect, mark};
 use crate::history::job::ticks::REPEATS_OF_TWO_LEADERS;
-use crate::history::outcome::{difference, differing};
+use crate::history::outcome::{difference, differing, part};
 use crate::record::{Condition, Happening, RunEvent};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::causes::Cause;
-use fencepost_report::program::facts::Symptom;
+use fencepost_report::program::facts::{Doubt, Symptom};
 use fencepost_report::program::jobs::{Culprit, JobDamage, Misdeed};
 use std::collections::BTreeMap;
 
@@ -27,7 +27,7 @@ pub fn judge(run: &History<'_>, job: &Job) -> Verdict {
     let damage = if job.is_periodic() {
         wrong_ticks(job, run, &effects)
     } else {
-        wrong_work(job, run, &effects, &course)
+        wrong_work(job, run, &effects, &course).or_else(|| wrong_data(job, run, &mut verdict.doubts))
     };
     if let Some((damage, index)) = damage.or_else(|| failed_client(job, run, &course)) {
         course.damage = index;
@@ -119,7 +119,7 @@ fn wrong_work(job: &Job, run: &History<'_>, effects: &[Effect], course: &Course)
     let lost = missing.map(|it| {
         (JobDamage::Lost { work: job.work(&job.source.events, it), is_stored: course.is_still_queued }, None)
     });
-    effects.iter().find(is_repeat).map(|it| twice(job, run, it)).or(lost).or_else(|| wrong_data(job, run))
+    effects.iter().find(is_repeat).map(|it| twice(job, run, it)).or(lost)
 }
 
 fn twice(job: &Job, run: &History<'_>, effect: &Effect) -> Damage {
@@ -142,14 +142,24 @@ fn count(effects: &[Effect]) -> BTreeMap<(&String, Option<&String>), usize> {
     counts
 }
 
-fn wrong_data(job: &Job, run: &History<'_>) -> Option<Damage> {
+fn wrong_data(job: &Job, run: &History<'_>, doubts: &mut Vec<Doubt>) -> Option<Damage> {
     let runs = [&History::of(&job.source, &job.roles), run];
-    let [expected, found] = runs.map(|run| job.noise.outcome(run, &job.roles));
-    differing(&found, &expected).iter().filter(|item| job.data.contains(&item.name)).find_map(|item| {
+    let [expected, found] = runs.map(|run| job.outcome(run));
+    differing(&found, &expected).iter().filter(|item| job.compares(&item.name)).find_map(|item| {
         let [usual, own] =
             runs.map(|run| Vec::from_iter(run.effects.iter().filter(|it| it.items.contains(item))));
         // The same writes by one copy can only differ because they came later, as in a column with the date.
         if own.len() == usual.len() && own.iter().all(|effect| effect.attempt == own[0].attempt) {
+            return None;
+        }
+        if job.noise.unstable.contains(item) {
+            doubts.push(Doubt::Unstable(item.name.clone()));
+            return None;
+        }
+        if job.locks.contains(&item.name) {
+            // A lock may have been released.
+            let is_new = !part(&found, item).surplus(part(&expected, item)).is_empty();
+            doubts.extend(is_new.then(|| Doubt::GuessedLock(item.name.clone())));
             return None;
         }
         let surplus = own.last().map(|effect| effect.index).filter(|_| own.len() >= usual.len());

@@ -111,7 +111,11 @@ pub(super) fn learn_job(
         pool.run(tasks.collect(), pool.size(), &Arc::default()).flatten().collect()
     };
     let mut references = References::new(hints.clone(), run(&[Cast::Together, Cast::Alone])?);
-    if references.job.as_ref().is_some_and(|job| !job.is_periodic() && !job.data.is_empty()) {
+    if references
+        .job
+        .as_ref()
+        .is_some_and(|job| !job.is_periodic() && job.data.len() + job.expiring.len() > 0)
+    {
         references.extend(run(&[Cast::Later])?);
     }
     let obstacle = references.job.as_ref().and_then(|job| without_job(subject, job));

@@ -126,7 +126,9 @@ impl References {
         let troubles = record.troubles.iter().cloned().map(Doubt::Trouble);
         let troubles = troubles.chain(refused_repeats(record, self.all(), &self.roles));
         if let Some(job) = &self.job {
-            return (Verdict { doubts: troubles.collect(), ..job::judge(run, job) }, Vec::new());
+            let mut verdict = job::judge(run, job);
+            verdict.doubts.extend(troubles);
+            return (verdict, Vec::new());
         }
         let is_serial = matches!(record.schedule, Schedule::Serial(_));
         let wanted = if is_serial { Vec::new() } else { self.wanted(record, run, baseline) };

@@ -90,17 +90,19 @@ fn other_names_hide_no_damage() {
 #[test]
 fn an_expiry_hides_no_damage() {
     stays_broken(|log, expected| {
+        let is_worker = log.get("worker_runs").is_some();
         visit(log, &mut |it| {
-            if it["is_key"] == true {
+            if let Some(changes) = it.get_mut("changes").and_then(Value::as_array_mut).filter(|_| is_worker) {
+                // A run of workers outlasts the keys.
+                changes.retain(|change| change["is_key"] == false);
+            } else if it["is_key"] == true {
                 it["expires"] = true.into();
             } else if it["text"].is_string() && it.get("expires") == Some(&Value::Null) {
                 it["expires"] = 86_400_000_000_000_u64.into();
             }
         });
-        // The expiring keys of a worker are not judged. Without other work, a search then ends as unclear.
-        let has_work = log.get("worker_runs").is_none() || !judge(log).job.unwrap().work.is_empty();
         // An expiry is the cure for these.
-        has_work && !expected.contains("no-expiry") && !expected.contains("stuck-lock")
+        !expected.contains("no-expiry") && !expected.contains("stuck-lock")
     });
 }
 

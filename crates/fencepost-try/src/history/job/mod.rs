@@ -1,5 +1,6 @@
 //! Learns from the runs without faults what the job is, and what a copy does without one.
 
+mod expiring;
 pub mod leases;
 pub mod marks;
 mod ownership;
@@ -8,6 +9,7 @@ pub mod ticks;
 use super::History;
 use super::items::{LINES, changed_item};
 use super::noise::Noise;
+use super::outcome::Outcome;
 use super::roles::{Hints, Roles};
 use crate::record::{Attempt, Condition, RunEvent, RunRecord, Watch};
 use fencepost_model::{Instant, Span};
@@ -44,6 +46,10 @@ pub struct Job {
     pub ticks: Vec<Ticks>,
     /// The user's tables and keys.
     pub data: BTreeSet<String>,
+    /// The keys that the job leaves to expire. They are compared, but only those in `data` show that work is done.
+    pub expiring: BTreeSet<String>,
+    /// Those of them that look like locks.
+    pub locks: BTreeSet<String>,
     pub noise: Noise,
     /// The roles that the user has set.
     pub roles: Roles,
@@ -82,11 +88,16 @@ impl Job {
         let recurring: BTreeSet<String> = kinds_in(late).collect();
         let at_each_start: BTreeSet<String> = kinds_in(&fresh).filter(|kind| kind != LINES).collect();
         let work: Vec<RunEvent> = busy.iter().filter(|event| !is_client(event)).cloned().collect();
+        let own = ownership::of_job(&alone, [&work, late, &fresh]);
+        let left = expiring::left(all, |_| true);
+        // An expiring key may be a cache or the framework's copy of a result, unless the job adds to it.
+        let is_work = &ownership::lasting(&alone) | &expiring::left(all, |it| it.additions > 0);
         let mut job = Job {
             kinds: kinds_in(&work)
                 .filter(|it| !recurring.contains(it) && !at_each_start.contains(it))
                 .collect(),
-            data: ownership::of_job(&alone, [&work, late, &fresh]),
+            data: &own & &is_work,
+            expiring: &own & &left,
             idle: idle_marks(late, &fresh)
                 .chain(busy.iter().filter(|it| is_client(it)).filter_map(mark))
                 .collect(),
@@ -101,14 +112,18 @@ impl Job {
             if *role != Role::Data {
                 job.kinds.remove(&name);
                 job.data.remove(&name);
-            } else if alone.changes.iter().any(|change| changed_item(change).name == name) {
+                job.expiring.remove(&name);
+            } else if left.contains(&name) || alone.changes.iter().any(|it| changed_item(it).name == name) {
+                job.expiring.extend(left.get(&name).cloned());
                 job.data.insert(name);
             }
         }
         // With `--effect`, the user has said which work matters.
         if job.is_empty() || recurring.contains(LINES) {
+            job.expiring.clear();
             job.learn_ticks(&alone, together, recurring);
         } else {
+            job.locks = &(&job.expiring - &job.data) & &expiring::left(all, |it| it.is_claim);
             let last = work.iter().rfind(|event| job.is_effect(event));
             let end = last.map_or(Instant::START, |event| event.at + AFTERMATH);
             let is_own = |event: &RunEvent| {
@@ -121,10 +136,13 @@ impl Job {
         for mark in job.events.iter().filter_map(|index| mark(&job.source.events[*index])) {
             *job.marks.entry(mark).or_default() += 1;
         }
-        job.ignored.retain(|name| !job.kinds.contains(name) && !job.data.contains(name));
+        job.ignored.retain(|name| ![&job.kinds, &job.data, &job.expiring].iter().any(|it| it.contains(name)));
         if let Some(later) = later {
-            let repeats = [&job.source, later].map(|run| History::of(run, &job.roles));
-            job.noise = Noise::learn(&[repeats.into()], 1, &[], &job.roles);
+            let runs = [&job.source, later]
+                .map(|it| (it, expiring::outlived(&it.events, &it.changes, &job.expiring)));
+            let repeats =
+                runs.iter().map(|(run, changes)| History { changes, ..History::of(run, &job.roles) });
+            job.noise = Noise::learn(&[repeats.collect()], 1, &[], &job.roles);
         }
         Job { clients, ..job }
     }
@@ -171,6 +189,17 @@ impl Job {
 
     pub fn is_periodic(&self) -> bool {
         !self.ticks.is_empty()
+    }
+
+    /// Whether the contents of this table or key are compared.
+    pub fn compares(&self, name: &str) -> bool {
+        self.data.contains(name) || self.expiring.contains(name)
+    }
+
+    /// The outcome of a run, as if the job's keys had not expired.
+    pub fn outcome(&self, run: &History<'_>) -> Outcome {
+        let changes = &expiring::outlived(run.events, run.changes, &self.expiring);
+        self.noise.outcome(&History { changes, ..run.clone() }, &self.roles)
     }
 
     /// The effects of the run without faults.

@@ -3,6 +3,7 @@
 //! The queue's data are those that a copy also uses when it has no work, and those that it writes in one statement
 //! with them. A stored function that it calls without work stands for the tables that the function writes.
 
+use super::expiring;
 use super::marks::{is_addition, is_change, written};
 use crate::history::items::changed_item;
 use crate::record::{Condition, RunEvent, RunRecord, Step};
@@ -10,8 +11,13 @@ use fencepost_wire::{Statement, StatementKind, Verb, shape};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The tables, and the keys without an expiry, that a run has changed.
-pub fn changed(run: &RunRecord) -> BTreeSet<String> {
+pub fn lasting(run: &RunRecord) -> BTreeSet<String> {
     run.changes.iter().filter(|change| !change.expires).map(|change| changed_item(change).name).collect()
+}
+
+/// The tables and keys that a run has changed.
+pub fn changed(run: &RunRecord) -> BTreeSet<String> {
+    &lasting(run) | &expiring::left(&run.events, |_| true)
 }
 
 /// The data that a job has changed and the queue does not use. `busy` are the events up to the job's end, `idle`
@@ -51,7 +57,8 @@ pub fn of_job(run: &RunRecord, [busy, idle, fresh]: [&[RunEvent]; 3]) -> BTreeSe
 /// The data to which the ticks of a scheduler add, and which nothing updates or removes.
 pub fn growing(run: &RunRecord) -> BTreeSet<String> {
     let (additions, others): (Vec<_>, Vec<_>) = steps(&run.events).partition(|step| is_addition(step));
-    let reworked: BTreeSet<String> = others.into_iter().flat_map(written).collect();
+    let reworked: BTreeSet<String> =
+        others.into_iter().filter(|it| it.statement.verb != Verb::Expire).flat_map(written).collect();
     let changed = changed(run);
     additions
         .into_iter()
@@ -62,7 +69,7 @@ pub fn growing(run: &RunRecord) -> BTreeSet<String> {
 
 /// Whether these events take a lock in Redis, change lasting data, and then give the lock back.
 pub fn works_under_a_lock(run: &RunRecord, events: &[RunEvent]) -> bool {
-    let (changed, mut held) = (changed(run), BTreeMap::new());
+    let (changed, mut held) = (lasting(run), BTreeMap::new());
     for step in steps(events) {
         if written(step).any(|name| changed.contains(&name)) {
             held.values_mut().for_each(|has_worked| *has_worked = true);

@@ -11,7 +11,7 @@ use crate::story::job::{position, story};
 use fencepost_model::Span;
 use fencepost_report::program::causes::{Cause, Note};
 use fencepost_report::program::facts::{
-    Doubt, Found, ItemKind, Omission, Searched, Situation, Symptom, Tried, Trigger,
+    Doubt, Evidence, Found, ItemKind, Omission, Role, RoleOf, Searched, Situation, Symptom, Tried, Trigger,
 };
 use fencepost_report::program::jobs::{JobFacts, JobFault, JobTrigger};
 use std::collections::BTreeSet;
@@ -53,14 +53,15 @@ impl JobRuns {
             WorkerFault::Delay => Tried::Delay,
             fault => fault.kind().map_or(Tried::Order, Tried::Fault),
         });
-        let masked = job
-            .noise
-            .columns
-            .iter()
-            .filter(|((item, _), it)| **it == Comparison::Masked && job.data.contains(&item.name));
+        let masked = job.noise.columns.iter().filter(|((item, _), it)| {
+            **it == Comparison::Masked && job.compares(&item.name) && !job.locks.contains(&item.name)
+        });
+        let lock =
+            |name: &String| RoleOf { name: name.clone(), role: Role::Lock, evidence: Evidence::Guessed };
         Searched {
             copies,
             job: Some(self.facts(&leading, common.done >= common.planned)),
+            roles: common.roles.into_iter().chain(job.locks.iter().map(lock)).collect(),
             masked: masked.map(|(column, _)| column.clone()).collect(),
             found,
             tried: tried.collect(),
@@ -79,7 +80,11 @@ impl JobRuns {
         let (job, effects) = (&self.job, self.job.usual_effects());
         let deeds =
             job.kinds.difference(&job.data).filter_map(|kind| effects.iter().find(|it| it.kind == *kind));
-        let data = job.data.iter().map(|name| ItemKind::Table.named(name));
+        let data = job
+            .data
+            .union(&job.expiring)
+            .filter(|it| !job.locks.contains(*it))
+            .map(|name| ItemKind::Table.named(name));
         let of = |topic: Topic| {
             leading.iter().find(|it| it.0 == topic).map(|it| &self.runs[it.1]).filter(|it| it.is_exact())
         };

@@ -1,0 +1,76 @@
+//! Reads the keys with an expiry from the steps that wrote them, because a run of workers outlasts such keys.
+
+use super::marks::is_addition;
+use crate::history::items::changed_item;
+use crate::record::{Condition, KeyUse, KeyValue, RunEvent, Step};
+use fencepost_wire::{Change, Row, shape};
+use serde_json::{Map, Value};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A key from its creation to its end.
+pub struct Life<'a> {
+    server: usize,
+    key: &'a KeyUse,
+    /// The value of the last write.
+    value: &'a KeyValue,
+    /// The number of writes that have added to the key.
+    pub additions: usize,
+    /// Whether the key was created only if it was missing, as a lock is.
+    pub is_claim: bool,
+}
+
+/// The keys that these events have written and not removed. A key that is created again replaces its earlier life,
+/// unless something was added to that one: a counter has counted, even if it has expired since.
+fn lives(events: &[RunEvent]) -> Vec<Life<'_>> {
+    let (mut ended, mut current) = (Vec::new(), BTreeMap::<_, Life<'_>>::new());
+    for step @ Step { server, keys, .. } in events.iter().filter_map(RunEvent::step) {
+        for key in keys.iter().filter(|key| key.is_written) {
+            let server = server.unwrap_or(0);
+            let id = (server, key.database, &key.name);
+            let mut earlier = current.remove(&id);
+            ended.extend(earlier.take_if(|_| key.before.is_none()).filter(|it| it.additions > 0));
+            let Some(value) = &key.after else { continue };
+            let additions = earlier.as_ref().map_or(0, |it| it.additions) + usize::from(is_addition(step));
+            let is_claim = earlier.map_or(key.condition == Condition::IfMissing, |it| it.is_claim);
+            current.insert(id, Life { server, key, value, additions, is_claim });
+        }
+    }
+    ended.into_iter().chain(current.into_values()).collect()
+}
+
+/// The shapes of the keys that these events leave to expire, and whose lives pass a test.
+pub fn left(events: &[RunEvent], is_wanted: impl Fn(&Life<'_>) -> bool) -> BTreeSet<String> {
+    let wanted = lives(events).into_iter().filter(|it| it.value.expires.is_some() && is_wanted(it));
+    wanted.map(|it| shape(&it.key.name)).collect()
+}
+
+/// The changes of a run, in which the keys with these shapes have not expired.
+pub fn outlived(events: &[RunEvent], changes: &[Change], shapes: &BTreeSet<String>) -> Vec<Change> {
+    let is_chosen = |change: &Change| change.is_key && shapes.contains(&changed_item(change).name);
+    let kept = lives(events).into_iter().map(|it| it.change()).filter(is_chosen);
+    changes.iter().filter(|it| !is_chosen(it)).cloned().chain(kept).collect()
+}
+
+impl Life<'_> {
+    fn change(&self) -> Change {
+        let text = &self.value.text;
+        // The fields of a hash are columns of their own, so that a time stamp does not mask all of them.
+        let value = if text.contains(' ') && serde_json::from_str::<Value>(text).is_err() {
+            Map::from_iter((1..).zip(text.split(' ')).map(|(at, word)| (format!("{at}"), word.into()))).into()
+        } else {
+            text.as_str().into()
+        };
+        let mut row = Row::from([("value".to_owned(), value)]);
+        row.extend(self.value.expires.is_none().then(|| ("(expires)".to_owned(), false.into())));
+        // A record has only the beginning of a long value.
+        row.extend(text.ends_with('…').then(|| ("(additions)".to_owned(), self.additions.into())));
+        Change {
+            object: self.key.name.clone(),
+            server: self.server,
+            database: self.key.database.to_string(),
+            is_key: true,
+            added: vec![row],
+            ..Change::default()
+        }
+    }
+}
