@@ -73,15 +73,6 @@ fn select(database: u32) -> Vec<u8> {
 }
 
 impl KeyReader<'_> {
-    /// Reconnects and reads all known keys again. Call this after a fault of the store.
-    pub fn reread_known_keys(&mut self) -> io::Result<Vec<LoggedKeyChange>> {
-        (self.watch.link, self.watch.is_watching) = (None, false);
-        self.read_changes(AtomicStep {
-            keys: self.watch.known.keys().cloned().collect(),
-            ..AtomicStep::default()
-        })
-    }
-
     /// Sends `WATCH` for these keys before a script or conditional transaction, so that
     /// [`Self::read_changes`] can tell whether it wrote to them.
     pub fn watch(&mut self, keys: &[StoreKey]) -> io::Result<()> {
@@ -124,14 +115,7 @@ impl KeyReader<'_> {
             let is_set =
                 setter.is_some_and(|words| if is_checked { has_written } else { sets_always(words) });
             let is_written = is_set || differs(before.as_ref(), after.as_ref());
-            changes.push(LoggedKeyChange {
-                key,
-                before,
-                after,
-                is_written,
-                is_from_program: setter.is_some(),
-                is_checked,
-            });
+            changes.push(LoggedKeyChange { key, before, after, is_written });
         }
         Ok(changes)
     }
@@ -143,15 +127,6 @@ impl KeyReader<'_> {
             self.ask(&[select(key.database), frame::command(&[b"DEL", &key.name])]).map(drop)
         };
         chosen.iter().try_for_each(delete)
-    }
-
-    /// Reads all keys of a database.
-    pub fn all(&mut self, database: u32) -> io::Result<Vec<LoggedKeyChange>> {
-        let replies = self.ask(&[select(database), frame::command(&[b"KEYS", b"*"])])?;
-        let mut names = replies.last().map(|reply| frame::words(reply)).unwrap_or_default();
-        names.sort();
-        let keys = names.into_iter().map(|name| StoreKey { database, name }).collect();
-        self.read_changes(AtomicStep { keys, ..AtomicStep::default() })
     }
 
     fn read(&mut self, key: &StoreKey) -> io::Result<Option<LoggedValue>> {

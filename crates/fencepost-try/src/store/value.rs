@@ -29,10 +29,6 @@ pub struct LoggedKeyChange {
     pub after: Option<LoggedValue>,
     /// Whether the command wrote to the key, even if the value stayed the same.
     pub is_written: bool,
-    /// Whether the program computed the new value, as with `SET`, and not the store, as with `INCR`.
-    pub is_from_program: bool,
-    /// Whether the write may have depended on a check: in a script, or in a transaction with `WATCH`.
-    pub is_checked: bool,
 }
 
 /// Whether a command changed the value, or moved its expiry by more than the store's rounding.

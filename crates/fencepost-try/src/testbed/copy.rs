@@ -11,7 +11,6 @@ use std::net::TcpStream;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Gate {
     At(Place),
-    NextStatement,
     NextWrite,
     NextAnswer,
     /// The send or the arriving answer with this number, or else the next one.

@@ -224,7 +224,6 @@ impl Gate {
             Gate::At(place) => {
                 (place.name == step.statement.name && place.count == step.count).then_some(place.moment)
             }
-            Gate::NextStatement => Some(Moment::Before),
             Gate::NextWrite => is_write.then_some(Moment::Before),
             Gate::NextAnswer => Some(Moment::After),
             Gate::Numbered(_) => None,
