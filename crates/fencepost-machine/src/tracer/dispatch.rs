@@ -76,7 +76,11 @@ impl Tracer {
             return self.begin_wait(id, wait);
         }
         let sequel = match table::class_of(call.number) {
-            Class::FileStatus => (!self.keeps_file_times(id, call)).then_some(Sequel::ShowFileTimes),
+            Class::FileStatus => {
+                #[cfg(target_arch = "x86_64")]
+                self.redirect_to_stub(id, call);
+                (!self.keeps_file_times(id, call)).then_some(Sequel::ShowFileTimes)
+            }
             Class::Clock if matches!(call.number, libc::SYS_times | libc::SYS_sysinfo) => {
                 Some(Sequel::ShowUptime)
             }
@@ -159,6 +163,7 @@ impl Tracer {
         }
         wait.keep_deadline(thread.interrupted.take().as_deref(), now);
         thread.readings.record_wait(wait.deadline, now);
+        self.show_clocks(id);
         self.enter_wait(id, wait).map(|()| false)
     }
 

@@ -29,9 +29,10 @@ const CREATED: usize = 3;
 const MAX_LAG: i64 = 1_000_000;
 const STEP: i64 = 1_000;
 /// The age that a file from before the run gets if its real time is after the start of the virtual clock.
-const OLD_AGE: i64 = 24 * 3600 * SECOND;
-/// Files that keep their real times even then, because caches of compiled code depend on them.
-const SOURCE_FILES: [&[u8]; 3] = [b".py", b".rb", b".jar"];
+pub(super) const OLD_AGE: i64 = 24 * 3600 * SECOND;
+/// Files that keep their real times even then, because caches of compiled code depend on them. The stub compares
+/// at most four bytes.
+pub(super) const SOURCE_FILES: [&[u8]; 3] = [b".py", b".rb", b".jar"];
 
 #[derive(Debug)]
 pub(super) struct FileTimes {
@@ -40,7 +41,7 @@ pub(super) struct FileTimes {
     /// The time of the latest change, in nanoseconds since the start of the run.
     latest: i64,
     /// The real time at the start of the run, in nanoseconds since 1970.
-    real_start: i64,
+    pub real_start: i64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -125,10 +126,11 @@ impl FileTimes {
     }
 
     /// The time to show for a real time that no program has caused by an intercepted call; `None` to keep it.
+    /// The stub applies the same rule to files from before the run.
     fn unrecorded(&self, real: i64, real_now: impl Fn() -> i64) -> Option<i64> {
         match real {
-            _ if real < self.real_start.min(WALL_AT_START) || real > real_now() => None,
-            _ if real < self.real_start => Some(WALL_AT_START - OLD_AGE),
+            _ if real < self.real_start => (real >= WALL_AT_START).then_some(WALL_AT_START - OLD_AGE),
+            _ if real > real_now() => None,
             _ => Some(WALL_AT_START - MAX_LAG),
         }
     }
@@ -288,5 +290,37 @@ mod tests {
         assert_eq!(shown(real_start - SECOND), Some(WALL_AT_START - OLD_AGE));
         assert_eq!(shown(real_start), Some(WALL_AT_START - MAX_LAG));
         assert_eq!(shown(real_start + OLD_AGE), None);
+    }
+
+    /// On x86-64, the tracer answers the first call from each function, and the stub answers the others.
+    #[test]
+    fn each_way_to_ask_shows_such_files_as_old() {
+        use crate::host::{Host, ProgramCommand};
+        use std::io::Read;
+        use std::time::{Duration, SystemTime};
+        let folder = tempfile::tempdir().unwrap();
+        for (name, time) in [("a", -5), ("b", 5), ("c.py", 5), ("d.jar", 5), ("py", 5)] {
+            let time =
+                SystemTime::UNIX_EPOCH + Duration::from_nanos((WALL_AT_START + time * SECOND + 7) as u64);
+            std::fs::File::create(folder.path().join(name)).unwrap().set_modified(time).unwrap();
+        }
+        let script = format!(
+            "import ctypes, os
+libc, status = ctypes.CDLL(None), (ctypes.c_long * 32)()
+def by_statx(name): libc.statx(-100, name, 0, 0x7ff, status); return status[14] * 10**9 + status[15]
+def by_number(name): libc.syscall({statx}, -100, name, 0, 0x7ff, status); return status[14] * 10**9 + status[15]
+ways = [by_statx, by_number, lambda it: os.stat(it).st_mtime_ns, lambda it: os.lstat(it).st_mtime_ns]
+for name in sorted(os.listdir(b'.')): print(*{{way(name) - {WALL_AT_START} for way in ways * 2}})",
+            statx = libc::SYS_statx
+        );
+        let mut command = ProgramCommand::new(&["python3", "-S", "-c", &script]);
+        command.folder = Some(folder.path().into());
+        let mut tracer = Tracer::new().unwrap();
+        tracer.file_times.real_start = WALL_AT_START + 36_500 * OLD_AGE;
+        let (mut started, mut output) = (tracer.start_open(&command, 1).unwrap(), String::new());
+        assert!(tracer.settle(&mut || {}).unwrap());
+        let _ = started.output.read_to_string(&mut output);
+        let shown: Vec<i64> = output.split_whitespace().map(|time| time.parse().unwrap()).collect();
+        assert_eq!(shown, [-5 * SECOND + 7, -OLD_AGE, 5 * SECOND + 7, 5 * SECOND + 7, -OLD_AGE]);
     }
 }

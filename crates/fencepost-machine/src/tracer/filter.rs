@@ -78,6 +78,7 @@ fn rule(action: u32, when: When) -> Vec<sock_filter> {
         _ if action == SECCOMP_RET_ALLOW => return vec![statement(BPF_RET, action)],
         When::Always => return vec![statement(BPF_RET, action)],
         When::AnyBit { argument, bits } => vec![load_argument(argument), jump(BPF_JSET, bits as u32, 1, 0)],
+        When::Not { argument, value } => vec![load_argument(argument), jump(BPF_JEQ, value as u32, 0, 1)],
         When::OneOf { argument, mask, values } => {
             let masked = [load_argument(argument), statement(BPF_ALU | BPF_AND, mask as u32)];
             masked.into_iter().chain(any_equals(values)).collect()

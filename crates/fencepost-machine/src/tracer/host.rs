@@ -29,6 +29,7 @@ impl Host for Tracer {
 
     fn advance(&mut self, to: Instant) {
         self.now = self.now.max(to);
+        self.show_all_clocks();
     }
 
     fn settle(&mut self, drain_pipes: &mut dyn FnMut()) -> io::Result<bool> {
@@ -189,11 +190,13 @@ impl Host for Tracer {
 
     fn step_clock(&mut self, program: ProgramId, nanos: i64) {
         self.programs[program.0].clocks.step(nanos);
+        self.show_all_clocks();
     }
 
     fn step_all_clocks(&mut self, nanos: i64) {
         self.wall_step += nanos;
         self.live.iter().for_each(|program| self.programs[*program].clocks.step(nanos));
+        self.show_all_clocks();
     }
 
     fn stop_on(&mut self, stop: StopFlag) {

@@ -1,8 +1,8 @@
 //! Runs programs in virtual time.
 //!
 //! A seccomp filter stops a program at each system call that reads a clock, waits, or talks to
-//! another process. Ptrace then answers the call. Nothing is loaded into the program, so this works
-//! for every language and for static binaries.
+//! another process. Ptrace then answers the call, so this works for every language and for static
+//! binaries. A stub in the process spares most clock readings and `stat` calls their stop.
 //!
 //! Time stands still while any thread of any program works. [`settle`](crate::host::Host::settle)
 //! returns when all of them wait. Then the caller has to deliver a message or let the next deadline expire.
@@ -33,6 +33,7 @@ mod registers;
 mod send;
 mod socket_timeouts;
 mod start;
+mod stub;
 mod sys;
 mod table;
 mod thread;
@@ -199,6 +200,7 @@ impl Tracer {
             self.unassigned_threads.push(id);
             return Ok(false);
         }
+        self.show_clocks(id);
         let answered = match change {
             Change::Ended(_) => Ok(false),
             Change::CallEntered => self.handle_call(id),

@@ -6,10 +6,11 @@ use super::ending::Ending;
 use super::file_changes::FileUses;
 use super::network::{Network, Reach};
 use super::socket_timeouts::SocketTimeouts;
+use super::stub::Stub;
 use crate::files::Files;
 use crate::host::{Footprint, PlaceCounter, ProgramExit, UncontrolledAction};
 use libc::pid_t;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 #[derive(Debug, Default)]
@@ -39,6 +40,8 @@ pub(super) struct Program {
     pub file_uses: FileUses,
     pub footprint: Footprint,
     pub processes: Processes,
+    /// The stub of each process that has one.
+    pub stubs: BTreeMap<pid_t, Stub>,
     random: u64,
 }
 
@@ -90,6 +93,7 @@ impl Program {
         self.socket_timeouts.remove_process(process);
         self.ending.networked.remove(&process);
         self.processes.remove(process);
+        self.stubs.remove(&process);
     }
 
     /// The first process, or the one that has taken its place.

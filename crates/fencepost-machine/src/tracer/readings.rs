@@ -2,6 +2,8 @@
 //!
 //! Virtual time stands still while a thread works, so such a loop would never end. Each of its
 //! readings becomes a short wait instead. Messages arrive meanwhile, and other programs go on.
+//!
+//! The stub reports readings in batches. Once they look like a loop, it reports each one.
 
 use super::Tracer;
 use super::clocks::Clock;
@@ -45,11 +47,51 @@ pub(super) struct Readings {
     used: Option<ProcessorTime>,
     /// When the thread began to busy-wait on the clock; `None` if it is not busy-waiting.
     spins_since: Option<Instant>,
-    /// The number of readings since any other call, and the bit set of their stack depths.
-    in_a_row: (u32, u64),
+    /// Whether the readings before the last check came from few stack depths.
+    is_suspect: bool,
+    row: Row,
+}
+
+/// The latest readings of a thread that came from very few stack depths, without a stop at any other call.
+#[derive(Clone, Copy, Debug, Default)]
+struct Row {
+    count: u32,
+    depths: u64,
+}
+
+/// The clock readings for which one stop stands.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Batch {
+    pub count: u32,
+    /// The bit set of their stack depths.
+    pub depths: u64,
+}
+
+impl Batch {
+    /// One reading. The stub computes the bit of a depth in the same way.
+    pub const fn single(stack_pointer: u64) -> Batch {
+        Batch { count: 1, depths: 1 << (stack_pointer / 16 % 64) }
+    }
+}
+
+impl Row {
+    /// Adds readings, and returns whether they complete a tight loop.
+    fn add(&mut self, batch: Batch) -> bool {
+        if (self.depths | batch.depths).count_ones() > MAX_TIGHT_DEPTHS {
+            *self = Row::default();
+        }
+        let before = self.count;
+        (self.count, self.depths) = (before.saturating_add(batch.count), self.depths | batch.depths);
+        before < TIGHT_LOOP && self.count >= TIGHT_LOOP
+    }
 }
 
 impl Readings {
+    /// Whether the thread may be busy-waiting, so that the tracer has to see each of its readings.
+    pub fn is_suspect(&self) -> bool {
+        self.is_suspect
+    }
+
     /// Records that the thread waits. This resets the counters, unless `deadline` has already passed.
     pub fn record_wait(&mut self, deadline: Option<Instant>, now: Instant) {
         match deadline {
@@ -57,10 +99,6 @@ impl Readings {
             _ => *self = Readings::default(),
         }
     }
-}
-
-const fn depth_bit(stack_pointer: u64) -> u64 {
-    1 << (stack_pointer / 16 % 64)
 }
 
 /// Whether the call reads a clock that shows virtual time.
@@ -78,36 +116,31 @@ impl Tracer {
     /// Whether this call is a clock reading in a busy-wait loop. If so, the thread is held until virtual time
     /// advances.
     pub(super) fn hold_if_spinning(&mut self, id: pid_t, call: &Registers) -> bool {
+        let batch = reads_clock(call).then(|| self.batch_of(id, call));
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
-        let (count, depths) = &mut thread.readings.in_a_row;
-        if !reads_clock(call) {
-            (*count, *depths) = (0, 0);
+        let Some(batch) = batch else {
+            thread.readings.row = Row::default();
             return false;
+        };
+        if thread.readings.row.add(batch) {
+            self.advance(self.now + MIN_STEP);
         }
-        *count = count.saturating_add(1);
-        if *count > TIGHT_LOOP / 2 {
-            *depths |= depth_bit(call.stack_pointer());
-        }
-        if *count == TIGHT_LOOP && depths.count_ones() <= MAX_TIGHT_DEPTHS {
-            self.now += MIN_STEP;
-        }
-        self.count_reading(id, call.stack_pointer())
+        self.count_readings(id, batch)
     }
 
     /// The same as [`Tracer::hold_if_spinning`], for a thread that reads the time-stamp counter.
     #[cfg(target_arch = "x86_64")]
     pub(super) fn hold_counter_if_spinning(&mut self, id: pid_t) -> bool {
-        Registers::read(id).is_ok_and(|registers| self.count_reading(id, registers.stack_pointer()))
+        Registers::read(id).is_ok_and(|it| self.count_readings(id, Batch::single(it.stack_pointer())))
     }
 
-    /// Counts a clock reading, and returns whether the thread is held.
-    fn count_reading(&mut self, id: pid_t, stack_pointer: u64) -> bool {
+    /// Counts clock readings, and returns whether the thread is held.
+    fn count_readings(&mut self, id: pid_t, batch: Batch) -> bool {
         let now = self.now;
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
-        thread.readings.count += 1;
-        let depth = depth_bit(stack_pointer);
-        thread.readings.depths |= depth;
-        if thread.readings.loop_depths & depth == 0 {
+        thread.readings.count += batch.count;
+        thread.readings.depths |= batch.depths;
+        if batch.depths & !thread.readings.loop_depths != 0 {
             // The thread has left its loop.
             thread.readings.spins_since = None;
         }
@@ -115,10 +148,11 @@ impl Tracer {
             let used = thread.processor_time();
             let before = thread.readings.used.replace(used);
             // A busy-wait loop reads the clock at few stack depths and, unlike real work, spends most of its
-            // time in the kernel.
+            // time in the kernel once each reading is a stop.
             thread.readings.loop_depths = std::mem::take(&mut thread.readings.depths);
             let is_loop = thread.readings.loop_depths.count_ones() <= MAX_LOOP_DEPTHS;
-            let is_idle = is_loop
+            let is_idle = std::mem::replace(&mut thread.readings.is_suspect, is_loop)
+                && is_loop
                 && before.is_some_and(|before| {
                     used.user.saturating_sub(before.user) <= used.kernel.saturating_sub(before.kernel)
                 });
@@ -127,7 +161,7 @@ impl Tracer {
             thread.readings.count = 0;
         }
         let Some(since) = thread.readings.spins_since else {
-            return thread.readings.used.is_some() && self.take_step(id);
+            return thread.readings.used.is_some() && self.take_step(id, batch.count);
         };
         thread.state = State::Spinning {
             since,
@@ -138,8 +172,8 @@ impl Tracer {
 
     /// Lets a little time pass for a thread that works and reads the clock without ever waiting. Holds the thread
     /// if a deadline of its program has come, because it may be waiting for that. Returns whether it is held.
-    fn take_step(&mut self, id: pid_t) -> bool {
-        self.now += MIN_STEP;
+    fn take_step(&mut self, id: pid_t, readings: u32) -> bool {
+        self.advance(self.now + MIN_STEP.saturating_mul(readings.into()));
         let (now, program) = (self.now, ProgramId(self.threads[&id].program));
         let is_due = self.next_deadline(program).is_some_and(|deadline| deadline < now);
         if is_due {

@@ -130,6 +130,7 @@ impl Tracer {
         self.add_thread(child, program, own_process);
         if own_process != process {
             self.programs[program].add_child(process, child);
+            self.inherit_stub(process, child);
         }
         Ok(child)
     }
@@ -146,12 +147,6 @@ impl Tracer {
 
     /// Handles a process that now executes another program. All its other threads are gone.
     pub(super) fn handle_exec(&mut self, id: pid_t) -> nix::Result<bool> {
-        self.record_exec(id)?;
-        sys::resume(id, 0).map(|()| true)
-    }
-
-    /// Like [`Tracer::handle_exec`], but leaves the process stopped.
-    pub(super) fn record_exec(&mut self, id: pid_t) -> nix::Result<AuxiliaryVector> {
         let former = sys::related_thread(id)?;
         let (program, process) = (self.threads[&id].program, self.threads[&id].process);
         self.threads.retain(|other, thread| *other == id || thread.process != process);
@@ -163,7 +158,8 @@ impl Tracer {
         self.programs[program].ending.networked.remove(&process);
         let registers = Registers::read(id)?;
         let random = self.programs[program].random_bytes(16);
-        edit_auxiliary_vector(id, &registers, &random)
+        self.install_stub(id, &edit_auxiliary_vector(id, &registers, &random)?)?;
+        sys::resume(id, 0).map(|()| true)
     }
 }
 
@@ -194,8 +190,7 @@ fn is_thread_of(id: pid_t, process: pid_t) -> bool {
     std::path::Path::new(&format!("/proc/{process}/task/{id}")).exists()
 }
 
-/// Hides the vDSO from a new process, so that reading the clock takes a system call, and makes its
-/// `AT_RANDOM` bytes deterministic.
+/// Hides the kernel's vDSO from a new process, and makes its `AT_RANDOM` bytes deterministic.
 ///
 /// From the stack pointer upwards, the stack holds `argc`, the null-terminated `argv` and `envp`, and the
 /// type-value pairs of the auxiliary vector.

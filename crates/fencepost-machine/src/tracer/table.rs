@@ -1,5 +1,6 @@
 //! The table of all system calls of x86-64 and aarch64. The filter and the dispatch follow from it.
 
+use super::stub::OWN_CALL;
 use nix::errno::Errno;
 use std::sync::LazyLock;
 use syscalls::Sysno;
@@ -41,6 +42,7 @@ pub(super) enum When {
     Always,
     AnyBit { argument: u32, bits: i32 },
     OneOf { argument: u32, mask: i32, values: &'static [i32] },
+    Not { argument: u32, value: i32 },
 }
 
 /// The options for socket time-outs in the newer format, which supports times after 2038.
@@ -123,7 +125,7 @@ const TABLE: &[(Class, When, &str)] = &[
     (Class::FileLock, any_bit(1, libc::LOCK_EX), "flock"),
     (Class::FileLock, one_of(1, RECORD_LOCKS), "fcntl"),
     (Class::FileWrite, When::Always, "pwrite64 pwritev ftruncate fallocate copy_file_range"),
-    (Class::FileStatus, When::Always, "stat lstat fstat newfstatat fstatat statx"),
+    (Class::FileStatus, When::Not { argument: 5, value: OWN_CALL }, "stat lstat fstat newfstatat fstatat statx"),
 
     // These do input and output that the tracer cannot see.
     (ABSENT, When::Always,

@@ -8,6 +8,7 @@ mod faithful;
 mod lifecycle;
 mod network;
 mod refused;
+mod stub;
 
 use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, StartedProgram};
 use std::io::Read;

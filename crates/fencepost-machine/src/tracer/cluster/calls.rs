@@ -1,11 +1,11 @@
 //! Handles the system calls of a machine's running thread. Each handler returns whether the thread still runs.
 
+use super::constants;
 use super::disk::SyncRequest;
 use super::forks::Handle;
 use super::schedule::Turn;
 use super::waits::Awaited;
 use super::{Step, machine_at};
-use super::{constants, vdso};
 use crate::cluster::MachineOutput;
 use crate::tracer::clocks::Clock;
 use crate::tracer::descriptor::Descriptor;
@@ -105,7 +105,11 @@ impl Step<'_> {
             }
             _ => match class_of(call.number) {
                 Class::Wait => self.handle_wait(id, call),
-                Class::Clock if self.pause_if_spinning(id, Some(call), vdso::readings_of(call)) => Ok(false),
+                Class::Clock
+                    if self.pause_if_spinning(id, Some(call), self.tracer.batch_of(id, call).count) =>
+                {
+                    Ok(false)
+                }
                 Class::Clock | Class::Timer | Class::Random => self.delegate(id, call),
                 _ => self.pass_until_return(id, call),
             },

@@ -14,7 +14,6 @@ mod keep_alive;
 mod kernel;
 mod schedule;
 mod tcp;
-mod vdso;
 mod waits;
 mod wires;
 
@@ -34,7 +33,7 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use schedule::{Halt, Schedule, Turn};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io;
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
@@ -83,8 +82,6 @@ struct Life {
     now: Instant,
     next_deadline: Option<Instant>,
     schedule: Schedule,
-    /// By process.
-    clock_blocks: BTreeMap<pid_t, vdso::ClockBlock>,
     sockets: Sockets,
     wires: Wires,
     reported: BTreeSet<UncontrolledAction>,
@@ -207,7 +204,6 @@ impl Cluster {
             now: Instant(now.mono),
             next_deadline: None,
             schedule,
-            clock_blocks: BTreeMap::new(),
             sockets,
             wires,
             reported: BTreeSet::new(),

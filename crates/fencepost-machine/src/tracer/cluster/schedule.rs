@@ -1,8 +1,8 @@
 //! Runs the threads of a machine one at a time, until all of them wait.
 
+use super::Step;
 use super::calls::pass;
 use super::waits::{Awaited, Parked, Spin};
-use super::{Step, vdso};
 use crate::host::{Host, ProgramExit, ProgramId};
 use crate::tracer::BUSY_LIMIT;
 use crate::tracer::registers::Registers;
@@ -136,7 +136,7 @@ impl Step<'_> {
         if !self.tracer.threads.contains_key(&id) {
             return Ok(());
         }
-        self.show_clocks(id);
+        self.tracer.show_clocks(id);
         let mut runs = match turn {
             Turn::Collect => Ok(true),
             Turn::Resume => sys::resume(id, 0).map(|()| true),
@@ -199,9 +199,6 @@ impl Step<'_> {
             return Err(TOO_BUSY);
         }
         self.life.schedule.ready.push_back((child, Turn::Collect));
-        let [parent, process] = [id, child].map(|it| self.tracer.threads[&it].process);
-        let block = self.life.clock_blocks.get(&parent).copied();
-        self.life.clock_blocks.extend(block.map(|block| (process, block)));
         let name = name_of(call.number);
         if name == "vfork" || name == "clone" && call.int(0) & libc::CLONE_VFORK != 0 {
             self.park(id, None, None, Awaited::Exec(child));
@@ -212,11 +209,7 @@ impl Step<'_> {
 
     fn handle_exec(&mut self, id: pid_t) -> nix::Result<bool> {
         self.end_vfork(id);
-        self.life.clock_blocks.remove(&id);
-        let block = vdso::install(id, &self.tracer.record_exec(id)?)?;
-        self.life.clock_blocks.extend(block.map(|block| (id, block)));
-        self.show_clocks(id);
-        sys::resume(id, 0).map(|()| true)
+        self.tracer.handle_exec(id)
     }
 
     fn end_vfork(&mut self, child: pid_t) {
@@ -229,7 +222,6 @@ impl Step<'_> {
 
     fn handle_exit(&mut self, id: pid_t, status: i32) {
         self.forget(id);
-        self.life.clock_blocks.remove(&id);
         self.tracer.handle_exit(id, status);
         self.end_vfork(id);
         self.life.schedule.may_have_signals = true;
