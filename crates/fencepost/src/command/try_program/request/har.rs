@@ -35,14 +35,16 @@ pub(super) fn read(source: impl Read, folder: &Path) -> Result<Vec<Exchange>, St
         }
         (Ok(()), _) => {}
     }
-    entries.kept.sort_by_key(|(began, _)| *began);
+    if entries.kept.iter().all(|(began, _)| began.is_some()) {
+        entries.kept.sort_by_key(|(began, _)| *began);
+    }
     Ok(entries.kept.into_iter().map(|(_, exchange)| exchange).collect())
 }
 
 struct Entries<'a> {
     folder: &'a Path,
-    /// Each exchange with the time at which it began, in microseconds.
-    kept: Vec<(i64, Exchange)>,
+    /// Each exchange with the time at which it began, in microseconds. If one has none, the file's order stays.
+    kept: Vec<(Option<i64>, Exchange)>,
     budget: Budget,
     state: State,
 }
@@ -58,7 +60,7 @@ enum State {
 impl Entries<'_> {
     fn add(&mut self, entry: Entry) -> Result<(), String> {
         let began = chrono::DateTime::parse_from_rfc3339(&entry.started_date_time.string());
-        let began = began.map_or(self.kept.last().map_or(0, |(last, _)| *last), |it| it.timestamp_micros());
+        let began = began.ok().map(|time| time.timestamp_micros());
         if let Some(exchange) = entry.exchange(self.folder)? {
             self.budget.spend(&exchange)?;
             self.kept.push((began, exchange));

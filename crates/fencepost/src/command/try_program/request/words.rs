@@ -84,6 +84,17 @@ impl Commands<'_> {
         self.take().ok_or(Unreadable::OpenQuote)
     }
 
+    /// Takes the end of a line that is continued, with the spaces that an editor may have left before it.
+    fn take_line_end(&mut self) -> bool {
+        let rest = &self.rest[self.rest.iter().take_while(|byte| b" \t".contains(byte)).count()..];
+        let is_end = rest.starts_with(b"\n") || rest.starts_with(b"\r\n");
+        if is_end {
+            self.rest = rest;
+            self.take();
+        }
+        is_end
+    }
+
     fn skip_line(&mut self) {
         while self.take_if(|byte| byte != b'\n').is_some() {}
     }
@@ -114,10 +125,8 @@ impl Commands<'_> {
                 }
                 b' ' | b'\t' | b'\n' => words.extend(word.take()),
                 b'#' if word.is_none() => self.skip_line(),
-                b'\\' => match self.take() {
-                    Some(b'\n') | None => {}
-                    Some(byte) => word.get_or_insert_default().push(byte),
-                },
+                b'\\' if self.take_line_end() => {}
+                b'\\' => self.take().into_iter().for_each(|byte| word.get_or_insert_default().push(byte)),
                 b'\'' => self.single_quoted(word.get_or_insert_default())?,
                 b'"' => self.double_quoted(word.get_or_insert_default())?,
                 b'$' if self.take_if(|next| next == b'\'').is_some() => {
@@ -223,7 +232,7 @@ impl Commands<'_> {
             match byte {
                 // After a caret, a line break is dropped and the next character is an ordinary one.
                 b'^' if !is_quoted || self.has_quoted_carets => {
-                    self.take_if(|next| next == b'\n');
+                    self.take_line_end();
                     line.extend(self.take());
                 }
                 b'\n' if self.is_list => break,

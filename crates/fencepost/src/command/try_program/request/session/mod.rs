@@ -22,7 +22,8 @@ const KINDS: &str =
 pub(in crate::command::try_program) fn session_file(text: &str) -> Result<Option<Vec<Exchange>>, Refused> {
     let path = Path::new(text);
     let refuse = |why: String| Refused::bad(format!("the session {text} cannot be used: {why}"), KINDS);
-    let has_ending = ENDINGS.iter().any(|ending| text.to_ascii_lowercase().ends_with(ending));
+    let ends_with = |endings: &[&str]| endings.iter().any(|it| text.to_ascii_lowercase().ends_with(it));
+    let has_ending = ends_with(&ENDINGS);
     let metadata = match path.metadata() {
         Ok(metadata) if metadata.is_file() => metadata,
         // With a space, it may be a command whose last argument is a file.
@@ -48,7 +49,7 @@ pub(in crate::command::try_program) fn session_file(text: &str) -> Result<Option
     } else {
         let list = TextFile::LOG.read(path).map_err(|error| refuse(error.to_string()))?;
         curl_list(&list).map_err(|error| match error {
-            ListError::Script(why) if !text.to_ascii_lowercase().ends_with(".har") => Refused::bad(
+            ListError::Script(why) if !ends_with(&[".har", ".json"]) => Refused::bad(
                 format!("the session {text} is not a plain list of curl commands: {why}"),
                 format!("if it is a script, type `--session {}`", quoted(&format!("sh {}", quoted(text)))),
             ),

@@ -67,7 +67,8 @@ fn a_list_has_the_requests_to_the_service() {
     let cmd = "REM log in\r\ncurl ^\"http://localhost:8/a^\" ^\r\n  -d ^\"x^\r\n\r\ny^\" &\r\n\
                curl ^\"http://localhost:8/c^\"\r\n";
     let wide: Vec<u8> = format!("\u{feff}{cmd}").encode_utf16().flat_map(u16::to_le_bytes).collect();
-    for list in [bash.as_bytes(), cmd.as_bytes(), &wide] {
+    let spaced = [bash.replace("\\\n", "\\ \n"), cmd.replace(" ^\r", " ^ \r")];
+    for list in [bash.as_bytes(), cmd.as_bytes(), &wide, spaced[0].as_bytes(), spaced[1].as_bytes()] {
         let all = read("list", list).unwrap().unwrap();
         assert_eq!(lines(&all), ["POST /a", "GET /c"]);
         assert_eq!((&all[0].request.body[..], &all[0].response), (&b"x\ny"[..], &None));
@@ -108,11 +109,14 @@ fn entries_are_sorted_and_those_that_reached_no_server_are_left_out() {
         with("response.headers", fields(&[("Non-Authoritative-Reason", "HSTS")])),
         entry("GET", "data:text/plain,a"),
         entry("GET", "wss://localhost/live"),
-        entry("POST", "https://ads.test/"),
+        at("10:00:00Z", entry("POST", "https://ads.test/")),
     ]);
     let all = read("recording", format!("\u{feff}{all}")).unwrap().unwrap();
     assert_eq!(lines(&all), ["GET /first", "GET /second", "POST /"]);
     assert_eq!(all[2].response, None);
+    let untimed =
+        har(&[at("10:00:02Z", entry("GET", "/a")), entry("GET", "/b"), at("10:00:01Z", entry("GET", "/c"))]);
+    assert_eq!(lines(&read("a.har", untimed).unwrap().unwrap()), ["GET /a", "GET /b", "GET /c"]);
 }
 
 #[test]
