@@ -1,7 +1,9 @@
 //! The files that the programs of a run see.
 
+pub use crate::tree_copier::TreeCopier;
+
 use crate::seal::{Overlay, Overlays};
-use std::ffi::CString;
+use std::ffi::{CString, OsStr};
 use std::io;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::process::CommandExt;
@@ -19,8 +21,17 @@ pub enum Files {
     Guarded(PathBuf),
     /// The real files under a private layer, which takes all changes.
     Private(Arc<Overlay>),
+    /// The same, but some folders come from another layer.
+    Split(Arc<SplitFiles>),
     /// The real files, read-only, with this folder at [`MOUNT_POINT`]. A machine of a cluster has these.
     Mounted(PathBuf),
+}
+
+#[derive(Debug)]
+pub struct SplitFiles {
+    shared: Arc<Overlay>,
+    own: Arc<Overlay>,
+    folders: Vec<CString>,
 }
 
 /// The place of a machine's own files. Every Linux has this folder, and it rarely holds files of the user.
@@ -58,10 +69,36 @@ impl Files {
         }
     }
 
+    /// Copies these files as they are now, as the state from which further runs start.
+    pub fn snapshot(&self, copier: &mut TreeCopier) -> io::Result<FileSource> {
+        match self {
+            Files::Private(overlay) => {
+                Ok(FileSource::Private(Arc::new(Overlays::above_copy(overlay, copier)?)))
+            }
+            files => Ok(FileSource::Same(files.clone())),
+        }
+    }
+
+    /// These files, with these absolute folders taken from `own`. Missing folders are created. `None` unless both are private.
+    pub fn with_own(&self, own: Files, folders: &[PathBuf]) -> io::Result<Option<Files>> {
+        let (Files::Private(shared), Files::Private(own)) = (self.clone(), own) else { return Ok(None) };
+        for folder in folders {
+            [&shared, &own].iter().try_for_each(|it| std::fs::create_dir_all(below(&it.root(), folder)))?;
+        }
+        let folders =
+            folders.iter().map(|it| CString::new(it.as_os_str().as_bytes())).collect::<Result<_, _>>()?;
+        Ok(Some(Files::Split(Arc::new(SplitFiles { shared, own, folders }))))
+    }
+
     /// The path under which fencepost finds the file that programs know by this path.
     pub fn view(&self, path: &Path) -> PathBuf {
         match (self, std::path::absolute(path)) {
             (Files::Private(overlay), Ok(path)) => below(&overlay.root(), &path),
+            (Files::Split(split), Ok(path)) => {
+                let is_own =
+                    split.folders.iter().any(|it| path.starts_with(OsStr::from_bytes(it.as_bytes())));
+                below(&if is_own { &split.own } else { &split.shared }.root(), &path)
+            }
             (Files::Mounted(folder), Ok(path)) => {
                 path.strip_prefix(MOUNT_POINT).map_or_else(|_| path.clone(), |rest| folder.join(rest))
             }
@@ -102,6 +139,7 @@ impl Entrance {
         match &self.files {
             Files::Private(overlay) if self.is_folder_real => overlay.enter_except(&self.folder)?,
             Files::Private(overlay) => overlay.enter()?,
+            Files::Split(split) => split.shared.enter_with(&split.own, &split.folders)?,
             Files::Real | Files::Guarded(_) | Files::Mounted(_) => {}
         }
         Ok(nix::unistd::chdir(self.folder.as_c_str())?)

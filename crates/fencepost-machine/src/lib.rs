@@ -13,6 +13,7 @@ pub mod runtimes;
 pub mod seal;
 #[cfg(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64")))]
 pub mod tracer;
+mod tree_copier;
 
 pub use cluster::{ClockReading, Cluster, MachineId, MachineInput, MachineOutput, StreamId};
 

@@ -28,7 +28,7 @@ pub fn environment(own: &[(OsString, OsString)], files: &Files) -> BTreeMap<OsSt
     let temporary = match files {
         Files::Guarded(folder) => Some(folder.as_path()),
         Files::Mounted(_) => Some(MOUNT_POINT.as_ref()),
-        Files::Real | Files::Private(_) => None,
+        Files::Real | Files::Private(_) | Files::Split(_) => None,
     };
     if let Some(folder) = temporary {
         all.insert("TMPDIR".into(), folder.into());

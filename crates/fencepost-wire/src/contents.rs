@@ -92,10 +92,21 @@ pub trait Contents: Debug {
     /// own multiple of `shift`, so that an id shows which counter has made it. Returns false if that is impossible, as after a change of the schema or of a setting.
     fn restore(&mut self, server: &mut dyn Transport, shift: u32) -> io::Result<bool>;
 
+    /// Makes the present schema, and the present rows of these tables, part of the saved data. Returns false if that is
+    /// impossible.
+    fn keep_schema(&mut self, _server: &mut dyn Transport, _tables: &BTreeSet<String>) -> io::Result<bool> {
+        Ok(true)
+    }
+
     /// Makes each statement wait briefly before each of the first rows that it writes, so that two statements take
     /// turns. That cannot be undone, and is no change of the data. Returns false if the server cannot do it.
     fn slow_down_writes(&mut self, _server: &mut dyn Transport) -> io::Result<bool> {
         Ok(false)
+    }
+
+    /// Lets the server write its files, so that a copy of them has all committed data.
+    fn flush(&mut self, _server: &mut dyn Transport) -> io::Result<()> {
+        Ok(())
     }
 
     /// Forgets the connections and all that depends on them, because the server has restarted.

@@ -158,6 +158,39 @@ impl<D: Clone + Default> SavedTables<D> {
         Ok(())
     }
 
+    /// Takes over the schema of the survey, and the rows of the `kept` tables. Returns false if a table that had rows has
+    /// been dropped or altered.
+    pub fn keep_schema(
+        &mut self,
+        reader: &mut dyn Reader<D>,
+        server: &mut dyn Transport,
+        mut survey: Survey<D>,
+        kept: &BTreeSet<String>,
+    ) -> io::Result<bool> {
+        let stays = |(name, saved): (&TableName, &SavedTable<D>)| {
+            let is_plain = saved.table.journal.is_none();
+            survey.tables.get(name).is_some_and(|table| match kept.contains(&name.name) {
+                true => is_plain,
+                false => table.is_like(&saved.table) || is_plain && saved.records.is_empty(),
+            })
+        };
+        if survey.is_schema_locked
+            || survey.tables.values().any(|it| it.mark.is_none())
+            || !self.tables.iter().all(stays)
+        {
+            return Ok(false);
+        }
+        for (name, table) in survey.tables.iter().filter(|(name, _)| !kept.contains(&name.name)) {
+            if self.tables.get(name).is_none_or(|saved| !saved.table.is_like(table)) {
+                let table = Table { mark: Some(String::new()), ..table.clone() };
+                self.tables.insert(name.clone(), SavedTable { table, ..SavedTable::default() });
+            }
+        }
+        survey.tables.retain(|name, _| kept.contains(&name.name));
+        (self.schema, self.differences) = Default::default();
+        self.save(reader, server, survey).map(|()| true)
+    }
+
     /// Updates `differences`. Locked tables are left out.
     pub fn compare(
         &mut self,

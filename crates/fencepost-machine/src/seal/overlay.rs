@@ -3,6 +3,7 @@
 //! The changes lie in memory, so they disappear with fencepost, however it ends.
 
 use crate::files::{below, is_cache};
+use crate::tree_copier::TreeCopier;
 use nix::errno::Errno;
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, setns, unshare};
@@ -29,7 +30,20 @@ pub struct Overlays {
     layout: Arc<Layout>,
     /// The overlay whose changes lie below those of each run; `None` if the real files do.
     base: Option<Arc<Overlay>>,
+    /// A copy of further changes, which lies between the two; `None` if there is none.
+    snapshot: Option<Snapshot>,
     unused: Mutex<Vec<Layer>>,
+}
+
+/// A folder in the store, which is removed on drop.
+#[derive(Debug)]
+struct Snapshot(PathBuf);
+
+impl Drop for Snapshot {
+    fn drop(&mut self) {
+        // The whole store disappears with fencepost.
+        let _ = fs::remove_dir_all(&self.0);
+    }
 }
 
 /// The private files of one run.
@@ -68,7 +82,7 @@ impl Overlays {
         unshare(CloneFlags::CLONE_NEWNS)?;
         mount(NONE, "/", NONE, MsFlags::MS_REC | MsFlags::MS_PRIVATE, NONE)?;
         mount(Some("tmpfs"), store, Some("tmpfs"), MsFlags::empty(), Some(SIZE))?;
-        let overlays = Arc::new(Overlays { layout, base: None, unused: Mutex::default() });
+        let overlays = Arc::new(Overlays { layout, base: None, snapshot: None, unused: Mutex::default() });
         let first = overlays.take()?;
         for folder in overlays.layout.usual[..2].iter().filter(|it| access(*it, AccessFlags::W_OK).is_ok()) {
             // The root is never covered, but is the working directory in many containers.
@@ -80,7 +94,26 @@ impl Overlays {
     }
 
     pub(crate) fn above(base: Arc<Overlay>) -> Overlays {
-        Overlays { layout: base.owner.layout.clone(), base: Some(base), unused: Mutex::default() }
+        Overlays {
+            layout: base.owner.layout.clone(),
+            base: Some(base),
+            snapshot: None,
+            unused: Mutex::default(),
+        }
+    }
+
+    /// Makes overlays that start with the files that this one has now. It must not lie above a copy itself.
+    pub(crate) fn above_copy(overlay: &Overlay, copier: &mut TreeCopier) -> io::Result<Overlays> {
+        let Overlays { layout, base, .. } = &*overlay.owner;
+        let snapshot = Snapshot(nix::unistd::mkdtemp(&layout.store.join("XXXXXX"))?);
+        fs::create_dir(snapshot.0.join("upper"))?;
+        copier.copy(&overlay.layer().folder.join("upper"), &snapshot.0.join("upper"))?;
+        Ok(Overlays {
+            layout: layout.clone(),
+            base: base.clone(),
+            snapshot: Some(snapshot),
+            unused: Mutex::default(),
+        })
     }
 
     /// Returns an overlay that has no changes, apart from the caches that an earlier run has filled.
@@ -122,7 +155,9 @@ impl Overlays {
             let work = reachable(folder).join(format!("work{index}"));
             fs::create_dir_all(&work)?;
             let layers = |folder: &Path| File::open(below(&reachable(folder).join("upper"), real));
-            let base = self.base.as_ref().map(|base| layers(&base.layer().folder)).transpose()?;
+            let bases =
+                self.snapshot.iter().map(|it| &it.0).chain(self.base.iter().map(|it| &it.layer().folder));
+            let base = bases.map(|folder| layers(folder)).collect::<io::Result<Vec<File>>>()?;
             let (Ok(lower), Ok(upper)) = (File::open(real), layers(folder)) else { continue };
             let lower: Vec<_> =
                 base.iter().chain([&lower]).map(|it| handle(it).display().to_string()).collect();
@@ -160,21 +195,33 @@ impl Overlay {
     }
 
     /// Like [`Overlay::enter`], but this one folder stays real for the process and its children.
-    #[expect(unsafe_code, reason = "`open_tree` and `move_mount` have no safe interface")]
     pub(crate) fn enter_except(&self, folder: &CStr) -> nix::Result<()> {
-        let (here, flags) = (libc::AT_FDCWD, libc::OPEN_TREE_CLONE | libc::OPEN_TREE_CLOEXEC);
-        // SAFETY: the path outlives the call.
-        let real =
-            Errno::result(unsafe { libc::syscall(libc::SYS_open_tree, here, folder.as_ptr(), flags) })?;
-        self.enter()?;
-        unshare(CloneFlags::CLONE_NEWNS)?;
-        let flags = libc::MOVE_MOUNT_F_EMPTY_PATH;
-        // SAFETY: both paths outlive the call.
-        Errno::result(unsafe {
-            libc::syscall(libc::SYS_move_mount, real, c"".as_ptr(), here, folder.as_ptr(), flags)
-        })
-        .map(drop)
+        carry(folder, || self.enter().and_then(|()| unshare(CloneFlags::CLONE_NEWNS)))
     }
+
+    /// Like [`Overlay::enter`], but the process and its children see these folders as `other` has them.
+    pub(crate) fn enter_with(&self, other: &Overlay, folders: &[CString]) -> nix::Result<()> {
+        let Some((folder, rest)) = folders.split_first() else {
+            return self.enter().and_then(|()| unshare(CloneFlags::CLONE_NEWNS));
+        };
+        other.enter()?;
+        carry(folder, || self.enter_with(other, rest))
+    }
+}
+
+/// Takes a folder along into the mount namespace that `enter` leads to.
+#[expect(unsafe_code, reason = "`open_tree` and `move_mount` have no safe interface")]
+fn carry(folder: &CStr, enter: impl FnOnce() -> nix::Result<()>) -> nix::Result<()> {
+    let (here, flags) = (libc::AT_FDCWD, libc::OPEN_TREE_CLONE | libc::OPEN_TREE_CLOEXEC);
+    // SAFETY: the path outlives the call.
+    let tree = Errno::result(unsafe { libc::syscall(libc::SYS_open_tree, here, folder.as_ptr(), flags) })?;
+    enter()?;
+    let flags = libc::MOVE_MOUNT_F_EMPTY_PATH;
+    // SAFETY: both paths outlive the call.
+    Errno::result(unsafe {
+        libc::syscall(libc::SYS_move_mount, tree, c"".as_ptr(), here, folder.as_ptr(), flags)
+    })
+    .map(drop)
 }
 
 impl Drop for Overlay {

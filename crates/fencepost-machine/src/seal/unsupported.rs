@@ -35,6 +35,10 @@ impl Overlays {
         match *base {}
     }
 
+    pub(crate) fn above_copy(base: &Overlay, _: &mut crate::tree_copier::TreeCopier) -> io::Result<Overlays> {
+        match *base {}
+    }
+
     pub(crate) fn take(&self) -> io::Result<Overlay> {
         match *self {}
     }
@@ -46,6 +50,10 @@ impl Overlay {
     }
 
     pub(crate) fn enter(&self) -> nix::Result<()> {
+        match *self {}
+    }
+
+    pub(crate) fn enter_with(&self, _: &Overlay, _: &[std::ffi::CString]) -> nix::Result<()> {
         match *self {}
     }
 

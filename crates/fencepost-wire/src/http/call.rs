@@ -85,7 +85,7 @@ fn content(head: &Head, bytes: &[u8]) -> Value {
 }
 
 /// The fields of a form or a query. A repeated name gives an array.
-fn form(text: &str) -> Map<String, Value> {
+pub(super) fn form(text: &str) -> Map<String, Value> {
     let mut fields = Map::new();
     for field in text.split('&').filter(|field| !field.is_empty()) {
         let (name, value) = field.split_once('=').unwrap_or((field, ""));

@@ -7,11 +7,15 @@ mod recorded;
 mod service;
 mod session;
 mod stub;
+mod tap;
+mod tokens;
 
 pub use recorded::{Exchange, WholeResponse};
 pub use service::{HttpResponse, ResponseReader, ServiceRequest};
 pub use session::HttpSession;
 pub use stub::Stub;
+pub use tap::RequestReader;
+pub use tokens::Tokens;
 
 /// Whether the first bytes of a connection are an HTTP request, or the preface of HTTP/2.
 pub fn is_request(first_bytes: &[u8]) -> bool {

@@ -1,6 +1,8 @@
 //! The requests of a session, with the responses that they have got.
 
 use super::ServiceRequest;
+use super::encoding::decode;
+use super::message::{Event, Expected, Reader};
 
 /// A request that a browser, a list of curl commands or a test has sent.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,4 +25,23 @@ pub struct WholeResponse {
 impl WholeResponse {
     /// The most bytes of a body that are searched for tokens, and so the most that are worth keeping.
     pub const MAX_BODY: usize = 512 << 10;
+
+    /// Reads the final response in these bytes, whose body may be cut short; `None` if there is none.
+    pub fn parse(bytes: &[u8]) -> Option<WholeResponse> {
+        let (mut reader, mut body) = (Reader::default(), Vec::new());
+        reader.push(bytes);
+        while let Some(event) = reader.next(Expected::Response) {
+            if let Event::End(whole) = event {
+                body = whole;
+            }
+        }
+        let mut body =
+            decode(&reader.head.clone(), &reader.close().filter(|_| body.is_empty()).unwrap_or(body));
+        body.truncate(WholeResponse::MAX_BODY);
+        (reader.head.status >= 101).then_some(WholeResponse {
+            status: reader.head.status,
+            headers: reader.head.headers,
+            body,
+        })
+    }
 }

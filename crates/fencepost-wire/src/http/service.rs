@@ -1,9 +1,10 @@
 //! Encodes the requests that fencepost sends to a service, and reads the responses.
 
+use super::call::form;
 use super::encoding::decode;
 use super::message::{Event, Expected, Reader};
 use crate::text::content;
-use serde_json::Value;
+use serde_json::{Map, Value};
 
 /// The greatest number of bytes that is kept of a body that is not JSON.
 const MAX_TEXT: usize = 4096;
@@ -18,6 +19,18 @@ pub struct ServiceRequest {
 }
 
 impl ServiceRequest {
+    /// Whether its method promises that it changes nothing.
+    pub fn is_safe(&self) -> bool {
+        ["GET", "HEAD", "OPTIONS"].contains(&self.method.as_str())
+    }
+
+    /// The fields of a body that is a JSON object or a form; empty for other bodies.
+    pub fn fields(&self) -> Map<String, Value> {
+        let text = std::str::from_utf8(&self.body).unwrap_or_default();
+        let is_form = text.contains('=') && !text.contains(char::is_whitespace);
+        serde_json::from_str(text).unwrap_or_else(|_| if is_form { form(text) } else { Map::new() })
+    }
+
     /// Encodes the request, and adds the usual headers that it lacks.
     pub fn encode(&self, host: &str) -> Vec<u8> {
         let lacks = |name: &str| !self.headers.iter().any(|(given, _)| given.eq_ignore_ascii_case(name));

@@ -212,6 +212,15 @@ impl Contents for MysqlContents {
         Ok(self.run(server, &statements)? && self.saved.accept_marks())
     }
 
+    fn keep_schema(
+        &mut self,
+        server: &mut dyn Transport,
+        tables: &std::collections::BTreeSet<String>,
+    ) -> io::Result<bool> {
+        let survey = self.catalog.survey(server)?;
+        self.saved.keep_schema(&mut self.catalog, server, survey, tables)
+    }
+
     fn reconnect(&mut self) {
         self.catalog = Catalog::default();
         self.saved.differences.clear();

@@ -322,6 +322,17 @@ impl Contents for PostgresContents {
         Ok(self.saved.accept_marks())
     }
 
+    fn keep_schema(&mut self, server: &mut dyn Transport, tables: &BTreeSet<String>) -> io::Result<bool> {
+        let survey = self.cluster.survey(server, self.watches_template)?;
+        for (name, database) in &self.cluster.databases {
+            let (known, mut all) =
+                (self.sequences.entry(name.clone()).or_default(), read_sequences(database, server)?);
+            all.retain(|new| known.iter().all(|it| it.oid != new.oid));
+            known.extend(all);
+        }
+        self.saved.keep_schema(&mut self.cluster, server, survey, tables)
+    }
+
     fn slow_down_writes(&mut self, server: &mut dyn Transport) -> io::Result<bool> {
         for Database { client, .. } in self.cluster.databases.values() {
             let triggers = client.query(server, &format!("{RELATIONS} {DELAY_TRIGGERS}"))?;
@@ -329,6 +340,10 @@ impl Contents for PostgresContents {
             client.query(server, &format!("{DELAY}; {triggers}"))?;
         }
         Ok(true)
+    }
+
+    fn flush(&mut self, server: &mut dyn Transport) -> io::Result<()> {
+        self.cluster.admin(server)?.query(server, "CHECKPOINT").map(drop)
     }
 
     fn reconnect(&mut self) {

@@ -13,7 +13,7 @@ const MAX_DELETED_ROWS: usize = 100;
 /// The saved state of a sequence.
 #[derive(Debug)]
 pub struct Sequence {
-    oid: String,
+    pub oid: String,
     sql: String,
     value: i128,
     is_called: bool,

@@ -6,7 +6,7 @@ use crate::Transport;
 use std::io;
 
 /// The keys of a server, and the commands that have loaded its scripts and changed its settings.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Dump {
     settings: Vec<Vec<Vec<u8>>>,
     keys: Pipeline,
