@@ -6,6 +6,7 @@ mod advice_gate;
 mod advice_proposals;
 mod advise;
 mod agreement;
+mod applications;
 mod bad_input;
 mod bench_baseline;
 mod between_faults;

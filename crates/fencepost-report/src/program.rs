@@ -8,6 +8,8 @@ mod text;
 
 // The engine's side of a report, which is no part of the API.
 #[doc(hidden)]
+pub mod activity;
+#[doc(hidden)]
 pub mod causes;
 #[doc(hidden)]
 pub mod facts;
@@ -19,6 +21,8 @@ pub mod figures;
 pub mod jobs;
 #[doc(hidden)]
 pub mod obstacles;
+#[doc(hidden)]
+pub mod races;
 #[doc(hidden)]
 pub mod searched;
 #[doc(hidden)]
@@ -77,6 +81,9 @@ pub struct TryReport {
     pub contacts: Vec<String>,
     /// The files that programs changed, apart from caches and temporary files. They are not compared.
     pub files: Vec<String>,
+    /// The races of a session, the worst first; empty without a session.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub races: Vec<races::RaceRow>,
 }
 
 /// One kind of failure that `fencepost try` found, with a run that shows it.
@@ -117,6 +124,9 @@ pub struct TryFinding {
     /// `None` unless the copies are workers, which never end.
     #[serde(default)]
     pub workers: Option<figures::WorkerFinding>,
+    /// The name of the race in a session; `None` without a session.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub race: Option<String>,
 }
 
 /// An alias, because serde would otherwise try to borrow the text from its input.
@@ -137,6 +147,13 @@ pub struct StoryStep {
     pub text: String,
     /// The reason why this action is wrong, if it is.
     pub wrong: Option<String>,
+}
+
+impl TryFinding {
+    /// The finding in one line, with its race.
+    fn title(&self) -> String {
+        self.race.as_ref().map_or_else(|| self.what.clone(), |race| format!("{race}: {}", self.what))
+    }
 }
 
 impl TryReport {

@@ -64,7 +64,9 @@ impl DataFiles {
         let is_shared = |(path, copies): &(&PathBuf, &BTreeSet<usize>)| {
             copies.len() > 1 || setup.copies.len() == 1 && !is_temporary(path)
         };
-        let mut names = self.0.iter().filter(is_shared).map(|(path, _)| shown(path));
+        let is_own = |path: &Path| setup.own_folders.iter().any(|folder| path.starts_with(folder));
+        let mut names =
+            self.0.iter().filter(is_shared).filter(|(path, _)| !is_own(path)).map(|(path, _)| shown(path));
         names.find(|name| !is_ignored(name, setup)).map(UncontrolledAction::SharedFile)
     }
 }

@@ -19,6 +19,7 @@ pub mod schedule;
 mod scratch;
 pub mod seal;
 pub mod search;
+pub mod session;
 pub mod setup;
 pub mod store;
 mod story;

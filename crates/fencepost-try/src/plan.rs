@@ -38,6 +38,8 @@ pub enum Move {
     Start(usize),
     /// Starts all copies this far apart, and lets them work and meet these faults.
     StartAll(Span, Vec<PlacedFault>),
+    /// Lets the process of this copy serve all requests.
+    Share(usize),
     /// Sets the condition on which the copy is held next.
     Hold(usize, Gate),
     /// Lets everything run until the copy is held, has answered, or meets the condition.
@@ -204,6 +206,7 @@ impl Overlap {
         let second = others.first().copied().zip(variant.second_place());
         let mut moves = vec![Hold(copy, Gate::At(self.place.clone()))];
         moves.extend(matches!(variant, Variant::Lockstep(_)).then_some(SlowWrites));
+        moves.extend((*variant == Variant::OneProcess).then_some(Move::Share(copy)));
         moves.extend(second.map(|(next, place)| Hold(next, Gate::At(place.clone()))));
         moves.push(Start(copy));
         // Start a slow copy early, so that its start does not count as a delay of the first.

@@ -137,6 +137,12 @@ pub struct Attempt {
     pub answer: Option<(Instant, Answer)>,
     /// The printed line that best explains a failure.
     pub last_line: Option<String>,
+    /// The statuses of the requests that may write, if the user's command has sent several.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub statuses: Vec<u16>,
+    /// Whether it went to the process of another copy.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub shares_process: bool,
 }
 
 /// The way in which an attempt ended.
@@ -206,9 +212,34 @@ pub struct Step {
     pub keys: Vec<KeyUse>,
     /// Whether the statement can be stopped between its work and its commit.
     pub can_hold_commit: bool,
+    #[serde(default, skip_serializing_if = "Origin::is_request")]
+    pub origin: Origin,
+}
+
+/// The reason why a service or a worker has sent a statement.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Origin {
+    #[default]
+    Request,
+    /// It asks for work this often, and has found some this time.
+    Poll(Span),
+    /// It does the work that a request has left behind.
+    Job,
+}
+
+impl Origin {
+    pub fn is_request(&self) -> bool {
+        *self == Origin::Request
+    }
 }
 
 impl Step {
+    /// Whether the statement neither writes nor locks.
+    pub fn only_reads(&self) -> bool {
+        let ends = matches!(self.statement.kind, StatementKind::Commit | StatementKind::Rollback);
+        self.statement.kind == StatementKind::Read || ends
+    }
+
     /// Whether the step may write tables that it does not name, as the call of a stored function does.
     pub fn is_function_call(&self) -> bool {
         let Statement { kind, objects, .. } = &self.statement;

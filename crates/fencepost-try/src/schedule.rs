@@ -122,6 +122,8 @@ pub enum Variant {
     Idle,
     /// They work as usual. When every lease has ended, the first copy gets its work again.
     Retry,
+    /// They work as usual, but in the process of the first copy.
+    OneProcess,
 }
 
 /// Copies that never end are kept going and watched, with one fault or none.
@@ -367,6 +369,7 @@ impl fmt::Display for Schedule {
             Variant::Waiter => f.write_str(":waiter"),
             Variant::Idle => f.write_str(":idle"),
             Variant::Retry => f.write_str(":retry"),
+            Variant::OneProcess => f.write_str(":one-process"),
         }
     }
 }

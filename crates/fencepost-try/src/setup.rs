@@ -9,7 +9,9 @@ use fencepost_machine::in_virtual_time;
 use fencepost_machine::real_time::RealTimeHost;
 use fencepost_model::Span;
 use fencepost_model::StopFlag;
+use fencepost_report::program::activity::Activities;
 use std::io;
+use std::path::PathBuf;
 
 /// The default limit on the virtual time of a fault-free run.
 pub const USUAL_LIMIT: Span = Span::from_secs(300);
@@ -36,6 +38,11 @@ pub struct Setup {
     pub databases: Vec<DatabaseRoute>,
     /// The shell commands that start further stores of the user.
     pub stores: Vec<String>,
+    /// The programs that run beside each copy of a service, and those that run once beside all copies.
+    pub workers: Vec<ProgramCommand>,
+    pub schedulers: Vec<ProgramCommand>,
+    /// The absolute paths of the folders of which each copy has its own.
+    pub own_folders: Vec<PathBuf>,
     /// Prepares the data before the run.
     pub before: Option<ProgramCommand>,
     /// Checks the data after the run. An exit code other than 0 means that they are wrong.
@@ -48,6 +55,7 @@ pub struct Setup {
     pub ignored_files: Vec<String>,
     /// Raising this flag aborts the run with [`std::io::ErrorKind::Interrupted`].
     pub stop: StopFlag,
+    pub activities: Activities,
 }
 
 impl Setup {
@@ -64,6 +72,9 @@ impl Setup {
             ends_loops: false,
             databases: Vec::new(),
             stores: Vec::new(),
+            workers: Vec::new(),
+            schedulers: Vec::new(),
+            own_folders: Vec::new(),
             before: None,
             after: None,
             lines: LinePatterns::default(),
@@ -71,7 +82,15 @@ impl Setup {
             seal: Seal::default(),
             ignored_files: Vec::new(),
             stop: StopFlag::new(),
+            activities: Activities::default(),
         }
+    }
+
+    /// All programs beside the services, each with the copy to which it belongs.
+    pub(crate) fn beside(&self) -> Vec<(ProgramCommand, Option<usize>)> {
+        let workers = (0..self.copies.len())
+            .flat_map(|copy| self.workers.iter().map(move |it| (it.clone(), Some(copy))));
+        workers.chain(self.schedulers.iter().map(|it| (it.clone(), None))).collect()
     }
 
     /// Creates the host of a testbed.

@@ -65,6 +65,10 @@ fencepost_model::named! {
         HalfDone = "half-done",
         /// Only workers have this cause.
         NoLeader = "no-leader",
+        /// Two requests in one process use the same variable or connection. With two processes, this order does no damage.
+        SharedVariable = "shared-variable",
+        /// A worker begins its job before the request that has queued it has committed its data.
+        JobBeforeCommit = "job-before-commit",
     }
 }
 
@@ -222,6 +226,10 @@ impl Cause {
             (Cause::HalfDone, ..) => {
                 "Do both writes in one transaction or script, and roll it back after any error. Across two stores, make the second safe to repeat, and do it first."
             }
+            (Cause::SharedVariable, ..) => {
+                "Keep what belongs to a request in local variables or in the request, not in a module or a shared object."
+            }
+            (Cause::JobBeforeCommit, ..) => "Queue the job after the commit, or in the same transaction.",
             (Cause::NoExpiry, ..) => "Write the key and set its expiry in one MULTI or script.",
             (Cause::EndlessWait, ..) => {
                 "Give back what a refused try has taken, such as its connection, and give each wait a time-out."
@@ -234,6 +242,7 @@ impl Cause {
     pub const fn remark(self) -> Option<&'static str> {
         Some(match self {
             Cause::WrongKey => "another lock for the same data",
+            Cause::JobBeforeCommit => "the job reads before the request has committed",
             Cause::ReadBeforeLock => "before it has the lock",
             Cause::ReleaseBeforeCommit => "before its write is committed",
             Cause::LockNotAtomic | Cause::ForeignRelease | Cause::TwoHolders => "another copy holds it",

@@ -1,5 +1,6 @@
 //! Reports of `fencepost try` for continuous integration: JUnit and GitHub annotations.
 
+use super::races::RaceVerdict;
 use super::{StoryStep, TryFinding, TryReport};
 use crate::ci::annotation_at;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
@@ -16,12 +17,15 @@ pub fn junit(program: &TryReport) -> String {
     for found in program.findings.iter().filter(|found| found.is_harm) {
         let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
         status.set_message(found.what.as_str()).set_description(story_text(&found.story) + &repeat(found));
-        add(&found.what, status);
+        add(&found.title(), status);
     }
     for unclear in &program.unclear {
         let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
         status.set_message(unclear.as_str());
         add("everything is under control", status);
+    }
+    for row in program.races.iter().filter(|row| row.verdict == RaceVerdict::Ok) {
+        add(&row.name, TestCaseStatus::success());
     }
     if !program.is_harmed() && program.unclear.is_empty() {
         add("no fault does damage", TestCaseStatus::success());
@@ -35,8 +39,9 @@ pub fn junit(program: &TryReport) -> String {
 /// at the first line of `file`, if there is one.
 pub fn annotations(program: &TryReport, file: Option<&str>) -> String {
     let harm = program.findings.iter().filter(|found| found.is_harm);
-    let harm = harm
-        .map(|found| annotation_at("error", file, 1, &found.what, &story_text(&found.story), &repeat(found)));
+    let harm = harm.map(|found| {
+        annotation_at("error", file, 1, &found.title(), &story_text(&found.story), &repeat(found))
+    });
     let unclear = program
         .unclear
         .iter()

@@ -254,6 +254,7 @@ pub enum Trigger {
     LongDelay(Span),
     TwoHolds,
     Lockstep,
+    OneProcess,
     ThreeAttempts,
     Fault(InjectedFault, Circumstance),
     /// The fault of a worker; `None` if it needs none.
@@ -418,6 +419,11 @@ pub enum Omission {
     Statements(Vec<String>),
     DataLoss,
     OneProcess,
+    TwoProcesses,
+    /// The orders in which the first requests create tables.
+    SetUp,
+    /// Faults in the jobs of a service, and delayed jobs.
+    Jobs,
     /// Workers get no errors, server faults or clock steps.
     WorkerFaults,
     /// SIGTERM ends a copy at once.

@@ -37,6 +37,14 @@ pub enum Obstacle {
         uses_store: bool,
     },
     AlwaysRefused(Reply),
+    /// A request had this status in its session. Alone, it ends otherwise or lacks the writes to these items.
+    NotRepeated {
+        status: u16,
+        ending: Ending,
+        missing: Vec<String>,
+    },
+    /// A request of a session does its work in no order, and ends like this.
+    NeverAccepted(Ending),
     /// Repeats differ in these data; `None` if they differ in the answers or the check.
     Varies(Option<Box<Difference>>),
     /// A client of workers has failed, with this last line.
@@ -93,6 +101,15 @@ impl Obstacle {
             Obstacle::AlwaysRefused(reply) => {
                 format!("{} in every order, and changed nothing", reply.words())
             }
+            Obstacle::NotRepeated { status, ending, missing } => {
+                let lacks = if missing.is_empty() {
+                    String::new()
+                } else {
+                    format!(" without writing {}", some_of(missing.clone()))
+                };
+                format!("the request got {status} in the session, but alone it {}{lacks}", ending.words(true))
+            }
+            Obstacle::NeverAccepted(ending) => format!("a request {} in every order", ending.words(true)),
             Obstacle::Varies(difference) => {
                 let data = difference.as_ref().map(|it| format!("{} ({})", it.item.name, it.sentence()));
                 let what = data.as_deref().unwrap_or("the answers or the check");
@@ -160,7 +177,12 @@ impl Obstacle {
             Obstacle::NoWork { .. } => {
                 "if it prints a line when its work is done, name that line with `--effect REGEX`"
             }
-            Obstacle::AlwaysRefused(_) => "check that request, and prepare its data with `--before COMMAND`",
+            Obstacle::NotRepeated { .. } => {
+                "it may need a one-time value; test it with `--send`, or leave it out with `--skip`"
+            }
+            Obstacle::AlwaysRefused(_) | Obstacle::NeverAccepted(_) => {
+                "check that request, and prepare its data with `--before COMMAND`"
+            }
             Obstacle::Varies(_) => {
                 "make the work the same each time, and keep its data in the servers and not in files"
             }
@@ -189,12 +211,25 @@ pub enum Failure {
         line: Option<String>,
     },
     StoppedListening,
+    /// A worker has ended before the first request, with this last line.
+    WorkerEnded(Ending, Option<String>),
+    NoOwnFolders,
     /// A failure with the first trouble of its run, which is often its cause.
     After(Box<Failure>, Trouble),
     /// `--replay` has named no run. `known` is empty if there are too many names to list.
     NoSuchRun {
         name: String,
         known: Vec<String>,
+    },
+    NoSuchRace {
+        name: String,
+        known: Vec<String>,
+    },
+    /// A session has passed one of these limits.
+    LongSession {
+        requests: usize,
+        kinds: usize,
+        bytes: usize,
     },
     /// A run did not get to these numbered places.
     NotReached(Vec<String>),
@@ -210,6 +245,17 @@ pub enum Failure {
     DidNotStart(&'static str, Option<String>),
     /// The user's database at this address could not be reached, with the system's error.
     NoDatabase(String, String),
+}
+
+impl Failure {
+    /// The copy that runs without listening on a port; `None` for other failures.
+    pub fn copy_without_port(&self) -> Option<usize> {
+        match self {
+            Failure::NoListener { copy, ending: Ending::Never, .. } => *copy,
+            Failure::After(failure, _) => failure.copy_without_port(),
+            _ => None,
+        }
+    }
 }
 
 impl fmt::Display for Failure {
@@ -232,11 +278,31 @@ impl fmt::Display for Failure {
                 )
             }
             Failure::StoppedListening => f.write_str("the service has stopped listening"),
+            Failure::WorkerEnded(ending, line) => {
+                write!(
+                    f,
+                    "a worker {} before the first request{}",
+                    ending.words(true),
+                    after_colon(line.as_deref())
+                )
+            }
+            Failure::NoOwnFolders => f.write_str(
+                "`--own-folder` needs private files, which this machine or `--allow files` rules out",
+            ),
             Failure::After(failure, trouble) => write!(f, "{failure}; {trouble}"),
             Failure::NoSuchRun { name, known } => {
                 write!(f, "this program has no run `{name}`; its statements may have changed")?;
                 if known.is_empty() { Ok(()) } else { write!(f, ". Its runs are: {}", known.join(", ")) }
             }
+            Failure::NoSuchRace { name, known } => {
+                let known = Vec::from_iter(known.iter().map(|name| format!("`{name}`")));
+                write!(f, "the session has no race `{name}`. Its races are: {}", known.join(", "))
+            }
+            Failure::LongSession { requests, kinds, bytes } => write!(
+                f,
+                "a session may have {requests} requests, {kinds} kinds of them that write, and {} MB",
+                bytes >> 20
+            ),
             Failure::NotReached(places) => {
                 write!(
                     f,
@@ -268,7 +334,9 @@ impl std::error::Error for Failure {}
 impl From<Failure> for io::Error {
     fn from(failure: Failure) -> io::Error {
         let kind = match failure {
-            Failure::Restless | Failure::TooLarge(_) => io::ErrorKind::QuotaExceeded,
+            Failure::Restless | Failure::TooLarge(_) | Failure::LongSession { .. } => {
+                io::ErrorKind::QuotaExceeded
+            }
             Failure::NotInstalled { .. } | Failure::DidNotStart(..) | Failure::NoDatabase(..) => {
                 io::ErrorKind::Other
             }

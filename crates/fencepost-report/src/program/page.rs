@@ -1,6 +1,7 @@
 //! The report of `fencepost try` as a self-contained HTML page. The worst finding comes first, with
 //! its picture.
 
+use super::races::{RaceRow, RaceVerdict};
 use super::{StoryStep, TryFinding, TryReport};
 use crate::inert::visible;
 use crate::page::{document, format};
@@ -14,6 +15,7 @@ pub fn page(program: &TryReport) -> String {
     let body = html! {
         main.story {
             (head(program, worst))
+            @if !program.races.is_empty() { section #races { h2 { "The races of the session" } (races(&program.races)) } }
             @if let Some(found) = worst {
                 (PreEscaped(&found.picture))
                 section #account { h2 { "What happened" } (lanes(&found.story)) }
@@ -50,9 +52,25 @@ fn head(program: &TryReport, worst: Option<&TryFinding>) -> Markup {
 
 fn headline(program: &TryReport, worst: Option<&TryFinding>) -> String {
     match worst {
-        Some(found) => found.what.clone(),
+        Some(found) => found.title(),
         None if !program.unclear.is_empty() => "Not known yet whether this program is safe".to_owned(),
         None => "None of the faults that were tried did damage".to_owned(),
+    }
+}
+
+fn races(races: &[RaceRow]) -> Markup {
+    html! {
+        table.moments {
+            @for row in races {
+                tr {
+                    th scope="row" {
+                        span.bad[row.verdict == RaceVerdict::Broken]
+                            .open[matches!(row.verdict, RaceVerdict::Unclear | RaceVerdict::NotReached)] { (row.verdict.words()) }
+                    }
+                    td.words { code { (row.request) } " with " (row.with) @if let Some(detail) = &row.detail { br; (detail) } }
+                }
+            }
+        }
     }
 }
 
@@ -123,7 +141,7 @@ fn other(found: &TryFinding) -> Markup {
         details {
             summary {
                 @if found.is_harm { strong.bad { "✗ " } }
-                (format::capitalised(&found.what)) " " span.tally {
+                (format::capitalised(&found.title())) " " span.tally {
                     @if found.is_accepted { "accepted; " }
                     @if found.needs.is_some() { "needs " } @else { "after " } (found.after.join("; "))
                 }

@@ -65,6 +65,7 @@ impl Searched {
             runs: done - missed,
             contacts: self.contacts.clone(),
             files: self.files.clone(),
+            races: Vec::new(),
         }
     }
 
@@ -168,6 +169,7 @@ impl Found {
             why: self.cause.map(|cause| why(cause).to_owned()),
             remedy: self.cause.map(|cause| cause.cure(&self.situation)),
             workers: self.in_workers(),
+            race: None,
         }
     }
 
@@ -189,7 +191,7 @@ impl Found {
 }
 
 impl Omission {
-    fn sentence(&self) -> String {
+    pub(super) fn sentence(&self) -> String {
         let quoted = |names: &[String]| some_of(names.iter().map(|name| format!("`{}`", shorten(name, 50))));
         match self {
             Omission::Stamps(columns) => format!(
@@ -220,6 +222,13 @@ impl Omission {
                     .to_owned()
             }
             Omission::OneProcess => "Races between two requests in one process were not tried.".to_owned(),
+            Omission::SetUp => {
+                "The first request creates tables, and the runs started with them; `--cold` searches that step too.".to_owned()
+            }
+            Omission::TwoProcesses => {
+                "The service keeps logins in its memory, so one process got all requests, and no fault was tried.".to_owned()
+            }
+            Omission::Jobs => "Jobs met no fault but pauses, and jobs that are due later were not waited for.".to_owned(),
             Omission::WorkerFaults => {
                 "Errors, server faults and clock steps are not tried on workers.".to_owned()
             }

@@ -188,6 +188,7 @@ impl Trigger {
             }
             Trigger::TwoHolds => "no fault, only an unlucky order in which each copy is late once",
             Trigger::Lockstep => "no fault, only two statements that run at the same time",
+            Trigger::OneProcess => "no fault, only two requests that one process serves at the same time",
             Trigger::ThreeAttempts => "no fault, only an unlucky order of three attempts",
             Trigger::Faults(first, second, count) => {
                 let more = (count > 2).then(|| format!("{} more", count - 2));

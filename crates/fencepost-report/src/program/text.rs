@@ -1,5 +1,6 @@
 //! The report of `fencepost try` for the terminal. The first finding is printed at once.
 
+use super::races::{RaceRow, RaceVerdict};
 use super::{StoryStep, TryFinding, TryReport};
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, UNCLEAR, paint};
 use crate::width::{TEXT, hanging};
@@ -17,6 +18,7 @@ pub fn setup_text(program: &TryReport) -> String {
 
 pub fn finding_text(found: &TryFinding) -> String {
     let mut text = format!("\n{}  {}\n", mark(found), hanging(&found.what, 8));
+    text.extend(found.race.iter().map(|race| margin_note("Race", race)));
     text.extend(found.needs.iter().map(|needs| margin_note("Needs", needs)));
     text.push('\n');
     let who = found.story.iter().map(|moment| moment.who.len()).max().unwrap_or(0);
@@ -30,7 +32,35 @@ pub fn finding_text(found: &TryFinding) -> String {
     if let Some((why, remedy)) = found.why.as_ref().zip(found.remedy.as_ref()) {
         text += &format!("\n{}{}", margin_note("Why", why), margin_note("Cure", remedy));
     }
+    if found.race.is_some() && found.is_harm {
+        text += &(names(found) + &repeat(found));
+    }
     text
+}
+
+fn repeat(found: &TryFinding) -> String {
+    let is_long = "Repeat  ".len() + found.repeat.chars().count() > TEXT;
+    // Put a long command on its own line, so that it is easy to copy.
+    let space = if is_long { "\n" } else { "  " };
+    format!("{}{space}{}\n", paint(HEAD, "Repeat"), paint(COMMAND, &found.repeat))
+}
+
+/// Formats the races of a session, each with its verdict.
+fn table(races: &[RaceRow]) -> String {
+    let width =
+        races.iter().map(|row| row.request.chars().count()).filter(|it| *it < TEXT / 2).max().unwrap_or(0);
+    let row = |row: &RaceRow| {
+        let colour = match row.verdict {
+            RaceVerdict::Broken => BAD,
+            RaceVerdict::Unclear | RaceVerdict::NotReached => UNCLEAR,
+            RaceVerdict::Ok => GOOD,
+            RaceVerdict::Known | RaceVerdict::Apart | RaceVerdict::NoWrites => MUTED,
+        };
+        let verdict = paint(colour, format!("{:<12}", row.verdict.words()));
+        let detail = row.detail.iter().map(|it| format!("{:15}{}\n", "", hanging(it, 15)));
+        format!("{verdict} {:width$}  with {}\n", row.request, row.with) + &detail.collect::<String>()
+    };
+    format!("\n{}", races.iter().map(row).collect::<String>())
 }
 
 fn mark(found: &TryFinding) -> String {
@@ -49,7 +79,7 @@ fn brief(found: &TryFinding) -> String {
         return format!("{mark}  {}\n", hanging(&format!("{}{after}", found.what), 8));
     };
     let remedy = found.remedy.iter().filter(|_| found.is_harm).map(|remedy| margin_note("Cure", remedy));
-    let what = format!("\n{}  {}\n", mark(found), hanging(&found.what, 8));
+    let what = format!("\n{}  {}\n", mark(found), hanging(&found.title(), 8));
     [what, margin_note("Needs", needs)].into_iter().chain(remedy).chain([names(found)]).collect()
 }
 
@@ -88,15 +118,18 @@ pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool
     let has_all = is_verbose || !program.is_harmed();
     let is_shown =
         |found: &TryFinding| shown.is_some_and(|shown| shown.what == found.what && shown.why == found.why);
-    text.extend(program.findings.iter().find(|found| is_shown(found)).map(names));
+    let is_session = !program.races.is_empty();
+    text.extend(program.findings.iter().find(|found| is_shown(found) && !is_session).map(names));
     let figures: Vec<String> =
         program.tolerance.iter().chain(&program.advised).map(|it| hanging(it, 0)).collect();
     if !figures.is_empty() {
         text += &format!("\n{}\n", figures.join("\n"));
     }
     let others = program.findings.iter().filter(|found| found.is_harm || found.is_notable || has_all);
-    let others: Vec<&TryFinding> = others.filter(|found| !is_shown(found)).collect();
+    let others: Vec<&TryFinding> =
+        others.filter(|found| !is_shown(found) && (!is_session || is_verbose && !found.is_harm)).collect();
     text.extend(others.iter().map(|found| brief(found)));
+    text.extend(is_session.then(|| table(&program.races) + "\n"));
     if !program.masked.is_empty() && is_verbose {
         text += &format!("\n{}", margin_note("Masked", &program.masked.join(", ")));
     }
@@ -113,7 +146,9 @@ pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool
         );
         text += &format!("{}  {}\n", paint(GOOD, "ok    "), hanging(&only, 8));
     }
-    if !program.tried.is_empty() && (has_all || shown.is_some_and(|shown| shown.needs.is_some())) {
+    if !program.tried.is_empty()
+        && (has_all || is_session || shown.is_some_and(|shown| shown.needs.is_some()))
+    {
         let gap = if text.ends_with("\n\n") { "" } else { "\n" };
         text += &format!("{gap}{}", margin_note("Tried", &program.tried.join(", ")));
     }
@@ -121,11 +156,10 @@ pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool
     if let Some(untried) = &program.untried {
         text += &margin_note("Missing", untried);
     }
-    if let Some(worst) = shown.or_else(|| program.findings.first()).filter(|worst| worst.is_harm) {
-        let is_long = "Repeat  ".len() + worst.repeat.chars().count() > TEXT;
-        // Put a long command on its own line, so that it is easy to copy.
-        let space = if is_long { "\n" } else { "  " };
-        text += &format!("{}{space}{}\n", paint(HEAD, "Repeat"), paint(COMMAND, &worst.repeat));
+    if let Some(worst) =
+        shown.or_else(|| program.findings.first()).filter(|worst| worst.is_harm && !is_session)
+    {
+        text += &repeat(worst);
         if let Some(cure) = worst.cure.filter(|_| worst.remedy.is_none()) {
             let command = paint(COMMAND, format!("fencepost explain {cure}"));
             text += &format!("{}    {command}\n", paint(HEAD, "Cure"));

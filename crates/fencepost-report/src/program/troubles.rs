@@ -19,6 +19,8 @@ pub enum Actor {
     Command,
     Mock,
     Store,
+    Worker,
+    Session,
 }
 
 /// The more likely a problem is to explain a failure, the earlier it comes.
@@ -55,6 +57,8 @@ pub enum Problem {
         is_signal: bool,
         line: Option<String>,
     },
+    /// The jobs of a request did not come to an end.
+    NeverQuiet,
     SharedFile(String),
     ServerFile(String),
     /// A store has changed a file that the next run would find.
@@ -130,6 +134,8 @@ impl Actor {
             Actor::Command => "the command of `--before` or `--after`",
             Actor::Mock => "the mock",
             Actor::Store => "the command of `--store`",
+            Actor::Worker => "a worker",
+            Actor::Session => "the command of `--session`",
         }
     }
 }
@@ -198,6 +204,9 @@ impl Problem {
             Problem::Ended { code, is_signal, line } => {
                 let how = if *is_signal { "was ended by signal" } else { "ended with code" };
                 format!("{who} {how} {code} during a run{}", after_colon(line.as_deref()))
+            }
+            Problem::NeverQuiet => {
+                "the jobs of a request did not come to an end, so their outcome is not known".to_owned()
             }
             Problem::SharedFile(path) => format!(
                 "the copies share the file {path}, which is not compared, and which copies on different machines would not \

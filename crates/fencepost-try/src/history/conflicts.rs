@@ -2,7 +2,7 @@
 
 use super::History;
 use super::items::named_items;
-use crate::record::Step;
+use crate::record::{Origin, Step};
 use fencepost_report::program::facts::{Item, ItemKind};
 use fencepost_wire::{Fact, Failure, shape};
 use std::collections::{BTreeMap, BTreeSet};
@@ -110,6 +110,20 @@ pub fn of(run: &History<'_>) -> Vec<Conflict> {
         });
     }
     conflicts
+}
+
+/// The first read of a job that comes before a held request has committed the same data; `None` if there is none.
+pub fn early_job(run: &History<'_>) -> Option<usize> {
+    let is_request = |index: usize| run.events[index].step().is_some_and(|step| step.origin.is_request());
+    let late =
+        Vec::from_iter(run.effects.iter().filter(|it| is_request(it.index) && run.was_held(it.attempt)));
+    let mut jobs = run.all_steps().filter(|(_, step)| step.origin == Origin::Job);
+    let is_early = |(index, step): &(usize, &Step)| {
+        let queued = |attempt| run.effects_of(attempt).any(|it| it.index < *index);
+        late.iter()
+            .any(|it| it.index > *index && queued(it.attempt) && !it.items.is_disjoint(&named_items(step)))
+    };
+    jobs.find(is_early).map(|(index, _)| index)
 }
 
 /// The reads and writes of a run in their order. A write counts at its commit, and a read at its snapshot.

@@ -210,7 +210,12 @@ pub(super) fn rows<'a>(run: &History<'a>) -> Vec<Row<'a>> {
     }
     for attempt in run.attempts {
         if let Some(Answer::Http { status, body }) = attempt.answer() {
-            let value = json!({ "copy": attempt.copy, "status": status, status.to_string(): body });
+            let mut value = json!({ "copy": attempt.copy, "status": status, status.to_string(): body });
+            attempt
+                .statuses
+                .iter()
+                .enumerate()
+                .for_each(|(index, it)| value[format!("status {index}")] = json!(it));
             rows.push(row(ItemKind::Answers.named("answers"), &value));
         }
     }

@@ -8,6 +8,7 @@ use crate::history::conflicts::{self, Conflict, is_read};
 use crate::history::effects::Effect;
 use crate::history::items::{SCHEMA, named_items};
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
+use crate::history::work::Progress;
 use crate::history::{History, sections, stores};
 use crate::record::Happening;
 use fencepost_model::Span;
@@ -32,8 +33,9 @@ struct Case<'a> {
 }
 
 /// The questions that decide the cause. The first with an answer wins, and without any it is a missing lock.
-const QUESTIONS: [fn(&Case<'_>) -> Option<Explanation>; 11] = [
+const QUESTIONS: [fn(&Case<'_>) -> Option<Explanation>; 12] = [
     |case| case.told_by_symptom(),
+    |case| case.within_one_copy(),
     |case| case.refused_by_server(),
     |case| case.dropped_by_renewal(),
     |case| case.never_granted_or_lost(),
@@ -94,6 +96,8 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
             | Cause::LostWakeup
             | Cause::EndlessWait
             | Cause::NotIdempotent
+            | Cause::SharedVariable
+            | Cause::JobBeforeCommit
     );
     let stale = found.stale.clone().or(case.stale.clone()).filter(|_| needs_reader);
     Explanation { situation: case.situation(&found), stale, ..found }
@@ -142,6 +146,16 @@ impl Case<'_> {
 
     fn changes_schema(&self) -> bool {
         self.run.changes.iter().any(|change| change.object == SCHEMA)
+    }
+
+    /// Finds the causes that need no second machine.
+    fn within_one_copy(&self) -> Option<Explanation> {
+        if self.run.attempts.iter().any(|attempt| attempt.shares_process) {
+            return Some(blame(Cause::SharedVariable, None));
+        }
+        let is_short = |attempt| Progress::of(self.run, attempt, self.baseline).is_short();
+        let read = conflicts::early_job(self.run).filter(|_| self.attempts().any(is_short))?;
+        Some(blame(Cause::JobBeforeCommit, Some(read)))
     }
 
     fn told_by_symptom(&self) -> Option<Explanation> {

@@ -10,7 +10,7 @@ use crate::history::locks::{self, LockChange};
 use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
 use crate::history::work::{Interrupted, Progress, has_escaped};
-use crate::record::Step;
+use crate::record::{Attempt, Step};
 use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{
     Difference, Doubt, Ending, Evidence, Item, ItemKind, MASKED, Moment, Role, Symptom, Wrong,
@@ -220,7 +220,8 @@ impl Comparison<'_> {
             && own.rows.iter().filter(|it| *it.1 < 0).eq(usual.rows.iter().filter(|it| *it.1 < 0));
         self.progress.iter().zip(self.run.attempts).any(|(progress, attempt)| {
             progress.strays.iter().any(|effect| effect.items.contains(item))
-                && (is_new_item || adds_new_rows && progress.done() < progress.most)
+                && (is_new_item
+                    || adds_new_rows && progress.done() < progress.most && !progress.claims_its_work)
                 && (!attempt.is_success() || !self.is_stale(&[item.clone()].into()))
         })
     }
@@ -336,7 +337,8 @@ impl Comparison<'_> {
                     strike.attempt == index && strike.fault.is_failure() && progress.done() > 0;
                 verdict.add(is_cut_short.then(|| Symptom::Noted(Note::LeftHalfDone, vec![item.name])));
             } else if attempt.is_success() && !is_refused {
-                let is_overtaken = conflicts::of(run).iter().any(|it| it.reader == index && it.is_plain);
+                let is_overtaken = conflicts::of(run).iter().any(|it| it.reader == index && it.is_plain)
+                    || conflicts::early_job(run).is_some();
                 let lost = self.with(Likeness::Whole).filter(|_| is_overtaken && progress.claims_its_work);
                 let lost = lost.map(|it| (self.wrong(it), &it.1)).min_by_key(|it| it.0.len());
                 match lost.filter(|(wrong, _)| wrong.contains(&item)) {
@@ -359,7 +361,13 @@ impl Comparison<'_> {
         let run = self.run;
         let usual_endings: BTreeSet<Ending> = self.baseline.usual.iter().flat_map(History::endings).collect();
         let successes = |run: &History<'_>| {
-            run.attempts.iter().filter(|it| it.is_success() && usual_endings.contains(&it.ending())).count()
+            let count = |it: &Attempt| match it.statuses.iter().filter(|status| **status < 400).count() {
+                _ if it.statuses.is_empty() => {
+                    usize::from(it.is_success() && usual_endings.contains(&it.ending()))
+                }
+                count => count,
+            };
+            run.attempts.iter().map(count).sum::<usize>()
         };
         let mut whole = self.with(Likeness::Whole).map(|it| it.0.history.endings());
         let usual = whole.clone().find(|it| *it == run.endings()).or(whole.next()).unwrap_or_default();

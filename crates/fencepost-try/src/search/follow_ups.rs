@@ -9,7 +9,7 @@ use crate::history::locks::{self, LockChange};
 use crate::history::work::Interrupted;
 use crate::history::{History, stores};
 use crate::judge::lock::lacks_usual_lock;
-use crate::record::{Happening, RunRecord, Step};
+use crate::record::{self, Happening, RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
 use fencepost_model::Span;
 use fencepost_report::program::facts::Item;
@@ -101,8 +101,9 @@ impl Origin<'_> {
     /// Runs the held statement at the same time as one of the next copy, if each writes in several steps. They may take
     /// their locks in different orders, and no hold between two statements would show that.
     fn locksteps(&self) -> Vec<Schedule> {
-        let is_compound =
-            |step: &&Step| step.count == 1 && (step.is_function_call() || rows_written(step) > 1);
+        let is_compound = |step: &&Step| {
+            step.count == 1 && step.origin.is_request() && (step.is_function_call() || rows_written(step) > 1)
+        };
         let mut rest = self.run.steps(0).filter(|(index, _)| *index > self.resumed).map(|(_, step)| step);
         let held = rest.find(|it| place(self.overlap.place.copy, it, Moment::Before) == self.overlap.place);
         let Some(held) = held.filter(is_compound) else { return Vec::new() };
@@ -161,7 +162,9 @@ impl Origin<'_> {
         }
         let usual = baseline.counts();
         let waiting = run.steps(1).map(|(_, step)| step).filter(|step| step.sent < run.events[resumed].at);
-        let own = waiting.filter(|step| step.count == 1 && !usual.contains_key(&step.statement.name));
+        let own = waiting.filter(|step| {
+            step.count == 1 && step.origin.is_request() && !usual.contains_key(&step.statement.name)
+        });
         own.filter(|step| !stores::is_handshake(run, step))
             .map(|step| self.with(None, Variant::SecondHold(self.of_next(step))))
             .collect()
@@ -206,7 +209,9 @@ type Access<'a> = (&'a Step, (bool, BTreeSet<Item>));
 
 fn touched<'a>(run: &History<'a>, attempt: usize, is_wanted: impl Fn(usize) -> bool) -> Vec<Access<'a>> {
     let (mut all, mut open) = (Vec::new(), BTreeMap::<usize, BTreeSet<Item>>::new());
-    for (index, step) in run.steps(attempt) {
+    for (index, step) in
+        run.steps(attempt).filter(|(_, step)| !matches!(step.origin, record::Origin::Poll(_)))
+    {
         let (mut used, is_write) = (named_items(step), step.statement.kind != StatementKind::Read);
         if step.facts.iter().any(|fact| matches!(fact, Fact::Committed | Fact::RolledBack)) {
             used.extend(open.remove(&step.connection).unwrap_or_default());

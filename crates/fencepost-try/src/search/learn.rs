@@ -7,17 +7,21 @@ use super::obstacles::{
 use super::patterns::place;
 use super::pool::{Pool, Task};
 use super::references::References;
+use super::repeats::{Deed, never_accepted, not_repeated};
 use crate::fault::InjectedFault;
 use crate::history::History;
+use crate::history::items::SCHEMA;
 use crate::history::roles::Hints;
 use crate::judge::lock::fails_by_renewal;
-use crate::record::RunRecord;
+use crate::judge::sorted_labels;
+use crate::record::{Attempt, RunRecord};
 use crate::schedule::{Cast, Extent, Moment, Pace, Schedule, Serial, Watched};
 use crate::testbed::Subject;
 use fencepost_model::Span;
 use fencepost_report::program::obstacles::Obstacle;
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 /// The time after which a busy program is taken to work in an endless loop.
 const ENDLESS: Span = Span::from_secs(60);
@@ -36,6 +40,7 @@ pub(super) struct Learned {
 pub(super) fn learn(
     subject: &Subject,
     hints: &Hints,
+    deeds: &[Deed],
     pool: &Pool,
 ) -> io::Result<Result<Learned, Unjudgeable>> {
     let count = subject.work.len();
@@ -58,17 +63,36 @@ pub(super) fn learn(
         limit = subject.setup.limit;
         first = run(orders.clone(), false, limit)?;
     }
+    for (order, record) in orders.iter().zip(&mut first).filter(|(_, run)| not_repeated(deeds, run).is_some())
+    {
+        // The service may only remember that it has seen the request.
+        *record = run(vec![order.clone()], true, limit)?.remove(0);
+        if let Some(obstacle) = not_repeated(deeds, record) {
+            return Ok(Err(Unjudgeable { trouble: record.troubles.first().cloned(), ..obstacle.into() }));
+        }
+    }
+    if let Some(obstacle) = never_accepted(deeds, &first) {
+        return Ok(Err(obstacle.into()));
+    }
     let alone = References::new(hints.clone(), first.clone());
     if alone.baseline().usual.iter().any(|run| fails_by_renewal(run).is_some()) {
         return Ok(Ok(Learned { references: alone, is_cold: false }));
     }
     // A client fails by itself if it waits for a worker.
-    let obstacles = first.iter().filter_map(|run| fails_alone(subject, run, limit));
+    let is_first = |run: &&RunRecord| deeds.get(run.attempts[0].copy).is_none_or(|deed| deed.is_at_home);
+    let obstacles = first.iter().filter(is_first).filter_map(|run| fails_alone(subject, run, limit));
     if let Some(obstacle) = obstacles.min_by_key(|obstacle| obstacle.fallback.is_none()) {
         return Ok(Err(obstacle));
     }
     if count > 1 && !subject.is_service() && is_whole_test(&first[0], hints) {
         return Ok(Err(Unjudgeable { fallback: Some(Fallback::OneCopy), ..Obstacle::EmptiesRedis.into() }));
+    }
+    if subject.is_service()
+        && !subject.is_cold
+        && !subject.setup.is_single_use()
+        && first.iter().all(changes_schema)
+    {
+        first = without_set_up(subject, pool, workers, (first, limit))?;
     }
     // The repeats go to other testbeds, so that process ids count as noise too.
     let varied: Vec<Serial> = orders.iter().rev().map(|it| Serial { variation: 1, ..it.clone() }).collect();
@@ -96,6 +120,40 @@ pub(super) fn learn(
         learned.references = References::new(hints.clone(), run([orders, varied].concat(), true, limit)?);
     }
     Ok(without_basis(subject, &learned.references).map_or(Ok(learned), Err))
+}
+
+fn changes_schema(run: &RunRecord) -> bool {
+    run.changes.iter().any(|change| change.object == SCHEMA)
+}
+
+/// Lets all further runs start with the tables that the first request creates, and returns the first runs from there. If
+/// that changes the answers, or if two first requests get in each other's way, it returns `first` and changes nothing.
+fn without_set_up(
+    subject: &Subject,
+    pool: &Pool,
+    workers: usize,
+    (first, limit): (Vec<RunRecord>, Span),
+) -> io::Result<Vec<RunRecord>> {
+    let run = |schedules: Vec<Schedule>, workers| -> io::Result<Vec<RunRecord>> {
+        let tasks =
+            schedules.into_iter().map(|schedule| Task { schedule, is_cold: false, is_optional: false });
+        pool.run(tasks.collect(), workers, &Arc::new(Profile::unknown(limit))).flatten().collect()
+    };
+    let endings = |run: &RunRecord| sorted_labels(&Vec::from_iter(run.attempts.iter().map(Attempt::ending)));
+    let together = endings(&run(vec![Schedule::Together], 1)?[0]);
+    if first.iter().all(|run| endings(run) != together) {
+        return Ok(first);
+    }
+    subject.keeps_set_up.store(true, Ordering::Relaxed);
+    let is_like = |(run, cold): (&RunRecord, &RunRecord)| {
+        endings(run) == endings(cold) && !changes_schema(run) && !run.changes.is_empty()
+    };
+    match run(first.iter().map(|run| run.schedule.clone()).collect(), workers) {
+        Ok(warm) if warm.iter().zip(&first).all(is_like) => return Ok(warm),
+        Err(error) if error.kind() == io::ErrorKind::Interrupted => return Err(error),
+        _ => subject.keeps_set_up.store(false, Ordering::Relaxed),
+    }
+    Ok(first)
 }
 
 /// Learns the job of a program that never ends. The inner error is `None` if the program is no worker.

@@ -7,10 +7,12 @@ mod learn;
 mod margin;
 pub mod numbered;
 mod obstacles;
+mod one_process;
 pub mod patterns;
 pub mod policy;
 mod pool;
 pub mod references;
+pub mod repeats;
 pub mod result;
 pub(crate) mod saved;
 mod workers;
@@ -31,7 +33,9 @@ use jobs::spots;
 use learn::{Learned, learn, learn_job};
 pub use obstacles::{Fallback, Unjudgeable};
 use policy::Policy;
-use pool::{Pool, Task, TaskResult};
+pub(crate) use pool::Pool;
+use pool::{Task, TaskResult};
+use repeats::Deed;
 use result::Findings;
 use std::io;
 use std::sync::Arc;
@@ -40,7 +44,7 @@ use std::sync::Arc;
 const RUNS_PER_ROUND: usize = 8;
 
 /// The settings of a search for the orders and faults that spoil the outcome of a program.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct TryOptions {
     pub subject: Arc<Subject>,
     pub hints: Hints,
@@ -56,7 +60,28 @@ pub struct TryOptions {
     pub keeps_runs: bool,
     /// The time between SIGTERM and SIGKILL for a worker; `None` for the usual ones.
     pub grace: Option<Span>,
+    /// The things that the request of each copy did in a session; empty without one.
+    pub deeds: Vec<Deed>,
+    /// Whether the search leaves out the runs that say more about one request than about the two.
+    pub is_brief: bool,
 }
+
+/// The runs that come after all orders.
+pub(crate) struct Later {
+    faults: Vec<Schedule>,
+    on_waiters: Vec<Schedule>,
+    /// An order that is repeated from a cold start; `None` if none is.
+    sample: Option<Schedule>,
+}
+
+impl Later {
+    pub const fn runs(&self) -> usize {
+        self.faults.len() + self.on_waiters.len()
+    }
+}
+
+/// The testbeds, and those with a third copy; `None` if no copy may be added.
+type Pools<'a> = (&'a Pool, Option<&'a Pool>);
 
 /// The caller's side of a search.
 pub struct SearchHooks<'a> {
@@ -86,15 +111,31 @@ impl TryOptions {
     /// Searches until everything is tried, the time is over, or the user stops it. Fails if the program
     /// cannot be started.
     pub fn run(&self, hooks: &mut SearchHooks<'_>) -> io::Result<Result<Findings, Unjudgeable>> {
+        self.with_prepared(|options, prepared| options.run_once(&prepared, hooks))
+    }
+
+    /// Runs `--before`, and then `work`. That is called again if a program has turned out to be a worker, or to need TLS
+    /// or a password.
+    pub(crate) fn with_prepared<T, E>(
+        &self,
+        mut work: impl FnMut(&TryOptions, Arc<PreparedData>) -> io::Result<Result<T, E>>,
+    ) -> io::Result<Result<T, E>> {
         self.subject.with_retries(|| {
-            let prepared = Testbed::prepare(self.subject.clone(), self.subject.setup.host()?)?;
-            self.run_once(&prepared, hooks)
+            let prepared = Arc::new(Testbed::prepare(self.subject.clone(), self.subject.setup.host()?)?);
+            let mut options = self.clone();
+            loop {
+                let result = work(&options, prepared.clone());
+                match result.as_ref().err().and_then(|error| options.subject.with_worker_after(error)) {
+                    Some(subject) => options.subject = Arc::new(subject),
+                    None => return result,
+                }
+            }
         })
     }
 
     /// Learns the program from runs without overlap. One that never ends is a worker, or else is tested turn by turn.
     fn learn(&self, hints: &Hints, pool: &Pool) -> io::Result<Result<Learned, Unjudgeable>> {
-        let endless = match learn(&self.subject, hints, pool)? {
+        let endless = match learn(&self.subject, hints, &self.deeds, pool)? {
             Err(obstacle) if obstacle.fallback == Some(Fallback::Workers) => obstacle,
             learned => return Ok(learned),
         };
@@ -124,51 +165,90 @@ impl TryOptions {
     ) -> io::Result<Result<Findings, Unjudgeable>> {
         let is_over = hooks.is_over;
         let larger = self.subject.with_third_copy().map(Arc::new);
-        let are_alike = (0..self.subject.work.len()).all(|copy| self.subject.are_alike(0, copy));
-        let hints = Hints { are_alike: are_alike && !self.subject.is_service(), ..self.hints.clone() };
         std::thread::scope(|scope| {
             let larger_pool = larger.as_ref().map(|it| Pool::start(scope, 1, (it, prepared), is_over));
             let pool = Pool::start(scope, self.jobs, (&self.subject, prepared), is_over);
-            let Learned { references, is_cold } = match self.learn(&hints, &pool)? {
-                Ok(learned) => learned,
+            let mut findings = match self.learn_work(&pool)? {
+                Ok(findings) => findings,
                 Err(obstacle) => return Ok(Err(obstacle)),
             };
-            let profile = Arc::new(match &references.job {
-                Some(job) => Profile::of_job(job),
-                None => Profile::of(&references.baseline(), hints.table_lease()),
-            });
-            let mut findings = Findings::new(references, self.policy.clone());
-            (findings.is_cold, findings.is_service) = (is_cold, self.subject.is_service());
             findings.touched.merge(&prepared.touched);
-            (findings.has_own_store, findings.ends_loops) =
-                (!self.subject.setup.stores.is_empty(), self.subject.setup.ends_loops);
-            findings.kept = self.keeps_runs.then(Vec::new);
-            let mut search = Search {
-                options: self,
-                hooks,
-                pool: &pool,
-                larger_pool: larger_pool.as_ref(),
-                profile,
-                findings,
-                follow_ups: Vec::new(),
-                pairs: Vec::new(),
-            };
-            match search.run() {
-                Err(error) if error.kind() != io::ErrorKind::Interrupted => return Err(error),
-                Err(_) if search.findings.is_complete() => {
-                    search.findings.doubts.insert(Doubt::EndedEarly);
-                }
-                _ => {}
+            let pools = (&pool, larger_pool.as_ref());
+            match self.try_orders(findings, pools, hooks)? {
+                (findings, Some(later)) => self.try_faults(findings, later, pools, hooks).map(Ok),
+                (findings, None) => Ok(Ok(findings)),
             }
-            Ok(Ok(search.findings))
         })
+    }
+
+    /// Runs the work without overlap, and returns the results from which a search starts.
+    pub(crate) fn learn_work(&self, pool: &Pool) -> io::Result<Result<Findings, Unjudgeable>> {
+        let (subject, setup) = (&self.subject, &self.subject.setup);
+        let are_alike = (0..subject.work.len()).all(|copy| subject.are_alike(0, copy));
+        let hints = Hints { are_alike: are_alike && !subject.is_service(), ..self.hints.clone() };
+        Ok(self.learn(&hints, pool)?.map(|Learned { references, is_cold }| {
+            let mut findings = Findings::new(references, self.policy.clone());
+            (findings.is_cold, findings.is_service) = (is_cold, subject.is_service());
+            (findings.has_own_store, findings.ends_loops) = (!setup.stores.is_empty(), setup.ends_loops);
+            (findings.has_workers, findings.has_prelude) =
+                (!setup.beside().is_empty(), subject.prelude.is_some());
+            findings.keeps_set_up = subject.keeps_set_up();
+            findings.kept = self.keeps_runs.then(Vec::new);
+            findings
+        }))
+    }
+
+    /// Tries all orders. Returns the runs that are left; `None` if the search is over.
+    pub(crate) fn try_orders(
+        &self,
+        findings: Findings,
+        pools: Pools<'_>,
+        hooks: &mut SearchHooks<'_>,
+    ) -> io::Result<(Findings, Option<Later>)> {
+        self.search(findings, pools, hooks, |search| search.try_orders())
+    }
+
+    pub(crate) fn try_faults(
+        &self,
+        findings: Findings,
+        later: Later,
+        pools: Pools<'_>,
+        hooks: &mut SearchHooks<'_>,
+    ) -> io::Result<Findings> {
+        Ok(self.search(findings, pools, hooks, |search| search.try_faults(&later).map(|()| None))?.0)
+    }
+
+    fn search(
+        &self,
+        findings: Findings,
+        (pool, larger_pool): Pools<'_>,
+        hooks: &mut SearchHooks<'_>,
+        stage: impl FnOnce(&mut Search<'_, '_>) -> io::Result<Option<Later>>,
+    ) -> io::Result<(Findings, Option<Later>)> {
+        let references = &findings.references;
+        let profile = Arc::new(match &references.job {
+            Some(job) => Profile::of_job(job),
+            None => Profile::of(&references.baseline(), self.hints.table_lease()),
+        });
+        let (follow_ups, pairs) = Default::default();
+        let mut search =
+            Search { options: self, hooks, pool, larger_pool, profile, findings, follow_ups, pairs };
+        let later = match stage(&mut search) {
+            Err(error) if error.kind() != io::ErrorKind::Interrupted => return Err(error),
+            Err(_) => {
+                search.findings.doubts.extend(search.findings.is_complete().then_some(Doubt::EndedEarly));
+                None
+            }
+            Ok(later) => later,
+        };
+        Ok((search.findings, later))
     }
 }
 
 impl Search<'_, '_> {
-    fn run(&mut self) -> io::Result<()> {
+    fn try_orders(&mut self) -> io::Result<Option<Later>> {
         if let Some(job) = self.findings.references.job.clone() {
-            return self.try_job(&job);
+            return self.try_job(&job).map(|()| None);
         }
         let usual: Vec<RunRecord> = self.findings.references.usual().cloned().collect();
         for run in &usual {
@@ -182,15 +262,17 @@ impl Search<'_, '_> {
             self.findings.doubts.extend(stores::unseen_data(baseline));
         }
         let mut orders = patterns::orders(&options.subject, baseline);
+        let shared = patterns::in_one_process(&options.subject, &orders);
         let mut faults =
             patterns::faults(&options.subject, baseline, options.hints.table_lease(), &options.kinds);
         if let Some(numbered) = options.replay.as_deref().and_then(Numbered::named) {
-            return self.replay_numbered(numbered);
+            return self.replay_numbered(numbered).map(|()| None);
         }
         if let Some(name) = &options.replay {
             let name = patterns::current_name(name, usual.iter());
-            return self.replay(&name, [orders, faults].concat(), usual);
+            return self.replay(&name, [orders, shared, faults].concat(), usual).map(|()| None);
         }
+        patterns::drop_equivalent(&mut orders, baseline, options.is_brief);
         [&mut orders, &mut faults]
             .into_iter()
             .for_each(|all| all.retain(|it| (self.hooks.is_own)(&it.to_string())));
@@ -200,7 +282,7 @@ impl Search<'_, '_> {
         if self.findings.sorted().first().is_some_and(|it| it.cause().is_some() && it.fails(&options.policy))
         {
             self.findings.planned = 0;
-            return Ok(());
+            return Ok(None);
         }
         self.try_all(&orders)?;
         let (pairs, waits): (Vec<_>, Vec<_>) =
@@ -209,14 +291,20 @@ impl Search<'_, '_> {
         faults.splice(..0, waits);
         faults.sort_by_key(patterns::need);
         self.try_all(&pairs)?;
-        self.try_all(&faults)?;
+        self.try_one_process(if options.is_brief { Vec::new() } else { shared })?;
+        let sample = orders.get(1).filter(|_| !options.is_brief).cloned();
+        Ok(Some(Later { faults, on_waiters, sample }))
+    }
+
+    fn try_faults(&mut self, Later { faults, on_waiters, sample }: &Later) -> io::Result<()> {
+        self.try_all(faults)?;
         self.find_margins()?;
-        self.compare_with_cold(orders.get(1))?;
+        self.compare_with_cold(sample.as_ref())?;
         self.try_numbered()?;
         if !on_waiters.is_empty() {
             self.add_third_copy()?;
         }
-        self.try_all(&on_waiters)
+        self.try_all(on_waiters)
     }
 
     /// Gives all further runs a third copy, so that one can wait behind another.
@@ -313,6 +401,9 @@ impl Search<'_, '_> {
     fn add(&mut self, run: &RunRecord) -> io::Result<()> {
         let mut verdict = self.judge(run)?;
         let mut shown = run.clone();
+        if verdict.has_damage() && self.needs_no_shared_process(run)? {
+            verdict = Verdict::default();
+        }
         if self.options.subject.is_service() && !self.findings.is_cold && self.findings.is_news(run, &verdict)
         {
             let Some(confirmed) = self.run_cold(&run.schedule, &verdict)? else {

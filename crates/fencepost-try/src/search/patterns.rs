@@ -2,10 +2,11 @@
 
 use crate::fault::{FaultType, InjectedFault, OUTAGE};
 use crate::history::baseline::Baseline;
+use crate::history::items::{changed_item, named_items};
 use crate::history::locks::{self, LockChange, LockKind};
 use crate::history::{History, sections, stores};
 use crate::judge::lock::is_renewal;
-use crate::record::{RunRecord, Step};
+use crate::record::{Origin, RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
 use crate::testbed::Subject;
 use fencepost_model::{Instant, Span};
@@ -17,6 +18,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) const LONGEST_WAIT: Span = Span::from_secs(60);
 /// Of the repeats of a statement in a loop, this many and the last are places.
 pub const MAX_REPEATS: u32 = 8;
+/// Up to this many orders are all tried, even if some are equivalent.
+const FEW_ORDERS: usize = 24;
 
 /// A statement of a copy that works alone.
 struct Site<'a> {
@@ -90,6 +93,7 @@ fn sites<'a>(subject: &Subject, baseline: &'a Baseline<'_>) -> Vec<Site<'a>> {
         let is_place = |step: &Step| {
             (step.count <= MAX_REPEATS || !is_in(run, step, step.count + 1))
                 && !stores::is_handshake(run, step)
+                && !matches!(step.origin, Origin::Poll(_))
                 && baseline.led_by(copy).all(|repeat| is_in(repeat, step, step.count))
         };
         let effects: Vec<_> = run.effects_of(0).collect();
@@ -160,6 +164,63 @@ pub(super) fn orders(subject: &Subject, baseline: &Baseline<'_>) -> Vec<Schedule
     let crowded = sites.iter().filter(|site| site.is_before_section);
     let crowded = crowded.map(|site| site.overlap(Moment::Before, None, Variant::TakenOver));
     [Schedule::Together].into_iter().chain(before).chain(inside).chain(crowded).collect()
+}
+
+/// The same orders with all requests in one process; empty unless the copies are one service.
+pub(super) fn in_one_process(subject: &Subject, orders: &[Schedule]) -> Vec<Schedule> {
+    let copies = &subject.setup.copies;
+    let can_share =
+        subject.is_service() && subject.prelude.is_none() && copies.iter().all(|it| *it == copies[0]);
+    let plain =
+        orders.iter().filter_map(Schedule::overlap).filter(|it| can_share && it.variant == Variant::Plain);
+    let mut plain = Vec::from_iter(plain.filter(|it| it.place.moment == Moment::Before));
+    plain.sort_by_key(|it| (it.place.copy, it.arrival));
+    plain
+        .into_iter()
+        .map(|it| Schedule::Overlap(Overlap { variant: Variant::OneProcess, ..it.clone() }))
+        .collect()
+}
+
+/// Drops the holds before reads of data that no other copy changes, because each is equivalent to the hold before the
+/// next statement. Short searches keep them, unless `is_brief`.
+pub(super) fn drop_equivalent(orders: &mut Vec<Schedule>, baseline: &Baseline<'_>, is_brief: bool) {
+    let steps = |is_wanted: &dyn Fn(usize) -> bool| {
+        let all = baseline
+            .usual
+            .iter()
+            .flat_map(|run| run.all_steps().map(move |(index, step)| (run, index, step)));
+        Vec::from_iter(
+            all.filter(|(run, index, _)| is_wanted(run.attempts[run.events[*index].attempt].copy))
+                .map(|it| it.2),
+        )
+    };
+    if orders.len() <= FEW_ORDERS && !is_brief || steps(&|_| true).iter().any(|it| it.statement.defines) {
+        return;
+    }
+    // Triggers and cascades change tables that no statement names.
+    let mut unnamed =
+        BTreeSet::from_iter(baseline.usual.iter().flat_map(|run| run.changes).map(changed_item));
+    let changed_by = |steps: Vec<&Step>| {
+        BTreeSet::from_iter(steps.into_iter().filter(|it| !it.only_reads()).flat_map(named_items))
+    };
+    unnamed = &unnamed - &changed_by(steps(&|_| true));
+    orders.retain(|schedule| {
+        let Some(Overlap { place: held, variant: Variant::Plain, .. }) = schedule.overlap() else {
+            return true;
+        };
+        let changed = &changed_by(steps(&|copy| copy != held.copy)) | &unnamed;
+        let mut own = steps(&|copy| copy == held.copy)
+            .into_iter()
+            .filter(|it| place(held.copy, it, held.moment) == *held);
+        own.any(|step| {
+            let items = named_items(step);
+            step.statement.kind != StatementKind::Read
+                || step.server.is_none()
+                || step.facts.contains(&Fact::TookSnapshot)
+                || items.is_empty()
+                || !items.is_disjoint(&changed)
+        })
+    });
 }
 
 /// The schedules with a fault, the likeliest kinds first, and in turns between kinds and copies.
@@ -256,6 +317,8 @@ fn faults_at(site: &Site<'_>, baseline: &Baseline<'_>, table_lease: Span) -> Vec
     ];
     let planned = planned.into_iter().filter(|(.., is_useful)| *is_useful);
     all.extend(planned.map(|(moment, fault, _)| site.overlap(moment, Some(fault), Variant::Plain)));
+    // A queue repeats a job that has failed much later than a run ends.
+    all.retain(|it| site.step.origin.is_request() || matches!(it.fault(), Some(Pause(_))));
     all
 }
 

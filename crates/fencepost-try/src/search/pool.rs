@@ -31,15 +31,20 @@ pub(super) struct Task {
 pub(super) type TaskResult = Option<io::Result<RunRecord>>;
 
 /// A task for the first of its receivers that takes it, and the way back for its result.
-type Assignment = Weak<Mutex<Option<(Task, Arc<Profile>, Sender<TaskResult>)>>>;
+type Assignment = Weak<Mutex<Option<(Task, Program, Sender<TaskResult>)>>>;
+/// The work of the copies, and what is known about it.
+type Program = (Arc<Subject>, Arc<Profile>);
 
-pub(super) struct Pool {
+pub(crate) struct Pool {
     workers: Vec<Sender<Assignment>>,
+    subject: Arc<Subject>,
 }
 
 struct Worker<'a> {
     number: usize,
-    subject: &'a Arc<Subject>,
+    subject: Arc<Subject>,
+    /// The profile of the last run.
+    profile: Arc<Profile>,
     prepared: &'a PreparedData,
     testbed: Option<Testbed>,
     /// Whether the last run may have left broken connections or locks in a service.
@@ -69,11 +74,13 @@ impl Pool {
         let start = |number| {
             let (to_worker, tasks) = channel::<Assignment>();
             scope.spawn(move || {
-                let mut worker = Worker { number, subject, prepared, testbed: None, may_be_hurt: false };
-                for (task, profile, results) in
+                let (subject, profile) = (subject.clone(), Arc::default());
+                let mut worker =
+                    Worker { number, subject, profile, prepared, testbed: None, may_be_hurt: false };
+                for (task, program, results) in
                     tasks.iter().filter_map(|it| it.upgrade()?.lock().ok()?.take())
                 {
-                    let result = (!(task.is_optional && is_over())).then(|| worker.run(&task, &profile));
+                    let result = (!(task.is_optional && is_over())).then(|| worker.run(&task, program));
                     if let Some(Err(_)) = result {
                         worker.testbed = None;
                     }
@@ -82,7 +89,12 @@ impl Pool {
             });
             to_worker
         };
-        Pool { workers: (0..size).map(start).collect() }
+        Pool { workers: (0..size).map(start).collect(), subject: subject.clone() }
+    }
+
+    /// The same testbeds, whose copies get other work.
+    pub fn with_subject(&self, subject: Arc<Subject>) -> Pool {
+        Pool { workers: self.workers.clone(), subject }
     }
 
     pub fn size(&self) -> usize {
@@ -91,7 +103,7 @@ impl Pool {
 
     /// Deals the tasks out to the first `workers` testbeds, and yields the results in the order of the tasks. Dropping
     /// the iterator cancels those that have not begun.
-    pub fn run(
+    pub(super) fn run(
         &self,
         tasks: Vec<Task>,
         workers: usize,
@@ -104,7 +116,8 @@ impl Pool {
             let takers =
                 if matches!(task.schedule, Schedule::Watched(_)) { 0..workers } else { worker..worker + 1 };
             let (sender, result) = channel();
-            let assignment = Arc::new(Mutex::new(Some((task, profile.clone(), sender))));
+            let assignment =
+                Arc::new(Mutex::new(Some((task, (self.subject.clone(), profile.clone()), sender))));
             for taker in &self.workers[takers] {
                 taker.send(Arc::downgrade(&assignment)).expect("a worker lives as long as its pool");
             }
@@ -115,12 +128,16 @@ impl Pool {
 }
 
 impl Worker<'_> {
-    fn run(&mut self, task: &Task, profile: &Profile) -> io::Result<RunRecord> {
+    fn run(&mut self, task: &Task, (subject, profile): Program) -> io::Result<RunRecord> {
         // A sentinel promotes no replica for a while after its clock has been set, as earlier runs may have done.
         if task.is_cold || task.schedule.fault() == Some(InjectedFault::Failover) {
             self.testbed = None;
         }
-        self.recover(profile)?;
+        let earlier = std::mem::replace(&mut self.profile, profile.clone());
+        self.recover(if Arc::ptr_eq(&subject, &self.subject) { &profile } else { &earlier })?;
+        self.testbed.iter_mut().for_each(|testbed| testbed.set_subject(subject.clone()));
+        self.subject = subject;
+        let profile = &*profile;
         let was_warm = self.testbed.is_some() && self.subject.is_service();
         let mut record = self.run_once(&task.schedule, profile)?;
         let has_one_place =
@@ -146,7 +163,7 @@ impl Worker<'_> {
             self.testbed =
                 Some(Testbed::start(self.subject.clone(), host, self.prepared, schedule, self.number)?);
         }
-        let record = drive(self.testbed.as_mut().expect("it has just been started"), self.subject, profile);
+        let record = drive(self.testbed.as_mut().expect("it has just been started"), &self.subject, profile);
         // In real time, the next testbed needs the port. Workers always start cold.
         self.testbed.take_if(|it| self.subject.setup.is_real_time || it.has_workers);
         record

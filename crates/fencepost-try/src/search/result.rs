@@ -64,6 +64,13 @@ pub struct Findings {
     /// The number of runs that did not get to their place.
     pub missed: usize,
     pub is_service: bool,
+    /// Whether workers run beside the services, and whether one process serves all requests after a prelude.
+    pub has_workers: bool,
+    pub has_prelude: bool,
+    /// Whether the runs start with the tables that the first request creates.
+    pub keeps_set_up: bool,
+    /// Whether two requests have overlapped in one process.
+    pub shares_processes: bool,
     /// Whether the user has started a store, and whether each copy of an endless loop had only one turn.
     pub has_own_store: bool,
     pub ends_loops: bool,
@@ -144,6 +151,7 @@ impl Finding {
                 _ if self.outlasts_lease() => Trigger::LongDelay(shortest),
                 Variant::SecondHold(_) => Trigger::TwoHolds,
                 Variant::Lockstep(_) => Trigger::Lockstep,
+                Variant::OneProcess => Trigger::OneProcess,
                 Variant::Again | Variant::AfterWait(_) => Trigger::ThreeAttempts,
                 _ => Trigger::Order(delay),
             };
@@ -268,8 +276,13 @@ impl Findings {
         self.by_name.values().any(|finding| finding.cause().is_some())
     }
 
+    /// The number of planned runs that are not done.
+    pub(crate) const fn left(&self) -> usize {
+        self.planned.saturating_sub(self.tried.len() + self.missed)
+    }
+
     pub fn is_complete(&self) -> bool {
-        self.tried.len() + self.missed >= self.planned
+        self.left() == 0
     }
 
     /// The longest pause that does no damage and the shortest that does; `None` if no lease ran out. A margin would
@@ -316,6 +329,8 @@ impl Findings {
         let accepted: Vec<String> = self.policy.accepted.iter().filter(is_unused).cloned().collect();
         let passed_over = Vec::from_iter(patterns::passed_over(&baseline));
         let unseen = self.references.unseen_roles();
+        let has_jobs =
+            baseline.usual.iter().flat_map(History::all_steps).any(|(_, it)| !it.origin.is_request());
         let all = [
             (!stamps.is_empty(), Omission::Stamps(stamps)),
             (
@@ -334,7 +349,10 @@ impl Findings {
                 Omission::Lease(ASSUMED_LEASE),
             ),
             (self.ends_loops, Omission::LaterTurns),
-            (self.is_service && is_ok, Omission::OneProcess),
+            (self.is_service && is_ok && !self.shares_processes && !self.has_prelude, Omission::OneProcess),
+            (self.keeps_set_up, Omission::SetUp),
+            (self.has_prelude, Omission::TwoProcesses),
+            (self.has_workers || has_jobs, Omission::Jobs),
             (!accepted.is_empty() && self.is_complete(), Omission::Accepted(accepted)),
             (!unseen.is_empty(), Omission::Roles(unseen)),
         ];

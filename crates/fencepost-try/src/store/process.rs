@@ -234,6 +234,10 @@ impl TestServer for ServerProcess {
         scratch::copy_of(self.folder.path())
     }
 
+    fn folder(&self) -> Option<&Path> {
+        Some(self.folder.path())
+    }
+
     fn frozen_copy(
         &mut self,
         host: &mut dyn Host,

@@ -47,6 +47,11 @@ pub trait TestServer {
         Err(io::Error::other("this server has no files"))
     }
 
+    /// The folder with the server's files; `None` if it has none.
+    fn folder(&self) -> Option<&std::path::Path> {
+        None
+    }
+
     /// Starts a second Redis with the same data, in which nothing expires; `None` if this is no single real one. Data for
     /// other connections are added to `others`.
     fn frozen_copy(

@@ -1,13 +1,14 @@
 //! Starts and resets a testbed, and runs the user's commands before and after the work.
 
 use super::connection::Connection;
-use super::{CopyState, PreparedData, Role, Subject, Testbed};
+use super::{PreparedData, Role, Subject, Testbed};
 use crate::record::{Attempt, RunRecord, ending};
 use crate::schedule::Schedule;
 use crate::store::usual_server;
 use crate::words::shorten;
 use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction, host_and_port};
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::activity::Activity;
 use fencepost_report::program::obstacles::{Failure, silent_failure};
 use fencepost_report::program::troubles::{Problem, Trouble};
 use std::io;
@@ -22,8 +23,6 @@ pub(super) const FIRST_COPY_MACHINE: usize = 4;
 /// Each variation moves the counters for ids by this much, and the clocks by more than a second.
 const ID_SHIFT: u32 = 100;
 const CLOCK_SHIFT: Span = Span::from_millis(1_100);
-/// The time for which a service that has started is watched for statements that it sends by itself.
-const IDLE: Span = Span::from_secs(3);
 /// The unit in which event loops count time.
 const TIMER_RESOLUTION: Span = Span::from_millis(1);
 
@@ -34,14 +33,26 @@ impl Testbed {
         if subject.setup.before.is_none() || subject.setup.is_single_use() {
             return Ok(PreparedData::with_files(source));
         }
-        let (mut testbed, files) = (Testbed::new(subject, host), source.fresh()?);
-        testbed.host.set_files(files.clone());
-        testbed.run_before()?;
-        testbed.into_prepared(files)
+        let mut testbed = Testbed::new(subject.clone(), host);
+        loop {
+            let (files, known) = (source.fresh()?, testbed.own_ports.clone());
+            testbed.host.set_files(files.clone());
+            let result = testbed.run_before();
+            // If the stub has answered for a server that started late, the command has to run again.
+            let own = std::mem::take(&mut testbed.own_ports);
+            if own.difference(&known).all(|port| !testbed.stubbed_ports.contains(port)) || !known.is_empty() {
+                return result.and_then(|()| testbed.into_prepared(files));
+            }
+            // A thread can trace for only one testbed at a time.
+            drop(testbed);
+            testbed = Testbed::new(subject.clone(), subject.setup.host()?);
+            testbed.own_ports = own;
+        }
     }
 
     fn run_before(&mut self) -> io::Result<()> {
         let Some(before) = self.subject.setup.before.clone() else { return Ok(()) };
+        let _running = self.subject.setup.activities.begin(Activity::Before);
         self.start_mock()?;
         if let Some(failure) = self.run_command(&before, BEFORE_MACHINE)? {
             return Err(self.error(Failure::Before(failure)));
@@ -64,8 +75,10 @@ impl Testbed {
         testbed.variation = schedule.variation();
         testbed.host.advance(Instant::START + prepared.took);
         testbed.files = prepared.files.clone();
-        testbed.host.set_files(testbed.files.fresh()?);
+        testbed.renew_files()?;
+        let starting = testbed.subject.setup.activities.begin(Activity::Servers);
         testbed.load(prepared)?;
+        drop(starting);
         if testbed.subject.setup.is_single_use() {
             testbed.start_stores()?;
             testbed.run_before()?;
@@ -73,11 +86,16 @@ impl Testbed {
         if testbed.subject.is_service() {
             testbed.copies.iter_mut().for_each(|copy| copy.starts = number);
             testbed.start_mock()?;
-            (0..testbed.copies.len()).try_for_each(|copy| testbed.start_service(copy))?;
-            testbed.learn_background()?;
+            testbed.start_application()?;
+            for exchange in testbed.subject.prelude.clone().iter().flat_map(|all| all.iter()) {
+                testbed.serve_again(exchange)?;
+            }
         }
         testbed.take_server_files();
         testbed.save()?;
+        if testbed.subject.keeps_set_up() {
+            testbed.warm_up()?;
+        }
         testbed.step_all_clocks(testbed.clock_shift().0 as i64);
         testbed.began = testbed.host.now();
         let RunRecord { troubles, touched, .. } = std::mem::take(&mut testbed.record);
@@ -89,27 +107,21 @@ impl Testbed {
         Ok(testbed)
     }
 
-    /// Finds the statements that an idle service repeats, such as those of a poller.
-    fn learn_background(&mut self) -> io::Result<()> {
-        self.wait(Span::from_secs(1))?;
-        self.copies.iter_mut().for_each(|copy| copy.attempt = Some(0));
-        self.wait(IDLE)?;
-        let counts = self.copies.iter_mut().flat_map(|copy| std::mem::take(&mut copy.counts));
-        self.background = counts.filter(|(_, count)| *count > 1).map(|(name, _)| name).collect();
-        self.copies.iter_mut().for_each(|copy| copy.attempt = None);
-        Ok(())
-    }
-
     fn start_mock(&mut self) -> io::Result<()> {
         let Some(mock) = self.subject.mock.clone() else { return Ok(()) };
         self.launch(Role::Mock, &mock, MOCK_MACHINE)?;
         self.await_listener(Role::Mock)
     }
 
+    /// Gives the same services other work from the next run on.
+    pub fn set_subject(&mut self, subject: Arc<Subject>) {
+        self.subject = subject;
+    }
+
     /// Prepares a run. Returns false if the testbed cannot be used any more.
     pub fn reset(&mut self, schedule: &Schedule) -> io::Result<bool> {
         let variation = schedule.variation();
-        if self.is_spent {
+        if self.is_spent || !self.keep_set_up()? {
             return Ok(false);
         }
         if !self.subject.is_service() {
@@ -120,14 +132,14 @@ impl Testbed {
         self.step_all_clocks(-(self.skipped.0 as i64));
         self.skipped = Span::ZERO;
         if !self.subject.is_service() && !self.subject.setup.is_single_use() {
-            self.host.set_files(self.files.fresh()?);
+            self.renew_files()?;
         }
         self.start_mock()?;
         let earlier_shift = self.clock_shift();
         self.variation = variation;
         self.step_all_clocks(self.clock_shift().0 as i64);
         if self.subject.is_service() {
-            (0..self.copies.len()).try_for_each(|copy| self.start_service(copy))?;
+            (0..self.copies.len()).try_for_each(|copy| self.revive(copy))?;
         } else {
             // No program is left that could notice, so each run can begin at the same time of day.
             self.step_all_clocks(-((self.host.now().since(self.began) + earlier_shift).0 as i64));
@@ -166,13 +178,14 @@ impl Testbed {
                     self.trouble(Role::Copy(copy), Problem::ReadsClock);
                 }
                 self.keep_last_line(copy);
-                self.remove(Role::Copy(copy))?;
+                self.is_spent |= self.subject.prelude.is_some();
+                self.remove(self.process(copy))?;
             }
             self.remove(Role::Sender(copy))?;
             self.collect_troubles(Role::Copy(copy));
-            let starts = if self.subject.is_service() { self.copies[copy].starts } else { 0 };
-            self.copies[copy] = CopyState { starts, ..CopyState::default() };
+            self.forget_attempt(copy);
         }
+        self.only_process = self.subject.prelude.as_ref().map(|_| 0);
         self.wait(Span::from_millis(1))?;
         (self.record.changes, self.record.servers) = (self.changes()?, self.server_names());
         if let Some(mut after) = self.subject.setup.after.clone() {
@@ -180,7 +193,8 @@ impl Testbed {
             after.environment.push(("FENCEPOST_SUCCEEDED".into(), succeeded.to_string().into()));
             self.record.failed_check = self.run_command(&after, AFTER_MACHINE)?;
         }
-        self.check_stores();
+        self.note_set_up();
+        self.check_helpers();
         self.check_database();
         self.check_server_files();
         self.record.library = self.library.map(|library| library.preset.to_owned());
@@ -201,12 +215,17 @@ impl Testbed {
         self.record.events = events;
         has_ended?;
         self.wait(Span::from_millis(1))?;
-        let program = &self.programs[&Role::Command];
+        self.end_command(Role::Command)
+    }
+
+    /// Ends the command in this role. Returns `None` if it has succeeded, or else its last line or the way it ended.
+    pub(super) fn end_command(&mut self, role: Role) -> io::Result<Option<String>> {
+        let program = &self.programs[&role];
         let failure = match self.host.exit_of(program.id) {
             Some(ProgramExit::Code(0)) => None,
             exit => Some(exit.and(program.last_line.clone()).unwrap_or_else(|| silent_failure(ending(exit)))),
         };
-        self.remove(Role::Command)?;
+        self.remove(role)?;
         Ok(failure.map(|failure| shorten(&failure, 200)))
     }
 
@@ -229,6 +248,8 @@ impl Testbed {
             // Only the files of a copy that is at work can hold the data of a run.
             Role::Copy(copy) if self.copies[copy].attempt.is_some() => self.data_files.add(copy, footprint),
             Role::Sender(copy) => self.record.touched.drop_local(self.ports(copy)),
+            Role::Session | Role::Worker(_) => self.record.touched.drop_local(self.ports(0)),
+            Role::Command => self.record.touched.drop_local(self.own_ports.iter().copied()),
             Role::Store(store) => self.check_store_files(store, &footprint),
             _ => {}
         }

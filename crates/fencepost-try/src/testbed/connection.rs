@@ -1,12 +1,13 @@
 //! One connection of a program: its encryption, its protocol, and the requests that are under way.
 
-use super::role::Role;
+use super::role::{Owner, Role};
 use crate::database::DatabaseSession;
 use crate::program_socket::ProgramSocket;
 use crate::record::Step;
 use crate::store::StoreLink;
 use fencepost_machine::host::{Host, IncomingConnection};
 use fencepost_model::Instant;
+use fencepost_wire::http::{RequestReader, ResponseReader};
 use fencepost_wire::postgres::scram::ScramLogin;
 use fencepost_wire::tls::{Authority, TlsConnection, is_handshake};
 use fencepost_wire::{Login, Protocol, Request, Session};
@@ -34,7 +35,7 @@ pub(super) struct Connection {
     /// connection.
     pub waiting: VecDeque<Option<Queued>>,
     /// The statements without an answer, by the id of their request.
-    pub unanswered: BTreeMap<usize, Step>,
+    pub unanswered: BTreeMap<usize, OpenStep>,
     /// The id of the request whose answer is to be held; `None` if there is none.
     pub holds_answer_to: Option<usize>,
     pub held_replies: Vec<Reply>,
@@ -46,8 +47,14 @@ pub(super) struct Connection {
     pub may_have_defined: bool,
     /// Whether the open transaction is known to have written.
     pub has_written: bool,
-    /// Whether the latest statement was one that the service sends by itself.
-    pub is_in_background: bool,
+    /// Whether the latest statement was one that an idle program sends too.
+    pub is_polling: bool,
+    /// The owner of the latest request or answer; `None` if that belongs to no attempt.
+    pub owner: Option<Owner>,
+    /// `None` unless the connection goes to a service.
+    pub tap: Option<Tap>,
+    /// The beginning of a call that waits for the program's own server.
+    pub early: Vec<u8>,
     /// Bytes of the program that the host does not let pass yet.
     pub held_back: Vec<u8>,
     /// The time at which TCP sends again what a silent network has lost.
@@ -69,6 +76,22 @@ pub(super) struct Queued {
     pub request: Request,
     /// The step that the request becomes; `None` if it is not recorded.
     pub step: Option<Step>,
+    pub owner: Option<Owner>,
+}
+
+/// A statement without an answer. One without an owner is recorded only if it finds work.
+pub(super) struct OpenStep {
+    pub step: Step,
+    pub owner: Option<Owner>,
+}
+
+/// The HTTP between a command and a service.
+pub(super) struct Tap {
+    pub service: Role,
+    pub requests: RequestReader,
+    pub responses: ResponseReader,
+    /// Whether each request without a response may write.
+    pub open: VecDeque<bool>,
 }
 
 #[derive(Default)]
@@ -99,7 +122,10 @@ impl Connection {
             is_uncertain: false,
             may_have_defined: false,
             has_written: false,
-            is_in_background: false,
+            is_polling: false,
+            owner: None,
+            tap: None,
+            early: Vec::new(),
             held_back: Vec::new(),
             retransmit_at: Instant::START,
         }

@@ -1,5 +1,6 @@
 //! The state of one copy in a run.
 
+use super::role::Role;
 use super::spinning::Spinning;
 use crate::schedule::Place;
 use fencepost_model::Instant;
@@ -45,6 +46,10 @@ pub(super) struct CopyState {
     pub printed_at: Option<Instant>,
     /// The copy's timers and messages wait until this time.
     pub paused_until: Instant,
+    /// The program that the pause stops; `None` for the copy's own.
+    pub paused: Option<Role>,
+    /// The number of polls that have found work for the copy in this run.
+    pub jobs: usize,
     /// The copy's traffic with the lock's servers waits until this time.
     pub silent_until: Instant,
     /// Whether all further writes of the attempt fail.
@@ -58,12 +63,30 @@ pub(super) struct CopyState {
     pub starts: usize,
 }
 
+impl CopyState {
+    /// Counts a statement with this name, and returns its position.
+    pub fn count(&mut self, name: &str) -> u32 {
+        let count = self.counts.entry(name.to_owned()).or_default();
+        *count += 1;
+        *count
+    }
+}
+
 /// A request that a service has not answered yet.
 #[derive(Default)]
 pub(super) struct OpenRequest {
     /// The connection to the service; `None` if the user's command sends the request.
     pub stream: Option<TcpStream>,
     pub reader: ResponseReader,
-    /// The response with the highest status so far.
-    pub response: Option<HttpResponse>,
+    /// The responses so far, each with whether its request may write.
+    pub responses: Vec<(bool, HttpResponse)>,
+}
+
+impl OpenRequest {
+    /// The response that stands for all: a crash, or else the highest status of a request that may write.
+    pub fn response(&self) -> Option<&HttpResponse> {
+        let worst =
+            self.responses.iter().max_by_key(|(may_write, it)| (it.status >= 500, *may_write, it.status));
+        worst.map(|(_, response)| response)
+    }
 }

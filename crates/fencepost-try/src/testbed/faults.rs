@@ -42,7 +42,12 @@ impl Testbed {
 
     /// Stops the timers of a held copy until [`Testbed::resume`], so that none of its time-outs ends.
     pub fn freeze(&mut self, copy: usize) {
-        self.copies[copy].paused_until = Instant::NEVER;
+        let held = if let Some(Hold::Connection(id)) = self.copies[copy].hold {
+            self.connections.get(&id)
+        } else {
+            None
+        };
+        (self.copies[copy].paused_until, self.copies[copy].paused) = (Instant::NEVER, held.map(|it| it.role));
         self.programs.get(&Role::Copy(copy)).into_iter().for_each(|program| self.host.pause(program.id));
     }
 
@@ -93,13 +98,14 @@ impl Testbed {
             if is_service { Answer::Dropped } else { Answer::Exit(ProgramExit::Signal(9)) },
         );
         self.copies[copy].hold = None;
-        self.remove(Role::Copy(copy))
+        self.is_spent |= self.subject.prelude.is_some();
+        self.remove(self.process(copy))
     }
 
     /// Injects a fault at the place where the copy is held. The copy may still be held afterwards. A pause,
     /// slow work and silence last until [`Testbed::resume`].
     pub fn inject(&mut self, copy: usize, fault: InjectedFault) -> io::Result<()> {
-        let program = self.programs[&Role::Copy(copy)].id;
+        let program = self.programs[&self.process(copy)].id;
         if matches!(fault, InjectedFault::SlowWork(_)) && !self.is_statement_held(copy) {
             // Stop the thread itself before its next send, so that no time-out of a socket is running.
             self.host.places(program).hold_from = Some(0);

@@ -1,6 +1,7 @@
 //! Asks Redis what each command has done to its keys.
 
 use super::Testbed;
+use super::connection::OpenStep;
 use crate::library;
 use crate::record::{Condition, KeyUse, KeyValue};
 use crate::store::value::differs;
@@ -48,8 +49,9 @@ impl Testbed {
         let keys: Vec<StoreKey> = access.keys().into_iter().map(key).collect();
         let step =
             AtomicStep { commands: access.commands, keys: keys.clone(), is_checked: access.is_checked };
-        let kind = connection.unanswered.get(&number).map(|step| step.statement.kind);
-        let count = connection.unanswered.get(&number).map_or(0, |step| step.count);
+        let is_idle = connection.is_polling || self.polls.is_watching() || !self.is_saved;
+        let open = connection.unanswered.get(&number).filter(|it| it.owner.is_some() || !is_idle);
+        let (kind, count) = (open.map(|it| it.step.statement.kind), open.map_or(0, |it| it.step.count));
         let watched = connection.server().zip(kind).filter(|_| handling == Handling::Normal);
         let mut output = self.session(id).forward(number, request, handling);
         let Some((server, kind)) = watched else { return self.apply(id, output) };
@@ -112,7 +114,9 @@ impl Testbed {
 
     /// Adds its keys to a step. `is_hidden` says that it has written other keys than these.
     fn add_keys(&mut self, id: usize, number: usize, uses: Vec<KeyUse>, is_hidden: bool) {
-        if let Some(step) = self.connections.get_mut(&id).and_then(|it| it.unanswered.get_mut(&number)) {
+        if let Some(OpenStep { step, .. }) =
+            self.connections.get_mut(&id).and_then(|it| it.unanswered.get_mut(&number))
+        {
             step.keys = uses;
             if is_hidden {
                 step.facts = vec![Fact::Wrote { object: "other keys".to_owned(), rows: 0 }, Fact::Committed];

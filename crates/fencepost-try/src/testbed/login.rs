@@ -45,7 +45,9 @@ impl Subject {
 impl Testbed {
     /// Sends a request on its way, unless it is a login whose user has to give a password first.
     pub(super) fn transmit_request(&mut self, id: usize, request: Request) {
+        let owner = self.owner_of(id, request.statement.as_ref());
         let Some(connection) = self.connections.get_mut(&id) else { return };
+        connection.owner = owner;
         let login = request.login.as_ref().filter(|_| connection.speaks(&POSTGRES));
         connection.has_only_logged_in = login.is_some();
         connection.login = login.cloned().or(connection.login.take());
@@ -54,7 +56,7 @@ impl Testbed {
             connection.scram = Some((ScramLogin::default(), request));
             self.transmit(id, Message::Reply(Reply { bytes, closes: false }));
         } else {
-            self.transmit(id, Message::Request(request));
+            self.transmit(id, Message::Request(request, owner));
         }
     }
 
@@ -62,7 +64,7 @@ impl Testbed {
     pub(super) fn continue_login(&mut self, id: usize, bytes: &[u8]) {
         let Some(connection) = self.connections.get_mut(&id) else { return };
         let Some((mut scram, startup)) = connection.scram.take() else { return };
-        let (role, address) = (connection.role, connection.address());
+        let (role, address, owner) = (connection.role, connection.address(), connection.owner);
         let answer = match scram.receive(bytes) {
             ScramStep::Reply(bytes) => {
                 connection.scram = Some((scram, startup));
@@ -76,7 +78,7 @@ impl Testbed {
             return self.hang_up(id);
         };
         self.transmit(id, Message::Reply(Reply { bytes, closes: false }));
-        self.transmit(id, Message::Request(startup));
+        self.transmit(id, Message::Request(startup, owner));
     }
 
     /// Finds the hash of the password. The client keeps it in its memory, to check the server's answer.

@@ -15,9 +15,15 @@ mod network;
 mod numbered;
 mod own_database;
 mod own_links;
+mod own_port;
+mod owners;
+mod polls;
 mod role;
 mod server;
 mod servers;
+mod services;
+mod session;
+mod set_up;
 mod spinning;
 mod steps;
 mod stores;
@@ -27,6 +33,7 @@ mod work;
 
 pub use copy::Gate;
 pub use servers::PreparedData;
+pub use session::Served;
 pub use subject::{Certificates, Logins, Subject, Work};
 
 use crate::footprint::DataFiles;
@@ -37,16 +44,18 @@ use crate::record::{Happening, MAX_EVENTS, RunEvent, RunRecord};
 use crate::store::ServerKind;
 use connection::Connection;
 use copy::{CopyState, Hold};
-use fencepost_machine::files::FileSource;
+use fencepost_machine::files::{FileSource, Files};
 use fencepost_machine::host::{Host, ProgramCommand, ProgramId, Woken};
 use fencepost_machine::runtimes;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::obstacles::Failure;
 use fencepost_report::program::troubles::Problem;
 use fencepost_wire::Request;
-use role::Role;
+use fencepost_wire::http::{Exchange, Tokens};
+use polls::Polls;
+use role::{Owner, Role};
 use server::Server;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io;
 use std::sync::Arc;
 
@@ -64,8 +73,26 @@ pub struct Testbed {
     messages: BTreeMap<(Instant, usize), (usize, Message)>,
     /// The last number that a message, a request or a connection got.
     numbered: usize,
-    /// The names of statements that services send by themselves, again and again.
-    background: BTreeSet<String>,
+    polls: Polls,
+    /// The copy whose process serves all requests; `None` if each copy serves its own.
+    only_process: Option<usize>,
+    /// The service that is starting, whose statements belong to no attempt.
+    starting: Option<Role>,
+    /// The local ports for which the stub has answered before the first run, and those on which `--before` listens.
+    stubbed_ports: BTreeSet<u16>,
+    own_ports: BTreeSet<u16>,
+    /// The requests of the session's command that the service has not got yet, each with its connection.
+    inbox: VecDeque<(usize, Exchange)>,
+    /// Whether the timers of that command are stopped.
+    is_session_waiting: bool,
+    /// The response to a request of a session so far; `None` in a run.
+    response_bytes: Option<Vec<u8>>,
+    tokens: Tokens,
+    /// The tables that the last run has written while it changed the schema, and whether the saved data have all that.
+    set_up_tables: BTreeSet<String>,
+    has_kept_set_up: bool,
+    /// Whether data may have changed since the last snapshot.
+    has_written: bool,
     /// The record of the current run.
     pub record: RunRecord,
     /// The host's time at the start of the run.
@@ -97,6 +124,9 @@ pub struct Testbed {
     library: Option<LockLibrary>,
     /// Gives each run of a job its files. Services keep theirs as long as they keep their memory.
     files: FileSource,
+    /// The files of this run, and the same with the own folders of each copy.
+    shared_files: Files,
+    own_files: Vec<Files>,
     data_files: DataFiles,
     /// The temporary folder of each store of the user.
     store_folders: Vec<tempfile::TempDir>,
@@ -107,11 +137,19 @@ struct Program {
     output: ProgramOutput,
     last_line: Option<String>,
     has_ended: bool,
+    /// The owner of the answer or request that has just woken it; `None` if something else has.
+    woken_for: Option<Owner>,
+    /// The latest owner that it was woken for.
+    worked_for: Option<Owner>,
+    /// The host's time at which it last sent something.
+    sent_at: Instant,
 }
 
 enum Message {
-    Request(Request),
+    Request(Request, Option<Owner>),
     Hangup,
+    /// It is time to look whether the program's own server listens.
+    Check,
     Reply(connection::Reply),
 }
 
@@ -128,6 +166,7 @@ impl Testbed {
         host.stop_on(subject.setup.stop.clone());
         Testbed {
             copies: subject.setup.copies.iter().map(|_| CopyState::default()).collect(),
+            only_process: subject.prelude.as_ref().map(|_| 0),
             subject,
             host,
             servers: Vec::new(),
@@ -135,7 +174,19 @@ impl Testbed {
             connections: BTreeMap::new(),
             messages: BTreeMap::new(),
             numbered: 0,
-            background: BTreeSet::new(),
+            polls: Polls::default(),
+            starting: None,
+            stubbed_ports: BTreeSet::new(),
+            own_ports: BTreeSet::new(),
+            inbox: VecDeque::new(),
+            is_session_waiting: false,
+            response_bytes: None,
+            tokens: Tokens::default(),
+            set_up_tables: BTreeSet::new(),
+            has_kept_set_up: false,
+            has_written: true,
+            shared_files: Files::default(),
+            own_files: Vec::new(),
             record: RunRecord::default(),
             began: Instant::START,
             skipped: Span::ZERO,
@@ -258,11 +309,21 @@ impl Testbed {
             ))
         });
         let programs = self.programs.iter().filter_map(|(role, program)| {
-            let paused_until = self.copy_of(*role).map_or(Instant::START, |copy| copy.paused_until);
-            let earliest = paused_until.max(dozing_until(Some(*role))).max(self.waking);
+            let earliest = self.paused_until(*role).max(dozing_until(Some(*role))).max(self.waking);
             Some((self.host.next_deadline(program.id)?.max(earliest), Source::Program(*role)))
         });
         messages.chain(servers).chain(programs).min()
+    }
+
+    /// The time until which the timers of a program and the answers for it wait.
+    fn paused_until(&self, role: Role) -> Instant {
+        let copies = self
+            .copies
+            .iter()
+            .enumerate()
+            .filter(|(copy, it)| it.paused.unwrap_or(Role::Copy(*copy)) == role);
+        let session = (role == Role::Session && self.is_session_waiting).then_some(Instant::NEVER);
+        copies.map(|(_, it)| it.paused_until).chain(session).max().unwrap_or(Instant::START)
     }
 
     fn fire(&mut self, source: Source) -> io::Result<Woken> {
@@ -277,6 +338,7 @@ impl Testbed {
             }
             Source::Program(role) => {
                 let program = self.programs[&role].id;
+                self.wake(role, None);
                 self.host.expire(program).map(|()| Woken::Only(program))
             }
         }
@@ -290,9 +352,11 @@ impl Testbed {
             if self.host.has_run(id) {
                 can_continue |= self.collect_requests(role, id)?;
                 self.collect_output(role);
-                self.collect_answer(role);
-                if let Role::Copy(copy) = role {
-                    self.hold_at_send(copy);
+                self.collect_answers(role)?;
+                match role {
+                    Role::Copy(copy) => self.hold_at_send(copy),
+                    Role::Command if !self.is_saved => self.note_own_ports(),
+                    _ => {}
                 }
             }
         }
@@ -306,7 +370,11 @@ impl Testbed {
         let lines = if program.has_ended { program.output.take_all() } else { program.output.take() };
         let last = lines.iter().rfind(|line| is_message(line) && !line.starts_with(runtimes::JAVA_NOTE));
         program.last_line = last.cloned().or(program.last_line.take());
-        let Role::Copy(copy) = role else { return };
+        let own = if let Role::Copy(copy) = role { Some(copy) } else { None };
+        let owner = program.woken_for.or(program.worked_for.filter(|_| own.is_none()));
+        let Some(copy) = owner.map(|it| it.copy).filter(|_| role.is_worker() || own.is_some()).or(own) else {
+            return;
+        };
         let patterns = &self.subject.setup.lines;
         if std::mem::take(&mut program.output.is_truncated)
             && (patterns.has_effect() || patterns.has_inside())
@@ -333,8 +401,17 @@ impl Testbed {
         let started = self.host.start_open(&command, machine)?;
         self.host.refuse(started.program, self.is_refusing)?;
         let output = ProgramOutput::new(started.output, started.errors);
-        self.programs
-            .insert(role, Program { id: started.program, output, last_line: None, has_ended: false });
+        let (id, sent_at) = (started.program, self.host.now());
+        let program = Program {
+            id,
+            output,
+            last_line: None,
+            has_ended: false,
+            woken_for: None,
+            worked_for: None,
+            sent_at,
+        };
+        self.programs.insert(role, program);
         Ok(())
     }
 

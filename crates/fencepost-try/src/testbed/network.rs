@@ -1,14 +1,16 @@
 //! Carries requests from programs to servers and replies back.
 
-use super::connection::{Connection, Queued, Reply, Upstream};
+use super::connection::{Connection, Queued, Reply, Tap, Upstream};
 use super::{Hold, Message, Role, Testbed};
 use crate::program_socket::read_available;
 use crate::store::{Received, ServerKind, has_large_reply, usual_server};
 use fencepost_machine::host::{Host, MAX_SHORT_SLEEPS, ProgramId, UncontrolledAction, Woken};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::troubles::Problem;
+use fencepost_wire::http::{RequestReader, ResponseReader};
 use fencepost_wire::protocol::{self, HTTP, OPAQUE, STORE};
 use fencepost_wire::{Output, Peer, Protocol, Session};
+use std::collections::VecDeque;
 use std::io::{self, Write};
 use std::net::TcpStream;
 use std::sync::atomic::Ordering;
@@ -25,13 +27,17 @@ impl Testbed {
     /// The time before which a pause or a silent network keeps this message from arriving.
     pub(super) fn blocked_until(&self, connection: usize, message: &Message) -> Instant {
         let Some(connection) = self.connections.get(&connection) else { return Instant::START };
-        let Some(copy) = self.copy_of(connection.role) else { return Instant::START };
+        let paused_until = self.paused_until(connection.role);
+        let Some(copy) = self.copy_of(connection.role) else {
+            let waits = matches!(message, Message::Reply(_)) && connection.role.is_worker();
+            return if waits { paused_until } else { Instant::START };
+        };
         let silent_until =
             if self.is_silenced(connection.server()) { copy.silent_until } else { Instant::START };
         let silent_until = silent_until.max(connection.retransmit_at);
         match message {
             Message::Reply(_) if matches!(copy.hold, Some(Hold::Reply(_))) => Instant::NEVER,
-            Message::Reply(_) => silent_until.max(copy.paused_until).max(copy.spinning.delayed_until),
+            Message::Reply(_) => silent_until.max(paused_until).max(copy.spinning.delayed_until),
             _ => silent_until,
         }
     }
@@ -43,6 +49,8 @@ impl Testbed {
         for incoming in self.host.accept(program) {
             let (id, port) = (self.number(), incoming.port);
             self.connections.insert(id, Connection::new(role, incoming));
+            let owner = self.owner_of(id, None);
+            self.connections.entry(id).and_modify(|connection| connection.owner = owner);
             if let Some(protocol) = self.protocol_at(role, port).filter(|protocol| protocol.speaks_first) {
                 self.open(id, protocol)?;
             }
@@ -62,6 +70,8 @@ impl Testbed {
             }
             if !bytes.is_empty() {
                 self.count_place(id, true);
+                let now = self.host.now();
+                self.programs.entry(role).and_modify(|program| program.sent_at = now);
                 can_continue |= self.receive(id, &bytes)?;
             }
             if is_closed {
@@ -84,38 +94,58 @@ impl Testbed {
     /// Takes bytes from a program. Returns whether it was answered at once, as in a TLS handshake.
     fn receive(&mut self, id: usize, bytes: &[u8]) -> io::Result<bool> {
         let connection = self.connections.get_mut(&id).expect("the caller has read from it");
-        let (role, port, address) = (connection.role, connection.port, connection.address());
+        let (role, address) = (connection.role, connection.address());
         let Ok(plain) = connection.decrypt(bytes, &self.subject.certificates.authority) else {
             self.trouble(role, Problem::Untrusted(address));
             self.hang_up(id);
             return Ok(true);
         };
         let is_answered = connection.send(&*self.host, Reply::default());
+        self.receive_plain(id, &plain)?;
+        Ok(is_answered || !self.connections.contains_key(&id))
+    }
+
+    pub(super) fn receive_plain(&mut self, id: usize, plain: &[u8]) -> io::Result<()> {
+        let connection = self.connections.get_mut(&id).expect("the caller has just seen it");
+        let (role, port, address) = (connection.role, connection.port, connection.address());
+        if !connection.early.is_empty() {
+            connection.early.extend(plain);
+            return Ok(());
+        }
         if connection.session.is_none() && !connection.is_in_handshake() {
             let by_port = self.protocol_at(role, port);
             if by_port.is_none() && usual_server(port).is_some() {
                 let host = self.connections[&id].host.clone();
                 self.report(role, UncontrolledAction::Refused(host, port));
                 self.hang_up(id);
-            } else if let Some(protocol) = by_port.or_else(|| protocol::recognise(&plain)) {
+            } else if let Some(protocol) = by_port.or_else(|| protocol::recognise(plain)) {
+                if protocol.name == HTTP.name && !plain.is_empty() && self.waits_for_own_server(id, plain) {
+                    return Ok(());
+                }
                 self.open(id, protocol)?;
             } else if !plain.is_empty() {
                 self.trouble(role, Problem::UnknownProtocol(address));
                 self.hang_up(id);
             }
         }
-        let Some(connection) = self.connections.get_mut(&id) else { return Ok(true) };
+        let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
         if connection.scram.is_some() {
-            self.continue_login(id, &plain);
-            return Ok(is_answered || !self.connections.contains_key(&id));
+            self.continue_login(id, plain);
+            return Ok(());
+        }
+        if let Some(tap) = &mut connection.tap {
+            let requests = tap.requests.read(plain);
+            tap.open.extend(requests.iter().map(|it| !it.request.is_safe()));
+            self.inbox
+                .extend(requests.into_iter().filter(|_| role == Role::Session).map(|request| (id, request)));
         }
         if connection.session.is_some() && !plain.is_empty() {
             self.update_definitions(id)?;
-            for request in self.session(id).receive(&plain) {
+            for request in self.session(id).receive(plain) {
                 self.transmit_request(id, request);
             }
         }
-        Ok(is_answered)
+        Ok(())
     }
 
     fn closed_by_program(&mut self, id: usize) {
@@ -138,7 +168,10 @@ impl Testbed {
             self.programs.get(&Role::Mock).filter(|_| protocol.name == HTTP.name && role != Role::Mock);
         let mock = mock.and_then(|mock| Some(self.host.listeners(mock.id).first()?.1));
         let kind = self.named_server(port).or_else(|| ServerKind::named(protocol.name));
-        let upstream = match (self.service_at(role, port).or(mock).or_else(|| self.store_at(port)), kind) {
+        let service = self.service_at(role, port);
+        let upstream = match (service.map(|it| it.1).or(mock).or_else(|| self.store_at(port)), kind) {
+            // The service gets the requests of a session one at a time, and not on this connection.
+            _ if role == Role::Session && service.is_some() => Upstream::None,
             (Some(address), _) => {
                 let stream = TcpStream::connect(address)?;
                 stream.set_nodelay(true)?;
@@ -165,6 +198,12 @@ impl Testbed {
         });
         let greeting = session.greeting();
         (connection.session, connection.upstream) = (Some((protocol, session)), upstream);
+        connection.tap = service.map(|(service, _)| Tap {
+            service,
+            requests: RequestReader::default(),
+            responses: ResponseReader::default(),
+            open: VecDeque::new(),
+        });
         self.apply(id, Output { to_program: greeting, ..Output::default() })
     }
 
@@ -177,8 +216,9 @@ impl Testbed {
         let (role, server) = (connection.role, connection.server());
         let queued = match message {
             Message::Reply(reply) => {
-                let closes = reply.closes;
+                let (closes, owner) = (reply.closes, connection.owner);
                 connection.send(&*self.host, reply);
+                self.wake(role, owner);
                 if closes {
                     self.hang_up(id);
                 }
@@ -186,8 +226,9 @@ impl Testbed {
                 return Ok(program.map_or(Woken::Any, |program| Woken::Only(program.id)));
             }
             Message::Hangup => None,
-            Message::Request(request) => {
-                Some(Queued { step: self.new_step(role, id, server, &request), request })
+            Message::Check => return self.check_own_server(id).map(|()| Woken::Any),
+            Message::Request(request, owner) => {
+                Some(Queued { step: self.new_step(id, owner, &request), request, owner })
             }
         };
         if let Some(step) = queued.as_ref().and_then(|it| it.step.as_ref())
@@ -210,15 +251,15 @@ impl Testbed {
         let Output { to_server, to_program, answered, is_commit_held, starts_tls, closes } = output;
         self.send_upstream(id, &to_server)?;
         for (number, facts) in answered {
-            self.finish_step(id, number, facts, is_commit_held)?;
+            self.finish_step(id, number, (facts, &to_program), is_commit_held)?;
         }
+        let is_held = self.is_connection_held(id);
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
         connection.expects_tls |= starts_tls;
         if to_program.is_empty() && !closes {
             return Ok(());
         }
         let reply = Reply { bytes: to_program, closes };
-        let is_held = matches!(connection.role, Role::Copy(copy) if self.copies[copy].hold == Some(Hold::Connection(id)));
         if is_held && connection.holds_answer_to.is_some() {
             connection.held_replies.push(reply);
         } else {
@@ -239,7 +280,12 @@ impl Testbed {
                 server.process.send(&mut *self.host, *link, bytes)
             }
             Upstream::Database(_) => self.query_database(id, bytes),
-            Upstream::Program(stream) => write_to_program(stream, &mut *self.host, bytes),
+            Upstream::Program(stream) => {
+                let woken = connection.tap.as_ref().map(|tap| (tap.service, connection.owner));
+                write_to_program(stream, &mut *self.host, bytes)?;
+                woken.into_iter().for_each(|(service, owner)| self.wake(service, owner));
+                Ok(())
+            }
         }
     }
 
@@ -256,14 +302,12 @@ impl Testbed {
         }
         let relayed =
             self.connections.iter_mut().filter_map(|(id, connection)| match &mut connection.upstream {
-                Upstream::Program(stream) => Some((*id, connection.role, read_available(stream))),
+                Upstream::Program(stream) => Some((*id, read_available(stream))),
                 _ => None,
             });
-        for (id, role, (bytes, is_closed)) in relayed.collect::<Vec<_>>() {
+        for (id, (bytes, is_closed)) in relayed.collect::<Vec<_>>() {
             can_continue |= !bytes.is_empty();
-            if let (Role::Sender(copy), false) = (role, self.connections[&id].speaks(&HTTP)) {
-                self.read_response(copy, &bytes, is_closed);
-            }
+            self.tap_responses(id, &bytes, is_closed);
             self.answer(id, Some(bytes).filter(|bytes| !bytes.is_empty()), is_closed)?;
         }
         Ok(can_continue)

@@ -13,9 +13,25 @@ pub(super) enum Role {
     Mock,
     /// The command of this `--store`.
     Store(usize),
+    /// A worker or scheduler beside the services.
+    Worker(usize),
+    /// The command of `--session`.
+    Session,
+}
+
+/// The copy for whose attempt a program works.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Owner {
+    pub copy: usize,
+    /// Whether the work is a job that the request has left behind.
+    pub is_job: bool,
 }
 
 impl Role {
+    pub(super) const fn is_worker(self) -> bool {
+        matches!(self, Role::Worker(_))
+    }
+
     pub(super) const fn actor(self) -> Actor {
         match self {
             Role::Copy(_) => Actor::Program,
@@ -23,6 +39,8 @@ impl Role {
             Role::Command => Actor::Command,
             Role::Mock => Actor::Mock,
             Role::Store(_) => Actor::Store,
+            Role::Worker(_) => Actor::Worker,
+            Role::Session => Actor::Session,
         }
     }
 }

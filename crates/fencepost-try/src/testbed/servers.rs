@@ -5,8 +5,9 @@ use super::server::Server;
 use super::{Role, Testbed};
 use crate::footprint::{self, Touched};
 use crate::record::Step;
+use crate::scratch;
 use crate::store::{self, KeyWatch, Received, ServerKind, ServerProcess, TestServer};
-use fencepost_machine::files::{FileSource, Files};
+use fencepost_machine::files::{FileSource, Files, TreeCopier};
 use fencepost_machine::host::Footprint;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::troubles::{Backend, Problem, Served};
@@ -28,7 +29,7 @@ pub struct PreparedData {
 }
 
 #[derive(Debug)]
-enum SavedData {
+pub(super) enum SavedData {
     Keys(Dump),
     Files(TempDir),
 }
@@ -36,6 +37,14 @@ enum SavedData {
 impl PreparedData {
     pub(super) fn with_files(files: FileSource) -> PreparedData {
         PreparedData { files, ..PreparedData::default() }
+    }
+
+    pub(super) fn new(
+        servers: Vec<(ServerKind, u16, SavedData)>,
+        took: Span,
+        files: FileSource,
+    ) -> PreparedData {
+        PreparedData { servers, took, files, touched: Touched::default() }
     }
 }
 
@@ -61,8 +70,10 @@ impl Testbed {
         if self.is_saved {
             self.ask(server, |contents, transport| contents.save(transport))?;
             self.changed_objects(server)?;
-        } else if kind == ServerKind::Redis
-            && self.programs.contains_key(&Role::Command)
+        }
+        let prepares = !self.is_saved && self.programs.contains_key(&Role::Command);
+        if kind == ServerKind::Redis
+            && (prepares || self.subject.has_session())
             && !self.subject.setup.is_single_use()
         {
             self.servers[server].dump = Some(Dump::default());
@@ -112,7 +123,8 @@ impl Testbed {
 
     /// Tells the session of a copy which functions may write, and which tables each view reads.
     pub(super) fn update_definitions(&mut self, id: usize) -> io::Result<()> {
-        let connection = self.connections.get(&id).filter(|it| matches!(it.role, Role::Copy(_)));
+        let connection =
+            self.connections.get(&id).filter(|it| matches!(it.role, Role::Copy(_) | Role::Worker(_)));
         let Some((connection, server)) = connection.and_then(|it| Some((it, it.server()?))) else {
             return Ok(());
         };
@@ -200,6 +212,31 @@ impl Testbed {
         })
     }
 
+    /// Copies the data of the servers while they run. Each recovers from its copy as after a crash.
+    pub(super) fn copy_data(
+        &mut self,
+        copier: &mut TreeCopier,
+    ) -> io::Result<Vec<(ServerKind, u16, SavedData)>> {
+        let mut servers = Vec::new();
+        for index in 0..self.servers.len() {
+            let data = if let Some(mut dump) = self.servers[index].dump.clone() {
+                self.ask(index, |_, transport| dump.read_keys(transport))?;
+                SavedData::Keys(dump)
+            } else {
+                self.ask(index, |contents, transport| contents.flush(transport))?;
+                let copy = scratch::folder()?;
+                self.servers[index]
+                    .process
+                    .folder()
+                    .into_iter()
+                    .try_for_each(|it| copier.copy(it, copy.path()))?;
+                SavedData::Files(copy)
+            };
+            servers.push((self.servers[index].kind, self.servers[index].port, data));
+        }
+        Ok(servers)
+    }
+
     /// Starts the servers of the preparation with their data, and all others that the user has named.
     pub(super) fn load(&mut self, prepared: &PreparedData) -> io::Result<()> {
         for (kind, port, data) in &prepared.servers {
@@ -208,6 +245,7 @@ impl Testbed {
                 SavedData::Keys(dump) => {
                     let server = self.start_server(*kind, *port, None)?;
                     self.ask(server, |_, transport| dump.load(transport))?;
+                    self.servers[server].dump = self.subject.has_session().then(|| dump.clone());
                 }
             }
         }

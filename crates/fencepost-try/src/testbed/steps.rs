@@ -1,8 +1,9 @@
 //! Records the statements of a copy, and holds it at the one that its gate names.
 
-use super::connection::Queued;
+use super::connection::{OpenStep, Queued};
+use super::role::Owner;
 use super::{Gate, Hold, Message, Role, Testbed};
-use crate::record::{Happening, RunEvent, RunRecord, Step};
+use crate::record::{Happening, Origin, RunEvent, RunRecord, Step};
 use crate::schedule::Moment;
 use fencepost_wire::postgres::needs_privileges;
 use fencepost_wire::protocol::REDIS;
@@ -10,41 +11,32 @@ use fencepost_wire::{Fact, Failure, Handling, Request, Statement, StatementKind}
 use std::io;
 
 impl Testbed {
-    /// The step that a request begins; `None` if the request is no part of an attempt.
-    pub(super) fn new_step(
-        &mut self,
-        role: Role,
-        connection: usize,
-        server: Option<usize>,
-        request: &Request,
-    ) -> Option<Step> {
-        let (Role::Copy(copy), Some(statement)) = (role, &request.statement) else { return None };
-        let is_in_background = &mut self.connections.get_mut(&connection)?.is_in_background;
-        // The end of a transaction belongs to whoever sent the statement before it.
-        if !matches!(statement.kind, StatementKind::Commit | StatementKind::Rollback) {
-            *is_in_background = self.background.contains(&statement.name);
-        }
-        if *is_in_background {
-            return None;
-        }
-        let (sent, state) = (self.now(), &mut self.copies[copy]);
-        state.attempt?;
+    /// The step that a request begins; `None` if it can be no part of an attempt.
+    pub(super) fn new_step(&mut self, id: usize, owner: Option<Owner>, request: &Request) -> Option<Step> {
+        let (connection, sent) = (self.connections.get(&id)?, self.now());
+        let (statement, can_hold_commit) = (request.statement.clone()?, request.can_hold_commit);
+        let (role, server) = (connection.role, connection.server());
+        let mut step = Step { statement, sent, connection: id, server, can_hold_commit, ..Step::default() };
+        let is_program = matches!(role, Role::Copy(_) | Role::Worker(_));
+        let Some(owner) = owner.filter(|it| is_program && self.copies[it.copy].attempt.is_some()) else {
+            return (is_program && self.subject.is_service() && self.starting != Some(role)).then_some(step);
+        };
+        let state = &mut self.copies[owner.copy];
         let answered = std::mem::replace(&mut state.active_at, sent);
-        let count = state.counts.entry(statement.name.clone()).or_default();
-        *count += 1;
-        let (statement, can_hold_commit) = (statement.clone(), request.can_hold_commit);
-        let step =
-            Step { statement, count: *count, sent, connection, server, can_hold_commit, ..Step::default() };
+        step.count = state.count(&step.statement.name);
+        step.origin = if owner.is_job { Origin::Job } else { Origin::Request };
         state.spinning.follow(&step, answered, self.host.now());
         Some(step)
+    }
+
+    pub(super) fn is_connection_held(&self, id: usize) -> bool {
+        self.copies.iter().any(|copy| copy.hold == Some(Hold::Connection(id)))
     }
 
     /// Passes on the requests that wait on a connection, up to the first that has to be held.
     pub(super) fn forward_waiting(&mut self, id: usize) -> io::Result<()> {
         while let Some(connection) = self.connections.get_mut(&id) {
-            let role = connection.role;
-            let is_held =
-                matches!(role, Role::Copy(copy) if self.copies[copy].hold == Some(Hold::Connection(id)));
+            let is_held = self.copies.iter().any(|copy| copy.hold == Some(Hold::Connection(id)));
             let is_busy = connection.session.as_ref().is_some_and(|(_, session)| session.is_busy());
             if is_held || is_busy || connection.holds_commit_of.is_some() {
                 break;
@@ -54,7 +46,7 @@ impl Testbed {
                 self.hang_up(id);
                 break;
             };
-            let (Role::Copy(copy), Some(step)) = (role, &queued.step) else {
+            let (Some(Owner { copy, .. }), Some(step)) = (queued.owner, &queued.step) else {
                 self.forward(id, queued, Handling::Normal, None)?;
                 continue;
             };
@@ -89,7 +81,7 @@ impl Testbed {
     pub(super) fn forward(
         &mut self,
         id: usize,
-        Queued { request, step }: Queued,
+        Queued { request, step, owner }: Queued,
         handling: Handling,
         hold: Option<Moment>,
     ) -> io::Result<()> {
@@ -101,16 +93,19 @@ impl Testbed {
         if let Some((server, login)) =
             connection.server().zip(connection.login.clone()).filter(|_| request.login.is_none())
         {
-            let is_restricted = matches!(connection.role, Role::Copy(_)) && !needs_privileges(&request);
+            let is_restricted =
+                matches!(connection.role, Role::Copy(_) | Role::Worker(_)) && !needs_privileges(&request);
             self.ask(server, |contents, transport| contents.restrict(transport, &login, is_restricted))?;
         }
         step.iter().try_for_each(|step| self.prepare_to_clarify(step))?;
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
         // A function may create others. Asking again after each poll would be slow.
-        let is_new = step.as_ref().is_none_or(|step| step.count == 1) && !connection.is_in_background;
+        let is_new = step.as_ref().is_none_or(|step| step.count <= 1) && !connection.is_polling;
         connection.may_have_defined |=
             request.statement.as_ref().is_some_and(|it| it.defines || it.hides_writes && is_new);
-        connection.unanswered.extend(step.map(|step| (number, step)));
+        connection.unanswered.extend(step.map(|step| (number, OpenStep { step, owner })));
+        connection.owner = owner;
+        self.has_written |= connection.role == Role::Session && connection.is_to_server();
         connection.holds_answer_to = connection.holds_answer_to.or(hold.map(|_| number));
         if connection.speaks(&REDIS) {
             return self.forward_to_redis(id, number, request, handling);
@@ -124,7 +119,7 @@ impl Testbed {
         &mut self,
         id: usize,
         number: usize,
-        mut facts: Vec<Fact>,
+        (mut facts, reply): (Vec<Fact>, &[u8]),
         is_commit_held: bool,
     ) -> io::Result<()> {
         let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
@@ -134,15 +129,24 @@ impl Testbed {
             connection.may_have_defined = false;
             self.servers[server].definitions.clear();
         }
-        let (Role::Copy(copy), Some(mut step)) = (connection.role, connection.unanswered.remove(&number))
-        else {
-            return Ok(());
-        };
+        let Some(OpenStep { mut step, owner }) = connection.unanswered.remove(&number) else { return Ok(()) };
+        let reply = if connection.speaks(&REDIS) { reply } else { &[] };
+        let owner = owner.or_else(|| {
+            let mut answered = Step { facts: facts.clone(), ..step.clone() };
+            let owner = self.adopt(id, &mut answered, reply)?;
+            step = Step { facts: std::mem::take(&mut step.facts), ..answered };
+            Some(owner)
+        });
+        let Some(connection) = self.connections.get_mut(&id) else { return Ok(()) };
+        connection.owner = owner;
+        let Some(Owner { copy, .. }) = owner else { return Ok(()) };
         let is_here = connection.holds_answer_to == Some(number);
         if is_here && is_commit_held {
             connection.holds_commit_of = Some(number);
             let statement = Statement { kind: StatementKind::Commit, ..step.statement.clone() };
-            connection.unanswered.insert(number, Step { statement, count: 0, ..step.clone() });
+            connection
+                .unanswered
+                .insert(number, OpenStep { step: Step { statement, count: 0, ..step.clone() }, owner });
         }
         if facts.iter().any(|fact| matches!(fact, Fact::Failed { kind: Failure::Resend, .. })) {
             // The program sends the same statement again, and that must not count as another one.

@@ -55,14 +55,15 @@ impl Testbed {
         self.store_listeners().into_iter().find(|(own, _)| *own == port).map(|(_, address)| address)
     }
 
-    /// Reports the stores that have ended, and whatever else could not be controlled in them.
-    pub(super) fn check_stores(&mut self) {
-        for role in (0..self.subject.setup.stores.len()).map(Role::Store) {
+    /// Reports the stores and workers that have ended, and whatever else could not be controlled in them.
+    pub(super) fn check_helpers(&mut self) {
+        for role in (0..self.subject.setup.stores.len()).map(Role::Store).chain(self.workers()) {
             self.collect_troubles(role);
             if let Some(exit) = self.host.exit_of(self.programs[&role].id) {
                 let (ProgramExit::Code(code) | ProgramExit::Signal(code)) = exit;
                 let (is_signal, line) =
                     (exit == ProgramExit::Signal(code), self.programs[&role].last_line.clone());
+                self.is_spent = true;
                 self.trouble(role, Problem::Ended { code, is_signal, line });
             }
         }

@@ -1,14 +1,15 @@
 //! Gives a copy its work, and takes its answer.
 
-use super::command::FIRST_COPY_MACHINE;
-use super::copy::OpenRequest;
+use super::copy::{CopyState, OpenRequest};
 use super::network::write_to_program;
+use super::role::Owner;
+use super::services::MACHINES_PER_COPY;
 use super::{Role, Testbed, Work};
-use crate::program_socket::read_available;
-use crate::record::{Answer, Attempt, Happening, ending};
+use crate::program_socket::{check_message_size, read_available};
+use crate::record::{Answer, Attempt, Happening};
 use crate::words::shorten;
 use fencepost_machine::host::ProgramExit;
-use fencepost_model::{Instant, Span};
+use fencepost_model::Instant;
 use fencepost_report::program::obstacles::Failure;
 use fencepost_wire::Statement;
 use fencepost_wire::http::HttpResponse;
@@ -16,95 +17,51 @@ use std::collections::BTreeMap;
 use std::io;
 use std::net::{SocketAddr, TcpStream};
 
-/// The virtual time within which a service has to listen on a port.
-const STARTUP: Span = Span::from_secs(120);
-/// The time that a service gets to finish its start, once it listens.
-const SETTLING: Span = Span::from_millis(500);
-/// The starts of one copy get this many different machines, and so different random numbers.
-const MACHINES_PER_COPY: usize = 4;
-
 impl Testbed {
-    /// Starts a service and waits until it listens, unless it runs already.
-    pub(super) fn start_service(&mut self, copy: usize) -> io::Result<()> {
-        if self.listeners(Role::Copy(copy)).is_empty() {
-            let attempt = self.copies[copy].attempt.take();
-            self.launch_copy(copy)?;
-            self.await_listener(Role::Copy(copy))?;
-            self.wait(SETTLING)?;
-            self.collect_troubles(Role::Copy(copy));
-            self.copies[copy].attempt = attempt;
-        }
-        Ok(())
-    }
-
-    fn launch_copy(&mut self, copy: usize) -> io::Result<()> {
-        let (command, machine) = (self.subject.setup.copies[copy].clone(), self.next_machine(copy));
-        self.launch(Role::Copy(copy), &command, machine)?;
-        self.host.step_clock(self.programs[&Role::Copy(copy)].id, self.copies[copy].clock_error);
-        Ok(())
-    }
-
-    fn next_machine(&mut self, copy: usize) -> usize {
-        let start =
-            self.variation as usize * MACHINES_PER_COPY + self.copies[copy].starts % MACHINES_PER_COPY;
-        self.copies[copy].starts += 1;
-        FIRST_COPY_MACHINE + copy + self.copies.len() * start
-    }
-
-    pub(super) fn await_listener(&mut self, role: Role) -> io::Result<()> {
-        self.run_until(STARTUP, |it| it.programs[&role].has_ended || !it.listeners(role).is_empty())?;
-        if !self.listeners(role).is_empty() {
-            return Ok(());
-        }
-        self.collect_troubles(role);
-        let program = &self.programs[&role];
-        let copy = if let Role::Copy(copy) = role { Some(copy) } else { None };
-        let (ending, line) =
-            (ending(self.host.exit_of(program.id)), program.last_line.as_ref().map(|it| shorten(it, 200)));
-        Err(self.error(Failure::NoListener { actor: role.actor(), copy, ending, limit: STARTUP, line }))
-    }
-
-    fn listeners(&self, role: Role) -> Vec<(u16, SocketAddr)> {
-        let program = self.programs.get(&role).filter(|program| !program.has_ended);
-        program.map(|program| self.host.listeners(program.id)).unwrap_or_default()
-    }
-
-    /// The ports on which a copy listens, as it sees them.
-    pub fn ports(&self, copy: usize) -> Vec<u16> {
-        self.listeners(Role::Copy(copy)).into_iter().map(|(port, _)| port).collect()
-    }
-
-    /// The real address of the service that the command in this role means by this port; `None` if it means
-    /// none.
-    pub(super) fn service_at(&self, role: Role, port: u16) -> Option<SocketAddr> {
-        let Role::Sender(copy) = role else { return None };
-        self.listeners(Role::Copy(copy)).into_iter().find(|(own, _)| *own == port).map(|(_, address)| address)
-    }
-
     /// The listener of a service that gets its requests.
-    fn listener(&self, copy: usize, wanted: Option<u16>) -> io::Result<(u16, SocketAddr)> {
-        let listeners = self.listeners(Role::Copy(copy));
+    pub(super) fn listener(&self, copy: usize, wanted: Option<u16>) -> io::Result<(u16, SocketAddr)> {
+        let listeners = self.listeners(self.process(copy));
         let named = listeners.iter().find(|(port, _)| Some(*port) == wanted);
         named.or(listeners.first()).copied().ok_or_else(|| self.error(Failure::StoppedListening))
     }
 
     /// Begins an attempt: starts the program, or sends the service its request.
     pub fn begin(&mut self, copy: usize) -> io::Result<()> {
+        let mut work = self.subject.work[copy].clone();
+        if let (Work::Request { request, .. }, Some(_)) = (&mut work, &self.subject.prelude) {
+            *request = self.tokens.replace(request);
+        }
+        self.begin_with(copy, work)
+    }
+
+    pub(super) fn begin_with(&mut self, copy: usize, work: Work) -> io::Result<()> {
+        let process = self.process(copy);
         if self.subject.is_service() {
-            self.start_service(copy)?;
+            self.revive(self.only_process.unwrap_or(copy))?;
         }
         let (now, state) = (self.now(), &mut self.copies[copy]);
         (state.attempt, state.active_at) = (Some(self.record.attempts.len()), now);
         (state.counts, state.is_cut_off) = (BTreeMap::new(), false);
-        self.record.attempts.push(Attempt { copy, began: now, answer: None, last_line: None });
-        self.programs.get_mut(&Role::Copy(copy)).into_iter().for_each(|program| program.last_line = None);
-        match self.subject.work[copy].clone() {
+        let shares_process = process != Role::Copy(copy) && self.subject.prelude.is_none();
+        let statuses = Vec::new();
+        self.record.attempts.push(Attempt {
+            copy,
+            began: now,
+            answer: None,
+            last_line: None,
+            statuses,
+            shares_process,
+        });
+        self.programs.get_mut(&process).into_iter().for_each(|program| program.last_line = None);
+        match work {
             Work::Run => self.launch_copy(copy)?,
+            Work::Session => unreachable!("a session gives each request itself"),
             Work::Request { request, host, port } => {
                 let (port, address) = self.listener(copy, port)?;
                 let mut stream = TcpStream::connect(address)?;
                 stream.set_nonblocking(true)?;
                 let bytes = request.encode(&host.unwrap_or_else(|| format!("127.0.0.1:{port}")));
+                self.wake(process, Some(Owner { copy, is_job: false }));
                 write_to_program(&mut stream, &mut *self.host, &bytes)?;
                 self.copies[copy].request =
                     Some(OpenRequest { stream: Some(stream), ..OpenRequest::default() });
@@ -118,32 +75,49 @@ impl Testbed {
                 self.copies[copy].request = Some(OpenRequest::default());
             }
         }
-        self.copies[copy].earlier_places = self.host.places(self.programs[&Role::Copy(copy)].id).reached;
+        self.copies[copy].earlier_places = self.host.places(self.programs[&process].id).reached;
         Ok(())
     }
 
-    /// Takes bytes of a service's response.
-    pub(super) fn read_response(&mut self, copy: usize, bytes: &[u8], is_closed: bool) {
-        let Some(request) = &mut self.copies[copy].request else { return };
-        let responses = request.response.take().into_iter().chain(request.reader.read(bytes, is_closed));
-        request.response = responses.max_by_key(|response| response.status);
+    /// Takes the bytes that a service sends to the user's command on this connection.
+    pub(super) fn tap_responses(&mut self, id: usize, bytes: &[u8], is_closed: bool) {
+        let Some(connection) = self.connections.get_mut(&id) else { return };
+        let (Role::Sender(copy), Some(tap)) = (connection.role, &mut connection.tap) else { return };
+        let responses = tap.responses.read(bytes, is_closed).into_iter();
+        let responses = responses.map(|response| (tap.open.pop_front().unwrap_or(true), response));
+        if let Some(request) = &mut self.copies[copy].request {
+            request.responses.extend(responses);
+        }
     }
 
-    /// Records the answer of the program in this role, if it has given one.
-    pub(super) fn collect_answer(&mut self, role: Role) {
-        let (Role::Copy(copy) | Role::Sender(copy)) = role else { return };
+    /// Records the answers that the program in this role has given.
+    pub(super) fn collect_answers(&mut self, role: Role) -> io::Result<()> {
+        for copy in 0..self.copies.len() {
+            if role == self.process(copy) || role == Role::Sender(copy) {
+                self.collect_answer(role, copy)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn collect_answer(&mut self, role: Role, copy: usize) -> io::Result<()> {
         let mut is_closed = false;
-        if let Some(stream) = self.copies[copy].request.as_mut().and_then(|request| request.stream.as_mut()) {
+        if let Some(OpenRequest { stream: Some(stream), reader, responses }) = &mut self.copies[copy].request
+        {
             let bytes;
             (bytes, is_closed) = read_available(stream);
-            self.read_response(copy, &bytes, is_closed);
+            responses.extend(reader.read(&bytes, is_closed).into_iter().map(|response| (true, response)));
+            if let Some(all) = &mut self.response_bytes {
+                all.extend(bytes);
+                check_message_size(all.len())?;
+            }
         }
         let exit = self.programs.get(&role).and_then(|program| self.host.exit_of(program.id));
-        let response = self.copies[copy].request.as_ref().and_then(|request| request.response.clone());
+        let response = self.copies[copy].request.as_ref().and_then(|request| request.response().cloned());
         let response = response.map(|HttpResponse { status, body }| Answer::Http { status, body });
         let answer = match (&self.subject.work[copy], role) {
             (Work::Run, _) => exit.map(Answer::Exit),
-            (Work::Request { .. }, _) => response.or(is_closed.then_some(Answer::Dropped)),
+            (Work::Request { .. } | Work::Session, _) => response.or(is_closed.then_some(Answer::Dropped)),
             (Work::Send(_), Role::Sender(_)) => exit.map(|exit| {
                 let is_explained = |response: &Answer| exit == ProgramExit::Code(0) || !response.is_success();
                 response.filter(is_explained).unwrap_or(Answer::Exit(exit))
@@ -153,18 +127,34 @@ impl Testbed {
         if let Some(answer) = answer {
             self.set_answer(copy, answer);
         }
+        Ok(())
     }
 
     pub(super) fn set_answer(&mut self, copy: usize, answer: Answer) {
         let Some(attempt) = self.copies[copy].attempt.filter(|_| self.is_working(copy)) else { return };
         self.record.attempts[attempt].answer = Some((self.now(), answer));
-        (self.copies[copy].request, self.copies[copy].active_at) = (None, self.now());
+        self.copies[copy].active_at = self.now();
+        let responses = self.copies[copy].request.take().unwrap_or_default().responses;
+        let statuses =
+            Vec::from_iter(responses.iter().filter(|(may_write, _)| *may_write).map(|(_, it)| it.status));
+        self.record.attempts[attempt].statuses = if statuses.len() > 1 { statuses } else { Vec::new() };
         self.keep_last_line(copy);
         self.note(copy, Happening::Answered);
     }
 
+    /// Lets a copy be as if it had had no attempt.
+    pub(super) fn forget_attempt(&mut self, copy: usize) {
+        let starts = if self.subject.is_service() { self.copies[copy].starts } else { 0 };
+        self.copies[copy] = CopyState { starts, ..CopyState::default() };
+        for connection in self.connections.values_mut() {
+            let steps = connection.unanswered.values_mut().map(|open| &mut open.owner);
+            steps.chain([&mut connection.owner]).for_each(|owner| _ = owner.take_if(|it| it.copy == copy));
+        }
+        self.programs.values_mut().for_each(|program| (program.woken_for, program.worked_for) = (None, None));
+    }
+
     pub(super) fn keep_last_line(&mut self, copy: usize) {
-        let line = self.programs.get(&Role::Copy(copy)).and_then(|program| program.last_line.as_ref());
+        let line = self.programs.get(&self.process(copy)).and_then(|program| program.last_line.as_ref());
         if let Some(attempt) = self.copies[copy].attempt.filter(|it| !self.record.attempts[*it].is_success())
         {
             self.record.attempts[attempt].last_line = line.map(|line| shorten(line, 200));
@@ -183,15 +173,17 @@ impl Testbed {
 
     /// Whether a statement of the copy is held, or waits for its answer.
     pub fn has_open_statement(&self, copy: usize) -> bool {
-        let mut own = self.connections.values().filter(|it| it.role == Role::Copy(copy));
+        let mut open = self.connections.values().flat_map(|connection| connection.unanswered.values());
         self.is_held(copy)
-            || own.any(|it| it.unanswered.values().any(|step| step.sent >= self.attempt_began(copy)))
+            || open.any(|it| {
+                it.owner.is_some_and(|it| it.copy == copy) && it.step.sent >= self.attempt_began(copy)
+            })
     }
 
     /// The statements that have no answer yet, such as a blocking read of a queue.
     pub fn open_statements(&self) -> Vec<Statement> {
         let steps = self.connections.values().flat_map(|connection| connection.unanswered.values());
-        steps.map(|step| step.statement.clone()).collect()
+        steps.map(|open| open.step.statement.clone()).collect()
     }
 
     fn attempt_began(&self, copy: usize) -> Instant {

@@ -45,7 +45,9 @@ impl Test {
             stubs: Vec::new(),
             mock: None,
             certificates: Certificates::new().expect("a temporary folder can be created"),
-            offers_tls: false.into(),
+            offers_tls: Arc::default(),
+            prelude: None,
+            keeps_set_up: Arc::default(),
             logins: Default::default(),
             is_cold: false,
         })
@@ -66,6 +68,8 @@ impl Test {
             replay: replay.map(str::to_owned),
             keeps_runs: false,
             grace: None,
+            deeds: Vec::new(),
+            is_brief: false,
         };
         search.run(&mut SearchHooks { is_over: &|| false, is_own: &|_| true, on_progress: &mut |_| {} })
     }

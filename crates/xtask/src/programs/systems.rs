@@ -16,7 +16,7 @@ const INSTALL: [&str; 2] = ["sh systems/python/install.sh", "go -C systems/go bu
 /// Begins each check. The linters are those of the example services.
 const PRELUDE: &str = "PATH=\"$PWD/scenarios/services/django/.venv/bin:$PWD/scenarios/services/express/node_modules/.bin:$PATH\"
     starters=crates/fencepost/src/command/new/system express=scenarios/services/express
-    python=\"--no-cache --config systems/python/ruff.toml systems/python tests/real_systems $starters\"";
+    python=\"--no-cache --config systems/python/ruff.toml systems/python tests/real_systems tests/applications $starters\"";
 
 const CHECKS: [&str; 8] = [
     "ruff check $python",

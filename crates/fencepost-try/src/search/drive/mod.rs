@@ -16,7 +16,7 @@ use crate::history::roles::UNKNOWN_LEASE;
 use crate::history::sections;
 use crate::judge::lock::RETRIES;
 use crate::plan::{HORIZON, Move, REACTION, SLACK, Timing, Until};
-use crate::record::{Happening, RunRecord};
+use crate::record::{Happening, Origin, RunRecord};
 use crate::schedule::{Place, Schedule};
 use crate::testbed::{Gate, Subject, Testbed};
 use fencepost_model::{Instant, Span};
@@ -78,6 +78,7 @@ impl Driver<'_> {
                 let work = self.profile.timing.duration.saturating_mul(self.subject.work.len() as u64);
                 self.testbed.run_numbered(faults, stagger, work + self.profile.patience)?;
             }
+            Move::Share(copy) => self.testbed.share_process(copy),
             Move::Hold(copy, ref gate) => self.testbed.set_gate(copy, Some(gate.clone())),
             Move::Run(copy, until) => return self.run(copy, until),
             Move::Inject(copy, fault) => self.inject(copy, fault)?,
@@ -178,7 +179,11 @@ impl Driver<'_> {
             }
             Until::Ended => {
                 (0..self.subject.work.len()).for_each(|copy| self.testbed.set_gate(copy, None));
-                if !self.finish(copy)? && matches!(self.testbed.record.schedule, Schedule::Serial(_)) {
+                let has_finished = self.finish(copy)?;
+                if !has_finished && !self.testbed.is_working(copy) && self.has_jobs() {
+                    self.testbed.report_busy_jobs();
+                }
+                if !has_finished && matches!(self.testbed.record.schedule, Schedule::Serial(_)) {
                     return if self.hurt.contains(&copy) {
                         self.testbed.kill(copy).map(|()| true)
                     } else {
@@ -290,10 +295,10 @@ impl Driver<'_> {
             return Ok(false);
         }
         // A service may go on after its answer, and commit only then.
-        let linger =
-            if self.subject.is_service() { self.profile.linger + SLACK } else { Span::from_millis(1) };
+        let linger = self.profile.linger.unwrap_or_else(|| self.testbed.quiet_time());
+        let linger = if self.subject.is_service() { linger + SLACK } else { Span::from_millis(1) };
         let give_up = self.testbed.now() + linger + REACTION;
-        while !stops(self.testbed) && self.testbed.now() < give_up {
+        while !stops(self.testbed) && (self.testbed.now() < give_up || self.has_jobs()) {
             let (now, quiet) = (self.testbed.now(), self.testbed.active_at(copy) + linger);
             if now >= quiet && !self.testbed.has_open_statement(copy) {
                 break;
@@ -304,6 +309,16 @@ impl Driver<'_> {
             self.testbed.run_until(quiet.since(now).max(Span::from_millis(1)), stops)?;
         }
         Ok(true)
+    }
+
+    /// Whether a request of this run has left work to a worker.
+    fn has_jobs(&self) -> bool {
+        self.testbed
+            .record
+            .events
+            .iter()
+            .filter_map(|event| event.step())
+            .any(|step| step.origin == Origin::Job)
     }
 
     /// Like [`Driver::advance`], until the copy has made no progress for longer than it ever does alone.

@@ -4,7 +4,7 @@ use crate::history::baseline::Baseline;
 use crate::history::job::Job;
 use crate::history::roles::Roles;
 use crate::plan::Timing;
-use crate::record::Happening;
+use crate::record::{Happening, Origin};
 use crate::search::patterns::LONGEST_WAIT;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::Ending;
@@ -22,7 +22,8 @@ pub struct Profile {
     /// The longest time between two statements.
     pub longest_gap: Span,
     /// The longest time for which a service is silent after its answer, and then sends another statement.
-    pub linger: Span,
+    /// `None` as long as it is not known.
+    pub linger: Option<Span>,
     /// The most times that an attempt sends each statement, by name.
     pub counts: BTreeMap<String, u32>,
     /// The fewest different statements that an attempt sends.
@@ -41,7 +42,7 @@ pub struct Profile {
 impl Profile {
     /// The profile of a program that has not run yet.
     pub fn unknown(limit: Span) -> Profile {
-        Profile { linger: Span::from_secs(1), patience: limit, ..Profile::default() }
+        Profile { patience: limit, ..Profile::default() }
     }
 
     pub fn of_job(job: &Arc<Job>) -> Profile {
@@ -60,6 +61,7 @@ impl Profile {
         let mut it = Profile {
             roles: baseline.roles.clone(),
             counts: baseline.counts(),
+            linger: Some(Span::ZERO),
             fewest_names: names.min().unwrap_or(0),
             table_lease,
             answers: baseline.led_by(0).next().map(|run| run.endings()).unwrap_or_default(),
@@ -77,9 +79,13 @@ impl Profile {
             let mut is_answered = false;
             for pair in own.windows(2) {
                 is_answered |= pair[0].what == Happening::Answered;
-                it.longest_gap = it.longest_gap.max(pair[1].at.since(pair[0].at));
+                // A poll may come at any time of its period.
+                let (gap, origin) = (pair[1].at.since(pair[0].at), pair[1].step().map(|step| step.origin));
+                let gap =
+                    if let Some(Origin::Poll(period)) = origin { gap.max(period + period) } else { gap };
+                it.longest_gap = it.longest_gap.max(gap);
                 it.linger =
-                    it.linger.max(if is_answered { pair[1].at.since(pair[0].at) } else { Span::ZERO });
+                    it.linger.max((is_answered || origin.is_some_and(|it| !it.is_request())).then_some(gap));
             }
         }
         let lease = baseline.longest_lease().unwrap_or(Span::ZERO);

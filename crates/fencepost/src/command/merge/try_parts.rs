@@ -117,6 +117,8 @@ fn join(parts: &[TryPart]) -> TryReport {
         let all = by_part(parts, |report| text(report).iter().cloned().collect());
         (!all.is_empty()).then(|| all.join(" "))
     };
+    let mut races = Vec::from_iter(reports().flat_map(|report| report.races.iter().cloned()));
+    races.sort_by_key(|row| row.verdict);
     TryReport {
         command: parts[0].report.command.clone(),
         setting: settings.max_by_key(|it| it.len()).cloned().unwrap_or_default(),
@@ -136,6 +138,7 @@ fn join(parts: &[TryPart]) -> TryReport {
         runs: reports().map(|report| report.runs).sum(),
         contacts: union(|report| &report.contacts),
         files: union(|report| &report.files),
+        races,
     }
 }
 
@@ -163,7 +166,7 @@ fn findings(parts: &[TryPart]) -> Vec<TryFinding> {
     });
     let cause = |it: &TryFinding| {
         let name = it.names.first().and_then(|name| name.split(':').next());
-        (name.unwrap_or(&it.what).to_owned(), it.is_harm)
+        (name.unwrap_or(&it.what).to_owned(), it.is_harm, it.race.clone())
     };
     let mut joined: Vec<TryFinding> = Vec::new();
     for (_, finding) in all {

@@ -165,6 +165,9 @@ fn entries(args: &TryArgs, finding: &TryFinding) -> Vec<(String, Value)> {
     if !finding.faults.is_empty() {
         options.insert("faults".to_owned(), finding.faults.clone().into());
     }
+    if let Some(race) = &finding.race {
+        options.insert("race".to_owned(), race.clone().into());
+    }
     if finding.faults == ["none"] {
         // Orders alone are few, and each further job would start its own servers and copies.
         options.insert("jobs".to_owned(), 1.into());

@@ -2,6 +2,8 @@
 
 use crate::stopwatch::Stopwatch;
 use fencepost_explore::StopFlag;
+use fencepost_report::program::activity::{Activities, Activity};
+use std::collections::BTreeMap;
 use std::thread::JoinHandle;
 use std::time::Duration;
 
@@ -17,20 +19,24 @@ pub(super) enum Limit {
     Megabytes(usize),
 }
 
-/// Raises `runs` once `user` is raised or a limit is reached. Raising `runs` ends the watch.
+/// Raises `runs` once `user` is raised or a limit is reached. Raising `runs` ends the watch, which
+/// also returns the time that each activity has taken.
 #[expect(clippy::disallowed_methods, reason = "the limit is real time, and no run depends on it")]
 pub(super) fn watch(
     user: &StopFlag,
     runs: &StopFlag,
     time: Option<Duration>,
     jobs: usize,
-) -> JoinHandle<Option<Limit>> {
+    activities: Activities,
+) -> JoinHandle<(Option<Limit>, BTreeMap<Activity, Duration>)> {
     let (user, runs, watch) = (user.clone(), runs.clone(), Stopwatch::start());
     let memory = MEGABYTES_PER_JOB * jobs.max(2);
     std::thread::spawn(move || {
-        let mut reached = None;
+        let (mut reached, mut times, mut counted) = (None, BTreeMap::new(), Duration::ZERO);
         while !user.is_raised() && !runs.is_raised() && reached.is_none() {
             std::thread::sleep(CHECK_EVERY);
+            let earlier = std::mem::replace(&mut counted, watch.elapsed());
+            *times.entry(activities.current()).or_default() += counted - earlier;
             if time.is_some_and(|time| watch.elapsed().saturating_sub(GRACE) > time) {
                 reached = Some(Limit::Time);
             } else if used_megabytes() > Some(memory) {
@@ -38,7 +44,7 @@ pub(super) fn watch(
             }
         }
         runs.raise();
-        reached
+        (reached, times)
     })
 }
 

@@ -13,6 +13,7 @@ mod printing;
 mod request;
 mod secrets;
 mod servers;
+mod session;
 mod test_setup;
 
 pub(crate) use args::TryArgs;
@@ -29,12 +30,14 @@ use consent::Halt;
 use fencepost_explore::{Catalogue, Exit, Refused, StopFlag};
 use fencepost_machine::files::FileSource;
 use fencepost_machine::probe::check_tracing;
+use fencepost_report::program::activity::time_spent;
 use fencepost_report::program::{self as report, TryReport};
 use fencepost_try::search::Fallback;
 use limits::Limit;
 use options::Exposure;
 use std::io::IsTerminal;
 use std::path::Path;
+use std::time::Duration;
 
 pub(crate) fn try_program(
     catalogue: &Catalogue,
@@ -76,10 +79,11 @@ fn check_machine(test: &TestSetup) -> Result<(), Refused> {
 fn run_within_limits(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFlag) -> Result<Exit, Halt> {
     let runs = StopFlag::new();
     test.setup.stop = runs.clone();
-    let watch = limits::watch(stop, &runs, test.time_limit(), test.jobs);
+    let watch = limits::watch(stop, &runs, test.time_limit(), test.jobs, test.setup.activities.clone());
     let result = run(catalogue, test, stop);
     runs.raise();
-    match (result, watch.join().expect("the watch only reads a clock and a file")) {
+    let (limit, times) = watch.join().expect("the watch only reads a clock and a file");
+    let result = match (result, limit) {
         (Err(_), Some(Limit::Time)) => Ok(outcome::explain(test, &outcome::out_of_time(test), stop)?),
         (Err(_) | Ok(Exit::Unclear), Some(Limit::Megabytes(limit))) => Err(Refused::bad(
             format!("the record of the runs needs more than {limit} MB of memory"),
@@ -87,7 +91,13 @@ fn run_within_limits(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFla
         )
         .into()),
         (result, _) => result,
+    };
+    if test.time_limit().is_some_and(|limit| times.values().sum::<Duration>() > limit)
+        || test.args.verbose && test.session.is_some()
+    {
+        print_stderr(&report::margin_note("Time", &time_spent(&times)));
     }
+    result
 }
 
 /// Searches the program, and again in another way if its first runs ask for that.
@@ -96,6 +106,9 @@ fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit,
     check_writable(&[args.html.as_deref(), args.junit.as_deref(), args.log.as_deref()])?;
     args.monitoring.check()?;
     args.options.preset.as_deref().map(advised::check_name).transpose()?;
+    if let Some(source) = &test.session {
+        return session::search(test, source, stop);
+    }
     let obstacle = match outcome::search(catalogue, test, stop)? {
         Ok(exit) => return Ok(exit),
         Err(obstacle) => obstacle,

@@ -45,6 +45,26 @@ pub(crate) struct Options {
     #[arg(long, value_name = "COMMAND", help_heading = PROGRAM)]
     #[serde(deserialize_with = "one_or_several")]
     pub send: Vec<String>,
+    /// The program is a service. Run this command, HAR file or list of curl commands against it once, and race each
+    /// request that writes
+    #[arg(long, value_name = "COMMAND|FILE", help_heading = PROGRAM)]
+    pub session: Option<String>,
+    /// Run only the race of the session with this name, such as `POST /orders/?/pay`
+    #[arg(long, value_name = "NAME", help_heading = PROGRAM)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub race: Vec<String>,
+    /// Request or race of the session that is left out. `*` stands for any text
+    #[arg(long, value_name = "PATTERN", help_heading = PROGRAM)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub skip: Vec<String>,
+    /// Command of a worker that runs beside each copy of the service
+    #[arg(long, value_name = "COMMAND", help_heading = PROGRAM)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub worker: Vec<String>,
+    /// Command that runs once beside all copies of the service
+    #[arg(long, value_name = "COMMAND", help_heading = PROGRAM)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub scheduler: Vec<String>,
     /// Command that prepares the data. Each run starts with a copy of them
     #[arg(long, value_name = "COMMAND", help_heading = PROGRAM)]
     pub before: Option<String>,
@@ -117,6 +137,10 @@ pub(crate) struct Options {
     #[arg(long, value_enum, value_name = "WHAT", value_delimiter = ',', help_heading = SERVERS)]
     #[serde(deserialize_with = "one_or_several")]
     pub allow: Vec<Exposure>,
+    /// Folder of which each copy has its own, as on a machine of its own
+    #[arg(long, value_name = "PATH", help_heading = SERVERS)]
+    #[serde(deserialize_with = "one_or_several")]
+    pub own_folder: Vec<String>,
     /// File that the copies share, and that holds neither data nor a lock. `*` stands for any text
     #[arg(long, value_name = "PATTERN", help_heading = SERVERS)]
     #[serde(deserialize_with = "one_or_several")]
@@ -127,7 +151,7 @@ pub(crate) struct Options {
     #[arg(long, value_enum, value_name = "KIND", value_delimiter = ',', help_heading = SEARCH)]
     #[serde(deserialize_with = "one_or_several")]
     pub faults: Vec<FaultKindArg>,
-    /// Time limit of the search [default: 5m]
+    /// Time limit of the search [default: 5m, or 10m for a session]
     #[arg(long = "for", value_name = "TIME", help_heading = SEARCH)]
     #[serde(rename = "for")]
     pub budget: Option<Span>,

@@ -45,8 +45,7 @@ pub(super) fn search(
     let (search, watch) = (prepare(test)?, Stopwatch::start());
     let setting = setting(test, &search.subject.work);
     let mut printer =
-        Printer { test, setting, watch: &watch, line: ProgressLine::new(), learned_at: None, shown: None };
-    printer.line.show("running the work without overlap");
+        Printer { test, setting, watch: &watch, line: test.progress_line(), learned_at: None, shown: None };
     let (budget, partition) = (test.budget, test.partition);
     // The built-in example ends at its first finding.
     let (is_example, has_finding) = (test.is_short_example(), StopFlag::new());
@@ -144,11 +143,16 @@ pub(crate) fn prepare(test: &TestSetup) -> Result<TryOptions, Refused> {
         ));
     }
     let subject = Subject {
-        work: request::work(options, setup.copies.len())?,
+        work: match test.session {
+            Some(_) => vec![Work::Session; setup.copies.len()],
+            None => request::work(options, setup.copies.len())?,
+        },
+        prelude: None,
+        keeps_set_up: Arc::default(),
         stubs: stubs.collect::<Result<_, _>>()?,
         mock: options.mock.as_deref().map(shell),
         certificates: Certificates::new().map_err(|error| test.explain_io_error(&error))?,
-        offers_tls: false.into(),
+        offers_tls: Arc::default(),
         logins: Default::default(),
         is_cold: options.cold || !options.store.is_empty(),
         setup,
@@ -166,6 +170,8 @@ pub(crate) fn prepare(test: &TestSetup) -> Result<TryOptions, Refused> {
         depth: test.depth(),
         replay: test.replay(),
         grace: options.grace,
+        deeds: Vec::new(),
+        is_brief: false,
         keeps_runs: args.log.is_some() && args.verbose || args.monitoring.is_wanted(),
     })
 }
@@ -196,7 +202,7 @@ pub(super) fn setting(test: &TestSetup, work: &[Work]) -> Setting {
 /// Says what the copies are given to do.
 fn describe_work(work: &[Work]) -> String {
     let describe = |work: &Work| match work {
-        Work::Run => None,
+        Work::Run | Work::Session => None,
         Work::Request { request, .. } => Some(shorten(&format!("{} {}", request.method, request.target), 60)),
         Work::Send(_) => Some("a request from your command".to_owned()),
     };
@@ -214,20 +220,19 @@ impl Printer<'_> {
         let is_due = self.shown.is_none() && findings.has_leading_finding();
         if self.test.args.format != TryFormat::Json && (is_first || is_due) {
             let program = findings.summary().report(&self.setting);
-            self.line.end();
             if is_first && self.test.is_short_example() {
-                print(example::INTRODUCTION);
+                self.line.suspend(|| print(example::INTRODUCTION));
             } else if is_first {
-                self.test.print_setup(&program);
+                self.line.suspend(|| self.test.print_setup(&program));
             }
             self.shown = program.findings.into_iter().next().filter(|_| is_due);
             if let Some(found) = self.shown.as_mut().filter(|_| self.test.is_short_example()) {
                 // The example explains itself.
                 (found.why, found.remedy) = (None, None);
             }
-            self.shown.iter().for_each(|found| self.test.print_finding(found));
+            self.shown.iter().for_each(|found| self.line.suspend(|| self.test.print_finding(found)));
         }
         let left = self.test.budget.saturating_sub(elapsed).as_secs();
-        self.line.show(&format!("{tried} of {planned} runs done, {left} s left"));
+        self.line.show(&format!("· {tried} of {planned} runs done, {left} s left"));
     }
 }

@@ -3,12 +3,19 @@
 use super::TestSetup;
 use super::secrets::Secrets;
 use crate::output::print;
+use crate::progress::ProgressLine;
 use fencepost_report::program::{self as report, TryFinding, TryReport};
 use std::io::IsTerminal;
 
 impl TestSetup {
     fn unprinted(&self) -> Secrets {
         if std::io::stdout().is_terminal() { Secrets::default() } else { self.secrets.clone() }
+    }
+
+    /// A line for the terminal that shows from the start what the test is busy with.
+    pub(super) fn progress_line(&self) -> ProgressLine {
+        let activities = self.setup.activities.clone();
+        ProgressLine::with_status(move || activities.current().words())
     }
 
     pub(super) fn print_setup(&self, program: &TryReport) {

@@ -4,7 +4,7 @@ use super::args::TryArgs;
 use super::consent::Halt;
 use super::options::{FaultKindArg, Options, Server};
 use super::secrets::Secrets;
-use super::servers;
+use super::{servers, session};
 use crate::scheduler::PartitionArg;
 use fencepost_explore::store::quoted;
 use fencepost_explore::{Partition, Refused, StopFlag, threads};
@@ -14,9 +14,10 @@ use fencepost_try::fault::{FaultType, PlacedFault};
 use fencepost_try::history::roles::{ASSUMED_LEASE, Hints};
 use fencepost_try::output_lines::LinePatterns;
 use fencepost_try::schedule::Numbered;
+use fencepost_try::session::Source;
 use fencepost_try::setup::{Setup, USUAL_LIMIT};
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The default port of Redis.
@@ -27,7 +28,10 @@ const SEPARATOR: &str = "//";
 /// additional copies rarely reveal anything new.
 const MAX_COPIES: usize = 64;
 
-/// The default time limit of a search.
+/// The options that say that the program is a service.
+const SERVICE_OPTIONS: [&str; 3] = ["request", "send", "session"];
+
+/// The default time limit of a search. A session gets twice as much.
 const DEFAULT_BUDGET: Duration = Duration::from_secs(300);
 /// With `--real-time`, the search's time limit also caps each run, but that cap is never lower than this.
 const SHORTEST_LIMIT: Duration = Duration::from_secs(60);
@@ -39,6 +43,8 @@ pub(crate) struct TestSetup {
     pub args: TryArgs,
     pub secrets: Secrets,
     pub setup: Setup,
+    /// The requests of `--session`; `None` without that option.
+    pub session: Option<Source>,
     pub kinds: Vec<FaultType>,
     /// The number of runs at the same time.
     pub jobs: usize,
@@ -70,6 +76,9 @@ impl TestSetup {
             stagger: options.stagger.unwrap_or(Span::ZERO),
             limit: options.limit.unwrap_or(USUAL_LIMIT),
             stores: options.store.clone(),
+            workers: options.worker.iter().map(|it| shell(it)).collect(),
+            schedulers: options.scheduler.iter().map(|it| shell(it)).collect(),
+            own_folders: options.own_folder.iter().map(|it| own_folder(it)).collect::<Result<_, _>>()?,
             before: options.before.as_deref().map(shell),
             after: options.after.as_deref().map(shell),
             lines: line_patterns(options)?,
@@ -80,7 +89,12 @@ impl TestSetup {
             ..Setup::new(copies(&args)?)
         };
         check_permits(&setup)?;
-        let needs_tracing = options.first_set(&["request", "send", "store", "stub", "mock"]);
+        let is_service = options.first_set(&SERVICE_OPTIONS).is_some();
+        if let Some(option) = options.first_set(&["worker", "scheduler"]).filter(|_| !is_service) {
+            let help = "add `--request` or `--session`; a worker that is tested alone comes after `--`";
+            return Err(Refused::bad(format!("`--{option}` runs beside a service"), help));
+        }
+        let needs_tracing = options.first_set(&["request", "send", "session", "store", "stub", "mock"]);
         if let Some(option) = needs_tracing.filter(|_| options.real_time) {
             let help = "in real time, fencepost sees only the connections of a job to Redis";
             return Err(Refused::bad(format!("`--{option}` does not work with `--real-time`"), help));
@@ -88,7 +102,10 @@ impl TestSetup {
         servers::choose(&mut setup, options, is_example)?;
         let kinds = fault_kinds(&args, &setup)?;
         let jobs = options.jobs.unwrap_or_else(|| threads(None).min(MAX_JOBS)).max(1);
-        let budget = options.budget.map_or(DEFAULT_BUDGET, |budget| Duration::from_nanos(budget.0));
+        let session = session::source(&args)?;
+        let budget = options.budget.map_or(DEFAULT_BUDGET * (1 + u32::from(session.is_some())), |budget| {
+            Duration::from_nanos(budget.0)
+        });
         // Disable parallel runs with `--real-time` or with the user's own database, because the runs would
         // share a port or data.
         let jobs = if options.real_time || !setup.databases.is_empty() { 1 } else { jobs };
@@ -98,7 +115,7 @@ impl TestSetup {
         }
         let partition = args.partition.map(PartitionArg::resolve).transpose()?;
         let use_case = options.workload.as_deref().map(use_case).transpose()?;
-        Ok(TestSetup { setup, kinds, jobs, use_case, budget, partition, args, secrets })
+        Ok(TestSetup { setup, session, kinds, jobs, use_case, budget, partition, args, secrets })
     }
 
     /// The same test with a single copy; `None` if the user has chosen the copies.
@@ -139,7 +156,7 @@ impl TestSetup {
         if options.pairs {
             2
         } else {
-            usize::from(is_hidden && options.first_set(&["request", "send"]).is_none())
+            usize::from(is_hidden && options.first_set(&SERVICE_OPTIONS).is_none())
         }
     }
 
@@ -247,6 +264,17 @@ fn check_permits(setup: &Setup) -> Result<(), Refused> {
     }
 }
 
+/// The absolute path of a folder, which need not exist yet.
+fn own_folder(path: &str) -> Result<PathBuf, Refused> {
+    let absolute = Path::new(path).canonicalize().or_else(|_| std::path::absolute(path)).ok();
+    absolute.filter(|it| !it.is_file() && it.parent().is_some()).ok_or_else(|| {
+        Refused::bad(
+            format!("`{path}` cannot be a copy's own folder"),
+            "name a folder below the root, such as `data`",
+        )
+    })
+}
+
 fn use_case(name: &str) -> Result<UseCase, Refused> {
     UseCase::of(name).ok_or_else(|| {
         let names: Vec<&str> = UseCase::ALL.iter().map(|(_, name, _)| *name).collect();
@@ -264,7 +292,8 @@ fn copies(args: &TryArgs) -> Result<Vec<ProgramCommand>, Refused> {
     if programs.iter().any(|program| program.is_empty()) {
         return Err(Refused::bad("there is no program", "type `fencepost try -- python worker.py`"));
     }
-    let requests = args.options.request.len() + args.options.send.len();
+    let requests =
+        args.options.request.len() + args.options.send.len() + usize::from(args.options.session.is_some());
     let count = args
         .options
         .copies

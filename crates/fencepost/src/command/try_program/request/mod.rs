@@ -6,12 +6,10 @@ mod curl;
 mod har;
 mod hosts;
 mod message;
-#[allow(dead_code, reason = "`--session` does not call it yet")]
 mod session;
 mod utf16;
 mod words;
 
-#[allow(unused_imports, reason = "`--session` does not call it yet")]
 pub(in crate::command::try_program) use session::session_file;
 
 use super::options::Options;
@@ -19,7 +17,6 @@ use super::test_setup::shell;
 use curl::Curl;
 use fencepost_explore::Refused;
 use fencepost_try::testbed::Work;
-use fencepost_wire::http::Exchange;
 
 const EXAMPLE: &str = "a request looks like `POST /buy`, or `POST /buy -H 'Cookie: user=1' -d item=7`";
 
@@ -47,7 +44,8 @@ pub(super) fn work(options: &Options, copies: usize) -> Result<Vec<Work>, Refuse
 fn request(text: &str, options: &Options) -> Result<Work, String> {
     let curl = Curl::read(words::of_request(text)?)?;
     let may_be_misquoted = !curl.has_raw_body();
-    let Exchange { request, host, .. } = curl.exchange(&options.header, options.data.as_deref())?;
+    let exchange = curl.exchange(&options.header, options.data.as_deref())?;
+    let request = &exchange.request;
     if may_be_misquoted
         && !request.body.is_empty()
         && message::media_type(&request.headers) == "application/json"
@@ -57,8 +55,7 @@ fn request(text: &str, options: &Options) -> Result<Work, String> {
             "its body is not JSON; quotes work as in a shell, so put the whole body in quotes".to_owned()
         );
     }
-    let port = host.as_ref().and_then(|host| host.rsplit_once(':')?.1.parse().ok());
-    Ok(Work::Request { request, host, port })
+    Ok(Work::of(&exchange))
 }
 
 #[cfg(test)]

@@ -38,12 +38,20 @@ pub(super) fn in_variable<'a>(name: &str, value: &'a str) -> Vec<&'a str> {
 /// The secrets that are typed into commands, requests and stubs.
 pub(super) fn in_options(args: &TryArgs) -> Vec<String> {
     let options = &args.options;
-    let lists =
-        [&options.request, &options.send, &options.store, &options.stub, &options.postgres, &args.program];
+    let lists = [
+        &options.request,
+        &options.send,
+        &options.worker,
+        &options.scheduler,
+        &options.store,
+        &options.stub,
+        &options.postgres,
+        &args.program,
+    ];
     let texts = lists
         .into_iter()
         .flatten()
-        .chain([&options.before, &options.after, &options.mock].into_iter().flatten());
+        .chain([&options.before, &options.after, &options.mock, &options.session].into_iter().flatten());
     let mut found: Vec<String> =
         options.header.iter().flat_map(|it| in_header(it)).map(str::to_owned).collect();
     found.extend(options.data.iter().flat_map(|body| in_word(body)).map(str::to_owned));

@@ -183,12 +183,26 @@ fn unset(name: &str) -> Refused {
 /// Changes the program and every option that is free text.
 fn with_texts(args: &TryArgs, change: &dyn Fn(&str) -> String) -> TryArgs {
     let mut args = args.clone();
-    let Options { request, header, send, postgres, store, stub, lock, accept, forbid, .. } =
-        &mut args.options;
-    let lists = [request, header, send, postgres, store, stub, lock, accept, forbid, &mut args.program];
+    let Options {
+        request, header, send, worker, scheduler, postgres, store, stub, lock, accept, forbid, ..
+    } = &mut args.options;
+    let lists = [
+        request,
+        header,
+        send,
+        worker,
+        scheduler,
+        postgres,
+        store,
+        stub,
+        lock,
+        accept,
+        forbid,
+        &mut args.program,
+    ];
     lists.into_iter().flatten().for_each(|text| *text = change(text));
-    let Options { data, before, after, mock, .. } = &mut args.options;
-    [data, before, after, mock].into_iter().flatten().for_each(|text| *text = change(text));
+    let Options { data, before, after, mock, session, .. } = &mut args.options;
+    [data, before, after, mock, session].into_iter().flatten().for_each(|text| *text = change(text));
     args
 }
 

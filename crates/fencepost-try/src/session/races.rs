@@ -1,0 +1,171 @@
+//! Chooses the pairs of requests to race, and the states to race them from.
+
+use super::record::{Kind, Recording, path};
+use crate::search::repeats::Deed;
+use fencepost_report::program::races::{Partner, RaceOutcome, Raced, Untested};
+use fencepost_wire::http::Exchange;
+use fencepost_wire::shape;
+use std::cmp::Reverse;
+
+/// The most states from which a request that the session had refused is tried.
+const MAX_STATES: usize = 3;
+
+#[derive(Clone, Debug)]
+pub(super) struct Race {
+    pub row: Raced,
+    /// The ways to run it. The first in which both requests do their work counts.
+    pub starts: Vec<Start>,
+    /// Higher if damage is more likely.
+    likelihood: u8,
+    /// Whether the earlier request changes what was there, so that the later one need not depend on it.
+    pub alters: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Start {
+    /// The index of the kind before whose request the race starts.
+    pub home: usize,
+    pub requests: [Exchange; 2],
+    pub deeds: [Deed; 2],
+}
+
+/// All races, the likeliest first, and the number of pairs that share no data.
+pub(super) fn races(recording: &Recording) -> (Vec<Race>, usize) {
+    let (kinds, mut races, mut unrelated) = (&recording.kinds, Vec::new(), 0);
+    for (index, kind) in kinds.iter().enumerate() {
+        races.push(recording.with_itself(index));
+        races.extend(kind.variant.filter(|_| kind.can_race()).map(|it| recording.with_variant(index, it)));
+        for other in (0..index).filter(|other| kind.can_race() && kinds[*other].can_race()) {
+            let [first, second] =
+                if kinds[other].request < kind.request { [other, index] } else { [index, other] };
+            match recording.with_other(first, second) {
+                Some(race) => races.push(race),
+                None => unrelated += 1,
+            }
+        }
+    }
+    races.sort_by_key(|race| Reverse(race.likelihood));
+    (races, unrelated)
+}
+
+impl Kind {
+    fn can_race(&self) -> bool {
+        self.obstacle.is_none() && (!self.written.is_empty() || self.status >= 400)
+    }
+
+    /// Whether it reads something that the other writes.
+    fn reads_from(&self, other: &Kind) -> bool {
+        !self.read.is_disjoint(&other.written)
+    }
+
+    fn deed(&self, is_at_home: bool) -> Deed {
+        Deed { status: self.status, written: self.written.clone(), is_at_home }
+    }
+}
+
+impl Recording {
+    fn race(&self, kind: &Kind, partner: Partner, likelihood: u8, starts: Vec<Start>) -> Race {
+        let row = Raced { request: kind.name.clone(), partner, outcome: RaceOutcome::Waiting };
+        Race { row, starts, likelihood, alters: kind.alters }
+    }
+
+    /// The race of a kind's request with another, which is aimed at the same thing if `is_aimed`.
+    fn start(&self, home: usize, (guest, request): (&Kind, usize), is_aimed: bool) -> Start {
+        let (own, mut other) = (self.request(self.kinds[home].request), self.request(request));
+        if is_aimed {
+            other.request.target = aimed(&other.request.target, path(&own.request));
+        }
+        let deeds = [self.kinds[home].deed(true), guest.deed(own == other)];
+        Start { home, requests: [own, other], deeds }
+    }
+
+    fn request(&self, index: usize) -> Exchange {
+        let Exchange { request, host, .. } = &self.exchanges[index];
+        Exchange { request: request.clone(), host: host.clone(), response: None }
+    }
+
+    fn with_itself(&self, index: usize) -> Race {
+        let kind = &self.kinds[index];
+        let mut race =
+            self.race(kind, Partner::Itself, if kind.reads_from(kind) { 5 } else { 2 }, Vec::new());
+        match &kind.obstacle {
+            Some(obstacle) => race.row.outcome = RaceOutcome::Untested(obstacle.clone()),
+            None if !kind.can_race() => race.row.outcome = RaceOutcome::NoWrites(kind.status),
+            None if !kind.written.is_empty() => {
+                race.starts.push(self.start(index, (kind, kind.request), false))
+            }
+            None => {
+                // A request that was refused may work before those that have written what it reads.
+                let is_earlier = |(_, it): &(usize, &Kind)| {
+                    it.can_race() && it.request < kind.request && kind.reads_from(it)
+                };
+                for (home, _) in self.kinds.iter().enumerate().rev().filter(is_earlier).take(MAX_STATES) {
+                    let Start { requests: [_, request], deeds: [_, deed], .. } =
+                        self.start(home, (kind, kind.request), true);
+                    race.starts.push(Start {
+                        home,
+                        requests: [request.clone(), request],
+                        deeds: [deed.clone(), deed],
+                    });
+                }
+                race.row.outcome = if race.starts.is_empty() {
+                    RaceOutcome::Untested(Untested::Refused(kind.status))
+                } else {
+                    race.row.outcome
+                };
+            }
+        }
+        race
+    }
+
+    fn with_variant(&self, index: usize, variant: usize) -> Race {
+        let kind = &self.kinds[index];
+        let mut starts =
+            Vec::from([true, false].map(|is_aimed| self.start(index, (kind, variant), is_aimed)));
+        starts.retain(|start| start.requests[0] != start.requests[1]);
+        starts.dedup();
+        self.race(kind, Partner::Variant, if kind.reads_from(kind) { 3 } else { 1 }, starts)
+    }
+
+    /// The race of an earlier request with a later one; `None` if they share no data.
+    fn with_other(&self, first: usize, second: usize) -> Option<Race> {
+        let (earlier, later) = (&self.kinds[first], &self.kinds[second]);
+        let links = [
+            earlier.reads_from(later),
+            later.reads_from(earlier),
+            !earlier.written.is_disjoint(&later.written),
+        ];
+        let likelihood = [None, Some(0), Some(3), Some(4)][links.iter().filter(|it| **it).count()]?;
+        let mut starts = Vec::new();
+        for (home, guest, is_aimed) in
+            [(second, earlier, true), (first, later, true), (second, earlier, false)]
+        {
+            let start = self.start(home, (guest, guest.request), is_aimed);
+            starts
+                .extend((!self.kinds[home].written.is_empty() && !starts.contains(&start)).then_some(start));
+        }
+        Some(self.race(earlier, Partner::Other(later.name.clone()), likelihood, starts))
+    }
+}
+
+/// A target with the ids of this path, as far as both name the same kind of thing: `/orders/8/ship` aimed at
+/// `/orders/7/cancel` is `/orders/7/ship`.
+fn aimed(target: &str, path: &str) -> String {
+    let (own, query) = target.split_at(target.find('?').unwrap_or(target.len()));
+    let (mut steps, others) = (Vec::from_iter(own.split('/')), path.split('/'));
+    steps
+        .iter_mut()
+        .zip(others)
+        .take_while(|(own, other)| shape(own) == shape(other))
+        .for_each(|(own, other)| *own = other);
+    steps.join("/") + query
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_the_ids_of_a_common_beginning_are_replaced() {
+        assert_eq!(super::aimed("/orders/8/items/2?n=8", "/orders/7/notes/3"), "/orders/7/items/2?n=8");
+        assert_eq!(super::aimed("/users/8", "/orders/7"), "/users/8");
+    }
+}
