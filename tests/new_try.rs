@@ -71,7 +71,8 @@ fn a_procfile_and_example_variables() {
     let variables = "export DATABASE_URL=\"postgresql+asyncpg://a:hunter2@db:5433/a\"\nREDIS_PORT = 6380 # cache\nKEY=hunter2";
     let output = proposes(
         &[("Procfile", procfile), (".env.example", variables), (".env", "MYSQL_PORT=1"), MANAGE],
-        "program = ['gunicorn', 'app', '-b', ':8000']\nbefore = './prepare \"a b\"'\npostgres = '5433'\nredis = 6380",
+        "program = ['gunicorn', 'app', '-b', ':8000']\nbefore = './prepare \"a b\"'\npostgres = '5433'\nredis = 6380\n\
+         worker = ['rq worker']",
     );
     assert!(output.contains("DATABASE_URL, REDIS_PORT, KEY"), "{output}");
 }
@@ -88,7 +89,7 @@ services:
 ";
     proposes(
         &[("compose.yaml", compose)],
-        "program = ['uvicorn', 'app:app']\nbefore = 'alembic upgrade head'\nmysql = 3307",
+        "program = ['uvicorn', 'app:app']\nbefore = 'alembic upgrade head'\nmysql = 3307\nworker = ['rq worker']",
     );
 }
 
@@ -103,4 +104,95 @@ fn secrets_and_broken_files_are_left_out_and_named() {
     let output = proposes(&files, "program = ['python3', 'worker.py']");
     assert!(output.contains("name your program") && output.contains("Procfile was not copied"), "{output}");
     assert_eq!(output.matches("was left out").count(), 3, "{output}");
+}
+
+#[test]
+fn the_processes_of_a_procfile() {
+    let procfile = "web: puma\nmail: celery -A shop worker -Q cron\nclock: python clock.py\n\
+                    worker: celery -A shop worker -B\nmonitor: celery -A shop flower\nconsole: rails c\n\
+                    cache: redis-server\nsync: sync --token hunter2\nmigrate: rails db:migrate";
+    let output = proposes(
+        &[("Procfile", procfile)],
+        "program = ['puma']\nbefore = 'rails db:migrate'\nworker = ['celery -A shop worker -Q cron']\n\
+         scheduler = ['python clock.py', 'celery -A shop worker -B']",
+    );
+    assert!(output.contains("the scheduler `python clock.py`, from Procfile"), "{output}");
+    assert_eq!(output.matches("is not in the test").count(), 3, "{output}");
+}
+
+#[test]
+fn a_project_without_a_web_process_is_tested_as_a_worker() {
+    let compose = "services: {a: {build: ., command: rq worker}, b: {build: ., command: rqscheduler}}";
+    for file in [("Procfile", "worker: rq worker\nclock: rqscheduler"), ("compose.yml", compose)] {
+        proposes(&[file, ("smoke.sh", ""), ("a.har", "")], "program = ['rq', 'worker']");
+    }
+}
+
+#[test]
+fn the_processes_and_private_folders_of_a_compose_file() {
+    let compose = "
+services:
+  db: {image: 'postgres:17', command: postgres -c fsync=off}
+  ui: {build: ui, ports: [3000], command: npm start}
+  fixtures: {image: shop, command: python manage.py loaddata shop}
+  schema: {image: shop, command: python manage.py migrate}
+  django:
+    build: .
+    image: shop
+    command: daphne shop.asgi:application
+    ports: [8000]
+    depends_on: {db: {}, fixtures: {condition: service_completed_successfully}}
+    volumes: ['.:/app', /app/cache, /app/node_modules, 'media:/app/media', {type: tmpfs, target: /app/run}]
+    tmpfs: /tmp
+  jobs: {image: shop, entrypoint: celery -A shop, command: worker}
+  beat: {image: shop, command: celery -A shop beat}
+  flower: {image: shop, command: celery -A shop flower, ports: [5555]}
+  mail: {image: shop, command: /start-mail}
+  import: {image: shop, command: python import.py, profiles: [manual]}
+";
+    let output = proposes(
+        &[("compose.yaml", compose), MANAGE],
+        "program = ['daphne', 'shop.asgi:application']\npostgres = '5432'\nown-folder = ['cache', 'run']\n\
+         before = 'python manage.py migrate && python manage.py loaddata shop'\n\
+         worker = ['celery -A shop worker']\nscheduler = ['celery -A shop beat']",
+    );
+    assert_eq!(output.matches("is not in the test").count(), 4, "{output}");
+}
+
+#[test]
+fn a_compose_file_with_the_application_in_a_folder_or_its_command_in_the_image() {
+    let compose = "
+services:
+  api: {build: {context: ./api}, expose: [80], tmpfs: ['/srv/tmp:size=1m'], command: sh -c 'knex migrate:up && node .'}
+  worker: {build: api, command: node jobs.js}
+";
+    proposes(
+        &[("compose.yaml", compose), ("api/Dockerfile", "FROM node\nWORKDIR /srv\n")],
+        "program = ['sh', '-c', 'cd api && exec node .']\nbefore = 'cd api && knex migrate:up'\n\
+         worker = ['cd api && node jobs.js']\nown-folder = ['api/tmp']",
+    );
+    for command in ["", "command: /start", "command: npm run dev"] {
+        let compose = format!(
+            "services: {{jobs: {{build: ., command: node jobs.js}}, web: {{build: ., ports: [80], {command}}}}}"
+        );
+        proposes(
+            &[("compose.yaml", &compose), ("package.json", "{}"), ("server.js", "")],
+            "program = ['node', 'server.js']\nworker = ['node jobs.js']",
+        );
+    }
+}
+
+#[test]
+fn a_session_is_something_that_talks_to_the_running_service() {
+    let nest = r#"{"scripts": {"test:e2e": "jest"}, "devDependencies": {"supertest": "7"}}"#;
+    for (file, session) in [
+        (("scripts/smoke_test.sh", "curl localhost"), "session = 'bash scripts/smoke_test.sh'"),
+        (("tests/e2e/test_buy.py", "import requests"), "session = 'pytest tests/e2e'"),
+        (("package.json", r#"{"scripts": {"e2e": "playwright test"}}"#), "session = 'npm run e2e'"),
+        (("tests/buy.har", "{}"), "session = 'tests/buy.har'"),
+        (("tests/e2e/test_buy.py", "client = TestClient(app)"), ""),
+        (("package.json", nest), ""),
+    ] {
+        proposes(&[("Procfile", "web: shop"), file], &format!("program = ['shop']\n{session}"));
+    }
 }

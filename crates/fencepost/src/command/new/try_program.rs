@@ -1,7 +1,7 @@
 //! `fencepost new try`: writes a commented file with options for `fencepost try`.
 
 use super::CreatedFiles;
-use super::proposal::Proposal;
+use super::proposal::{Found, Proposal};
 use crate::typed_command::quoted_path;
 use fencepost_explore::Refused;
 use fencepost_explore::store::quoted;
@@ -18,6 +18,7 @@ pub(super) fn new(out: Option<&Path>, program: &[String]) -> Result<String, Refu
     write(&path, program, &proposal, &mut created)?;
     let first = match &proposal.program {
         _ if !program.is_empty() => "",
+        Some(_) if proposal.session.is_some() => "check the file, then:\n       ",
         Some(_) => "check the file, and set `request` if the program is a service, then:\n       ",
         None => "name your program in it, then: ",
     };
@@ -37,6 +38,9 @@ pub(super) fn write(
         let words: Vec<String> = found.value.iter().map(|word| quoted(word)).collect();
         created.found(&format!("the program `{}`", words.join(" ")), &found.file);
     }
+    for (_, noun, all) in beside_program(program, proposal) {
+        all.iter().for_each(|found| created.found(&format!("the {noun} `{}`", found.value), &found.file));
+    }
     if let Some(found) = &proposal.before {
         created.found(&format!("the migration `{}`", found.value), &found.file);
     }
@@ -47,11 +51,30 @@ pub(super) fn write(
     Ok(())
 }
 
+/// The proposals that belong to the proposed program, each with its key and its noun. Empty if a program is typed.
+fn beside_program<'a>(
+    program: &[String],
+    proposal: &'a Proposal,
+) -> Vec<(&'static str, &'static str, &'a [Found<String>])> {
+    let mut all = vec![
+        ("session", "session", proposal.session.as_slice()),
+        ("worker", "worker", &proposal.workers),
+        ("scheduler", "scheduler", &proposal.schedulers),
+        ("own-folder", "private folder", &proposal.own_folders),
+    ];
+    all.retain(|(.., found)| program.is_empty() && !found.is_empty());
+    all
+}
+
 /// The template, with the known values in place of its examples.
 fn text(program: &[String], proposal: &Proposal) -> String {
     let proposed = proposal.program.as_ref().map(|found| found.value.as_slice());
-    let program = Some(program).filter(|typed| !typed.is_empty()).or(proposed);
     let mut values: Vec<(&str, Value)> = Vec::new();
+    values.extend(beside_program(program, proposal).into_iter().map(|(key, _, all)| match key {
+        "session" => (key, all[0].value.as_str().into()),
+        _ => (key, all.iter().map(|found| found.value.as_str()).collect::<Vec<_>>().into()),
+    }));
+    let program = Some(program).filter(|typed| !typed.is_empty()).or(proposed);
     values.extend(program.map(|words| ("program", words.to_vec().into())));
     values.extend(proposal.before.iter().map(|found| ("before", found.value.as_str().into())));
     values.extend(proposal.servers.iter().map(|found| match found.value {

@@ -38,6 +38,7 @@ const NODE_INSTALLS: [(&str, &[&str]); 4] = [
     ("yarn.lock", &["npm install --global --force corepack", "corepack enable", "yarn install"]),
     ("package.json", &["npm install"]),
 ];
+const WEB_FRAMEWORKS: [&str; 7] = ["express", "fastify", "koa", "hono", "next", "@hapi/hapi", "@nestjs/core"];
 const MIGRATION_SCRIPTS: [&str; 7] = [
     "migrate:deploy",
     "db:migrate:deploy",
@@ -85,6 +86,9 @@ pub(super) fn python(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
         return;
     } else {
         python_application(files, proposal, all.iter().any(|word| word == "gunicorn"));
+    }
+    if proposal.program.is_some() {
+        proposal.is_service.get_or_insert(true);
     }
     if files.has("alembic.ini") {
         proposal.prepare_with("alembic.ini", "alembic upgrade head");
@@ -198,6 +202,9 @@ pub(super) fn node(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
         install: install(files, &NODE_INSTALLS),
     });
 
+    if WEB_FRAMEWORKS.iter().any(|name| !package["dependencies"][name].is_null()) {
+        proposal.is_service.get_or_insert(true);
+    }
     let script = |name: &str| package["scripts"][name].as_str();
     proposal.build.extend(script("build").map(|_| "npm run build".to_owned()));
     let main = package["main"]

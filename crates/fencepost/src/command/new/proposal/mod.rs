@@ -1,9 +1,12 @@
-//! Proposes a start command, a migration and servers from the files of a project. It runs nothing.
+//! Proposes the processes, a migration, servers and a session from the files of a project. It runs nothing.
 
 mod command;
+mod compose;
 mod deployment;
 mod languages;
+mod processes;
 mod servers;
+mod session;
 
 pub(super) use languages::Language;
 pub(super) use servers::{SERVERS, Server};
@@ -22,6 +25,12 @@ pub(super) struct Found<T> {
 pub(super) struct Proposal {
     pub program: Option<Found<Vec<String>>>,
     pub before: Option<Found<String>>,
+    /// Whether the program answers requests; `None` if no file says so.
+    is_service: Option<bool>,
+    pub session: Option<Found<String>>,
+    pub workers: Vec<Found<String>>,
+    pub schedulers: Vec<Found<String>>,
+    pub own_folders: Vec<Found<String>>,
     /// Each server with the port on which the program expects it.
     pub servers: Vec<Found<(&'static Server, u16)>>,
     pub languages: Vec<Language>,
@@ -36,12 +45,14 @@ impl Proposal {
         for read in [
             deployment::procfile,
             deployment::example_variables,
-            deployment::compose_servers,
+            compose::servers,
+            compose::application,
             languages::python,
             languages::go,
             languages::maven,
             languages::node,
-            deployment::compose_commands,
+            compose::commands,
+            session::propose,
         ] {
             read(&mut files, &mut proposal);
         }
