@@ -297,11 +297,10 @@ mod tests {
     fn each_way_to_ask_shows_such_files_as_old() {
         use crate::host::{Host, ProgramCommand};
         use std::io::Read;
-        use std::time::{Duration, SystemTime};
+        use std::time::{Duration, UNIX_EPOCH};
         let folder = tempfile::tempdir().unwrap();
         for (name, time) in [("a", -5), ("b", 5), ("c.py", 5), ("d.jar", 5), ("py", 5)] {
-            let time =
-                SystemTime::UNIX_EPOCH + Duration::from_nanos((WALL_AT_START + time * SECOND + 7) as u64);
+            let time = UNIX_EPOCH + Duration::from_nanos((WALL_AT_START + time * SECOND + 7) as u64);
             std::fs::File::create(folder.path().join(name)).unwrap().set_modified(time).unwrap();
         }
         let script = format!(

@@ -93,6 +93,10 @@ impl Host for Tracer {
         traffic::of(socket)
     }
 
+    fn acknowledge(&self, socket: Socket) -> Option<usize> {
+        traffic::acknowledge(socket)
+    }
+
     fn find_key(&self, socket: Socket, fits: &dyn Fn(&[u8; 32]) -> bool) -> Option<[u8; 32]> {
         key_search::find(socket.process, fits)
     }
