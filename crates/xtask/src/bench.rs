@@ -31,6 +31,8 @@ pub enum Measurement {
     Tokio,
     /// Speed and memory of three real etcd members
     Systems,
+    /// The start of a service under the tracer, beside a native start
+    Start,
 }
 
 const PACKAGE: &str = "fencepost-catalogue";
@@ -57,6 +59,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Size => (part, crate::bench_size::run(root)),
         Measurement::Tokio => (part, tokio(root)),
         Measurement::Systems => (part, crate::bench_systems::run(root)),
+        Measurement::Start => (part, crate::bench_start::run(root)),
         Measurement::Try => (part, crate::bench_try::run(root)),
     };
     let outcomes: Vec<(Measurement, TaskOutcome)> =

@@ -6,6 +6,7 @@
 mod arm;
 mod bench;
 mod bench_size;
+mod bench_start;
 mod bench_systems;
 mod bench_try;
 mod conformance;
