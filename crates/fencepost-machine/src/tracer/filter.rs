@@ -1,9 +1,10 @@
 //! Compiles the table of system calls to a seccomp filter.
 
 use super::table::{CALLS, Class, MACHINE_CALLS, UNKNOWN, When, name_of};
-use libc::{BPF_ABS, BPF_ALU, BPF_AND, BPF_JEQ, BPF_JGT, BPF_JMP, BPF_JSET, BPF_LD, BPF_RET, BPF_W};
+use libc::{BPF_ABS, BPF_ALU, BPF_AND, BPF_JA, BPF_JEQ, BPF_JGE, BPF_JMP, BPF_JSET, BPF_LD, BPF_RET, BPF_W};
 use libc::{SECCOMP_RET_ALLOW, SECCOMP_RET_ERRNO, SECCOMP_RET_TRACE};
 use seccompiler::{BpfProgram, sock_filter};
+use std::sync::OnceLock;
 
 /// The `AUDIT_ARCH` value of the only calling convention that programs may use.
 const ARCHITECTURE: u32 = if cfg!(target_arch = "x86_64") { 0xc000_003e } else { 0xc000_00b7 };
@@ -47,21 +48,43 @@ impl FilterOptions {
     }
 }
 
-/// Compiles a filter that compares the call's number with each range of numbers that have the same rule.
-pub(super) fn filter(options: FilterOptions) -> BpfProgram {
+pub(super) fn filter(options: FilterOptions) -> &'static BpfProgram {
+    static COMPILED: [OnceLock<BpfProgram>; 3] = [const { OnceLock::new() }; 3];
+    COMPILED[options as usize].get_or_init(|| compile(options))
+}
+
+/// Compiles a filter that finds the rule for the call's number by binary search. The kernel runs it for each number
+/// when a program starts, and at each call whose rule depends on an argument.
+fn compile(options: FilterOptions) -> BpfProgram {
     let unknown = statement(BPF_RET, options.action(UNKNOWN.0));
     let mut program = vec![load(ARCHITECTURE_FIELD), jump(BPF_JEQ, ARCHITECTURE, 1, 0), unknown.clone()];
     program.push(load(NUMBER_FIELD));
     let rules: Vec<_> = CALLS.iter().enumerate().map(|(number, row)| options.rule(number, *row)).collect();
-    let mut end = 0;
+    let (mut ranges, mut first) = (Vec::new(), 0);
     for range in rules.chunk_by(PartialEq::eq) {
-        end += range.len() as u32;
-        program.push(jump(BPF_JGT, end - 1, range[0].len(), 0));
-        program.extend_from_slice(&range[0]);
+        ranges.push((first, range[0].clone()));
+        first += range.len() as u32;
     }
     // The numbers of the x32 convention are above all others.
-    program.push(unknown);
+    ranges.push((first, vec![unknown]));
+    program.extend(search(&ranges));
     program
+}
+
+/// The instructions that choose among these ranges of numbers. Each has its first number and its rule.
+fn search(ranges: &[(u32, Vec<sock_filter>)]) -> Vec<sock_filter> {
+    if let [(_, rule)] = ranges {
+        return rule.clone();
+    }
+    let (lower, upper) = ranges.split_at(ranges.len() / 2);
+    let (middle, lower, upper) = (upper[0].0, search(lower), search(upper));
+    let choice = if u8::try_from(lower.len()).is_ok() {
+        vec![jump(BPF_JGE, middle, lower.len(), 0)]
+    } else {
+        // Only an unconditional jump can skip that many instructions.
+        vec![jump(BPF_JGE, middle, 0, 1), statement(BPF_JMP | BPF_JA, lower.len() as u32)]
+    };
+    [choice, lower, upper].concat()
 }
 
 /// An additional filter that intercepts [`Class::Read`].
@@ -108,4 +131,43 @@ fn statement(code: u32, operand: u32) -> sock_filter {
 /// An instruction that skips a number of instructions, depending on a comparison with `operand`.
 fn jump(comparison: u32, operand: u32, if_true: usize, if_false: usize) -> sock_filter {
     sock_filter { jt: if_true as u8, jf: if_false as u8, ..statement(BPF_JMP | comparison, operand) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Runs a filter as the kernel does, for a call whose arguments all have the same value.
+    fn verdict(program: &[sock_filter], number: u32, argument: u32) -> u32 {
+        let (mut at, mut value) = (0, 0);
+        loop {
+            let sock_filter { code, jt, jf, k } = program[at];
+            let skip = |holds: bool| usize::from(if holds { jt } else { jf });
+            at += 1;
+            match u32::from(code) {
+                BPF_RET => return k,
+                code if code == BPF_JMP | BPF_JA => at += k as usize,
+                code if code == BPF_JMP | BPF_JEQ => at += skip(value == k),
+                code if code == BPF_JMP | BPF_JGE => at += skip(value >= k),
+                code if code == BPF_JMP | BPF_JSET => at += skip(value & k != 0),
+                code if code == BPF_ALU | BPF_AND => value &= k,
+                _ if k == NUMBER_FIELD => value = number,
+                _ if k == ARCHITECTURE_FIELD => value = ARCHITECTURE,
+                _ => value = argument,
+            }
+        }
+    }
+
+    #[test]
+    fn the_search_leads_each_number_to_its_own_rule() {
+        for options in [FilterOptions::Program, FilterOptions::Server, FilterOptions::Machine] {
+            for number in (0..1024).chain([0x4000_0027, u32::MAX]) {
+                let rule = options.rule(number as usize, *CALLS.get(number as usize).unwrap_or(&UNKNOWN));
+                for argument in [0, 1, u32::MAX] {
+                    let found = verdict(filter(options), number, argument);
+                    assert_eq!(found, verdict(&rule, number, argument), "{options:?} {number} {argument}");
+                }
+            }
+        }
+    }
 }

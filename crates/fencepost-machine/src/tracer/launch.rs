@@ -24,7 +24,7 @@ pub(super) struct Launch {
     pub input: OwnedFd,
     output: OwnedFd,
     errors: OwnedFd,
-    filter: BpfProgram,
+    filter: &'static BpfProgram,
     parent: u32,
     #[cfg(target_arch = "x86_64")]
     has_real_counter: bool,
@@ -122,7 +122,7 @@ impl Launch {
             if !self.has_real_counter {
                 libc::prctl(libc::PR_SET_TSC, libc::PR_TSC_SIGSEGV);
             }
-            if in_folder && seccompiler::apply_filter(&self.filter).is_ok() {
+            if in_folder && seccompiler::apply_filter(self.filter).is_ok() {
                 let (arguments, environment) = (self.arguments.list.as_ptr(), self.environment.list.as_ptr());
                 libc::execve(self.program.as_ptr(), arguments, environment);
             }

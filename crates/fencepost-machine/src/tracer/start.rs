@@ -20,6 +20,8 @@ pub(super) const VDSO: u64 = 33;
 const RANDOM: u64 = 25;
 /// The type of auxiliary vector entry that programs skip (`AT_IGNORE`).
 const IGNORE: u64 = 1;
+/// The smallest size of a page.
+const PAGE: u64 = 4096;
 
 /// Addresses on the stack of a process that has just executed a program.
 #[cfg_attr(not(target_arch = "x86_64"), expect(dead_code, reason = "only x86-64 gets a vDSO of the tracer"))]
@@ -197,10 +199,15 @@ fn is_thread_of(id: pid_t, process: pid_t) -> bool {
 fn edit_auxiliary_vector(id: pid_t, registers: &Registers, random: &[u8]) -> nix::Result<AuxiliaryVector> {
     let arguments = memory::word(id, registers.stack_pointer())?;
     let mut place = registers.stack_pointer() + 8 * (arguments + 2);
-    while memory::word(id, place)? != 0 {
-        place += 8;
-    }
-    place += 8;
+    // Read the pointers up to the end of each page at once, because the next page may not be mapped.
+    place = loop {
+        let mut pointers = vec![0; (PAGE - place % PAGE) as usize];
+        memory::read_into(id, place, &mut pointers)?;
+        match pointers.chunks(8).position(|pointer| pointer == [0; 8]) {
+            Some(index) => break place + 8 * (index as u64 + 1),
+            None => place += pointers.len() as u64,
+        }
+    };
     let mut vdso = None;
     loop {
         match memory::word(id, place)? {

@@ -13,7 +13,7 @@ use super::clocks::Clock;
 use super::readings::Batch;
 use super::registers::Registers;
 use super::start::AuxiliaryVector;
-use super::thread::State;
+use super::thread::{Activity, State};
 use crate::host::UncontrolledAction;
 use libc::pid_t;
 use std::collections::BTreeSet;
@@ -94,7 +94,7 @@ impl Tracer {
         match Stub::open(child, stub.library, stub.block) {
             Ok(stub) => _ = program.stubs.insert(child, stub),
             // The child has already been killed.
-            Err(error) if matches!(error.raw_os_error(), Some(libc::ESRCH | libc::ENOENT)) => {}
+            Err(_) if self.threads[&child].activity() == Activity::Ended => {}
             Err(_) => _ = program.troubles.insert(UncontrolledAction::Call("clock_gettime")),
         }
         self.show_clocks(child);
