@@ -245,10 +245,9 @@ pub trait Host {
     /// The traffic of a socket; `None` if it is not known or the program has closed the socket.
     fn traffic(&self, socket: Socket) -> Option<Traffic>;
 
-    /// Makes a socket acknowledge at once what it has received, so that its peer sends more. Returns the number of
-    /// bytes that the program has not read yet; `None` if that is not known.
-    fn acknowledge(&self, _: Socket) -> Option<usize> {
-        None
+    /// Whether the kernel holds back bytes of `sender` until the program reads from its socket, which is full.
+    fn is_full(&self, _: Socket, _sender: &TcpStream) -> bool {
+        false
     }
 
     /// Searches the memory of the process that has this socket for 32 random bytes that `fits` accepts.

@@ -112,19 +112,12 @@ impl ProgramSocket {
             }
         }
         let Some(peer) = self.peer.filter(|_| self.seen.received > before) else { return };
-        let mut arrived = None;
         for _ in 0..MAX_SHORT_SLEEPS {
-            let Some(traffic) = host.traffic(peer).filter(|it| it.received < self.seen.received) else {
+            let has_arrived = host.traffic(peer).is_none_or(|traffic| traffic.received >= self.seen.received);
+            if has_arrived || host.is_full(peer, stream) {
                 return;
-            };
-            let is_stuck = arrived.replace(traffic.received) == Some(traffic.received);
-            let is_full = host.acknowledge(peer).is_some_and(|unread| unread >= FULL_SOCKET_BYTES);
-            match (is_stuck, is_full) {
-                // The rest follows when the program reads.
-                (true, true) => return,
-                (true, false) => short_sleep(),
-                (false, _) => {}
             }
+            short_sleep();
         }
     }
 

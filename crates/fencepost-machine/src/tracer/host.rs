@@ -13,7 +13,7 @@ use fencepost_model::{Instant, Span, StopFlag};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::io;
-use std::net::SocketAddr;
+use std::net::{SocketAddr, TcpStream};
 
 /// A busy-wait loop that takes longer than this probably never ends.
 const LONG_LOOP: Span = Span::from_secs(10);
@@ -93,8 +93,8 @@ impl Host for Tracer {
         traffic::of(socket)
     }
 
-    fn acknowledge(&self, socket: Socket) -> Option<usize> {
-        traffic::acknowledge(socket)
+    fn is_full(&self, socket: Socket, sender: &TcpStream) -> bool {
+        traffic::is_full(socket, sender) == Some(true)
     }
 
     fn find_key(&self, socket: Socket, fits: &dyn Fn(&[u8; 32]) -> bool) -> Option<[u8; 32]> {

@@ -286,18 +286,10 @@ pub(super) fn tcp_info(socket: c_int) -> nix::Result<[u8; 256]> {
     Errno::result(result).map(|_| info)
 }
 
-/// Sends the acknowledgement that a TCP socket has delayed. Returns the number of bytes that wait to be read.
-pub(super) fn acknowledge(socket: &OwnedFd) -> nix::Result<usize> {
-    let (socket, mut value) = (socket.as_raw_fd(), 1 as c_int);
-    // SAFETY: each call reads or writes the four bytes of `value`.
-    unsafe {
-        Errno::result(libc::setsockopt(
-            socket,
-            libc::IPPROTO_TCP,
-            libc::TCP_QUICKACK,
-            (&raw const value).cast(),
-            4,
-        ))?;
-        Errno::result(libc::ioctl(socket, libc::FIONREAD, &raw mut value)).map(|_| value as usize)
-    }
+/// The number of bytes that wait to be read from a socket.
+pub(super) fn unread_bytes(socket: &OwnedFd) -> nix::Result<usize> {
+    let mut count: c_int = 0;
+    // SAFETY: the request writes the four bytes of `count`.
+    Errno::result(unsafe { libc::ioctl(socket.as_raw_fd(), libc::FIONREAD, &raw mut count) })
+        .map(|_| count as usize)
 }

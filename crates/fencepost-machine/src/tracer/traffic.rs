@@ -3,12 +3,17 @@
 
 use super::sys;
 use crate::host::{Socket, Traffic};
+use std::net::TcpStream;
 use std::os::fd::{AsRawFd, OwnedFd};
 
 /// Offsets of `tcpi_bytes_received`, `tcpi_bytes_sent` and `tcpi_bytes_retrans` in `struct tcp_info` (`linux/tcp.h`).
 const RECEIVED: usize = 128;
 const SENT: usize = 200;
 const RESENT: usize = 208;
+/// The offset of `tcpi_notsent_bytes`.
+const UNSENT: usize = 144;
+/// Reading this much makes the kernel tell the sender at once that there is room. For less, it may wait for a timer.
+const FULL_BYTES: usize = 64 * 1024;
 
 /// A copy of the program's descriptor; `None` if the program has closed it.
 fn copy_of(socket: Socket) -> Option<OwnedFd> {
@@ -16,15 +21,19 @@ fn copy_of(socket: Socket) -> Option<OwnedFd> {
     (nix::sys::stat::fstat(&copy).ok()?.st_ino == socket.inode).then_some(copy)
 }
 
-/// The kernel delays an acknowledgement by 40 ms of real time, above all if the program does not read. Returns the
-/// number of unread bytes.
-pub(super) fn acknowledge(socket: Socket) -> Option<usize> {
-    sys::acknowledge(&copy_of(socket)?).ok()
+pub(super) fn of(socket: Socket) -> Option<Traffic> {
+    counted_by(&copy_of(socket)?)
 }
 
-pub(super) fn of(socket: Socket) -> Option<Traffic> {
-    let copy = copy_of(socket)?;
-    let info = sys::tcp_info(copy.as_raw_fd()).ok()?;
+/// Whether all that `sender` has sent has arrived at the socket, and so much is unread that the rest waits for room.
+pub(super) fn is_full(socket: Socket, sender: &TcpStream) -> Option<bool> {
+    let (copy, sent) = (copy_of(socket)?, counted_by(sender)?.sent);
+    let has_unsent = sys::tcp_info(sender.as_raw_fd()).ok()?[UNSENT..][..4] != [0; 4];
+    Some(has_unsent && counted_by(&copy)?.received >= sent && sys::unread_bytes(&copy).ok()? >= FULL_BYTES)
+}
+
+fn counted_by(socket: &impl AsRawFd) -> Option<Traffic> {
+    let info = sys::tcp_info(socket.as_raw_fd()).ok()?;
     let number = |at: usize| Some(u64::from_ne_bytes(info.get(at..at + 8)?.try_into().ok()?));
     // The kernel resends a segment whose acknowledgement is late, even on loopback, and counts it twice.
     Some(Traffic { sent: number(SENT)? - number(RESENT)?, received: number(RECEIVED)? })
@@ -34,7 +43,7 @@ pub(super) fn of(socket: Socket) -> Option<Traffic> {
 mod tests {
     use super::*;
     use std::io::{Read, Write};
-    use std::net::{TcpListener, TcpStream};
+    use std::net::TcpListener;
 
     #[test]
     #[expect(unsafe_code, reason = "`IP_MINTTL` has no safe interface")]
@@ -65,22 +74,22 @@ mod tests {
     }
 
     #[test]
-    fn a_delayed_acknowledgement_is_sent_on_request() {
-        /// The offset of `tcpi_unacked`.
-        const UNACKNOWLEDGED: usize = 24;
+    fn a_socket_is_full_only_while_the_sender_has_to_wait() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let mut sender = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
         let mut receiver = listener.accept().unwrap().0;
-        // After quick replies, the kernel expects that the next one will carry the acknowledgement.
-        for _ in 0..30 {
-            sender.write_all(b"?").and_then(|()| receiver.read_exact(&mut [0])).unwrap();
-            receiver.write_all(b"!").and_then(|()| sender.read_exact(&mut [0])).unwrap();
-        }
-        sender.write_all(b"hello").and_then(|()| receiver.peek(&mut [0])).unwrap();
-
         let inode = nix::sys::stat::fstat(&receiver).unwrap().st_ino;
         let socket = Socket { process: std::process::id() as i32, descriptor: receiver.as_raw_fd(), inode };
-        assert_eq!(acknowledge(socket), Some(5));
-        assert_eq!(sys::tcp_info(sender.as_raw_fd()).unwrap()[UNACKNOWLEDGED..][..4], [0; 4]);
+        sender.write_all(b"hello").and_then(|()| sender.set_nonblocking(true)).unwrap();
+        assert_eq!(is_full(socket, &sender), Some(false));
+
+        let written: usize = std::iter::from_fn(|| sender.write(&[0; 4096]).ok()).sum();
+        let mut tries = 0..100_000;
+        while is_full(socket, &sender) != Some(true) {
+            tries.next().expect("the socket fills up");
+            crate::host::short_sleep();
+        }
+        receiver.read_exact(&mut vec![0; written]).unwrap();
+        assert_eq!(is_full(socket, &sender), Some(false));
     }
 }
