@@ -66,7 +66,7 @@ impl TestSetup {
 
     /// Prepares a test. Raising `stop` ends its runs early.
     pub fn of(args: &TryArgs, stop: &StopFlag) -> Result<TestSetup, Refused> {
-        let (secrets, mut args) = Secrets::of(&args.with_file()?)?;
+        let (mut secrets, mut args) = Secrets::of(&args.with_file()?)?;
         if has_queue(&args) {
             args.options.copies.get_or_insert(3);
         }
@@ -103,6 +103,9 @@ impl TestSetup {
         let kinds = fault_kinds(&args, &setup)?;
         let jobs = options.jobs.unwrap_or_else(|| threads(None).min(MAX_JOBS)).max(1);
         let session = session::source(&args)?;
+        if let Some(Source::Listed(requests)) = &session {
+            secrets.add_session(requests);
+        }
         let budget = options.budget.map_or(DEFAULT_BUDGET * (1 + u32::from(session.is_some())), |budget| {
             Duration::from_nanos(budget.0)
         });

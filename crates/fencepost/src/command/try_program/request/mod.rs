@@ -8,7 +8,7 @@ mod hosts;
 mod message;
 mod session;
 mod utf16;
-mod words;
+pub(super) mod words;
 
 pub(in crate::command::try_program) use session::session_file;
 

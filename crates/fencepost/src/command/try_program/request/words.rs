@@ -4,7 +4,7 @@ use regex::Regex;
 use std::sync::LazyLock;
 
 /// An argument of a command. It is not always text, because `$'…'` can contain any byte.
-pub(super) type Word = Vec<u8>;
+pub(in crate::command::try_program) type Word = Vec<u8>;
 
 /// Why a command cannot be split into words.
 #[derive(Debug, PartialEq, Eq)]

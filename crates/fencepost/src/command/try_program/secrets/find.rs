@@ -1,6 +1,8 @@
 //! Decides which values of the environment and of the options are secret.
 
 use super::super::TryArgs;
+use super::super::request::words::of_request;
+use fencepost_wire::http::ServiceRequest;
 use regex::Regex;
 use std::sync::LazyLock;
 
@@ -56,12 +58,29 @@ pub(super) fn in_options(args: &TryArgs) -> Vec<String> {
         options.header.iter().flat_map(|it| in_header(it)).map(str::to_owned).collect();
     found.extend(options.data.iter().flat_map(|body| in_word(body)).map(str::to_owned));
     found.extend(in_command(&args.program));
+    for words in options.request.iter().filter_map(|text| of_request(text).ok()) {
+        let words = Vec::from_iter(words.iter().map(|word| String::from_utf8_lossy(word).into_owned()));
+        found
+            .extend(words.iter().flat_map(|word| in_word(word)).map(str::to_owned).chain(in_command(&words)));
+    }
     for text in texts {
         found.extend(in_word(text).map(str::to_owned));
         found.extend(in_command(&shlex::split(text).unwrap_or_default()));
     }
     found.retain(|value| can_be_hidden(value) && !value.starts_with(['$', '@', '-']));
     found
+}
+
+/// The secrets in a request of a recorded session.
+pub(super) fn in_request(request: &ServiceRequest) -> Vec<String> {
+    static HEADER: LazyLock<Regex> = LazyLock::new(|| regex("^(?:NAME|(?i:cookie))$"));
+    let headers = request.headers.iter().filter(|(name, _)| HEADER.is_match(name));
+    let headers = Vec::from_iter(headers.map(|(name, value)| format!("{name}: {value}")));
+    let body = String::from_utf8_lossy(&request.body);
+    let found =
+        headers.iter().flat_map(|it| in_header(it)).chain(in_word(&request.target)).chain(in_word(&body));
+    let decoded = |value| percent_encoding::percent_decode_str(value).decode_utf8_lossy().into_owned();
+    found.filter(|value| can_be_hidden(value)).map(decoded).collect()
 }
 
 fn in_command(words: &[String]) -> Vec<String> {

@@ -5,6 +5,7 @@ mod find;
 use super::{Options, TryArgs};
 use fencepost_explore::Refused;
 use fencepost_report::program::{TryFinding, TryReport};
+use fencepost_wire::http::Exchange;
 use regex::{NoExpand, Regex};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -13,6 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// The beginning of the variables that stand for secrets which were typed into options.
 const TYPED: &str = "FENCEPOST_SECRET_";
+/// The name that stands for each secret in the file of a session.
+const IN_SESSION: &str = "SECRET_OF_THE_SESSION";
 /// The fewest characters that count as the beginning of a secret, where a text is cut short.
 const SHORTEST_BEGINNING: usize = 4;
 
@@ -70,6 +73,17 @@ impl Secrets {
         secrets.0.extend(secrets.0.iter().map(Secret::in_hexadecimal).collect::<Vec<_>>());
         secrets.0.sort_by_key(|secret| std::cmp::Reverse(secret.value.len()));
         Ok((secrets, args))
+    }
+
+    /// Adds the secrets in the requests of a recorded session that may write.
+    pub fn add_session(&mut self, session: &[Exchange]) {
+        let requests = session.iter().map(|it| &it.request).filter(|request| !request.is_safe());
+        for value in requests.flat_map(find::in_request).collect::<BTreeSet<_>>() {
+            if !self.has(&value) {
+                self.0.push(Secret::new(&value, IN_SESSION, format!("${{{IN_SESSION}}}")));
+            }
+        }
+        self.0.sort_by_key(|secret| std::cmp::Reverse(secret.value.len()));
     }
 
     fn has(&self, value: &str) -> bool {
@@ -146,7 +160,7 @@ impl Secrets {
 
 impl Secret {
     fn new(value: &str, variable: &str, mark: String) -> Secret {
-        // The escapes are those of URLs, of SQL, of the shell, of JSON and of XML.
+        // The escapes are those of URLs, of SQL, of the shell, of cmd, of JSON and of XML.
         let forms = |letter: char| {
             let plain = regex::escape(letter.encode_utf8(&mut [0; 4]));
             let percent: String = letter.to_string().bytes().map(|byte| format!("%{byte:02x}")).collect();
@@ -154,7 +168,7 @@ impl Secret {
                 _ if letter.is_ascii_alphanumeric() => plain,
                 '\'' => r"(?:'\\''|''|\\?'|%27|&#39;|&apos;)".to_owned(),
                 _ if letter.is_whitespace() => format!(r"(?:{plain}|[ +]|\\[nrt]|(?i:{percent}))"),
-                _ => format!(r"(?:&[a-z]+;|\\?{plain}|(?i:{percent}|\\u{:04x}))", u32::from(letter)),
+                _ => format!(r"(?:&[a-z]+;|\^?\\?\^?{plain}|(?i:{percent}|\\u{:04x}))", u32::from(letter)),
             }
         };
         let is_plain = value.chars().all(|letter| letter.is_ascii_alphanumeric());
@@ -252,6 +266,8 @@ mod tests {
             "header = 'X-Tenant: hunter2'",
             "header = 'Cookie: a=1; b=hunter2'",
             "request = 'POST /buy -b b=hunter2'",
+            r#"request = '''curl localhost/buy -H $'Cookie: a=\'; b=hunter2' '''"#,
+            r#"request = 'curl ^"localhost/buy^" -b ^"b=hunter2^"'"#,
             "request = 'GET /buy?access_token=hunter2&n=1'",
             r#"data = '{"password": "hunter2"}'"#,
             r#"send = "curl -H 'X-Id: hunter2' $FENCEPOST_URL""#,
@@ -266,6 +282,19 @@ mod tests {
         ] {
             assert_eq!(secrets(option, &[]).0.hide("a hunter2"), "a ${FENCEPOST_SECRET_1}", "{option}");
         }
+    }
+
+    #[test]
+    fn the_secrets_of_a_recorded_session_are_hidden() {
+        let headers = [("Cookie", "sid=cookie1"), ("X-Api-Key", "header2"), ("Referer", "http://shop/cart")];
+        let headers = headers.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+        let body = b"user=annika&password=body%213".to_vec();
+        let request =
+            fencepost_wire::http::ServiceRequest { method: "POST".into(), target: "/".into(), headers, body };
+        let mut found = Secrets::default();
+        found.add_session(&[Exchange { request, ..Exchange::default() }]);
+        let hidden = found.hide("cookie1 header2 body!3 annika http://shop/cart");
+        assert_eq!(hidden.replace("${SECRET_OF_THE_SESSION}", "*"), "* * * annika http://shop/cart");
     }
 
     #[test]
