@@ -129,7 +129,7 @@ pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool
     let others: Vec<&TryFinding> =
         others.filter(|found| !is_shown(found) && (!is_session || is_verbose && !found.is_harm)).collect();
     text.extend(others.iter().map(|found| brief(found)));
-    text.extend(is_session.then(|| table(&program.races) + "\n"));
+    text.extend(is_session.then(|| table(&program.races) + if is_verbose { "" } else { "\n" }));
     if !program.masked.is_empty() && is_verbose {
         text += &format!("\n{}", margin_note("Masked", &program.masked.join(", ")));
     }

@@ -63,13 +63,12 @@ pub(super) fn learn(
         limit = subject.setup.limit;
         first = run(orders.clone(), false, limit)?;
     }
-    for (order, record) in orders.iter().zip(&mut first).filter(|(_, run)| not_repeated(deeds, run).is_some())
-    {
-        // The service may only remember that it has seen the request.
-        *record = run(vec![order.clone()], true, limit)?.remove(0);
-        if let Some(obstacle) = not_repeated(deeds, record) {
-            return Ok(Err(Unjudgeable { trouble: record.troubles.first().cloned(), ..obstacle.into() }));
-        }
+    // The service may only remember that it has seen the request, or remember another state.
+    if first.iter().any(|run| not_repeated(deeds, run).is_some()) {
+        first = run(orders.clone(), true, limit)?;
+    }
+    if let Some((obstacle, run)) = first.iter().find_map(|run| not_repeated(deeds, run).zip(Some(run))) {
+        return Ok(Err(Unjudgeable { trouble: run.troubles.first().cloned(), ..obstacle.into() }));
     }
     if let Some(obstacle) = never_accepted(deeds, &first) {
         return Ok(Err(obstacle.into()));

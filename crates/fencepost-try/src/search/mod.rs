@@ -71,7 +71,7 @@ pub(crate) struct Later {
     faults: Vec<Schedule>,
     on_waiters: Vec<Schedule>,
     /// An order that is repeated from a cold start; `None` if none is.
-    sample: Option<Schedule>,
+    pub sample: Option<Schedule>,
 }
 
 impl Later {
@@ -160,7 +160,7 @@ impl TryOptions {
 
     fn run_once(
         &self,
-        prepared: &PreparedData,
+        prepared: &Arc<PreparedData>,
         hooks: &mut SearchHooks<'_>,
     ) -> io::Result<Result<Findings, Unjudgeable>> {
         let is_over = hooks.is_over;

@@ -32,20 +32,24 @@ pub(super) type TaskResult = Option<io::Result<RunRecord>>;
 
 /// A task for the first of its receivers that takes it, and the way back for its result.
 type Assignment = Weak<Mutex<Option<(Task, Program, Sender<TaskResult>)>>>;
-/// The work of the copies, and what is known about it.
-type Program = (Arc<Subject>, Arc<Profile>);
+
+/// The work of the copies, the state from which it starts, and what is known about it.
+#[derive(Clone)]
+struct Program {
+    subject: Arc<Subject>,
+    prepared: Arc<PreparedData>,
+    profile: Arc<Profile>,
+}
 
 pub(crate) struct Pool {
     workers: Vec<Sender<Assignment>>,
-    subject: Arc<Subject>,
+    program: Program,
 }
 
-struct Worker<'a> {
+struct Worker {
     number: usize,
-    subject: Arc<Subject>,
-    /// The profile of the last run.
-    profile: Arc<Profile>,
-    prepared: &'a PreparedData,
+    /// The program of the last run.
+    program: Program,
     testbed: Option<Testbed>,
     /// Whether the last run may have left broken connections or locks in a service.
     may_be_hurt: bool,
@@ -68,15 +72,15 @@ impl Pool {
     pub fn start<'scope>(
         scope: &'scope Scope<'scope, '_>,
         size: usize,
-        (subject, prepared): (&'scope Arc<Subject>, &'scope PreparedData),
+        (subject, prepared): (&Arc<Subject>, &Arc<PreparedData>),
         is_over: &'scope (dyn Fn() -> bool + Sync),
     ) -> Pool {
+        let program =
+            Program { subject: subject.clone(), prepared: prepared.clone(), profile: Arc::default() };
         let start = |number| {
-            let (to_worker, tasks) = channel::<Assignment>();
+            let ((to_worker, tasks), program) = (channel::<Assignment>(), program.clone());
             scope.spawn(move || {
-                let (subject, profile) = (subject.clone(), Arc::default());
-                let mut worker =
-                    Worker { number, subject, profile, prepared, testbed: None, may_be_hurt: false };
+                let mut worker = Worker { number, program, testbed: None, may_be_hurt: false };
                 for (task, program, results) in
                     tasks.iter().filter_map(|it| it.upgrade()?.lock().ok()?.take())
                 {
@@ -89,12 +93,17 @@ impl Pool {
             });
             to_worker
         };
-        Pool { workers: (0..size).map(start).collect(), subject: subject.clone() }
+        Pool { workers: (0..size).map(start).collect(), program }
     }
 
-    /// The same testbeds, whose copies get other work.
-    pub fn with_subject(&self, subject: Arc<Subject>) -> Pool {
-        Pool { workers: self.workers.clone(), subject }
+    /// The same testbeds, whose services get other work from another state.
+    pub fn with(&self, subject: Arc<Subject>, prepared: Arc<PreparedData>) -> Pool {
+        // The data after a prelude would differ from testbed to testbed.
+        let size = if subject.prelude.is_some() { 1 } else { self.size() };
+        Pool {
+            workers: self.workers[..size].to_vec(),
+            program: Program { subject, prepared, profile: Arc::default() },
+        }
     }
 
     pub fn size(&self) -> usize {
@@ -116,8 +125,11 @@ impl Pool {
             let takers =
                 if matches!(task.schedule, Schedule::Watched(_)) { 0..workers } else { worker..worker + 1 };
             let (sender, result) = channel();
-            let assignment =
-                Arc::new(Mutex::new(Some((task, (self.subject.clone(), profile.clone()), sender))));
+            let assignment = Arc::new(Mutex::new(Some((
+                task,
+                Program { profile: profile.clone(), ..self.program.clone() },
+                sender,
+            ))));
             for taker in &self.workers[takers] {
                 taker.send(Arc::downgrade(&assignment)).expect("a worker lives as long as its pool");
             }
@@ -127,18 +139,16 @@ impl Pool {
     }
 }
 
-impl Worker<'_> {
-    fn run(&mut self, task: &Task, (subject, profile): Program) -> io::Result<RunRecord> {
+impl Worker {
+    fn run(&mut self, task: &Task, program: Program) -> io::Result<RunRecord> {
         // A sentinel promotes no replica for a while after its clock has been set, as earlier runs may have done.
         if task.is_cold || task.schedule.fault() == Some(InjectedFault::Failover) {
             self.testbed = None;
         }
-        let earlier = std::mem::replace(&mut self.profile, profile.clone());
-        self.recover(if Arc::ptr_eq(&subject, &self.subject) { &profile } else { &earlier })?;
-        self.testbed.iter_mut().for_each(|testbed| testbed.set_subject(subject.clone()));
-        self.subject = subject;
-        let profile = &*profile;
-        let was_warm = self.testbed.is_some() && self.subject.is_service();
+        let profile = &*program.profile.clone();
+        self.switch_to(program)?;
+        self.recover()?;
+        let was_warm = self.testbed.is_some() && self.program.subject.is_service();
         let mut record = self.run_once(&task.schedule, profile)?;
         let has_one_place =
             task.schedule.overlap().is_some_and(|it| !matches!(it.variant, Variant::SecondHold(_)));
@@ -154,24 +164,63 @@ impl Worker<'_> {
         Ok(record)
     }
 
+    /// Gives the services their next work and its data, or gives their testbed up if they cannot take them.
+    fn switch_to(&mut self, next: Program) -> io::Result<()> {
+        let is_moved = !Arc::ptr_eq(&next.prepared, &self.program.prepared);
+        if !Arc::ptr_eq(&next.subject, &self.program.subject) {
+            let [prelude, next_prelude] =
+                [&self.program, &next].map(|it| it.subject.prelude.as_ref().map(|it| it.len()));
+            self.testbed.take_if(|_| prelude != next_prelude);
+            self.recover()?;
+        }
+        self.program = next;
+        let Some(testbed) = &mut self.testbed else { return Ok(()) };
+        testbed.set_subject(self.program.subject.clone());
+        if !is_moved {
+            return Ok(());
+        }
+        let runs = if testbed.move_to(&self.program.prepared)? { RECOVERY_RUNS } else { 0 };
+        let schedule = Schedule::Serial(Serial::whole(0..self.program.subject.work.len()));
+        for _ in 0..runs {
+            // A service may notice only with a request that its connections are broken.
+            let record = self.run_once(&schedule, &Profile::unknown(Span::from_secs(10)))?;
+            if record.troubles.is_empty()
+                && record.attempts.iter().all(|it| it.answer().is_some_and(|it| !it.is_crash()))
+            {
+                return Ok(());
+            }
+        }
+        self.testbed = None;
+        Ok(())
+    }
+
     fn run_once(&mut self, schedule: &Schedule, profile: &Profile) -> io::Result<RunRecord> {
         let is_ready = self.testbed.as_mut().map(|testbed| testbed.reset(schedule)).transpose()?;
         if is_ready != Some(true) {
             // A thread can trace for only one testbed at a time.
             self.testbed = None;
-            let host = self.subject.setup.host()?;
-            self.testbed =
-                Some(Testbed::start(self.subject.clone(), host, self.prepared, schedule, self.number)?);
+            let host = self.program.subject.setup.host()?;
+            self.testbed = Some(Testbed::start(
+                self.program.subject.clone(),
+                host,
+                &self.program.prepared,
+                schedule,
+                self.number,
+            )?);
         }
-        let record = drive(self.testbed.as_mut().expect("it has just been started"), &self.subject, profile);
+        let record =
+            drive(self.testbed.as_mut().expect("it has just been started"), &self.program.subject, profile);
         // In real time, the next testbed needs the port. Workers always start cold.
-        self.testbed.take_if(|it| self.subject.setup.is_real_time || it.has_workers);
+        self.testbed.take_if(|it| self.program.subject.setup.is_real_time || it.has_workers);
         record
     }
 
     /// Lets services work without faults until they answer as usual, or else gives their testbed up.
-    fn recover(&mut self, profile: &Profile) -> io::Result<()> {
-        if !std::mem::take(&mut self.may_be_hurt) || !self.subject.is_service() || profile.answers.is_empty()
+    fn recover(&mut self) -> io::Result<()> {
+        let profile = &*self.program.profile.clone();
+        if !std::mem::take(&mut self.may_be_hurt)
+            || !self.program.subject.is_service()
+            || profile.answers.is_empty()
         {
             return Ok(());
         }

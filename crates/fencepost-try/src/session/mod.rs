@@ -6,14 +6,13 @@ mod runner;
 
 pub use record::Source;
 
-use crate::search::TryOptions;
 use crate::search::result::Findings;
+use crate::search::{Pool, TryOptions};
 use fencepost_report::program::obstacles::Failure;
-use fencepost_report::program::races::{RaceOutcome, SessionFacts};
+use fencepost_report::program::races::SessionFacts;
 use races::Race;
-use runner::{Entry, Runner};
+use runner::Runner;
 use std::io;
-use std::sync::mpsc::channel;
 use wildmatch::WildMatch;
 
 #[derive(Debug)]
@@ -34,7 +33,7 @@ pub struct SessionHooks<'a> {
     pub on_progress: &'a mut dyn FnMut(&SessionFacts),
 }
 
-/// The results of a session, and the runs of its first race.
+/// The results of a session, and the runs of its last race.
 pub type SessionResult = (SessionFacts, Option<Findings>);
 
 impl SessionOptions {
@@ -67,18 +66,16 @@ impl SessionOptions {
             skipped: self.skipped.clone(),
         };
         (hooks.on_progress)(&facts);
-        let entries = Vec::from_iter(races.into_iter().map(Entry::new));
-        let (sender, updates) = channel::<(usize, RaceOutcome)>();
         let (is_over, is_whole) = (hooks.is_over, !self.only.is_empty());
-        let runner =
-            Runner { options: &options, prepared: &prepared, recording: &recording, is_over, is_whole };
         let findings = std::thread::scope(|scope| {
-            let running = scope.spawn(|| runner.run(entries, sender));
-            for (index, outcome) in updates {
+            let pools = [options.jobs, 1]
+                .map(|size| Pool::start(scope, size, (&options.subject, &prepared), is_over));
+            let (options, prepared, recording) = (&options, &prepared, &recording);
+            let runner = Runner { options, prepared, recording, pools, is_over, is_whole };
+            runner.run(&races, &mut |index, outcome| {
                 facts.races[index].outcome = outcome;
                 (hooks.on_progress)(&facts);
-            }
-            running.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+            })
         })?;
         Ok((facts, findings))
     }

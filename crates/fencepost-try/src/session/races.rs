@@ -44,7 +44,7 @@ pub(super) fn races(recording: &Recording) -> (Vec<Race>, usize) {
             }
         }
     }
-    races.sort_by_key(|race| Reverse(race.likelihood));
+    races.sort_by_key(|race| (Reverse(race.likelihood), race.starts.first().map(|start| start.home)));
     (races, unrelated)
 }
 

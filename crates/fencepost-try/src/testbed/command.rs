@@ -129,8 +129,7 @@ impl Testbed {
             let now = self.host.now().0;
             self.host.advance(Instant(now.next_multiple_of(TIMER_RESOLUTION.0)));
         }
-        self.step_all_clocks(-(self.skipped.0 as i64));
-        self.skipped = Span::ZERO;
+        self.end_skipping();
         if !self.subject.is_service() && !self.subject.setup.is_single_use() {
             self.renew_files()?;
         }

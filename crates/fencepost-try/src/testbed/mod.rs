@@ -288,6 +288,12 @@ impl Testbed {
         self.skipped += time;
     }
 
+    /// Sets all wall clocks back by the time that the last run has skipped.
+    fn end_skipping(&mut self) {
+        self.step_all_clocks(-(self.skipped.0 as i64));
+        self.skipped = Span::ZERO;
+    }
+
     fn step_all_clocks(&mut self, nanos: i64) {
         self.host.step_all_clocks(nanos);
         self.servers.iter_mut().for_each(|server| server.process.follow_all_clocks(nanos));

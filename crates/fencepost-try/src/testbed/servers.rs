@@ -20,9 +20,11 @@ use tempfile::TempDir;
 /// The data that `--before` has left. Each testbed starts with a copy.
 #[derive(Debug, Default)]
 pub struct PreparedData {
-    servers: Vec<(ServerKind, u16, SavedData)>,
+    pub(super) servers: Vec<(ServerKind, u16, SavedData)>,
     /// The virtual time that the preparation took.
     pub(super) took: Span,
+    /// The time of day at which a session has left these data; zero for those of `--before`.
+    pub(super) wall: Span,
     pub(super) files: FileSource,
     /// The addresses that the preparation tried to reach, and the files that it changed.
     pub touched: Touched,
@@ -37,14 +39,6 @@ pub(super) enum SavedData {
 impl PreparedData {
     pub(super) fn with_files(files: FileSource) -> PreparedData {
         PreparedData { files, ..PreparedData::default() }
-    }
-
-    pub(super) fn new(
-        servers: Vec<(ServerKind, u16, SavedData)>,
-        took: Span,
-        files: FileSource,
-    ) -> PreparedData {
-        PreparedData { servers, took, files, touched: Touched::default() }
     }
 }
 
@@ -207,6 +201,7 @@ impl Testbed {
         Ok(PreparedData {
             servers,
             took: self.host.now().since(Instant::START),
+            wall: Span::ZERO,
             files: files.into_source(),
             touched,
         })

@@ -1,11 +1,12 @@
 //! Gives a service the requests of a session, one at a time.
 
-use super::connection::Reply;
+use super::connection::{Connection, Reply};
 use super::{Message, PreparedData, Role, Testbed, Work};
 use crate::record::RunRecord;
 use fencepost_machine::files::TreeCopier;
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::{Instant, Span};
+use fencepost_report::program::activity::Activity;
 use fencepost_wire::http::{Exchange, WholeResponse};
 use std::io;
 
@@ -102,6 +103,28 @@ impl Testbed {
     pub fn snapshot(&mut self, copier: &mut TreeCopier) -> io::Result<PreparedData> {
         self.has_written = false;
         let files = self.shared_files.snapshot(copier)?;
-        Ok(PreparedData::new(self.copy_data(copier)?, self.host.now().since(Instant::START), files))
+        let (took, wall) = (self.host.now().since(Instant::START), self.wall_time());
+        Ok(PreparedData { servers: self.copy_data(copier)?, took, wall, files, ..PreparedData::default() })
+    }
+
+    /// Replaces the servers by ones with these data, while the services stay up and keep their files. Returns false if the
+    /// testbed cannot be used any more.
+    pub fn move_to(&mut self, prepared: &PreparedData) -> io::Result<bool> {
+        if self.is_spent || self.has_kept_set_up {
+            return Ok(false);
+        }
+        let _starting = self.subject.setup.activities.begin(Activity::Servers);
+        self.disconnect(Connection::is_to_server);
+        for program in std::mem::take(&mut self.servers).iter().flat_map(|server| server.process.programs()) {
+            self.host.forget(program)?;
+        }
+        self.end_skipping();
+        self.shift_clocks(prepared.wall.saturating_sub(self.wall_time()));
+        self.is_saved = false;
+        self.load(prepared)?;
+        self.wait(self.quiet_time())?;
+        self.take_server_files();
+        self.save()?;
+        Ok(self.workers().all(|role| !self.programs[&role].has_ended))
     }
 }
