@@ -38,7 +38,7 @@ fn two_requests_meet_in_one_process() {
     try_orders(requests, "shared").expect(1, &["shared-variable:notes:", "one process", ":one-process"]);
     assert!(!try_orders(requests, "").expect(0, &[]).contains("in one process were not tried"));
     let session = "--session 'curl -d ann localhost:8000/note; curl -d bob localhost:8000/note'";
-    try_orders(session, "shared").expect(1, &["BROKEN POST /note with another of its kind"]);
+    try_orders(session, "shared").expect(1, &["BROKEN POST /note with POST /note #2"]);
 }
 
 #[test]

@@ -69,6 +69,15 @@ fn logins_in_memory_lead_to_one_process() {
     let options = format!("{SESSION} --race 'POST /cart'");
     try_orders(&options, "memory cart").expect(1, &["cart is 1 instead of 2"]);
     try_orders(&options, "memory").expect(0, &["keeps logins in its memory"]);
+    // Neither the copy of the data nor the earlier requests have both the login and the order.
+    let project = project();
+    let own_order = "redis-cli SET order:1 new; post orders/1/ship";
+    project.write(
+        "session.sh",
+        format!("{}{own_order}", include_str!("session.sh").split("post cart").next().unwrap()),
+    );
+    let reason = "the request got 200 in the session, but alone it answered 404";
+    try_in(&project, SESSION, &shop("web memory")).expect(2, &[reason]);
 }
 
 #[test]
@@ -116,8 +125,6 @@ fn a_session_that_has_not_tested_its_requests_is_never_ok() {
         ),
         ("curl -s -X POST localhost:9000/login".to_owned(), "listens on port 8000"),
         ("curl -s localhost:8000/cart".to_owned(), "no request of the session changed"),
-        // The request works only once, because it leaves a file.
-        ("curl -s -d code localhost:8000/once".to_owned(), "but alone it answered 410"),
     ] {
         try_orders(&format!("--session '{session}'"), "").expect(2, &["UNCLEAR", reason]);
     }

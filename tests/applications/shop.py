@@ -90,13 +90,6 @@ class Shop(BaseHTTPRequestHandler):
             for write in reversed(writes) if "early-job" in BUGS else writes:
                 redis(*write)
             return self.answer(202)
-        if steps == ["once"]:
-            try:
-                open(f"used-{body}", "x").close()
-            except FileExistsError:
-                return self.answer(410)
-            add("once", "cart")
-            return self.answer(200)
         sid = self.headers.get("Cookie", "").removeprefix("sid=")
         csrf = logins.get(sid) if "memory" in BUGS else redis("GET", f"login:{sid}")
         if not csrf or csrf != self.headers.get("X-CSRF-Token"):

@@ -59,7 +59,7 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
     locks.retain(|it| run.fault().is_some() || it.kind == LockKind::Row || !is_data(&it.lock));
     let items: BTreeSet<Item> = damaged.into_iter().cloned().collect();
     let matters = |it: &&Conflict| match symptom {
-        Symptom::Failed { attempt, .. } => it.reader == *attempt,
+        Symptom::Failed { attempt, .. } => it.reader == *attempt && is_before_failure(run, it),
         _ => {
             it.is_cycle
                 && (it.refreshed == usize::MAX || it.reaches(run, &items) || damaged == Some(&it.item))
@@ -101,6 +101,15 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
     );
     let stale = found.stale.clone().or(case.stale.clone()).filter(|_| needs_reader);
     Explanation { situation: case.situation(&found), stale, ..found }
+}
+
+/// Whether a read and the write that overtook it came before the reader's first error, or else before its last statement.
+fn is_before_failure(run: &History<'_>, conflict: &Conflict) -> bool {
+    let steps = || run.steps(conflict.reader);
+    let error = steps().find(|(_, step)| step.facts.iter().any(|fact| matches!(fact, Fact::Failed { .. })));
+    error
+        .or(steps().last())
+        .is_some_and(|(end, _)| conflict.read <= end && run.at(conflict.write) <= run.at(end))
 }
 
 /// A lock on a table that is only ever taken by a message that writes, such as the script of a migration, guards

@@ -19,6 +19,8 @@ pub(super) struct Race {
     likelihood: u8,
     /// Whether the earlier request changes what was there, so that the later one need not depend on it.
     pub alters: bool,
+    /// Whether both requests have one form, so that the same code serves them.
+    pub has_one_form: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,7 +68,7 @@ impl Kind {
 impl Recording {
     fn race(&self, kind: &Kind, partner: Partner, likelihood: u8, starts: Vec<Start>) -> Race {
         let row = Raced { request: kind.name.clone(), partner, outcome: RaceOutcome::Waiting };
-        Race { row, starts, likelihood, alters: kind.alters }
+        Race { row, starts, likelihood, alters: kind.alters, has_one_form: true }
     }
 
     /// The race of a kind's request with another, which is aimed at the same thing if `is_aimed`.
@@ -135,7 +137,9 @@ impl Recording {
             later.reads_from(earlier),
             !earlier.written.is_disjoint(&later.written),
         ];
-        let likelihood = [None, Some(0), Some(3), Some(4)][links.iter().filter(|it| **it).count()]?;
+        let has_one_form = earlier.form == later.form;
+        let likelihood =
+            [has_one_form.then_some(0), Some(0), Some(3), Some(4)][links.iter().filter(|it| **it).count()]?;
         let mut starts = Vec::new();
         for (home, guest, is_aimed) in
             [(second, earlier, true), (first, later, true), (second, earlier, false)]
@@ -144,7 +148,10 @@ impl Recording {
             starts
                 .extend((!self.kinds[home].written.is_empty() && !starts.contains(&start)).then_some(start));
         }
-        Some(self.race(earlier, Partner::Other(later.name.clone()), likelihood, starts))
+        Some(Race {
+            has_one_form,
+            ..self.race(earlier, Partner::Other(later.name.clone()), likelihood, starts)
+        })
     }
 }
 

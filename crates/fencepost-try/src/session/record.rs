@@ -39,7 +39,7 @@ pub enum Source {
 pub(super) struct Kind {
     /// The method and the shape of the path, and a number if an earlier kind has the same.
     pub name: String,
-    form: String,
+    pub form: String,
     statements: BTreeSet<String>,
     /// The index of the request that stands for all, and of a later one with other values.
     pub request: usize,

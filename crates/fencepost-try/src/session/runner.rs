@@ -138,7 +138,7 @@ impl Runner<'_> {
         kinds.retain(|kind| {
             !has_prelude && (race.row.partner == Partner::Itself || PAIR_FAULTS.contains(kind))
         });
-        let is_brief = matches!(race.row.partner, Partner::Other(_)) && !self.is_whole;
+        let is_brief = !race.has_one_form && !self.is_whole;
         let prepared = home.state.as_ref().filter(|_| !has_prelude).unwrap_or(self.prepared).clone();
         (TryOptions { subject: Arc::new(subject), kinds, deeds, is_brief, ..whole.clone() }, prepared)
     }

@@ -51,6 +51,8 @@ pub(super) struct Connection {
     pub is_polling: bool,
     /// The owner of the latest request or answer; `None` if that belongs to no attempt.
     pub owner: Option<Owner>,
+    /// The time up to which the answer that brings a job waits for the end of its request.
+    pub job_starts_by: Instant,
     /// `None` unless the connection goes to a service.
     pub tap: Option<Tap>,
     /// The beginning of a call that waits for the program's own server.
@@ -124,6 +126,7 @@ impl Connection {
             has_written: false,
             is_polling: false,
             owner: None,
+            job_starts_by: Instant::START,
             tap: None,
             early: Vec::new(),
             held_back: Vec::new(),

@@ -27,7 +27,7 @@ impl Testbed {
     /// The time before which a pause or a silent network keeps this message from arriving.
     pub(super) fn blocked_until(&self, connection: usize, message: &Message) -> Instant {
         let Some(connection) = self.connections.get(&connection) else { return Instant::START };
-        let paused_until = self.paused_until(connection.role);
+        let paused_until = self.paused_until(connection.role).max(self.job_waits_until(connection));
         let Some(copy) = self.copy_of(connection.role) else {
             let waits = matches!(message, Message::Reply(_)) && connection.role.is_worker();
             return if waits { paused_until } else { Instant::START };
@@ -217,6 +217,7 @@ impl Testbed {
         let queued = match message {
             Message::Reply(reply) => {
                 let (closes, owner) = (reply.closes, connection.owner);
+                connection.job_starts_by = Instant::START;
                 connection.send(&*self.host, reply);
                 self.wake(role, owner);
                 if closes {

@@ -4,10 +4,15 @@
 //! this answer was for, even if it is a worker or serves several requests.
 
 use super::Testbed;
+use super::connection::Connection;
 use super::role::{Owner, Role};
 use crate::record::{Origin, Step};
+use fencepost_model::{Instant, Span};
 use fencepost_wire::{Statement, StatementKind};
 use std::cmp::Reverse;
+
+/// The longest time for which a job waits for the end of its request, which may itself wait for the job.
+const HEAD_START: Span = Span::from_secs(1);
 
 impl Testbed {
     /// The program that gets the requests of this copy.
@@ -78,6 +83,13 @@ impl Testbed {
         likeliest.map(|(copy, _)| copy)
     }
 
+    /// The time before which this connection gets no answer. A job overtakes its request only if that is held, because the
+    /// runs without overlap must not have that race.
+    pub(super) fn job_waits_until(&self, connection: &Connection) -> Instant {
+        let waits = connection.owner.is_some_and(|it| self.is_working(it.copy) && !self.is_held(it.copy));
+        if waits { connection.job_starts_by } else { Instant::START }
+    }
+
     /// Gives a statement without an owner to an attempt, if it has found work.
     pub(super) fn adopt(&mut self, id: usize, step: &mut Step, reply: &[u8]) -> Option<Owner> {
         let (role, now) = (self.connections.get(&id)?.role, self.now());
@@ -85,6 +97,7 @@ impl Testbed {
         let owner = Owner { copy: self.likeliest_copy().filter(|_| has_found_work)?, is_job: true };
         let (connection, state) = (self.connections.get_mut(&id)?, &mut self.copies[owner.copy]);
         (connection.is_polling, state.jobs) = (false, state.jobs + 1);
+        connection.job_starts_by = self.host.now() + HEAD_START;
         step.origin = Origin::Poll(self.polls.period(role, &step.statement.name).unwrap_or_default());
         (step.sent, step.count) = (now, state.count(&step.statement.name));
         Some(owner)
