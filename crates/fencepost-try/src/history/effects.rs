@@ -4,7 +4,7 @@ use super::items::{LINES, call_item, is_made};
 use super::roles::Roles;
 use crate::record::{Happening, RunRecord, Step};
 use fencepost_report::program::facts::{Item, ItemKind, Role};
-use fencepost_wire::{Fact, StatementKind, Verb, shape};
+use fencepost_wire::{Fact, StatementKind, shape};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A commit that wrote something, a write to a Redis key, a call, a message, or a line of `--effect`.
@@ -16,15 +16,12 @@ pub struct Effect {
     /// The names of the statements that wrote.
     pub statements: BTreeSet<String>,
     pub items: BTreeSet<Item>,
-    /// Whether a statement may have changed what was there, and has not only added to it.
-    pub overwrites: bool,
 }
 
 impl Effect {
     fn add(&mut self, step: &Step, item: Item) {
         self.statements.insert(step.statement.name.clone());
         self.items.insert(item);
-        self.overwrites |= !matches!(step.statement.verb, Verb::Add | Verb::Upsert);
     }
 }
 
@@ -36,7 +33,6 @@ pub fn of(run: &RunRecord, roles: &Roles) -> Vec<Effect> {
         if let Happening::Printed { .. } = event.what {
             (effect.statements, effect.items) =
                 (["print".to_owned()].into(), [ItemKind::Lines.named(LINES)].into());
-            effect.overwrites = true;
         }
         if let Some(step) = event.step() {
             let keys = step
@@ -65,7 +61,6 @@ pub fn of(run: &RunRecord, roles: &Roles) -> Vec<Effect> {
                         let committed = open.remove(&transaction).unwrap_or_default();
                         effect.statements.extend(committed.statements);
                         effect.items.extend(committed.items);
-                        effect.overwrites |= committed.overwrites;
                     }
                     Fact::RolledBack => drop(open.remove(&transaction)),
                     Fact::Called(call) if is_made(call) => effect.add(step, call_item(call)),

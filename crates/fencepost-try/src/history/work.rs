@@ -39,7 +39,6 @@ impl<'a> Progress<'a> {
         for effect in run.effects_of(attempt) {
             let current: &mut Vec<&Effect> = tries.last_mut().expect("there is a first try");
             let may_stray = !run.attempts[attempt].is_success()
-                || !effect.overwrites
                 || paths.iter().flatten().all(|usual| usual.items.is_disjoint(&effect.items));
             match (is_path(&[current.as_slice(), &[effect]].concat()), is_path(&[effect])) {
                 (false, true) => tries.push(vec![effect]),

@@ -74,14 +74,9 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
             it.read,
         )
     };
-    // A write is the stale read only if no plain read of its item was stale.
-    let is_read = |it: &&Conflict| {
-        it.is_plain || !conflicts.iter().filter(matters).any(|other| other.is_plain && other.item == it.item)
-    };
     let stale = conflicts
         .iter()
         .filter(matters)
-        .filter(is_read)
         .max_by_key(rank)
         .filter(|it| it.is_plain || it.reaches(run, &items))
         .cloned();
