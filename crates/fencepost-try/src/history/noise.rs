@@ -7,10 +7,10 @@ use super::History;
 use super::items::{SCHEMA, changed_item};
 use super::outcome::{self, Measure, Outcome, Part, differing, part};
 use super::roles::Roles;
+use crate::fault::InjectedFault;
 use chrono::{DateTime, NaiveDateTime};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::{Evidence, Item, ItemKind, MASKED, NULL, Role};
-use fencepost_wire::shape;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The seconds by which a time may be off, because programs round it.
@@ -53,15 +53,20 @@ impl Noise {
         let (plain, mut noise) = (Noise::default(), Noise::default());
         let pairs =
             || groups.iter().enumerate().flat_map(|(index, it)| it.windows(2).map(move |pair| (index, pair)));
+        let runs: Vec<&History<'_>> = groups[..usual].iter().flatten().collect();
+        let outcomes: Vec<Outcome> = runs.iter().map(|run| plain.outcome(run, roles)).collect();
+        let is_usual = |(item, column): &Column| {
+            outcomes.iter().any(|it| !new_values(part(it, item), column).is_empty())
+        };
         for (_, pair) in pairs().filter(|(index, pair)| *index < usual || pair[0].does_the_same_as(&pair[1]))
         {
             let [one, other] = [0, 1].map(|it| plain.outcome(&pair[it], roles));
-            noise
-                .columns
-                .extend(changed_columns(&one, &other).map(|(column, _)| (column, Comparison::Masked)));
+            // The last write of a killed copy may or may not arrive. That does not make its column noise.
+            let is_killed = matches!(pair[0].fault(), Some(InjectedFault::Kill | InjectedFault::Terminate));
+            let varying = changed_columns(&one, &other).filter(|it| !is_killed || !is_usual(&it.0));
+            noise.columns.extend(varying.map(|(column, _)| (column, Comparison::Masked)));
         }
-        let runs: Vec<&History<'_>> = groups[..usual].iter().flatten().collect();
-        noise.refine(&runs, roles);
+        noise.refine(&runs, &outcomes, roles);
         // The counters of tables that a run creates cannot be moved, so their columns never differ.
         for run in groups.iter().flatten().filter(|run| run.changes.iter().any(|it| it.object == SCHEMA)) {
             generated(run).for_each(|column| _ = noise.columns.entry(column).or_insert(Comparison::Masked));
@@ -94,8 +99,7 @@ impl Noise {
     }
 
     /// Finds the times among the columns that vary, and the columns that share ids or tokens in each usual run.
-    fn refine(&mut self, runs: &[&History<'_>], roles: &Roles) {
-        let outcomes: Vec<Outcome> = runs.iter().map(|run| Noise::default().outcome(run, roles)).collect();
+    fn refine(&mut self, runs: &[&History<'_>], outcomes: &[Outcome], roles: &Roles) {
         let counters: BTreeSet<Column> = runs.iter().flat_map(|run| generated(run)).collect();
         let mut symbols: Vec<(Column, Vec<BTreeSet<&str>>)> = Vec::new();
         for (column, comparison) in
@@ -162,7 +166,6 @@ impl Noise {
                 part(outcome, &column.0).columns().get(&*column.1).and_then(|it| it.get(NULL)).copied()
             };
             let is_time = after.iter().all(|value| seconds(value).is_some());
-            let shapes = |values: &[&str]| values.iter().map(|it| shape(it)).collect::<BTreeSet<_>>();
             let comparison = match (self.columns.get(&column), numbers(&before).zip(numbers(&after))) {
                 _ if is_time && nulls(&plain_late).unwrap_or(0) < nulls(&plain).unwrap_or(0) => {
                     Comparison::Stamp
@@ -173,7 +176,6 @@ impl Noise {
                     let known = if let Some(Comparison::Near(spread)) = known { *spread } else { 0.0 };
                     Comparison::Near(distances.fold(known, f64::max))
                 }
-                (None, None) if is_same && shapes(&before) == shapes(&after) => Comparison::Masked,
                 _ => continue,
             };
             self.columns.insert(column, comparison);
