@@ -6,7 +6,7 @@ use crate::rows::{Record, Rows, fields};
 use crate::saved_tables::{Difference, SavedTable, SavedTables, Survey, TableName};
 use crate::sql::Dialect;
 use crate::{Change, Contents, Definitions, Login, Transport};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 /// The size at which statements are split. It is well below the server's `max_allowed_packet`.
@@ -212,13 +212,13 @@ impl Contents for MysqlContents {
         Ok(self.run(server, &statements)? && self.saved.accept_marks())
     }
 
-    fn keep_schema(
-        &mut self,
-        server: &mut dyn Transport,
-        tables: &std::collections::BTreeSet<String>,
-    ) -> io::Result<bool> {
+    fn keep_schema(&mut self, server: &mut dyn Transport, tables: &BTreeSet<String>) -> io::Result<bool> {
         let survey = self.catalog.survey(server)?;
-        self.saved.keep_schema(&mut self.catalog, server, survey, tables)
+        let is_kept = self.saved.keep_schema(&mut self.catalog, server, survey, tables)?;
+        for (table, counter) in self.read_counters(server)? {
+            self.counters.entry(table).or_insert(counter);
+        }
+        Ok(is_kept)
     }
 
     fn reconnect(&mut self) {

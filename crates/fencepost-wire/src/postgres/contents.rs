@@ -330,6 +330,7 @@ impl Contents for PostgresContents {
             all.retain(|new| known.iter().all(|it| it.oid != new.oid));
             known.extend(all);
         }
+        self.settings = self.cluster.settings(server)?;
         self.saved.keep_schema(&mut self.cluster, server, survey, tables)
     }
 

@@ -1,0 +1,54 @@
+//! A session copies the files of SQL servers, and a service stays up although its first request creates tables.
+
+use super::try_in;
+use crate::support::{CommandOutput, TempProject};
+use crate::try_stores::PYTHON;
+
+/// Tries a service whose handler is this Python code. It has `sql`, and the request's `path`, and returns a status.
+fn try_service(client: &str, handler: &str, options: &str) -> CommandOutput {
+    let project = TempProject::new();
+    let handler = handler.replace('\n', "\n    ");
+    project.write(
+        "web.py",
+        format!(
+            "{client}\nfrom http.server import *\ndef handle(path):\n    {handler}\n\
+             class Web(BaseHTTPRequestHandler):\n    def do_POST(self):\n        \
+             self.send_response(handle(self.path)); self.end_headers()\n\
+             HTTPServer(('127.0.0.1', 8000), Web).serve_forever()\n"
+        ),
+    );
+    try_in(&project, &format!("--faults none --jobs 1 {options}"), &format!("{} -S web.py", *PYTHON))
+}
+
+#[test]
+fn the_first_request_may_create_a_table() {
+    let set_up = r#"if not sql("select 1 from pg_tables where tablename = 'total'"):
+    committed("select pg_advisory_xact_lock(1)", "create table if not exists total (n int)")
+"#;
+    let run = |work| {
+        try_service(crate::try_tables::CLIENT, &format!("{set_up}{work}\nreturn 200"), "--request 'POST /'")
+    };
+    let text = run(r#"sql(f"insert into total values ({sql('select count(*) from total')})")"#)
+        .expect(1, &["no-lock:total"]);
+    assert!(
+        text.contains("the runs started with them") && !text.contains("starts the service anew"),
+        "{text}"
+    );
+    run(r#"sql("insert into total values (1)")"#).expect(0, &["the runs started with them"]);
+}
+
+#[test]
+fn a_race_starts_with_the_rows_that_the_session_had_written() {
+    let mariadb = "import subprocess\nsql = lambda text: subprocess.getoutput(f'mariadb -h 127.0.0.1 -N test -e \"{text}\"')";
+    let handler = r#"if path == "/open":
+    sql("create table if not exists coupon (used int)")
+    return 200 if sql("insert into coupon values (0)") else 201
+if sql("select max(used) from coupon") == "1":
+    return 409
+sql("update coupon set used = used + 1")
+return 200"#;
+    let session = "--session 'curl -X POST localhost:8000/open localhost:8000/use' --race 'POST /use'";
+    for client in [crate::try_tables::CLIENT, mariadb] {
+        try_service(client, handler, session).expect(1, &["coupon.used is 2 instead of 1"]);
+    }
+}
