@@ -83,6 +83,8 @@ pub(super) struct Queued {
 
 /// A statement without an answer. One without an owner is recorded only if it finds work.
 pub(super) struct OpenStep {
+    /// The host's time at which the server got it, which may be before this run.
+    pub since: Instant,
     pub step: Step,
     pub owner: Option<Owner>,
 }

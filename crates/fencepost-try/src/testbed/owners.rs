@@ -91,9 +91,15 @@ impl Testbed {
     }
 
     /// Gives a statement without an owner to an attempt, if it has found work.
-    pub(super) fn adopt(&mut self, id: usize, step: &mut Step, reply: &[u8]) -> Option<Owner> {
+    pub(super) fn adopt(
+        &mut self,
+        id: usize,
+        step: &mut Step,
+        reply: &[u8],
+        since: Instant,
+    ) -> Option<Owner> {
         let (role, now) = (self.connections.get(&id)?.role, self.now());
-        let has_found_work = self.polls.has_found_work(role, step, reply, now);
+        let has_found_work = self.polls.has_found_work(role, step, reply, (since, self.host.now()));
         let owner = Owner { copy: self.likeliest_copy().filter(|_| has_found_work)?, is_job: true };
         let (connection, state) = (self.connections.get_mut(&id)?, &mut self.copies[owner.copy]);
         (connection.is_polling, state.jobs) = (false, state.jobs + 1);

@@ -64,9 +64,15 @@ impl Polls {
         self.known.values().filter(|it| !it.writes).map(|it| it.period).max().unwrap_or(Span::ZERO)
     }
 
-    /// Takes a statement that belongs to no attempt, and returns whether it has found work. `reply` is empty unless the
+    /// Takes a statement that belongs to no attempt with the times of its arrival and its answer, and returns whether it has found work. `reply` is empty unless the
     /// server is a Redis, whose answers give no facts.
-    pub fn has_found_work(&mut self, role: Role, step: &Step, reply: &[u8], now: Instant) -> bool {
+    pub fn has_found_work(
+        &mut self,
+        role: Role,
+        step: &Step,
+        reply: &[u8],
+        (since, now): (Instant, Instant),
+    ) -> bool {
         let mut digest = Digest::default();
         format!("{:?}{reply:?}", step.facts).bytes().for_each(|byte| digest.fold(byte.into()));
         let (result, key) = (digest.value(), (role, step.statement.name.clone()));
@@ -87,7 +93,7 @@ impl Polls {
         let idle = self.known.get(&(role.is_worker(), key.1.clone())).map(|poll| &poll.results);
         let is_usual =
             idle.is_some_and(|it| it.len() > 1 && (writes || !reply.is_empty()) || it.contains(&result));
-        let has_waited = now.since(step.sent) > BLOCKED || now < step.sent;
+        let has_waited = now.since(since) > BLOCKED;
         let is_new = self.latest.insert(key, result) != Some(result) || has_waited;
         let is_end = matches!(step.statement.kind, StatementKind::Commit | StatementKind::Rollback);
         !is_usual && !is_end && (writes || has_data && is_new)

@@ -67,9 +67,9 @@ impl Testbed {
         self.wait(QUIET[has_workers])?;
         self.polls.start_watching();
         self.wait(IDLE[has_workers])?;
-        let asked = self.now().0.saturating_sub(SETTLING.0);
+        let now = self.host.now();
         let waiting = self.connections.values().flat_map(|connection| {
-            let steps = connection.unanswered.values().filter(|it| it.step.sent.0 < asked);
+            let steps = connection.unanswered.values().filter(|it| now.since(it.since) > SETTLING);
             steps.map(|open| (connection.role, open.step.statement.name.clone()))
         });
         self.polls.stop_watching(waiting);

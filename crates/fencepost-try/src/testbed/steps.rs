@@ -103,7 +103,9 @@ impl Testbed {
         let is_new = step.as_ref().is_none_or(|step| step.count <= 1) && !connection.is_polling;
         connection.may_have_defined |=
             request.statement.as_ref().is_some_and(|it| it.defines || it.hides_writes && is_new);
-        connection.unanswered.extend(step.map(|step| (number, OpenStep { step, owner })));
+        connection
+            .unanswered
+            .extend(step.map(|step| (number, OpenStep { since: self.host.now(), step, owner })));
         connection.owner = owner;
         self.has_written |= connection.role == Role::Session && connection.is_to_server();
         connection.holds_answer_to = connection.holds_answer_to.or(hold.map(|_| number));
@@ -129,11 +131,13 @@ impl Testbed {
             connection.may_have_defined = false;
             self.servers[server].definitions.clear();
         }
-        let Some(OpenStep { mut step, owner }) = connection.unanswered.remove(&number) else { return Ok(()) };
+        let Some(OpenStep { since, mut step, owner }) = connection.unanswered.remove(&number) else {
+            return Ok(());
+        };
         let reply = if connection.speaks(&REDIS) { reply } else { &[] };
         let owner = owner.or_else(|| {
             let mut answered = Step { facts: facts.clone(), ..step.clone() };
-            let owner = self.adopt(id, &mut answered, reply)?;
+            let owner = self.adopt(id, &mut answered, reply, since)?;
             step = Step { facts: std::mem::take(&mut step.facts), ..answered };
             Some(owner)
         });
@@ -144,9 +148,10 @@ impl Testbed {
         if is_here && is_commit_held {
             connection.holds_commit_of = Some(number);
             let statement = Statement { kind: StatementKind::Commit, ..step.statement.clone() };
-            connection
-                .unanswered
-                .insert(number, OpenStep { step: Step { statement, count: 0, ..step.clone() }, owner });
+            connection.unanswered.insert(
+                number,
+                OpenStep { since, step: Step { statement, count: 0, ..step.clone() }, owner },
+            );
         }
         if facts.iter().any(|fact| matches!(fact, Fact::Failed { kind: Failure::Resend, .. })) {
             // The program sends the same statement again, and that must not count as another one.
