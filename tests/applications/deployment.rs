@@ -35,7 +35,8 @@ fn a_scheduler_runs_once_and_has_to_stay_up() {
 #[test]
 fn two_requests_meet_in_one_process() {
     let requests = "--request 'POST /note -d ann' --request 'POST /note -d bob'";
-    try_orders(requests, "shared").expect(1, &["shared-variable:notes:", "one process", ":one-process"]);
+    try_orders(requests, "shared")
+        .expect(1, &["shared-variable:notes:", "Keep what belongs to a request in local", ":one-process"]);
     assert!(!try_orders(requests, "").expect(0, &[]).contains("in one process were not tried"));
     let session = "--session 'curl -d ann localhost:8000/note; curl -d bob localhost:8000/note'";
     try_orders(session, "shared").expect(1, &["BROKEN POST /note with POST /note #2"]);

@@ -33,6 +33,14 @@ fn each_request_races_with_itself_and_with_those_that_share_its_data() {
 }
 
 #[test]
+fn a_write_that_every_request_makes_is_raced_only_with_itself() {
+    let session = "--session 'curl localhost:8000/a localhost:8000/b; curl -X POST localhost:8000/report localhost:8000/login'";
+    let correct = try_orders(&format!("{session} --format json"), "visits").expect(0, &[]);
+    assert_eq!(with_verdict(&correct, "ok"), ["GET /a", "POST /report", "POST /login"]);
+    try_orders(session, "visits lost-visits").expect(1, &["BROKEN GET /a with itself"]);
+}
+
+#[test]
 fn a_finding_is_repeated_and_saved_as_one_race() {
     let project = project();
     let options = format!("{SESSION} --faults none --skip '*orders*' --save-test race.toml --html race.html");

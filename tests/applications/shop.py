@@ -62,12 +62,18 @@ class Shop(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(text)
 
+    def visit(self):
+        if "visits" in BUGS:
+            add("visits", "lost-visits")
+
     def do_GET(self):
+        self.visit()
         self.answer(200, {"items": redis("GET", "cart")})
 
     def do_POST(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
         steps = self.path.strip("/").split("/")
+        self.visit()
         if steps == ["login"]:
             sid, csrf = secrets.token_hex(16), secrets.token_hex(16)
             if "memory" in BUGS:

@@ -2,10 +2,12 @@
 
 use super::record::{Kind, Recording, path};
 use crate::search::repeats::Deed;
+use fencepost_report::program::facts::Item;
 use fencepost_report::program::races::{Partner, RaceOutcome, Raced, Untested};
 use fencepost_wire::http::Exchange;
 use fencepost_wire::shape;
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// The most states from which a request that the session had refused is tried.
 const MAX_STATES: usize = 3;
@@ -35,6 +37,13 @@ pub(super) struct Start {
 pub(super) fn races(recording: &Recording) -> (Vec<Race>, usize) {
     let (kinds, mut races, mut unrelated) = (&recording.kinds, Vec::new(), 0);
     for (index, kind) in kinds.iter().enumerate() {
+        let is_routine =
+            |kind: &Kind| kind.is_safe && kind.can_race() && recording.own_writes(kind).is_empty();
+        if is_routine(kind)
+            && kinds[..index].iter().any(|it| is_routine(it) && it.statements == kind.statements)
+        {
+            continue;
+        }
         races.push(recording.with_itself(index));
         races.extend(kind.variant.filter(|_| kind.can_race()).map(|it| recording.with_variant(index, it)));
         for other in (0..index).filter(|other| kind.can_race() && kinds[*other].can_race()) {
@@ -71,6 +80,25 @@ impl Recording {
         Race { row, starts, likelihood, alters: kind.alters, has_one_form: true }
     }
 
+    /// The items that a kind writes, apart from routine: statements that a GET and another kind both send, such as one that
+    /// notes the time of the last visit.
+    fn own_writes(&self, kind: &Kind) -> BTreeSet<Item> {
+        let is_routine = |name: &String| {
+            let senders = Vec::from_iter(self.kinds.iter().filter(|it| it.statements.contains_key(name)));
+            senders.len() > 1 && senders.iter().any(|it| it.is_safe)
+        };
+        let (routine, own): (Vec<_>, Vec<_>) = kind.statements.iter().partition(|(name, _)| is_routine(name));
+        let is_in = |statements: &[(&String, &BTreeSet<Item>)], item: &Item| {
+            statements.iter().any(|it| it.1.contains(item))
+        };
+        kind.written.iter().filter(|item| is_in(&own, item) || !is_in(&routine, item)).cloned().collect()
+    }
+
+    /// Whether a kind writes something that it reads.
+    fn rewrites(&self, kind: &Kind) -> bool {
+        !kind.read.is_disjoint(&self.own_writes(kind))
+    }
+
     /// The race of a kind's request with another, which is aimed at the same thing if `is_aimed`.
     fn start(&self, home: usize, (guest, request): (&Kind, usize), is_aimed: bool) -> Start {
         let (own, mut other) = (self.request(self.kinds[home].request), self.request(request));
@@ -88,8 +116,7 @@ impl Recording {
 
     fn with_itself(&self, index: usize) -> Race {
         let kind = &self.kinds[index];
-        let mut race =
-            self.race(kind, Partner::Itself, if kind.reads_from(kind) { 5 } else { 2 }, Vec::new());
+        let mut race = self.race(kind, Partner::Itself, if self.rewrites(kind) { 5 } else { 2 }, Vec::new());
         match &kind.obstacle {
             Some(obstacle) => race.row.outcome = RaceOutcome::Untested(obstacle.clone()),
             None if !kind.can_race() => race.row.outcome = RaceOutcome::NoWrites(kind.status),
@@ -126,17 +153,18 @@ impl Recording {
             Vec::from([true, false].map(|is_aimed| self.start(index, (kind, variant), is_aimed)));
         starts.retain(|start| start.requests[0] != start.requests[1]);
         starts.dedup();
-        self.race(kind, Partner::Variant, if kind.reads_from(kind) { 3 } else { 1 }, starts)
+        self.race(kind, Partner::Variant, if self.rewrites(kind) { 3 } else { 1 }, starts)
     }
 
     /// The race of an earlier request with a later one; `None` if they share no data.
     fn with_other(&self, first: usize, second: usize) -> Option<Race> {
         let (earlier, later) = (&self.kinds[first], &self.kinds[second]);
-        let links = [
-            earlier.reads_from(later),
-            later.reads_from(earlier),
-            !earlier.written.is_disjoint(&later.written),
-        ];
+        let [early, late] = [earlier, later].map(|kind| self.own_writes(kind));
+        let links = [(&earlier.read, &late), (&later.read, &early), (&early, &late)]
+            .map(|(one, other)| !one.is_disjoint(other));
+        if [(earlier, &early), (later, &late)].iter().any(|(kind, own)| kind.is_safe && own.is_empty()) {
+            return None;
+        }
         let has_one_form = earlier.form == later.form;
         let likelihood =
             [has_one_form.then_some(0), Some(0), Some(3), Some(4)][links.iter().filter(|it| **it).count()]?;

@@ -40,7 +40,10 @@ pub(super) struct Kind {
     /// The method and the shape of the path, and a number if an earlier kind has the same.
     pub name: String,
     pub form: String,
-    statements: BTreeSet<String>,
+    /// The names of the writing statements, each with the items that it names.
+    pub statements: BTreeMap<String, BTreeSet<Item>>,
+    /// Whether its method promises that it changes nothing.
+    pub is_safe: bool,
     /// The index of the request that stands for all, and of a later one with other values.
     pub request: usize,
     pub variant: Option<usize>,
@@ -195,7 +198,11 @@ impl Kind {
         };
         Kind {
             name: name(&exchange.request),
-            statements: steps().filter(|it| !is_read(it)).map(|it| it.statement.name.clone()).collect(),
+            statements: steps()
+                .filter(|it| !is_read(it))
+                .map(|it| (it.statement.name.clone(), named_items(it)))
+                .collect(),
+            is_safe: exchange.request.is_safe(),
             request,
             status: exchange.response.as_ref().map_or(0, |it| it.status),
             read: steps().filter(|it| is_read(it) && it.server.is_some()).flat_map(named_items).collect(),

@@ -101,10 +101,15 @@ mod tests {
             runs: 1,
             contacts: list(),
             files: list(),
+            races: Vec::new(),
         };
         let clean = TryReport { tried: list(), ..TryReport::default() };
-        let text =
-            [finding_text(&broken), summary(&report, None, true), summary(&clean, None, true)].concat();
+        let text = [
+            finding_text(&TryFinding { race: some(), ..broken }),
+            summary(&report, None, true),
+            summary(&clean, None, true),
+        ]
+        .concat();
         let text = anstream::adapter::strip_str(&text).to_string().to_lowercase();
         let first_words = text.lines().filter_map(|line| line.split(' ').next());
         let labels: Vec<String> =
