@@ -128,8 +128,7 @@ if sys.argv[1] == "worker":
     work()
 if "index" in BUGS:
     os.makedirs("index", exist_ok=True)
-    index = open("index/LOCK", "w")
-    fcntl.flock(index, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    fcntl.flock(os.open("index/LOCK", os.O_CREAT | os.O_RDWR), fcntl.LOCK_EX | fcntl.LOCK_NB)
 if "slow" in BUGS:
     time.sleep(3)
 ThreadingHTTPServer(("127.0.0.1", 8000), Shop).serve_forever()

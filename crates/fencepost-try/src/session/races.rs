@@ -77,7 +77,13 @@ impl Kind {
 impl Recording {
     fn race(&self, kind: &Kind, partner: Partner, likelihood: u8, starts: Vec<Start>) -> Race {
         let row = Raced { request: kind.name.clone(), partner, outcome: RaceOutcome::Waiting };
-        Race { row, starts, likelihood, alters: kind.alters, has_one_form: true }
+        Race {
+            row,
+            starts,
+            likelihood,
+            alters: !kind.altered.is_disjoint(&self.own_writes(kind)),
+            has_one_form: true,
+        }
     }
 
     /// The items that a kind writes, apart from routine: statements that a GET and another kind both send, such as one that

@@ -52,8 +52,9 @@ pub(super) struct Kind {
     pub state: Option<Arc<PreparedData>>,
     pub read: BTreeSet<Item>,
     pub written: BTreeSet<Item>,
-    /// Whether it changes a table to which it adds nothing, and whether it changes the schema.
-    pub alters: bool,
+    /// The items that it changes without adding to them.
+    pub altered: BTreeSet<Item>,
+    /// Whether it changes the schema.
     defines: bool,
     /// The reason why it cannot be raced; `None` if there is none.
     pub obstacle: Option<Untested>,
@@ -207,8 +208,7 @@ impl Kind {
             status: exchange.response.as_ref().map_or(0, |it| it.status),
             read: steps().filter(|it| is_read(it) && it.server.is_some()).flat_map(named_items).collect(),
             written: written(record, 0),
-            alters: !items(&[Verb::Update, Verb::Remove, Verb::Other])
-                .is_subset(&items(&[Verb::Add, Verb::Upsert])),
+            altered: &items(&[Verb::Update, Verb::Remove, Verb::Other]) - &items(&[Verb::Add, Verb::Upsert]),
             defines: steps().any(|it| it.statement.defines),
             ..Kind::default()
         }

@@ -23,6 +23,8 @@ const PART_ENDS: &str = "/=:.#";
 pub struct Tokens {
     /// The new value for each earlier one, by the longest run of letters and digits in the earlier one.
     renamed: BTreeMap<String, BTreeMap<String, String>>,
+    /// The latest value of each cookie.
+    jar: BTreeMap<String, String>,
     /// The cookies, and the other tokens by their plain name, for which no earlier value is known.
     cookies: BTreeMap<String, String>,
     named: BTreeMap<String, String>,
@@ -41,6 +43,7 @@ impl Tokens {
         let old = old.unwrap_or(&nothing);
         let old_cookies: BTreeMap<_, _> = set_cookies(old).collect();
         for (name, value) in set_cookies(new) {
+            self.jar.insert(name.to_owned(), value.to_owned());
             match old_cookies.get(name) {
                 Some(earlier) => self.rename(earlier, value),
                 None => {
@@ -101,15 +104,18 @@ impl Tokens {
     }
 
     fn rename(&mut self, old: &str, new: &str) {
-        if let Some(run) = runs(old).max_by_key(|run| run.len()).filter(|_| old != new && !new.is_empty()) {
+        if let Some(run) = runs(old).max_by_key(|run| run.len()).filter(|_| !new.is_empty()) {
             self.renamed.entry(run.to_owned()).or_default().insert(old.to_owned(), new.to_owned());
         }
     }
 
-    /// Lets an earlier value that has no new one yet stand for this one, unless another does already.
+    /// Lets an earlier value that has no new one yet stand for this one. A short value may be a setting, so it only gets one
+    /// that no other stands for.
     fn claim(&mut self, old: &str, new: Option<String>) {
         let is_known = runs(old).filter_map(|run| self.renamed.get(run)).any(|it| it.contains_key(old));
-        if let Some(new) = new.filter(|new| !is_known && (self.unclaimed.remove(new) || old.len() > 16)) {
+        if let Some(new) =
+            new.filter(|new| !is_known && (self.unclaimed.remove(new) || old.len() > 2 * SHORTEST_TOKEN))
+        {
             self.rename(old, &new);
         }
     }
@@ -118,7 +124,8 @@ impl Tokens {
     pub fn replace(&mut self, request: &ServiceRequest) -> ServiceRequest {
         let (mut request, mut missing) = (request.clone(), self.cookies.clone());
         for (name, value) in request.headers.iter().filter(|it| is_cookie(it)).flat_map(|it| cookies(&it.1)) {
-            self.claim(value, missing.remove(name));
+            missing.remove(name);
+            self.claim(value, self.jar.get(name).cloned());
         }
         self.claim_by_name(&request);
         request.target = self.replace_in(&request.target);
@@ -270,6 +277,15 @@ mod tests {
         ] {
             assert!(text.contains(part), "{part}: {text}");
         }
+    }
+
+    #[test]
+    fn a_cookie_whose_response_the_recording_lacks_gets_the_latest_value() {
+        let [old, new] =
+            ["sid=the-first-old-cookie", "sid=new"].map(|it| response(&[("set-cookie", it)], ""));
+        let mut tokens = Tokens::default();
+        tokens.learn(Some(&old), Some(&new));
+        assert!(sent(&mut tokens, "/", &[("Cookie", "sid=the-second-old-cookie")], "").contains("sid=new\r"));
     }
 
     #[test]
