@@ -59,9 +59,15 @@ impl Polls {
         self.known.get(&(role.is_worker(), name.to_owned())).map(|poll| poll.period)
     }
 
-    /// The longest time for which a job may wait for a poll.
-    pub fn longest_period(&self) -> Span {
-        self.known.values().filter(|it| !it.writes).map(|it| it.period).max().unwrap_or(Span::ZERO)
+    /// The number of different statements that the services have sent since the watch began.
+    pub fn watched_by_services(&self) -> usize {
+        self.watched.iter().flat_map(BTreeMap::keys).filter(|(role, _)| !role.is_worker()).count()
+    }
+
+    /// The longest time for which a job may wait for a poll, among the polls that come at least this often.
+    pub fn longest_period(&self, limit: Span) -> Span {
+        let periods = self.known.values().filter(|it| !it.writes).map(|it| it.period);
+        periods.filter(|period| *period <= limit).max().unwrap_or(Span::ZERO)
     }
 
     /// Takes a statement that belongs to no attempt with the times of its arrival and its answer, and returns whether it has found work. `reply` is empty unless the

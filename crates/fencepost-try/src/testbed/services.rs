@@ -19,6 +19,9 @@ const SETTLING: Span = Span::from_millis(500);
 /// The time for which programs that have started are watched for statements that they send by themselves, without and
 /// with workers.
 const IDLE: [Span; 2] = [Span::from_secs(3), Span::from_secs(21)];
+/// The watch goes on for this long, up to this many times, as long as the services send statements of a new kind.
+const CALMING: Span = Span::from_secs(10);
+const MAX_CALMING: usize = 6;
 /// The least time for which a request and its jobs have to be silent, to count as finished.
 const QUIET: [Span; 2] = [Span::from_secs(1), Span::from_secs(5)];
 /// The starts of one copy get this many different machines, and so different random numbers.
@@ -67,6 +70,14 @@ impl Testbed {
         self.wait(QUIET[has_workers])?;
         self.polls.start_watching();
         self.wait(IDLE[has_workers])?;
+        // A service may spread the first turns of its scheduled tasks over some time.
+        let mut known = 0;
+        for _ in 0..MAX_CALMING {
+            if std::mem::replace(&mut known, self.polls.watched_by_services()) == known {
+                break;
+            }
+            self.wait(CALMING)?;
+        }
         let now = self.host.now();
         let waiting = self.connections.values().flat_map(|connection| {
             let steps = connection.unanswered.values().filter(|it| now.since(it.since) > SETTLING);
@@ -78,7 +89,8 @@ impl Testbed {
 
     /// The time for which a request and its jobs have to be silent, as long as their own times are not known.
     pub fn quiet_time(&self) -> Span {
-        QUIET[usize::from(self.workers().count() > 0)].max(self.polls.longest_period())
+        let has_workers = usize::from(self.workers().count() > 0);
+        self.polls.longest_period(IDLE[has_workers]).max(QUIET[has_workers])
     }
 
     /// Reports a request whose jobs do not come to an end.
