@@ -25,7 +25,7 @@ pub(super) struct Polls {
 struct Poll {
     count: usize,
     last: Instant,
-    /// The longest time between two of them.
+    /// The longest time from an answer to the next of them. It is short if they wait in the server.
     period: Span,
     /// The digests of its results in an idle program.
     results: BTreeSet<u64>,
@@ -86,7 +86,7 @@ impl Polls {
             step.facts.iter().any(|fact| matches!(fact, Fact::Wrote { .. } | Fact::Published { .. }));
         if let Some(watched) = &mut self.watched {
             let poll = watched.entry(key).or_insert(Poll { last: now, ..Poll::default() });
-            poll.period = poll.period.max(now.since(poll.last));
+            poll.period = poll.period.max(since.since(poll.last));
             (poll.count, poll.last, poll.writes) = (poll.count + 1, now, poll.writes || writes);
             poll.results.insert(result);
             return false;

@@ -4,7 +4,7 @@ use crate::history::baseline::Baseline;
 use crate::history::job::Job;
 use crate::history::roles::Roles;
 use crate::plan::Timing;
-use crate::record::{Happening, Origin};
+use crate::record::{Happening, Origin, Step};
 use crate::search::patterns::LONGEST_WAIT;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::Ending;
@@ -69,7 +69,15 @@ impl Profile {
         };
         // Only the first attempt counts, because a later one may wait for a lease.
         for (run, first) in baseline.usual.iter().filter_map(|run| Some((run, run.attempts.first()?))) {
-            let own: Vec<_> = run.events.iter().filter(|event| event.attempt == 0).collect();
+            // A worker also has timers of its own, which fall into some runs by chance.
+            let is_regular = |step: &Step| {
+                let mut repeats = baseline.led_by(first.copy);
+                step.origin.is_request()
+                    || repeats.all(|it| it.steps(0).any(|(_, it)| it.statement.name == step.statement.name))
+            };
+            let own =
+                run.events.iter().filter(|event| event.attempt == 0 && event.step().is_none_or(is_regular));
+            let own = Vec::from_iter(own);
             let lead = own
                 .first()
                 .map_or(Span::ZERO, |it| it.step().map_or(it.at, |step| step.sent).since(first.began));

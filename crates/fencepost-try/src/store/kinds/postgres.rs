@@ -22,7 +22,7 @@ pub const ROW: Row = Row {
 };
 
 const SETTINGS: &str = "-c listen_addresses=127.0.0.1 -c unix_socket_directories= -c fsync=off \
-    -c shared_buffers=16MB -c dynamic_shared_memory_type=mmap -c autovacuum=off";
+    -c shared_buffers=16MB -c dynamic_shared_memory_type=mmap -c autovacuum=off -c jit=off";
 
 fn command(start: &Start<'_>) -> io::Result<Vec<String>> {
     static TEMPLATE: Mutex<Option<PathBuf>> = Mutex::new(None);
