@@ -136,6 +136,7 @@ fn a_session_that_has_not_tested_its_requests_is_never_ok() {
     ] {
         try_orders(&format!("--session '{session}'"), "").expect(2, &["UNCLEAR", reason]);
     }
+    try_orders(&format!("{SESSION} --skip '*'"), "").expect(2, &["no race was run"]);
 }
 
 #[test]

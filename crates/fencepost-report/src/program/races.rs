@@ -5,7 +5,7 @@ use super::obstacles::Obstacle;
 use super::troubles::{Served, Trouble};
 use super::words::{list, runs_of, shorten, some_of};
 use super::{TryFinding, TryReport};
-use crate::formatting::counted;
+use crate::formatting::{counted, thousands};
 use fencepost_explore::store::quoted;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -244,6 +244,12 @@ impl SessionFacts {
         let mut unclear = self.doubts();
         reasons.retain(|(reason, _)| !unclear.contains(reason));
         unclear.extend(reasons.into_iter().map(|(reason, names)| format!("{}: {reason}", some_of(names))));
+        let is_idle = unclear.is_empty()
+            && setting.partition.is_none()
+            && races.iter().all(|it| it.verdict > RaceVerdict::Ok);
+        unclear.extend(
+            is_idle.then(|| "no race was run; leave out less with `--skip`, or name another".to_owned()),
+        );
         let missing = races.iter().filter(|row| row.verdict == RaceVerdict::NotReached).count();
         unclear.extend((missing > 0).then(|| {
             format!(
@@ -305,7 +311,7 @@ impl SessionFacts {
         format!(
             "The session has {}, {} of which {verb}.{pairs}{workers}",
             counted(self.requests as u64, "request"),
-            self.writing
+            thousands(self.writing as u64)
         )
     }
 
