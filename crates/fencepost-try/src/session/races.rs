@@ -166,8 +166,9 @@ impl Recording {
     fn with_other(&self, first: usize, second: usize) -> Option<Race> {
         let (earlier, later) = (&self.kinds[first], &self.kinds[second]);
         let [early, late] = [earlier, later].map(|kind| self.own_writes(kind));
-        let links = [(&earlier.read, &late), (&later.read, &early), (&early, &late)]
-            .map(|(one, other)| !one.is_disjoint(other));
+        // The order of two additions to a log does not matter, as long as neither request reads it.
+        let shared = &(&early & &late) - &(&earlier.appended & &later.appended);
+        let links = [!earlier.read.is_disjoint(&late), !later.read.is_disjoint(&early), !shared.is_empty()];
         if [(earlier, &early), (later, &late)].iter().any(|(kind, own)| kind.is_safe && own.is_empty()) {
             return None;
         }

@@ -52,8 +52,9 @@ pub(super) struct Kind {
     pub state: Option<Arc<PreparedData>>,
     pub read: BTreeSet<Item>,
     pub written: BTreeSet<Item>,
-    /// The items that it changes without adding to them.
+    /// The items that it changes without adding to them, and those to which it only adds.
     pub altered: BTreeSet<Item>,
+    pub appended: BTreeSet<Item>,
     /// Whether it changes the schema.
     defines: bool,
     /// The reason why it cannot be raced; `None` if there is none.
@@ -209,6 +210,7 @@ impl Kind {
             read: steps().filter(|it| is_read(it) && it.server.is_some()).flat_map(named_items).collect(),
             written: written(record, 0),
             altered: &items(&[Verb::Update, Verb::Remove, Verb::Other]) - &items(&[Verb::Add, Verb::Upsert]),
+            appended: &items(&[Verb::Add]) - &items(&[Verb::Update, Verb::Remove, Verb::Other, Verb::Upsert]),
             defines: steps().any(|it| it.statement.defines),
             ..Kind::default()
         }
