@@ -1,8 +1,7 @@
 //! Shows progress on standard error, which keeps it out of the results on standard output.
 
 use crate::stopwatch::Stopwatch;
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
-use std::fmt::Write;
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use std::time::Duration;
 
 /// A progress bar. It is hidden if standard error is not a terminal.
@@ -55,11 +54,14 @@ impl ProgressLine {
     }
 
     /// A line that moves by itself, and begins with the seconds since its start and with this status.
+    #[cfg(feature = "full")]
     pub fn with_status(status: impl Fn() -> &'static str + Clone + Send + Sync + 'static) -> ProgressLine {
         let style = ProgressStyle::with_template("{spinner} {elapsed} {status} {wide_msg}")
             .expect("the template is valid");
-        let style =
-            style.with_key("status", move |_: &ProgressState, to: &mut dyn Write| _ = to.write_str(status()));
+        let style = style
+            .with_key("status", move |_: &indicatif::ProgressState, to: &mut dyn std::fmt::Write| {
+                _ = to.write_str(status())
+            });
         let bar = ProgressBar::new_spinner().with_style(style);
         if !bar.is_hidden() {
             bar.enable_steady_tick(Duration::from_millis(200));
@@ -68,6 +70,7 @@ impl ProgressLine {
     }
 
     /// Hides the line while `print` runs.
+    #[cfg(feature = "full")]
     pub fn suspend(&self, print: impl FnOnce()) {
         self.bar.suspend(print);
     }
