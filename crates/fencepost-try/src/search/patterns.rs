@@ -18,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) const LONGEST_WAIT: Span = Span::from_secs(60);
 /// Of the repeats of a statement in a loop, this many and the last are places.
 pub const MAX_REPEATS: u32 = 8;
-/// Up to this many orders are all tried, even if some are equivalent.
+/// The most orders that are all tried, even if some are equivalent.
 const FEW_ORDERS: usize = 24;
 
 /// A statement of a copy that works alone.

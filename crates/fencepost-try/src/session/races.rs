@@ -17,7 +17,7 @@ pub(super) struct Race {
     pub row: Raced,
     /// The ways to run it. The first in which both requests do their work counts.
     pub starts: Vec<Start>,
-    /// Higher if damage is more likely.
+    /// The rank in the search. Races with a higher one run first, because damage is more likely.
     likelihood: u8,
     /// Whether the earlier request changes what was there, so that the later one need not depend on it.
     pub alters: bool,

@@ -23,7 +23,7 @@ const MAX_REQUESTS: usize = 10_000;
 const MAX_BYTES: usize = 200 << 20;
 /// The most kinds of requests that may write.
 const MAX_KINDS: usize = 200;
-/// After this many requests of one form that showed nothing new, the state before the next is not copied.
+/// The number of requests of one form that may show nothing new, before their states are no longer copied.
 const MAX_REPEATS: usize = 5;
 
 /// The origin of a session's requests.

@@ -148,7 +148,7 @@ struct Program {
 enum Message {
     Request(Request, Option<Owner>),
     Hangup,
-    /// It is time to look whether the program's own server listens.
+    /// A reminder to look whether the program's own server listens.
     Check,
     Reply(connection::Reply),
 }

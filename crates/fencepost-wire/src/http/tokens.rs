@@ -12,7 +12,7 @@ use std::sync::LazyLock;
 
 /// A shorter value is replaced only where an id stands.
 const SHORTEST_TOKEN: usize = 8;
-/// Of longer texts, only this many words are compared.
+/// The most words of a text that are compared.
 const MAX_WORDS: usize = 20_000;
 /// The characters that end a word, and those that divide it into parts.
 const WORD_ENDS: &str = "\"'`<>,;&?()[]{}\\";

@@ -48,7 +48,7 @@ pub struct Job {
     pub data: BTreeSet<String>,
     /// The keys that the job leaves to expire. They are compared, but only those in `data` show that work is done.
     pub expiring: BTreeSet<String>,
-    /// Those of them that look like locks.
+    /// The expiring keys that look like locks.
     pub locks: BTreeSet<String>,
     pub noise: Noise,
     /// The roles that the user has set.
