@@ -35,12 +35,12 @@ impl Testbed {
         }
         let mut testbed = Testbed::new(subject.clone(), host);
         loop {
-            let (files, known) = (source.fresh()?, testbed.own_ports.clone());
+            let (files, is_repeat) = (source.fresh()?, !testbed.own_ports.is_empty());
             testbed.host.set_files(files.clone());
             let result = testbed.run_before();
             // If the stub has answered for a server that started late, the command has to run again.
             let own = std::mem::take(&mut testbed.own_ports);
-            if own.difference(&known).all(|port| !testbed.stubbed_ports.contains(port)) || !known.is_empty() {
+            if is_repeat || own.is_disjoint(&testbed.stubbed_ports) {
                 return result.and_then(|()| testbed.into_prepared(files));
             }
             // A thread can trace for only one testbed at a time.

@@ -18,11 +18,8 @@ impl Testbed {
             && LOCAL_HOSTS.contains(&connection.host.as_str())
             && !self.stubbed_ports.contains(&connection.port);
         if waits {
-            let is_first = connection.early.is_empty();
-            connection.early.extend(bytes);
-            if is_first {
-                self.check_later(id);
-            }
+            connection.early = bytes.to_vec();
+            self.check_later(id);
         }
         waits
     }

@@ -35,10 +35,11 @@ impl Testbed {
 
     /// Passes on the requests that wait on a connection, up to the first that has to be held.
     pub(super) fn forward_waiting(&mut self, id: usize) -> io::Result<()> {
-        while let Some(connection) = self.connections.get_mut(&id) {
-            let is_held = self.copies.iter().any(|copy| copy.hold == Some(Hold::Connection(id)));
+        while !self.is_connection_held(id)
+            && let Some(connection) = self.connections.get_mut(&id)
+        {
             let is_busy = connection.session.as_ref().is_some_and(|(_, session)| session.is_busy());
-            if is_held || is_busy || connection.holds_commit_of.is_some() {
+            if is_busy || connection.holds_commit_of.is_some() {
                 break;
             }
             let Some(next) = connection.waiting.pop_front() else { break };
