@@ -58,7 +58,18 @@ fn a_finding_is_repeated_and_saved_as_one_race() {
 }
 
 #[test]
-fn faults_come_after_all_orders_and_parts_split_the_races() {
+fn faults_come_after_all_orders() {
+    // The first race needs a fault to break, and the second only an order.
+    let session = "--session 'curl -X POST localhost:8000/limit; curl -X POST localhost:8000/note -d ann; curl -X POST localhost:8000/note -d bob'";
+    let run = |bugs| try_in(&project(), &format!("{session} --faults kill --role limit=data"), &shop(bugs));
+    let text = run("web two-steps shared").expect(1, &[]);
+    let [order, fault] = ["shared-variable:", "no-expiry:"].map(|name| text.find(name).expect(name));
+    assert!(order < fault, "{text}");
+    run("web").expect(0, &["killed cop"]);
+}
+
+#[test]
+fn parts_split_the_races() {
     let project = project();
     let part = |part| {
         let options = format!(

@@ -87,6 +87,13 @@ class Shop(BaseHTTPRequestHandler):
             redis("GET", "settings")
             redis("INCR", f"notes:{mine['user']}")
             return self.answer(201)
+        if steps == ["limit"]:
+            if "two-steps" not in BUGS:
+                redis("SET", "limit", 0, "NX", "EX", 600)
+            redis("GET", "limit")
+            if redis("INCR", "limit") == "1":
+                redis("EXPIRE", "limit", 600)
+            return self.answer(200)
         if steps == ["report"]:
             redis("RPUSH", "jobs", "count")
             return self.answer(202)
