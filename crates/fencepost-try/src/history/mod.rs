@@ -3,6 +3,7 @@
 pub mod baseline;
 pub mod conflicts;
 pub mod effects;
+pub mod expiring;
 pub mod items;
 pub mod job;
 pub mod locks;

@@ -1,16 +1,15 @@
 //! Learns from the runs without faults what the job is, and what a copy does without one.
 
-mod expiring;
 pub mod leases;
 pub mod marks;
 mod ownership;
 pub mod ticks;
 
-use super::History;
 use super::items::{LINES, changed_item};
 use super::noise::Noise;
 use super::outcome::Outcome;
 use super::roles::{Hints, Roles};
+use super::{History, expiring};
 use crate::record::{Attempt, Condition, RunEvent, RunRecord, Watch};
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::{Item, ItemKind, Role};

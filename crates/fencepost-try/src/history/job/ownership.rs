@@ -3,8 +3,8 @@
 //! The queue's data are those that a copy also uses when it has no work, and those that it writes in one statement
 //! with them. A stored function that it calls without work stands for the tables that the function writes.
 
-use super::expiring;
 use super::marks::{is_addition, is_change, written};
+use crate::history::expiring;
 use crate::history::items::changed_item;
 use crate::record::{Condition, RunEvent, RunRecord, Step};
 use fencepost_wire::{Statement, StatementKind, Verb, shape};

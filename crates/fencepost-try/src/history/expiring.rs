@@ -1,9 +1,8 @@
 //! Reads the keys with an expiry from the steps that wrote them, because a run of workers outlasts such keys.
 
-use super::marks::is_addition;
-use crate::history::items::changed_item;
+use super::items::changed_item;
 use crate::record::{Condition, KeyUse, KeyValue, RunEvent, Step};
-use fencepost_wire::{Change, Row, shape};
+use fencepost_wire::{Change, Row, Verb, shape};
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +29,8 @@ fn lives(events: &[RunEvent]) -> Vec<Life<'_>> {
             let mut earlier = current.remove(&id);
             ended.extend(earlier.take_if(|_| key.before.is_none()).filter(|it| it.additions > 0));
             let Some(value) = &key.after else { continue };
-            let additions = earlier.as_ref().map_or(0, |it| it.additions) + usize::from(is_addition(step));
+            let additions =
+                earlier.as_ref().map_or(0, |it| it.additions) + usize::from(step.statement.verb == Verb::Add);
             let is_claim = earlier.map_or(key.condition == Condition::IfMissing, |it| it.is_claim);
             current.insert(id, Life { server, key, value, additions, is_claim });
         }
