@@ -143,7 +143,9 @@ pub(crate) fn join<'a>(analyses: impl IntoIterator<Item = &'a Analysis>) -> Opti
         objects,
         verb: Verb::common(parts.iter().filter(|part| part.kind == Some(kind)).map(|part| part.verb)),
         defines: parts.iter().any(|part| part.action == Action::Define),
-        hides_writes: parts.iter().any(|part| part.access.is_opaque || part.access.hides_count),
+        hides_writes: parts
+            .iter()
+            .any(|part| part.access.is_opaque || part.access.hides_count || part.access.writes_join),
         continues: false,
         assigned: parts.iter().flat_map(|part| part.assigned.clone()).collect(),
     })

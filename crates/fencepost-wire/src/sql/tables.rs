@@ -20,6 +20,8 @@ pub(super) struct Access {
     pub published: Vec<Fact>,
     /// Whether a write can have happened although the server counts no rows, as in a `WITH` clause.
     pub hides_count: bool,
+    /// Whether it may write to any table of a join, as `UPDATE` and `DELETE` can in MariaDB.
+    pub writes_join: bool,
     pub is_opaque: bool,
 }
 
@@ -119,6 +121,8 @@ pub(super) fn scan(tokens: &[Token], dialect: Dialect, values: &[String]) -> Acc
     // MariaDB counts no row if an upsert finds the same values.
     let upserts = tokens.windows(2).any(|pair| pair[0].syntax() == "duplicate" && pair[1].syntax() == "key");
     access.hides_count = upserts || writes_in_with && (access.writes.len() > 1 || !returns);
+    access.writes_join =
+        dialect == Dialect::Mysql && is_in(at(tokens, 0), "update delete") && !level.reads.is_empty();
     access
 }
 
@@ -136,7 +140,8 @@ impl Level {
         (self.clause, self.expects) = match (word, self.clause) {
             ("with", _) if !is_in(next, "time ordinality hold ties rollup") => (Clause::With, None),
             ("select", _) => (Clause::Columns, None),
-            ("insert" | "replace" | "merge" | "update", _) if starts => (Clause::Other, Some(Role::Write)),
+            ("update", _) if starts => (Clause::From, Some(Role::Write)),
+            ("insert" | "replace" | "merge", _) if starts => (Clause::Other, Some(Role::Write)),
             ("delete", _) if starts => (Clause::Delete, None),
             ("table", _) if starts => (Clause::Other, Some(Role::Read)),
             ("into", Clause::Columns) if dialect == Dialect::Postgres => (Clause::Other, Some(Role::Write)),

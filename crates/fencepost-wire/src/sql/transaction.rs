@@ -131,7 +131,8 @@ impl Transaction {
             facts.push(Fact::Read { object, result, cells: cells(&outcome.first_row) });
         }
         // Without a row, only the server knows whether a `WITH` clause has written. A queue's poll looks like that.
-        let is_unknown = access.hides_count && outcome.rows == 0 && !is_mysql && !self.is_open;
+        let is_unknown = access.hides_count && outcome.rows == 0 && !is_mysql && !self.is_open
+            || access.writes_join && outcome.rows > 0;
         for object in access.writes.iter().filter(|_| !is_unknown).cloned() {
             let rows = if *action == Action::Define { 0 } else { outcome.rows };
             let wrote = rows > 0 || *action == Action::Define || access.hides_count;
