@@ -4,6 +4,8 @@ use super::try_in;
 use crate::support::{CommandOutput, TempProject};
 use crate::try_stores::PYTHON;
 
+const MARIADB: &str = "import subprocess\nsql = lambda text: subprocess.getoutput(f'mariadb -h 127.0.0.1 -N test -e \"{text}\"')";
+
 /// Tries a service whose handler is this Python code. It has `sql`, and the request's `path`, and returns a status.
 fn try_service(client: &str, handler: &str, options: &str) -> CommandOutput {
     let project = TempProject::new();
@@ -39,7 +41,6 @@ fn the_first_request_may_create_a_table() {
 
 #[test]
 fn a_race_starts_with_the_rows_that_the_session_had_written() {
-    let mariadb = "import subprocess\nsql = lambda text: subprocess.getoutput(f'mariadb -h 127.0.0.1 -N test -e \"{text}\"')";
     let handler = r#"if path == "/open":
     sql("create table if not exists coupon (used int)")
     return 200 if sql("insert into coupon values (0)") else 201
@@ -48,7 +49,26 @@ if sql("select max(used) from coupon") == "1":
 sql("update coupon set used = used + 1")
 return 200"#;
     let session = "--session 'curl -X POST localhost:8000/open localhost:8000/use' --race 'POST /use'";
-    for client in [crate::try_tables::CLIENT, mariadb] {
+    for client in [crate::try_tables::CLIENT, MARIADB] {
         try_service(client, handler, session).expect(1, &["coupon.used is 2 instead of 1"]);
     }
+}
+
+#[test]
+fn mariadb_says_which_table_of_a_join_was_written() {
+    let schema = "create table shop (id int); create table stock (n int); insert into shop values (1); insert into stock values (5)";
+    let options = format!(
+        "--before 'mariadb -h 127.0.0.1 test -e \"{schema}\"' --session 'curl -X POST localhost:8000/sell localhost:8000/fill' \
+         --race 'POST /sell with POST /fill'"
+    );
+    let run = |value| {
+        let handler = format!(
+            r#"n = sql("select n from stock")
+sql(f"update shop, stock set stock.n = {value} + {{5 if path == '/fill' else -1}}")
+return 200"#
+        );
+        try_service(MARIADB, &handler, &options)
+    };
+    run("{n}").expect(1, &["no-lock:stock", "+ 5 <- overtakes that read"]);
+    run("stock.n").expect(0, &["ok POST /sell with POST /fill"]);
 }

@@ -4,6 +4,7 @@
 
 mod databases;
 mod deployment;
+mod expiry;
 mod sessions;
 
 use crate::support::{CommandOutput, TempProject};

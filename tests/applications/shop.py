@@ -94,6 +94,15 @@ class Shop(BaseHTTPRequestHandler):
             if redis("INCR", "limit") == "1":
                 redis("EXPIRE", "limit", 600)
             return self.answer(200)
+        if steps == ["window"]:
+            if "window" in BUGS:
+                calls = int(redis("GET", "window") or 0) + 1
+                redis("SET", "window", calls, "PX", 500)
+            else:
+                calls = int(redis("INCR", "window"))
+                redis("PEXPIRE", "window", 500)
+            time.sleep(float(body or 0))
+            return self.answer(200 if calls < 2 or self.headers["X-Count"] else 429)
         if steps == ["report"]:
             redis("RPUSH", "jobs", "count")
             return self.answer(202)

@@ -227,6 +227,8 @@ pub enum Doubt {
     GuessedLock(String),
     /// An item differs from every reference, and also between two repeats of one.
     Unstable(String),
+    /// Keys with this shape were written after a stale read, and expire so that no reference shows their right value.
+    ExpiredKey(String),
     /// A run has sent this call more often than any reference, and the outside has refused it in all of them.
     RefusedCall(String),
     /// A store of the user may hold data. The message is one that shows this.

@@ -260,6 +260,10 @@ impl Doubt {
             Doubt::Unstable(name) => format!(
                 "{name} differs from every run without overlap, but these differ too; `--role '{name}=noise'` leaves it out"
             ),
+            Doubt::ExpiredKey(name) => format!(
+                "{name} was written after a stale read, but expires too soon or varies too much to be compared; give it a \
+                 longer expiry in the test, or leave it out with `--role '{name}=noise'`"
+            ),
             Doubt::RefusedCall(name) => format!(
                 "{name} was sent too often, but the test always refuses it; let `--stub` or `--mock` accept it, or leave \
                  it out with `--role '{name}=noise'`"

@@ -1,10 +1,15 @@
-//! Reads the keys with an expiry from the steps that wrote them, because a run of workers outlasts such keys.
+//! Reads the keys with an expiry from the steps that wrote them, because a run may outlast such keys.
 
+use super::History;
 use super::items::changed_item;
 use crate::record::{Condition, KeyUse, KeyValue, RunEvent, Step};
+use crate::schedule::Schedule;
 use fencepost_wire::{Change, Row, Verb, shape};
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The column that marks the last value of a key which has expired.
+pub const EXPIRED: &str = "(expired)";
 
 /// A key from its creation to its end.
 pub struct Life<'a> {
@@ -49,6 +54,36 @@ pub fn outlived(events: &[RunEvent], changes: &[Change], shapes: &BTreeSet<Strin
     let is_chosen = |change: &Change| change.is_key && shapes.contains(&changed_item(change).name);
     let kept = lives(events).into_iter().map(|it| it.change()).filter(is_chosen);
     changes.iter().filter(|it| !is_chosen(it)).cloned().chain(kept).collect()
+}
+
+/// The last value of each key that has expired during a run, once for each time. It is empty for workers, whose keys
+/// [`outlived`] keeps.
+pub fn ended(run: &History<'_>) -> Vec<Change> {
+    let (mut ended, mut current) = (Vec::new(), BTreeMap::new());
+    for (_, step) in run.all_steps().filter(|_| !matches!(run.run.schedule, Schedule::Watched(_))) {
+        for key in &step.keys {
+            let server = step.server.unwrap_or(0);
+            let id = (server, key.database, &key.name);
+            let earlier = current.remove(&id);
+            let is_new = earlier.as_ref().map_or(key.before.is_none(), |(_, is_new)| *is_new);
+            ended.extend(earlier.filter(|_| key.before.is_none()).map(|(life, _)| life));
+            let life = |value| Life { server, key, value, additions: 0, is_claim: false };
+            current.extend(key.after.as_ref().map(|value| (id, (life(value), is_new))));
+        }
+    }
+    // A key that is as it was before the run has no change.
+    let is_gone = |(life, is_new): &(Life<'_>, bool)| {
+        let mut own = run.changes.iter().filter(|it| it.is_key && it.object == life.key.name);
+        own.find(|it| it.server == life.server).map_or(*is_new, |it| it.added.is_empty())
+    };
+    ended.extend(current.into_values().filter(is_gone).map(|(life, _)| life));
+    let expiring = ended.into_iter().filter(|life| life.value.expires.is_some());
+    let marked = |life: Life<'_>| {
+        let mut change = Change { expires: true, ..life.change() };
+        change.added[0].insert(EXPIRED.to_owned(), true.into());
+        change
+    };
+    expiring.map(marked).collect()
 }
 
 impl Life<'_> {

@@ -190,7 +190,10 @@ impl Noise {
         let [wall, length, step] =
             [run.run.wall, run.end().since(Instant::START), step].map(|it| it.0 as f64 / 1e9);
         for mut row in outcome::rows(run) {
-            if matches!(roles.of(&row.item), (Role::Lock | Role::Queue | Role::Noise, Evidence::Said)) {
+            let (role, evidence) = roles.of(&row.item);
+            if matches!(role, Role::Lock | Role::Queue | Role::Noise)
+                && (evidence == Evidence::Said || outcome::has_expired(&row.cells))
+            {
                 continue;
             }
             let mut hidden = Vec::new();

@@ -1,6 +1,7 @@
 //! The outcome of a run as rows: tables, keys, calls, messages, the lines of `--effect`, and the answers.
 
 use super::History;
+use super::expiring::{self, EXPIRED};
 use super::items::{LINES, call_item, changed_item, is_made, named_items};
 use crate::record::{Answer, Happening};
 use fencepost_report::program::facts::{
@@ -59,6 +60,16 @@ impl Part {
     /// The number of rows that were added, minus those that were removed.
     pub fn total(&self) -> i64 {
         self.rows.values().sum()
+    }
+
+    /// The number of times that one of its keys has expired.
+    pub fn endings(&self) -> i64 {
+        self.rows.iter().filter(|(row, _)| has_expired(row)).map(|(_, count)| count).sum()
+    }
+
+    /// The rows that are left at the end of the run.
+    pub fn live_rows(&self) -> impl Iterator<Item = (&Cells, &i64)> {
+        self.rows.iter().filter(|(row, _)| !has_expired(row))
     }
 
     /// The rows that this part has more of than `other`.
@@ -165,6 +176,10 @@ pub fn difference(item: &Item, found: &Outcome, expected: &Outcome, writers: usi
     }
 }
 
+pub fn has_expired(row: &Cells) -> bool {
+    cell(row, EXPIRED).is_some()
+}
+
 fn cell<'a>(row: &'a Cells, column: &str) -> Option<&'a str> {
     row.iter().find(|(name, _)| name == column).map(|(_, value)| value.as_str())
 }
@@ -177,7 +192,7 @@ pub(super) fn rows<'a>(run: &History<'a>) -> Vec<Row<'a>> {
         Row { item, cells, count: 1, expires: false, key: None }
     };
     let (mut rows, mut last_at_address) = (Vec::new(), BTreeMap::new());
-    for change in run.changes {
+    for change in run.changes.iter().chain(&expiring::ended(run)) {
         let port = run.run.stores.get(change.server).map_or(0, |(_, port)| *port);
         for (value, count) in changed_rows(change) {
             let mut row = Row { count, expires: change.expires, ..row(changed_item(change), &value) };

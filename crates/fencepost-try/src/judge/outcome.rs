@@ -1,7 +1,6 @@
 //! Compares the outcome of a run with its references. One of them has to explain all of it.
 
 use super::verdict::{Likeness, Reference, Verdict};
-use crate::fault::InjectedFault;
 use crate::history::History;
 use crate::history::baseline::Baseline;
 use crate::history::conflicts;
@@ -15,7 +14,7 @@ use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{
     Difference, Doubt, Ending, Evidence, Item, ItemKind, MASKED, Moment, Role, Symptom, Wrong,
 };
-use fencepost_wire::{Fact, shape};
+use fencepost_wire::Fact;
 use std::collections::BTreeSet;
 
 type Known<'a> = (&'a Reference<'a>, Outcome);
@@ -26,8 +25,6 @@ struct Comparison<'a> {
     found: Outcome,
     known: Vec<Known<'a>>,
     progress: Vec<Progress<'a>>,
-    /// The shapes of the keys with an expiry that have ended during the run, by time or by a loss of data.
-    expired: BTreeSet<String>,
 }
 
 pub(super) fn judge(
@@ -36,22 +33,12 @@ pub(super) fn judge(
     references: &[Reference<'_>],
     verdict: &mut Verdict,
 ) {
-    let is_emptied =
-        matches!(run.fault(), Some(InjectedFault::Restart { keeps_data: false } | InjectedFault::Failover));
-    let keys = run
-        .all_steps()
-        .flat_map(|(_, step)| &step.keys)
-        .flat_map(|key| [&key.before, &key.after].map(|it| (key, it)));
-    let expired = keys.filter(|(_, value)| {
-        value.as_ref().and_then(|it| it.expires).is_some_and(|at| at <= run.end() || is_emptied)
-    });
     let it = Comparison {
         run,
         baseline,
         found: baseline.outcome(run),
         known: references.iter().map(|reference| (reference, baseline.outcome(&reference.history))).collect(),
         progress: (0..run.attempts.len()).map(|attempt| Progress::of(run, attempt, baseline)).collect(),
-        expired: expired.map(|(key, _)| shape(&key.name)).collect(),
     };
     let explaining: Vec<Likeness> =
         it.known.iter().filter(|known| it.wrong(known).is_empty()).map(|it| it.0.likeness).collect();
@@ -61,6 +48,9 @@ pub(super) fn judge(
         it.without_explanation(verdict);
     } else if explaining.iter().all(|it| *it == Likeness::Retried) {
         it.retried(verdict);
+    }
+    if !explaining.is_empty() {
+        it.stale_keys(verdict);
     }
     it.locks_and_caches(verdict);
     let is_right =
@@ -79,13 +69,44 @@ impl Comparison<'_> {
     /// The data in which the run differs from a reference.
     fn wrong(&self, (_, expected): &Known<'_>) -> BTreeSet<Item> {
         let is_data = |item: &Item| {
-            let is_expiring =
-                [&self.found, expected].iter().all(|it| it.get(item).is_none_or(|part| part.expires));
-            let is_gone = is_expiring
-                && (self.expired.contains(&item.name) || self.baseline.noise.unstable.contains(item));
-            item.kind != ItemKind::Answers && !is_gone && self.baseline.roles.of(item).0 == Role::Data
+            // A value that has expired may count the polls of a waiter, so it matters only after a stale read.
+            let [own, usual] = [&self.found, expected].map(|it| part(it, item));
+            let is_over = own.endings() > 0 && own.live_rows().eq(usual.live_rows());
+            item.kind != ItemKind::Answers
+                && self.is_comparable(item, expected)
+                && (!is_over || self.is_stale(&[item.clone()].into()))
+                && self.baseline.roles.of(item).0 == Role::Data
         };
         differing(&self.found, expected).into_iter().filter(is_data).collect()
+    }
+
+    /// Whether a reference says something about an item. Keys with an expiry have to end as often in it as in the run.
+    fn is_comparable(&self, item: &Item, expected: &Outcome) -> bool {
+        [&self.found, expected].iter().any(|it| it.get(item).is_some_and(|part| !part.expires))
+            || part(&self.found, item).endings() == part(expected, item).endings()
+                && !self.baseline.noise.unstable.contains(item)
+    }
+
+    /// Judges the expiring keys that were written after a stale read. A reference that is not comparable excuses nothing.
+    fn stale_keys(&self, verdict: &mut Verdict) {
+        for item in self.found.keys().filter(|item| self.baseline.roles.of(item).0 == Role::Data) {
+            let (like, unlike): (Vec<_>, Vec<_>) =
+                self.known.iter().partition(|it| self.is_comparable(item, &it.1));
+            if unlike.is_empty()
+                || !like.iter().all(|known| self.wrong(known).contains(item))
+                || !self.is_stale(&[item.clone()].into())
+            {
+                continue;
+            }
+            verdict.is_open = true;
+            match like.first() {
+                Some((_, expected)) => verdict.suspect(
+                    Symptom::WrongData(self.difference(item, expected)),
+                    Some(former(Note::StaleKey, &item.name)),
+                ),
+                None => verdict.doubts.push(Doubt::ExpiredKey(item.name.clone())),
+            }
+        }
     }
 
     fn with(&self, likeness: Likeness) -> impl Iterator<Item = &Known<'_>> + Clone {

@@ -11,13 +11,15 @@ use super::repeats::{Deed, never_accepted, not_repeated};
 use crate::fault::InjectedFault;
 use crate::history::History;
 use crate::history::items::SCHEMA;
+use crate::history::outcome::differing;
 use crate::history::roles::Hints;
 use crate::judge::lock::fails_by_renewal;
 use crate::judge::sorted_labels;
 use crate::record::{Attempt, RunRecord};
 use crate::schedule::{Cast, Extent, Moment, Pace, Schedule, Serial, Watched};
-use crate::testbed::Subject;
+use crate::testbed::{Subject, Testbed};
 use fencepost_model::Span;
+use fencepost_report::program::facts::{Item, ItemKind, Role};
 use fencepost_report::program::obstacles::Obstacle;
 use std::io;
 use std::sync::Arc;
@@ -50,11 +52,12 @@ pub(super) fn learn(
         leaders.map(|first| Serial::whole((0..count).map(|it| (first + it) % count))).collect();
     // Further testbeds would be cold when the first ones are warm.
     let workers = pool.size().min(orders.len());
-    let run = |orders: Vec<Serial>, is_cold: bool, limit: Span| -> io::Result<Vec<RunRecord>> {
+    let run_with = |orders: Vec<Serial>, is_cold: bool, profile: Profile| -> io::Result<Vec<RunRecord>> {
         let task = |serial| Task { schedule: Schedule::Serial(serial), is_cold, is_optional: false };
         let tasks = orders.into_iter().map(task).collect();
-        pool.run(tasks, workers, &Arc::new(Profile::unknown(limit))).flatten().collect()
+        pool.run(tasks, workers, &Arc::new(profile)).flatten().collect()
     };
+    let run = |orders, is_cold, limit| run_with(orders, is_cold, Profile::unknown(limit));
     let mut limit = subject.setup.limit.min(ENDLESS);
     let mut first = run(orders.clone(), false, limit)?;
     let is_slow =
@@ -115,8 +118,18 @@ pub(super) fn learn(
             is_cold: false,
         },
     };
+    let all = [orders.clone(), varied].concat();
     if learned.is_cold {
-        learned.references = References::new(hints.clone(), run([orders, varied].concat(), true, limit)?);
+        learned.references = References::new(hints.clone(), run(all.clone(), true, limit)?);
+    }
+    // The turns so far were a second apart, to see late statements. If the service notices that, as a rate limit does,
+    // they have to follow each other as closely as those of the search.
+    let linger = Profile::of(&learned.references.baseline(), hints.table_lease()).linger;
+    if subject.is_service() && linger < Some(Testbed::LEAST_QUIET) {
+        let close = |orders| run_with(orders, learned.is_cold, Profile { linger, ..Profile::unknown(limit) });
+        if close(orders[..1].to_vec())?.iter().any(|run| is_other(run, &learned.references)) {
+            learned.references = References::new(hints.clone(), close(all)?);
+        }
     }
     Ok(without_basis(subject, &learned.references).map_or(Ok(learned), Err))
 }
@@ -183,6 +196,20 @@ pub(super) fn learn_job(
 fn remembers(cold: &[RunRecord], references: &References) -> bool {
     let (baseline, cold) = (references.baseline(), cold.iter().map(|it| History::of(it, &references.roles)));
     cold.chain(baseline.usual.clone()).any(|run| unlike_its_repeats(&run, &baseline).is_some())
+}
+
+/// Whether a run without overlap has other answers or data than all references in its order, expiring keys included.
+fn is_other(run: &RunRecord, references: &References) -> bool {
+    let (run, baseline) = (History::of(run, &references.roles), references.baseline());
+    let is_data = |item: &Item| {
+        item.kind != ItemKind::Answers
+            && references.roles.of(item).0 == Role::Data
+            && !references.noise.unstable.contains(item)
+    };
+    baseline.led_by(run.attempts[0].copy).all(|usual| {
+        usual.endings() != run.endings()
+            || differing(&baseline.outcome(&run), &baseline.outcome(usual)).iter().any(is_data)
+    })
 }
 
 /// The order of this run, with a first statement that is late.

@@ -23,13 +23,16 @@ const IDLE: [Span; 2] = [Span::from_secs(3), Span::from_secs(21)];
 const CALMING: Span = Span::from_secs(10);
 const MAX_CALMING: usize = 6;
 /// The least time for which a request and its jobs have to be silent, to count as finished.
-const QUIET: [Span; 2] = [Span::from_secs(1), Span::from_secs(5)];
+const QUIET: [Span; 2] = [Testbed::LEAST_QUIET, Span::from_secs(5)];
 /// The starts of one copy get this many different machines, and so different random numbers.
 pub(super) const MACHINES_PER_COPY: usize = 4;
 /// The machines of the workers begin here, above those of the stores.
 const FIRST_WORKER_MACHINE: usize = 200;
 
 impl Testbed {
+    /// The shortest [`Testbed::quiet_time`].
+    pub const LEAST_QUIET: Span = Span::from_secs(1);
+
     /// Starts all services and workers. They load at the same time, but each reaches its servers only once the one before
     /// it listens, because a start may create tables.
     pub(super) fn start_application(&mut self) -> io::Result<()> {
