@@ -97,8 +97,15 @@ fn sites<'a>(subject: &Subject, baseline: &'a Baseline<'_>) -> Vec<Site<'a>> {
                 && baseline.led_by(copy).all(|repeat| is_in(repeat, step, step.count))
         };
         let effects: Vec<_> = run.effects_of(0).collect();
+        // A job that has no effect left, such as one that reloads a cache, cannot change the outcome.
+        let is_job = |index: usize| run.events[index].step().is_some_and(|it| it.origin == Origin::Job);
+        let is_idle =
+            |index: usize| is_job(index) && !effects.iter().any(|it| it.index >= index && is_job(it.index));
         let events: Vec<_> = run.locks_of(0).filter(|it| it.kind != LockKind::Row).collect();
-        let steps: Vec<(usize, &Step)> = run.steps(0).filter(|(_, step)| is_place(step)).collect();
+        let steps: Vec<(usize, &Step)> = run
+            .steps(0)
+            .filter(|(index, step)| is_place(step) && !(step.only_reads() && is_idle(*index)))
+            .collect();
         let entry = sections::entry(run.events, 0).filter(|_| sections::has_exit(run.events));
         let is_effect = |index: usize| effects.iter().any(|effect| effect.index == index);
         let is_grant = |index: usize| events.iter().any(|event| event.index == index && event.is_grant());
@@ -181,9 +188,9 @@ pub(super) fn in_one_process(subject: &Subject, orders: &[Schedule]) -> Vec<Sche
         .collect()
 }
 
-/// Drops the holds before reads of data that no other copy changes, because each is equivalent to the hold before the
-/// next statement. Short searches keep them, unless `is_brief`.
-pub(super) fn drop_equivalent(orders: &mut Vec<Schedule>, baseline: &Baseline<'_>, is_brief: bool) {
+/// Drops two kinds of holds at data that no other copy changes. One before a read is equivalent to the hold before the
+/// next statement, and one inside a write to the hold before it. Short searches keep them, unless `is_brief`.
+pub fn drop_equivalent(orders: &mut Vec<Schedule>, baseline: &Baseline<'_>, is_brief: bool) {
     let steps = |is_wanted: &dyn Fn(usize) -> bool| {
         let all = baseline
             .usual
@@ -214,7 +221,7 @@ pub(super) fn drop_equivalent(orders: &mut Vec<Schedule>, baseline: &Baseline<'_
             .filter(|it| place(held.copy, it, held.moment) == *held);
         own.any(|step| {
             let items = named_items(step);
-            step.statement.kind != StatementKind::Read
+            step.statement.kind != StatementKind::Read && held.moment != Moment::Inside
                 || step.server.is_none()
                 || step.facts.contains(&Fact::TookSnapshot)
                 || items.is_empty()

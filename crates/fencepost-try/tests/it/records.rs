@@ -6,6 +6,9 @@
 
 use fencepost_report::program::facts::{Found, Searched};
 use fencepost_try::saved::SavedRuns;
+use fencepost_try::schedule::Schedule;
+use fencepost_try::search::patterns::drop_equivalent;
+use fencepost_try::search::references::References;
 use fencepost_wire::shape;
 use rand::seq::IndexedRandom;
 use rand::{SeedableRng, rngs::StdRng};
@@ -170,4 +173,31 @@ fn a_wrong_number_that_is_planted_in_a_correct_record_is_found() {
     }
     assert!(planted >= 20, "{planted}");
     assert_eq!(missed, [""; 0], "of {planted}");
+}
+
+#[test]
+fn the_holds_that_are_left_out_as_equivalent_show_nothing_new() {
+    let mut dropped = 0;
+    for (name, mut log, _) in records().into_iter().filter(|it| it.2 != "ok" && it.1.get("runs").is_some()) {
+        let saved = SavedRuns::from_json(&log.to_string()).unwrap();
+        let references =
+            References::new(serde_json::from_value(log["hints"].clone()).unwrap(), saved.without_overlap);
+        let mut kept = Vec::from_iter(saved.runs.iter().map(|run| run.schedule.clone()));
+        let mut keep = |is_kept: &dyn Fn(&Schedule) -> bool| {
+            let runs = Vec::from_iter(
+                saved.runs.iter().filter(|run| run.schedule.fault().is_none() && is_kept(&run.schedule)),
+            );
+            log["runs"] = json!(runs);
+            (runs.len(), damage(&log))
+        };
+        drop_equivalent(&mut kept, &references.baseline(), true);
+        if kept.len() < saved.runs.len() {
+            // Starting together would find much by chance.
+            let [all, left] =
+                [keep(&|it| it.overlap().is_some()), keep(&|it| it.overlap().is_some() && kept.contains(it))];
+            assert_eq!(all.1, left.1, "{name}");
+            dropped += all.0 - left.0;
+        }
+    }
+    assert!(dropped >= 20, "{dropped}");
 }
