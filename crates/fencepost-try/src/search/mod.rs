@@ -26,6 +26,7 @@ use crate::schedule::{Numbered, Pace, Schedule, Serial};
 use crate::testbed::{PreparedData, Subject, Testbed};
 use drive::Profile;
 use fencepost_model::Span;
+use fencepost_report::program::causes::Cause;
 use fencepost_report::program::facts::Doubt;
 use fencepost_report::program::obstacles::Failure;
 use follow_ups::follow_ups;
@@ -37,6 +38,7 @@ pub(crate) use pool::Pool;
 use pool::{Task, TaskResult};
 use repeats::Deed;
 use result::Findings;
+use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 
@@ -64,6 +66,8 @@ pub struct TryOptions {
     pub deeds: Vec<Deed>,
     /// Whether the search leaves out the runs that say more about one request than about the two.
     pub is_brief: bool,
+    /// The causes that an earlier race has confirmed from a cold start.
+    pub confirmed: BTreeSet<Cause>,
 }
 
 /// The runs that come after all orders.
@@ -334,7 +338,7 @@ impl Search<'_, '_> {
             let round;
             let size = if self.findings.jobs.is_some() { rest.len() } else { size * self.pool.size() };
             (round, rest) = rest.split_at(rest.len().min(size));
-            if round.is_empty() {
+            if round.is_empty() || (self.hooks.is_over)() {
                 break;
             }
             let tasks = round.iter().map(|schedule| self.task(schedule.clone(), true)).collect();
@@ -404,9 +408,11 @@ impl Search<'_, '_> {
         if verdict.has_damage() && self.needs_no_shared_process(run)? {
             verdict = Verdict::default();
         }
-        if self.options.subject.is_service() && !self.findings.is_cold && self.findings.is_news(run, &verdict)
-        {
-            let Some(confirmed) = self.run_cold(&run.schedule, &verdict)? else {
+        let is_warm = self.options.subject.is_service() && !self.findings.is_cold;
+        let news = if is_warm { self.findings.news(run, &verdict) } else { Vec::new() };
+        if !news.is_empty() {
+            let is_cold = !news.iter().all(|it| it.is_some_and(|it| self.options.confirmed.contains(&it)));
+            let Some(confirmed) = self.repeat(&run.schedule, &verdict, is_cold)? else {
                 self.findings.missed += 1;
                 return Ok(());
             };
@@ -440,18 +446,24 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Repeats a run from a cold start, so that nothing which earlier runs left in a service can be its cause.
-    /// If it differs from the `warm` result, it is repeated once more: a race may need open connections.
-    fn run_cold(&mut self, schedule: &Schedule, warm: &Verdict) -> io::Result<Option<(RunRecord, Verdict)>> {
+    /// Repeats a run after a new reference, so that nothing which earlier runs left in a service can be its cause. With
+    /// `is_cold`, it first runs from a cold start. That repeat counts unless it differs from the `warm` result, because a
+    /// race may need open connections.
+    fn repeat(
+        &mut self,
+        schedule: &Schedule,
+        warm: &Verdict,
+        is_cold: bool,
+    ) -> io::Result<Option<(RunRecord, Verdict)>> {
         let serial = Serial { variation: 2, ..Serial::whole(0..self.options.subject.work.len()) };
         let schedules =
             [(schedule.clone(), true), (Schedule::Serial(serial), false), (schedule.clone(), false)];
         let tasks = schedules.map(|(schedule, is_cold)| Task { schedule, is_cold, is_optional: false });
         let mut runs = Vec::new();
-        for result in self.pool.run(tasks.into(), 1, &self.profile) {
+        for result in self.pool.run(tasks[usize::from(!is_cold)..].into(), 1, &self.profile) {
             runs.push(self.record_of(result)?);
         }
-        self.findings.references.extend(runs.remove(1).into_iter().collect());
+        self.findings.references.extend(runs.remove(usize::from(is_cold)).into_iter().collect());
         let mut last = None;
         for run in runs.into_iter().flatten() {
             let verdict = self.judge(&run)?;
@@ -473,7 +485,7 @@ impl Search<'_, '_> {
             return Ok(());
         };
         if let Some((run, verdict)) =
-            self.run_cold(schedule, &Verdict::default())?.filter(|it| it.1.has_damage())
+            self.repeat(schedule, &Verdict::default(), true)?.filter(|it| it.1.has_damage())
         {
             self.findings.add(&run, verdict);
         }

@@ -30,8 +30,13 @@ pub(super) struct Task {
 /// The result of a task; `None` if it was left out.
 pub(super) type TaskResult = Option<io::Result<RunRecord>>;
 
-/// A task for the first of its receivers that takes it, and the way back for its result.
-type Assignment = Weak<Mutex<Option<(Task, Program, Sender<TaskResult>)>>>;
+/// A message to the thread of a testbed.
+enum Order {
+    /// Starts the servers and services before they are needed.
+    Start,
+    /// A task for the first of its receivers that takes it, and the way back for its result.
+    Run(Weak<Mutex<Option<(Task, Program, Sender<TaskResult>)>>>),
+}
 
 /// The work of the copies, the state from which it starts, and what is known about it.
 #[derive(Clone)]
@@ -42,7 +47,7 @@ struct Program {
 }
 
 pub(crate) struct Pool {
-    workers: Vec<Sender<Assignment>>,
+    workers: Vec<Sender<Order>>,
     program: Program,
 }
 
@@ -78,12 +83,20 @@ impl Pool {
         let program =
             Program { subject: subject.clone(), prepared: prepared.clone(), profile: Arc::default() };
         let start = |number| {
-            let ((to_worker, tasks), program) = (channel::<Assignment>(), program.clone());
+            let ((to_worker, orders), program) = (channel(), program.clone());
             scope.spawn(move || {
                 let mut worker = Worker { number, program, testbed: None, may_be_hurt: false };
-                for (task, program, results) in
-                    tasks.iter().filter_map(|it| it.upgrade()?.lock().ok()?.take())
-                {
+                for order in orders {
+                    let Order::Run(assignment) = order else {
+                        // The first task starts it again after a failure, and reports that.
+                        worker.testbed = worker.start(&Schedule::Together).ok();
+                        continue;
+                    };
+                    let Some((task, program, results)) =
+                        assignment.upgrade().and_then(|it| it.lock().ok()?.take())
+                    else {
+                        continue;
+                    };
                     let result = (!(task.is_optional && is_over())).then(|| worker.run(&task, program));
                     if let Some(Err(_)) = result {
                         worker.testbed = None;
@@ -103,6 +116,21 @@ impl Pool {
         Pool {
             workers: self.workers[..size].to_vec(),
             program: Program { subject, prepared, profile: Arc::default() },
+        }
+    }
+
+    /// Deals the testbeds out to this many pools.
+    pub fn split(&self, count: usize) -> impl Iterator<Item = Pool> {
+        (0..count).map(move |first| Pool {
+            workers: self.workers[first..].iter().step_by(count).cloned().collect(),
+            program: self.program.clone(),
+        })
+    }
+
+    /// Starts all testbeds but the last, whose processor is in use.
+    pub fn start_early(&self) {
+        for worker in &self.workers[..self.size() - 1] {
+            worker.send(Order::Start).expect("a worker lives as long as its pool");
         }
     }
 
@@ -131,7 +159,9 @@ impl Pool {
                 sender,
             ))));
             for taker in &self.workers[takers] {
-                taker.send(Arc::downgrade(&assignment)).expect("a worker lives as long as its pool");
+                taker
+                    .send(Order::Run(Arc::downgrade(&assignment)))
+                    .expect("a worker lives as long as its pool");
             }
             results.push((assignment, result));
         }
@@ -194,19 +224,17 @@ impl Worker {
         Ok(())
     }
 
+    fn start(&self, schedule: &Schedule) -> io::Result<Testbed> {
+        let Program { subject, prepared, .. } = &self.program;
+        Testbed::start(subject.clone(), subject.setup.host()?, prepared, schedule, self.number)
+    }
+
     fn run_once(&mut self, schedule: &Schedule, profile: &Profile) -> io::Result<RunRecord> {
         let is_ready = self.testbed.as_mut().map(|testbed| testbed.reset(schedule)).transpose()?;
         if is_ready != Some(true) {
             // A thread can trace for only one testbed at a time.
             self.testbed = None;
-            let host = self.program.subject.setup.host()?;
-            self.testbed = Some(Testbed::start(
-                self.program.subject.clone(),
-                host,
-                &self.program.prepared,
-                schedule,
-                self.number,
-            )?);
+            self.testbed = Some(self.start(schedule)?);
         }
         let record =
             drive(self.testbed.as_mut().expect("it has just been started"), &self.program.subject, profile);

@@ -247,14 +247,17 @@ impl Findings {
         }
     }
 
-    /// Whether a run shows damage or fails the test, and no finding with the same cause and consequence is known.
-    pub fn is_news(&self, run: &RunRecord, verdict: &Verdict) -> bool {
-        verdict.signs.iter().map(|sign| Finding::new(run, sign.clone(), &self.references)).any(|new| {
+    /// The causes of a run's damage for which no finding with the same consequence is known. `None` stands for a note that
+    /// fails the test.
+    pub fn news(&self, run: &RunRecord, verdict: &Verdict) -> Vec<Option<Cause>> {
+        let is_news = |new: &Finding| {
             let is_like = |it: &Finding| {
                 it.group() == new.group() && (it.fails(&self.policy) || !new.fails(&self.policy))
             };
             (new.cause().is_some() || new.fails(&self.policy)) && !self.by_name.values().any(is_like)
-        })
+        };
+        let all = verdict.signs.iter().map(|sign| Finding::new(run, sign.clone(), &self.references));
+        all.filter(is_news).map(|it| it.cause()).collect()
     }
 
     pub fn get_mut(&mut self, name: &str) -> Option<&mut Finding> {

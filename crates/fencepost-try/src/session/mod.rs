@@ -1,5 +1,6 @@
 //! Races the requests of a session: each that writes with itself, and with the others that use the same data.
 
+mod lanes;
 mod races;
 mod record;
 mod runner;
@@ -8,9 +9,11 @@ pub use record::Source;
 
 use crate::search::result::Findings;
 use crate::search::{Pool, TryOptions};
+use crate::testbed::PreparedData;
 use fencepost_report::program::obstacles::Failure;
 use fencepost_report::program::races::SessionFacts;
 use races::Race;
+use record::Recording;
 use runner::Runner;
 use std::io;
 use wildmatch::WildMatch;
@@ -39,18 +42,47 @@ pub type SessionResult = (SessionFacts, Option<Findings>);
 impl SessionOptions {
     /// Runs the session and its races, until all are done or the time is over.
     pub fn run(&self, options: &TryOptions, hooks: &mut SessionHooks<'_>) -> io::Result<SessionResult> {
-        let recorded = options.with_prepared(|options, prepared| {
-            let recording = record::record(&options.subject, &prepared, &self.source)?;
-            let has_failed = recording.failure.is_some() || recording.writing == 0;
-            let recorded = (options.clone(), prepared, recording);
-            Ok(if has_failed { Err(recorded) } else { Ok(recorded) })
-        })?;
-        let (Ok((options, prepared, recording)) | Err((options, prepared, recording))) = recorded;
-        let (all, unrelated) = races::races(&recording);
-        let races = self.select(all, hooks.is_own)?;
+        let is_over = hooks.is_over;
+        std::thread::scope(|scope| {
+            let recorded = options.with_prepared(|options, prepared| {
+                let start = || Pool::start(scope, options.jobs, (&options.subject, &prepared), is_over);
+                let pools = [start(), start()];
+                // A race that the user has named starts with the files of its own state.
+                if self.only.is_empty() {
+                    pools[0].start_early();
+                }
+                let recording = record::record(&options.subject, &prepared, &self.source)?;
+                let has_failed = recording.failure.is_some() || recording.writing == 0;
+                let recorded = (options.clone(), prepared, recording, pools);
+                Ok(if has_failed { Err(recorded) } else { Ok(recorded) })
+            })?;
+            let (Ok((options, prepared, recording, pools)) | Err((options, prepared, recording, pools))) =
+                recorded;
+            let (all, unrelated) = races::races(&recording);
+            let races = self.select(all, hooks.is_own)?;
+            let mut facts = self.facts(&options, (&prepared, &recording), &races, unrelated);
+            (hooks.on_progress)(&facts);
+            let (options, prepared, recording) = (&options, &prepared, &recording);
+            let runner = Runner { options, prepared, recording, is_over, is_whole: !self.only.is_empty() };
+            let findings = runner.run(&races, &pools, &mut |index, outcome| {
+                facts.races[index].outcome = outcome;
+                (hooks.on_progress)(&facts);
+            })?;
+            Ok((facts, findings))
+        })
+    }
+
+    /// The results before the first race.
+    fn facts(
+        &self,
+        options: &TryOptions,
+        (prepared, recording): (&PreparedData, &Recording),
+        races: &[Race],
+        unrelated: usize,
+    ) -> SessionFacts {
         let mut touched = recording.summary.touched.clone();
         touched.merge(&prepared.touched);
-        let mut facts = SessionFacts {
+        SessionFacts {
             copies: options.subject.work.len(),
             has_workers: !options.subject.setup.beside().is_empty(),
             requests: recording.exchanges.len(),
@@ -64,20 +96,7 @@ impl SessionOptions {
             contacts: touched.contacts.into_iter().collect(),
             files: touched.files.into_iter().collect(),
             skipped: self.skipped.clone(),
-        };
-        (hooks.on_progress)(&facts);
-        let (is_over, is_whole) = (hooks.is_over, !self.only.is_empty());
-        let findings = std::thread::scope(|scope| {
-            let pools = [options.jobs, 1]
-                .map(|size| Pool::start(scope, size, (&options.subject, &prepared), is_over));
-            let (options, prepared, recording) = (&options, &prepared, &recording);
-            let runner = Runner { options, prepared, recording, pools, is_over, is_whole };
-            runner.run(&races, &mut |index, outcome| {
-                facts.races[index].outcome = outcome;
-                (hooks.on_progress)(&facts);
-            })
-        })?;
-        Ok((facts, findings))
+        }
     }
 
     fn select(&self, mut races: Vec<Race>, is_own: &dyn Fn(&str) -> bool) -> io::Result<Vec<Race>> {

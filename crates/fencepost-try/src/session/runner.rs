@@ -1,15 +1,18 @@
-//! Runs the races of a session one after the other, on services that stay up: all orders, and then all faults.
+//! Runs the races of a session on services that stay up: all orders, and then all faults.
 
+use super::lanes::in_lanes;
 use super::races::{Race, Start};
 use super::record::Recording;
 use crate::fault::FaultType;
 use crate::search::result::Findings;
-use crate::search::{Later, Pool, SearchHooks, TryOptions};
+use crate::search::{Later, Pool, SearchHooks, TryOptions, Unjudgeable};
 use crate::testbed::{PreparedData, Work};
 use fencepost_model::StopFlag;
+use fencepost_report::program::causes::Cause;
 use fencepost_report::program::facts::Ending;
 use fencepost_report::program::obstacles::Obstacle;
 use fencepost_report::program::races::{Partner, RaceOutcome, Untested};
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
@@ -21,8 +24,6 @@ pub(super) struct Runner<'a> {
     /// The state before the session.
     pub prepared: &'a Arc<PreparedData>,
     pub recording: &'a Recording,
-    /// The testbeds, and one with a third copy.
-    pub pools: [Pool; 2],
     pub is_over: &'a (dyn Fn() -> bool + Sync),
     /// Whether each race gets its whole search, also after a finding.
     pub is_whole: bool,
@@ -35,53 +36,82 @@ struct Begun {
     findings: Findings,
 }
 
-/// Gets the index of a race and its latest result.
-type OnResult<'a> = &'a mut dyn FnMut(usize, RaceOutcome);
+/// Testbeds that run one race after the other, with what these races have left.
+struct Lane {
+    /// The testbeds, and those with a third copy.
+    pools: [Pool; 2],
+    /// The causes that were confirmed from a cold start.
+    confirmed: BTreeSet<Cause>,
+    /// Whether a race still has to repeat a harmless run from a cold start. That takes long, so one is the sample for all.
+    needs_sample: bool,
+    /// The races with harmless orders by their index, each with the runs that are left.
+    waiting: BTreeMap<usize, (Begun, Later)>,
+    /// The runs of the last race.
+    last: Option<Findings>,
+}
 
 impl Runner<'_> {
-    /// Returns the runs of the last race.
-    pub fn run(&self, races: &[Race], on_result: OnResult<'_>) -> io::Result<Option<Findings>> {
-        let (mut waiting, mut last, mut has_sample) = (Vec::new(), None, false);
-        for (index, race) in races.iter().enumerate().filter(|(_, race)| !race.starts.is_empty()) {
-            if self.has_ended() {
-                break;
-            }
-            let begun = match self.begin(race) {
-                Ok(Ok(begun)) => begun,
-                Ok(Err(outcome)) => {
-                    on_result(index, outcome);
-                    continue;
-                }
-                Err(error) if error.kind() == io::ErrorKind::Interrupted => break,
-                Err(error) if error.kind() == io::ErrorKind::ReadOnlyFilesystem => return Err(error),
-                Err(error) => {
-                    on_result(index, RaceOutcome::Untested(Untested::BrokeDown(error.to_string())));
-                    continue;
-                }
-            };
-            let (mut begun, mut later) = self.search(begun, None)?;
-            if let Some(later) = later.as_mut().filter(|_| !self.is_whole) {
-                // A cold start takes long, so one race is the sample for all.
-                later.sample.take_if(|_| std::mem::replace(&mut has_sample, true));
-            }
-            let has_all_orders = later.is_some();
-            if let Some(rest) = later.take_if(|later| later.runs() == 0) {
-                begun = self.search(begun, Some(rest))?.0;
-            }
-            on_result(index, begun.outcome(has_all_orders));
-            match later {
-                Some(later) => waiting.push((index, begun, later)),
-                None => last = Some(begun.findings),
-            }
+    /// Gives `on_result` the index of each race that has a new result. Returns the runs of the last race.
+    pub fn run(
+        &self,
+        races: &[Race],
+        pools: &[Pool; 2],
+        on_result: &mut dyn FnMut(usize, RaceOutcome),
+    ) -> io::Result<Option<Findings>> {
+        let indices = Vec::from_iter((0..races.len()).filter(|index| !races[*index].starts.is_empty()));
+        let count = indices.len().clamp(1, self.options.jobs);
+        let lane = |(number, (pool, larger))| Lane {
+            pools: [pool, larger],
+            confirmed: BTreeSet::new(),
+            needs_sample: number == 0,
+            waiting: BTreeMap::new(),
+            last: None,
+        };
+        let mut lanes =
+            Vec::from_iter(pools[0].split(count).zip(pools[1].split(count)).enumerate().map(lane));
+        in_lanes(&mut lanes, &indices, |lane, index| self.try_orders(lane, index, &races[index]), on_result)?;
+        in_lanes(&mut lanes, &indices, |lane, index| self.try_faults(lane, index), on_result)?;
+        Ok(lanes.into_iter().find_map(|lane| lane.last))
+    }
+
+    /// Returns `None` if the time is over.
+    fn try_orders(&self, lane: &mut Lane, index: usize, race: &Race) -> io::Result<Option<RaceOutcome>> {
+        if self.has_ended() {
+            return Ok(None);
         }
-        for (index, mut begun, later) in waiting {
-            if !self.has_ended() {
-                begun = self.search(begun, Some(later))?.0;
-                on_result(index, begun.outcome(true));
-            }
-            last = Some(begun.findings);
+        let begun = match self.begin(race, &lane.pools[0]) {
+            Ok(Ok(begun)) => begun,
+            Ok(Err(outcome)) => return Ok(Some(outcome)),
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => return Ok(None),
+            Err(error) if error.kind() == io::ErrorKind::ReadOnlyFilesystem => return Err(error),
+            Err(error) => return Ok(Some(RaceOutcome::Untested(Untested::BrokeDown(error.to_string())))),
+        };
+        let (mut begun, mut later) = self.search(lane, begun, None)?;
+        if let Some(later) = later.as_mut().filter(|_| !self.is_whole) {
+            later.sample.take_if(|_| !std::mem::take(&mut lane.needs_sample));
         }
-        Ok(last)
+        let has_all_orders = later.is_some();
+        if let Some(rest) = later.take_if(|later| later.runs() == 0) {
+            begun = self.search(lane, begun, Some(rest))?.0;
+        }
+        let outcome = begun.outcome(has_all_orders);
+        match later {
+            Some(later) => _ = lane.waiting.insert(index, (begun, later)),
+            None => lane.last = Some(begun.findings),
+        }
+        Ok(Some(outcome))
+    }
+
+    /// Returns `None` if the race has no runs left, or the time is over.
+    fn try_faults(&self, lane: &mut Lane, index: usize) -> io::Result<Option<RaceOutcome>> {
+        let Some((mut begun, later)) = lane.waiting.remove(&index) else { return Ok(None) };
+        let mut outcome = None;
+        if !self.has_ended() {
+            begun = self.search(lane, begun, Some(later))?.0;
+            outcome = Some(begun.outcome(true));
+        }
+        lane.last = Some(begun.findings);
+        Ok(outcome)
     }
 
     fn has_ended(&self) -> bool {
@@ -89,29 +119,25 @@ impl Runner<'_> {
     }
 
     /// Runs the requests without overlap, from the first state in which both do their work.
-    fn begin(&self, race: &Race) -> io::Result<Result<Begun, RaceOutcome>> {
+    fn begin(&self, race: &Race, pool: &Pool) -> io::Result<Result<Begun, RaceOutcome>> {
+        let untested = |reason: Unjudgeable| match reason.obstacle {
+            Obstacle::NeverAccepted(ending) => Untested::NeverAccepted(ending),
+            obstacle => Untested::Obstacle(obstacle, reason.trouble),
+        };
         let mut refusals = Vec::new();
         for start in &race.starts {
-            let learn = |has_prelude| -> io::Result<_> {
-                let (options, prepared) = self.search_of(race, start, has_prelude);
-                let learned =
-                    options.learn_work(&self.pools[0].with(options.subject.clone(), prepared.clone()))?;
-                Ok(learned.map(|findings| Begun { options, prepared, findings }))
-            };
-            let learned = match learn(false)? {
-                // The service may keep its logins in memory.
-                Err(reason) if matches!(reason.obstacle, Obstacle::NotRepeated { .. }) => learn(true)?,
-                learned => learned,
-            };
-            let reason = match learned {
+            match self.learn(race, start, pool)?.map_err(untested) {
                 Ok(begun) => return Ok(Ok(begun)),
-                Err(reason) => reason,
-            };
-            match reason.obstacle {
-                Obstacle::NeverAccepted(ending) => refusals.push(ending),
-                obstacle => {
-                    return Ok(Err(RaceOutcome::Untested(Untested::Obstacle(obstacle, reason.trouble))));
-                }
+                Err(Untested::NeverAccepted(ending)) => refusals.push(ending),
+                Err(reason) => return Ok(Err(RaceOutcome::Untested(reason))),
+            }
+        }
+        // A request that succeeds may do less than in the session, as a second login does.
+        let mut lesser = race.starts[0].clone();
+        if race.row.partner != Partner::Itself && refusals[0] == Ending::Status(lesser.deeds[1].status) {
+            lesser.deeds[1].written.clear();
+            if let Ok(begun) = self.learn(race, &lesser, pool)? {
+                return Ok(Ok(begun));
             }
         }
         // The later request of a pair may need what the earlier one has created, but neither may just lack its login.
@@ -123,6 +149,19 @@ impl Runner<'_> {
         Ok(Err(doubtful.map_or(RaceOutcome::Apart, |(_, ending)| {
             RaceOutcome::Untested(Untested::NeverAccepted(ending))
         })))
+    }
+
+    fn learn(&self, race: &Race, start: &Start, pool: &Pool) -> io::Result<Result<Begun, Unjudgeable>> {
+        let learn = |has_prelude| -> io::Result<_> {
+            let (options, prepared) = self.search_of(race, start, has_prelude);
+            let learned = options.learn_work(&pool.with(options.subject.clone(), prepared.clone()))?;
+            Ok(learned.map(|findings| Begun { options, prepared, findings }))
+        };
+        match learn(false)? {
+            // The service may keep its logins in memory.
+            Err(reason) if matches!(reason.obstacle, Obstacle::NotRepeated { .. }) => learn(true),
+            learned => Ok(learned),
+        }
     }
 
     /// The search of a race, and the state from which its services start.
@@ -144,11 +183,17 @@ impl Runner<'_> {
     }
 
     /// Tries the orders of a race, or else these later runs. Returns the runs that are left after harmless orders.
-    fn search(&self, begun: Begun, later: Option<Later>) -> io::Result<(Begun, Option<Later>)> {
-        let (Begun { options, prepared, findings }, is_broken) = (begun, StopFlag::new());
-        let pool = self.pools[0].with(options.subject.clone(), prepared.clone());
+    fn search(
+        &self,
+        lane: &mut Lane,
+        begun: Begun,
+        later: Option<Later>,
+    ) -> io::Result<(Begun, Option<Later>)> {
+        let (Begun { mut options, prepared, findings }, is_broken) = (begun, StopFlag::new());
+        options.confirmed.clone_from(&lane.confirmed);
+        let pool = lane.pools[0].with(options.subject.clone(), prepared.clone());
         let larger =
-            options.subject.with_third_copy().map(|it| self.pools[1].with(Arc::new(it), prepared.clone()));
+            options.subject.with_third_copy().map(|it| lane.pools[1].with(Arc::new(it), prepared.clone()));
         let hooks = &mut SearchHooks {
             is_over: &|| (self.is_over)() || is_broken.is_raised(),
             is_own: &|_| true,
@@ -162,6 +207,8 @@ impl Runner<'_> {
             Some(later) => (options.try_faults(findings, later, (&pool, larger.as_ref()), hooks)?, None),
             None => options.try_orders(findings, (&pool, larger.as_ref()), hooks)?,
         };
+        lane.confirmed
+            .extend(findings.sorted().iter().filter_map(|it| it.cause()).filter(|_| !self.is_whole));
         later.take_if(|later| is_broken.is_raised() || findings.left() > later.runs());
         Ok((Begun { options, prepared, findings }, later))
     }

@@ -70,6 +70,7 @@ impl Test {
             grace: None,
             deeds: Vec::new(),
             is_brief: false,
+            confirmed: Default::default(),
         };
         search.run(&mut SearchHooks { is_over: &|| false, is_own: &|_| true, on_progress: &mut |_| {} })
     }

@@ -172,6 +172,7 @@ pub(crate) fn prepare(test: &TestSetup) -> Result<TryOptions, Refused> {
         grace: options.grace,
         deeds: Vec::new(),
         is_brief: false,
+        confirmed: Default::default(),
         keeps_runs: args.log.is_some() && args.verbose || args.monitoring.is_wanted(),
     })
 }
