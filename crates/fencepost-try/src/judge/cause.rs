@@ -33,7 +33,7 @@ struct Case<'a> {
 }
 
 /// The questions that decide the cause. The first with an answer wins, and without any it is a missing lock.
-const QUESTIONS: [fn(&Case<'_>) -> Option<Explanation>; 12] = [
+const QUESTIONS: [fn(&Case<'_>) -> Option<Explanation>; 13] = [
     |case| case.told_by_symptom(),
     |case| case.within_one_copy(),
     |case| case.refused_by_server(),
@@ -43,8 +43,9 @@ const QUESTIONS: [fn(&Case<'_>) -> Option<Explanation>; 12] = [
     |case| case.unseen_lock(),
     |case| case.failed_without_overlap(),
     |case| case.different_locks(),
-    |case| case.released_early(),
+    |case| case.released_early(true),
     |case| case.read_early(),
+    |case| case.released_early(false),
     |case| case.not_covered(),
 ];
 
@@ -343,10 +344,14 @@ impl Case<'_> {
             .then(|| blame(Cause::WrongKey, last))
     }
 
-    fn released_early(&self) -> Option<Explanation> {
+    /// Finds a write after the release of a lock. Unless `is_proper`, that may be a lock on a row, which says less: it
+    /// ends with each commit.
+    fn released_early(&self, is_proper: bool) -> Option<Explanation> {
         self.attempts().find_map(|attempt| {
             let releases = || self.locks_of(attempt).filter(|event| event.change == LockChange::Released);
-            let release = releases().rfind(|event| event.is_proper()).or_else(|| releases().next())?;
+            let release = releases()
+                .rfind(|event| event.is_proper())
+                .or_else(|| releases().next().filter(|_| !is_proper))?;
             self.late_write(release).map(|_| blame(Cause::ReleaseBeforeCommit, Some(release.index)))
         })
     }
@@ -361,7 +366,12 @@ impl Case<'_> {
         let is_early = |it: &&Conflict| {
             let is_before = grant(it.reader)
                 .is_none_or(|grant| it.read < grant.index || it.snapshot <= grant.index && grant.is_proper());
-            is_before && it.refreshed == usize::MAX && is_data(it.read) && self.usually_locks(it.reader)
+            // A reader that sees the new state under the lock may break down at it.
+            let has_failed = matches!(self.symptom, Symptom::Failed { attempt, .. } if *attempt == it.reader);
+            is_before
+                && (it.refreshed == usize::MAX || has_failed && is_before_failure(run, it))
+                && is_data(it.read)
+                && self.usually_locks(it.reader)
         };
         if let Some(stale) = self.conflicts.iter().rfind(is_early) {
             return Some(Explanation {
