@@ -158,3 +158,22 @@ sql(f"with ignored as (update total set n = {sql('select n from total')} + 1) se
     run(work).expect(1, &["release-before-commit:total", "takes and releases advisory lock 1"]);
     run(&work.replace("_xact", "")).expect(0, &["they change total"]);
 }
+
+#[test]
+fn a_failure_at_a_check_from_before_the_lock_is_not_blamed_on_a_later_write() {
+    let schema = "create table parent as select 1 as id; create table page (slug text, live bool)";
+    let work = |when_taken| {
+        format!(
+            r#"is_taken = lambda: sql("select count(*) from page") != "0"
+if is_taken(): sys.exit()
+sql("begin")
+sql("select id from parent for update")
+if is_taken(): {when_taken}
+sql("insert into page values ('news', false)")
+sql("commit")
+sql("update page set live = true")"#
+        )
+    };
+    try_orders(schema, &work("__import__(\"os\").abort()")).expect(1, &["read-before-lock:failure"]);
+    try_orders(schema, &work("sys.exit()")).expect(0, &["Tried"]);
+}
