@@ -69,3 +69,11 @@ fn an_expected_refusal_does_not_hide_the_other_answers_of_a_command() {
     try_in(&project, options, &shop("web cancel-and-ship")).expect(1, &[":successes"]);
     try_in(&project, options, &shop("web")).expect(0, &["Tried"]);
 }
+
+#[test]
+fn a_limit_in_the_memory_of_a_service_is_no_result_of_a_race() {
+    // The runs without overlap use up the limit of each process.
+    let request = "--jobs 1 --request 'POST /visit'";
+    try_orders(request, "quota lost-visits").expect(1, &["no-lock:visits"]);
+    assert!(!try_orders(request, "quota").expect(0, &["Tried"]).contains("429"));
+}

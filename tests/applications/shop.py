@@ -14,6 +14,7 @@ BUGS = set(sys.argv[2:])
 local = threading.local()
 logins = {}
 current = {}
+served = []
 
 
 def redis(*words):
@@ -73,6 +74,9 @@ class Shop(BaseHTTPRequestHandler):
     def do_POST(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
         steps = self.path.strip("/").split("/")
+        served.append(self.path)
+        if "quota" in BUGS and len(served) > 7:
+            return self.answer(429)
         self.visit()
         if steps == ["login"]:
             sid, csrf = secrets.token_hex(16), secrets.token_hex(16)
@@ -103,6 +107,9 @@ class Shop(BaseHTTPRequestHandler):
                 redis("PEXPIRE", "window", 500)
             time.sleep(float(body or 0))
             return self.answer(200 if calls < 2 or self.headers["X-Count"] else 429)
+        if steps == ["visit"]:
+            add("visits", "lost-visits")
+            return self.answer(200)
         if steps == ["report"]:
             redis("RPUSH", "jobs", "count")
             return self.answer(202)

@@ -80,7 +80,7 @@ impl Origin<'_> {
         let Some((held, (true, shared))) = rest.first() else { return schedules };
         let (counts, mut has_met) = (self.baseline.counts(), false);
         let mut meanwhile = touched(self.run, 1, |index| index < self.resumed);
-        meanwhile.retain(|(step, _)| !stores::is_handshake(self.run, step));
+        meanwhile.retain(|(step, _)| !stores::is_handshake(self.run, step) && !self.is_by_chance(step));
         // All messages to a store have the same object, so the same message stands for the same data.
         let is_same = |step: &Step| (&step.statement.name, step.count) == (&held.statement.name, held.count);
         let sends_same = stores::is_message(held) && meanwhile.iter().any(|(step, _)| is_same(step));
@@ -96,6 +96,14 @@ impl Origin<'_> {
             has_met |= !objects.is_disjoint(shared) && (is_same(step) || !sends_same);
         }
         schedules
+    }
+
+    /// Whether the next copy has sent a statement after its answer that it does not always send, as a timer does.
+    fn is_by_chance(&self, step: &Step) -> bool {
+        let next = &self.run.attempts[1];
+        let sends = |run: &History<'_>| run.steps(0).any(|(_, it)| it.statement.name == step.statement.name);
+        next.answer.as_ref().is_some_and(|(at, _)| *at < step.sent)
+            && !self.baseline.led_by(next.copy).all(sends)
     }
 
     /// Runs the held statement at the same time as one of the next copy, if each writes in several steps. They may take

@@ -9,6 +9,7 @@ use crate::record::{Attempt, RunRecord};
 use crate::schedule::{Schedule, Serial, Variant};
 use crate::testbed::{PreparedData, Subject, Testbed};
 use fencepost_model::Span;
+use fencepost_report::program::facts::Ending;
 use std::io;
 use std::sync::mpsc::{Sender, channel};
 use std::sync::{Arc, Mutex, Weak};
@@ -182,7 +183,9 @@ impl Worker {
         let mut record = self.run_once(&task.schedule, profile)?;
         let has_one_place =
             task.schedule.overlap().is_some_and(|it| !matches!(it.variant, Variant::SecondHold(_)));
-        if !record.is_reached && was_warm && has_one_place {
+        if was_warm
+            && (!record.is_reached && has_one_place || profile.fewest_names > 0 && is_turned_away(&record))
+        {
             // Something in the service, such as a rate limit, has outlived the earlier runs.
             self.testbed = None;
             record = self.run_once(&task.schedule, profile)?;
@@ -268,4 +271,13 @@ impl Worker {
         self.testbed = None;
         Ok(())
     }
+}
+
+/// Whether a service has refused a request without a statement. Then the other process cannot be the reason.
+fn is_turned_away(run: &RunRecord) -> bool {
+    run.attempts.iter().enumerate().any(|(index, attempt)| {
+        matches!(attempt.ending(), Ending::Status(400..500))
+            && run.steps(index).next().is_none()
+            && run.attempts.iter().all(|it| !it.shares_process)
+    })
 }
