@@ -1,5 +1,6 @@
 //! Tries one schedule after the other: orders first, then faults.
 
+mod cold;
 mod drive;
 mod follow_ups;
 mod jobs;
@@ -13,6 +14,7 @@ pub mod policy;
 mod pool;
 pub mod references;
 pub mod repeats;
+mod replay;
 pub mod result;
 pub(crate) mod saved;
 mod workers;
@@ -28,7 +30,6 @@ use drive::Profile;
 use fencepost_model::Span;
 use fencepost_report::program::causes::Cause;
 use fencepost_report::program::facts::Doubt;
-use fencepost_report::program::obstacles::Failure;
 use follow_ups::follow_ups;
 use jobs::spots;
 use learn::{Learned, learn, learn_job};
@@ -444,88 +445,5 @@ impl Search<'_, '_> {
                 .collect(),
             _ => Vec::new(),
         }
-    }
-
-    /// Repeats a run after a new reference, so that nothing which earlier runs left in a service can be its cause. With
-    /// `is_cold`, it first runs from a cold start. That repeat counts unless it differs from the `warm` result, because a
-    /// race may need open connections.
-    fn repeat(
-        &mut self,
-        schedule: &Schedule,
-        warm: &Verdict,
-        is_cold: bool,
-    ) -> io::Result<Option<(RunRecord, Verdict)>> {
-        let serial = Serial { variation: 2, ..Serial::whole(0..self.options.subject.work.len()) };
-        let schedules =
-            [(schedule.clone(), true), (Schedule::Serial(serial), false), (schedule.clone(), false)];
-        let tasks = schedules.map(|(schedule, is_cold)| Task { schedule, is_cold, is_optional: false });
-        let mut runs = Vec::new();
-        for result in self.pool.run(tasks[usize::from(!is_cold)..].into(), 1, &self.profile) {
-            runs.push(self.record_of(result)?);
-        }
-        self.findings.references.extend(runs.remove(usize::from(is_cold)).into_iter().collect());
-        let mut last = None;
-        for run in runs.into_iter().flatten() {
-            let verdict = self.judge(&run)?;
-            let is_final = verdict.has_damage() || !warm.has_damage() && verdict.signs == warm.signs;
-            last = Some((run, verdict));
-            if is_final {
-                break;
-            }
-        }
-        Ok(last)
-    }
-
-    /// Repeats one harmless run from a cold start, as a sample for all of them.
-    fn compare_with_cold(&mut self, schedule: Option<&Schedule>) -> io::Result<()> {
-        let is_warm = self.options.subject.is_service() && !self.findings.is_cold;
-        let Some(schedule) =
-            schedule.filter(|_| is_warm && !self.findings.has_damage() && self.findings.is_complete())
-        else {
-            return Ok(());
-        };
-        if let Some((run, verdict)) =
-            self.repeat(schedule, &Verdict::default(), true)?.filter(|it| it.1.has_damage())
-        {
-            self.findings.add(&run, verdict);
-        }
-        Ok(())
-    }
-
-    /// Runs only the schedule with this name.
-    fn replay(&mut self, name: &str, mut planned: Vec<Schedule>, usual: Vec<RunRecord>) -> io::Result<()> {
-        if let Some(serial) = usual.into_iter().find(|run| run.schedule.to_string() == name) {
-            self.findings.replayed = Some(serial);
-            return Ok(());
-        }
-        let is_planned = planned.iter().any(|schedule| schedule.named(name).is_some());
-        let is_origin = |it: &&Schedule| {
-            !is_planned
-                && name.starts_with(&format!("{it}:"))
-                && it.fault().is_none_or(|_| name.ends_with(":third") || name.ends_with(":retry"))
-        };
-        if let Some(origin) = planned.iter().filter(is_origin).max_by_key(|it| it.to_string().len()).cloned()
-        {
-            planned.extend(
-                self.run_one(origin)?.iter().flat_map(|run| follow_ups(run, &self.findings.references)),
-            );
-        }
-        let schedule = planned.iter().find_map(|schedule| schedule.named(name));
-        self.replay_schedule(schedule.ok_or(Failure::NoSuchRun { name: name.to_owned(), known: Vec::new() })?)
-    }
-
-    fn replay_schedule(&mut self, schedule: Schedule) -> io::Result<()> {
-        self.findings.planned = 1;
-        if schedule.hits_waiter() {
-            self.add_third_copy()?;
-        }
-        match self.run_one(schedule)? {
-            Some(run) => {
-                self.add(&run)?;
-                self.findings.replayed = Some(run);
-            }
-            None => self.findings.missed += 1,
-        }
-        Ok(())
     }
 }
