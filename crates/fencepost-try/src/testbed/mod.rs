@@ -51,11 +51,11 @@ use fencepost_model::{Instant, Span};
 use fencepost_report::program::obstacles::Failure;
 use fencepost_report::program::troubles::Problem;
 use fencepost_wire::Request;
-use fencepost_wire::http::{Exchange, Tokens};
 use polls::Polls;
 use role::{Owner, Role};
 use server::Server;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use session::SessionState;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
@@ -81,18 +81,10 @@ pub struct Testbed {
     /// The local ports for which the stub has answered before the first run, and those on which `--before` listens.
     stubbed_ports: BTreeSet<u16>,
     own_ports: BTreeSet<u16>,
-    /// The requests of the session's command that the service has not got yet, each with its connection.
-    inbox: VecDeque<(usize, Exchange)>,
-    /// Whether the timers of that command are stopped.
-    is_session_waiting: bool,
-    /// The response to a request of a session so far; `None` in a run.
-    response_bytes: Option<Vec<u8>>,
-    tokens: Tokens,
+    session_state: SessionState,
     /// The tables that the last run has written while it changed the schema, and whether the saved data have all that.
     set_up_tables: BTreeSet<String>,
     has_kept_set_up: bool,
-    /// Whether data may have changed since the last snapshot.
-    has_written: bool,
     /// The record of the current run.
     pub record: RunRecord,
     /// The host's time at the start of the run.
@@ -178,13 +170,9 @@ impl Testbed {
             starting: None,
             stubbed_ports: BTreeSet::new(),
             own_ports: BTreeSet::new(),
-            inbox: VecDeque::new(),
-            is_session_waiting: false,
-            response_bytes: None,
-            tokens: Tokens::default(),
+            session_state: SessionState::default(),
             set_up_tables: BTreeSet::new(),
             has_kept_set_up: false,
-            has_written: true,
             shared_files: Files::default(),
             own_files: Vec::new(),
             record: RunRecord::default(),
@@ -328,7 +316,7 @@ impl Testbed {
             .iter()
             .enumerate()
             .filter(|(copy, it)| it.paused.unwrap_or(Role::Copy(*copy)) == role);
-        let session = (role == Role::Session && self.is_session_waiting).then_some(Instant::NEVER);
+        let session = (role == Role::Session && self.session_state.is_waiting).then_some(Instant::NEVER);
         copies.map(|(_, it)| it.paused_until).chain(session).max().unwrap_or(Instant::START)
     }
 

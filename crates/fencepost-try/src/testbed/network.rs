@@ -136,7 +136,8 @@ impl Testbed {
         if let Some(tap) = &mut connection.tap {
             let requests = tap.requests.read(plain);
             tap.open.extend(requests.iter().map(|it| !it.request.is_safe()));
-            self.inbox
+            self.session_state
+                .inbox
                 .extend(requests.into_iter().filter(|_| role == Role::Session).map(|request| (id, request)));
         }
         if connection.session.is_some() && !plain.is_empty() {

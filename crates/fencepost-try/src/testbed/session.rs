@@ -7,7 +7,8 @@ use fencepost_machine::files::TreeCopier;
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::activity::Activity;
-use fencepost_wire::http::{Exchange, WholeResponse};
+use fencepost_wire::http::{Exchange, Tokens, WholeResponse};
+use std::collections::VecDeque;
 use std::io;
 
 const SESSION_MACHINE: usize = 300;
@@ -15,6 +16,19 @@ const SESSION_MACHINE: usize = 300;
 const PATIENCE: Span = Span::from_secs(30);
 /// The time for which a request that has only read has to be silent.
 const AFTER_A_READ: Span = Span::from_millis(20);
+
+#[derive(Default)]
+pub(super) struct SessionState {
+    /// The requests of the session's command that the service has not got yet, each with its connection.
+    pub inbox: VecDeque<(usize, Exchange)>,
+    /// Whether the timers of that command are stopped.
+    pub is_waiting: bool,
+    /// The response to a request of a session so far; `None` in a run.
+    pub response_bytes: Option<Vec<u8>>,
+    pub tokens: Tokens,
+    /// Whether the last snapshot has the present data.
+    pub is_copied: bool,
+}
 
 /// A request of a session with all that came of it.
 #[derive(Debug)]
@@ -35,12 +49,13 @@ impl Testbed {
 
     /// Lets the command run up to its next request, and returns that with its connection; `None` at its end.
     pub fn next_request(&mut self) -> io::Result<Option<(usize, Exchange)>> {
-        self.is_session_waiting = false;
-        let is_ready = |it: &Testbed| !it.inbox.is_empty() || it.programs[&Role::Session].has_ended;
+        self.session_state.is_waiting = false;
+        let is_ready =
+            |it: &Testbed| !it.session_state.inbox.is_empty() || it.programs[&Role::Session].has_ended;
         self.run_until(self.subject.setup.limit, is_ready)?;
         // Its time-outs must not end while the service is watched for late statements.
-        self.is_session_waiting = true;
-        Ok(self.inbox.pop_front())
+        self.session_state.is_waiting = true;
+        Ok(self.session_state.inbox.pop_front())
     }
 
     /// Passes a response on to the command.
@@ -57,15 +72,15 @@ impl Testbed {
     /// Sends a request to the first copy, and waits until it and its jobs are finished. `sent` has the tokens of an
     /// earlier session, which are replaced, and the response of that session, if it is known.
     pub fn serve_again(&mut self, sent: &Exchange) -> io::Result<Served> {
-        let request = self.tokens.replace(&sent.request);
+        let request = self.session_state.tokens.replace(&sent.request);
         let served = self.serve(Exchange { request, host: sent.host.clone(), response: None })?;
-        self.tokens.learn(sent.response.as_ref(), served.exchange.response.as_ref());
+        self.session_state.tokens.learn(sent.response.as_ref(), served.exchange.response.as_ref());
         Ok(served)
     }
 
     /// Sends a request as it is to the first copy, and waits until it and its jobs are finished.
     pub fn serve(&mut self, mut exchange: Exchange) -> io::Result<Served> {
-        self.response_bytes = Some(Vec::new());
+        self.session_state.response_bytes = Some(Vec::new());
         self.begin_with(0, Work::of(&exchange))?;
         self.run_until(PATIENCE, |it| !it.is_working(0))?;
         let give_up = self.now() + self.subject.setup.limit;
@@ -81,8 +96,8 @@ impl Testbed {
             }
             self.wait(quiet.since(self.now()).max(AFTER_A_READ))?;
         }
-        self.has_written |= self.record.steps(0).any(|(_, step)| !step.only_reads());
-        let raw = self.response_bytes.take().unwrap_or_default();
+        self.session_state.is_copied &= self.record.steps(0).all(|(_, step)| step.only_reads());
+        let raw = self.session_state.response_bytes.take().unwrap_or_default();
         exchange.response = WholeResponse::parse(&raw);
         let RunRecord { attempts, events, .. } = &mut self.record;
         let record = RunRecord {
@@ -96,12 +111,12 @@ impl Testbed {
 
     /// Whether a request or the command may have changed data since the last call of [`Testbed::snapshot`].
     pub const fn has_written(&self) -> bool {
-        self.has_written
+        !self.session_state.is_copied
     }
 
     /// Copies the present data and files, while everything stays up.
     pub fn snapshot(&mut self, copier: &mut TreeCopier) -> io::Result<PreparedData> {
-        self.has_written = false;
+        self.session_state.is_copied = true;
         let files = self.shared_files.snapshot(copier)?;
         let (took, wall) = (self.host.now().since(Instant::START), self.wall_time());
         Ok(PreparedData { servers: self.copy_data(copier)?, took, wall, files, ..PreparedData::default() })

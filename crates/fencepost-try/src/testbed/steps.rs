@@ -108,7 +108,7 @@ impl Testbed {
             .unanswered
             .extend(step.map(|step| (number, OpenStep { since: self.host.now(), step, owner })));
         connection.owner = owner;
-        self.has_written |= connection.role == Role::Session && connection.is_to_server();
+        self.session_state.is_copied &= !(connection.role == Role::Session && connection.is_to_server());
         connection.holds_answer_to = connection.holds_answer_to.or(hold.map(|_| number));
         if connection.speaks(&REDIS) {
             return self.forward_to_redis(id, number, request, handling);

@@ -29,7 +29,7 @@ impl Testbed {
     pub fn begin(&mut self, copy: usize) -> io::Result<()> {
         let mut work = self.subject.work[copy].clone();
         if let (Work::Request { request, .. }, Some(_)) = (&mut work, &self.subject.prelude) {
-            *request = self.tokens.replace(request);
+            *request = self.session_state.tokens.replace(request);
         }
         self.begin_with(copy, work)
     }
@@ -107,7 +107,7 @@ impl Testbed {
             let bytes;
             (bytes, is_closed) = read_available(stream);
             responses.extend(reader.read(&bytes, is_closed).into_iter().map(|response| (true, response)));
-            if let Some(all) = &mut self.response_bytes {
+            if let Some(all) = &mut self.session_state.response_bytes {
                 all.extend(bytes);
                 check_message_size(all.len())?;
             }
