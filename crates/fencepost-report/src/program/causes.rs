@@ -224,7 +224,7 @@ impl Cause {
                 ..,
             ) => "",
             (Cause::HalfDone, ..) => {
-                "Do both writes in one transaction or script, and roll it back after any error. Across two stores, make the second safe to repeat, and do it first."
+                "Do both writes in one transaction or script, and roll it back after any error. Across two stores, make the second safe to repeat, and do it first. If only a single-use code is lost, and its user can ask for another, accept this finding."
             }
             (Cause::SharedVariable, ..) => {
                 "Keep what belongs to a request in local variables or in the request, not in a module or a shared object."

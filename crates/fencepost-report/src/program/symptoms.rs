@@ -42,7 +42,7 @@ impl Symptom {
                 format!("nobody can get {} any more", lock.as_deref().unwrap_or("the lock in the store"))
             }
             Symptom::NoExpiry(key) => format!("{key} always gets an expiry, and now stays for ever"),
-                        Symptom::Undone(name) => format!("the write to {name} is lost, and the client is told that nothing is left to do"),
+                        Symptom::Undone(name) => format!("the write to {name} is lost, and the client is answered as if it had been made"),
             Symptom::DroppedLock { copy, lock, line } => {
                 format!("{} loses {lock} by renewing it, and fails{}", copy_name(*copy), because(line))
             }
