@@ -86,7 +86,9 @@ impl Origin<'_> {
         let sends_same = stores::is_message(held) && meanwhile.iter().any(|(step, _)| is_same(step));
         for (step, (is_write, objects)) in &meanwhile {
             let is_needed = rest.iter().any(|(_, (_, later))| !later.is_disjoint(objects));
+            // A slow copy starts early, and may have passed a statement before the first is held.
             if has_met
+                && step.sent >= self.run.at(self.held)
                 && *is_write
                 && is_needed
                 && step.count <= *counts.get(&step.statement.name).unwrap_or(&1)
