@@ -74,7 +74,10 @@ pub fn ended(run: &History<'_>) -> Vec<Change> {
     // A key that is as it was before the run has no change.
     let is_gone = |(life, is_new): &(Life<'_>, bool)| {
         let mut own = run.changes.iter().filter(|it| it.is_key && it.object == life.key.name);
-        own.find(|it| it.server == life.server).map_or(*is_new, |it| it.added.is_empty())
+        let database = life.key.database.to_string();
+        // The first logs have no database.
+        own.find(|it| it.server == life.server && (it.database == database || it.database.is_empty()))
+            .map_or(*is_new, |it| it.added.is_empty())
     };
     ended.extend(current.into_values().filter(is_gone).map(|(life, _)| life));
     let expiring = ended.into_iter().filter(|life| life.value.expires.is_some());
