@@ -31,12 +31,14 @@ pub(super) struct Task {
 /// The result of a task; `None` if it was left out.
 pub(super) type TaskResult = Option<io::Result<RunRecord>>;
 
+/// A task for the first of its receivers that takes it, and the way back for its result.
+type Assignment = Weak<Mutex<Option<(Task, Program, Sender<TaskResult>)>>>;
+
 /// A message to the thread of a testbed.
 enum Order {
     /// Starts the servers and services before they are needed.
     Start,
-    /// A task for the first of its receivers that takes it, and the way back for its result.
-    Run(Weak<Mutex<Option<(Task, Program, Sender<TaskResult>)>>>),
+    Run(Assignment),
 }
 
 /// The work of the copies, the state from which it starts, and what is known about it.
