@@ -7,8 +7,7 @@ use fencepost_machine::files::TreeCopier;
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::activity::Activity;
-use fencepost_wire::http::{Exchange, Tokens, WholeResponse};
-use std::collections::VecDeque;
+use fencepost_wire::http::{Exchange, WholeResponse};
 use std::io;
 
 const SESSION_MACHINE: usize = 300;
@@ -16,19 +15,6 @@ const SESSION_MACHINE: usize = 300;
 const PATIENCE: Span = Span::from_secs(30);
 /// The time for which a request that has only read has to be silent.
 const AFTER_A_READ: Span = Span::from_millis(20);
-
-#[derive(Default)]
-pub(super) struct SessionState {
-    /// The requests of the session's command that the service has not got yet, each with its connection.
-    pub inbox: VecDeque<(usize, Exchange)>,
-    /// Whether the timers of that command are stopped.
-    pub is_waiting: bool,
-    /// The response to a request of a session so far; `None` in a run.
-    pub response_bytes: Option<Vec<u8>>,
-    pub tokens: Tokens,
-    /// Whether the last snapshot has the present data.
-    pub is_copied: bool,
-}
 
 /// A request of a session with all that came of it.
 #[derive(Debug)]
