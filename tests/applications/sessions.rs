@@ -163,3 +163,11 @@ fn options_that_contradict_a_session_are_refused() {
         try_orders(options, "").expect(254, &[reason]);
     }
 }
+
+#[test]
+fn a_race_stops_at_its_first_finding_unless_it_is_named() {
+    let session = "--jobs 1 --session 'curl -X POST localhost:8000/visit'";
+    try_orders(session, "lost-visits").expect(1, &["no-lock:visits", "Tried 1 order "]);
+    let named = try_orders(&format!("{session} --race 'POST /visit'"), "lost-visits");
+    assert!(!named.expect(1, &["no-lock:visits"]).contains("Tried 1 order "));
+}
