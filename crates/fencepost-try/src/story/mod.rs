@@ -15,7 +15,7 @@ use crate::words::round_lease;
 use fencepost_model::Span;
 use fencepost_report::program::facts::{Deed, Item, Line, LockStep, Remark, Result, Symptom, Wrong};
 use fencepost_report::program::jobs::Position;
-use fencepost_wire::{Fact, Failure, StatementKind};
+use fencepost_wire::{Fact, Failure, StatementKind, shape};
 use length::{Weight, shortened};
 use std::collections::BTreeSet;
 
@@ -54,9 +54,9 @@ pub fn story(
     let blamed = explanation.filter(|it| it.cause.remark().is_some());
     let remarks = [
         blamed.and_then(|it| Some((it.index?, Remark::Blamed(it.cause)))),
+        stale.map(|it| (it.write, Remark::Overtakes)),
         last_write.map(|effect| (effect.index, Remark::Damage)),
         stale.map(|it| (it.read, Remark::StaleRead)),
-        stale.map(|it| (it.write, Remark::Overtakes)),
     ];
     let teller = Teller {
         is_numbered: matches!(record.schedule, Schedule::Numbered(_)),
@@ -209,14 +209,16 @@ impl Teller<'_> {
         if !step.keys.is_empty() && step.facts.is_empty() {
             let data = step.keys.iter().filter(|key| key.is_written || !self.roles.is_lock_key(&key.name));
             let key = data
-                .max_by_key(|key| key.is_written)
+                .max_by_key(|key| {
+                    (key.is_written, self.damaged.is_some_and(|it| it.name == shape(&key.name)))
+                })
                 .or(step.keys.first().filter(|_| statement.kind == StatementKind::Read))?;
             let (name, value) = (key.name.clone(), key.after.as_ref().map(|it| it.text.clone()));
-            let read = Deed::Reads { name: name.clone(), value: value.clone(), is_locked: false };
-            return Some(if key.is_written {
-                Deed::Writes { name, value, is_committed: true }
-            } else {
-                read
+            let writes_elsewhere = self.run.effects.iter().any(|it| it.statements.contains(&statement.name));
+            return Some(match key.is_written {
+                true => Deed::Writes { name, value, is_committed: true },
+                false if writes_elsewhere => Deed::Statement(statement.text.clone(), Result::Unmatched),
+                false => Deed::Reads { name, value, is_locked: false },
             });
         }
         let is_committed = step.facts.contains(&Fact::Committed);
