@@ -124,7 +124,8 @@ pub(super) fn after_expiry(
     if let Some(removal) = removal.filter(|_| last_effect < Some(lost.index)) {
         return Some(Explanation { margin, ..blame(Cause::ForeignRelease, Some(removal.index)) });
     }
-    let has_stopped = has_failed_renewal(run, baseline).then_some(Cause::RenewalStopped);
+    let has_stopped =
+        (has_failed_renewal(run, baseline) && !is_renewal_held(run, lost)).then_some(Cause::RenewalStopped);
     if let Some(cause) = outlasts_lease(run, lost.attempt, baseline).or(has_stopped) {
         let last = on_keys(run, lost.attempt).rfind(|it| it.index < lost.index && it.expires().is_some());
         return Some(blame(cause, last.map(|event| event.index)));
@@ -135,6 +136,13 @@ pub(super) fn after_expiry(
     let cause = if keeps_it { Cause::SilentReacquire } else { Cause::ResultIgnored };
     (last_effect > Some(index) && (keeps_it || checks_before_write(run, lost.attempt, step, baseline)))
         .then(|| Explanation { margin, ..blame(cause, Some(index)) })
+}
+
+/// Whether an attempt has sent its failed renewal again, and only a hold has kept that from the server.
+fn is_renewal_held(run: &History<'_>, lost: &LockEvent) -> bool {
+    let own = run.events[..lost.index].iter().filter(|it| it.attempt == lost.attempt);
+    let last = own.rev().find(|it| it.step().is_none()).map(|it| &it.what);
+    matches!(last, Some(Happening::Held { statement, .. }) if statement.objects.contains(&lost.lock))
 }
 
 /// Whether an attempt has lost its lock in a table because it sent no renewal after a failure, although it was free to.
