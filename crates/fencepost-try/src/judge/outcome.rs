@@ -256,10 +256,11 @@ impl Comparison<'_> {
             .iter()
             .filter(|it| it.0.likeness != Likeness::Retried)
             .min_by_key(|it| self.wrong(it).len());
-        let Some((first, once)) = progress.tries.first().zip(once).filter(|_| progress.tries.len() > 1)
-        else {
-            return;
-        };
+        let Some(((first, later), once)) = progress.tries.split_first().zip(once) else { return };
+        // Timers of one copy may only have changed the order of its effects.
+        let is_repeated =
+            |it: &&&Effect| later.iter().flatten().any(|again| again.statements == it.statements);
+        let first = Vec::from_iter(first.iter().filter(is_repeated));
         let doubled =
             self.wrong(once).into_iter().find(|item| first.iter().any(|it| it.items.contains(item)));
         match (doubled.filter(|_| attempt.is_success()), strike.at) {
