@@ -4,6 +4,7 @@ pub mod baseline;
 pub mod conflicts;
 pub mod effects;
 pub mod expiring;
+pub mod interrupted;
 pub mod items;
 pub mod job;
 pub mod locks;

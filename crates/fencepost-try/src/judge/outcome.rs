@@ -5,10 +5,11 @@ use crate::history::History;
 use crate::history::baseline::Baseline;
 use crate::history::conflicts;
 use crate::history::effects::Effect;
+use crate::history::interrupted::{Interrupted, has_escaped};
 use crate::history::locks::{self, LockChange};
 use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
-use crate::history::work::{Interrupted, Progress, has_escaped};
+use crate::history::work::Progress;
 use crate::record::{Attempt, Step};
 use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{

@@ -3,9 +3,9 @@
 use super::verdict::Verdict;
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
+use crate::history::interrupted::Interrupted;
 use crate::history::items::changed_item;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
-use crate::history::work::Interrupted;
 use crate::history::{History, stores};
 use crate::record::{Answer, Attempt, Step};
 use fencepost_model::Span;
