@@ -150,8 +150,9 @@ impl Schedule {
                 let (copy, mut moves) = (overlap.place.copy, overlap.moves(timing));
                 moves.extend(ends);
                 moves.extend((overlap.fault == Some(InjectedFault::Terminate)).then_some(Move::Kill(copy)));
-                let comes_back =
-                    overlap.fault.is_some() && timing.copies > 1 && overlap.variant != Variant::Waiter;
+                let comes_back = overlap.fault.is_some()
+                    && timing.copies > 1
+                    && !matches!(overlap.variant, Variant::Waiter | Variant::Last);
                 moves.extend(match overlap.variant {
                     Variant::Retry => Some(Move::Retry(copy)),
                     _ => comes_back.then(|| Move::ComeBack((copy + 1) % timing.copies)),
@@ -201,6 +202,11 @@ impl Overlap {
         let (copy, variant) = (self.place.copy, &self.variant);
         let others: Vec<usize> =
             (1..timing.copies).map(|distance| (copy + distance) % timing.copies).collect();
+        if *variant == Variant::Last {
+            let turns = others.iter().flat_map(|other| [Start(*other), Run(*other, Until::Ended)]);
+            let hold = [Hold(copy, Gate::At(self.place.clone())), Start(copy), Run(copy, Until::Held)];
+            return turns.chain(hold).chain(self.fault.map(|fault| Inject(copy, fault))).collect();
+        }
         let lead =
             others.first().and_then(|next| timing.lead.get(next)).copied().filter(|it| *it > SHORT_LEAD);
         let second = others.first().copied().zip(variant.second_place());

@@ -7,7 +7,7 @@ use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
 use fencepost_report::program::facts::{Ending, Store};
 use fencepost_report::program::troubles::{Served, Trouble};
-use fencepost_wire::{Change, Fact, Statement, StatementKind};
+use fencepost_wire::{Change, Fact, Failure, Statement, StatementKind, shape};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};
 
@@ -240,6 +240,14 @@ impl Step {
         self.statement.kind == StatementKind::Read || ends
     }
 
+    pub fn has_failed(&self) -> bool {
+        self.facts.iter().any(|fact| matches!(fact, Fact::Failed { .. }))
+    }
+
+    pub fn has_injected_error(&self) -> bool {
+        self.facts.iter().any(|fact| matches!(fact, Fact::Failed { kind: Failure::Injected, .. }))
+    }
+
     /// Whether the step may write tables that it does not name, as the call of a stored function does.
     pub fn is_function_call(&self) -> bool {
         let Statement { kind, objects, .. } = &self.statement;
@@ -319,6 +327,14 @@ impl Attempt {
             Some(Answer::Exit(exit)) => ending(Some(*exit)),
             Some(Answer::Dropped) => Ending::Dropped,
             None => Ending::Never,
+        }
+    }
+
+    /// The body of an HTTP answer without its numbers and tokens; `None` for other answers.
+    pub fn form(&self) -> Option<String> {
+        match self.answer() {
+            Some(Answer::Http { body, .. }) => Some(shape(&body.to_string())),
+            _ => None,
         }
     }
 

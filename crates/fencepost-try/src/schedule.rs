@@ -124,6 +124,8 @@ pub enum Variant {
     Retry,
     /// They work as usual, but in the process of the first copy.
     OneProcess,
+    /// They have done their work before the first copy begins.
+    Last,
 }
 
 /// Copies that never end are kept going and watched, with one fault or none.
@@ -370,6 +372,7 @@ impl fmt::Display for Schedule {
             Variant::Idle => f.write_str(":idle"),
             Variant::Retry => f.write_str(":retry"),
             Variant::OneProcess => f.write_str(":one-process"),
+            Variant::Last => f.write_str(":last"),
         }
     }
 }

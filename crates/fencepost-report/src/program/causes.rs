@@ -69,6 +69,8 @@ fencepost_model::named! {
         SharedVariable = "shared-variable",
         /// A worker begins its job before the request that has queued it has committed its data.
         JobBeforeCommit = "job-before-commit",
+        /// A read or a check fails, and the copy goes on as if it had got an answer.
+        ErrorIgnored = "error-ignored",
     }
 }
 
@@ -226,6 +228,9 @@ impl Cause {
             (Cause::HalfDone, ..) => {
                 "Do both writes in one transaction or script, and roll it back after any error. Across two stores, make the second safe to repeat, and do it first. If only a single-use code is lost, and its user can ask for another, accept this finding."
             }
+            (Cause::ErrorIgnored, ..) => {
+                "Stop or try again after this error, and do not take it for an empty answer. If the fallback is meant, accept this finding."
+            }
             (Cause::SharedVariable, ..) => {
                 "Keep what belongs to a request in local variables or in the request, not in a module or a shared object."
             }
@@ -249,7 +254,7 @@ impl Cause {
             Cause::SilentReacquire => "another copy has had it",
             Cause::RenewalStopped | Cause::LeaseTooShort => "not renewed after this",
             Cause::RenewalDropsLock => "this should renew it",
-            Cause::ResultIgnored => "and goes on",
+            Cause::ResultIgnored | Cause::ErrorIgnored => "and goes on",
             Cause::LockLost => "its holder does not know",
             Cause::Deadlock => "each waited for the other",
             Cause::UnhandledConflict => "not handled",

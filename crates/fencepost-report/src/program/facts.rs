@@ -149,6 +149,8 @@ pub enum Symptom {
     WrongData(Difference),
     /// Only a second try explains the item, or a call was made more often than the whole work makes it.
     Doubled(Difference),
+    /// A copy has succeeded in spite of an error, and only the same error explains the item.
+    IgnoredError(Difference),
     RepeatedJob(String),
     /// More copies succeeded than in any run without overlap.
     MoreSuccesses {
@@ -203,7 +205,9 @@ pub enum Symptom {
 impl Symptom {
     pub const fn difference(&self) -> Option<&Difference> {
         match self {
-            Symptom::WrongData(difference) | Symptom::Doubled(difference) => Some(difference),
+            Symptom::WrongData(difference)
+            | Symptom::Doubled(difference)
+            | Symptom::IgnoredError(difference) => Some(difference),
             _ => None,
         }
     }

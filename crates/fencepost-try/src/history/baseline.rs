@@ -33,6 +33,12 @@ impl<'a> Baseline<'a> {
         })
     }
 
+    /// The usual runs with as many attempts as [`Baseline::first`].
+    pub fn complete(&self) -> impl Iterator<Item = &History<'a>> {
+        let attempts = self.first().map(|run| run.attempts.len());
+        self.usual.iter().filter(move |run| Some(run.attempts.len()) == attempts)
+    }
+
     /// The usual runs in which this copy works first.
     pub fn led_by(&self, copy: usize) -> impl Iterator<Item = &History<'a>> {
         self.usual.iter().filter(move |run| run.attempts.first().is_some_and(|attempt| attempt.copy == copy))

@@ -4,7 +4,7 @@ use super::History;
 use super::items::named_items;
 use crate::record::{Origin, Step};
 use fencepost_report::program::facts::{Item, ItemKind};
-use fencepost_wire::{Fact, Failure, shape};
+use fencepost_wire::{Fact, shape};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A read, and the write that overtook it. Adya calls that an anti-dependency.
@@ -146,7 +146,6 @@ fn accesses<'a>(run: &History<'a>) -> Vec<Access<'a>> {
         let mut add =
             |address, is_write| all.push(Access { index, snapshot, sees, attempt, address, is_write });
         let is_answered = |it: &Fact| matches!(it, Fact::Read { .. });
-        let is_injected = |it: &Fact| matches!(it, Fact::Failed { kind: Failure::Injected, .. });
         for key in step.keys.iter().filter(|key| !locks.contains(&key.name)) {
             let address = (
                 ItemKind::Keys.named(shape(&key.name)),
@@ -157,8 +156,7 @@ fn accesses<'a>(run: &History<'a>) -> Vec<Access<'a>> {
                 add(address, true);
             }
         }
-        let reads =
-            is_read(step) && !step.facts.iter().any(is_injected) || step.facts.iter().any(is_answered);
+        let reads = is_read(step) && !step.has_injected_error() || step.facts.iter().any(is_answered);
         if step.keys.is_empty() && step.server.is_some() && reads {
             // A stored function may have read any table.
             let hidden = tables.iter().filter(|_| step.is_function_call()).map(|item| (*item).clone());

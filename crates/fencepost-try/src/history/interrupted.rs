@@ -1,13 +1,15 @@
 //! Measures what a failure has left of an attempt's work.
 
-use super::History;
 use super::baseline::Baseline;
 use super::effects::Effect;
 use super::items::{changed_item, named_items};
-use crate::record::{Answer, Attempt};
+use super::outcome::differing;
+use super::{History, Strike};
+use crate::fault::InjectedFault;
+use crate::record::{Answer, Attempt, Step};
 use fencepost_report::program::facts::{Item, ItemKind, Role};
-use fencepost_wire::{Change, Fact};
-use std::collections::BTreeMap;
+use fencepost_wire::{Change, Fact, StatementKind};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The work of a request that a failure has struck after its first effect.
 #[derive(Debug)]
@@ -41,39 +43,64 @@ impl<'a> Interrupted<'a> {
         self.usual.iter().skip(self.done.len()).flat_map(|it| &it.items)
     }
 
-    /// Whether each usual run changes this item for good.
-    fn lasts(&self, item: &Item) -> bool {
+    /// Whether each usual run changes this item for good, and otherwise than this run.
+    fn is_missed(&self, item: &Item) -> bool {
         let lasts = |change: &Change| changed_item(change) == *item && !change.expires;
+        let differs =
+            |usual| differing(&self.baseline.outcome(self.run), &self.baseline.outcome(usual)).contains(item);
         self.baseline.roles.of(item).0 == Role::Data
-            && self.baseline.usual.iter().all(|it| it.changes.iter().any(lasts))
+            && self.baseline.complete().all(|it| it.changes.iter().any(lasts) && differs(it))
     }
 
-    /// A lasting write of the rest that nobody has made since. What follows a call is left out, because no transaction
-    /// could hold both.
+    /// A lasting write of the rest that neither the copy has made since, nor another in its place. What follows a call is
+    /// left out, because no transaction could hold both. So is the end of a claim around a call that was made.
     pub fn undone(&self) -> Option<&'a Item> {
-        let is_lost =
-            |item: &&Item| self.lasts(item) && self.run.effects.iter().all(|it| !it.items.contains(item));
-        self.rest().take_while(|item| !item.kind.is_sent()).find(is_lost)
+        let rest = self
+            .usual
+            .iter()
+            .skip(self.done.len())
+            .flat_map(|it| it.items.iter().map(move |item| (*it, item)));
+        let is_lost = |(write, item): &(&Effect, &Item)| {
+            let is_like =
+                |it: &&Effect| it.items.contains(*item) && !it.statements.is_disjoint(&write.statements);
+            let made = Vec::from_iter(self.run.effects.iter().filter(is_like));
+            let own = made.iter().filter(|it| self.run.attempts[it.attempt].copy == self.attempt.copy);
+            own.count() < self.usual.iter().copied().filter(is_like).count()
+                && self.baseline.complete().any(|it| made.len() < it.effects.iter().filter(is_like).count())
+                && self.is_missed(item)
+        };
+        let has =
+            |is_wanted: &dyn Fn(&Item) -> bool| self.done.iter().flat_map(|it| &it.items).any(is_wanted);
+        let ends_claim = |item: &Item| has(&|it| it.kind.is_sent()) && has(&|it| it == item);
+        let mut open =
+            rest.take_while(|(_, item)| !item.kind.is_sent()).filter(|(_, item)| !ends_claim(item));
+        open.find(is_lost).map(|(_, item)| item)
     }
 
     /// A lasting write that has failed in a transaction which the request has still committed and confirmed.
     pub fn torn(&self) -> Option<&'a Item> {
+        let (counts, steps) = (self.baseline.counts(), || self.run.steps(self.done[0].attempt));
+        let is_left_out = |step: &Step| {
+            let made = steps().filter(|(_, it)| it.statement.name == step.statement.name && !it.has_failed());
+            step.has_failed()
+                && counts.get(&step.statement.name).is_some_and(|it| made.count() < *it as usize)
+        };
         let pairs = self
             .usual
             .iter()
             .zip(&self.done)
             .filter(|(usual, own)| own.statements.is_subset(&usual.statements));
-        let mut missing = pairs.flat_map(|(usual, own)| usual.items.difference(&own.items));
-        let is_missing =
-            |item: &&Item| self.lasts(item) && self.done.iter().all(|it| !it.items.contains(item));
-        let has_failed = |item: &&Item| {
-            let mut steps = self.run.steps(self.done[0].attempt).map(|(_, step)| step);
-            steps.any(|step| {
-                step.facts.iter().any(|it| matches!(it, Fact::Failed { .. }))
-                    && named_items(step).contains(item)
-            })
-        };
-        missing.find(|item| is_missing(item) && has_failed(item)).filter(|_| self.attempt.is_success())
+        let mut lost = pairs.filter_map(|(usual, own)| {
+            let commit =
+                self.run.events[own.index].step().filter(|it| it.statement.kind == StatementKind::Commit)?;
+            let before =
+                steps().filter(|(index, it)| *index < own.index && it.connection == commit.connection);
+            let failed =
+                before.filter(|(_, it)| usual.statements.contains(&it.statement.name) && is_left_out(it));
+            let named = BTreeSet::from_iter(failed.flat_map(|(_, step)| named_items(step)));
+            usual.items.iter().find(|item| named.contains(item) && self.is_missed(item))
+        });
+        lost.next().filter(|_| self.attempt.is_success())
     }
 
     /// Whether only a retry of its client can show what becomes of the work: a write is still missing, or a call was
@@ -85,6 +112,14 @@ impl<'a> Interrupted<'a> {
             self.done.iter().filter(|it| it.items.iter().any(|item| item.kind == ItemKind::Calls));
         self.undone().is_some() || !self.attempt.is_success() && calls.any(is_only_one)
     }
+}
+
+/// The error or broken connection after which an attempt still succeeds, with an ending that it also has without faults.
+pub fn survived<'a>(run: &History<'a>, baseline: &Baseline<'_>) -> Option<Strike<'a>> {
+    let strike = run.strike().filter(|it| matches!(it.fault, InjectedFault::Error | InjectedFault::Cut))?;
+    let attempt = &run.attempts[strike.attempt];
+    let is_usual = baseline.attempts_of(attempt.copy).any(|(.., usual)| usual.ending() == attempt.ending());
+    (attempt.is_success() && is_usual).then_some(strike)
 }
 
 /// Whether an effect was committed while its attempt had written or locked rows in another, still open transaction

@@ -4,8 +4,7 @@ use super::History;
 use super::baseline::Baseline;
 use super::effects::Effect;
 use super::locks::LockChange;
-use crate::record::{Answer, Attempt};
-use fencepost_wire::shape;
+use crate::record::Attempt;
 use std::collections::BTreeSet;
 
 /// The work of one attempt. One that was refused or fenced off has done less than its whole work, and one that began
@@ -73,12 +72,8 @@ fn claims_its_work(run: &History<'_>, index: usize, baseline: &Baseline<'_>) -> 
     let statements = |copy| -> BTreeSet<&String> {
         baseline.paths(copy).into_iter().flatten().flat_map(|effect| &effect.statements).collect()
     };
-    let form = |attempt: &Attempt| match attempt.answer() {
-        Some(Answer::Http { body, .. }) => Some(shape(&body.to_string())),
-        _ => None,
-    };
     let is_usual = |(usual, index, it): (&History<'_>, usize, &Attempt)| {
-        (it.ending(), form(it)) == (attempt.ending(), form(attempt))
+        (it.ending(), it.form()) == (attempt.ending(), attempt.form())
             && usual.effects_of(index).next().is_some()
     };
     let mut others = run.attempts.iter().filter(|other| other.copy != attempt.copy);
@@ -88,6 +83,6 @@ fn claims_its_work(run: &History<'_>, index: usize, baseline: &Baseline<'_>) -> 
             .strike()
             .is_none_or(|it| it.attempt != index && !it.fault.affects_server() || !it.fault.is_failure())
         && baseline.attempts_of(attempt.copy).any(is_usual)
-        && (form(attempt).is_some()
+        && (attempt.form().is_some()
             || others.all(|it| !statements(attempt.copy).is_subset(&statements(it.copy))))
 }

@@ -88,6 +88,7 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
         Cause::StuckLock
             | Cause::NoExpiry
             | Cause::HalfDone
+            | Cause::ErrorIgnored
             | Cause::Deadlock
             | Cause::LostWakeup
             | Cause::EndlessWait
@@ -102,7 +103,7 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
 /// Whether a read and the write that overtook it came before the reader's first error, or else before its last statement.
 fn is_before_failure(run: &History<'_>, conflict: &Conflict) -> bool {
     let steps = || run.steps(conflict.reader);
-    let error = steps().find(|(_, step)| step.facts.iter().any(|fact| matches!(fact, Fact::Failed { .. })));
+    let error = steps().find(|(_, step)| step.has_failed());
     error
         .or(steps().last())
         .is_some_and(|(end, _)| conflict.read <= end && run.at(conflict.write) <= run.at(end))
@@ -177,6 +178,10 @@ impl Case<'_> {
                     .max_by_key(|(index, inside)| (inside.len(), Reverse(*index)));
                 blame(Cause::TwoHolders, fullest.map(|(index, _)| index))
             }
+            Symptom::IgnoredError(_) => blame(
+                Cause::ErrorIgnored,
+                self.failure(Failure::Injected).or(run.strike().map(|it| it.index)),
+            ),
             Symptom::Stuck(_) => blame(Cause::StuckLock, None),
             Symptom::Undone(_) => blame(Cause::HalfDone, run.effects_of(0).last().map(|it| it.index)),
             Symptom::NoExpiry(name) => {

@@ -81,9 +81,8 @@ pub(super) fn dropping_renewal<'a>(
         let finds_it_gone = next_write(run, event)
             .is_some_and(|(_, step)| step.keys.iter().any(|key| key.name == event.lock && !key.is_written));
         let before = run.steps(attempt).take_while(|(index, _)| *index < event.index).last();
-        let follows_error = before.filter(|_| has_failed_renewal).is_some_and(|(_, step)| {
-            step.facts.iter().any(|fact| matches!(fact, Fact::Failed { kind: Failure::Injected, .. }))
-        });
+        let follows_error =
+            before.filter(|_| has_failed_renewal).is_some_and(|(_, step)| step.has_injected_error());
         let ends_it = match event.change {
             LockChange::Released => {
                 follows_error || names_lease(step, round_lease(expires.since(run.at(previous.index))))

@@ -5,7 +5,7 @@ use crate::history::History;
 use crate::history::baseline::Baseline;
 use crate::history::conflicts;
 use crate::history::effects::Effect;
-use crate::history::interrupted::{Interrupted, has_escaped};
+use crate::history::interrupted::{Interrupted, has_escaped, survived};
 use crate::history::locks::{self, LockChange};
 use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
@@ -15,7 +15,7 @@ use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{
     Difference, Doubt, Ending, Evidence, Item, ItemKind, MASKED, Moment, Role, Symptom, Wrong,
 };
-use fencepost_wire::Fact;
+use fencepost_wire::{Fact, StatementKind};
 use std::collections::BTreeSet;
 
 type Known<'a> = (&'a Reference<'a>, Outcome);
@@ -60,6 +60,9 @@ pub(super) fn judge(
         it.repeated_calls(verdict);
         it.repeated_writes(verdict);
         it.short_work(verdict);
+    }
+    if !explaining.is_empty() && is_right(verdict) {
+        it.ignored_error(verdict);
     }
     if is_right(verdict) {
         it.answers(verdict);
@@ -322,22 +325,64 @@ impl Comparison<'_> {
     fn repeated_writes(&self, verdict: &mut Verdict) {
         let Some(work) = Interrupted::of(self.run, self.baseline) else { return };
         let is_final = |item: &Item| item.kind == ItemKind::Table && work.rest().all(|it| it != item);
-        let count = |run: &History<'_>, write: &Effect| {
-            run.effects.iter().filter(|it| it.statements == write.statements).count()
-        };
         let whole = || self.with(Likeness::Whole);
         for write in work.done.iter().filter(|it| {
             has_escaped(self.run, it) || work.rest().next().is_some() && it.items.iter().all(is_final)
         }) {
-            let is_more =
-                |known: &Known<'_>| (1..count(self.run, write)).contains(&count(&known.0.history, write));
-            let is_wrong = |item: &&Item| whole().all(|it| is_more(it) && self.wrong(it).contains(item));
+            let is_wrong =
+                |item: &&Item| self.is_repeated(write) && whole().all(|it| self.wrong(it).contains(item));
             match (write.items.iter().find(is_wrong), whole().next()) {
                 (Some(item), Some(known)) => {
                     verdict.suspect(Symptom::Doubled(self.difference(item, &known.1)), None)
                 }
                 (_, known) => verdict.is_open |= known.is_none(),
             }
+        }
+    }
+
+    /// Whether the run has an effect more often than the whole work has it in any order.
+    fn is_repeated(&self, write: &Effect) -> bool {
+        let count =
+            |run: &History<'_>| run.effects.iter().filter(|it| it.statements == write.statements).count();
+        self.with(Likeness::Whole).all(|it| (1..count(self.run)).contains(&count(&it.0.history)))
+    }
+
+    /// Judges an attempt that succeeds in spite of an error. The reference with the same error explains a failed write
+    /// that is missing. It explains no write that is repeated, and nothing that follows from a failed read.
+    fn ignored_error(&self, verdict: &mut Verdict) {
+        let Some(strike) = survived(self.run, self.baseline) else { return };
+        let attempt = &self.run.attempts[strike.attempt];
+        let is_read = strike.at.is_some_and(|(_, it)| it.kind == StatementKind::Read);
+        let usual = self.baseline.paths(attempt.copy).concat();
+        // A job may also end with code 0 after it has recorded its failure.
+        let is_work =
+            |own: &Effect| attempt.form().is_some() || usual.iter().any(|it| it.statements == own.statements);
+        let later = self.run.effects_of(strike.attempt).filter(|it| it.index > strike.index && is_work(it));
+        let is_lost_reply = strike.at.is_some_and(|(moment, _)| moment == Moment::After);
+        let written =
+            later.filter(|it| is_read || !is_lost_reply && self.is_repeated(it)).flat_map(|it| &it.items);
+        let has_usual_body = attempt.form().is_some()
+            && self.baseline.attempts_of(attempt.copy).any(|it| it.2.form() == attempt.form());
+        let promised = usual.iter().filter(|_| is_read && has_usual_body).flat_map(|it| &it.items);
+        let promised = promised.filter(|item| item.kind == ItemKind::Table);
+        let is_whole_turn = |run: &History<'_>| {
+            let mut own = run.attempts.iter().enumerate().filter(|(_, it)| it.copy == attempt.copy);
+            own.any(|(index, _)| run.steps(index).all(|(_, step)| !step.has_injected_error()))
+        };
+        let healthy = Vec::from_iter(
+            self.known.iter().filter(|it| it.0.history.fault().is_none() && is_whole_turn(&it.0.history)),
+        );
+        verdict.is_open |= healthy.is_empty();
+        if healthy.iter().any(|it| self.wrong(it).is_empty()) {
+            return;
+        }
+        let is_wrong = |item: &&Item| {
+            healthy.iter().any(|it| it.1.contains_key(item))
+                && healthy.iter().all(|it| self.wrong(it).contains(item))
+        };
+        let closest = healthy.iter().min_by_key(|it| self.wrong(it).len());
+        if let Some((item, (_, expected))) = written.chain(promised).find(is_wrong).zip(closest) {
+            verdict.suspect(Symptom::IgnoredError(difference(item, &self.found, expected, 1)), None);
         }
     }
 

@@ -4,10 +4,10 @@ use super::patterns::place;
 use super::references::References;
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
-use crate::history::interrupted::Interrupted;
+use crate::history::interrupted::{Interrupted, survived};
 use crate::history::items::named_items;
 use crate::history::locks::{self, LockChange};
-use crate::history::{History, stores};
+use crate::history::{History, Strike, stores};
 use crate::judge::lock::lacks_usual_lock;
 use crate::record::{self, Happening, RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
@@ -36,9 +36,20 @@ struct Origin<'a> {
 pub(super) fn follow_ups(record: &RunRecord, references: &References) -> Vec<Schedule> {
     let (run, baseline) = (&History::of(record, &references.roles), &references.baseline());
     let plain = record.schedule.overlap().filter(|it| it.variant == Variant::Plain);
-    if let Some(overlap) = plain.filter(|_| Interrupted::of(run, baseline).is_some_and(|it| it.needs_retry()))
-    {
-        return vec![Schedule::Overlap(Overlap { variant: Variant::Retry, ..overlap.clone() })];
+    if let Some(overlap) = plain.filter(|it| it.fault.is_some_and(|it| it.is_failure())) {
+        let retry =
+            Interrupted::of(run, baseline).is_some_and(|it| it.needs_retry()).then_some(Variant::Retry);
+        // A check whose error is ignored does harm only if another copy has been there before.
+        let goes_on = |it: Strike<'_>| {
+            it.fault == InjectedFault::Error && run.effects_of(0).any(|own| own.index > it.index)
+        };
+        let last =
+            (run.attempts.len() > 1 && survived(run, baseline).is_some_and(goes_on)).then_some(Variant::Last);
+        return retry
+            .into_iter()
+            .chain(last)
+            .map(|variant| Schedule::Overlap(Overlap { variant, ..overlap.clone() }))
+            .collect();
     }
     let position = |is_wanted: fn(&Happening) -> bool| {
         run.events.iter().position(|it| it.attempt == 0 && is_wanted(&it.what))

@@ -39,6 +39,9 @@ struct Site<'a> {
     work_after_renewal: Option<Span>,
     /// Whether the statement before this one was an effect or took a lock.
     follows_change: bool,
+    /// Whether an effect may depend on the statement's answer. A run of a job costs a start, so there it has to be about
+    /// data that the job changes.
+    may_decide: bool,
     is_last: bool,
     /// Whether the next statement comes in the same message.
     goes_on: bool,
@@ -140,6 +143,13 @@ fn sites<'a>(subject: &Subject, baseline: &'a Baseline<'_>) -> Vec<Site<'a>> {
                     .filter(|it| renewals.first() == Some(&index) && step.keys.is_empty() && it.index > index)
                     .map(|it| run.events[it.index].at.since(step.sent)),
                 follows_change: previous.is_some_and(|(index, _)| is_effect(index) || is_grant(index)),
+                may_decide: step.count == 1
+                    && effects.iter().any(|it| {
+                        let named = named_items(step);
+                        it.index > index
+                            && !named.is_empty()
+                            && (subject.is_service() || !it.items.is_disjoint(&named))
+                    }),
                 is_before_section: entry > Some(index),
                 enters_section: entry > Some(index)
                     && steps.get(position + 1).is_none_or(|next| Some(next.0) > entry),
@@ -307,7 +317,7 @@ fn faults_at(site: &Site<'_>, baseline: &Baseline<'_>, table_lease: Span) -> Vec
         (
             Before,
             Error,
-            (site.is_write() || site.follows_change)
+            (site.is_write() || site.follows_change || site.may_decide)
                 && site.step.statement.kind != StatementKind::Lock
                 && has_errors,
         ),

@@ -193,7 +193,9 @@ fn subject_of(symptom: &Symptom) -> (Option<Note>, String) {
         Symptom::Job { .. } | Symptom::SkippedTicks(..) => {
             unreachable!("workers name their findings by the fault")
         }
-        Symptom::WrongData(difference) | Symptom::Doubled(difference) => (None, difference.item.name.clone()),
+        Symptom::WrongData(difference) | Symptom::Doubled(difference) | Symptom::IgnoredError(difference) => {
+            (None, difference.item.name.clone())
+        }
         Symptom::Undone(name) => (None, name.clone()),
         Symptom::RepeatedJob(_) => (None, LINES.to_owned()),
         Symptom::MoreSuccesses { .. } => (None, "successes".to_owned()),

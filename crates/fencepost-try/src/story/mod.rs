@@ -166,7 +166,7 @@ impl Teller<'_> {
             .filter(|(other, it)| run.events[*other].attempt != attempt && (is_write(step) || is_write(it)));
         if is_deadlock && !is_write(step) {
             Weight::Other
-        } else if has(step, |fact| matches!(fact, Fact::Failed { .. })) {
+        } else if step.has_failed() {
             Weight::Essential
         } else if run.locks.iter().any(|event| event.index == index && event.is_proper())
             || is_rival(step)
