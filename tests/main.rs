@@ -58,6 +58,7 @@ mod support;
 mod try_clients;
 mod try_cures;
 mod try_disguises;
+mod try_errors;
 mod try_jobs;
 mod try_limits;
 mod try_locks;

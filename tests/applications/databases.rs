@@ -19,7 +19,8 @@ fn try_service(client: &str, handler: &str, options: &str) -> CommandOutput {
              HTTPServer(('127.0.0.1', 8000), Web).serve_forever()\n"
         ),
     );
-    try_in(&project, &format!("--faults none --jobs 1 {options}"), &format!("{} -S web.py", *PYTHON))
+    let faults = if options.contains("--faults") { "" } else { "--faults none" };
+    try_in(&project, &format!("{faults} --jobs 1 {options}"), &format!("{} -S web.py", *PYTHON))
 }
 
 #[test]
@@ -71,4 +72,62 @@ return 200"#
     };
     run("{n}").expect(1, &["no-lock:stock", "+ 5 <- overtakes that read"]);
     run("stock.n").expect(0, &["ok POST /sell with POST /fill"]);
+}
+
+#[test]
+fn a_failed_write_is_missed_in_a_transaction_that_has_written_its_table() {
+    let run = |on_error: &str| {
+        let handler = format!(
+            r#"sql("begin"); sql("update account set n = n - 1 where id = 1"); sql("savepoint credit")
+if not sql("update account set n = n + 1 where id = 2 returning 1"): {on_error}
+return sql("commit") or 200"#
+        );
+        let seed =
+            "psql -h db.test -U postgres -c 'create table account as select generate_series(1, 2) id, 0 n'";
+        let options = format!("--faults error --before \"{seed}\" --request 'POST /'");
+        try_service(crate::try_tables::CLIENT, &handler, &options)
+    };
+    run(r#"sql("rollback to credit")"#).expect(1, &["half-done:account"]);
+    run(r#"return sql("rollback") or 500"#).expect(0, &["error repl"]);
+}
+
+#[test]
+fn a_failed_read_does_not_excuse_a_write_that_is_left_out() {
+    let run = |on_error: &str| {
+        let handler = format!(
+            r#"lines = sql("select count(*) from line")
+if not lines: {on_error}
+sql("begin")
+if lines: sql("update stock set n = n + 1")
+return 200 if sql("insert into refund values (1) returning 1") and not sql("commit") else sql("rollback") or 500"#
+        );
+        let tables = "create table line (); create table stock as select 0 n; create table refund (n int)";
+        let options = format!(
+            "--faults error --before \"psql -h db.test -U postgres -c '{tables}'\" --request 'POST /'"
+        );
+        try_service(crate::try_tables::CLIENT, &handler, &options)
+    };
+    run("pass").expect(1, &["error-ignored:stock"]);
+    run("return 500").expect(0, &["error repl"]);
+}
+
+#[test]
+fn a_request_may_do_less_in_a_race_than_in_its_session() {
+    // `/use` needs the ticket, and after that `/join` finds its member.
+    let run = |count: &str| {
+        let handler = format!(
+            r#"if path == '/ticket': return sql("insert into ticket values (1)") or 200
+if path == '/use' and not sql("select 1 from ticket"): return 404
+if path == '/join': sql("insert into member values (1) on conflict do nothing")
+return sql(f"update total set n = {count} + 1") or 200"#
+        );
+        let tables = "create table ticket (n int); create table member (n int unique); create table total as select 0 n";
+        let session = "curl -X POST localhost:8000/join localhost:8000/ticket localhost:8000/use";
+        let options = format!(
+            "--before \"psql -h db.test -U postgres -c '{tables}'\" --session '{session}' --race 'POST /join with POST /use'"
+        );
+        try_service(crate::try_tables::CLIENT, &handler, &options)
+    };
+    run("{sql('select n from total')}").expect(1, &["no-lock:total"]);
+    run("n").expect(0, &["ok POST /join with POST /use"]);
 }

@@ -16,6 +16,21 @@ fn the_statements_of_workers_are_places() {
 }
 
 #[test]
+fn a_read_after_the_last_effect_of_a_job_is_no_place() {
+    let project = project();
+    let options = format!(
+        "--faults none --request 'POST /report' -v --log log.json --worker '{}'",
+        shop("worker report")
+    );
+    try_in(&project, &options, &shop("web")).expect(1, &[]);
+    let log: serde_json::Value = serde_json::from_str(&project.read("log.json")).unwrap();
+    let places =
+        log["runs"].as_array().unwrap().iter().map(|run| &run["schedule"]["Overlap"]["place"]["name"]);
+    let is_held = |name| places.clone().any(|it| it == name);
+    assert!(is_held("GET reports") && !is_held("GET settings") && log.to_string().contains("GET settings"));
+}
+
+#[test]
 fn a_job_that_is_queued_before_its_data_is_found() {
     let options = format!("--session 'curl -s -d 17 localhost:8000/invoice' --worker '{}'", shop("worker"));
     try_orders(&options, "early-job")

@@ -143,6 +143,7 @@ def work():
         job = redis("LPOP", "jobs") if "polls" in BUGS else redis("BLPOP", "jobs", 0)[1]
         if job == "count":
             add("reports", "report")
+            redis("GET", "settings")
         elif job and redis("GET", f"invoice:{job}"):
             redis("SET", f"sent:{job}", "yes")
 

@@ -154,7 +154,7 @@ impl Schedule {
                     && timing.copies > 1
                     && !matches!(overlap.variant, Variant::Waiter | Variant::Last);
                 moves.extend(match overlap.variant {
-                    Variant::Retry => Some(Move::Retry(copy)),
+                    Variant::Retry | Variant::First => Some(Move::Retry(copy)),
                     _ => comes_back.then(|| Move::ComeBack((copy + 1) % timing.copies)),
                 });
                 moves
@@ -202,10 +202,12 @@ impl Overlap {
         let (copy, variant) = (self.place.copy, &self.variant);
         let others: Vec<usize> =
             (1..timing.copies).map(|distance| (copy + distance) % timing.copies).collect();
-        if *variant == Variant::Last {
-            let turns = others.iter().flat_map(|other| [Start(*other), Run(*other, Until::Ended)]);
-            let hold = [Hold(copy, Gate::At(self.place.clone())), Start(copy), Run(copy, Until::Held)];
-            return turns.chain(hold).chain(self.fault.map(|fault| Inject(copy, fault))).collect();
+        if let (Variant::First | Variant::Last, Some(fault)) = (variant, self.fault) {
+            let turns =
+                Vec::from_iter(others.iter().flat_map(|other| [Start(*other), Run(*other, Until::Ended)]));
+            let mut own = vec![Hold(copy, Gate::At(self.place.clone())), Start(copy), Run(copy, Until::Held)];
+            own.extend([Inject(copy, fault), Run(copy, Until::Ended)]);
+            return if *variant == Variant::First { [own, turns] } else { [turns, own] }.concat();
         }
         let lead =
             others.first().and_then(|next| timing.lead.get(next)).copied().filter(|it| *it > SHORT_LEAD);

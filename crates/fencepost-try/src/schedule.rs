@@ -124,6 +124,8 @@ pub enum Variant {
     Retry,
     /// They work as usual, but in the process of the first copy.
     OneProcess,
+    /// They begin when the first copy has ended, and then that one gets its work again.
+    First,
     /// They have done their work before the first copy begins.
     Last,
 }
@@ -372,6 +374,7 @@ impl fmt::Display for Schedule {
             Variant::Idle => f.write_str(":idle"),
             Variant::Retry => f.write_str(":retry"),
             Variant::OneProcess => f.write_str(":one-process"),
+            Variant::First => f.write_str(":first"),
             Variant::Last => f.write_str(":last"),
         }
     }

@@ -83,6 +83,8 @@ pub enum Handling {
     Normal,
     /// The statement has no effect, and the program gets an error, as from a server in trouble.
     Fail,
+    /// The same, for Redis only, with the error of a primary that has become a replica. Some clients retry after it.
+    ReadOnly,
     /// The statement runs in a transaction that stays open until [`Session::commit_held`].
     HoldCommit,
 }

@@ -4,6 +4,7 @@ use super::baseline::Baseline;
 use super::effects::Effect;
 use super::items::{changed_item, named_items};
 use super::outcome::differing;
+use super::work::{Pair, paired};
 use super::{History, Strike};
 use crate::fault::InjectedFault;
 use crate::record::{Answer, Attempt, Step};
@@ -11,15 +12,15 @@ use fencepost_report::program::facts::{Item, ItemKind, Role};
 use fencepost_wire::{Change, Fact, StatementKind};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The work of a request that a failure has struck after its first effect.
+/// The work of a request that a failure has struck, and that has had one of its usual effects.
 #[derive(Debug)]
 pub struct Interrupted<'a> {
     run: &'a History<'a>,
     baseline: &'a Baseline<'a>,
     attempt: &'a Attempt,
     pub done: Vec<&'a Effect>,
-    /// The usual work that begins most like this one.
-    usual: Vec<&'a Effect>,
+    /// The usual work that is most like this one.
+    usual: Vec<Pair<'a>>,
 }
 
 impl<'a> Interrupted<'a> {
@@ -27,20 +28,17 @@ impl<'a> Interrupted<'a> {
     pub fn of(run: &'a History<'a>, baseline: &'a Baseline<'a>) -> Option<Interrupted<'a>> {
         let index = run.strike().filter(|it| it.fault.is_failure())?.attempt;
         let (attempt, done) = (&run.attempts[index], Vec::from_iter(run.effects_of(index)));
-        let likeness = |path: &Vec<&Effect>| {
-            let alike =
-                path.iter().zip(&done).take_while(|(usual, own)| own.statements.is_subset(&usual.statements));
-            (alike.count(), path.len())
-        };
-        let usual =
-            baseline.paths(attempt.copy).into_iter().max_by_key(likeness).filter(|it| likeness(it).0 > 0)?;
+        let likeness = |path: &Vec<Pair<'_>>| (path.iter().filter(|it| it.1.is_some()).count(), path.len());
+        let paths = baseline.paths(attempt.copy).into_iter().map(|path| paired(&path, &done));
+        let usual = paths.max_by_key(likeness).filter(|it| likeness(it).0 > 0)?;
         let is_request = run.attempts.iter().any(|it| matches!(it.answer(), Some(Answer::Http { .. })));
         is_request.then_some(Interrupted { run, baseline, attempt, done, usual })
     }
 
-    /// The items that the rest of the usual work changes.
-    pub fn rest(&self) -> impl Iterator<Item = &'a Item> {
-        self.usual.iter().skip(self.done.len()).flat_map(|it| &it.items)
+    /// The items that the rest of the usual work changes, each with its effect.
+    pub fn rest(&self) -> impl Iterator<Item = (&'a Effect, &'a Item)> {
+        let missing = self.usual.iter().filter(|(_, own)| own.is_none());
+        missing.flat_map(|(usual, _)| usual.items.iter().map(|item| (*usual, item)))
     }
 
     /// Whether each usual run changes this item for good, and otherwise than this run.
@@ -55,17 +53,12 @@ impl<'a> Interrupted<'a> {
     /// A lasting write of the rest that neither the copy has made since, nor another in its place. What follows a call is
     /// left out, because no transaction could hold both. So is the end of a claim around a call that was made.
     pub fn undone(&self) -> Option<&'a Item> {
-        let rest = self
-            .usual
-            .iter()
-            .skip(self.done.len())
-            .flat_map(|it| it.items.iter().map(move |item| (*it, item)));
         let is_lost = |(write, item): &(&Effect, &Item)| {
             let is_like =
                 |it: &&Effect| it.items.contains(*item) && !it.statements.is_disjoint(&write.statements);
             let made = Vec::from_iter(self.run.effects.iter().filter(is_like));
             let own = made.iter().filter(|it| self.run.attempts[it.attempt].copy == self.attempt.copy);
-            own.count() < self.usual.iter().copied().filter(is_like).count()
+            own.count() < self.usual.iter().map(|it| it.0).filter(is_like).count()
                 && self.baseline.complete().any(|it| made.len() < it.effects.iter().filter(is_like).count())
                 && self.is_missed(item)
         };
@@ -73,7 +66,7 @@ impl<'a> Interrupted<'a> {
             |is_wanted: &dyn Fn(&Item) -> bool| self.done.iter().flat_map(|it| &it.items).any(is_wanted);
         let ends_claim = |item: &Item| has(&|it| it.kind.is_sent()) && has(&|it| it == item);
         let mut open =
-            rest.take_while(|(_, item)| !item.kind.is_sent()).filter(|(_, item)| !ends_claim(item));
+            self.rest().take_while(|(_, item)| !item.kind.is_sent()).filter(|(_, item)| !ends_claim(item));
         open.find(is_lost).map(|(_, item)| item)
     }
 
@@ -85,11 +78,7 @@ impl<'a> Interrupted<'a> {
             step.has_failed()
                 && counts.get(&step.statement.name).is_some_and(|it| made.count() < *it as usize)
         };
-        let pairs = self
-            .usual
-            .iter()
-            .zip(&self.done)
-            .filter(|(usual, own)| own.statements.is_subset(&usual.statements));
+        let pairs = self.usual.iter().filter_map(|(usual, own)| Some((*usual, (*own)?)));
         let mut lost = pairs.filter_map(|(usual, own)| {
             let commit =
                 self.run.events[own.index].step().filter(|it| it.statement.kind == StatementKind::Commit)?;

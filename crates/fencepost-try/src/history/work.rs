@@ -66,6 +66,23 @@ impl<'a> Progress<'a> {
     }
 }
 
+/// A usual effect, and the effect of an attempt that stands for it; `None` if it is missing.
+pub type Pair<'a> = (&'a Effect, Option<&'a Effect>);
+
+/// Pairs each effect of a usual path with one of these that has its statements, or some of them. One whose statements
+/// are new, as after a rollback to a savepoint, is paired by its items.
+pub fn paired<'a>(path: &[&'a Effect], done: &[&'a Effect]) -> Vec<Pair<'a>> {
+    let mut left = done.to_vec();
+    let pair = |usual: &&'a Effect| {
+        let is_new = |own: &Effect| path.iter().all(|it| !own.statements.is_subset(&it.statements));
+        let own = left.iter().position(|own| {
+            own.statements.is_subset(&usual.statements) || is_new(own) && own.items.is_subset(&usual.items)
+        });
+        (*usual, own.map(|index| left.remove(index)))
+    };
+    path.iter().map(pair).collect()
+}
+
 /// An exit code claims nothing if another copy does the same work, because the attempt may have left it to that one.
 fn claims_its_work(run: &History<'_>, index: usize, baseline: &Baseline<'_>) -> bool {
     let attempt = &run.attempts[index];

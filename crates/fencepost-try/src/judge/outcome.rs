@@ -9,7 +9,7 @@ use crate::history::interrupted::{Interrupted, has_escaped, survived};
 use crate::history::locks::{self, LockChange};
 use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
-use crate::history::work::Progress;
+use crate::history::work::{Progress, paired};
 use crate::record::{Attempt, Step};
 use fencepost_report::program::causes::Note;
 use fencepost_report::program::facts::{
@@ -324,7 +324,7 @@ impl Comparison<'_> {
     /// escaped its own transaction, or is in a table that the rest of the work leaves alone, and so is no claim.
     fn repeated_writes(&self, verdict: &mut Verdict) {
         let Some(work) = Interrupted::of(self.run, self.baseline) else { return };
-        let is_final = |item: &Item| item.kind == ItemKind::Table && work.rest().all(|it| it != item);
+        let is_final = |item: &Item| item.kind == ItemKind::Table && work.rest().all(|it| it.1 != item);
         let whole = || self.with(Likeness::Whole);
         for write in work.done.iter().filter(|it| {
             has_escaped(self.run, it) || work.rest().next().is_some() && it.items.iter().all(is_final)
@@ -392,8 +392,9 @@ impl Comparison<'_> {
         let (run, strike) = (self.run, self.run.strike());
         for (index, progress) in self.progress.iter().enumerate().filter(|(_, it)| it.is_short()) {
             let (attempt, paths) = (&run.attempts[index], self.baseline.paths(run.attempts[index].copy));
-            let rest =
-                paths.iter().flat_map(|path| path.iter().skip(progress.done())).flat_map(|it| &it.items);
+            let done = progress.tries.last().map_or(&[][..], Vec::as_slice);
+            let pairs = paths.iter().flat_map(|path| paired(path, done));
+            let rest = pairs.filter(|(_, own)| own.is_none()).flat_map(|(usual, _)| &usual.items);
             let is_written = |item: &Item| run.effects_of(index).any(|it| it.items.contains(item));
             let expires = |item: &Item| self.known.iter().any(|it| part(&it.1, item).expires);
             let Some(item) = rest.min_by_key(|item| (is_written(item), expires(item))).cloned() else {

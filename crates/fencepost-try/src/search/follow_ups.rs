@@ -7,7 +7,7 @@ use crate::history::baseline::Baseline;
 use crate::history::interrupted::{Interrupted, survived};
 use crate::history::items::named_items;
 use crate::history::locks::{self, LockChange};
-use crate::history::{History, Strike, stores};
+use crate::history::{History, stores};
 use crate::judge::lock::lacks_usual_lock;
 use crate::record::{self, Happening, RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
@@ -39,17 +39,10 @@ pub(super) fn follow_ups(record: &RunRecord, references: &References) -> Vec<Sch
     if let Some(overlap) = plain.filter(|it| it.fault.is_some_and(|it| it.is_failure())) {
         let retry =
             Interrupted::of(run, baseline).is_some_and(|it| it.needs_retry()).then_some(Variant::Retry);
-        // A check whose error is ignored does harm only if another copy has been there before.
-        let goes_on = |it: Strike<'_>| {
-            it.fault == InjectedFault::Error && run.effects_of(0).any(|own| own.index > it.index)
-        };
-        let last =
-            (run.attempts.len() > 1 && survived(run, baseline).is_some_and(goes_on)).then_some(Variant::Last);
-        return retry
-            .into_iter()
-            .chain(last)
-            .map(|variant| Schedule::Overlap(Overlap { variant, ..overlap.clone() }))
-            .collect();
+        // The other copy may have made up for an error that was ignored. And a check matters only after its work.
+        let alone = [Variant::Last, Variant::First].into_iter().filter(|_| ignores_error(run, baseline));
+        let variants = retry.into_iter().chain(alone);
+        return variants.map(|variant| Schedule::Overlap(Overlap { variant, ..overlap.clone() })).collect();
     }
     let position = |is_wanted: fn(&Happening) -> bool| {
         run.events.iter().position(|it| it.attempt == 0 && is_wanted(&it.what))
@@ -77,6 +70,16 @@ pub(super) fn follow_ups(record: &RunRecord, references: &References) -> Vec<Sch
         }
         _ => Vec::new(),
     }
+}
+
+/// Whether the first of several attempts succeeds after an error, and goes on to write without trying again.
+fn ignores_error(run: &History<'_>, baseline: &Baseline<'_>) -> bool {
+    let strike =
+        survived(run, baseline).filter(|it| it.fault == InjectedFault::Error && run.attempts.len() > 1);
+    let Some((_, failed)) = strike.and_then(|it| it.at) else { return false };
+    let later = || run.steps(0).map(|(_, step)| step).skip_while(|it| !it.has_injected_error()).skip(1);
+    later().all(|it| it.statement.text != failed.text)
+        && later().any(|it| it.statement.kind == StatementKind::Write && !baseline.roles.is_lock_step(it))
 }
 
 impl Origin<'_> {

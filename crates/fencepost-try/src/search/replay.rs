@@ -23,9 +23,9 @@ impl Search<'_, '_> {
         let is_origin = |it: &&Schedule| {
             !is_planned
                 && name.starts_with(&format!("{it}:"))
-                && it
-                    .fault()
-                    .is_none_or(|_| [":third", ":retry", ":last"].iter().any(|end| name.ends_with(end)))
+                && it.fault().is_none_or(|_| {
+                    [":third", ":retry", ":first", ":last"].iter().any(|end| name.ends_with(end))
+                })
         };
         if let Some(origin) = planned.iter().filter(is_origin).max_by_key(|it| it.to_string().len()).cloned()
         {

@@ -64,9 +64,12 @@ impl Testbed {
                 Some(Moment::Inside) if step.can_hold_commit => {
                     self.forward(id, queued, Handling::HoldCommit, moment)?
                 }
-                _ if std::mem::take(&mut state.fails_next) || state.is_cut_off && is_write => {
-                    self.forward(id, queued, Handling::Fail, None)?
+                _ if std::mem::take(&mut state.fails_next) => {
+                    let handling =
+                        if queued.request.access.is_some() { Handling::ReadOnly } else { Handling::Fail };
+                    self.forward(id, queued, handling, None)?
                 }
+                _ if state.is_cut_off && is_write => self.forward(id, queued, Handling::Fail, None)?,
                 _ => self.forward(id, queued, Handling::Normal, moment)?,
             }
         }

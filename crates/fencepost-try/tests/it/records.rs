@@ -4,7 +4,7 @@
 //! damage. `b_` is a broken handler and `c_` a correct one, both model-labelled; `w_` tests a protocol, `r_` a
 //! public report, `p_` a package, and `j_` a worker of `tests/try_workers.rs`.
 
-use fencepost_report::program::facts::{Found, Searched};
+use fencepost_report::program::facts::{self, Deed, Found, Remark, Searched};
 use fencepost_try::saved::SavedRuns;
 use fencepost_try::schedule::Schedule;
 use fencepost_try::search::patterns::drop_equivalent;
@@ -200,4 +200,19 @@ fn the_holds_that_are_left_out_as_equivalent_show_nothing_new() {
         }
     }
     assert!(dropped >= 20, "{dropped}");
+}
+
+#[test]
+fn a_story_shows_the_damaged_key_of_a_read_and_the_write_that_was_refused() {
+    let story = judge(&read("p_ratelimiter-6-broken")).found.remove(0).story;
+    let marked = |remark| &story.iter().find(|line| line.remark == Some(remark)).expect("it is marked").deed;
+    assert!(
+        matches!(marked(Remark::StaleRead), Deed::Reads { name, .. } if name == "limit:ann:count"),
+        "{story:?}"
+    );
+    assert!(matches!(marked(Remark::Overtakes), Deed::Writes { .. }), "{story:?}");
+    assert!(
+        story.iter().any(|line| matches!(line.deed, Deed::Statement(_, facts::Result::Unmatched))),
+        "{story:?}"
+    );
 }

@@ -8,7 +8,10 @@ use crate::text::content;
 use crate::{Fact, Failure, Handling, Output, Request, Session};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-const INJECTED_ERROR: &[u8] = b"-READONLY You can't write against a read only replica.\r\n";
+/// The error for [`Handling::Fail`]. Redis can give it for any command, and clients hand it to the program.
+const BUSY: &[u8] =
+    b"-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.\r\n";
+const READONLY: &[u8] = b"-READONLY You can't write against a read only replica.\r\n";
 
 /// A connection to Redis in RESP2 or RESP3. Its facts are errors, aborted transactions and published messages.
 #[derive(Debug, Default)]
@@ -48,9 +51,9 @@ enum Awaited {
     /// The reply to a statement. For `EXEC`, `watched` is the key to blame if the transaction is aborted.
     Result { id: usize, watched: Option<String>, published: Vec<Fact> },
     /// The reply to the `DISCARD` that replaced an `EXEC`. The program gets an error instead.
-    Discarded(usize),
+    Discarded(usize, &'static [u8]),
     /// An error for a command that the server never saw.
-    Injected(usize),
+    Injected(usize, &'static [u8]),
 }
 
 impl RedisSession {
@@ -115,7 +118,7 @@ impl RedisSession {
     fn follow(&mut self, message: &[u8], passed: usize, output: &mut Output) {
         let awaited = if self.is_reply(message) { self.awaited.pop_front() } else { None };
         match awaited {
-            Some(Awaited::Discarded(id)) if passed == 0 => return inject(id, output),
+            Some(Awaited::Discarded(id, error)) if passed == 0 => return inject(id, error, output),
             Some(Awaited::Result { id, watched, published }) => {
                 let is_null = message == b"*-1\r\n" || message == b"_\r\n";
                 let facts = match watched.filter(|_| is_null) {
@@ -160,9 +163,9 @@ impl RedisSession {
     }
 
     fn inject_due_errors(&mut self, output: &mut Output) {
-        while let (0, Some(&Awaited::Injected(id))) = (self.passed, self.awaited.front()) {
+        while let (0, Some(&Awaited::Injected(id, error))) = (self.passed, self.awaited.front()) {
             self.awaited.pop_front();
-            inject(id, output);
+            inject(id, error, output);
         }
     }
 }
@@ -176,7 +179,8 @@ impl Session for RedisSession {
     fn forward(&mut self, id: usize, request: Request, handling: Handling) -> Output {
         let KeyAccess { words, commands, .. } = *request.access.unwrap_or_default();
         let name = frame::name(&words);
-        let fails = handling == Handling::Fail && request.statement.is_some();
+        let fails = matches!(handling, Handling::Fail | Handling::ReadOnly) && request.statement.is_some();
+        let error = if handling == Handling::ReadOnly { READONLY } else { BUSY };
         let mut output =
             Output { to_server: as_default_user(&words).unwrap_or(request.bytes), ..Output::default() };
         let publish = |words: &Vec<Vec<u8>>| match (frame::name(words).as_slice(), &words[..]) {
@@ -189,11 +193,11 @@ impl Session for RedisSession {
         let awaited = match (name.as_slice(), request.statement) {
             (b"EXEC", _) if fails => {
                 (output.to_server, self.watched) = (frame::command(&[b"DISCARD"]), None);
-                Awaited::Discarded(id)
+                Awaited::Discarded(id, error)
             }
             _ if fails => {
                 output.to_server.clear();
-                Awaited::Injected(id)
+                Awaited::Injected(id, error)
             }
             (_, statement) if name.ends_with(b"SUBSCRIBE") => {
                 Awaited::Confirmations(self.change_subscriptions(&name, &words[1..]), statement.map(|_| id))
@@ -217,7 +221,7 @@ impl Session for RedisSession {
         if self.gets_reply(&words) {
             self.awaited.push_back(awaited);
         } else if fails {
-            output.answered.push((id, injected_facts()));
+            output.answered.push((id, injected_facts(error)));
         } else if let Awaited::Result { published, .. } = awaited {
             output.answered.push((id, published));
         }
@@ -233,7 +237,7 @@ impl Session for RedisSession {
             self.follow(&message, passed, &mut output);
             self.inject_due_errors(&mut output);
         }
-        if !matches!(self.awaited.front(), Some(Awaited::Discarded(_))) {
+        if !matches!(self.awaited.front(), Some(Awaited::Discarded(..))) {
             output.to_program.extend(&self.replies[self.passed..]);
             self.passed = self.replies.len();
         }
@@ -255,13 +259,13 @@ pub fn as_default_user(words: &[Vec<u8>]) -> Option<Vec<u8>> {
     }
 }
 
-fn inject(id: usize, output: &mut Output) {
-    output.to_program.extend(INJECTED_ERROR);
-    output.answered.push((id, injected_facts()));
+fn inject(id: usize, error: &[u8], output: &mut Output) {
+    output.to_program.extend(error);
+    output.answered.push((id, injected_facts(error)));
 }
 
-fn injected_facts() -> Vec<Fact> {
-    failure(INJECTED_ERROR, Some(Failure::Injected)).into_iter().collect()
+fn injected_facts(error: &[u8]) -> Vec<Fact> {
+    failure(error, Some(Failure::Injected)).into_iter().collect()
 }
 
 /// Describes an error reply; `None` for any other reply. Without a `kind`, the error code decides.

@@ -2,7 +2,8 @@ use crate::run;
 use fencepost_wire::redis::RedisSession;
 use fencepost_wire::{Fact, Failure, Session, StatementKind, Verb};
 
-const READONLY: &str = "-READONLY You can't write against a read only replica.\r\n";
+const BUSY: &str =
+    "-BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.\r\n";
 
 #[test]
 fn a_script_has_one_name_for_eval_and_evalsha() {
@@ -41,7 +42,7 @@ fn injected_errors_keep_their_place() {
     let program = "GET a\nDEL fail\nMULTI\nDEL fail\nEXEC\nGET b\n";
     let seen = run(RedisSession::new, program, "_\r\n+OK\r\n+QUEUED\r\n+OK\r\n_\r\n");
     assert_eq!(seen.to_server, "GET a\nMULTI\nDEL fail\n*1\r\n$7\r\nDISCARD\r\nGET b\n");
-    assert_eq!(seen.to_program, format!("_\r\n{READONLY}+OK\r\n+QUEUED\r\n{READONLY}_\r\n"));
+    assert_eq!(seen.to_program, format!("_\r\n{BUSY}+OK\r\n+QUEUED\r\n{BUSY}_\r\n"));
 }
 
 #[test]
