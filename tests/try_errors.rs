@@ -20,11 +20,13 @@ fn try_errors(handler: &str) -> CommandOutput {
 #[test]
 fn a_failed_read_is_no_empty_answer() {
     let add = |price: &str| {
-        format!("price = {price}\nif price is None: self.status = 503\nelse: ask(f'INCRBY total {{price}}')")
+        format!(
+            "price = {price}\nif price is None: self.status = 503\nelse: ask(f'INCRBY total {{price + 1}}')"
+        )
     };
     let words = [
         "error-ignored:total",
-        "total is 7 instead of 14",
+        "total is 9 instead of 16",
         "<- and goes on",
         "Cure Stop or try again after this error",
     ];

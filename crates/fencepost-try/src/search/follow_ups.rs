@@ -72,14 +72,15 @@ pub(super) fn follow_ups(record: &RunRecord, references: &References) -> Vec<Sch
     }
 }
 
-/// Whether the first of several attempts succeeds after an error, and goes on to write without trying again.
+/// Whether the first of several attempts succeeds after an error, and writes before it has tried again. An error at a
+/// lock needs the overlap.
 fn ignores_error(run: &History<'_>, baseline: &Baseline<'_>) -> bool {
-    let strike =
-        survived(run, baseline).filter(|it| it.fault == InjectedFault::Error && run.attempts.len() > 1);
-    let Some((_, failed)) = strike.and_then(|it| it.at) else { return false };
-    let later = || run.steps(0).map(|(_, step)| step).skip_while(|it| !it.has_injected_error()).skip(1);
-    later().all(|it| it.statement.text != failed.text)
-        && later().any(|it| it.statement.kind == StatementKind::Write && !baseline.roles.is_lock_step(it))
+    let mut later = run.steps(0).map(|(_, step)| step).skip_while(|it| !it.has_injected_error());
+    let is_work = |step: &Step| !baseline.roles.is_lock_step(step);
+    let Some(failed) = later.next().filter(|it| is_work(it) && run.attempts.len() > 1) else { return false };
+    let mut meanwhile = later.take_while(|it| it.statement.text != failed.statement.text);
+    survived(run, baseline).is_some()
+        && meanwhile.any(|it| it.statement.kind == StatementKind::Write && is_work(it))
 }
 
 impl Origin<'_> {
