@@ -99,6 +99,9 @@ impl Testbed {
         since: Instant,
     ) -> Option<Owner> {
         let (role, now) = (self.connections.get(&id)?.role, self.now());
+        if self.starting == Some(role) {
+            return None;
+        }
         let has_found_work = self.polls.has_found_work(role, step, reply, (since, self.host.now()));
         let owner = Owner { copy: self.likeliest_copy().filter(|_| has_found_work)?, is_job: true };
         let (connection, state) = (self.connections.get_mut(&id)?, &mut self.copies[owner.copy]);

@@ -19,7 +19,7 @@ impl Testbed {
         let mut step = Step { statement, sent, connection: id, server, can_hold_commit, ..Step::default() };
         let is_program = matches!(role, Role::Copy(_) | Role::Worker(_));
         let Some(owner) = owner.filter(|it| is_program && self.copies[it.copy].attempt.is_some()) else {
-            return (is_program && self.subject.is_service() && self.starting != Some(role)).then_some(step);
+            return (is_program && self.subject.is_service()).then_some(step);
         };
         let state = &mut self.copies[owner.copy];
         let answered = std::mem::replace(&mut state.active_at, sent);
