@@ -4,7 +4,7 @@ use super::History;
 use super::items::named_items;
 use crate::record::{Origin, Step};
 use fencepost_report::program::facts::{Item, ItemKind};
-use fencepost_wire::{Fact, shape};
+use fencepost_wire::{Fact, StatementKind, shape};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A read, and the write that overtook it. Adya calls that an anti-dependency.
@@ -157,7 +157,12 @@ fn accesses<'a>(run: &History<'a>) -> Vec<Access<'a>> {
             }
         }
         let reads = is_read(step) && !step.has_injected_error() || step.facts.iter().any(is_answered);
-        if step.keys.is_empty() && step.server.is_some() && reads {
+        // A commit that was held names the tables of its write.
+        if step.keys.is_empty()
+            && step.server.is_some()
+            && reads
+            && step.statement.kind != StatementKind::Commit
+        {
             // A stored function may have read any table.
             let hidden = tables.iter().filter(|_| step.is_function_call()).map(|item| (*item).clone());
             hidden.chain(named_items(step)).for_each(|item| add((item, None), false));
