@@ -143,6 +143,16 @@ if time.time() > began + 0.102: sql("update total set tidied = now()")"#;
 }
 
 #[test]
+fn a_time_stamp_that_repeats_set_in_other_rows_hides_no_damage() {
+    let schema = "create table total as select generate_series(0, 999) id, 0 n, null::timestamptz seen";
+    let work = r#"import random
+sql(f"update total set seen = now() where id = {random.randrange(1, 1000)}")
+sql(f"update total set n = {OLD} + 1 where id = 0")"#;
+    try_orders(schema, &work.replace("OLD", "'n'")).expect(0, &["without overlap too: total.seen"]);
+    try_orders(schema, &work.replace("OLD", "sql('select max(n) from total')")).expect(1, &["total.n is 1"]);
+}
+
+#[test]
 fn a_time_stamp_that_only_a_race_sets_is_damage() {
     let schema = "create table item as select null::timestamptz as sold, null::timestamptz as withdrawn";
     let work = r#"if sql("select 1 from item where sold is null and withdrawn is null"):

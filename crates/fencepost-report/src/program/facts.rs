@@ -415,7 +415,7 @@ pub struct Found {
 /// Something that a search has left out.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Omission {
-    /// These columns are not compared, because a late copy fills them without overlap too.
+    /// These columns are not compared, because timing decides whether they are filled, without overlap too.
     Stamps(Vec<(Item, String)>),
     StoreFaults,
     /// Only this many repeats of a statement, and the last, were places.

@@ -195,7 +195,7 @@ impl Omission {
         let quoted = |names: &[String]| some_of(names.iter().map(|name| format!("`{}`", shorten(name, 50))));
         match self {
             Omission::Stamps(columns) => format!(
-                "Not compared, because a late copy sets them without overlap too: {}.",
+                "Not compared, because timing decides whether they are set, without overlap too: {}.",
                 list(columns.iter().map(column_name))
             ),
             Omission::StoreFaults => {

@@ -61,9 +61,7 @@ impl Noise {
         for (_, pair) in pairs().filter(|(index, pair)| *index < usual || pair[0].does_the_same_as(&pair[1]))
         {
             let [one, other] = [0, 1].map(|it| plain.outcome(&pair[it], roles));
-            // The last write of a killed copy may or may not arrive. That does not make its column noise.
-            let is_killed = matches!(pair[0].fault(), Some(InjectedFault::Kill | InjectedFault::Terminate));
-            let varying = changed_columns(&one, &other).filter(|it| !is_killed || !is_usual(&it.0));
+            let varying = changed_columns(&one, &other).filter(|it| !is_killed(&pair[0]) || !is_usual(&it.0));
             noise.columns.extend(varying.map(|(column, _)| (column, Comparison::Masked)));
         }
         noise.refine(&runs, &outcomes, roles);
@@ -72,6 +70,9 @@ impl Noise {
             generated(run).for_each(|column| _ = noise.columns.entry(column).or_insert(Comparison::Masked));
         }
         late.iter().for_each(|[usual, late]| noise.learn_delay(usual, late, roles));
+        pairs()
+            .filter(|(_, pair)| !is_killed(&pair[0]))
+            .for_each(|(_, pair)| noise.learn_stamps(pair, roles));
         noise.columns.retain(|(item, column), _| roles.of_column(item, column) != Some(Role::Data));
         for (_, pair) in pairs() {
             let [one, other] = [0, 1].map(|it| noise.outcome(&pair[it], roles));
@@ -145,6 +146,27 @@ impl Noise {
                 let linked =
                     made.iter().chain(&named).map(|it| ((*it).clone(), Comparison::Linked((*name).clone())));
                 self.columns.extend(linked);
+            }
+        }
+    }
+
+    /// Learns the time column that is the only difference between two repeats, because a timer has set it in other rows.
+    fn learn_stamps(&mut self, pair: &[History<'_>], roles: &Roles) {
+        let differ = |noise: &Noise| {
+            let [one, other] = [0, 1].map(|it| noise.outcome(&pair[it], roles));
+            Vec::from_iter(
+                one.keys().filter(|item| part(&one, item).rows != part(&other, item).rows).cloned(),
+            )
+        };
+        for item in differ(self) {
+            let times = self.columns.iter().filter(|it| it.0.0 == item && *it.1 == Comparison::Time);
+            let mut stamped = times.map(|(column, _)| {
+                let mut noise = self.clone();
+                noise.columns.insert(column.clone(), Comparison::Stamp);
+                noise
+            });
+            if let Some(noise) = stamped.find(|noise| !differ(noise).contains(&item)) {
+                *self = noise;
             }
         }
     }
@@ -243,6 +265,11 @@ impl Noise {
         }
         outcome
     }
+}
+
+/// Whether a copy was killed. Its last write may or may not arrive, and that does not make its column noise.
+fn is_killed(run: &History<'_>) -> bool {
+    matches!(run.fault(), Some(InjectedFault::Kill | InjectedFault::Terminate))
 }
 
 /// The columns that a counter of the server fills.

@@ -382,7 +382,12 @@ impl Comparison<'_> {
         };
         let closest = healthy.iter().min_by_key(|it| self.wrong(it).len());
         if let Some((item, (_, expected))) = written.chain(promised).find(is_wrong).zip(closest) {
-            verdict.suspect(Symptom::IgnoredError(difference(item, &self.found, expected, 1)), None);
+            match self.baseline.noise.unstable.contains(item) {
+                true => verdict.doubts.push(Doubt::Unstable(item.name.clone())),
+                false => {
+                    verdict.suspect(Symptom::IgnoredError(difference(item, &self.found, expected, 1)), None)
+                }
+            }
         }
     }
 

@@ -1,11 +1,11 @@
-//! Slows down a copy that polls with hardly any sleep. It would fill the record of a run before any lease ends.
+//! Slows down a copy that polls without sleeping. It would fill the record of a run before any lease ends.
 
 use crate::record::Step;
 use fencepost_model::{Instant, Span};
 use std::collections::BTreeMap;
 
-/// The time after an answer within which a poll counts. Slower polls fit into the record of a usual wait.
-const AT_ONCE: Span = Span::from_millis(5);
+/// A statement that comes within this time after an answer has followed no sleep.
+const AT_ONCE: Span = Span::from_millis(1);
 /// The number of polls that a copy may send at full speed.
 const FREE_POLLS: u32 = 1_000;
 /// The delay of each further answer. It is below the usual time-outs of clients.

@@ -16,7 +16,7 @@ use crate::history::roles::UNKNOWN_LEASE;
 use crate::history::sections;
 use crate::judge::lock::RETRIES;
 use crate::plan::{HORIZON, Move, REACTION, SLACK, Timing, Until};
-use crate::record::{Happening, Origin, RunRecord};
+use crate::record::{Happening, MAX_EVENTS, Origin, RunRecord};
 use crate::schedule::{Place, Schedule};
 use crate::testbed::{Gate, Subject, Testbed};
 use fencepost_model::{Instant, Span};
@@ -164,8 +164,8 @@ impl Driver<'_> {
             })?,
             Until::Waited(length) => {
                 let (end, first) = (self.testbed.now() + length, self.testbed.record.attempts[0].copy);
-                self.advance(copy, length.min(USUAL_WAITING), |_| false)?;
-                // Polling is expensive, so the copy dozes for the rest of a long wait.
+                self.advance(copy, length.min(USUAL_WAITING), |it| it.record.events.len() > MAX_EVENTS / 4)?;
+                // Polling is expensive, so the copy dozes for the rest of a long or busy wait.
                 while self.testbed.is_working(copy) && self.testbed.now() < end && !self.testbed.is_overfull()
                 {
                     self.testbed.doze(end.since(self.testbed.now()).min(REACTION), first)?;
