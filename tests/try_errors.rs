@@ -94,6 +94,22 @@ fn a_failed_write_is_missed_although_the_later_ones_are_made() {
 }
 
 #[test]
+fn a_lost_write_counts_although_its_value_is_masked() {
+    let reset = service("import os\nif ask('DEL token') == '1': ask(f'SET password {os.urandom(8).hex()}')");
+    let options = [
+        "--server",
+        "model",
+        "--faults",
+        "kill",
+        "--request",
+        "POST /",
+        "--before",
+        "redis-cli MSET token 1 password old",
+    ];
+    try_with(&reset, &options).expect(1, &["half-done:password"]);
+}
+
+#[test]
 fn a_lost_write_counts_although_its_key_is_written() {
     let run = |handler: &str, requests: &[&str]| {
         let requests = requests.iter().flat_map(|it| ["--request", *it]);

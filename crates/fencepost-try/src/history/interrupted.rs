@@ -46,8 +46,13 @@ impl<'a> Interrupted<'a> {
         let lasts = |change: &Change| changed_item(change) == *item && !change.expires;
         let differs =
             |usual| differing(&self.baseline.outcome(self.run), &self.baseline.outcome(usual)).contains(item);
+        // A change of masked columns alone is no difference.
+        let is_untouched = self.run.effects.iter().all(|it| !it.items.contains(item));
         self.baseline.roles.of(item).0 == Role::Data
-            && self.baseline.complete().all(|it| it.changes.iter().any(lasts) && differs(it))
+            && self
+                .baseline
+                .complete()
+                .all(|it| it.changes.iter().any(lasts) && (is_untouched || differs(it)))
     }
 
     /// A lasting write of the rest that neither the copy has made since, nor another in its place. What follows a call is

@@ -56,13 +56,13 @@ pub(super) fn judge(
     it.locks_and_caches(verdict);
     let is_right =
         |verdict: &Verdict| !verdict.signs[damage_before..].iter().any(|it| it.symptom.is_damage());
+    if !explaining.is_empty() && is_right(verdict) {
+        it.ignored_error(verdict);
+    }
     if !explaining.contains(&Likeness::Whole) && is_right(verdict) {
         it.repeated_calls(verdict);
         it.repeated_writes(verdict);
         it.short_work(verdict);
-    }
-    if !explaining.is_empty() && is_right(verdict) {
-        it.ignored_error(verdict);
     }
     if is_right(verdict) {
         it.answers(verdict);
