@@ -57,6 +57,12 @@ fn a_copy_that_ignores_an_error_also_works_before_and_after_the_other() {
 }
 
 #[test]
+fn work_that_is_due_again_after_an_expiry_is_no_repeat() {
+    try_errors("ask('INCR calls')\nif ask('SET sent 1 NX EX 600') == 'OK': ask('INCR mails')")
+        .expect(0, &["error repl"]);
+}
+
+#[test]
 fn the_search_sends_an_error_that_clients_do_not_retry() {
     let project = job("ask 'INCR n'");
     for (options, code) in [(["--faults", "error"], "BUSY"), (["--fault", "w1:1:error"], "READONLY")] {

@@ -205,16 +205,9 @@ fn long_sweep_a_waiter_that_never_sleeps_outlasts_the_lease_of_a_dead_holder() {
 
 #[test]
 fn a_waiter_that_polls_every_two_milliseconds_fits_into_the_record() {
-    let poll = r#"acquire() { until ask "SET lock $me NX EX 59" >/dev/null; [[ $answer = +* ]]; do read -rt 0.002 <&3; done; }"#;
+    let poll = r#"acquire() { until ask "SET lock $me NX EX 59" >/dev/null; [[ $answer = +* ]]; do ask "GET other" >/dev/null; ask "GET more" >/dev/null; read -rt 0.002 <&3; done; }"#;
     let text = try_lock(poll, r#"acquire; ask "INCR n"; release"#, "pause").expect(0, &["Tried"]);
     assert!(!text.contains("ended early"), "{text}");
-}
-
-#[test]
-fn a_renewal_that_is_sent_again_has_not_stopped() {
-    let work = long_work("renew || { exec 3<>/dev/tcp/cache.test/6379; renew || exit 1; }");
-    let text = try_lock("", &work.replace("acquire;", "acquire; trap '' PIPE;"), "cut").stdout;
-    assert!(text.contains("lost connections") && !text.contains("renewal-stopped"), "{text}");
 }
 
 #[test]

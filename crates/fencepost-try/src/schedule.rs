@@ -124,7 +124,7 @@ pub enum Variant {
     Retry,
     /// They work as usual, but in the process of the first copy.
     OneProcess,
-    /// They begin when the first copy has ended, and then that one gets its work again.
+    /// They begin when the first copy has ended, and then its client retries.
     First,
     /// They have done their work before the first copy begins.
     Last,

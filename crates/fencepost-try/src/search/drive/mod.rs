@@ -112,6 +112,8 @@ impl Driver<'_> {
             Move::Strike(copy, fault) => self.strike(copy, fault)?,
             Move::Pace(pace) => self.supervisor.pace = pace,
             Move::ShiftClocks(time) => self.testbed.shift_clocks(time),
+            // A job has no client, and an hour later its work may be due again.
+            Move::Retry(_) if !self.subject.is_service() => {}
             Move::Retry(copy) => {
                 self.work_again(copy, self.time_to_expiry(&self.left_locks()).max(self.profile.table_lease))?
             }
