@@ -35,6 +35,7 @@ struct Case {
     request: Vec<String>,
     header: Vec<String>,
     data: Option<String>,
+    role: Option<String>,
 }
 
 fn projects() -> Vec<Project> {
@@ -89,6 +90,7 @@ fn mistake(project: &Project, cases: &Cases, case: &Case, options: &[&str]) -> O
     command.args(case.request.iter().flat_map(|request| ["--request", request]));
     command.args(case.header.iter().flat_map(|header| ["--header", header]));
     command.args(case.data.iter().flat_map(|data| ["--data", data]));
+    command.args(case.role.iter().flat_map(|role| ["--role", role]));
     let output = CommandOutput::of(command.arg("--").args(case.program.as_ref().unwrap_or(&cases.program)));
     let report: serde_json::Value = serde_json::from_str(&output.stdout).unwrap_or_default();
     let first = &report["findings"][0];
