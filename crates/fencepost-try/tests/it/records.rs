@@ -104,8 +104,8 @@ fn an_expiry_hides_no_damage() {
                 it["expires"] = 86_400_000_000_000_u64.into();
             }
         });
-        // An expiry is the cure for these.
-        !expected.contains("no-expiry") && !expected.contains("stuck-lock")
+        // An expiry is the cure for these. The last is a claim by `SETNX`, which would become a lease.
+        !["no-expiry", "stuck-lock", "half-done:transcode"].iter().any(|it| expected.contains(it))
     });
 }
 

@@ -60,12 +60,13 @@ desk.post('/guests/import', async (request, response) => {
   response.status(201).json(result);
 });
 
+// Broken handlers
+
+// Every order is right, but a stop after the commit loses the job for the queue.
 desk.post(
   '/deposits/:id/events/:event/:status',
   webhook(async (client, id) => (await client.query(`${SELECT_DEPOSIT} for update`, [id])).rows[0]),
 );
-
-// Broken handlers
 
 // The deposit may change while this copy waits for the lock, and then an event is lost from the history.
 desk.post(
