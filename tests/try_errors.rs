@@ -47,6 +47,14 @@ fn a_copy_that_ignores_an_error_also_works_before_and_after_the_other() {
     let cases = [
         (locked("if not read('seen'): ask('INCR seen')"), ":error:last", "seen is 2 instead of 1"),
         (reading("ask(f\"SETNX total {read('price') or 0}\")"), ":error:first", "total is 0 instead of 7"),
+        // In an overlap, the other copy takes this claim first.
+        (
+            reading(
+                "price = read('price') or 0\nif ask('SET sent 1 NX EX 9999') == 'OK': ask(f'SETNX total {price}')",
+            ),
+            ":error:first",
+            "total is 0 instead of 7",
+        ),
     ];
     for (project, ending, damage) in cases {
         let text = try_with(&project, &options).expect(1, &["error-ignored:", damage]);
@@ -58,8 +66,9 @@ fn a_copy_that_ignores_an_error_also_works_before_and_after_the_other() {
 
 #[test]
 fn work_that_is_due_again_after_an_expiry_is_no_repeat() {
-    try_errors("ask('INCR calls')\nif ask('SET sent 1 NX EX 600') == 'OK': ask('INCR mails')")
-        .expect(0, &["error repl"]);
+    let project = service("ask('INCR calls')\nif ask('SET sent 1 NX EX 600') == 'OK': ask('INCR mails')");
+    try_with(&project, &[&ERRORS[..], &["-v", "--log", "log.json"]].concat()).expect(0, &["error repl"]);
+    assert!(project.read("log.json").contains("\"First\""), "no run has a retry");
 }
 
 #[test]

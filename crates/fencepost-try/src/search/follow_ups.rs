@@ -76,11 +76,12 @@ pub(super) fn follow_ups(record: &RunRecord, references: &References) -> Vec<Sch
 /// lock needs the overlap.
 fn ignores_error(run: &History<'_>, baseline: &Baseline<'_>) -> bool {
     let mut later = run.steps(0).map(|(_, step)| step).skip_while(|it| !it.has_injected_error());
-    let is_work = |step: &Step| !baseline.roles.is_lock_step(step);
-    let Some(failed) = later.next().filter(|it| is_work(it) && run.attempts.len() > 1) else { return false };
+    let Some(failed) = later.next().filter(|it| !baseline.roles.is_lock_step(it) && run.attempts.len() > 1)
+    else {
+        return false;
+    };
     let mut meanwhile = later.take_while(|it| it.statement.text != failed.statement.text);
-    survived(run, baseline).is_some()
-        && meanwhile.any(|it| it.statement.kind == StatementKind::Write && is_work(it))
+    survived(run, baseline).is_some() && meanwhile.any(|it| it.statement.kind == StatementKind::Write)
 }
 
 impl Origin<'_> {
