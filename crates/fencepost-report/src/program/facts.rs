@@ -150,7 +150,7 @@ pub enum Symptom {
     /// Only a second try explains the item, or a call was made more often than the whole work makes it.
     Doubled(Difference),
     /// A copy has succeeded in spite of an error, and only the same error explains the item.
-    IgnoredError(Difference),
+    ErrorIgnored(Difference),
     RepeatedJob(String),
     /// More copies succeeded than in any run without overlap.
     MoreSuccesses {
@@ -207,7 +207,7 @@ impl Symptom {
         match self {
             Symptom::WrongData(difference)
             | Symptom::Doubled(difference)
-            | Symptom::IgnoredError(difference) => Some(difference),
+            | Symptom::ErrorIgnored(difference) => Some(difference),
             _ => None,
         }
     }

@@ -24,7 +24,7 @@ impl Symptom {
         };
         match self {
             Symptom::CheckFailed(line) => format!("your check failed: {line}"),
-            Symptom::WrongData(difference) | Symptom::Doubled(difference) | Symptom::IgnoredError(difference) => difference.sentence(),
+            Symptom::WrongData(difference) | Symptom::Doubled(difference) | Symptom::ErrorIgnored(difference) => difference.sentence(),
             Symptom::RepeatedJob(job) => format!("`{job}` was done twice"),
             Symptom::MoreSuccesses { found, usual } => format!(
                 "more copies succeed than ever do without overlap: the answers are {} instead of {}",

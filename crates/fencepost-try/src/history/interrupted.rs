@@ -6,7 +6,6 @@ use super::items::{changed_item, named_items};
 use super::outcome::differing;
 use super::work::{Pair, paired};
 use super::{History, Strike};
-use crate::fault::InjectedFault;
 use crate::record::{Answer, Attempt, Step};
 use fencepost_report::program::facts::{Item, ItemKind, Role};
 use fencepost_wire::{Change, Fact, StatementKind};
@@ -110,7 +109,7 @@ impl<'a> Interrupted<'a> {
 
 /// The error or broken connection after which an attempt still succeeds, with an ending that it also has without faults.
 pub fn survived<'a>(run: &History<'a>, baseline: &Baseline<'_>) -> Option<Strike<'a>> {
-    let strike = run.strike().filter(|it| matches!(it.fault, InjectedFault::Error | InjectedFault::Cut))?;
+    let strike = run.error_or_cut()?;
     let attempt = &run.attempts[strike.attempt];
     let is_usual = baseline.attempts_of(attempt.copy).any(|(.., usual)| usual.ending() == attempt.ending());
     (attempt.is_success() && is_usual).then_some(strike)

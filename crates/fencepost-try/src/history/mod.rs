@@ -151,6 +151,11 @@ impl<'a> History<'a> {
         Some(Strike { index, attempt, fault, at })
     }
 
+    /// The first fault, if it is an error or a broken connection.
+    pub fn error_or_cut(&self) -> Option<Strike<'a>> {
+        self.strike().filter(|it| matches!(it.fault, InjectedFault::Error | InjectedFault::Cut))
+    }
+
     pub fn fault(&self) -> Option<InjectedFault> {
         self.strike().map(|strike| strike.fault)
     }

@@ -178,7 +178,7 @@ impl Case<'_> {
                     .max_by_key(|(index, inside)| (inside.len(), Reverse(*index)));
                 blame(Cause::TwoHolders, fullest.map(|(index, _)| index))
             }
-            Symptom::IgnoredError(_) => blame(
+            Symptom::ErrorIgnored(_) => blame(
                 Cause::ErrorIgnored,
                 self.failure(Failure::Injected).or(run.strike().map(|it| it.index)),
             ),

@@ -2,11 +2,11 @@
 
 use super::explanation::{Explanation, blame};
 use crate::fault::InjectedFault;
+use crate::history::History;
 use crate::history::baseline::Baseline;
 use crate::history::items::named_items;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
 use crate::history::roles::{Roles, blames_lock, names_lease};
-use crate::history::{History, Strike};
 use crate::record::{Answer, Happening, RunEvent, Step};
 use crate::words::round_lease;
 use fencepost_model::{Instant, Span};
@@ -37,17 +37,12 @@ fn next_write<'a>(run: &History<'a>, event: &LockEvent) -> Option<(usize, &'a St
     })
 }
 
-/// The error or broken connection of a run.
-fn failure<'a>(run: &History<'a>) -> Option<Strike<'a>> {
-    run.strike().filter(|it| matches!(it.fault, InjectedFault::Error | InjectedFault::Cut))
-}
-
 /// The step of a usual run that the failure of this run has hit, with the lock events of that step.
 fn failed_step<'a>(
     run: &History<'_>,
     baseline: &'a Baseline<'_>,
 ) -> Option<(&'a History<'a>, Vec<&'a LockEvent>)> {
-    let strike = failure(run)?;
+    let strike = run.error_or_cut()?;
     let (moment, statement) = strike.at?;
     let alone = baseline.led_by(run.attempts[strike.attempt].copy).next()?;
     let is_same = |step: &Step| step.statement.name == statement.name;
@@ -146,7 +141,8 @@ fn is_renewal_held(run: &History<'_>, lost: &LockEvent) -> bool {
 
 /// Whether an attempt has lost its lock in a table because it sent no renewal after a failure, although it was free to.
 pub(super) fn has_stopped_renewing(run: &History<'_>, lost: &LockEvent, roles: &Roles) -> bool {
-    let Some(failure) = failure(run).filter(|it| it.attempt == lost.attempt && it.index < lost.index) else {
+    let Some(failure) = run.error_or_cut().filter(|it| it.attempt == lost.attempt && it.index < lost.index)
+    else {
         return false;
     };
     let goes_on = |event: &RunEvent| match &event.what {
@@ -210,7 +206,7 @@ pub fn lacks_usual_lock(run: &History<'_>, index: usize, baseline: &Baseline<'_>
 
 /// The error or broken connection that met an attempt as it asked for its lock, in the form of a refusal.
 pub(super) fn failed_acquire(run: &History<'_>, baseline: &Baseline<'_>) -> Option<LockEvent> {
-    let (strike, (_, events)) = (failure(run)?, failed_step(run, baseline)?);
+    let (strike, (_, events)) = (run.error_or_cut()?, failed_step(run, baseline)?);
     let grant = events.into_iter().find(|it| it.is_grant() && it.is_proper())?;
     let is_error = |fact: &Fact| matches!(fact, Fact::Failed { kind: Failure::Injected, .. });
     let index = run.find(is_error).unwrap_or(strike.index);

@@ -193,7 +193,7 @@ fn subject_of(symptom: &Symptom) -> (Option<Note>, String) {
         Symptom::Job { .. } | Symptom::SkippedTicks(..) => {
             unreachable!("workers name their findings by the fault")
         }
-        Symptom::WrongData(difference) | Symptom::Doubled(difference) | Symptom::IgnoredError(difference) => {
+        Symptom::WrongData(difference) | Symptom::Doubled(difference) | Symptom::ErrorIgnored(difference) => {
             (None, difference.item.name.clone())
         }
         Symptom::Undone(name) => (None, name.clone()),

@@ -117,7 +117,7 @@ impl Comparison<'_> {
             match self.baseline.noise.unstable.contains(item) {
                 true => verdict.doubts.push(Doubt::Unstable(item.name.clone())),
                 false => {
-                    verdict.suspect(Symptom::IgnoredError(difference(item, &self.found, expected, 1)), None)
+                    verdict.suspect(Symptom::ErrorIgnored(difference(item, &self.found, expected, 1)), None)
                 }
             }
         }
