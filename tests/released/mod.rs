@@ -24,6 +24,10 @@ mod api_a7ac828d;
 #[allow(deprecated, unused_imports, reason = "it only names things")]
 #[path = "db900f8/api.rs"]
 mod api_db900f8;
+#[rustfmt::skip]
+#[allow(deprecated, unused_imports, reason = "it only names things")]
+#[path = "e31ba632/api.rs"]
+mod api_e31ba632;
 
 use crate::support::TempProject;
 use release::Release;

@@ -20,7 +20,8 @@ ENVIRONMENT = {**os.environ, "FENCEPOST_COMMAND": "fencepost", "NO_COLOR": "1"}
 HIDDEN = ["man", "worker", "survey"]
 # A flag without a list of possible values is recorded with the first of these that it accepts.
 VALUES = ["2", "2s", "1/2", "w1:9:31s", "w1:9", "w1:9:kill", "pause.hold", "pause.hold=300ms", "pause", "mutex",
-          "exclusive-grant", "ttl", "flash-sale", "who=pod", "acquired=got", "ms", "UTC", "dmy", "times"]
+          "exclusive-grant", "ttl", "flash-sale", "who=pod", "acquired=got", "ms", "UTC", "dmy", "times",
+          "(?<who>.+):(?<acquired>got):(?<lock>.+)"]
 
 
 def run(words, folder=None):

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The commit of each release, oldest first.
-const RELEASES: [&str; 3] = ["db900f8", "a7ac828d", "00210ff7"];
+const RELEASES: [&str; 4] = ["db900f8", "a7ac828d", "00210ff7", "e31ba632"];
 
 pub struct Release {
     pub name: &'static str,
