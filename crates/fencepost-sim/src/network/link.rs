@@ -77,7 +77,7 @@ impl Network {
     }
 
     /// Whether a process sends towards the server that accepted the link (`true`) or away from it (`false`).
-    /// `None` if the process's end of the link is not in `state`, or if the process has restarted.
+    /// `None` if the process is at neither end, if its end is not in `state`, or if it has restarted.
     fn direction_from(
         &self,
         (process, incarnation): (ProcessId, u16),
@@ -86,6 +86,9 @@ impl Network {
     ) -> Option<bool> {
         let connection = &self.connections[id];
         let to_server = connection.client == process;
+        if !to_server && connection.server != process {
+            return None;
+        }
         let ours = connection.link.as_ref()?.ends[end(to_server)];
         (ours.state == state && ours.incarnation == incarnation).then_some(to_server)
     }
