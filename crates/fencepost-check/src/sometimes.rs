@@ -161,7 +161,12 @@ mod tests {
     #[test]
     fn every_other_word_has_its_event() {
         let start = || HistoryBuilder::new().believes("a1").granted("a1");
-        let fired = WorldEvent::Fired { fault: FaultId(1), target: "c1".into(), lasts: Default::default() };
+        let fired = WorldEvent::Fired {
+            fault: FaultId(1),
+            target: "c1".into(),
+            lasts: Default::default(),
+            struck: Default::default(),
+        };
         for (history, word) in [
             (start().believes("b1"), "hand-over"),
             (start().promise_ends("a1"), "lease-expiry"),

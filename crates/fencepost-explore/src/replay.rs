@@ -201,11 +201,11 @@ fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
     let mut plan: Plan = serde_json::from_str(&text).map_err(|error| {
         Refused::bad(format!("`{path}` holds no plan: {error}"), "`fencepost replay CASE --plan` prints one")
     })?;
-    if (plan.format, plan.generator) != (PLAN_FORMAT, GENERATOR) {
+    if plan.format == 0 || plan.generator != GENERATOR {
         let message = format!("`{path}` has format {} and generator {}", plan.format, plan.generator);
         return Err(Refused::bad(
             message,
-            format!("this build reads format {PLAN_FORMAT} and generator {GENERATOR}"),
+            format!("this build reads formats 1 to {PLAN_FORMAT} and generator {GENERATOR}"),
         ));
     }
     plan.variant.lock = catalogue.lock_name(&plan.variant.lock).to_owned();

@@ -4,7 +4,7 @@
 
 use crate::{
     Access, FaultId, Finding, Instant, LockId, LogChange, MachineId, Mode, Mono, NodeId, OpTag, OwnerId,
-    ProcessId, Slot, Span, TenureId, Token,
+    ProcessId, Slot, Span, Struck, TenureId, Token,
 };
 use serde::Serialize;
 use std::sync::Arc;
@@ -422,9 +422,11 @@ impl std::hash::Hash for Disturbance {
 pub enum WorldEvent {
     Fired {
         fault: FaultId,
-        /// The name of the machine, process, owner or message that was hit.
+        /// The name of the machine, process, owner or message that was hit. Commas separate several.
         target: Arc<str>,
         lasts: Disturbance,
+        #[serde(skip)]
+        struck: Arc<Struck>,
     },
     /// A temporary fault has ended.
     Healed {

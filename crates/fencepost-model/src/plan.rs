@@ -5,8 +5,9 @@ use crate::{Cause, Commit, Distribution, DrawKey, Gate, PlannedFault, Settings, 
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The version of the serialised form of [`Plan`].
-pub const PLAN_FORMAT: u32 = 1;
+/// The version of the serialised form of [`Plan`]. Format 1 has no groups of targets, shapes or `flap`, and only a
+/// new client asks for the lock after its faults.
+pub const PLAN_FORMAT: u32 = 2;
 
 /// The name of a run: `scenario/variant@seed`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -203,5 +204,15 @@ pub struct Budget {
 impl Default for Budget {
     fn default() -> Budget {
         Budget { steps: 20_000_000, bytes: 256 << 20 }
+    }
+}
+
+impl Plan {
+    /// The indices of the servers that keep the lock's data: those with the role of the first, and replicas.
+    pub fn data_servers(&self) -> impl Iterator<Item = usize> + Clone {
+        let keeps_data = |role: &str| {
+            !matches!(role, "client" | "resource") && (role == self.machines[0].role || role == "replica")
+        };
+        (0..self.machines.len()).filter(move |index| keeps_data(&self.machines[*index].role))
     }
 }

@@ -23,6 +23,8 @@ pub(crate) struct Draft {
     pub(crate) progress_bound: Span,
     pub(crate) budget: Budget,
     pub(crate) faults: Vec<FaultDraft>,
+    /// Whether `store` and `node` each mean only the locks that have that role.
+    pub(crate) are_roles_exact: bool,
     /// The run of another scenario whose random values this one reuses; `None` if it draws its own.
     pub(crate) drawn_as: Option<DrawnAs>,
 }

@@ -92,7 +92,7 @@ impl Scenario {
         PlanSeries { scenario: self, variant, servers, limits, plan: Arc::new(plan) }
     }
 
-    fn key(&self, seed: u64) -> DrawKey {
+    pub(crate) fn key(&self, seed: u64) -> DrawKey {
         match &self.draft.drawn_as {
             Some(other) => DrawKey::new(digest_of(&other.scenario), other.seed.wrapping_add(seed)),
             None => DrawKey::new(digest_of(&self.id), seed),

@@ -8,7 +8,7 @@ use crate::target::{TargetSpec, Targets};
 use crate::times::SignedDistribution;
 use crate::{Diagnostics, MESSAGE_KINDS, target_rules};
 use fencepost_model::{
-    Direction, Distribution, Fault, FaultKind, FaultParameter, FaultScope, PacketFault, Split,
+    Direction, Distribution, Fault, FaultKind, FaultParameter, FaultScope, PacketFault, PartitionShape, Split,
 };
 use toml::de::DeValue;
 
@@ -33,7 +33,8 @@ pub(crate) fn what(
     }
     let Reader { section, who, .. } = reader;
     // Servers may use datagrams among themselves even if the workload does not.
-    let hits_datagram_server = targets.server_datagrams && matches!(who, Some(TargetSpec::Part(_)) | None);
+    let hits_datagram_server =
+        targets.server_datagrams && who.is_none_or(|who| who.members().iter().all(TargetSpec::has_server));
     if kind.facts().hits == FaultScope::DatagramUser && !hits_datagram_server {
         target_rules::check_transport(word, fault.key_span(word), datagrams, errors);
     }
@@ -64,8 +65,9 @@ impl Reader<'_, '_> {
         let (section, errors) = (&self.section, &mut *self.errors);
         match parameter {
             FaultParameter::Who(who) => {
-                self.who =
-                    target_rules::read_target(self.kind, &section.word(key, errors)?, self.targets, errors);
+                let (kind, targets) = (self.kind, self.targets);
+                self.who = self
+                    .one_or_list(key, |word, errors| target_rules::read_target(kind, word, targets, errors));
                 *who = self.who.clone()?;
             }
             FaultParameter::Time(time) => *time = section.distribution(key, errors)?,
@@ -83,19 +85,65 @@ impl Reader<'_, '_> {
             FaultParameter::ClientName(name) => {
                 *name = self.targets.client(&section.word(key, errors)?, errors)
             }
-            FaultParameter::Split(split) => *split = Split::Between(self.peer(key)?),
+            FaultParameter::Split(split) => *split = self.split(key)?,
             FaultParameter::PacketFault(effect) => *effect = self.effect()?,
         }
         Some(())
     }
 
+    fn one_or_list(
+        &mut self,
+        key: &str,
+        read: impl Fn(&Word<'_>, &mut Diagnostics) -> Option<TargetSpec>,
+    ) -> Option<TargetSpec> {
+        let value = self.section.get(key)?;
+        let list = value.get_ref().as_array().filter(|_| self.kind.facts().hits != FaultScope::Caller);
+        let Some(list) = list else { return read(&self.section.word(key, self.errors)?, self.errors) };
+        if list.is_empty() {
+            let help = "name at least one target, such as `[\"leader\", \"c1\"]`";
+            self.errors.add(
+                "empty-target",
+                value.span(),
+                format!("`{key}` names nobody"),
+                "an empty list",
+                help,
+            );
+        }
+        let words = self.section.words(key, self.errors)?;
+        Some(TargetSpec::List(words.iter().filter_map(|word| read(word, self.errors)).collect()))
+    }
+
+    fn split(&mut self, key: &str) -> Option<Split<TargetSpec>> {
+        let Some(word) = self.section.word("shape", self.errors) else {
+            return self.peer(key).map(Split::Between);
+        };
+        if self.section.get(key).is_some() {
+            let (message, help) = ("a partition has `from` or `shape`, not both", "take one of them away");
+            self.errors.add(
+                "shape-and-from",
+                self.section.key_span(key),
+                message,
+                "`shape` chooses this side",
+                help,
+            );
+        }
+        word.one_of(PartitionShape::ALL, "unknown-shape", "shapes are", self.errors).map(Split::Shaped)
+    }
+
     fn peer(&mut self, key: &str) -> Option<TargetSpec> {
-        let word = self.section.word(key, self.errors)?;
-        let from = self.targets.who(&word, self.errors)?;
-        if self.who.as_ref() == Some(&from) && !matches!(from, TargetSpec::AnyClient | TargetSpec::Part(_)) {
+        let targets = self.targets;
+        let from = self.one_or_list(key, |word, errors| targets.who(word, errors))?;
+        let is_one = matches!(from, TargetSpec::Holder | TargetSpec::Provider | TargetSpec::Machine(_));
+        if is_one && self.who.as_ref() == Some(&from) {
             let help = "name another target, or leave `from` out to cut it off from everybody";
             let message = format!("`{}` cannot be cut off from itself", from.word());
-            self.errors.add("self-partition", word.span, message, "the same as `who`", help);
+            self.errors.add(
+                "self-partition",
+                self.section.get(key)?.span(),
+                message,
+                "the same as `who`",
+                help,
+            );
         }
         Some(from)
     }

@@ -2,7 +2,9 @@
 
 use crate::times::signed;
 
-use fencepost_model::{Direction, Fault, FaultParameter, PacketFault, Placement, PlannedFault, Span, Split};
+use fencepost_model::{
+    Direction, Fault, FaultParameter, PacketFault, Placement, PlannedFault, Span, Split, Target,
+};
 use std::fmt::Write;
 
 /// Formats a planned fault as the body of a `[[fault]]` table, with its drawn values as constants. A target
@@ -61,7 +63,11 @@ fn what(what: &Fault) -> String {
             | P::Direction(Direction::Both)
             | P::Split(Split::Isolate)
             | P::ClientName(None) => {}
-            P::Who(who) | P::Split(Split::Between(who)) => table.text(key, who.word()),
+            P::Who(Target::Group(all)) | P::Split(Split::Between(Target::Group(all))) => {
+                table.raw(key, format_args!("{:?}", Vec::from_iter(all.iter().map(Target::to_string))))
+            }
+            P::Who(who) | P::Split(Split::Between(who)) => table.text(key, &who.to_string()),
+            P::Split(Split::Shaped(shape)) => table.text("shape", shape.word()),
             P::Time(span) | P::OptionalTime(Some(span)) | P::PacketFault(PacketFault::Delay(span)) => {
                 table.raw(key, time(*span))
             }

@@ -51,6 +51,7 @@ mod scenario;
 mod schema;
 mod search;
 mod section;
+mod servers;
 mod setting;
 mod synonyms;
 mod target;
@@ -88,7 +89,7 @@ use fencepost_model::{Descriptor, Preset, Settings, UnusedSettings, UnusedValue,
 use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
-pub const SCENARIO_FORMAT: u32 = 2;
+pub const SCENARIO_FORMAT: u32 = 3;
 /// The newest value of the key `format` in an advice file.
 pub const ADVICE_FORMAT: u32 = 1;
 

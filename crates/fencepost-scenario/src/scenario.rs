@@ -186,6 +186,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     }
     let (length, progress_bound) = (header.length, header.progress_bound);
     let file = Document { table: document.get_ref(), text };
+    let are_roles_exact = crate::compat::tells_roles_apart(format, &faults, &variants.valid);
     let mut scenario = Scenario {
         id: id.to_owned(),
         path: path.to_owned(),
@@ -210,6 +211,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
             progress_bound,
             budget,
             faults,
+            are_roles_exact,
             drawn_as: header.drawn_as,
         },
         format,

@@ -97,6 +97,9 @@ fn takes(takes: &KeyType, vocabulary: &Vocabulary) -> Value {
         KeyType::Time { .. } | KeyType::DistributionPoint => reference("time"),
         KeyType::Distribution { .. } => reference("time-or-distribution"),
         KeyType::SignedDistribution => reference("signed-time-or-distribution"),
+        KeyType::Word(noun @ WordKind::Target) => {
+            json!({ "anyOf": [word(*noun, vocabulary), words(*noun, vocabulary)] })
+        }
         KeyType::Word(noun) => word(*noun, vocabulary),
         KeyType::Words(noun) => words(*noun, vocabulary),
         KeyType::WordsByVariant => {

@@ -1,10 +1,11 @@
-//! Reads the targets of faults and resolves them to the machines of one variant.
+//! Reads the targets of faults.
 
 use crate::clients::Clients;
 use crate::read::Word;
+use crate::servers::{SINGLES, Share, numbered};
 use crate::variants::Variants;
 use crate::{Diagnostics, Variant, Vocabulary};
-use fencepost_model::{Descriptor, MachineSpec, Settings, Site, Target};
+use fencepost_model::{Descriptor, MachineSpec, Settings, Site};
 
 /// The target name for any lock's main server, so that one fault applies to every lock in a comparison.
 pub(crate) const SERVER: &str = "server";
@@ -28,6 +29,13 @@ pub(crate) enum TargetSpec {
     /// A server, named directly or by its role, such as `store`. The matching machine depends on the variant;
     /// there may be none.
     Part(String),
+    /// All servers of a role, such as `replicas`. It holds the singular.
+    All(String),
+    /// One client or server that is drawn at random, even after `from`: `any-client`, `any-node`.
+    Any(Box<TargetSpec>),
+    Share(Share),
+    Clients,
+    List(Vec<TargetSpec>),
 }
 
 /// The valid targets of one scenario.
@@ -42,8 +50,12 @@ pub(crate) struct Targets {
 
 impl Targets {
     pub(crate) fn new(clients: Clients, variants: &Variants, vocabulary: &Vocabulary) -> Targets {
-        let mut roles: Vec<_> =
-            vocabulary.systems.iter().flat_map(|system| system.roles.iter().map(|(role, _)| *role)).collect();
+        let mut roles: Vec<_> = vocabulary
+            .systems
+            .iter()
+            .flat_map(|system| system.roles.iter().map(|(role, _)| *role))
+            .chain(SINGLES)
+            .collect();
         roles.sort_unstable();
         roles.dedup();
         let mut specs: Vec<MachineSpec> = variants.valid.iter().flat_map(Variant::machines).collect();
@@ -67,15 +79,16 @@ impl Targets {
     /// Reads a target. Reports an error if it is unknown.
     pub(crate) fn who(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<TargetSpec> {
         match word.text {
-            SERVER => return Some(TargetSpec::Part(word.text.to_owned())),
+            "clients" => return Some(TargetSpec::Clients),
+            "any-client" => return Some(TargetSpec::Any(Box::new(TargetSpec::AnyClient))),
             "holder" => return Some(TargetSpec::Holder),
             "client" => return Some(TargetSpec::AnyClient),
             "resource" => return Some(TargetSpec::Machine(word.text.to_owned())),
             "provider" if self.provider => return Some(TargetSpec::Provider),
             _ => {}
         }
-        if self.roles.contains(&word.text) || self.machines.iter().any(|name| name == word.text) {
-            return Some(TargetSpec::Part(word.text.to_owned()));
+        if let Some(servers) = self.servers(word.text) {
+            return Some(servers);
         }
         if let Some((client, owner)) = client_and_owner(word.text) {
             return if self.clients.contains(client, owner) {
@@ -84,13 +97,26 @@ impl Targets {
                 self.absent(word, errors)
             };
         }
-        let mut valid = vec!["holder", "client", SERVER, "resource"];
+        let mut valid = vec!["holder", "client", "clients", "servers", "resource"];
+        valid.extend(Share::ALL.iter().map(|(_, word, _)| word));
         valid.extend(self.provider.then_some("provider"));
         valid.extend(&self.roles);
         valid.extend(self.machines.iter().map(String::as_str));
         let intro = format!("targets are clients ({}), owners (`c1.1`) and", self.clients.describe());
         errors.add_unknown("unknown-target", word.span.clone(), word.text, &valid, &intro);
         None
+    }
+
+    fn servers(&self, word: &str) -> Option<TargetSpec> {
+        let is_role = |word: &&str| self.roles.contains(word);
+        let is_numbered =
+            numbered(word).is_some_and(|(role, number)| is_role(&role) && number <= self.machines.len());
+        if is_role(&word) || is_numbered || self.machines.iter().any(|name| name == word) {
+            return Some(TargetSpec::Part(word.to_owned()));
+        }
+        let all = word.strip_suffix('s').filter(is_role).map(|role| TargetSpec::All(role.to_owned()));
+        let any = word.strip_prefix("any-").filter(is_role).map(|role| TargetSpec::Part(role.to_owned()));
+        all.or(any.map(|one| TargetSpec::Any(Box::new(one)))).or(Share::of(word).map(TargetSpec::Share))
     }
 
     /// Reads a fault target that must be a contender for the lock: `client`, `c1` or `c1.1`.
@@ -170,28 +196,25 @@ fn client_and_owner(word: &str) -> Option<(u64, u64)> {
 }
 
 /// Parses a positive integer without sign or leading zeros, so that every name has one spelling.
-fn number(digits: &str) -> Option<u64> {
+pub(crate) fn number(digits: &str) -> Option<u64> {
     let plain = digits.bytes().all(|byte| byte.is_ascii_digit()) && !digits.starts_with('0');
     digits.parse().ok().filter(|_| plain)
 }
 
 impl TargetSpec {
-    /// Finds the target among the machines of a variant. If several match, the random number `rank` selects
-    /// one.
-    pub(crate) fn resolve(&self, clients: &Clients, machines: &[MachineSpec], rank: u64) -> Target {
+    /// The entries of a list, or else this target alone.
+    pub(crate) fn members(&self) -> &[TargetSpec] {
         match self {
-            TargetSpec::Holder => Target::Holder,
-            TargetSpec::Machine(name) => Target::Named(name.clone()),
-            TargetSpec::Provider => Target::Named(self.word().to_owned()),
-            TargetSpec::AnyClient => Target::Named(clients.name_at(choose_index(clients.count(), rank))),
-            TargetSpec::Part(word) => {
-                let fits = |spec: &&MachineSpec| spec.role == word || spec.name == *word;
-                let fitting: Vec<_> = machines.iter().filter(fits).collect();
-                match u32::try_from(fitting.len()) {
-                    Ok(0) | Err(_) => Target::Lacking(word.clone()),
-                    Ok(count) => Target::Named(fitting[choose_index(count, rank) as usize].name.clone()),
-                }
-            }
+            TargetSpec::List(members) => members,
+            single => std::slice::from_ref(single),
+        }
+    }
+
+    pub(crate) fn has_server(&self) -> bool {
+        match self {
+            TargetSpec::Any(one) => one.has_server(),
+            TargetSpec::List(members) => members.iter().any(TargetSpec::has_server),
+            _ => matches!(self, TargetSpec::Part(_) | TargetSpec::All(_) | TargetSpec::Share(_)),
         }
     }
 
@@ -205,14 +228,18 @@ impl TargetSpec {
             TargetSpec::Holder => "holder",
             TargetSpec::AnyClient => "client",
             TargetSpec::Provider => Site::Provider.name(),
-            TargetSpec::Machine(word) | TargetSpec::Part(word) => word,
+            TargetSpec::Machine(word) | TargetSpec::Part(word) | TargetSpec::All(word) => word,
+            TargetSpec::Any(one) => one.word(),
+            TargetSpec::Share(share) => share.word(),
+            TargetSpec::Clients => "clients",
+            TargetSpec::List(_) => "list",
         }
     }
 }
 
 /// Maps the random number `rank` to a number below `count`. Uses jump consistent hashing (Lamping and
 /// Veach, 2014), so that changing `count` by one changes as few results as possible.
-fn choose_index(count: u32, rank: u64) -> u32 {
+pub(crate) fn choose_index(count: u32, rank: u64) -> u32 {
     let (mut state, mut chosen, mut next) = (rank, 0, 0u64);
     while next < u64::from(count) {
         chosen = next;

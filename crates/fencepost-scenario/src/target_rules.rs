@@ -19,9 +19,9 @@ pub(crate) fn read_target(
     }
     let who = targets.who(word, errors)?;
     let is_resource_or_provider = who.is_resource_or_provider();
-    let is_server = matches!(&who, TargetSpec::Part(_));
+    let is_server = who.has_server();
     let (code, label, help) = match scope {
-        FaultScope::Client if is_server || is_resource_or_provider || word.text == "leader" => (
+        FaultScope::Client if is_server || is_resource_or_provider => (
             "client-fault",
             "only clients have tasks",
             "aim it at `holder` or at a client; to stop a server, use `pause`",

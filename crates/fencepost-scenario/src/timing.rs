@@ -138,7 +138,13 @@ fn point_who(
     let is_client = |who: &TargetSpec| !matches!(who, TargetSpec::Part(_)) && !who.is_resource_or_provider();
     let who = targets.point_in(word, errors)?;
     let wanted = match kind? {
-        _ if who == TargetSpec::Holder => "a client, an owner or a machine by name",
+        _ if matches!(
+            who,
+            TargetSpec::Holder | TargetSpec::All(_) | TargetSpec::Share(_) | TargetSpec::Clients
+        ) =>
+        {
+            "a client, an owner or a machine by name"
+        }
         PointKind::Send | PointKind::ClockRead if !is_client(&who) => "a client or an owner",
         PointKind::Wake if !is_client(&who) || Targets::is_owner(word.text) => {
             "the client, whose process sleeps"

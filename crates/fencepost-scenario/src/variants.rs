@@ -58,12 +58,21 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
             add(variant(&name, value, (top, &inherited), vocabulary, errors), name, errors);
         }
     }
+    if let (Inherited::Lock(variant), true) = (&inherited, has_only_a_lock(top)) {
+        let written = top.get("lock").and_then(|lock| lock.get_ref().as_str());
+        found.push((0, Variant { name: written.unwrap_or(&variant.name).to_owned(), ..(**variant).clone() }));
+    }
     if found.is_empty() && errors.len() == before {
         let help = "add `locks = [\"…\"]`, or a table such as `[variant.plain]`";
         errors.add("no-variant", 0..0, "a scenario needs at least one variant", "no lock is named", help);
     }
     found.sort_by_key(|(position, _)| *position);
     Variants { valid: found.into_iter().map(|(_, variant)| variant).collect(), invalid }
+}
+
+/// Whether the `lock` at the top is the file's one variant.
+fn has_only_a_lock(top: &Section<'_>) -> bool {
+    ["variant", "locks", "lock-list"].iter().all(|key| top.get(key).is_none())
 }
 
 fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Inherited {
@@ -85,7 +94,7 @@ fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostic
     let lock = top.require("lock", errors).and_then(|value| lock_or_preset(None, value, vocabulary, errors));
     let Some(mut variant) = lock else { return Inherited::Invalid };
     settings(&mut variant, top, errors);
-    if without_lock.is_empty() {
+    if without_lock.is_empty() && !has_only_a_lock(top) {
         let help = "add a table such as `[variant.plain]` that has no `lock` of its own";
         errors.add("no-variant", top.key_span("lock"), "no variant uses this lock", "never run", help);
     }

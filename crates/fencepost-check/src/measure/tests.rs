@@ -19,7 +19,12 @@ fn handed_over() -> HistoryBuilder {
 /// Adds a fault of this kind, such as `kill`, that hits `target`.
 fn fires(history: HistoryBuilder, word: &'static str, target: &str) -> HistoryBuilder {
     let history = history.rules(|rules| rules.fault_names = vec![word]);
-    history.world(WorldEvent::Fired { fault: FaultId(0), target: target.into(), lasts: Default::default() })
+    history.world(WorldEvent::Fired {
+        fault: FaultId(0),
+        target: target.into(),
+        lasts: Default::default(),
+        struck: Default::default(),
+    })
 }
 
 #[test]

@@ -67,10 +67,12 @@ impl FaultWindows {
         let ends = FaultKind::of(word).and_then(|kind| match kind.facts().ends {
             FaultEnd::AtOnce => None,
             FaultEnd::Healed => Some(EndsWhen::Healed(fault)),
-            FaultEnd::Restarted => process_named(target, state).map(|(process, role)| match role {
-                ProcessRole::Client => EndsWhen::Recovered(process),
-                _ => EndsWhen::Started(process),
-            }),
+            FaultEnd::Restarted => {
+                process_named(target.split(", ").next()?, state).map(|(process, role)| match role {
+                    ProcessRole::Client => EndsWhen::Recovered(process),
+                    _ => EndsWhen::Started(process),
+                })
+            }
         });
         match ends {
             Some(ends) => self.open.push(ActiveFault { index, ends }),

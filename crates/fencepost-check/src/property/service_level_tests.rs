@@ -22,7 +22,12 @@ fn held(renewal: Option<&str>) -> HistoryBuilder {
 }
 
 fn fault(lasts: &str) -> WorldEvent {
-    WorldEvent::Fired { fault: FaultId(0), target: "a".into(), lasts: Disturbance(span(lasts)) }
+    WorldEvent::Fired {
+        fault: FaultId(0),
+        target: "a".into(),
+        lasts: Disturbance(span(lasts)),
+        struck: Default::default(),
+    }
 }
 
 /// Checks that the history `wrong` violates the property, and that `right` does not.

@@ -80,7 +80,7 @@ impl Aim {
         }
         let key = |fault: &PlannedFault| {
             let is_backward = signed_size(&fault.what).is_some_and(|size| size < 0);
-            (origin(fault).to_owned(), is_backward, fault.what.target().map(|who| who.word().to_owned()))
+            (origin(fault).to_owned(), is_backward, fault.what.target().map(ToString::to_string))
         };
         harshest.sort_by_cached_key(|fault| (key(fault), Reverse(harshness(&fault.what))));
         harshest.dedup_by_key(|fault| key(fault));

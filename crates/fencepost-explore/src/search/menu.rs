@@ -50,7 +50,7 @@ const fn deviations_for(kind: FaultKind) -> &'static [Deviation] {
         FaultKind::PowerCut => &[PowerCut],
         FaultKind::Pause => &[Pause],
         FaultKind::Suspend => &[Suspension],
-        FaultKind::Partition => &[Lateness, Loss],
+        FaultKind::Partition | FaultKind::Flap => &[Lateness, Loss],
         FaultKind::Delay => &[Lateness, Order],
         FaultKind::Skew | FaultKind::Jump => &[Jump],
         FaultKind::Drift => &[Drift],

@@ -111,9 +111,14 @@ fn named_targets(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft
         let mut faults = draft.faults.clone();
         if let Some(FaultParameter::Who(who)) =
             faults.get_mut(index).and_then(|fault| fault.what.parameter_mut("who"))
-            && matches!(who, Target::Holder | Target::Leader)
+            && who
+                .members()
+                .iter()
+                .any(|it| matches!(it, Target::Holder | Target::Leader | Target::Follower(_)))
         {
-            *who = Target::Named(target.to_string());
+            let mut all: Vec<Target> =
+                target.split(", ").map(|name| Target::Named(name.to_owned())).collect();
+            *who = if all.len() == 1 { all.remove(0) } else { Target::Group(all) };
             named.push(ScenarioDraft { faults, ..draft.clone() });
         }
     }

@@ -95,6 +95,10 @@ faults! {
     /// until the target holds a lock.
     Hang = "hang" at who { hold: Time, background: Flag }
     noun: "hung task", hits: Client, ends: Healed, impact: Unclaimed, size: Some("hold"), shown_as: Text;
+
+    /// Cuts links like a partition, and restores them, in turns that each last for `turn`.
+    Flap = "flap" at who { split: Split<Who> as "from", direction: Direction, turn: Time, hold: Time }
+    noun: "flapping partition", hits: Anybody, ends: Healed, impact: Silence, size: Some("hold"), shown_as: Band;
 }
 
 impl<Who, Time, Offset> Fault<Who, Time, Offset> {

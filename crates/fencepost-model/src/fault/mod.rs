@@ -5,13 +5,16 @@ mod declare;
 mod facts;
 mod kinds;
 mod parameter;
+mod struck;
 
 pub use facts::{FaultEnd, FaultFacts, FaultImpact, FaultScope, ShownAs};
 pub use kinds::{Fault, FaultKind};
 pub use parameter::{DrawParameters, FaultParameter};
+pub use struck::{Impairment, Struck};
 
 use crate::Span;
 use serde::{Deserialize, Serialize};
+use std::fmt;
 
 /// A fault of a plan, with all random values already drawn.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -43,7 +46,7 @@ impl PlannedFault {
             Placement::AtPoint(point) => point.who.as_mut(),
             Placement::At(_) | Placement::WithMessage => None,
         };
-        let hit = self.what.parameters_mut().into_iter().filter_map(|(_, parameter)| parameter.name());
+        let hit = self.what.parameters_mut().into_iter().flat_map(|(_, parameter)| parameter.names());
         awaited.into_iter().chain(hit).collect()
     }
 }
@@ -113,7 +116,7 @@ named! {
     }
 }
 
-/// The process or machine that a fault hits.
+/// The processes or machines that a fault hits.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Target {
@@ -122,21 +125,71 @@ pub enum Target {
     Named(String),
     /// The newest owner that thinks it holds the lock. The fault waits until there is one.
     Holder,
-    /// The server that was elected or promoted last. The fault waits until there is one.
+    /// The server that was elected or promoted last, or else the first primary. The fault waits until there is one.
     Leader,
     /// A target that the system under test does not have. The fault never fires, and is reported as *not
     /// offered*.
     Lacking(String),
+    /// One of the servers that keep data and do not lead when the fault fires, counting from 1.
+    Follower(u32),
+    /// Every client.
+    Clients,
+    /// Several targets at once. None of them is a group itself.
+    Group(Vec<Target>),
 }
 
 impl Target {
-    /// The target's name in scenario files, such as `holder` or `c1`.
+    /// The target's name in scenario files, such as `holder` or `c1`. Only `to_string` tells followers and groups apart.
     pub fn word(&self) -> &str {
         match self {
             Target::Named(name) | Target::Lacking(name) => name,
             Target::Holder => "holder",
             Target::Leader => "leader",
+            Target::Follower(_) => "follower",
+            Target::Clients => "clients",
+            Target::Group(_) => "group",
         }
+    }
+
+    /// The targets in a group, or else this target alone.
+    pub fn members(&self) -> &[Target] {
+        match self {
+            Target::Group(members) => members,
+            single => std::slice::from_ref(single),
+        }
+    }
+
+    fn names_mut(&mut self) -> Vec<&mut String> {
+        match self {
+            Target::Named(name) => vec![name],
+            Target::Group(members) => members.iter_mut().flat_map(Target::names_mut).collect(),
+            _ => Vec::new(),
+        }
+    }
+}
+
+impl fmt::Display for Target {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Target::Follower(number) => write!(f, "follower-{number}"),
+            Target::Group(members) => {
+                f.write_str(&Vec::from_iter(members.iter().map(Target::to_string)).join(", "))
+            }
+            single => f.write_str(single.word()),
+        }
+    }
+}
+
+named! {
+    /// A known way in which a network falls apart. Everybody still reaches the resource.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    #[non_exhaustive]
+    pub enum PartitionShape {
+        /// the target is on one side, and the other servers on the other; each side has clients
+        TwoSides = "two-sides",
+        /// two sides, and one server that both still reach
+        Bridge = "bridge",
     }
 }
 
@@ -158,11 +211,12 @@ named! {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Split<Who = Target> {
-    /// All links of the target.
+    /// All links between the target and other machines.
     #[default]
     Isolate,
-    /// Only the link between the target and this machine.
+    /// Only the links between the target and these machines.
     Between(Who),
+    Shaped(PartitionShape),
 }
 
 /// The effect of a fault on a single message: it delays, loses or duplicates it.

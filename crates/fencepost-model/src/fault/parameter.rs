@@ -55,13 +55,12 @@ impl<'a> FaultParameter<'a> {
         }
     }
 
-    /// The name of a process or an owner in this parameter, if it has one.
-    pub(super) fn name(self) -> Option<&'a mut String> {
+    /// The names of processes and owners in this parameter.
+    pub(super) fn names(self) -> Vec<&'a mut String> {
         match self {
-            Self::Who(Target::Named(name))
-            | Self::Split(Split::Between(Target::Named(name)))
-            | Self::ClientName(Some(name)) => Some(name),
-            _ => None,
+            Self::Who(who) | Self::Split(Split::Between(who)) => who.names_mut(),
+            Self::ClientName(Some(name)) => vec![name],
+            _ => Vec::new(),
         }
     }
 

@@ -1,10 +1,11 @@
 //! Describes the planned faults and whether they took effect.
 
 use crate::formatting::decimal;
+use crate::grid::words::some_of;
 use crate::paint::{MUTED, paint};
 use fencepost_model::{
-    Direction, Fault, FaultParameter, MachinePlan, PacketFault, Placement, Plan, PlannedFault, Point, Span,
-    Split,
+    Direction, Fault, FaultParameter, MachinePlan, PacketFault, Placement, Plan, PlannedFault, Point,
+    ProcessId, Roster, Span, Split, Struck, Target,
 };
 use fencepost_sim::FaultOutcome;
 
@@ -74,7 +75,7 @@ pub(crate) fn what(fault: &Fault) -> String {
             P::OptionalTime(None) | P::Flag(false) | P::Direction(Direction::Both) | P::ClientName(None) => {
                 continue;
             }
-            P::Who(who) => format!(" {}", who.word()),
+            P::Who(who) => format!(" {who}"),
             P::Time(time) | P::OptionalTime(Some(time)) => {
                 format!("{} {}", phrase(fault, key), seconds(*time))
             }
@@ -84,7 +85,8 @@ pub(crate) fn what(fault: &Fault) -> String {
             P::Rate(rate) => format!(" of {} %", decimal(u64::from(*rate), 4)),
             P::Direction(direction) => format!(", {}", direction.meaning()),
             P::Split(Split::Isolate) => " from everybody".to_owned(),
-            P::Split(Split::Between(peer)) => format!(" from {}", peer.word()),
+            P::Split(Split::Between(peer)) => format!(" from {peer}"),
+            P::Split(Split::Shaped(shape)) => format!(" in the shape {}", shape.word()),
             P::MessageKind(kind) => format!(" {kind}"),
             P::Nth(nth) => format!(" number {nth}"),
             P::ClientName(Some(client)) => format!(" of {client}"),
@@ -96,12 +98,28 @@ pub(crate) fn what(fault: &Fault) -> String {
     text + &duration
 }
 
+/// Like [`what`], but groups and shapes are replaced by the machines that they meant in the run.
+pub(super) fn as_struck(fault: &Fault, struck: &Struck, roster: &Roster) -> String {
+    let named =
+        |all: &[ProcessId]| Target::Named(some_of(all.iter().map(|process| roster.process(*process))));
+    let mut fault = fault.clone();
+    for (_, parameter) in fault.parameters_mut() {
+        match (parameter, &struck.others) {
+            (FaultParameter::Who(who), _) if struck.processes.len() > 1 => *who = named(&struck.processes),
+            (FaultParameter::Split(split), Some(others)) => *split = Split::Between(named(others)),
+            _ => {}
+        }
+    }
+    what(&fault)
+}
+
 /// The words that introduce a fault's parameter in a sentence, such as "for" in "pause holder for 3s". Most
 /// parameters just use their key in scenario files.
 fn phrase(fault: &Fault, key: &str) -> String {
     let words = match key {
         "hold" => " for",
         "slower" => " by",
+        "turn" => " in turns of",
         "restart-after" => ", starts again after",
         "background" => " in the background",
         "by" if matches!(fault, Fault::Reorder { .. }) => " by at most",

@@ -287,12 +287,15 @@ impl Marker<'_> {
             WorldEvent::Probing { .. } | WorldEvent::Hung { .. } | WorldEvent::Continued { .. } => {
                 return None;
             }
-            WorldEvent::Fired { fault, target, .. } => {
+            WorldEvent::Fired { fault, target, struck, .. } => {
                 let fault = &self.run.faults[fault.index()].what;
                 // Skip faults that a more specific event describes, such as pauses and kills.
                 (fault.facts().shown_as != ShownAs::Events).then_some(())?;
-                let process = self.run.process_named(target)?;
-                (process, fault_text::what(fault))
+                let text = fault_text::as_struck(fault, struck, self.run.roster);
+                if struck.processes.len() > 1 {
+                    return Some(Mark::new(Lane::Across, text));
+                }
+                (self.run.process_named(target)?, text)
             }
             WorldEvent::Healed { fault } => {
                 let fault = &self.run.faults[fault.index()].what;

@@ -209,10 +209,10 @@ impl Narrator<'_> {
                 let who = self.shown(self.run.process_on(*machine)?)?;
                 Some((who, format!("had its clock changed by {} at {when}", fault_text::signed(*by))))
             }
-            WorldEvent::Fired { fault, .. } => {
+            WorldEvent::Fired { fault, struck, .. } => {
                 let fault = &self.run.faults[fault.index()].what;
                 let has_events = fault.facts().shown_as == ShownAs::Events;
-                let what = fault_text::what(fault);
+                let what = fault_text::as_struck(fault, struck, self.run.roster);
                 (!has_events).then(|| (FAULT.to_owned(), format!("began at {when}: {what}")))
             }
             _ => None,

@@ -1,8 +1,10 @@
-//! Keeps files that were written for release db900f8 passing when newer properties break.
+//! Keeps files that were written for earlier releases passing.
 
 mod methods;
 
-use crate::Scenario;
+use crate::draft::FaultDraft;
+use crate::servers::MAIN_ROLES;
+use crate::{Scenario, Variant};
 use fencepost_model::FaultKind;
 use fencepost_model::compat::{FIRST_LOCKS, NEWER_PROPERTIES};
 
@@ -20,4 +22,15 @@ impl Scenario {
             || self.fault_kinds().contains(&FaultKind::Hang);
         self.expect.is_old = !knows_them;
     }
+}
+
+/// Whether a file has separate faults for its locks with the role `store` and those with `node`, as it had to up to
+/// format 2. Each lock would be hit twice if both words meant the same there.
+pub(crate) fn tells_roles_apart(format: u64, faults: &[FaultDraft], variants: &[Variant]) -> bool {
+    let is_used = |role: &&str| {
+        let mut targets = faults.iter().flat_map(|it| it.what.target().into_iter().chain(it.what.peer()));
+        targets.any(|target| target.word().split('-').next() == Some(role))
+            && variants.iter().flat_map(|it| it.descriptor.roles).any(|(known, _)| known == role)
+    };
+    format < 3 && MAIN_ROLES.iter().all(is_used)
 }

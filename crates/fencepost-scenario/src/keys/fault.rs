@@ -5,6 +5,14 @@ use super::{ABSENT, KeySpec, MAX_PPM, NTH, RANDOM_TIME, REQUIRED, TableSpec, Wor
 use fencepost_model::Span;
 
 const WHO: KeySpec = key("who", Word(WordKind::Target), REQUIRED, "the target");
+const FROM: KeySpec = key(
+    "from",
+    Word(WordKind::Target),
+    "everybody",
+    "the machines that it cannot reach; a role means all of them",
+);
+const SHAPE: KeySpec =
+    key("shape", Word(WordKind::Shape), ABSENT, "in place of `from`: servers and clients form two sides");
 const HOLD: KeySpec = key("hold", RANDOM_TIME, REQUIRED, "the duration");
 const RATE: KeySpec = key("rate", Rate, REQUIRED, "the share of messages");
 const RESTART_AFTER: KeySpec =
@@ -76,11 +84,19 @@ pub const FAULT: TableSpec = TableSpec {
             "partition",
             "machines cannot reach each other",
             "The target cannot be reached. Messages are retransmitted afterwards.",
+            [WHO, FROM, SHAPE, DIRECTION, HOLD]
+        ),
+        kind!(
+            "flap",
+            "a partition comes and goes",
+            "The same links are cut and restored in turns.",
             [
                 WHO,
-                key("from", Word(WordKind::Target), "everybody", "the machines that it cannot reach"),
+                FROM,
+                SHAPE,
                 DIRECTION,
-                HOLD,
+                key("turn", Distribution { min: Span::from_millis(1) }, REQUIRED, "how long each turn lasts"),
+                HOLD
             ]
         ),
         kind!(

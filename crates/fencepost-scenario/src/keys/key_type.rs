@@ -3,7 +3,7 @@
 use super::{LONGEST, TableSpec};
 use crate::Vocabulary;
 use crate::words::{MESSAGE_KINDS, SOMETIMES_EVENTS, TRANSPORTS};
-use fencepost_model::{Commit, Direction, Gate, PointKind, Span, TriggerEvent};
+use fencepost_model::{Commit, Direction, Gate, PartitionShape, PointKind, Span, TriggerEvent};
 use std::fmt;
 
 /// The kind of value that a key takes, with its bounds.
@@ -99,6 +99,8 @@ pub enum WordKind {
     /// The value of `within`, which limits the size of random faults.
     DrawLimit,
     Run,
+    /// The shape of a partition.
+    Shape,
 }
 
 impl WordKind {
@@ -114,7 +116,8 @@ impl WordKind {
             WordKind::ProviderGate => "a gate, but for `if-version`",
             WordKind::Commit => "`at-once`, `before-release` or `after-release`",
             WordKind::Defect => "a defect",
-            WordKind::Target => "a target",
+            WordKind::Target => "a target, or a list",
+            WordKind::Shape => "`two-sides` or `bridge`",
             WordKind::CancelTarget => "a client or an owner, such as `c1` or `c1.1`",
             WordKind::Process => "a process or an owner, such as `c1` or `c1.1`",
             WordKind::Owner => "an owner, such as `c1.1`",
@@ -158,6 +161,7 @@ impl WordKind {
             WordKind::Point => PointKind::ALL.iter().map(|(_, word, _)| *word).collect(),
             WordKind::MessageKind => MESSAGE_KINDS.to_vec(),
             WordKind::Direction => Direction::ALL.iter().map(|(_, word, _)| *word).collect(),
+            WordKind::Shape => PartitionShape::ALL.iter().map(|(_, word, _)| *word).collect(),
             WordKind::Transport => firsts(TRANSPORTS).collect(),
             WordKind::SometimesEvent => firsts(SOMETIMES_EVENTS).collect(),
             WordKind::DrawLimit => vec!["claims"],

@@ -15,6 +15,11 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
         keep_first(plan, limit, |plan, fault| fault.facts().impact == ClockStep && hits_server(plan, fault));
     }
     if let Some(limit) = limits.span(Assumption::BoundedSkew) {
+        // A jump cannot be capped if it is not known in advance whose clock it sets.
+        retain(plan, |_, fault| {
+            fault.what.facts().impact != ClockStep
+                || !matches!(fault.what.target(), Some(Target::Leader | Target::Follower(_)))
+        });
         limit_skew(plan, limit, descriptor, is_server);
     }
     if let Some(limit) = limits.span(Assumption::ClientClocksAgree) {

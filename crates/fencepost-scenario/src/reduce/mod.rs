@@ -29,10 +29,11 @@ pub(crate) mod work;
 
 use crate::limits::Limits;
 use fencepost_model::FaultImpact::{Lateness, Silence, Sleep, Stop};
-use fencepost_model::{Assumption, Descriptor, Plan, PlannedFault, Span, Target};
+use fencepost_model::{Assumption, Descriptor, Fault, FaultParameter, Plan, PlannedFault, Span, Target};
 use reserve::SharedBudget;
 
 pub(crate) fn keep_within_claims(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
+    spread_groups(plan);
     occurrences::leave_out(plan, limits);
     clocks::clip(plan, limits, descriptor);
     work::clip(plan, limits);
@@ -45,6 +46,29 @@ pub(crate) fn keep_within_claims(plan: &mut Plan, limits: &Limits, descriptor: &
         };
         let budget = Span(limit.0 / count_stop_kinds(plan));
         SharedBudget { budget, reach: None, of: &suspends_client }.share(plan);
+    }
+}
+
+/// Replaces a fault on several machines by one for each, because limits apply to each. A partition stays whole.
+fn spread_groups(plan: &mut Plan) {
+    let is_spread = |fault: &PlannedFault| {
+        matches!(fault.what.target(), Some(Target::Group(_) | Target::Clients))
+            && !matches!(fault.what, Fault::Partition { .. } | Fault::Flap { .. })
+    };
+    while let Some(index) = plan.faults.iter().position(is_spread) {
+        let fault = plan.faults[index].clone();
+        let members = match fault.what.target() {
+            Some(Target::Group(members)) => members.clone(),
+            _ => plan.clients.iter().map(|client| Target::Named(client.name.clone())).collect(),
+        };
+        let single = |(number, member): (u32, Target)| {
+            let mut single = PlannedFault { name: format!("{}.{number}", fault.name), ..fault.clone() };
+            if let Some(FaultParameter::Who(who)) = single.what.parameter_mut("who") {
+                *who = member;
+            }
+            single
+        };
+        plan.faults.splice(index..=index, (1..).zip(members).map(single));
     }
 }
 
@@ -92,18 +116,19 @@ fn delays(plan: &Plan, fault: &PlannedFault) -> bool {
 /// Whether the target is a client, or will be one when the fault fires.
 fn is_client(plan: &Plan, target: &Target) -> bool {
     match target {
-        Target::Holder => true,
-        Target::Leader | Target::Lacking(_) => false,
+        Target::Holder | Target::Clients => true,
+        Target::Group(members) => members.iter().all(|member| is_client(plan, member)),
+        Target::Leader | Target::Follower(_) | Target::Lacking(_) => false,
         Target::Named(name) => role(plan, name) == Some("client"),
     }
 }
 
-/// The name of the target if it is a server.
-fn server<'a>(plan: &Plan, target: &'a Target) -> Option<&'a str> {
-    match target {
-        Target::Named(name) if is_server(role(plan, name)?) => Some(name),
-        _ => None,
-    }
+/// The servers among the targets of a fault.
+fn servers_hit<'a>(plan: &'a Plan, fault: &'a Fault) -> impl Iterator<Item = &'a Target> {
+    fault.target().into_iter().flat_map(Target::members).filter(|target| match target {
+        Target::Named(name) => role(plan, name).is_some_and(is_server),
+        other => matches!(other, Target::Leader | Target::Follower(_)),
+    })
 }
 
 fn is_server(role: &str) -> bool {

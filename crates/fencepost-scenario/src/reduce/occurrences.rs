@@ -1,6 +1,6 @@
 //! Removes faults that would happen more often than the claims allow.
 
-use super::{is_server, role, server};
+use super::{is_server, role, servers_hit};
 use crate::limits::Limits;
 use fencepost_model::FaultImpact::{
     Crash, Eviction, RandomLoss, Silence, SingleLoss, Sleep, Stop, Unclaimed,
@@ -60,17 +60,14 @@ fn restarts(fault: &Fault) -> bool {
 }
 
 pub(super) fn hits_server(plan: &Plan, fault: &Fault) -> bool {
-    fault.target().is_some_and(|target| server(plan, target).is_some())
+    servers_hit(plan, fault).next().is_some()
 }
 
 /// Whether a primary may look dead to the others, so that a replica is promoted in its place. A
 /// silent replica is not replaced.
 fn silences_primary(plan: &Plan, fault: &Fault) -> bool {
-    let hits = |has_role: fn(&str) -> bool| match fault.target() {
-        Some(Target::Named(name)) => role(plan, name).is_some_and(has_role),
-        _ => false,
-    };
-    silences_server(plan, fault) && !hits(|role| role == "replica")
+    let is_replica = |target: &Target| role(plan, target.word()) == Some("replica");
+    silences_server(plan, fault) && !servers_hit(plan, fault).all(is_replica)
 }
 
 /// Whether a server may look dead to the others.
@@ -91,11 +88,10 @@ fn keep_majority_alive(plan: &mut Plan) {
     let minority = servers.saturating_sub(1) / 2;
     let mut hit: BTreeSet<String> = BTreeSet::new();
     retain(plan, |plan, fault| {
-        let target = fault.what.target().and_then(|target| server(plan, target));
-        let Some(name) = target.filter(|_| silences_server(plan, &fault.what)) else { return true };
-        if hit.len() < minority {
-            hit.insert(name.to_owned());
-        }
-        hit.contains(name)
+        let silenced = servers_hit(plan, &fault.what).filter(|_| silences_server(plan, &fault.what));
+        let new: Vec<String> = silenced.map(Target::to_string).filter(|name| !hit.contains(name)).collect();
+        let fits = hit.len() + new.len() <= minority;
+        hit.extend(new.into_iter().filter(|_| fits));
+        fits
     });
 }

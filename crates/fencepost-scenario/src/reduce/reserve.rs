@@ -50,7 +50,9 @@ fn windows(plan: &Plan, is_charged: &[bool], reach: Span) -> Vec<Window> {
     let window = |fault: &PlannedFault| {
         let duration = duration(&fault.what, reach);
         match &fault.place {
-            Placement::At(at) if fault.what.target() != Some(&Target::Holder) => {
+            Placement::At(at)
+                if fault.what.target().is_none_or(|who| !who.members().contains(&Target::Holder)) =>
+            {
                 Window { from: at.0, to: at.0.saturating_add(duration) }
             }
             Placement::At(at) => Window { from: at.0, to: end.max(at.0).saturating_add(duration) },
@@ -104,7 +106,7 @@ fn clip(fault: &mut Fault, part: Span, latency: Span, retransmit: Span) -> bool 
     match fault {
         // A message that was cut off arrives with the sender's next retransmission, and the gap
         // between retransmissions doubles. So it can be late by twice the length of the partition.
-        Fault::Partition { hold, .. } => {
+        Fault::Partition { hold, .. } | Fault::Flap { hold, .. } => {
             let tries = Span(part.saturating_sub(retransmit).0 / 2);
             lower(hold, tries.saturating_sub(latency))
         }

@@ -5,6 +5,8 @@
 
 mod options;
 
+use crate::draft::{FaultDraft, Timing};
+use crate::draw_fault::FaultDraws;
 use crate::section::Value;
 use crate::{Scenario, Variant, Vocabulary, words};
 use fencepost_model::{UnusedValue, UseCase};
@@ -64,13 +66,15 @@ pub(crate) fn mark(scenario: &mut Scenario, file: Document<'_>, vocabulary: &Voc
     };
     let inherits = |name: &str| match file.has(&["variant", name]) {
         true => !file.has(&["variant", name, "lock"]),
-        false => is_listed(name) && !file.has(&["lock"]),
+        false if file.has(&["lock"]) => !file.has(&["variant"]),
+        false => is_listed(name),
     };
     let takes = |variant: &Variant, key: &str| {
         inherits(&variant.name) && !file.has(&["variant", &variant.name, "settings", key])
     };
     let taken: Vec<&str> =
         file.keys(&["settings"]).filter(|key| scenario.variants.iter().any(|it| takes(it, key))).collect();
+    let without_target = faults_without_target(scenario);
     let of_variant = |variant: &Variant| {
         let (name, inherits) = (variant.name.as_str(), inherits(&variant.name));
         let own = |key: &str| file.line(&["variant", name, "settings", key]);
@@ -87,11 +91,33 @@ pub(crate) fn mark(scenario: &mut Scenario, file: Document<'_>, vocabulary: &Voc
             );
         }
         all.extend(of_work(scenario, variant, file));
+        all.extend(without_target.iter().cloned());
         all.sort_by_key(|unused| unused.line);
         all
     };
     let all: Vec<Vec<UnusedValue>> = scenario.variants.iter().map(of_variant).collect();
     scenario.variants.iter_mut().zip(all).for_each(|(variant, unused)| variant.unused = unused);
+}
+
+/// The faults that can strike no variant, because none has their target or the run is over before.
+fn faults_without_target(scenario: &Scenario) -> Vec<UnusedValue> {
+    let why = |fault: &FaultDraft| {
+        if matches!(&fault.timing, Timing::At(at) | Timing::Every(at) if at.min() >= scenario.draft.length) {
+            return Some("the run is over before it is due; raise `length`".to_owned());
+        }
+        let lacking = |variant: &Variant| {
+            let (servers, key) = (&variant.machines(), scenario.key(0));
+            FaultDraws { scenario, variant, servers, key, size_rank: None }.lacking(fault)
+        };
+        let word = scenario.variants.iter().map(lacking).collect::<Option<Vec<String>>>()?.pop()?;
+        Some(format!(
+            "no lock of this file has a `{word}` that it could strike; see `fencepost explain target`"
+        ))
+    };
+    let faults = scenario.draft.faults.iter().zip(&scenario.run_key_lines.faults);
+    faults
+        .filter_map(|(it, line)| Some(UnusedValue::not_as_given(it.what.word(), why(it)?).at_line(*line)))
+        .collect()
 }
 
 /// The keys outside the lock's settings that mean nothing for this lock or this workload.

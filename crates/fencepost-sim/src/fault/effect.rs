@@ -4,9 +4,10 @@ use crate::machine::{machine_of, process_on};
 use crate::network::{DatagramEffect, DatagramFault, LinkDelay, Partition};
 use crate::world::{Notification, ScheduledStep, WorldState};
 use fencepost_model::{
-    Call, Direction, Disturbance, EventKind, Fault, MachineId, OwnerId, PacketFault, ProcessId, ProcessRole,
-    Span, Split, Target, WorldEvent,
+    Call, Disturbance, EventKind, Fault, MachineId, OwnerId, PacketFault, ProcessId, ProcessRole, Span,
+    Struck, Target, WorldEvent,
 };
+use std::sync::Arc;
 
 /// The time that a fault may keep a correct lock from working, measured from the fault's start.
 pub(super) fn disturbance(what: &Fault) -> Disturbance {
@@ -14,6 +15,7 @@ pub(super) fn disturbance(what: &Fault) -> Disturbance {
         Fault::Pause { hold, .. }
         | Fault::Suspend { hold, .. }
         | Fault::Partition { hold, .. }
+        | Fault::Flap { hold, .. }
         | Fault::Loss { hold, .. }
         | Fault::Duplicate { hold, .. }
         | Fault::Hang { hold, background: true, .. } => hold,
@@ -51,12 +53,9 @@ impl WorldState {
                 self.cancel(fault, what, process);
                 false
             }
-            Fault::Hang { background, .. } if self.owner_to_hang(process, *background).is_none() => {
-                self.faults.awaiting_holder.push(fault);
-                false
-            }
-            Fault::Hang { .. }
-            | Fault::Partition { .. }
+            Fault::Hang { background, .. } => self.owner_to_hang(process, *background).is_some(),
+            Fault::Partition { .. }
+            | Fault::Flap { .. }
             | Fault::Delay { .. }
             | Fault::Skew { .. }
             | Fault::Jump { .. }
@@ -69,9 +68,32 @@ impl WorldState {
         }
     }
 
-    /// Applies a fault to the target process and its machine. Returns how long the fault lasts; `None` if it
-    /// is instantaneous or lasts until all faults end.
-    pub(super) fn begin_effect(&mut self, fault: u32, what: &Fault, process: ProcessId) -> Option<Span> {
+    /// Applies a fault. Returns how long it lasts; `None` if it is instantaneous or lasts until all faults end.
+    pub(super) fn begin_effect(&mut self, fault: u32, what: &Fault, struck: &Arc<Struck>) -> Option<Span> {
+        let (network, who) = (&mut self.network.disturbances, struck.clone());
+        let (direction, effect, hold) = match *what {
+            Fault::Partition { direction, hold, .. } | Fault::Flap { direction, hold, .. } => {
+                network.partitions.push(Partition { fault, sides: who, direction });
+                self.schedule_turn(fault);
+                return Some(hold);
+            }
+            Fault::Delay { by, direction, hold, .. } => {
+                network.delays.push(LinkDelay { fault, who, direction, by });
+                return Some(hold);
+            }
+            Fault::Loss { rate, direction, hold, .. } => (direction, DatagramEffect::Lose(rate), hold),
+            Fault::Duplicate { rate, direction, hold, .. } => {
+                (direction, DatagramEffect::Duplicate(rate), hold)
+            }
+            Fault::Reorder { by, direction, hold, .. } => (direction, DatagramEffect::Reorder(by), hold),
+            _ => return struck.processes.iter().filter_map(|it| self.begin_on(fault, what, *it)).max(),
+        };
+        network.datagrams.push(DatagramFault { fault, who, direction, what: effect });
+        Some(hold)
+    }
+
+    /// Applies a fault to one process and its machine, and returns how long it lasts.
+    fn begin_on(&mut self, fault: u32, what: &Fault, process: ProcessId) -> Option<Span> {
         let machine = machine_of(process);
         match what {
             Fault::Kill { restart_after, .. } => {
@@ -101,15 +123,6 @@ impl WorldState {
                 self.begin_hang(fault, process, *background);
                 return Some(*hold);
             }
-            Fault::Partition { split, direction, hold, .. } => {
-                self.begin_partition(fault, machine, split, *direction);
-                return Some(*hold);
-            }
-            Fault::Delay { by, direction, hold, .. } => {
-                let delay = LinkDelay { fault, who: machine, direction: *direction, by: *by };
-                self.network.disturbances.delays.push(delay);
-                return Some(*hold);
-            }
             Fault::Jump { by, .. } => {
                 self.machines[machine].clock.step(*by);
                 self.emit(EventKind::World(WorldEvent::Stepped { machine, by: *by }));
@@ -125,32 +138,27 @@ impl WorldState {
                 return Some(*hold);
             }
             Fault::Evict { .. } => self.notifications.push_back(Notification::Evict(process)),
-            Fault::Loss { rate, direction, hold, .. } => {
-                self.disturb_datagrams(fault, machine, *direction, DatagramEffect::Lose(*rate));
-                return Some(*hold);
-            }
-            Fault::Duplicate { rate, direction, hold, .. } => {
-                self.disturb_datagrams(fault, machine, *direction, DatagramEffect::Duplicate(*rate));
-                return Some(*hold);
-            }
-            Fault::Reorder { by, direction, hold, .. } => {
-                self.disturb_datagrams(fault, machine, *direction, DatagramEffect::Reorder(*by));
-                return Some(*hold);
-            }
+            Fault::Partition { .. }
+            | Fault::Flap { .. }
+            | Fault::Delay { .. }
+            | Fault::Loss { .. }
+            | Fault::Duplicate { .. }
+            | Fault::Reorder { .. } => unreachable!("aimed at the network"),
             Fault::Skew { .. } | Fault::Message { .. } => unreachable!("placed before the run begins"),
             Fault::Cancel { .. } => unreachable!("aimed at a call, not at a machine"),
         }
         None
     }
 
-    /// Ends the effect of a fault on this process and its machine. Returns `false` if that kind of
+    /// Ends the effect of a fault on these machines. Returns `false` if that kind of
     /// fault has no end.
-    pub(super) fn end_effect(&mut self, fault: u32, what: &Fault, process: ProcessId) -> bool {
+    pub(super) fn end_effect(&mut self, fault: u32, what: &Fault, hit: &[MachineId]) -> bool {
+        let processes = hit.iter().copied().map(process_on);
         match what {
-            Fault::Pause { .. } => self.resume(process),
-            Fault::Hang { .. } => self.end_hang(fault),
-            Fault::Suspend { .. } => self.end_suspension(process),
-            Fault::Partition { .. } => {
+            Fault::Pause { .. } => processes.for_each(|process| self.resume(process)),
+            Fault::Hang { .. } => processes.for_each(|process| self.end_hang(fault, process)),
+            Fault::Suspend { .. } => processes.for_each(|process| self.end_suspension(process)),
+            Fault::Partition { .. } | Fault::Flap { .. } => {
                 self.network.disturbances.remove(fault);
                 self.retransmit();
             }
@@ -158,11 +166,12 @@ impl WorldState {
                 self.network.disturbances.remove(fault);
             }
             Fault::Drift { .. } => {
-                let machine = machine_of(process);
-                self.machines[machine].drifts.retain(|(drift, _)| *drift != fault);
-                self.rate_changed(machine);
+                for &machine in hit {
+                    self.machines[machine].drifts.retain(|(drift, _)| *drift != fault);
+                    self.rate_changed(machine);
+                }
             }
-            Fault::Stall { .. } => self.end_stall(machine_of(process), fault),
+            Fault::Stall { .. } => hit.iter().for_each(|machine| self.end_stall(*machine, fault)),
             Fault::Kill { .. }
             | Fault::PowerCut { .. }
             | Fault::Restart { .. }
@@ -182,19 +191,26 @@ impl WorldState {
         }
     }
 
-    fn begin_partition(&mut self, fault: u32, who: MachineId, split: &Split, direction: Direction) {
-        let other = match split {
-            Split::Isolate => None,
-            Split::Between(target) => match self.resolve(target) {
-                Some(other) => Some(machine_of(other)),
-                None => return,
-            },
-        };
-        self.network.disturbances.partitions.push(Partition { fault, who, other, direction });
+    fn schedule_turn(&mut self, fault: u32) {
+        if let Fault::Flap { turn, .. } = self.plan.faults[fault as usize].what {
+            self.queue.push(self.now + turn.max(Span::from_millis(1)), ScheduledStep::Flap(fault));
+        }
     }
 
-    fn disturb_datagrams(&mut self, fault: u32, who: MachineId, direction: Direction, what: DatagramEffect) {
-        self.network.disturbances.datagrams.push(DatagramFault { fault, who, direction, what });
+    /// Lifts a flapping partition, or puts it back.
+    pub fn flap(&mut self, fault: u32) {
+        let (state, partitions) =
+            (&mut self.faults.states[fault as usize], &mut self.network.disturbances.partitions);
+        if state.hit.is_empty() {
+            return;
+        }
+        if let Some(partition) = state.lifted.take() {
+            partitions.push(partition);
+        } else {
+            state.lifted = partitions.extract_if(.., |partition| partition.fault == fault).next();
+            self.retransmit();
+        }
+        self.schedule_turn(fault);
     }
 
     /// Cancels the target's pending acquire. If there is none, the fault waits for one.
@@ -211,7 +227,7 @@ impl WorldState {
             owner.process == process && is_wanted && asks && !is_probe
         });
         let Some(index) = open else { return self.faults.awaiting_acquire.push(fault) };
-        self.fault_fired(fault, self.roster.owners[index].name.clone());
+        self.fault_fired(fault, self.roster.owners[index].name.clone(), Arc::default());
         let owner = &mut self.clients.owners[index];
         owner.cancelled = owner.open_call.map(|(tag, ..)| tag.op);
         self.clients.ready.push_back(owner.task);

@@ -33,8 +33,9 @@ impl WorldState {
         }
     }
 
-    pub(super) fn end_hang(&mut self, fault: u32) {
-        if let Some(index) = self.faults.hangs.iter().position(|hang| hang.fault == fault) {
+    pub(super) fn end_hang(&mut self, fault: u32, process: ProcessId) {
+        let is_it = |hang: &Hang| hang.fault == fault && self.roster.process_of(hang.owner) == process;
+        if let Some(index) = self.faults.hangs.iter().position(is_it) {
             let Hang { owner, background, held_back, .. } = self.faults.hangs.remove(index);
             self.clients.ready.extend(held_back);
             self.emit(EventKind::World(WorldEvent::Continued { owner, background }));
@@ -48,7 +49,7 @@ impl WorldState {
         {
             hang.held_back.clear();
             let fault = hang.fault;
-            self.end_hang(fault);
+            self.end_hang(fault, process);
         }
     }
 

@@ -3,6 +3,7 @@
 //! | file | contents |
 //! | --- | --- |
 //! | `schedule.rs` | fires and ends the faults of a plan |
+//! | `target.rs` | finds the machines that a fault hits, and the sides of a partition |
 //! | `trigger.rs` | faults that wait for an event |
 //! | `point.rs` | faults that wait for a decision point, a place between two actions of the code |
 //! | `message.rs` | faults that choose a message |
@@ -16,12 +17,14 @@ mod message;
 mod place;
 mod point;
 mod schedule;
+mod target;
 mod trigger;
 
 pub use place::{FaultPlace, FaultPlaceKind, FaultPlaceListing};
 pub use schedule::FaultOutcome;
 pub(crate) use trigger::trigger_of;
 
+use crate::network::Partition;
 use fencepost_model::{Fault, Instant, MachineId, Plan};
 use message::MessageFault;
 use point::PointFaults;
@@ -49,8 +52,10 @@ pub(crate) struct Faults {
 
 struct FaultState {
     outcome: FaultOutcome,
-    /// The machine that the fault affects, while it lasts.
-    hit: Option<MachineId>,
+    /// The machines that the fault affects, while it lasts.
+    hit: Vec<MachineId>,
+    /// The partition of a `flap` fault, in the turns in which messages pass.
+    lifted: Option<Partition>,
     /// When the fault ends, if that is known.
     until: Instant,
 }
@@ -106,7 +111,7 @@ impl Faults {
 
     /// The faults that are currently active on this machine, in plan order.
     fn active<'a>(&'a self, plan: &'a Plan, machine: MachineId) -> impl Iterator<Item = &'a Fault> {
-        let hits = move |(state, _): &(&FaultState, _)| state.hit == Some(machine);
+        let hits = move |(state, _): &(&FaultState, _)| state.hit.contains(&machine);
         self.states.iter().zip(&plan.faults).filter(hits).map(|(_, fault)| &fault.what)
     }
 
@@ -118,8 +123,8 @@ impl Faults {
     /// Ends the pause faults of a process that has died, so that they do not affect it after a restart.
     pub fn forget_pauses(&mut self, plan: &Plan, machine: MachineId) {
         for (state, fault) in self.states.iter_mut().zip(&plan.faults) {
-            if state.hit == Some(machine) && matches!(fault.what, Fault::Pause { .. }) {
-                state.hit = None;
+            if matches!(fault.what, Fault::Pause { .. }) {
+                state.hit.retain(|hit| *hit != machine);
             }
         }
     }

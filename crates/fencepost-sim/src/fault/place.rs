@@ -179,8 +179,8 @@ impl WorldState {
             self.fault(*fault).hash(digest);
         }
         for (index, state) in self.faults.states.iter().enumerate() {
-            if state.hit.is_some() {
-                (state.hit, state.until).hash(digest);
+            if !state.hit.is_empty() {
+                (&state.hit, state.until).hash(digest);
                 self.fault(index as u32).hash(digest);
             }
         }

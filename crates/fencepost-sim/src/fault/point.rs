@@ -122,7 +122,7 @@ impl WorldState {
 
     #[cold]
     fn end_of_stops(&self, process: ProcessId) -> Instant {
-        let active = self.faults.states.iter().filter(|fault| fault.hit == Some(machine_of(process)));
+        let active = self.faults.states.iter().filter(|fault| fault.hit.contains(&machine_of(process)));
         active.fold(self.now, |latest, fault| latest.max(fault.until))
     }
 

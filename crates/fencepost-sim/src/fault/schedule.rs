@@ -3,13 +3,12 @@
 use super::effect::disturbance;
 use super::message::MessageFault;
 use super::{FaultState, Faults};
-use crate::machine::{machine_of, process_on};
+use crate::machine::machine_of;
 use crate::observer::Triggered;
-use crate::topology::find_process;
 use crate::world::{ScheduledStep, WorldState};
 use fencepost_model::{
     EventKind, Fault, FaultId, Instant, PacketFault, Placement, Plan, PlannedFault, ProcessId, ProcessRole,
-    Span, Target, TriggerEvent, WorldEvent,
+    Span, Struck, Target, TriggerEvent, WorldEvent,
 };
 use serde::Serialize;
 use std::sync::Arc;
@@ -77,7 +76,7 @@ impl WorldState {
     fn place_fault(&mut self, index: u32, fault: &PlannedFault, passed: u32) {
         let lacking = targets_of(&fault.what).any(|target| matches!(target, Target::Lacking(_)));
         let outcome = if lacking { FaultOutcome::NotOffered } else { FaultOutcome::NotFired };
-        self.faults.states.push(FaultState { outcome, hit: None, until: Instant::START });
+        self.faults.states.push(FaultState { outcome, hit: Vec::new(), lifted: None, until: Instant::START });
         match (&fault.place, &fault.what) {
             _ if lacking => {}
             (_, Fault::Message { kind, nth, client, effect }) => {
@@ -85,10 +84,10 @@ impl WorldState {
                 let (kind, left) = (kind.clone(), (*nth).max(1) - passed);
                 self.faults.messages.push(MessageFault { fault: index, kind, left, client, effect: *effect });
             }
-            (_, Fault::Skew { who, .. }) => {
+            (_, Fault::Skew { .. }) => {
                 // The skew is already part of the initial clock offsets, so no clock has to be set here.
-                if let Some(process) = self.resolve(who) {
-                    self.fault_fired(index, self.roster.processes[process.index()].name.clone());
+                if let Some(struck) = self.struck_by(&fault.what) {
+                    self.fault_fired(index, self.names_of(&struck), struck.into());
                 }
             }
             (Placement::At(at), _) if *at < self.plan.length => {
@@ -100,20 +99,10 @@ impl WorldState {
         }
     }
 
-    fn process_named(&self, name: &str) -> ProcessId {
-        find_process(&self.roster, name).unwrap_or_else(|| {
-            panic!("case {}: the plan names `{name}`, which is no process or owner", self.plan.case)
-        })
-    }
-
-    pub(super) fn resolve(&self, target: &Target) -> Option<ProcessId> {
-        match target {
-            Target::Named(name) => Some(self.process_named(name)),
-            Target::Holder => self.observer.tenures.holder().map(|belief| belief.process),
-            // There is no leader before the first election. The fault then waits until somebody holds the
-            // lock, which implies that a leader exists.
-            Target::Leader => self.observer.leader,
-            Target::Lacking(_) => None,
+    fn names_of(&self, struck: &Struck) -> Arc<str> {
+        match &struck.processes[..] {
+            [only] => self.roster.processes[only.index()].name.clone(),
+            all => Vec::from_iter(all.iter().map(|process| self.roster.process(*process))).join(", ").into(),
         }
     }
 
@@ -153,7 +142,7 @@ impl WorldState {
         let chosen = self.faults.count_message((source, target), label);
         for (fault, _) in &chosen {
             let (from, to) = (self.roster.process(source), self.roster.process(target));
-            self.fault_fired(*fault, format!("{label} from {from} to {to}").into());
+            self.fault_fired(*fault, format!("{label} from {from} to {to}").into(), Arc::default());
         }
         chosen.last().map(|(_, effect)| *effect)
     }
@@ -171,10 +160,10 @@ impl WorldState {
         }
     }
 
-    pub(super) fn fault_fired(&mut self, fault: u32, target: Arc<str>) {
+    pub(super) fn fault_fired(&mut self, fault: u32, target: Arc<str>, struck: Arc<Struck>) {
         self.faults.fired(fault, self.now, target.clone());
         let lasts = disturbance(&self.plan.faults[fault as usize].what);
-        self.emit(EventKind::World(WorldEvent::Fired { fault: FaultId(fault), target, lasts }));
+        self.emit(EventKind::World(WorldEvent::Fired { fault: FaultId(fault), target, lasts, struck }));
     }
 
     /// Fires a fault that is due. It waits if its target does not exist yet.
@@ -185,17 +174,15 @@ impl WorldState {
         }
         let plan = self.plan.clone();
         let what = &plan.faults[fault as usize].what;
-        let exist = targets_of(what).all(|target| self.resolve(target).is_some());
-        let Some(process) = what.target().filter(|_| exist).and_then(|target| self.resolve(target)) else {
-            self.faults.awaiting_holder.push(fault);
-            return;
-        };
-        if !self.can_begin(fault, what, process) {
-            return;
+        let Some(mut struck) = self.struck_by(what) else { return self.faults.awaiting_holder.push(fault) };
+        struck.processes.retain(|process| self.can_begin(fault, what, *process));
+        if struck.processes.is_empty() {
+            return self.faults.awaiting_holder.extend(matches!(what, Fault::Hang { .. }).then_some(fault));
         }
-        self.fault_fired(fault, self.roster.processes[process.index()].name.clone());
-        self.faults.states[fault as usize].hit = Some(machine_of(process));
-        if let Some(hold) = self.begin_effect(fault, what, process) {
+        let struck = Arc::new(struck);
+        self.fault_fired(fault, self.names_of(&struck), struck.clone());
+        self.faults.states[fault as usize].hit = struck.processes.iter().copied().map(machine_of).collect();
+        if let Some(hold) = self.begin_effect(fault, what, &struck) {
             self.end_after(fault, hold);
         }
     }
@@ -209,9 +196,9 @@ impl WorldState {
 
     /// Ends an active fault, unless the start of the final fault-free period has already ended it.
     pub fn heal(&mut self, fault: u32) {
-        let Some(machine) = self.faults.states[fault as usize].hit.take() else { return };
+        let hit = std::mem::take(&mut self.faults.states[fault as usize].hit);
         let plan = self.plan.clone();
-        if self.end_effect(fault, &plan.faults[fault as usize].what, process_on(machine)) {
+        if !hit.is_empty() && self.end_effect(fault, &plan.faults[fault as usize].what, &hit) {
             self.emit(EventKind::World(WorldEvent::Healed { fault: FaultId(fault) }));
         }
     }

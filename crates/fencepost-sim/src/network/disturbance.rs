@@ -1,28 +1,32 @@
 //! The faults of the network that are in force: partitions, slow links and unreliable datagrams.
 
-use crate::machine::machine_of;
-use fencepost_model::{Direction, DrawPurpose, MachineId, ProcessId, Span};
+use crate::machine::process_on;
+use fencepost_model::{Direction, DrawPurpose, Impairment, MachineId, ProcessId, Span, Struck};
+use std::sync::Arc;
 
 const MILLION: u64 = 1_000_000;
+
+/// The fault number of the partitions that stand for machines without power.
+const NO_POWER: u32 = u32::MAX;
 
 /// A partition: no message gets through between the machines.
 pub(crate) struct Partition {
     pub fault: u32,
-    pub who: MachineId,
-    pub other: Option<MachineId>,
+    pub sides: Arc<Struck>,
     pub direction: Direction,
 }
 
 impl Partition {
     /// Models a machine without power as a partition, because nothing sent to it arrives.
     pub fn without_power(who: MachineId) -> Partition {
-        Partition { fault: u32::MAX, who, other: None, direction: Direction::To }
+        let sides = Arc::new(Struck::new(vec![process_on(who)], None, Impairment::Cut));
+        Partition { fault: NO_POWER, sides, direction: Direction::To }
     }
 }
 
 pub(crate) struct LinkDelay {
     pub fault: u32,
-    pub who: MachineId,
+    pub who: Arc<Struck>,
     pub direction: Direction,
     pub by: Span,
 }
@@ -30,7 +34,7 @@ pub(crate) struct LinkDelay {
 /// A fault that affects the datagrams of a machine.
 pub(crate) struct DatagramFault {
     pub fault: u32,
-    pub who: MachineId,
+    pub who: Arc<Struck>,
     pub direction: Direction,
     pub what: DatagramEffect,
 }
@@ -60,12 +64,8 @@ pub(crate) struct DatagramOutcome {
     pub is_duplicated: bool,
 }
 
-fn concerns(direction: Direction, who: MachineId, source: ProcessId, target: ProcessId) -> bool {
-    match direction {
-        Direction::Both => who == machine_of(source) || who == machine_of(target),
-        Direction::To => who == machine_of(target),
-        Direction::From => who == machine_of(source),
-    }
+fn concerns(direction: Direction, who: &Struck, source: ProcessId, target: ProcessId) -> bool {
+    (direction != Direction::To && who.hits(source)) || (direction != Direction::From && who.hits(target))
 }
 
 impl Disturbances {
@@ -89,15 +89,14 @@ impl Disturbances {
 
     #[cold]
     fn is_partitioned(&self, source: ProcessId, target: ProcessId) -> bool {
-        let (from, to) = (machine_of(source), machine_of(target));
-        self.partitions.iter().any(|partition| {
-            let between = partition.other.is_none_or(|other| other == from || other == to);
-            from != to && between && concerns(partition.direction, partition.who, source, target)
+        self.partitions.iter().any(|Partition { sides, direction, .. }| {
+            (*direction != Direction::To && sides.faces(source, target))
+                || (*direction != Direction::From && sides.faces(target, source))
         })
     }
 
     pub fn delay(&self, source: ProcessId, target: ProcessId) -> Span {
-        let concerned = self.delays.iter().filter(|it| concerns(it.direction, it.who, source, target));
+        let concerned = self.delays.iter().filter(|it| concerns(it.direction, &it.who, source, target));
         concerned.fold(Span::ZERO, |sum, delay| sum + delay.by)
     }
 
@@ -115,7 +114,7 @@ impl Disturbances {
             is_lost: self.blocks(source, target),
             is_duplicated: false,
         };
-        for fault in self.datagrams.iter().filter(|it| concerns(it.direction, it.who, source, target)) {
+        for fault in self.datagrams.iter().filter(|it| concerns(it.direction, &it.who, source, target)) {
             match fault.what {
                 DatagramEffect::Lose(rate) => outcome.is_lost |= happens(DrawPurpose::Loss, rate),
                 DatagramEffect::Duplicate(rate) => {
@@ -136,8 +135,7 @@ impl Disturbances {
 
     /// Removes the partition that isolated a machine while it had no power.
     pub fn restore_power(&mut self, machine: MachineId) {
-        let without_power = Partition::without_power(machine);
-        self.partitions.retain(|it| (it.fault, it.who) != (without_power.fault, machine));
+        self.partitions.retain(|it| it.fault != NO_POWER || !it.sides.hits(process_on(machine)));
     }
 }
 

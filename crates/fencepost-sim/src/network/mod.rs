@@ -105,13 +105,13 @@ impl Network {
     pub fn fold_into<'a>(&self, digest: &mut Digest, what: impl Fn(u32) -> &'a Fault) {
         let Disturbances { partitions, delays, datagrams } = &self.disturbances;
         for partition in partitions {
-            (partition.who, partition.other, partition.direction).hash(digest);
+            (&partition.sides.processes, &partition.sides.others, partition.direction).hash(digest);
         }
         for delay in delays {
-            (delay.who, delay.direction, delay.by).hash(digest);
+            (&delay.who.processes, delay.direction, delay.by).hash(digest);
         }
         for disturbance in datagrams {
-            (disturbance.who, disturbance.direction, what(disturbance.fault)).hash(digest);
+            (&disturbance.who.processes, disturbance.direction, what(disturbance.fault)).hash(digest);
         }
         for slot in self.connections_in_order() {
             let connection = &self.connections[slot];

@@ -20,6 +20,8 @@ pub(crate) enum ScheduledStep {
     },
     Fire(u32),
     Heal(u32),
+    /// A flapping partition begins its next turn.
+    Flap(u32),
     /// A killed process starts again, unless it has already been started.
     Restart {
         process: u32,

@@ -34,6 +34,7 @@ impl Servers {
             }
             ScheduledStep::Fire(fault) => state.fire(fault),
             ScheduledStep::Heal(fault) => state.heal(fault),
+            ScheduledStep::Flap(fault) => state.flap(fault),
             ScheduledStep::Restart { process, incarnation } => {
                 let process = ProcessId(process);
                 let in_time = !state.in_tail || state.machines[process].role == ProcessRole::Server;

@@ -6,7 +6,7 @@ use crate::replay::focus::Focus;
 use crate::replay::mark::Lane;
 use crate::replay::recorded_run::RecordedRun;
 use fencepost_check::{BeliefPeriod, PromisePeriod};
-use fencepost_model::{EndReason, EventKind, MachineId, ProcessId, ShownAs, Target, TenureId, WorldEvent};
+use fencepost_model::{EndReason, EventKind, MachineId, ProcessId, ShownAs, Struck, TenureId, WorldEvent};
 
 /// Whether the server lost the lock's data while the lease was still valid.
 pub(super) fn is_lost_early(promise: &PromisePeriod) -> bool {
@@ -120,7 +120,7 @@ impl Intervals {
                 let all = [Hatching::DOWN, Hatching::PAUSED, Hatching::SUSPENDED];
                 self.end(index, &all, Cause::Process(*process));
             }
-            WorldEvent::Fired { fault, target, .. } => self.cut(index, fault.index(), target, run, focus),
+            WorldEvent::Fired { fault, struck, .. } => self.cut(index, fault.index(), struck, run, focus),
             WorldEvent::Healed { fault } => {
                 self.end(index, &[Hatching::CUT], Cause::Fault(fault.index()));
             }
@@ -140,18 +140,17 @@ impl Intervals {
 
     /// Records a network or disk fault as an outage in the lanes of its target, and of the peer if it has
     /// one.
-    fn cut(&mut self, index: usize, fault: usize, target: &str, run: &RecordedRun<'_>, focus: &Focus) {
+    fn cut(&mut self, index: usize, fault: usize, struck: &Struck, run: &RecordedRun<'_>, focus: &Focus) {
         let cause = Cause::Fault(fault);
         let fault = &run.faults[fault].what;
         if fault.facts().shown_as != ShownAs::Band {
             return;
         }
-        let other = fault.peer().map(Target::word);
-        for end in [Some(target), other].into_iter().flatten().filter_map(|name| run.process_named(name)) {
-            for lane in focus.lanes_of(end, run.roster) {
-                let (kind, what) = (Hatching::CUT, fault_text::what(fault));
-                self.outages.push(Outage { lane, kind, cause, from: index, until: None, what });
-            }
+        let peers = struck.others.iter().flatten().filter(|_| fault.peer().is_some());
+        let lanes = struck.processes.iter().chain(peers).flat_map(|end| focus.lanes_of(*end, run.roster));
+        for lane in crate::formatting::distinct(lanes) {
+            let (kind, what) = (Hatching::CUT, fault_text::as_struck(fault, struck, run.roster));
+            self.outages.push(Outage { lane, kind, cause, from: index, until: None, what });
         }
     }
 }
