@@ -1,12 +1,13 @@
 //! Runs the properties over the events of a run.
 
 use crate::measure::{Measures, Meter};
+use crate::outage::{Askers, Outages};
 use crate::property::{EventSource, Properties, RunEnd};
 use crate::sometimes::MetConditions;
 use crate::{Findings, LockState, Rules};
-use fencepost_model::property_name::SEEN_BY_CLIENTS;
+use fencepost_model::property_name::is_seen_by_clients;
 use fencepost_model::{
-    EndOfRun, Event, EventKind, Instant, Judgement, Roster, StoreEvent, UnclearReason, Verdict,
+    EndOfRun, Event, EventKind, Instant, Judgement, Roster, Span, StoreEvent, UnclearReason, Verdict,
 };
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -23,6 +24,8 @@ pub struct Judge {
     needs_store_events: bool,
     findings: Findings,
     seen: MetConditions,
+    outages: Outages,
+    longest_outage: Span,
     meter: Option<Box<Meter>>,
 }
 
@@ -47,7 +50,7 @@ impl Judge {
             #[inline(always)]
             |index, property| {
                 assert!(index < 64, "at most 64 properties can be judged");
-                let is_observed = !rules.is_real || SEEN_BY_CLIENTS.contains(&property.name());
+                let is_observed = !rules.is_real || is_seen_by_clients(property.name());
                 let is_offered = is_observed && property.offered(&rules, &roster);
                 findings.register(property.name(), is_offered);
                 active |= u64::from(is_offered) << index;
@@ -55,7 +58,18 @@ impl Judge {
             },
         );
         let (state, seen) = (LockState::new(roster, rules), MetConditions::default());
-        Judge { state, properties, active, needs_store_events, findings, seen, meter: None }
+        let (outages, longest_outage) = (Outages::of(Askers::Healthy), Span::ZERO);
+        Judge {
+            state,
+            properties,
+            active,
+            needs_store_events,
+            findings,
+            seen,
+            outages,
+            longest_outage,
+            meter: None,
+        }
     }
 
     /// Makes the judge also collect measurements, such as how long acquires take.
@@ -118,6 +132,10 @@ impl Judge {
             meter.observe(event, &self.state);
         }
         self.seen.note(event, &self.state);
+        if matches!(source, EventSource::Call | EventSource::Owner | EventSource::World) {
+            let longest = &mut self.longest_outage;
+            self.outages.observe(event, &self.state, &mut |outage| *longest = outage.lasted.max(*longest));
+        }
         self.notify(self.active, Some(source), event);
     }
 
@@ -136,6 +154,11 @@ impl Judge {
             },
         );
         findings.current = Findings::NO_PROPERTY;
+    }
+
+    /// The longest time up to `now` in which a healthy client asked for a lock, and no healthy client had it.
+    pub fn longest_outage(&self, now: Instant) -> Span {
+        self.outages.ongoing(now).map(|outage| outage.lasted).fold(self.longest_outage, Span::max)
     }
 
     pub fn finish(self, how: EndOfRun, at: Instant) -> Judgement {

@@ -29,6 +29,8 @@ mod findings;
 mod history_builder;
 mod judge;
 pub mod measure;
+mod needs;
+mod outage;
 pub mod property;
 mod rules;
 mod sometimes;
@@ -36,6 +38,7 @@ mod state;
 
 pub use findings::Findings;
 pub use judge::Judge;
+pub use needs::Needs;
 pub use property::{EventSource, Properties, Property, RunEnd};
 pub use rules::Rules;
 pub use state::{

@@ -1,6 +1,7 @@
 //! The checkers' information about a run's lock and workload, such as the lock's claims, its quorum size
 //! and its time limits.
 
+use crate::Needs;
 use fencepost_model::{
     Alternative, Assumption, Bound, Bounds, Claim, ClaimContext, Descriptor, EndReason, Features, Plan,
     Quantity, ServiceLevel, Site, Span, property_name,
@@ -43,6 +44,7 @@ pub struct Rules {
     pub fault_names: Vec<&'static str>,
     /// Whether the servers are real programs, so that grants are known only from the clients' answers.
     pub is_real: bool,
+    pub needs: Needs,
 }
 
 /// Extra time in the final fault-free period, so that a missed time limit is detected before the run ends.
@@ -74,6 +76,12 @@ impl Rules {
                 claims.push(Claim { property, alternatives: vec![vec![]] });
             }
         }
+        let needs = Needs::of(descriptor, plan);
+        let serves =
+            bounds.is_some() && features.service_level.is_some_and(|it| it.has_lease() && it.cleans_up);
+        if serves && claims.iter().all(|claim| claim.property != property_name::KEEPS_SERVING) {
+            claims.push(needs.serving_claim());
+        }
         // Drop claims with an empty `alternatives` list. A lock declares such a claim to opt out of a
         // property that its `ServiceLevel` would otherwise claim for it.
         claims.retain(|claim| !claim.alternatives.is_empty());
@@ -86,6 +94,7 @@ impl Rules {
                 alternatives: vec![vec![undisturbed]],
             });
         }
+        needs.assume_timely_answers(&mut claims);
         let sites = [Site::Resource, Site::Provider].into_iter().filter(|_| plan.workload.provider.is_some());
         let of_site = |site| {
             let claims = descriptor.claims_at(site, &context).into_iter();
@@ -107,6 +116,7 @@ impl Rules {
             // The lease of a dead holder cannot be seen in real servers, so the bound has to include it.
             progress_bound: plan.progress_bound + if is_real { settings.span("ttl") } else { Span::ZERO },
             is_real,
+            needs,
             features,
             call_time: (plan.network.latency.max() + plan.disk.sync.max()).saturating_mul(MESSAGES_PER_CALL),
             obeys_deadline: plan.workload.obeys_deadline,
@@ -179,6 +189,7 @@ impl Default for Rules {
             period: Span::from_secs(1),
             fault_names: Vec::new(),
             is_real: false,
+            needs: Needs::default(),
         }
     }
 }

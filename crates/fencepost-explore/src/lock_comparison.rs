@@ -35,6 +35,7 @@ const CAUSES_FIRST: &[&str] = &[
     name::BOUNDED_HOLD,
     name::AVAILABLE,
     name::PROGRESS,
+    name::KEEPS_SERVING,
     name::LEASE_EXPIRES,
     name::DEADLOCK_FREE,
     name::FAIR,

@@ -8,9 +8,10 @@ use crate::guarded_run::{SeedRunner, catch_panic, run_guarded};
 use crate::store::{Store, StoredRun};
 use crate::sweep_work::{RowWork, SweepWork};
 use crate::{
-    Catalogue, Crash, EVENT_FORMAT, Partition, Row, RunCounts, RunEvent, RunMonitor, Seeds, Selection,
-    Started, StopFlag, Summary, repeat, threads,
+    Catalogue, Crash, EVENT_FORMAT, Partition, Row, RowStatus, RunCounts, RunEvent, RunMonitor, Seeds,
+    Selection, Started, StopFlag, Summary, repeat, threads,
 };
+use fencepost_model::UnusedValue;
 use fencepost_sim::{RunOptions, Runtime};
 use std::num::NonZero;
 use std::sync::Mutex;
@@ -306,9 +307,33 @@ impl SweepReporter<'_, '_> {
         }
     }
 
+    /// The faults that struck in no run of this row's scenario. `None` if that depends on rows from `ready` on.
+    fn missed_faults(
+        &self,
+        index: usize,
+        ready: usize,
+        counts: &[Mutex<RowProgress>],
+    ) -> Option<Vec<UnusedValue>> {
+        let scenario = self.work.rows[index].scenario;
+        let rows = self.work.rows.iter().enumerate().filter(|(_, row)| std::ptr::eq(row.scenario, scenario));
+        let mut missed = scenario.required_faults(rows.clone().map(|(_, row)| row.variant));
+        for (index, row) in rows {
+            if index >= ready {
+                return missed.is_empty().then(Vec::new);
+            }
+            let pending = counts[index].lock().expect("no thread panics while it holds the mutex");
+            let tally = self.rows.get(index).map_or(&pending.tally, |reported| &reported.tally);
+            let is_complete =
+                row.partition.is_none() && tally.runs == row.asked.count() && row.asked.cover(scenario.seeds);
+            missed.retain(|(place, _)| is_complete && !tally.fired.contains(place));
+        }
+        Some(missed.into_iter().map(|(_, unused)| unused).collect())
+    }
+
     fn report_up_to(&mut self, ready: usize, counts: &[Mutex<RowProgress>]) {
         while self.rows.len() < ready {
             let index = self.rows.len();
+            let Some(missed) = self.missed_faults(index, ready, counts) else { return };
             let row_work = &self.work.rows[index];
             let mut counted = counts[index].lock().expect("no thread panics while it holds the mutex");
             let mut tally = std::mem::take(&mut counted.tally);
@@ -318,6 +343,9 @@ impl SweepReporter<'_, '_> {
             let mut row =
                 Row::judge(row_work.scenario, row_work.variant, row_work.called, row_work.asked, tally);
             (row.partition, row.here) = (row_work.partition, row_work.count(row_work.asked));
+            row.status = RowStatus::of_unused(&missed).into_iter().fold(row.status, RowStatus::max);
+            row.unused.retain(|known| missed.iter().all(|it| (&it.key, it.line) != (&known.key, known.line)));
+            row.unused.extend(missed);
             self.summary.add(&row);
             let event = RunEvent::Row(Box::new(row));
             (self.on_event)(&event);

@@ -25,6 +25,8 @@ pub struct RunCounts {
     /// Counts for each kind of fault. Sorted only after all runs have been counted.
     pub faults: Vec<FaultTally>,
     pub virtual_time: Span,
+    /// The longest outage in any run.
+    pub longest_outage: Span,
     pub messages: u64,
     pub events: u64,
     #[serde(skip)]
@@ -160,6 +162,7 @@ impl RunCounts {
         let sample = Sample { seed: plan.case.seed, digest: result.digest, worker };
         self.runs += 1;
         self.virtual_time += result.ended_at.since(Instant::START);
+        self.longest_outage = self.longest_outage.max(result.longest_outage);
         self.messages += result.messages;
         self.events += result.events;
         self.syncs += result.syncs;
@@ -182,10 +185,8 @@ impl RunCounts {
                 None => self.seen.push((word.clone(), 1)),
             }
         }
+        self.fired.extend(fired_places(plan, result));
         for (fault, outcome) in plan.faults.iter().zip(&result.fault_outcomes) {
-            if let FaultOutcome::Fired { .. } = outcome {
-                self.fired.extend(fault.name.split('.').next().and_then(|place| place.parse::<usize>().ok()));
-            }
             let tally = self.fault(fault.what.word());
             match outcome {
                 FaultOutcome::Fired { .. } => tally.fired += 1,
@@ -221,6 +222,7 @@ impl RunCounts {
     pub(crate) fn merge(&mut self, other: RunCounts) {
         self.runs += other.runs;
         self.virtual_time += other.virtual_time;
+        self.longest_outage = self.longest_outage.max(other.longest_outage);
         self.messages += other.messages;
         self.events += other.events;
         self.syncs += other.syncs;
@@ -359,6 +361,13 @@ pub(crate) fn keep_smallest_seed<T>(kept: &mut Option<T>, other: Option<T>, seed
     {
         *kept = Some(other);
     }
+}
+
+/// The faults that took effect in a run, by their 1-based places in the scenario file.
+pub(crate) fn fired_places(plan: &Plan, result: &RunResult) -> impl Iterator<Item = usize> {
+    let outcomes = plan.faults.iter().zip(&result.fault_outcomes);
+    let fired = outcomes.filter(|(_, outcome)| matches!(outcome, FaultOutcome::Fired { .. }));
+    fired.filter_map(|(fault, _)| fault.name.split('.').next()?.parse().ok())
 }
 
 #[cfg(test)]

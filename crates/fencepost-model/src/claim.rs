@@ -53,6 +53,12 @@ named! {
         ClientClocksAgree = "clocks of clients agree",
         /// no fault occurs while an unused lease runs out
         UndisturbedExpiry = "undisturbed expiry",
+        /// an ordinary request is answered before its time-out
+        TimelyAnswers = "timely answers",
+        /// the lock's time-outs let it get past a silent machine within a lease
+        ShortTimeouts = "short time-outs",
+        /// faults stay the same for long enough that the lock can recover
+        SteadyFaults = "steady faults",
     }
 }
 

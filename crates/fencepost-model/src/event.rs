@@ -469,7 +469,7 @@ pub enum WorldEvent {
     },
     /// The run's final fault-free period began: all faults end, and crashed servers restart.
     CalmTail,
-    /// A probe requests the lock after all faults have ended, to check that it can still be acquired.
+    /// A probe, or an owner whose last call failed, requests the lock after all faults have ended, until it gets it.
     Probing {
         owner: OwnerId,
         lock: LockId,

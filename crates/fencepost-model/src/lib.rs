@@ -91,5 +91,5 @@ pub use time::{Instant, Mono, Span, Wall};
 pub use unused::{UnusedSettings, UnusedValue};
 pub use use_case::{DamageWording, UseCase};
 pub use verdict::{
-    EndOfRun, Evidence, Judgement, LeaseFlaw, PropertyReport, UnclearReason, Verdict, Violation,
+    EndOfRun, Evidence, Judgement, LeaseFlaw, OutageCause, PropertyReport, UnclearReason, Verdict, Violation,
 };

@@ -26,6 +26,8 @@ pub const WELL_BEHAVED: &str = "well-behaved";
 pub const PROGRESS: &str = "progress";
 /// Violated if nobody holds a lock and nobody gets it, although no fault is in force.
 pub const AVAILABLE: &str = "available";
+/// Violated if nobody gets a lock for too long, although the servers that it needs are healthy and connected.
+pub const KEEPS_SERVING: &str = "keeps-serving";
 /// Violated if too little of a lease is left when the owner gets it.
 pub const USABLE_LEASE: &str = "usable-lease";
 /// Violated if a holder loses a lease that the lock had time to renew.
@@ -54,9 +56,15 @@ pub const OPERATION_PROPERTIES: &[&str] = &[EXCLUSIVE_EFFECT, NO_LOST_UPDATE];
 /// The properties whose violations are always shown, but fail a scenario only if its `[expect]` names them.
 pub const ON_REQUEST: [&str; 1] = [LEASE_EXPIRES];
 
-/// The properties that can be judged without a view into the servers, and so for a real system too.
+/// The properties that can be judged without a view into the servers, except `keeps-serving`: the length of this
+/// array is released. [`is_seen_by_clients`] knows them all.
 pub const SEEN_BY_CLIENTS: [&str; 7] =
     [EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, FENCING, NO_LOST_UPDATE, COMPLETE, PROGRESS, WELL_BEHAVED];
+
+/// Whether a property can be judged for a real system too.
+pub fn is_seen_by_clients(property: &str) -> bool {
+    SEEN_BY_CLIENTS.contains(&property) || property == KEEPS_SERVING
+}
 
 pub fn is_operation_property(property: &str) -> bool {
     OPERATION_PROPERTIES.contains(&property)
@@ -76,6 +84,7 @@ pub const PROPERTIES: &[(&str, &str)] = &[
     (TRUTHFUL, "gave a false reply"),
     (PROGRESS, "stuck"),
     (AVAILABLE, "blocked while unused"),
+    (KEEPS_SERVING, "an outage"),
     (USABLE_LEASE, "lease too short"),
     (KEEPS_RENEWING, "renewal stopped"),
     (BOUNDED_HOLD, "kept by a hung worker"),

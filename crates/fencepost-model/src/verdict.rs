@@ -230,6 +230,31 @@ pub enum Evidence {
         /// The time limit for freeing the dead holder's lock.
         bound: Span,
     },
+    /// Nobody got a lock, although a healthy client asked, and reached the servers that the lock needs.
+    Outage {
+        lock: LockId,
+        /// The owner that asked last.
+        owner: OwnerId,
+        since: Instant,
+        lasted: Span,
+        /// The limit that the outage exceeded.
+        bound: Span,
+        cause: OutageCause,
+    },
+}
+
+/// The explanation that a run offers for an outage.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum OutageCause {
+    Unexplained,
+    /// Servers voted, but clients waited this long for the silent ones, which used up the lease.
+    WaitedForSilentServers(Span),
+    /// The lock's own time limit, which follows from its time-outs, is this long and was kept.
+    WithinOwnLimit(Span),
+    /// Faults began or ended again and again before the lock's own time limit had passed.
+    ChangingFaults,
 }
 
 /// The way in which a lease ended too early or too late.

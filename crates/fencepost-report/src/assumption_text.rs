@@ -33,6 +33,14 @@ fn describe(exceeded: &Exceeded) -> String {
         Assumption::UndisturbedExpiry => {
             format!("faults occurred {size} while the lease should have run out")
         }
+        Assumption::TimelyAnswers => format!("the round trips of a request exceed {by} ({size})"),
+        Assumption::ShortTimeouts if by == "nobody" => {
+            format!("the lock's time-outs allow a wait of {measured}")
+        }
+        Assumption::ShortTimeouts => {
+            format!("with {by}, the wait for silent servers uses up the lease ({size})")
+        }
+        Assumption::SteadyFaults => "new faults came before the lock had recovered".to_owned(),
         Assumption::MajorityAlive => "most servers were down or cut off".to_owned(),
         Assumption::NoLossOrDuplicate => format!("a message from {by} was applied twice"),
         Assumption::ResourceChecksTokens => "the resource does not check tokens".to_owned(),

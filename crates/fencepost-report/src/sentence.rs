@@ -175,6 +175,12 @@ fn no_progress(evidence: &Evidence, roster: &Roster) -> String {
             let (lock, time, kept) = (roster.lock(*lock), time(since, bound), kept.unwrap_or_default());
             format!("nobody used `{lock}` and everything worked, but nobody got it {time}{kept}")
         }
+        Evidence::Outage { lock, since, lasted, .. } => {
+            let (lock, lasted, since) = (roster.lock(*lock), lasted.in_seconds(), since.in_seconds());
+            format!(
+                "nobody got `{lock}` for {lasted}, from {since} on, although enough servers were healthy and connected"
+            )
+        }
         Evidence::DeadHolder { lock, tenure, owner, since, bound } => {
             format!("{}, which was dead, {}", kept(*lock, *tenure, *owner, roster), time(since, bound))
         }
@@ -312,6 +318,7 @@ pub(crate) fn owners(evidence: &Evidence) -> Vec<OwnerId> {
         Evidence::Blocked { kept_for, .. } => kept_for.iter().copied().collect(),
         Evidence::Token { owner, .. }
         | Evidence::Lease { owner, .. }
+        | Evidence::Outage { owner, .. }
         | Evidence::DeadHolder { owner, .. }
         | Evidence::Orphan { owner, .. }
         | Evidence::HalfDone { owner, .. }

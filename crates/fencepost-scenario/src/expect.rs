@@ -7,7 +7,7 @@ use crate::variants::Variants;
 use crate::{Diagnostics, SOMETIMES_EVENTS, Variant, Vocabulary, words};
 use fencepost_model::Gate;
 use fencepost_model::compat::NEWER_PROPERTIES;
-use fencepost_model::property_name::{EXCLUSIVE_EFFECT, ON_REQUEST, WELL_BEHAVED};
+use fencepost_model::property_name::{EXCLUSIVE_EFFECT, KEEPS_SERVING, ON_REQUEST, WELL_BEHAVED};
 use std::collections::BTreeMap;
 
 /// The expected verdicts of a scenario. A violation that neither `broken` nor `may_break` lists is
@@ -27,6 +27,8 @@ pub struct Expectations {
     line: usize,
     /// Whether the file was written before the properties in `NEWER_PROPERTIES` existed.
     pub(crate) is_old: bool,
+    /// Whether the file was written before `keeps-serving` existed.
+    pub(crate) predates_outages: bool,
 }
 
 impl Expectations {
@@ -41,15 +43,16 @@ impl Expectations {
     /// The properties that are newer than the file, or that it has to name and does not. Their violations are
     /// shown, but do not fail it.
     pub fn unasked(&self) -> &'static [&'static str] {
-        const ALL: [&str; 5] = {
+        const ALL: [&str; 6] = {
             let ([a, b, c, d], [on_request]) = (NEWER_PROPERTIES, ON_REQUEST);
-            [a, b, c, d, on_request]
+            [a, b, c, d, KEEPS_SERVING, on_request]
         };
-        match (self.is_old, ON_REQUEST.iter().any(|property| self.names(property))) {
-            (_, true) => &[],
-            (true, false) => &ALL,
-            (false, false) => &ON_REQUEST,
-        }
+        let is_requested = ON_REQUEST.iter().any(|property| self.names(property));
+        let known = match self.is_old && !is_requested {
+            true => 0,
+            false => NEWER_PROPERTIES.len() + usize::from(!self.predates_outages),
+        };
+        &ALL[known..ALL.len() - usize::from(is_requested)]
     }
 
     /// Moves `exclusive-effect` from `broken` to `may_break` where every gate checks versions. Older releases

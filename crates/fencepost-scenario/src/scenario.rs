@@ -4,7 +4,7 @@ use crate::clients::Clients;
 use crate::draft::Draft;
 use crate::preset::ChosenPreset;
 use crate::section::Section;
-use crate::target::Targets;
+use crate::target::{TargetSpec, Targets};
 use crate::unused::{self, Document, RunKeyLines};
 use crate::{
     Diagnostics, Expectations, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants, workload,
@@ -96,7 +96,7 @@ impl Variant {
 
     /// Whether the property applies to the lock. Only `fencing` may not: it needs tokens.
     pub fn offers(&self, property: &str) -> bool {
-        let is_observed = !self.descriptor.is_real() || property_name::SEEN_BY_CLIENTS.contains(&property);
+        let is_observed = !self.descriptor.is_real() || property_name::is_seen_by_clients(property);
         is_observed && (property != FENCING || self.has_tokens())
     }
 
@@ -142,6 +142,11 @@ impl Scenario {
     /// The work that the variant's lock protects, such as a payment; `None` for a generic workload.
     pub fn use_case(&self, variant: &Variant) -> Option<UseCase> {
         variant.workload(&self.draft.workload).use_case()
+    }
+
+    /// Whether one of the faults is aimed at servers.
+    pub fn hits_servers(&self) -> bool {
+        self.draft.faults.iter().filter_map(|fault| fault.what.target()).any(TargetSpec::has_server)
     }
 
     pub fn clients_and_owners(&self) -> (u32, u32) {

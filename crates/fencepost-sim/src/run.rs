@@ -1,7 +1,7 @@
 //! Runs one plan from beginning to end.
 
 use crate::buffers::RunBuffers;
-use crate::client::{Shared, SimEnv};
+use crate::client::{Shared, SimEnv, recover};
 use crate::fault::{FaultOutcome, FaultPlace, FaultPlaceListing};
 use crate::observer::EventLog;
 use crate::panics::message_of;
@@ -94,6 +94,9 @@ pub struct RunResult {
     /// owner thought so. It shows how close the run came to two holders at once. `None` if no lock
     /// had two holders in succession.
     pub smallest_gap: Option<Span>,
+    /// The longest time in which a healthy client asked for a lock, and no healthy client had it. Zero if the run
+    /// was not judged.
+    pub longest_outage: Span,
 }
 
 /// Runs a plan.
@@ -218,9 +221,8 @@ impl RunInputs<'_> {
         schedule_beginning(&mut shared.state.borrow_mut(), topology);
         let servers = servers_of(plan, &topology.roster, system, self.real);
 
-        let mut world = World::new(shared, servers, tasks, start_client, clock);
-        world.has_early_tail = options.early_tail;
-        world
+        shared.state.borrow_mut().has_early_tail = options.early_tail;
+        World::new(shared, servers, tasks, start_client, clock)
     }
 
     fn event_log(&self, options: RunOptions) -> EventLog {
@@ -249,12 +251,18 @@ impl RunInputs<'_> {
         let of_process = owners.filter(|(_, owner)| owner.process == env.process);
         for (position, (index, _)) in of_process.enumerate() {
             let id = OwnerId(index as u32);
-            let (names, workload_plan) = (topology.names.clone(), topology.workload.clone());
-            let owner = Owner::new(env.clone(), id, lock.clone(), names, workload_plan);
+            let owner = || {
+                Owner::new(env.clone(), id, lock.clone(), topology.names.clone(), topology.workload.clone())
+            };
             if role == ProcessRole::Probe {
-                env.spawn_task(Some(id), None, Box::pin(probe(owner, LockId(position as u16))));
+                env.spawn_task(Some(id), None, Box::pin(probe(owner(), LockId(position as u16))));
             } else {
-                env.spawn_task(Some(id), Some((id, env.incarnation)), workload.owner(owner));
+                let (work, survivor) = (workload.owner(owner()), owner());
+                let task = async move {
+                    work.await;
+                    Box::pin(recover(survivor, id)).await;
+                };
+                env.spawn_task(Some(id), Some((id, env.incarnation)), Box::pin(task));
             }
         }
     }
@@ -271,6 +279,7 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
     let log = std::mem::replace(&mut state.observer.log, EventLog::new(None, false));
     let (judge, history, digest, events, behaviour) = log.into_parts();
     let (fingerprint, smallest_gap) = behaviour.unwrap_or_default().into_parts();
+    let longest_outage = judge.as_ref().map_or(Span::ZERO, |judge| judge.longest_outage(state.now));
     let (judgement, measures) = match judge {
         Some(judge) => judge.finish_measured(end, state.now),
         None => (Judgement { properties: Vec::new(), seen: Vec::new() }, None),
@@ -293,6 +302,7 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
         places: state.faults.take_places(),
         fingerprint,
         smallest_gap,
+        longest_outage,
     }
 }
 

@@ -29,6 +29,8 @@
 //! | synchronous replication | state of the tenures lost in a failover or rolled back, and changes or answers of a replaced primary | `node` |
 //! | no eviction, no forced release | state of the tenures that was evicted, or removed by an administrator | `node` |
 //! | undisturbed expiry | periods with faults since the owner stopped; a clock step or a power cut since its acquire | `node` |
+//! | timely answers | the time of an ordinary request on this network | `outage` |
+//! | short time-outs, steady faults | the cause that `keeps-serving` found for an outage | `outage` |
 //! | majority alive | never exceeded: what a majority fails to do leaves no event | this file |
 //! | resource checks tokens | always exceeded: a lock lists this assumption only if the gate does not check | this file |
 //!
@@ -39,6 +41,7 @@
 mod clock;
 mod link;
 mod node;
+mod outage;
 mod owner;
 mod relevance;
 #[cfg(test)]
@@ -73,6 +76,8 @@ pub(crate) struct ExceededAssumption {
 enum ExcessCause {
     Nobody,
     Resource,
+    /// A setting of the lock, by name.
+    Setting(&'static str),
     Owner(OwnerId),
     Process(ProcessId),
     Machine(MachineId),
@@ -217,6 +222,9 @@ impl<'a> Scope<'a> {
             Assumption::NoEviction => node::incidents(self, assumption, |node| node.evicted),
             Assumption::NoForcedRelease => node::incidents(self, assumption, |node| node.forced),
             Assumption::UndisturbedExpiry => node::disturbances(self),
+            Assumption::TimelyAnswers => outage::request_time(self),
+            Assumption::ShortTimeouts => outage::longest_wait(self),
+            Assumption::SteadyFaults => outage::changes(self),
             Assumption::MajorityAlive => Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody },
             Assumption::ResourceChecksTokens => {
                 Measure { amount: Quantity::Times(1), by: ExcessCause::Resource }
@@ -319,6 +327,7 @@ impl ExcessCause {
         };
         match self {
             ExcessCause::Nobody => "nobody".to_owned(),
+            ExcessCause::Setting(name) => format!("`{name}`"),
             ExcessCause::Resource => resource().to_owned(),
             ExcessCause::Owner(owner) => roster.owner(owner).to_owned(),
             ExcessCause::Process(process) => roster.process(process).to_owned(),

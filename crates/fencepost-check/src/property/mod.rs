@@ -15,6 +15,7 @@
 //! | `truthful` | a definite reply was not true at any instant of its call | linearizability of single replies (Herlihy and Wing 1990) | `truthful` |
 //! | `progress` | a bound is missed in the calm tail | deadlock freedom, with bounds | `progress` |
 //! | `available` | nobody holds or gets a lock for too long, while no fault is in force | | `available` |
+//! | `keeps-serving` | nobody gets a lock for too long, while the servers that it needs work | | `keeps_serving` |
 //! | `usable-lease` | too little of a lease is left when the owner gets it | | `early_loss` |
 //! | `keeps-renewing` | a holder loses a lease that there was time to renew | | `early_loss` |
 //! | `bounded-hold` | a grant lasts although its owner hangs | | `bounded_hold` |
@@ -38,6 +39,7 @@ mod exclusive_effect;
 mod exclusive_grant;
 mod fair;
 mod fencing;
+mod keeps_serving;
 mod lease_expires;
 mod no_lost_update;
 mod overlap;
@@ -61,6 +63,7 @@ pub use exclusive_effect::ExclusiveEffect;
 pub use exclusive_grant::ExclusiveGrant;
 pub use fair::Fair;
 pub use fencing::Fencing;
+pub use keeps_serving::KeepsServing;
 pub use lease_expires::LeaseExpires;
 pub use no_lost_update::NoLostUpdate;
 pub use ownership::Ownership;
@@ -239,6 +242,7 @@ built_in! {
     truthful: Truthful,
     progress: Progress,
     available: Available,
+    keeps_serving: KeepsServing,
     usable_lease: UsableLease,
     keeps_renewing: KeepsRenewing,
     bounded_hold: BoundedHold,

@@ -9,6 +9,7 @@ mod periods;
 mod presence;
 mod process;
 mod promise;
+mod reach;
 mod tenure;
 mod timeline;
 mod update;
@@ -27,6 +28,8 @@ use machine::MachineClocks;
 use owner::{AcquireAttempt, OwnerAttempts};
 pub(crate) use presence::Presence;
 use process::ProcessState;
+pub(crate) use reach::Condition;
+use reach::Reach;
 use std::sync::Arc;
 
 /// The state of a run after the current event.
@@ -50,6 +53,7 @@ pub struct LockState {
     machines: Vec<MachineClocks>,
     tail: Option<Instant>,
     health: Health,
+    reach: Reach,
     roles: NodeRoles,
 }
 
@@ -104,6 +108,7 @@ impl LockState {
             machines: roster.machines.iter().map(MachineClocks::of).collect(),
             tail: None,
             health: Health::new(&roster),
+            reach: Reach::default(),
             roles: NodeRoles::of(&rules),
             roster,
             rules,
@@ -266,6 +271,21 @@ impl LockState {
 
     pub(crate) const fn health(&self) -> &Health {
         &self.health
+    }
+
+    pub(crate) const fn reach(&self) -> &Reach {
+        &self.reach
+    }
+
+    /// The condition of an owner's client.
+    #[inline]
+    pub(crate) fn condition_of(&self, owner: OwnerId) -> Condition {
+        self.process_of(owner).map_or(Condition::Unhealthy, |client| self.reach.condition(client))
+    }
+
+    /// Whether this owner is asking for the lock.
+    pub(crate) fn asks(&self, owner: OwnerId, lock: LockId) -> bool {
+        self.owners.get(owner.index()).is_some_and(|attempts| attempts.asks_for(lock))
     }
 
     pub(crate) const fn changes(&self) -> &Changes {

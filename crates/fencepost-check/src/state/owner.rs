@@ -84,6 +84,10 @@ impl OwnerAttempts {
         })
     }
 
+    pub fn asks_for(&self, lock: LockId) -> bool {
+        self.probing == Some(lock) || self.attempts.last().is_some_and(|last| last.open && last.lock == lock)
+    }
+
     pub fn attempt(&self, tag: OpTag) -> Option<&AcquireAttempt> {
         self.attempts.iter().rev().find(|attempt| attempt.is(tag))
     }

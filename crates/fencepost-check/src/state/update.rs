@@ -192,6 +192,7 @@ impl LockState {
     fn take_world(&mut self, event: &WorldEvent) {
         let at = self.now;
         self.health.take(event, at, &self.roster);
+        self.reach.take(event, at, &self.roster, &self.rules.needs);
         match *event {
             WorldEvent::Paused { process } => self.with_process(process, |it| it.stops.begin(at)),
             WorldEvent::Resumed { process } => self.with_process(process, |it| it.stops.end(at)),

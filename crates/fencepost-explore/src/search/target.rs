@@ -4,7 +4,7 @@ use crate::guarded_run::catch_panic;
 use crate::{Catalogue, PlanMonitor, Refused};
 use fencepost_check::Rules;
 use fencepost_lock::Workload;
-use fencepost_model::{Claim, Plan, Settings, Span, WorkloadPlan};
+use fencepost_model::{Claim, Distribution, Plan, Settings, Span, WorkloadPlan};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::{
     Branch, BranchResult, FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime, SimEnv, SimSystem,
@@ -26,6 +26,8 @@ pub struct SearchTarget<'a> {
     system: &'a dyn SimSystem,
     workload: &'a dyn Workload<SimEnv>,
     rules: Arc<Rules>,
+    /// The latency for which `rules` were made.
+    latency: Distribution,
     monitor: Option<&'a PlanMonitor>,
     /// Whether the lock is built in. A user's lock may keep state outside the simulation, so each of its
     /// plans must be run from the start.
@@ -58,6 +60,7 @@ impl<'a> SearchTarget<'a> {
             system,
             workload,
             rules,
+            latency: plan.network.latency.clone(),
             monitor: catalogue.plan_monitor(),
             is_shipped_scenario: catalogue.is_shipped_scenario(scenario),
             is_shipped: catalogue.is_shipped(&plan.variant.lock),
@@ -87,7 +90,13 @@ impl<'a> SearchTarget<'a> {
     }
 
     fn reconfigured(&self, variant: Variant, workload_plan: Option<WorkloadPlan>) -> SearchTarget<'a> {
-        let mut target = SearchTarget { variant, workload_plan, rules: self.rules.clone(), ..*self };
+        let mut target = SearchTarget {
+            variant,
+            workload_plan,
+            rules: self.rules.clone(),
+            latency: self.latency.clone(),
+            ..*self
+        };
         target.rules = Arc::new(Rules::of(&self.system.descriptor(), &target.plan(0)));
         target
     }
@@ -143,7 +152,11 @@ impl<'a> SearchTarget<'a> {
     /// Builds the machines, processes and owners of a plan. Plans that differ only in their faults can share
     /// them.
     pub fn topology(&self, plan: &Arc<Plan>) -> Topology {
-        Topology::of(self.rules.clone(), plan)
+        let rules = match plan.network.latency == self.latency {
+            true => self.rules.clone(),
+            false => Arc::new(Rules::of(&self.system.descriptor(), plan)),
+        };
+        Topology::of(rules, plan)
     }
 
     /// Runs a plan. `record` keeps its history and injection points. Fails if fencepost itself panics.

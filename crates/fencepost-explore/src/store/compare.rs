@@ -14,9 +14,10 @@ use fencepost_model::compat::{LOCKS, NEWER_PROPERTIES, SCENARIOS};
 use fencepost_model::{Standing, property_name};
 
 /// Properties that require something to happen in time. All others are safety properties.
-const LIVENESS: [&str; 8] = [
+const LIVENESS: [&str; 9] = [
     property_name::PROGRESS,
     property_name::AVAILABLE,
+    property_name::KEEPS_SERVING,
     property_name::USABLE_LEASE,
     property_name::KEEPS_RENEWING,
     property_name::BOUNDED_HOLD,
@@ -159,7 +160,8 @@ fn change(
 ) -> Option<PropertyChange> {
     // A property that the older sweep could not judge has not got worse.
     let name = &property.property;
-    let is_newer = NEWER_PROPERTIES.iter().chain(&property_name::ON_REQUEST).any(|newer| newer == name);
+    let is_newer = NEWER_PROPERTIES.iter().chain(&property_name::ON_REQUEST).any(|newer| newer == name)
+        || name == property_name::KEEPS_SERVING;
     if is_newer && !before.head.properties.contains(name) {
         return None;
     }

@@ -10,6 +10,7 @@ use crate::tally::keep_smallest_seed;
 use crate::{ConditionResult, Crash, PropertyResult, RowStatus, StandingKind, Summary};
 use fencepost_model::{Span, Standing};
 use fencepost_scenario::{ExpectationChange, NewExpectation};
+use std::collections::BTreeSet;
 
 /// The results of one scenario and variant. Counts have the same meaning as in
 /// [`RunCounts`](crate::RunCounts).
@@ -90,12 +91,19 @@ pub struct RowCounter {
     /// The index of the previous run's scenario variant, cached because the next run usually has the same
     /// one.
     last: usize,
+    /// For each row, the places of the faults that took effect.
+    fired: Vec<BTreeSet<usize>>,
 }
 
 impl RowCounter {
     pub fn new(head: &Head) -> RowCounter {
         let rows = head.rows.iter().map(|row| empty(row, head)).collect();
-        RowCounter { rows, row_indices: head.row_indices(), last: 0 }
+        RowCounter {
+            rows,
+            row_indices: head.row_indices(),
+            last: 0,
+            fired: vec![BTreeSet::new(); head.rows.len()],
+        }
     }
 
     /// Counts one run. Returns the index of its scenario variant; `None` if `run.json` does not list it.
@@ -105,6 +113,7 @@ impl RowCounter {
             self.last = *self.row_indices.get(&(run.scenario.clone(), run.variant.clone()))?;
         }
         self.rows[self.last].add(run);
+        self.fired[self.last].extend(&run.fired);
         Some(self.last)
     }
 
@@ -120,7 +129,19 @@ impl RowCounter {
     /// Returns the results for each scenario variant, judged against the scenario's expectations. `partial`
     /// means that the runs are only one part of a split sweep.
     pub fn finish(mut self, partial: bool) -> Vec<StoredRow> {
-        self.rows.iter_mut().for_each(|row| row.judge(partial));
+        let mut fired = self.fired.into_iter();
+        for rows in self.rows.chunk_by_mut(|one, next| one.head.scenario == next.head.scenario) {
+            let fired: BTreeSet<usize> = fired.by_ref().take(rows.len()).flatten().collect();
+            let is_complete =
+                |row: &StoredRow| row.runs == row.head.seeds.count() && row.head.seeds.cover(row.of.seeds);
+            let is_known = !partial && rows.iter().all(is_complete);
+            for row in rows {
+                let missed =
+                    row.of.required_faults.iter().filter(|(place, _)| is_known && !fired.contains(place));
+                row.head.unused.extend(missed.map(|(_, unused)| unused.clone()));
+                row.judge(partial);
+            }
+        }
         self.rows
     }
 }

@@ -21,11 +21,12 @@ use crate::{Exit, NotRepeated, Partition, RunRequest, Seeds};
 use fencepost_check::measure::Measures;
 use fencepost_model::{Commit, Finding, Gate, Instant, Settings, Span, Standing, UnusedValue};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The version of all files in a folder of the store. Format 1 has only one of the keys `ground` and
 /// `runtime`, and no `unasked`. Format 2 has no search, no sizes of faults, no `unused` and no `story.html`.
-pub const STORE_FORMAT: u32 = 3;
+/// Format 3 has no outages, no margins, and nothing about single faults of a scenario.
+pub const STORE_FORMAT: u32 = 4;
 
 /// The file `run.json`, which says what was run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -82,6 +83,12 @@ pub struct ScenarioHead {
     /// A few words on what prevents the failure; empty if the file has none.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub cure: String,
+    /// Whether one of its faults is aimed at servers.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub hits_servers: bool,
+    /// The faults that have to strike in some run, by their places in the file, each with what to say if it does not.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub required_faults: Vec<(usize, UnusedValue)>,
 }
 
 impl ScenarioHead {
@@ -184,6 +191,12 @@ pub struct StoredRun {
     /// that is behind. `None` unless all these faults are of one kind, and that kind has a size.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fault_size: Option<i64>,
+    /// The faults that took effect, by their 1-based places in the scenario file.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub fired: BTreeSet<usize>,
+    /// `None` if the run did not finish, or is older than format 4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub longest_outage: Option<Span>,
     /// Measurements, if they were requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measures: Option<Measures>,

@@ -24,7 +24,10 @@ impl StoredRow {
             None => StoredProperty::empty(name),
         };
         StoredRow {
-            head: row_head.clone(),
+            head: super::RowHead {
+                unused: row.unused.iter().filter(|it| it.matters).cloned().collect(),
+                ..row_head.clone()
+            },
             of: of.expect("the header lists every row of its sweep").clone(),
             status: row.status,
             properties: row_head.properties.iter().map(known).collect(),

@@ -57,6 +57,8 @@ fn scenario_of(chosen: &SelectedScenario) -> ScenarioHead {
         digest: scenario.digest,
         seeds: scenario.seeds,
         within_claims: scenario.within_claims,
+        hits_servers: scenario.hits_servers(),
+        required_faults: scenario.required_faults(chosen.variants()),
     }
 }
 

@@ -23,6 +23,8 @@ impl StoredRun {
             seen: result.judgement.seen.clone(),
             faults: faults(plan, &result.fault_outcomes),
             fault_size: fault_size(plan, &result.fault_outcomes),
+            fired: crate::tally::fired_places(plan, result).collect(),
+            longest_outage: Some(result.longest_outage),
             measures: result.measures.clone(),
             ..StoredRun::named(&plan.case)
         };

@@ -164,9 +164,9 @@ fn related_tenures(violation: &Violation, periods: &BTreeMap<TenureId, TenurePer
         }
         Evidence::FalseReply { tag, .. } => before(&|period| period.owner == tag.owner, 1),
         Evidence::Cycle { owners, .. } => before(&|period| owners.contains(&period.owner), owners.len()),
-        Evidence::NoHandOver { lock, .. } | Evidence::Blocked { lock, .. } => {
-            before(&|period| period.lock == *lock, 2)
-        }
+        Evidence::NoHandOver { lock, .. }
+        | Evidence::Blocked { lock, .. }
+        | Evidence::Outage { lock, .. } => before(&|period| period.lock == *lock, 2),
         Evidence::Misbehaviour { owner: Some(owner), .. } => before(&|period| period.owner == *owner, 1),
         Evidence::Misbehaviour { owner: None, .. } | Evidence::Disagreement { .. } => before(&|_| true, 1),
     }

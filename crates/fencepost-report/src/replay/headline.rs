@@ -53,6 +53,7 @@ fn violation_headline<'a>(property: &'a str, evidence: &Evidence) -> &'a str {
         property_name::TRUTHFUL => "The lock gave a false answer",
         property_name::PROGRESS => "Nobody could get the lock any more",
         property_name::AVAILABLE => "Nobody got the lock although nobody used it",
+        property_name::KEEPS_SERVING => "Nobody got the lock although enough servers worked",
         property_name::USABLE_LEASE => "Too little of a lease was left to work with",
         property_name::KEEPS_RENEWING => "The lock stopped renewing a lease",
         property_name::BOUNDED_HOLD => "A hung worker kept the lock",

@@ -125,6 +125,7 @@ impl Search<'_> {
             | Evidence::DeadHolder { .. }
             | Evidence::NoHandOver { .. }
             | Evidence::Blocked { .. }
+            | Evidence::Outage { .. }
             | Evidence::MissedJob { .. } => return,
             _ => {}
         }

@@ -3,8 +3,8 @@
 use fencepost_explore::{PropertyTally, Row};
 use fencepost_model::property_name::{
     AVAILABLE, BOUNDED_HOLD, CAPACITY, COMPLETE, DEADLOCK_FREE, EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT,
-    EXCLUSIVE_GRANT, FAIR, FENCING, KEEPS_RENEWING, LEASE_EXPIRES, NO_LOST_UPDATE, OWNERSHIP, PROGRESS,
-    REENTRANT, STABLE_READ, TRUTHFUL, USABLE_LEASE, WELL_BEHAVED,
+    EXCLUSIVE_GRANT, FAIR, FENCING, KEEPS_RENEWING, KEEPS_SERVING, LEASE_EXPIRES, NO_LOST_UPDATE, OWNERSHIP,
+    PROGRESS, REENTRANT, STABLE_READ, TRUTHFUL, USABLE_LEASE, WELL_BEHAVED,
 };
 use fencepost_model::{Evidence, Site, UseCase};
 
@@ -24,6 +24,7 @@ const DAMAGE: &[(&str, &str)] = &[
     (FENCING, "wrong tokens"),
     (EXCLUSIVE_GRANT, "two holders"),
     (EXCLUSIVE_BELIEF, "two holders"),
+    (KEEPS_SERVING, "outages"),
     (AVAILABLE, "long waits"),
     (LEASE_EXPIRES, "stays taken"),
     (USABLE_LEASE, "short leases"),

@@ -1,21 +1,42 @@
 //! The result of one lock in one scenario, in a line or with all details.
 
 use super::damage::{use_case, worst};
-use crate::formatting::{counted, thousands};
+use crate::formatting::{counted, in_words, thousands};
 use crate::paint::{BAD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::{PropertyResult, Row, RowStatus, StandingTally};
-use fencepost_model::UseCase;
-use fencepost_model::property_name::LEASE_EXPIRES;
+use fencepost_explore::{PropertyResult, Row, RowStatus, StandingTally, ViolationExample};
+use fencepost_model::property_name::{AVAILABLE, KEEPS_SERVING, LEASE_EXPIRES};
+use fencepost_model::{Span, UseCase};
 
 /// At most this many explanations of violations are listed for one lock.
 const MAX_REASONS: usize = 3;
 
+/// An outage of this length is told even if no property broke.
+const LONG_OUTAGE: Span = Span::from_secs(10);
+
 /// Formats one lock's result as a line. `width` is the length of the longest name.
 pub(super) fn line(row: &Row, width: usize) -> String {
     let status = status_note(row.status).map(|note| format!("  {note}")).unwrap_or_default();
-    format!("  {:<width$}  {}{status}\n", row.variant, outcome(row)) + &overstay(row)
+    format!("  {:<width$}  {}{status}\n", row.variant, outcome(row)) + &overstay(row) + &outage(row)
+}
+
+/// Tells of an outage that broke a property, with its cause, or else of a long one that the lock could not help.
+fn outage(row: &Row) -> String {
+    let example = |name: &'static str| {
+        Some((name, &row.tally.properties.iter().find(|it| it.property == name)?.standings.first()?.example))
+    };
+    let longest = row.tally.longest_outage;
+    let text = match example(KEEPS_SERVING).or_else(|| example(AVAILABLE)) {
+        Some((name, ViolationExample { seed, violation, roster, .. })) => {
+            let (facts, why) =
+                (sentence::violation(name, violation, roster), sentence::standing(&violation.standing));
+            format!("{facts} ({name}, @{seed}). Why: {why}")
+        }
+        None if longest >= LONG_OUTAGE => format!("longest outage: {}", in_words(longest)),
+        None => return String::new(),
+    };
+    wrapped("    ", "    ", &text, TEXT)
 }
 
 /// Says how long a lock stayed taken beyond its lease. By default that fails no scenario, so it would not be
@@ -73,6 +94,7 @@ pub(super) fn details(row: &Row) -> String {
         }
     }
     text += &labelled("why", &reasons(row).join("; "));
+    text += &labelled("outage", &format!("at most {}", in_words(row.tally.longest_outage)));
     text += &labelled("events", &seen(row).join(", "));
     text + &labelled("faults", &fired(row).join(", "))
 }

@@ -7,6 +7,7 @@ use crate::servers::MAIN_ROLES;
 use crate::{Scenario, Variant};
 use fencepost_model::FaultKind;
 use fencepost_model::compat::{FIRST_LOCKS, NEWER_PROPERTIES};
+use fencepost_model::property_name::KEEPS_SERVING;
 
 impl Scenario {
     /// Lets the properties that are newer than the file break without failing it. Does nothing if the file shows
@@ -15,8 +16,10 @@ impl Scenario {
     /// `is_shipped` says whether a lock is one of ours. The age of a user's own lock is unknown.
     #[doc(hidden)]
     pub fn excuse_newer_properties(&mut self, is_shipped: &dyn Fn(&str) -> bool) {
+        self.expect.predates_outages = self.format < 3 && !self.expect.names(KEEPS_SERVING);
         let mut locks = self.own_variants().iter().map(|variant| variant.descriptor.name);
         let knows_them = self.format > 1
+            || !self.expect.predates_outages
             || NEWER_PROPERTIES.iter().any(|property| self.expect.names(property))
             || locks.any(|lock| is_shipped(lock) && !FIRST_LOCKS.contains(&lock))
             || self.fault_kinds().contains(&FaultKind::Hang);

@@ -17,7 +17,7 @@ pub const TOP: TableSpec = TableSpec {
             "format",
             Count { min: 1, max: crate::SCENARIO_FORMAT as u64 },
             "1",
-            "the version of the file format; with 2, every property must hold, also the newer ones",
+            "the version of the file format; with 3, every property must hold, also the newer ones",
         ),
         key("title", Text, REQUIRED, "what happens, in a few words"),
         key("about", Text, "empty", "what happens and why it matters, in a few sentences"),

@@ -10,6 +10,7 @@ use crate::draw_fault::FaultDraws;
 use crate::section::Value;
 use crate::{Scenario, Variant, Vocabulary, words};
 use fencepost_model::{UnusedValue, UseCase};
+use std::collections::BTreeSet;
 use toml::de::DeTable;
 
 /// A parsed file, for looking up which keys it states.
@@ -172,17 +173,42 @@ impl RunKeyLines {
 }
 
 impl Scenario {
+    /// The faults that have to strike in some run of these variants, by their 1-based places, each with what to say if
+    /// it does not. There are none unless all variants of the file run. `within = "claims"` leaves faults out on
+    /// purpose, and the fix for a regression may remove the step at which its fault struck.
+    pub fn required_faults<'a>(
+        &self,
+        selected: impl Iterator<Item = &'a Variant>,
+    ) -> Vec<(usize, UnusedValue)> {
+        let own = self.own_variants();
+        let is_whole =
+            selected.filter(|it| own.iter().any(|known| known.name == it.name)).count() == own.len();
+        let applies = is_whole && !self.within_claims && self.draft.drawn_as.is_none();
+        let why = "it struck in no run of any lock, because its moment or its target never came";
+        let required = |(fault, line): (&FaultDraft, usize)| {
+            (fault.place, UnusedValue::not_as_given(fault.what.word(), why).at_line(line))
+        };
+        self.faults_with_target().filter(|_| applies).map(required).collect()
+    }
+
+    /// The faults with their lines, except those of which it is known beforehand that they strike nothing.
+    fn faults_with_target(&self) -> impl Iterator<Item = (&FaultDraft, usize)> {
+        let known: BTreeSet<_> = self.variants[0].unused.iter().map(|it| (&*it.key, it.line)).collect();
+        let faults = self.draft.faults.iter().zip(self.run_key_lines.faults.iter().copied());
+        faults.filter(move |(fault, line)| !known.contains(&(fault.what.word(), *line)))
+    }
+
     /// The values that had no effect in some runs of a variant. `has_fired` says whether the fault at this
     /// 1-based place in the file took effect in any of them, and `has_synced` whether any disk was synced.
     pub fn unused_in_runs(&self, has_fired: &dyn Fn(usize) -> bool, has_synced: bool) -> Vec<UnusedValue> {
-        let faults = self.draft.faults.iter().zip(&self.run_key_lines.faults);
+        let faults = self.faults_with_target();
         let why = match self.within_claims {
             true => "it hit nothing in these runs, or is outside the claims",
             false => "it hit nothing in these runs",
         };
         let idle = faults.filter(|(fault, _)| !has_fired(fault.place));
         let idle =
-            idle.map(|(fault, line)| UnusedValue::without_effect(fault.what.word(), why).at_line(*line));
+            idle.map(|(fault, line)| UnusedValue::without_effect(fault.what.word(), why).at_line(line));
         let sync = self.run_key_lines.sync.filter(|_| !has_synced);
         let sync =
             sync.map(|line| UnusedValue::without_effect("sync", "no server syncs its disk").at_line(line));

@@ -3,14 +3,16 @@
 mod dedicated_connection;
 mod env;
 mod observed;
+mod recovery;
 mod request;
 
 pub use dedicated_connection::DedicatedConnection;
 pub(crate) use env::{Shared, Spinning, Task};
 pub use env::{SimEnv, SimTask};
+pub(crate) use recovery::recover;
 
 use crate::exchange::{Exchange, Wait, WaitStatus};
-use fencepost_model::{Call, Instant, Mono, OpTag, OwnerId, ProcessId, Roster, TenureId};
+use fencepost_model::{Call, Instant, LockId, Mono, OpTag, OwnerId, ProcessId, Roster, TenureId};
 use std::any::Any;
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -36,6 +38,8 @@ pub(crate) struct OwnerState {
     /// The operation number of an acquire that has been cancelled.
     pub cancelled: Option<u32>,
     pub task: u32,
+    /// The lock of the owner's last acquire or release, if that call failed.
+    pub failed_at: Option<LockId>,
 }
 
 /// The state of all client code. The tasks' futures are stored outside the simulated world, so that they can
@@ -66,6 +70,7 @@ impl Clients {
             open_call: None,
             cancelled: None,
             task: u32::MAX,
+            failed_at: None,
         }));
     }
 

@@ -99,6 +99,10 @@ impl Faults {
         !self.due.is_empty()
     }
 
+    pub fn has_fired(&self) -> bool {
+        self.states.iter().any(|state| matches!(state.outcome, FaultOutcome::Fired { .. }))
+    }
+
     /// Removes and returns the outcomes of all faults, in the order of the plan. Called when the
     /// run is over.
     pub fn take_outcomes(&mut self) -> Vec<FaultOutcome> {

@@ -56,6 +56,7 @@ impl WorldState {
         for owner in self.clients.owners_in(process) {
             owner.open_call = None;
             owner.cancelled = None;
+            owner.failed_at = None;
         }
         if death == DeathCause::Killed {
             self.machines[machine].disk.forget_tickets();

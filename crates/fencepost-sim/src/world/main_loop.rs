@@ -20,8 +20,6 @@ pub(crate) struct World<'a> {
     pub(super) runtime: RuntimeClock,
     /// The number of the run, by which its wakers are recognised.
     pub(super) run: u32,
-    /// See [`RunOptions::early_tail`](crate::RunOptions::early_tail).
-    pub has_early_tail: bool,
 }
 
 impl<'a> World<'a> {
@@ -35,7 +33,7 @@ impl<'a> World<'a> {
         quiet_panics();
         let run = waker::begin_run();
         let servers = Servers(servers);
-        World { shared, servers, tasks, start_client, runtime, run, has_early_tail: false }
+        World { shared, servers, tasks, start_client, runtime, run }
     }
 
     /// Starts the processes that are waiting to start, without advancing time.
@@ -66,6 +64,10 @@ impl<'a> World<'a> {
                 return Some(EndOfRun::OutOfBudget);
             }
             match state.queue.pop() {
+                Some(ScheduledStep::End) if at < state.recovery_ends && !state.is_abandoned => {
+                    let end = state.recovery_ends;
+                    state.queue.push(end, ScheduledStep::End);
+                }
                 Some(ScheduledStep::End) | None => return Some(EndOfRun::Complete),
                 Some(step) => self.servers.step(&mut state, step),
             }
@@ -83,7 +85,7 @@ impl<'a> World<'a> {
     fn ends_without_tasks(&mut self) -> bool {
         let mut state = self.shared.state.borrow_mut();
         let in_tail = state.in_tail;
-        if !in_tail && self.has_early_tail && !state.network.has_requests() {
+        if !in_tail && state.has_early_tail && !state.network.has_requests() {
             state.begin_tail();
             drop(state);
             self.begin();

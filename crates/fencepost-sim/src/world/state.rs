@@ -14,7 +14,7 @@ use crate::system::Projection;
 use crate::topology::Topology;
 use fencepost_model::{
     BeliefEnd, Budget, Call, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono,
-    OpTag, Outcome, OwnerId, Plan, ProcessId, Roster, Slot, StoreEvent, TenureId, TraceEvent,
+    OpTag, Outcome, OwnerId, Plan, ProcessId, Roster, Slot, Span, StoreEvent, TenureId, TraceEvent,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -50,6 +50,13 @@ pub(crate) struct WorldState {
     pub budget: Budget,
     pub steps: u64,
     pub in_tail: bool,
+    /// See [`RunOptions::early_tail`](crate::RunOptions::early_tail).
+    pub has_early_tail: bool,
+    pub calm_tail_length: Span,
+    /// The number of owners that have asked again after the faults.
+    pub recovering: u32,
+    /// The time that the last of them has for that. The run does not end before, unless all clients are done.
+    pub recovery_ends: Instant,
     pub has_real_programs: bool,
     /// Whether the run ends early, because a real program has failed.
     pub is_abandoned: bool,
@@ -87,6 +94,10 @@ impl WorldState {
             budget: plan.budget,
             steps: 0,
             in_tail: false,
+            has_early_tail: false,
+            calm_tail_length: topology.rules.calm_tail_length(),
+            recovering: 0,
+            recovery_ends: Instant::START,
             has_real_programs: topology.rules.is_real,
             is_abandoned: false,
             tail_began: Instant::START + plan.length,
@@ -180,6 +191,9 @@ impl WorldState {
     ) -> Option<TenureId> {
         let owner = &mut self.clients.owners[tag.owner.index()];
         owner.open_call = None;
+        if matches!(call, Call::Acquire | Call::Release) {
+            owner.failed_at = matches!(outcome, Outcome::Refused { .. } | Outcome::Unknown).then_some(lock);
+        }
         let process = owner.process;
         self.emit(EventKind::Client(ClientEvent::Returned { tag, call, lock, outcome }));
         match outcome {

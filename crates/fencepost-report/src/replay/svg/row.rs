@@ -268,7 +268,9 @@ fn time_limit_text(violation: &Violation) -> String {
         Evidence::DeadHolder { tenure, bound, .. } | Evidence::Orphan { tenure, bound, .. } => {
             format!("still keeps #{} after {}", tenure.0, bound.in_seconds())
         }
-        Evidence::NoHandOver { bound, .. } | Evidence::Blocked { bound, .. } => {
+        Evidence::NoHandOver { bound, .. }
+        | Evidence::Blocked { bound, .. }
+        | Evidence::Outage { bound, .. } => {
             format!("still granted nobody after {}", bound.in_seconds())
         }
         Evidence::Cycle { bound, .. } => format!("still a circle after {}", bound.in_seconds()),

@@ -2,8 +2,7 @@
 
 use super::page::{Category, Page};
 use fencepost_model::{
-    Alternative, Assumption, Bound, Claim, ClaimContext, Descriptor, Features, Quantity, SettingSpec,
-    Settings, Span,
+    Alternative, Assumption, Bound, Claim, Descriptor, Features, Quantity, SettingSpec, Settings, Span,
 };
 use fencepost_scenario::{Vocabulary, parse};
 
@@ -108,9 +107,7 @@ fn claims(vocabulary: &Vocabulary, lock: &Descriptor) -> Vec<Claim> {
     let text = format!("title = \"defaults\"\nlocks = [\"{}\"]\n", lock.name);
     let Ok(scenario) = parse("defaults", "defaults.toml", &text, vocabulary) else { return Vec::new() };
     let plan = scenario.plan(lock.name, 0);
-    let context =
-        ClaimContext { settings: &plan.variant.settings, gate: plan.variant.gate, workload: &plan.workload };
-    lock.claims_for(&context)
+    fencepost_check::Rules::of(lock, &plan).claims
 }
 
 /// Lists the assumptions of a claim.

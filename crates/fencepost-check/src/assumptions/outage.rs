@@ -1,0 +1,33 @@
+//! Measures what keeps a correct lock from serving: time-outs that do not fit, and faults that keep changing.
+
+use super::{ExcessCause, Measure, Scope};
+use fencepost_model::{Evidence, OutageCause, Quantity, Span};
+
+pub(super) fn request_time(scope: &Scope<'_>) -> Measure {
+    let needs = &scope.state.rules().needs;
+    Measure { amount: Quantity::Span(needs.request_time), by: setting(needs.shortest_timeout) }
+}
+
+pub(super) fn longest_wait(scope: &Scope<'_>) -> Measure {
+    let (wait, timeout) = match cause(scope) {
+        OutageCause::WaitedForSilentServers(wait) => (wait, scope.state.rules().needs.request_timeout),
+        OutageCause::WithinOwnLimit(limit) => (limit, None),
+        _ => (Span::ZERO, None),
+    };
+    Measure { amount: Quantity::Span(wait), by: setting(timeout) }
+}
+
+pub(super) fn changes(scope: &Scope<'_>) -> Measure {
+    Measure {
+        amount: Quantity::Times((cause(scope) == OutageCause::ChangingFaults).into()),
+        by: ExcessCause::Nobody,
+    }
+}
+
+fn cause(scope: &Scope<'_>) -> OutageCause {
+    if let Evidence::Outage { cause, .. } = scope.evidence { *cause } else { OutageCause::Unexplained }
+}
+
+fn setting(timeout: Option<(&'static str, Span)>) -> ExcessCause {
+    timeout.map_or(ExcessCause::Nobody, |(name, _)| ExcessCause::Setting(name))
+}

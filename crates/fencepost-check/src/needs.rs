@@ -1,0 +1,91 @@
+//! What a lock needs in order to serve: enough servers, and time-outs that fit the network and the lease.
+
+use fencepost_model::property_name::{AVAILABLE, KEEPS_RENEWING, KEEPS_SERVING, LEASE_EXPIRES, PROGRESS};
+use fencepost_model::{Assumption, Bound, Claim, Descriptor, Plan, ProcessId, Quantity, SettingValue, Span};
+
+/// The settings after which a client gives up on one request.
+const REQUEST_TIMEOUTS: [&str; 2] = ["node-timeout", "command-timeout"];
+
+/// The other settings within which an answer has to arrive.
+const OTHER_TIMEOUTS: [&str; 3] = ["call-timeout", "election-timeout", "ttl"];
+
+/// The servers and times that a lock needs, as its data sheet and its settings state them.
+#[derive(Clone, Debug, Default)]
+pub struct Needs {
+    /// Groups of servers, each with the number of them that have to work.
+    pub(crate) servers: Vec<(Vec<ProcessId>, usize)>,
+    /// Zero if the lock has none.
+    pub(crate) lease: Span,
+    /// The name and the value of the time-out for one request.
+    pub(crate) request_timeout: Option<(&'static str, Span)>,
+    pub(crate) shortest_timeout: Option<(&'static str, Span)>,
+    /// The time for a request on a new connection, if its messages and syncs take the upper quartile of their times.
+    /// Rare slow messages do not count, because a retry gets past them.
+    pub(crate) request_time: Span,
+}
+
+impl Needs {
+    pub(crate) fn of(descriptor: &Descriptor, plan: &Plan) -> Needs {
+        let setting = |name: &&'static str| match plan.variant.settings.get(name) {
+            Some(SettingValue::Span(span)) => Some((*name, *span)),
+            _ => None,
+        };
+        let level = (descriptor.features)(&plan.variant.settings).service_level.filter(|it| it.has_lease());
+        let [latency, sync] =
+            [&plan.network.latency, &plan.disk.sync].map(|it| it.quantile(u64::MAX / 4 * 3));
+        // A leader asks its followers before it answers.
+        let rounds = if descriptor.roles.iter().any(|(role, _)| *role == "leader") { 2 } else { 1 };
+        Needs {
+            servers: servers(descriptor, plan),
+            lease: level.map(|level| level.lease).or(setting(&"ttl").map(|(_, ttl)| ttl)).unwrap_or_default(),
+            request_timeout: REQUEST_TIMEOUTS.iter().find_map(setting),
+            shortest_timeout: REQUEST_TIMEOUTS
+                .iter()
+                .chain(&OTHER_TIMEOUTS)
+                .filter_map(setting)
+                .min_by_key(|it| it.1),
+            request_time: latency.saturating_mul(2 + 2 * rounds) + sync.saturating_mul(rounds),
+        }
+    }
+
+    /// The claim of a lock that promises to serve during faults.
+    pub(crate) fn serving_claim(&self) -> Claim {
+        let bounds = vec![
+            Bound { assumption: Assumption::ShortTimeouts, limit: Quantity::Span(self.lease) },
+            Bound { assumption: Assumption::SteadyFaults, limit: Quantity::Times(0) },
+        ];
+        Claim { property: KEEPS_SERVING, alternatives: vec![bounds] }
+    }
+
+    /// Adds the lock's time-out as an assumption to each claim that something happens in time.
+    pub(crate) fn assume_timely_answers(&self, claims: &mut [Claim]) {
+        let Some((_, timeout)) = self.shortest_timeout else { return };
+        let bound = Bound { assumption: Assumption::TimelyAnswers, limit: Quantity::Span(timeout) };
+        let in_time = [PROGRESS, AVAILABLE, KEEPS_SERVING, KEEPS_RENEWING, LEASE_EXPIRES];
+        for claim in claims.iter_mut().filter(|claim| in_time.contains(&claim.property)) {
+            claim.alternatives.iter_mut().for_each(|alternative| alternative.insert(0, bound));
+        }
+    }
+}
+
+/// A lock that counts votes needs its quorum. Any other needs a majority of the servers that keep its data, or one
+/// of a primary and its standby. Both need a majority of each other role, such as sentinels.
+fn servers(descriptor: &Descriptor, plan: &Plan) -> Vec<(Vec<ProcessId>, usize)> {
+    let with_role = |role: &str| {
+        let all = (0..).map(ProcessId).zip(&plan.machines);
+        Vec::from_iter(all.filter(|(_, machine)| machine.role == role).map(|(process, _)| process))
+    };
+    let majority = |group: Vec<ProcessId>| {
+        let count = group.len() / 2 + 1;
+        (group, count)
+    };
+    let data: Vec<ProcessId> = plan.data_servers().map(|index| ProcessId(index as u32)).collect();
+    let main = match ((descriptor.quorum)(&plan.variant.settings), plan.machines.first()) {
+        (quorum @ 2.., Some(first)) => (with_role(&first.role), quorum),
+        _ if data.len() == 2 && with_role("replica").len() == 1 => (data, 1),
+        _ => majority(data),
+    };
+    let others = descriptor.roles.iter().skip(1).filter(|(role, _)| *role != "replica");
+    let all = [main].into_iter().chain(others.map(|(role, _)| majority(with_role(role))));
+    all.filter(|(group, _)| !group.is_empty()).collect()
+}

@@ -1,0 +1,136 @@
+//! `keeps-serving`: while the servers that a lock needs are healthy and connected, somebody who asks gets the lock,
+//! also during a fault.
+//!
+//! There are two limits. The lock's own follows from its time-outs, and starts again whenever a fault begins or
+//! ends. Only missing that one is the lock's fault. The other follows from the lease alone, so that neither long
+//! time-outs nor frequent faults hide an outage. The calm period at the end is left to `progress`.
+
+use super::{EventSource, Property, RunEnd};
+use crate::outage::{Askers, Outage, Outages, changed_locks};
+use crate::state::{Boundary, Condition};
+use crate::{Findings, LockState};
+use fencepost_model::{Event, Evidence, Instant, OutageCause, Roster, Span, property_name};
+
+/// The time that any lock gets for elections, failovers and retries, beyond the wait for a lease to end.
+const ALLOWANCE: Span = Span::from_secs(5);
+
+/// Checks that a fault which leaves a lock enough servers causes no long outage.
+pub struct KeepsServing {
+    outages: Outages,
+    /// What happened in the current outage of each lock, indexed by its id.
+    courses: Vec<Course>,
+    /// Whether the final fault-free period has begun.
+    is_over: bool,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Course {
+    /// Whether the lock was stored for an owner that could not give it back.
+    needs_expiry: bool,
+    /// The largest number of servers that were silent while another one voted.
+    silent_at_vote: usize,
+    /// The last change of the faults, as of the previous event.
+    steady_since: Instant,
+    /// The longest part of the outage in which the faults stayed the same.
+    longest_steady: Span,
+}
+
+impl Default for KeepsServing {
+    fn default() -> KeepsServing {
+        KeepsServing { outages: Outages::of(Askers::Connected), courses: Vec::new(), is_over: false }
+    }
+}
+
+impl Property for KeepsServing {
+    fn name(&self) -> &'static str {
+        property_name::KEEPS_SERVING
+    }
+
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
+        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure | EventSource::World)
+    }
+
+    #[inline(always)]
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        if !self.is_over && changed_locks(event, state).next().is_some() {
+            self.update(event, state, findings);
+        }
+    }
+
+    fn finish(&mut self, _: &RunEnd, state: &LockState, findings: &mut Findings) {
+        self.close(state, findings);
+    }
+}
+
+impl KeepsServing {
+    fn update(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        let courses = &mut self.courses;
+        courses.resize(state.locks().count(), Course::default());
+        self.outages.observe(event, state, &mut |outage| {
+            std::mem::take(&mut courses[outage.lock.index()]).judge(&outage, state, findings);
+        });
+        for outage in changed_locks(event, state).filter_map(|lock| self.outages.of_lock(lock)) {
+            courses[outage.lock.index()].note(outage, state);
+        }
+        if state.calm_tail_start().is_some() {
+            self.close(state, findings);
+        }
+    }
+
+    fn close(&mut self, state: &LockState, findings: &mut Findings) {
+        if !std::mem::replace(&mut self.is_over, true) {
+            for outage in self.outages.ongoing(state.now()) {
+                self.courses[outage.lock.index()].judge(&outage, state, findings);
+            }
+        }
+    }
+}
+
+impl Course {
+    fn note(&mut self, outage: &Outage, state: &LockState) {
+        (self.longest_steady, self.steady_since) = (self.steady(outage, state), state.reach().steady_since);
+        let mut stored = state.on_some_node(outage.lock).iter().filter_map(|id| state.tenure(*id));
+        self.needs_expiry = self.needs_expiry
+            || stored.any(|it| {
+                state.condition_of(it.owner()) < Condition::Connected || state.is_left_to_expire(it)
+            });
+        if let (Some((_, Boundary::Start, _)), Some(client)) =
+            (state.changes().kept, state.process_of(outage.asker))
+        {
+            self.silent_at_vote =
+                self.silent_at_vote.max(state.reach().silent_servers(client, &state.rules().needs));
+        }
+    }
+
+    fn steady(&self, outage: &Outage, state: &LockState) -> Span {
+        let current = state.now().since(self.steady_since.max(outage.since));
+        self.longest_steady.max(current.min(outage.lasted))
+    }
+
+    fn judge(&self, outage: &Outage, state: &LockState, findings: &mut Findings) {
+        let (rules, Outage { lock, since, lasted, asker: owner, .. }) = (state.rules(), *outage);
+        if lasted <= rules.call_time {
+            return;
+        }
+        let lease = rules.needs.lease;
+        let stated =
+            rules.healthy_bounds().filter(|_| lease > Span::ZERO).map_or(Span::ZERO, |it| it.dead_holder);
+        // The leases in real servers cannot be seen. A new leader may start a lease afresh.
+        let expiry = if self.needs_expiry || rules.is_real { stated.max(lease + lease) } else { lease };
+        let with_slack = |limit: Span| limit + rules.call_time + state.health().clock_error(limit);
+        let usual = with_slack(expiry + ALLOWANCE);
+        let bounds = rules.bounds.filter(|_| rules.claim(property_name::KEEPS_SERVING).is_some());
+        let own = bounds.map(|bounds| with_slack(bounds.hand_over + bounds.orphan.max(expiry)));
+        let missed = own.filter(|own| self.steady(outage, state) > *own);
+        let Some(bound) = missed.into_iter().chain((lasted > usual).then_some(usual)).min() else { return };
+        let timeout = rules.needs.request_timeout.filter(|_| rules.quorum > 1).unwrap_or_default().1;
+        let waited = timeout.saturating_mul(self.silent_at_vote as u64);
+        let cause = match own {
+            _ if waited > lease => OutageCause::WaitedForSilentServers(waited),
+            Some(own) if lasted <= own => OutageCause::WithinOwnLimit(own),
+            Some(_) if missed.is_none() => OutageCause::ChangingFaults,
+            _ => OutageCause::Unexplained,
+        };
+        findings.violated(state, Evidence::Outage { lock, owner, since, lasted, bound, cause }, &[]);
+    }
+}

@@ -1,0 +1,127 @@
+//! Which clients are healthy, and which of them reach the servers that the lock needs.
+
+use crate::Needs;
+use fencepost_model::{
+    FaultId, Impairment, Instant, ProcessId, ProcessRole, Roster, Span, Struck, WorldEvent,
+};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// The situation of a client, from worst to best.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Condition {
+    /// It is dead or paused, or a fault on clients has cut it off from all servers.
+    Unhealthy,
+    Healthy,
+    /// It also reaches the servers that the lock needs, and these are healthy and connected.
+    Connected,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Reach {
+    /// The processes that are dead or paused.
+    stopped: BTreeSet<ProcessId>,
+    /// The impairments in force, each with the time until which it can have an effect.
+    impairments: Vec<(FaultId, Arc<Struck>, Instant)>,
+    /// The condition of each process; empty if no fault is in force.
+    conditions: Vec<Condition>,
+    /// Since when no fault has begun or ended. It is in the future while an ended fault can still have an effect.
+    pub steady_since: Instant,
+}
+
+impl Reach {
+    pub fn take(&mut self, event: &WorldEvent, at: Instant, roster: &Roster, needs: &Needs) {
+        let mut settles = at;
+        match event {
+            WorldEvent::Killed { process } | WorldEvent::Paused { process } => {
+                _ = self.stopped.insert(*process)
+            }
+            WorldEvent::Started { process, incarnation: 1.. } | WorldEvent::Resumed { process } => {
+                self.stopped.remove(process);
+            }
+            WorldEvent::Fired { fault, struck, lasts, .. } if struck.impairment != Impairment::None => {
+                self.impairments.push((*fault, struck.clone(), at + lasts.0));
+            }
+            WorldEvent::Fired { struck, lasts, .. } if struck.processes.is_empty() => settles += lasts.0,
+            WorldEvent::Healed { fault } => {
+                settles =
+                    self.impairments.extract_if(.., |it| it.0 == *fault).fold(at, |at, it| at.max(it.2));
+            }
+            // A lease ends late until a clock that was set back has caught up.
+            WorldEvent::Stepped { by, .. } => settles += Span((*by).min(0).unsigned_abs()),
+            _ => return,
+        }
+        self.steady_since = self.steady_since.max(settles);
+        self.update(roster, needs);
+    }
+
+    #[inline]
+    pub fn condition(&self, client: ProcessId) -> Condition {
+        self.conditions.get(client.index()).copied().unwrap_or(Condition::Connected)
+    }
+
+    /// The number of servers that keep data and do not answer this client in the usual time.
+    pub fn silent_servers(&self, client: ProcessId, needs: &Needs) -> usize {
+        let voters = needs.servers.iter().take(1).flat_map(|(group, _)| group);
+        voters.filter(|server| !self.are_connected(client, **server)).count()
+    }
+
+    fn update(&mut self, roster: &Roster, needs: &Needs) {
+        self.conditions.clear();
+        if self.stopped.is_empty() && self.impairments.is_empty() {
+            return;
+        }
+        let servers: Vec<ProcessId> = needs.servers.iter().flat_map(|(group, _)| group).copied().collect();
+        // Most clients reach the same servers as the one before.
+        let mut last: Option<(Vec<ProcessId>, bool)> = None;
+        for (process, entry) in (0..).map(ProcessId).zip(&roster.processes) {
+            let is_client = matches!(entry.role, ProcessRole::Client | ProcessRole::Probe);
+            if !is_client || self.stopped.contains(&process) || self.is_cut_off(process, &servers) {
+                self.conditions.push(Condition::Unhealthy);
+                continue;
+            }
+            let reached = servers.iter().copied().filter(|server| self.are_connected(process, *server));
+            last.take_if(|(known, _)| !reached.clone().eq(known.iter().copied()));
+            let (_, suffice) = last.get_or_insert_with(|| {
+                let reached: Vec<ProcessId> = reached.collect();
+                let suffice = self.suffice(&reached, needs);
+                (reached, suffice)
+            });
+            self.conditions.push(if *suffice { Condition::Connected } else { Condition::Healthy });
+        }
+    }
+
+    /// Whether faults that are aimed at no server keep this client from all of them.
+    fn is_cut_off(&self, client: ProcessId, servers: &[ProcessId]) -> bool {
+        let all = self.impairments.iter().map(|(_, struck, _)| struck);
+        let own = all
+            .filter(|it| it.impairment != Impairment::Slow && !servers.iter().any(|server| it.hits(*server)));
+        !servers.is_empty() && servers.iter().all(|server| own.clone().any(|it| it.faces(client, *server)))
+    }
+
+    /// Whether both processes run, and no fault is between them.
+    fn are_connected(&self, one: ProcessId, other: ProcessId) -> bool {
+        let is_between = |struck: &Struck| match struck.impairment {
+            Impairment::Slow => struck.hits(one) || struck.hits(other),
+            _ => struck.faces(one, other) || struck.faces(other, one),
+        };
+        !self.stopped.contains(&one)
+            && !self.stopped.contains(&other)
+            && !self.impairments.iter().any(|(_, struck, _)| is_between(struck))
+    }
+
+    /// Whether enough of these servers are all connected with each other. Such a set is grown from each in turn.
+    fn suffice(&self, servers: &[ProcessId], needs: &Needs) -> bool {
+        (0..servers.len().max(1)).any(|start| {
+            let mut connected: Vec<ProcessId> = Vec::new();
+            for server in servers[start..].iter().chain(&servers[..start]) {
+                if connected.iter().all(|other| self.are_connected(*server, *other)) {
+                    connected.push(*server);
+                }
+            }
+            let count =
+                |group: &[ProcessId]| group.iter().filter(|server| connected.contains(server)).count();
+            needs.servers.iter().all(|(group, needed)| count(group) >= *needed)
+        })
+    }
+}
