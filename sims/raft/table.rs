@@ -220,8 +220,7 @@ impl StateMachine for LockTable {
 
     fn apply(&mut self, command: RaftCommand, entry: &mut AppliedEntry) -> RaftOutcome {
         self.waiters.take();
-        self.expire_by_entries(entry);
-        match command {
+        let outcome = match command {
             RaftCommand::Acquire { lock, wait } => self.acquire(lock, wait, entry),
             RaftCommand::Extend { lock, tenure } => self.extend(&lock, tenure, entry),
             RaftCommand::Enter { lock, tenure } => self.change_holds(&lock, tenure, true, entry),
@@ -229,7 +228,10 @@ impl StateMachine for LockTable {
             RaftCommand::Release { lock, tenure, holds } => self.release(&lock, tenure, holds, entry),
             RaftCommand::Expire { tenure, extended } => self.expire(tenure, extended, entry),
             RaftCommand::Forget { tenure } => self.forget(tenure, entry),
-        }
+        };
+        // This comes last, so that no entry grants a lock twice: its index is the token.
+        self.expire_by_entries(entry);
+        outcome
     }
 
     fn query(&self, query: &HolderQuery) -> LockView {

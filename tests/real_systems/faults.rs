@@ -121,3 +121,16 @@ fn a_search_finds_the_bug_and_shrinks_it_to_one_fault() {
     project.write("systems/toy.toml", super::system_file("none"));
     project.run(&format!("run {file}")).expect(0, &[]);
 }
+
+#[test]
+fn clients_that_lived_through_a_fault_have_to_recover() {
+    // The server is back during the run, only at its end, or after the clients have finished.
+    for (work, restart) in [("", ", restart-after = '1s'"), ("", ""), ("workload.per-owner = 8", "")] {
+        let outage = format!("{work}\n[[fault]]\nat = '500ms'\nkill = {{ who = 'servers'{restart} }}");
+        assert_eq!(
+            [broken("never-recovers", &outage), broken("none", &outage)],
+            ["progress", ""],
+            "{outage}"
+        );
+    }
+}

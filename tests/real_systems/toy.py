@@ -64,17 +64,20 @@ def misbehave(answer):
 
 
 def answer_requests():
-    token = 0
+    token, has_failed = 0, False
     for line in sys.stdin:
         request = json.loads(line)
         try:
-            if request["op"] == "acquire":
+            if has_failed and bug == "never-recovers":
+                time.sleep(0.1)
+                answer = {"ok": False}
+            elif request["op"] == "acquire":
                 answer = acquire(request["ttl_ms"] / 1000, request["wait_ms"] / 1000)
                 token = answer.get("token", 0)
             else:
                 answer = {"ok": bool(ask("release", token))}
         except (OSError, ValueError) as error:
-            answer = {"error": type(error).__name__}
+            answer, has_failed = {"error": type(error).__name__}, True
         answer["id"] = request["id"]
         if answer.get("token") == 3:
             misbehave(answer)

@@ -21,7 +21,7 @@ pub use project::{
     BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, seeds, sleep_millis, succeed,
 };
 pub use run::Run;
-pub use script::{ScriptedClient, acquire_once, wait_and_release};
+pub use script::{ASK, ScriptedClient, acquire_once, wait_and_release};
 pub use scripted_run::ScriptedRun;
 pub use shipped::{
     CATALOGUE, INDEX, parse_scenario, plan_of_case, quick_plans, quick_scenarios, record_plan, run_plan,

@@ -14,7 +14,7 @@ pub type ClientScript = Arc<dyn Fn(ScriptedClient) -> LocalBoxFuture<()> + Send 
 pub type Lines = Arc<Mutex<Vec<String>>>;
 
 /// The message kind of [`ScriptedClient::ask`], so that faults can select it.
-const ASK: MessageLabel = MessageLabel { ask: "status", answer: "status-reply" };
+pub const ASK: MessageLabel = MessageLabel { ask: "status", answer: "status-reply" };
 /// Every test system has its server on the first machine.
 const SERVER: ProcessId = ProcessId(0);
 /// The reserved `attempt` number in an operation tag. It marks the event as a test script's log line, not a

@@ -3,6 +3,7 @@
 mod beliefs;
 mod clocks;
 mod connections;
+mod contact;
 mod faults;
 mod links;
 mod provider;

@@ -156,11 +156,6 @@ impl Judge {
         findings.current = Findings::NO_PROPERTY;
     }
 
-    /// The longest time up to `now` in which a healthy client asked for a lock, and no healthy client had it.
-    pub fn longest_outage(&self, now: Instant) -> Span {
-        self.outages.ongoing(now).map(|outage| outage.lasted).fold(self.longest_outage, Span::max)
-    }
-
     pub fn finish(self, how: EndOfRun, at: Instant) -> Judgement {
         self.finish_measured(how, at).0
     }
@@ -170,8 +165,13 @@ impl Judge {
     pub fn finish_measured(mut self, how: EndOfRun, at: Instant) -> (Judgement, Option<Measures>) {
         self.close(how, at);
         let measures = self.meter.map(|meter| meter.finish(&self.state));
-        let judgement =
-            Judgement { seen: self.seen.words(self.state.rules()), properties: self.findings.into_reports() };
+        let longest_outage =
+            self.outages.ongoing(at).map(|it| it.lasted).fold(self.longest_outage, Span::max);
+        let judgement = Judgement {
+            longest_outage,
+            seen: self.seen.words(self.state.rules()),
+            properties: self.findings.into_reports(),
+        };
         (judgement, measures)
     }
 

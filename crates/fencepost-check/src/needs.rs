@@ -19,7 +19,7 @@ pub struct Needs {
     /// The name and the value of the time-out for one request.
     pub(crate) request_timeout: Option<(&'static str, Span)>,
     pub(crate) shortest_timeout: Option<(&'static str, Span)>,
-    /// The time for a request on a new connection, if its messages and syncs take the upper quartile of their times.
+    /// The time for a request on a new connection, if its messages and syncs take their median times.
     /// Rare slow messages do not count, because a retry gets past them.
     pub(crate) request_time: Span,
 }
@@ -31,8 +31,7 @@ impl Needs {
             _ => None,
         };
         let level = (descriptor.features)(&plan.variant.settings).service_level.filter(|it| it.has_lease());
-        let [latency, sync] =
-            [&plan.network.latency, &plan.disk.sync].map(|it| it.quantile(u64::MAX / 4 * 3));
+        let [latency, sync] = [&plan.network.latency, &plan.disk.sync].map(|it| it.quantile(u64::MAX / 2));
         // A leader asks its followers before it answers.
         let rounds = if descriptor.roles.iter().any(|(role, _)| *role == "leader") { 2 } else { 1 };
         Needs {
@@ -63,13 +62,17 @@ impl Needs {
         let bound = Bound { assumption: Assumption::TimelyAnswers, limit: Quantity::Span(timeout) };
         let in_time = [PROGRESS, AVAILABLE, KEEPS_SERVING, KEEPS_RENEWING, LEASE_EXPIRES];
         for claim in claims.iter_mut().filter(|claim| in_time.contains(&claim.property)) {
-            claim.alternatives.iter_mut().for_each(|alternative| alternative.insert(0, bound));
+            for alternative in &mut claim.alternatives {
+                // The first excess is reported. This one says less than a lock's own assumptions, and more than the other two.
+                let place = alternative.iter().position(|it| it.assumption == Assumption::ShortTimeouts);
+                alternative.insert(place.unwrap_or(alternative.len()), bound);
+            }
         }
     }
 }
 
 /// A lock that counts votes needs its quorum. Any other needs a majority of the servers that keep its data, or one
-/// of a primary and its standby. Both need a majority of each other role, such as sentinels.
+/// of a primary and its standby, and the replicas that it waits for. Both need a majority of each other role, such as sentinels.
 fn servers(descriptor: &Descriptor, plan: &Plan) -> Vec<(Vec<ProcessId>, usize)> {
     let with_role = |role: &str| {
         let all = (0..).map(ProcessId).zip(&plan.machines);
@@ -80,11 +83,14 @@ fn servers(descriptor: &Descriptor, plan: &Plan) -> Vec<(Vec<ProcessId>, usize)>
         (group, count)
     };
     let data: Vec<ProcessId> = plan.data_servers().map(|index| ProcessId(index as u32)).collect();
-    let main = match ((descriptor.quorum)(&plan.variant.settings), plan.machines.first()) {
+    let mut main = match ((descriptor.quorum)(&plan.variant.settings), plan.machines.first()) {
         (quorum @ 2.., Some(first)) => (with_role(&first.role), quorum),
         _ if data.len() == 2 && with_role("replica").len() == 1 => (data, 1),
         _ => majority(data),
     };
+    if let Some(SettingValue::Number(replicas)) = plan.variant.settings.get("wait") {
+        main.1 = main.1.max(1 + *replicas as usize);
+    }
     let others = descriptor.roles.iter().skip(1).filter(|(role, _)| *role != "replica");
     let all = [main].into_iter().chain(others.map(|(role, _)| majority(with_role(role))));
     all.filter(|(group, _)| !group.is_empty()).collect()

@@ -18,6 +18,7 @@ mod expectation;
 mod external_locks;
 pub mod grid;
 mod guarded_run;
+mod halving;
 mod interval;
 mod lock_comparison;
 mod lock_filter;

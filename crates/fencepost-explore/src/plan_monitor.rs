@@ -154,7 +154,7 @@ fn fatal_result(plan: &Plan, finding: &Finding) -> RunResult {
     RunResult {
         roster: Arc::new(roster_of(plan)),
         digest: 0,
-        judgement: Judgement { properties: vec![report], seen: Vec::new() },
+        judgement: Judgement { properties: vec![report], ..Judgement::default() },
         measures: None,
         fault_outcomes: vec![FaultOutcome::NotFired; plan.faults.len()],
         end: EndOfRun::Complete,

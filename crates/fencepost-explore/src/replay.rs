@@ -1,6 +1,6 @@
 //! Replays one case. It is run twice, the first time with recording.
 
-use crate::grid::{Harm, shortest_plan};
+use crate::grid::{Story, story_plan};
 use crate::guarded_run::run_guarded;
 use crate::selection::{read, source_of, variant_index};
 use crate::shell::quoted;
@@ -39,11 +39,11 @@ impl Replayed {
         self.second == Some(self.result.digest)
     }
 
-    /// The case id, such as `scenario/variant@17`. A run of the grid's search has its harm in place of the seed.
+    /// The case id, such as `scenario/variant@17`. A run of the grid's search has a word in place of the seed.
     pub fn name(&self) -> String {
         let case = &self.plan.case;
-        match Harm::of_case(&self.called) {
-            Some(harm) => format!("{}/{}@{}", case.scenario, case.variant, harm.word()),
+        match Story::of_case(&self.called) {
+            Some(story) => format!("{}/{}@{}", case.scenario, case.variant, story.word()),
             None => case.to_string(),
         }
     }
@@ -115,8 +115,8 @@ pub fn plan_of(
     let (name_part, seed) =
         what.rsplit_once('@').map_or((what, None), |(name_part, seed)| (name_part, Some(seed)));
     let no_seed = |seed| Refused::bad(format!("`{seed}` is not a seed"), SEED_HELP);
-    let harm = seed.and_then(Harm::of);
-    let seed = seed.filter(|_| harm.is_none());
+    let story = Story::of_case(what);
+    let seed = seed.filter(|_| story.is_none());
     let seed = seed.map(|seed| seed.parse::<u64>().map_err(|_| no_seed(seed))).transpose()?;
     let (source, variant) = locate(index, name_part)?;
     let scenario = read(catalogue, &source, &catalogue.vocabulary())?;
@@ -126,12 +126,15 @@ pub fn plan_of(
         (None, [only]) => only.name.clone(),
         (None, _) => return Err(ambiguous_case(&scenario, seed)),
     };
-    if let Some(harm) = harm {
+    if let Some(story) = story {
         let none = || {
-            let message = format!("no run of `{name_part}` breaks `{}`", harm.word());
+            let message = match story {
+                Story::Margin => format!("`{name_part}` has no margin"),
+                harm => format!("no run of `{name_part}` breaks `{}`", harm.word()),
+            };
             Refused::bad(message, format!("`fencepost run {} --grid` shows what breaks", quoted(name_part)))
         };
-        let plan = shortest_plan(catalogue, &scenario, &variant, harm)?.ok_or_else(none)?;
+        let plan = story_plan(catalogue, &scenario, &variant, story)?.ok_or_else(none)?;
         return Ok((plan, Some(scenario)));
     }
     let seed = seed.or((scenario.seeds == 1).then_some(0)).ok_or_else(|| ambiguous_case(&scenario, None))?;

@@ -162,7 +162,7 @@ impl RunCounts {
         let sample = Sample { seed: plan.case.seed, digest: result.digest, worker };
         self.runs += 1;
         self.virtual_time += result.ended_at.since(Instant::START);
-        self.longest_outage = self.longest_outage.max(result.longest_outage);
+        self.longest_outage = self.longest_outage.max(result.judgement.longest_outage);
         self.messages += result.messages;
         self.events += result.events;
         self.syncs += result.syncs;

@@ -305,6 +305,8 @@ pub struct Judgement {
     /// The notable conditions that occurred, such as `contention` or `fired:pause`. Scenarios can require
     /// them with `sometimes`.
     pub seen: Vec<String>,
+    /// The longest time in which a healthy client asked for a lock, and no healthy client had it.
+    pub longest_outage: Span,
 }
 
 impl Judgement {

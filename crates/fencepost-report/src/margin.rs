@@ -53,6 +53,7 @@ pub fn progress_line(axis: Axis, progress: &MarginProgress) -> String {
 fn pattern_text(axis: Axis, shape: &ThresholdPattern) -> String {
     match shape {
         ThresholdPattern::Untried => "not tried: this lock has no such thing".to_owned(),
+        ThresholdPattern::Unclear => "unclear: a run had no verdict, or the search was stopped".to_owned(),
         ThresholdPattern::Safe => "safe at every value that was tried".to_owned(),
         ThresholdPattern::Broken => "breaks at every value that was tried".to_owned(),
         ThresholdPattern::Below { safe, breaks } => {
@@ -73,7 +74,7 @@ fn pattern_text(axis: Axis, shape: &ThresholdPattern) -> String {
 
 /// Compares the limit that the lock claims with the measured one.
 fn claim_text(axis: Axis, threshold: &PropertyThreshold, resolution: u64) -> String {
-    if threshold.shape == ThresholdPattern::Untried {
+    if matches!(threshold.shape, ThresholdPattern::Untried | ThresholdPattern::Unclear) {
         return "not compared".to_owned();
     }
     let limit = match threshold.formula {
@@ -135,6 +136,7 @@ pub fn to_json(name: &str, margin: &Margin) -> Value {
     let threshold = |threshold: &PropertyThreshold| {
         let (kind, values) = match &threshold.shape {
             ThresholdPattern::Untried => ("untried", json!(null)),
+            ThresholdPattern::Unclear => ("unclear", json!(null)),
             ThresholdPattern::Safe => ("safe", json!(null)),
             ThresholdPattern::Broken => ("broken", json!(null)),
             ThresholdPattern::Below { safe, breaks } => ("below", json!({ "safe": safe, "breaks": breaks })),

@@ -141,6 +141,7 @@ pub(crate) fn judgement() -> Judgement {
     };
     let report = |property, verdict| PropertyReport { property, verdict };
     Judgement {
+        longest_outage: Default::default(),
         properties: vec![
             report(property_name::EXCLUSIVE_GRANT, Verdict::Holds),
             report(property_name::EXCLUSIVE_BELIEF, violated(6, 9_431, overlap)),

@@ -7,8 +7,8 @@ use crate::{ClientContext, FaultOutcome, RunResult, Server, ServerContext, SimEn
 use fencepost_check::Judge;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
-    EndOfRun, Event, EventKind, Finding, Instant, Judgement, Plan, ProcessId, ProgramFailure, Span,
-    TraceEvent, UnclearReason, Verdict,
+    EndOfRun, Event, EventKind, Finding, Instant, Judgement, Plan, ProcessId, ProgramFailure, TraceEvent,
+    UnclearReason, Verdict,
 };
 use std::rc::Rc;
 
@@ -71,7 +71,6 @@ impl NotStarted {
             places: Vec::new(),
             fingerprint: 0,
             smallest_gap: None,
-            longest_outage: Span::ZERO,
         }
     }
 }

@@ -94,9 +94,6 @@ pub struct RunResult {
     /// owner thought so. It shows how close the run came to two holders at once. `None` if no lock
     /// had two holders in succession.
     pub smallest_gap: Option<Span>,
-    /// The longest time in which a healthy client asked for a lock, and no healthy client had it. Zero if the run
-    /// was not judged.
-    pub longest_outage: Span,
 }
 
 /// Runs a plan.
@@ -279,10 +276,10 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
     let log = std::mem::replace(&mut state.observer.log, EventLog::new(None, false));
     let (judge, history, digest, events, behaviour) = log.into_parts();
     let (fingerprint, smallest_gap) = behaviour.unwrap_or_default().into_parts();
-    let longest_outage = judge.as_ref().map_or(Span::ZERO, |judge| judge.longest_outage(state.now));
+
     let (judgement, measures) = match judge {
         Some(judge) => judge.finish_measured(end, state.now),
-        None => (Judgement { properties: Vec::new(), seen: Vec::new() }, None),
+        None => (Judgement::default(), None),
     };
     let measures =
         measures.map(|measures| Measures { messages: before_tail.0, syncs: before_tail.1, ..measures });
@@ -302,7 +299,6 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
         places: state.faults.take_places(),
         fingerprint,
         smallest_gap,
-        longest_outage,
     }
 }
 

@@ -33,6 +33,8 @@ pub enum Measurement {
     Systems,
     /// The start of a service under the tracer, beside a native start
     Start,
+    /// Time and memory of the grid with its margins, and of `margin`, beside the random runs alone
+    Grid,
 }
 
 const PACKAGE: &str = "fencepost-catalogue";
@@ -59,6 +61,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Size => (part, crate::bench_size::run(root)),
         Measurement::Tokio => (part, tokio(root)),
         Measurement::Systems => (part, crate::bench_systems::run(root)),
+        Measurement::Grid => (part, crate::bench_grid::run(root)),
         Measurement::Start => (part, crate::bench_start::run(root)),
         Measurement::Try => (part, crate::bench_try::run(root)),
     };

@@ -42,7 +42,6 @@ pub fn run(root: &Path) -> TaskOutcome {
 }
 
 /// The time of one run with three clients, and the most memory that all its processes had at once.
-#[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a benchmark measures real time")]
 fn measure(root: &Path, binary: &Path, fault: &str) -> io::Result<(f64, u64)> {
     let folder = tempfile::tempdir()?;
     let scenario = folder.path().join("benchmark.toml");
@@ -53,6 +52,12 @@ fn measure(root: &Path, binary: &Path, fault: &str) -> io::Result<(f64, u64)> {
     fs::write(&scenario, text)?;
     let mut command = Command::new(binary);
     command.args(["run", "--no-store", "--quiet", "--jobs", "1"]).arg(scenario).current_dir(root);
+    time_and_memory(&mut command)
+}
+
+/// The seconds that a command takes, and the most megabytes that all its processes had at once.
+#[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a benchmark measures real time")]
+pub fn time_and_memory(command: &mut Command) -> io::Result<(f64, u64)> {
     let start = std::time::Instant::now();
     let (mut child, mut peak) = (command.stdin(Stdio::null()).stdout(Stdio::null()).spawn()?, 0);
     loop {

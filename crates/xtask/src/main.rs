@@ -5,6 +5,7 @@
 
 mod arm;
 mod bench;
+mod bench_grid;
 mod bench_size;
 mod bench_start;
 mod bench_systems;

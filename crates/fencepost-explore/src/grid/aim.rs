@@ -55,8 +55,10 @@ pub(super) struct Aim {
     /// The largest number of occurrences that each `[[fault]]` has in one run.
     most: BTreeMap<String, usize>,
     lease: Span,
-    clients: usize,
+    permits: usize,
     within: Option<ClaimLimits>,
+    /// A size that all faults of one kind get, in place of the scenario's.
+    pub size: Option<(FaultKind, u64)>,
 }
 
 impl Aim {
@@ -87,16 +89,7 @@ impl Aim {
         let permits = target.variant.features().permits.unwrap_or(0);
         let within =
             target.scenario.within_claims.then(|| ClaimLimits::of(&target.variant, &plans[0].workload));
-        Aim {
-            plans,
-            harsh,
-            movable,
-            harshest,
-            most,
-            lease: target.lease(),
-            clients: MAX_CLIENTS + permits,
-            within,
-        }
+        Aim { plans, harsh, movable, harshest, most, lease: target.lease(), permits, within, size: None }
     }
 
     pub fn has_faults(&self) -> bool {
@@ -149,6 +142,7 @@ impl Aim {
             plan.faults.clone_from(&self.harsh[seed]);
         }
         plan.faults.extend(faults);
+        self.resize(&mut plan);
         if round >= Round::Pair {
             plan.workload.think = Distribution::constant(plan.workload.think.min());
         }
@@ -159,30 +153,50 @@ impl Aim {
         }
         // A fault that waits for the 20th grant needs the whole run.
         if plan.faults.iter().all(|fault| matches!(fault.place, Placement::At(_))) {
-            self.shorten(&mut plan);
+            shorten(&mut plan, self.lease, self.permits);
         }
         self.within.iter().for_each(|limits| limits.apply_to(&mut plan));
         plan
     }
 
-    /// Ends the run soon after its faults, and lets a few clients take the lock a few times.
-    fn shorten(&self, plan: &mut Plan) {
-        let spare: Vec<String> = plan.clients.iter().skip(self.clients).map(|it| it.name.clone()).collect();
-        remove_clients(plan, &spare);
-        let owners: usize = plan.clients.iter().map(|client| client.owners.len()).sum();
-        let rounds = (self.clients - MAX_CLIENTS + TENURES).div_ceil(owners.max(1)) as u32;
-        let work = &mut plan.workload;
-        work.per_owner = Some(work.per_owner.map_or(rounds, |written| written.min(rounds)));
-        let end = |fault: &PlannedFault| {
-            let mut what = fault.what.clone();
-            let times = what.parameters_mut().into_iter().filter_map(|(_, it)| it.time().copied());
-            let Placement::At(at) = fault.place else { return Span::ZERO };
-            times.fold(at, |end, time| end + time)
-        };
-        let over = plan.faults.iter().map(end).max().unwrap_or(Span::ZERO);
-        let cycle = work.hold.max() + work.think.max();
-        plan.length = plan.length.min(over + self.lease + cycle.saturating_mul(3));
+    /// Gives the faults of a plan the chosen size, if there is one.
+    pub fn resize(&self, plan: &mut Plan) {
+        let Some((kind, size)) = self.size else { return };
+        for fault in plan.faults.iter_mut().filter(|fault| fault.what.kind() == kind) {
+            extent(&mut fault.what).into_iter().for_each(|extent| extent.set_amount(size));
+        }
+        // The end of the run restarts every server, so a late crash would be shorter than its size.
+        let is_cut_short =
+            |fault: &PlannedFault| matches!(fault.place, Placement::At(at) if at + Span(size) > plan.length);
+        if kind.facts().size.is_none() && plan.faults.iter().any(is_cut_short) {
+            plan.length += Span(size);
+        }
     }
+}
+
+/// The size of a fault, or else the time for which the victim of a crash stays away.
+pub(super) fn extent(fault: &mut Fault) -> Option<FaultParameter<'_>> {
+    fault.parameter_mut(fault.facts().size.unwrap_or("restart-after"))
+}
+
+/// Ends the run soon after its faults, and lets a few clients take the lock a few times.
+pub(crate) fn shorten(plan: &mut Plan, lease: Span, permits: usize) {
+    let spare: Vec<String> =
+        plan.clients.iter().skip(MAX_CLIENTS + permits).map(|it| it.name.clone()).collect();
+    remove_clients(plan, &spare);
+    let owners: usize = plan.clients.iter().map(|client| client.owners.len()).sum();
+    let rounds = (permits + TENURES).div_ceil(owners.max(1)) as u32;
+    let work = &mut plan.workload;
+    work.per_owner = Some(work.per_owner.map_or(rounds, |written| written.min(rounds)));
+    let end = |fault: &PlannedFault| {
+        let mut what = fault.what.clone();
+        let times = what.parameters_mut().into_iter().filter_map(|(_, it)| it.time().copied());
+        let Placement::At(at) = fault.place else { return Span::ZERO };
+        times.fold(at, |end, time| end + time)
+    };
+    let over = plan.faults.iter().map(end).max().unwrap_or(Span::ZERO);
+    let cycle = work.hold.max() + work.think.max();
+    plan.length = plan.length.min(over + lease + cycle.saturating_mul(3));
 }
 
 /// Removes these clients from a plan, except those that a fault names.

@@ -1,13 +1,14 @@
 //! One cell of the grid: what the runs of one lock in one scenario show.
 
-use super::{Harm, severity};
-use crate::store::{StoredRow, StoredRun, StoredViolation};
+use super::{Harm, Story, severity};
+use crate::store::{StoredMargin, StoredRow, StoredRun, StoredViolation};
 use crate::{ConditionResult, StandingKind};
-use fencepost_model::Standing;
 use fencepost_model::property_name::{
     CAPACITY, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, FENCING, OPERATION_PROPERTIES,
 };
+use fencepost_model::{Span, Standing};
 use serde::Serialize;
+use std::cmp::Reverse;
 
 /// The results of one lock in one scenario.
 #[non_exhaustive]
@@ -27,6 +28,13 @@ pub struct Cell {
     pub not_offered: Vec<Harm>,
     /// The random runs in which only one kind of fault took effect, and that kind has a size.
     pub sized: Vec<SizedRun>,
+    /// The margin, and the run that fails just beyond it as `fencepost replay` accepts it. `None` if nothing broke, or
+    /// the margin is not known.
+    pub margin: Option<(StoredMargin, String)>,
+    /// The longest outage in the random runs, and its seed; `None` if they have not measured it.
+    pub longest_outage: Option<(Span, u64)>,
+    /// The kinds of faults that have no target in this lock, although others struck.
+    pub spared: Vec<String>,
 }
 
 /// One harm in a cell, with its shortest story.
@@ -89,6 +97,7 @@ pub struct SizedRun {
 pub struct RunHarms {
     runs: [u64; Harm::ALL.len()],
     sized: Vec<SizedRun>,
+    longest_outage: Option<(Span, Reverse<u64>)>,
 }
 
 impl RunHarms {
@@ -96,6 +105,8 @@ impl RunHarms {
         let is_done = |harm: &Harm| run.broken.iter().any(|it| Harm::of_property(&it.property) == *harm);
         let harms: Vec<Harm> = Harm::all().filter(is_done).collect();
         harms.iter().for_each(|harm| self.runs[*harm as usize] += 1);
+        self.longest_outage =
+            self.longest_outage.max(run.longest_outage.map(|outage| (outage, Reverse(run.seed))));
         self.sized.extend(run.size_of_fault().map(|size| SizedRun { size, harms }));
     }
 }
@@ -113,6 +124,8 @@ impl Cell {
             (Harm::Fencing, &[FENCING]),
             (Harm::Exclusion, &[EXCLUSIVE_GRANT, EXCLUSIVE_BELIEF, CAPACITY]),
         ];
+        let margin = row.search.as_ref().and_then(|search| search.margin.clone());
+        let spared = row.faults.iter().filter(|fault| fault.not_offered > 0 && !row.lacks_faults());
         Cell {
             row: index,
             runs: row.runs + u64::from(row.lost.is_some()),
@@ -121,6 +134,10 @@ impl Cell {
             doubt: doubt(row, is_repeatable),
             not_offered: optional.iter().filter(|(_, names)| lacks(names)).map(|(harm, _)| *harm).collect(),
             sized: harms.sized,
+            margin: margin
+                .map(|it| (it, format!("{}/{}@{}", row.of.called, row.head.variant, Story::Margin.word()))),
+            longest_outage: harms.longest_outage.map(|(outage, Reverse(seed))| (outage, seed)),
+            spared: spared.map(|fault| fault.word.clone()).collect(),
         }
     }
 
@@ -172,7 +189,7 @@ fn doubt(row: &StoredRow, is_repeatable: bool) -> Option<Doubt> {
         return unclear(format!("only {} of {} runs are there", row.runs, row.head.seeds.count()));
     }
     if let Some(unused) = row.head.unused.first() {
-        return unclear(format!("`{}` could not be used as given", unused.key));
+        return unclear(unused.to_string());
     }
     if !is_repeatable {
         return unclear("a run did not repeat exactly".to_owned());

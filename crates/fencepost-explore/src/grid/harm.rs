@@ -64,3 +64,28 @@ pub fn severity(property: &str, is_inside_claims: bool) -> impl Ord + use<> {
     let rank = PROPERTIES.iter().position(|(name, _)| *name == property);
     (Harm::of_property(property), !is_inside_claims, rank)
 }
+
+/// A run of the grid that a case id names with a word in place of its seed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Story {
+    /// The shortest run with this harm.
+    Harm(Harm),
+    /// The run that fails just beyond the margin.
+    Margin,
+}
+
+impl Story {
+    /// `None` if the id has a seed.
+    pub fn of_case(case: &str) -> Option<Story> {
+        let is_margin = case.rsplit_once('@')?.1 == Story::Margin.word();
+        Harm::of_case(case).map(Story::Harm).or(is_margin.then_some(Story::Margin))
+    }
+
+    pub const fn word(self) -> &'static str {
+        match self {
+            Story::Harm(harm) => harm.word(),
+            Story::Margin => "margin",
+        }
+    }
+}

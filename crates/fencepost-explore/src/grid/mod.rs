@@ -7,12 +7,15 @@
 mod aim;
 mod cell;
 mod harm;
+mod margin;
+mod rows;
 mod search;
 mod table;
 
-pub(crate) use aim::signed_size;
+pub(crate) use aim::{shorten, signed_size};
 pub use cell::{Cell, CellVerdict, Doubt, Failure, RunHarms, SizedRun};
-pub use harm::{Harm, severity};
-pub(crate) use search::shortest_plan;
-pub use search::{GridSearchOptions, search_rows};
+pub use harm::{Harm, Story, severity};
+pub(crate) use margin::GridPlans;
+pub(crate) use rows::story_plan;
+pub use rows::{GridSearchOptions, search_rows};
 pub use table::{Column, Grid, GridLock, GridTable, LockTotal};

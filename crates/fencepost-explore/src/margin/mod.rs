@@ -1,27 +1,32 @@
 //! Measures margins: the largest fault that a lock tolerates, and the smallest that breaks it.
 //!
-//! A single fault of a fixed size is injected at each point of the fault-free run in turn. A grid of sizes is
+//! A single fault of a fixed size is injected at the points of a short fault-free run in turn, and wherever the
+//! grid's search puts it. A grid of sizes is
 //! tried first, because a lock that is safe at one size may break at a smaller one. Wherever the verdict
 //! changes, the threshold is bisected. The result is shown next to the lock's own claim. Running many seeds
 //! gives a failure rate rather than a margin.
 
 mod axis;
+mod plans;
 mod rate;
 mod threshold;
 
+pub use crate::halving::FailingRun;
+pub(crate) use crate::halving::{Broken, broken_in};
 pub use axis::Axis;
 pub(crate) use axis::{deaths, drift, numbered, server_machines};
 pub use rate::{Rate, rates};
 pub(crate) use threshold::between;
-pub use threshold::{FailingRun, PropertyThreshold, ThresholdPattern};
+pub use threshold::{PropertyThreshold, ThresholdPattern};
 
 use crate::StopFlag;
 use crate::advise::amount;
+use crate::halving::Halving;
 use crate::search::SearchTarget;
-use crate::threads::{in_parallel, threads};
+use crate::threads::threads;
 use fencepost_model::{Plan, PlannedFault};
-use fencepost_sim::{RunBuffers, RunResult};
-use std::collections::BTreeMap;
+use fencepost_sim::RunBuffers;
+use plans::AxisPlans;
 use std::sync::Arc;
 
 use threshold::find_threshold;
@@ -39,7 +44,7 @@ pub struct MarginOptions {
 }
 
 impl MarginOptions {
-    /// The default range, in twenty steps: up to four leases, or 5 % of drift. If the lease itself is varied,
+    /// The default range, in eight steps: up to four leases, or 5 % of drift. If the lease itself is varied,
     /// it starts above the lock's safety margin (`reserve`), because a shorter lease would be unusable.
     pub fn of(axis: Axis, target: &SearchTarget<'_>) -> MarginOptions {
         let lease = target.lease().0;
@@ -52,7 +57,7 @@ impl MarginOptions {
             _ => (0, 4 * lease, 1_000_000),
         };
         let against = axis.setting().map(|_| (Axis::PauseHold, lease / 2));
-        MarginOptions { from, to, steps: 20, resolution, against }
+        MarginOptions { from, to, steps: 8, resolution, against }
     }
 }
 
@@ -71,9 +76,6 @@ pub struct Margin {
     pub thresholds: Vec<PropertyThreshold>,
     pub stopped: bool,
 }
-
-/// The properties that broke at one value, each with the first run that broke it.
-pub(crate) type Broken = BTreeMap<&'static str, FailingRun>;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MarginProgress {
@@ -95,36 +97,37 @@ pub fn margin(
     stop: &StopFlag,
     on_progress: &mut dyn FnMut(&MarginProgress),
 ) -> Result<Margin, String> {
-    let (values, results) = (grid(options), BTreeMap::new());
-    let of_grid = values.len();
-    let baseline = None;
-    let mut sampler = AxisSampler {
-        target,
-        axis,
-        options,
-        results,
-        baseline,
-        of_grid,
-        runs: 0,
-        placements: 0,
-        stop,
-        on_progress,
-    };
-    for value in &values {
-        sampler.broken_at(*value)?;
+    let values = grid(options);
+    let threads = Some(target.threads(threads(None)));
+    let mut halving = Halving::new(AxisPlans::of(target, axis, options), threads, stop);
+    let (mut grid, mut thresholds, of_grid) = (Vec::new(), Vec::new(), values.len());
+    for value in values {
+        let mut broken = Vec::new();
+        for property in properties {
+            broken.extend(halving.search(value, Some(property))?.map(|_| *property));
+        }
+        broken.sort_unstable();
+        grid.push((value, broken));
+        on_progress(&MarginProgress { value, measured: grid.len(), of_grid, runs: halving.runs() });
     }
-    let thresholds =
-        properties.iter().map(|it| find_threshold(&mut sampler, &values, it)).collect::<Result<_, _>>()?;
-    let of_grid = |value: &u64| {
-        let broken = sampler.results.get(value).into_iter().flatten();
-        (*value, broken.map(|(property, _)| *property).filter(|name| properties.contains(name)).collect())
-    };
+    for property in properties {
+        let (shape, failing_run) = find_threshold(&mut halving, &grid, property, options.resolution)?;
+        thresholds.push(PropertyThreshold {
+            property,
+            shape,
+            failing_run,
+            formula: formula(target, axis, property),
+        });
+        let (value, measured) = (halving.plans.value(), of_grid + thresholds.len());
+        on_progress(&MarginProgress { value, measured, of_grid, runs: halving.runs() });
+    }
+    let (placements, runs) = (halving.plans.most, halving.runs());
     Ok(Margin {
         axis,
         options: options.clone(),
-        placements: sampler.placements,
-        runs: sampler.runs,
-        grid: values.iter().map(of_grid).collect(),
+        placements,
+        runs,
+        grid,
         thresholds,
         stopped: stop.is_raised(),
     })
@@ -138,79 +141,19 @@ fn grid(options: &MarginOptions) -> Vec<u64> {
     values
 }
 
-/// Measures a lock at different values of one fault size or setting, and caches the results.
-pub(crate) struct AxisSampler<'a> {
-    target: &'a SearchTarget<'a>,
-    axis: Axis,
-    options: &'a MarginOptions,
-    results: BTreeMap<u64, Broken>,
-    /// The cached fault-free run. It cannot be reused when a lock setting is being varied.
-    baseline: Option<(Arc<Plan>, RunResult)>,
-    of_grid: usize,
-    runs: u64,
-    placements: usize,
-    stop: &'a StopFlag,
-    on_progress: &'a mut dyn FnMut(&MarginProgress),
-}
-
-impl AxisSampler<'_> {
-    /// The properties that break at this value, at any injection point.
-    fn broken_at(&mut self, value: u64) -> Result<&Broken, String> {
-        if !self.results.contains_key(&value) {
-            let broken = self.measure(value)?;
-            self.results.insert(value, broken);
-            let (measured, of_grid, runs) = (self.results.len(), self.of_grid, self.runs);
-            (self.on_progress)(&MarginProgress { value, measured, of_grid, runs });
-        }
-        Ok(&self.results[&value])
-    }
-
-    fn measure(&mut self, value: u64) -> Result<Broken, String> {
-        let target = self.axis.with_setting_at(self.target, value);
-        let (axis, size) = match self.options.against {
-            Some(against) if self.axis.setting().is_some() => against,
-            _ => (self.axis, value),
-        };
-        if self.axis.setting().is_some() || self.baseline.is_none() {
-            let baseline = Arc::new(target.fault_free_plan(0));
-            let recorded = target.run(&baseline, true)?;
-            self.baseline = Some((baseline, recorded));
-        }
-        let (baseline, recorded) = self.baseline.as_ref().expect("the fault-free run was recorded above");
-        let placements = axis.placements(baseline, recorded, None, size);
-        self.placements = self.placements.max(placements.len());
-        self.runs += placements.len() as u64;
-        let threads = self.target.threads(threads(None));
-        let parts =
-            in_parallel(&placements, threads, |part| try_all(&target, baseline, part, &[], self.stop))?;
-        // Keep each property's first failing run in the order of `placements`, whichever thread ran it.
-        // Iterate in reverse, because `collect` keeps the last value for a key.
-        Ok(parts.into_iter().rev().flat_map(|part| part.broken).collect())
-    }
-
-    /// The largest value of the axis that the claims allow for a property.
-    fn formula(&self, property: &str) -> ClaimedTolerance {
-        let Some(claim) = self.target.claims().iter().find(|claim| claim.property == property) else {
-            return ClaimedTolerance::NotClaimed;
-        };
-        let Some(assumption) = self.axis.assumption() else { return ClaimedTolerance::Silent };
-        // A claim applies if any of its alternative sets of assumptions holds, so use the largest limit.
-        let limits = claim.alternatives.iter().map(|alternative| {
-            let bound = alternative.iter().find(|bound| bound.assumption == assumption);
-            bound.map(|bound| amount(bound.limit))
-        });
-        let Some(limits) = limits.collect::<Option<Vec<u64>>>() else { return ClaimedTolerance::Any };
-        limits.into_iter().max().map_or(ClaimedTolerance::NotClaimed, ClaimedTolerance::UpTo)
-    }
-}
-
-/// The properties that the lock offers and this run violates.
-pub(crate) fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunResult) -> Broken {
-    let violated = run.judgement.properties.iter().filter_map(|report| {
-        let violation = report.verdict.violations().first()?.clone();
-        Some((report.property, FailingRun { plan: plan.clone(), violation, roster: run.roster.clone() }))
+/// The largest value of the axis that the claims allow for a property.
+fn formula(target: &SearchTarget<'_>, axis: Axis, property: &str) -> ClaimedTolerance {
+    let Some(claim) = target.claims().iter().find(|claim| claim.property == property) else {
+        return ClaimedTolerance::NotClaimed;
+    };
+    let Some(assumption) = axis.assumption() else { return ClaimedTolerance::Silent };
+    // A claim applies if any of its alternative sets of assumptions holds, so use the largest limit.
+    let limits = claim.alternatives.iter().map(|alternative| {
+        let bound = alternative.iter().find(|bound| bound.assumption == assumption);
+        bound.map(|bound| amount(bound.limit))
     });
-    violated.filter(|(property, _)| target.variant.offers(property)).collect()
+    let Some(limits) = limits.collect::<Option<Vec<u64>>>() else { return ClaimedTolerance::Any };
+    limits.into_iter().max().map_or(ClaimedTolerance::NotClaimed, ClaimedTolerance::UpTo)
 }
 
 /// The result of injecting a fault at one point after another: the number of runs, and the properties that

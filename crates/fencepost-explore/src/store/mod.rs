@@ -33,6 +33,6 @@ pub use parts::open_parts;
 pub use prune::{KEEP, KeepReason, Pruning, pruning};
 pub use read::{CountedSweep, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep};
 pub(crate) use read::{cannot_read, case_head, row_digest};
-pub use searches::StoredSearch;
+pub use searches::{StoredMargin, StoredSearch};
 pub use text_renderer::TextRenderer;
 pub use write::{MeasurementScope, Store};

@@ -24,7 +24,7 @@ impl StoredRun {
             faults: faults(plan, &result.fault_outcomes),
             fault_size: fault_size(plan, &result.fault_outcomes),
             fired: crate::tally::fired_places(plan, result).collect(),
-            longest_outage: Some(result.longest_outage),
+            longest_outage: Some(result.judgement.longest_outage),
             measures: result.measures.clone(),
             ..StoredRun::named(&plan.case)
         };

@@ -24,6 +24,28 @@ pub struct StoredSearch {
     pub found: Vec<StoredViolation>,
     /// The reason why the search does not rule out other violations; `None` if it does.
     pub unclear: Option<String>,
+    /// `None` if nothing broke, or the margin is not known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub margin: Option<StoredMargin>,
+}
+
+/// The size of a fault from which a scenario variant breaks. Sizes are nanoseconds, or parts per million for a drift.
+/// That of a crash is the time until the restart.
+#[non_exhaustive]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredMargin {
+    /// The kind of fault; `None` if the lock breaks without any.
+    pub fault: Option<String>,
+    /// The size next to `breaks` at which the search found nothing; `None` if there is none.
+    pub safe: Option<u64>,
+    /// The size in the failing run; `None` if the fault has no size.
+    pub breaks: Option<u64>,
+    /// The number of faults of this kind and size that the failing run needs.
+    pub times: u64,
+    /// The worst property that the failing run breaks.
+    pub property: String,
+    /// The number of runs that the halving took.
+    pub runs: u64,
 }
 
 #[derive(Serialize, Deserialize)]

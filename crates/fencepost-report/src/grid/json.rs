@@ -1,6 +1,7 @@
 //! The grid as one event of `run --format json`.
 
 use fencepost_explore::grid::{Cell, Column, Doubt, Failure, Grid, GridLock};
+use fencepost_explore::store::StoredMargin;
 use serde_json::{Value, json};
 
 /// Formats the event `grid` with its line break.
@@ -23,7 +24,15 @@ fn cell((lock, column, cell): (&GridLock, &Column, &Cell)) -> Value {
         "failures": cell.failures.iter().map(failure).collect::<Vec<_>>(),
         "not_offered": cell.not_offered,
         "unclear": unclear,
+        "margin": cell.margin.as_ref().map(margin),
+        "longest_outage": cell.longest_outage.map(|(outage, _)| outage),
     })
+}
+
+fn margin((margin, case): &(StoredMargin, String)) -> Value {
+    let mut value = json!(margin);
+    value["case"] = json!(case);
+    value
 }
 
 fn failure(failure: &Failure) -> Value {

@@ -1,5 +1,6 @@
 //! The grid in Markdown, for pull requests and decision records.
 
+use super::margin;
 use super::words::{self, Tone};
 use crate::formatting::{escape_markdown, inline_code};
 use fencepost_explore::grid::{Grid, GridTable};
@@ -51,10 +52,8 @@ fn of_table(table: &GridTable) -> String {
                 Tone::Bad => format!("**{}**", escape_markdown(&word)),
                 _ => escape_markdown(&word),
             };
-            text += &format!(
-                " {} |",
-                words::cell(cell.as_ref()).into_iter().map(word).collect::<Vec<_>>().join("<br>")
-            );
+            let lines = words::cell(cell.as_ref()).into_iter().map(word).chain(margin::lines(cell.as_ref()));
+            text += &format!(" {} |", Vec::from_iter(lines).join("<br>"));
         }
         text.push('\n');
     }

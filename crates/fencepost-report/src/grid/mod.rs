@@ -3,6 +3,7 @@
 //! All of them take their words from `words`, and their figures from [`Grid`](fencepost_explore::grid::Grid).
 
 mod json;
+pub(crate) mod margin;
 mod markdown;
 pub(crate) mod safety;
 mod terminal;

@@ -1,5 +1,6 @@
 //! The grid in a terminal.
 
+use super::margin;
 use super::words::{self, Tone};
 use crate::formatting::list;
 use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
@@ -10,6 +11,9 @@ use fencepost_explore::store::quoted;
 
 /// The number of spaces between columns.
 const GAP: usize = 2;
+
+/// The length at which the name of a lock is broken if room is short.
+const NAME_WIDTH: usize = 15;
 
 /// The lines of one column's heading or cell.
 type Lines = Vec<(String, Style)>;
@@ -30,7 +34,7 @@ pub fn next_command(grid: &Grid) -> String {
         return String::new();
     };
     next_commands(5, [format!("fencepost replay {}", quoted(&failure.case))].into_iter())
-        + "         Every failure has such a story: SCENARIO/LOCK@WORD.\n"
+        + "         Every failure has such a story: SCENARIO/LOCK@WORD, or @margin.\n"
 }
 
 fn of_table(table: &GridTable, width: usize) -> String {
@@ -42,18 +46,30 @@ fn of_table(table: &GridTable, width: usize) -> String {
             && cells.all(|cell| cell.is_some_and(|cell| cell.verdict() == CellVerdict::Held))
     };
     let (controls, shown): (Vec<usize>, Vec<usize>) = (0..table.columns.len()).partition(is_control);
-    let names = table.locks.iter().map(|lock| vec![(lock.name.clone(), Style::new())]);
-    let names: Vec<Lines> = [Vec::new()].into_iter().chain(names).collect();
-    let (mut text, mut block) = (String::new(), vec![names]);
-    let columns = |is_narrow| shown.iter().map(|index| column(table, *index, is_narrow)).collect::<Vec<_>>();
-    for column in columns(needed(block.iter().chain(&columns(false))) > width) {
-        if needed(block.iter().chain([&column])) > width && block.len() > 1 {
-            text += &draw(&block);
-            block.truncate(1);
+    let columns = |shown: &[usize], is_narrow| {
+        Vec::from_iter(shown.iter().map(|index| column(table, *index, is_narrow)))
+    };
+    let fits = |shown: &[usize], is_narrow| {
+        needed([names(table, None, is_narrow)].iter().chain(&columns(shown, is_narrow))) <= width
+    };
+    let (mut text, mut is_shortened) = (String::new(), false);
+    for (heading, group) in words::groups(table, shown.clone(), fits(&shown, true)) {
+        let is_narrow = !fits(&group, false);
+        is_shortened |=
+            group.iter().any(|it| column(table, *it, is_narrow)[1..] != column(table, *it, false)[1..]);
+        let mut block = vec![names(table, heading, is_narrow)];
+        for column in columns(&group, is_narrow) {
+            if needed(block.iter().chain([&column])) > width && block.len() > 1 {
+                text += &draw(&block);
+                block.truncate(1);
+            }
+            block.push(column);
         }
-        block.push(column);
+        text += &draw(&block);
     }
-    text += &draw(&block);
+    if is_shortened {
+        text += "\nBeside data and fencing, only the page has room for milder harms.\n";
+    }
     if !controls.is_empty() {
         let ids = list(controls.iter().map(|index| &table.columns[*index].scenario.id));
         text += &wrapped("", "  ", &format!("Every lock held in {ids}."), TEXT);
@@ -66,7 +82,34 @@ fn needed<'a>(columns: impl Iterator<Item = &'a Vec<Lines>>) -> usize {
     columns.map(|column| width_of(column) + GAP).sum::<usize>() - GAP
 }
 
-/// The heading and the cells of a column. If `is_narrow`, a long heading is broken at its hyphens.
+/// The first column. Each lock has two rows: its name, and the label of its outages.
+fn names(table: &GridTable, heading: Option<&str>, is_narrow: bool) -> Vec<Lines> {
+    let mut column = vec![Lines::from_iter(heading.map(|heading| (heading.to_owned(), HEAD)))];
+    for lock in &table.locks {
+        let has_outages = lock.cells.iter().flatten().any(|cell| margin::outage(cell).is_some());
+        column.push(broken_at_hyphens(
+            &lock.name,
+            if is_narrow { NAME_WIDTH } else { usize::MAX },
+            Style::new(),
+        ));
+        column.push(Lines::from_iter(has_outages.then(|| (format!("  {}", margin::OUTAGE.0), MUTED))));
+    }
+    column
+}
+
+fn broken_at_hyphens(name: &str, room: usize, style: Style) -> Lines {
+    let mut lines = Lines::new();
+    for part in name.split_inclusive('-') {
+        match lines.last_mut().filter(|(line, _)| line.chars().count() + part.chars().count() <= room) {
+            Some((line, _)) => line.push_str(part),
+            None => lines.push((part.to_owned(), style)),
+        }
+    }
+    lines
+}
+
+/// The heading and the cells of a column. If `is_narrow`, a long heading is broken at its hyphens, and a cell
+/// with damaged data or wrong tokens leaves out its milder harms.
 fn column(table: &GridTable, index: usize, is_narrow: bool) -> Vec<Lines> {
     let style = |tone| match tone {
         Tone::Good => GOOD,
@@ -74,18 +117,20 @@ fn column(table: &GridTable, index: usize, is_narrow: bool) -> Vec<Lines> {
         Tone::Warning => UNCLEAR,
         Tone::Neutral => MUTED,
     };
-    let lines =
-        |words: Vec<(String, Tone)>| words.into_iter().map(|(word, tone)| (word, style(tone))).collect();
+
     let mut column: Vec<Lines> = vec![vec![(words::runs(table, index), MUTED)]];
-    column.extend(table.locks.iter().map(|lock| lines(words::cell(lock.cells[index].as_ref()))));
-    let (room, mut heading) = (if is_narrow { width_of(&column) } else { usize::MAX }, Lines::new());
-    for part in table.columns[index].scenario.id.split_inclusive('-') {
-        match heading.last_mut().filter(|(line, _)| line.chars().count() + part.chars().count() <= room) {
-            Some((line, _)) => line.push_str(part),
-            None => heading.push((part.to_owned(), HEAD)),
+    for cell in table.locks.iter().map(|lock| lock.cells[index].as_ref()) {
+        let mut words = words::cell(cell);
+        if is_narrow && words[0].1 == Tone::Bad {
+            words.retain(|(_, tone)| *tone != Tone::Warning);
         }
+        let margin = cell.and_then(margin::short).into_iter().chain(cell.and_then(margin::times));
+        let words = words.into_iter().map(|(word, tone)| (word, style(tone)));
+        column.push(words.chain(margin.map(|text| (text, Style::new()))).collect());
+        column.push(Lines::from_iter(cell.and_then(margin::outage).map(|text| (text, MUTED))));
     }
-    column[0].splice(..0, heading);
+    let room = if is_narrow { width_of(&column) } else { usize::MAX };
+    column[0].splice(..0, broken_at_hyphens(&table.columns[index].scenario.id, room, HEAD));
     column
 }
 

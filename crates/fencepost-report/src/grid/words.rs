@@ -1,5 +1,6 @@
 //! The words of the grid's cells, and the legend and notes below it.
 
+use super::margin;
 use crate::formatting::{counted, distinct, list, thousands};
 use fencepost_explore::grid::{
     Cell, CellVerdict, Column, Doubt, Failure, GridLock, GridTable, Harm, severity,
@@ -76,7 +77,26 @@ pub(crate) fn legend(tables: &[&GridTable]) -> Vec<(String, String)> {
         add(is_used(word), word, meaning);
     }
     add(is_used(DATA_HELD), DATA_HELD, "no data was damaged; the lock does not offer exclusion");
+    for (word, meaning) in margin::LEGEND {
+        add(cells().filter_map(margin::short).any(|text| text.starts_with(word)), word, meaning);
+    }
+    add(cells().any(|cell| margin::outage(cell).is_some()), margin::OUTAGE.0, margin::OUTAGE.1);
     entries
+}
+
+/// Divides columns that do not fit side by side into those for clients and those for servers, each with a heading.
+/// They stay together if one of the two would have fewer than two columns.
+pub(crate) fn groups(
+    table: &GridTable,
+    columns: Vec<usize>,
+    do_fit: bool,
+) -> Vec<(Option<&'static str>, Vec<usize>)> {
+    let (servers, clients): (Vec<usize>, Vec<usize>) =
+        columns.iter().partition(|index| table.columns[**index].scenario.hits_servers);
+    match do_fit || servers.len().min(clients.len()) < 2 {
+        true => vec![(None, columns)],
+        false => vec![(Some("At clients"), clients), (Some("At servers"), servers)],
+    }
 }
 
 /// Sentences about cells and locks that the table alone would misrepresent.
@@ -96,6 +116,11 @@ pub(crate) fn notes(tables: &[&GridTable]) -> Vec<String> {
         let places = cells().filter(|(.., cell)| reason(cell).as_ref() == Some(&why));
         let places = places.map(|(lock, column, _)| format!("{}/{}", column.scenario.id, lock.head.variant));
         notes.push(format!("Unclear in {}: {why}.", some_of(places)));
+    }
+    for word in distinct(cells().flat_map(|(.., cell)| &cell.spared)) {
+        let places = cells().filter(|(.., cell)| cell.spared.contains(word));
+        let places = places.map(|(lock, column, _)| format!("{}/{}", column.scenario.id, lock.head.variant));
+        notes.push(format!("A `{word}` has no target in {}.", some_of(places)));
     }
     notes.extend(tables.iter().filter_map(|table| unequal_leases(table)));
     for lock in tables.iter().flat_map(|table| &table.locks) {

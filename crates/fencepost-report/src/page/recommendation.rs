@@ -14,6 +14,7 @@ use crate::grid::safety::{Safety, evidence, extent, gap};
 use fencepost_check::measure::{Death, Victim};
 use fencepost_explore::StandingKind;
 use fencepost_explore::grid::{GridLock, GridTable, Harm, LockTotal};
+use fencepost_model::compat::LOCKS;
 use fencepost_model::property_name::{self, OPERATION_PROPERTIES};
 use fencepost_model::{Assumption, FaultImpact, FaultKind, Gate};
 use std::collections::BTreeSet;
@@ -65,13 +66,13 @@ impl Requirement {
         let has_safe = records.iter().any(|record| record.safety == Safety::Safe && record.is_sound);
         match (self, not_known) {
             (Requirement::Efficiency, _) => {
-                "every lock needs a gate, got stuck, or did not run alike in all scenarios"
+                "every lock needs a gate, got stuck, is not for production, or did not run alike in all scenarios"
             }
             (Requirement::Available, _) if has_safe => {
                 "no safe lock was seen to go on while its server was down"
             }
             (_, Some(gap)) => return format!("no lock is known to be safe: {gap}"),
-            _ => "every lock was unsafe, got stuck, or did not run alike in all scenarios",
+            _ => "every lock was unsafe, got stuck, is not for production, or did not run alike in all scenarios",
         }
         .to_owned()
     }
@@ -80,6 +81,9 @@ impl Requirement {
 /// Locks whose products are not free of charge. Hazelcast's CP subsystem, the model of `raft`, is not open source since
 /// 5.5, says the Javadoc of Spring Integration's package `org.springframework.integration.hazelcast.lock`.
 const NOT_FREE: [&str; 2] = ["raft", "dynamodb"];
+
+/// Locks that only show how something works or fails. There is no product to run.
+const NOT_FOR_PRODUCTION: [&str; 5] = ["paxos", "naive-quorum", "none", "always", "never"];
 
 const ALTERNATIVES: usize = 3;
 
@@ -97,7 +101,7 @@ pub struct LockResults<'a> {
     pub safety: Safety,
     /// The reason why its safety is not known; `None` if it is known.
     pub gap: Option<String>,
-    /// Whether it ran alike in every scenario, kept its promises, and hardly ever got stuck.
+    /// Whether it is meant for production, ran alike in every scenario, kept its promises, and hardly ever got stuck.
     pub is_sound: bool,
     /// The cost of a grant; `None` if it was not measured.
     pub cost: Option<GrantCost>,
@@ -125,7 +129,7 @@ impl<'a> LockResults<'a> {
             anchor: one.anchor(),
             safety,
             gap: (safety == Safety::NotKnown).then(|| gap(table, one.lock)),
-            is_sound: is_sound(one.lock),
+            is_sound: is_sound(one.lock) && !NOT_FOR_PRODUCTION.contains(&LOCKS.current(&one.head.lock)),
             cost: GrantCost::of(contest, one),
             libraries: sheet.map_or(&[], |sheet| (sheet.libraries)(&one.head.settings)),
             machines: sheet.map(|sheet| (sheet.machines)(&one.head.settings).len()),

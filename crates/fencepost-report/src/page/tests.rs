@@ -34,7 +34,7 @@ fn head() -> Head {
         called: (*id).to_owned(),
         digest: 7,
         seeds: 8,
-        within_claims: false,
+        ..ScenarioHead::default()
     };
     let row = |(scenario, index): (&&str, usize)| {
         let may_break = if *scenario == "calm" { &[] } else { broken_by_a_pause(index) };

@@ -69,13 +69,23 @@ impl Narrator<'_> {
             EventKind::Tenure(tenure) => self.tenure(tenure, index),
             EventKind::Client(client) => self.client(client, event.at),
             EventKind::Resource(decided) => self.resource(decided, event),
-            EventKind::World(world) if in_window => self.world(world, index),
+            EventKind::World(world) if in_window || self.lasts_into_window(world, index) => {
+                self.world(world, index)
+            }
             EventKind::Store(StoreEvent::Promoted { node }) if in_window => Some((
                 self.run.roster.process(*node).to_owned(),
                 format!("became primary at {}", event.at.in_seconds()),
             )),
             _ => None,
         }
+    }
+
+    /// Whether the event begins a partition that is still in force when the story begins.
+    fn lasts_into_window(&self, event: &WorldEvent, index: usize) -> bool {
+        let WorldEvent::Fired { fault, struck, .. } = event else { return false };
+        let healed = EventKind::World(WorldEvent::Healed { fault: *fault });
+        let mut during = self.run.history[index..].iter().take_while(|event| event.kind != healed);
+        struck.others.is_some() && during.any(|event| self.focus.is_in_window(event))
     }
 
     fn tenure(&mut self, event: &TenureEvent, index: usize) -> Option<Clause> {

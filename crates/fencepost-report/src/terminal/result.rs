@@ -26,17 +26,15 @@ fn outage(row: &Row) -> String {
     let example = |name: &'static str| {
         Some((name, &row.tally.properties.iter().find(|it| it.property == name)?.standings.first()?.example))
     };
-    let longest = row.tally.longest_outage;
-    let text = match example(KEEPS_SERVING).or_else(|| example(AVAILABLE)) {
-        Some((name, ViolationExample { seed, violation, roster, .. })) => {
-            let (facts, why) =
-                (sentence::violation(name, violation, roster), sentence::standing(&violation.standing));
-            format!("{facts} ({name}, @{seed}). Why: {why}")
-        }
-        None if longest >= LONG_OUTAGE => format!("longest outage: {}", in_words(longest)),
-        None => return String::new(),
-    };
-    wrapped("    ", "    ", &text, TEXT)
+    let cause = example(KEEPS_SERVING).or_else(|| example(AVAILABLE)).map(|(name, example)| {
+        let ViolationExample { seed, violation, roster, .. } = example;
+        let (facts, why) =
+            (sentence::violation(name, violation, roster), sentence::standing(&violation.standing));
+        format!("{facts} ({name}, @{seed}). Why: {why}")
+    });
+    let longest = Some(row.tally.longest_outage).filter(|longest| *longest >= LONG_OUTAGE || cause.is_some());
+    let longest = longest.map(|longest| format!("longest outage: {}", in_words(longest)));
+    longest.into_iter().chain(cause).map(|text| wrapped("    ", "    ", &text, TEXT)).collect()
 }
 
 /// Says how long a lock stayed taken beyond its lease. By default that fails no scenario, so it would not be

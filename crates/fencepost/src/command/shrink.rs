@@ -8,7 +8,7 @@ use crate::output_file::{is_stdout, save};
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::Args;
-use fencepost_explore::grid::Harm;
+use fencepost_explore::grid::Story;
 use fencepost_explore::{
     Catalogue, Exit, REGRESSIONS, Refused, SCENARIO_FOLDER, Shrunk, shrink as shrink_case,
 };
@@ -60,7 +60,7 @@ pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Sup
 
 fn default_path(Shrunk { case, name, .. }: &Shrunk, typed: &str) -> PathBuf {
     let of_story =
-        Harm::of_case(typed).map(|harm| format!("{}-{}-{}", case.scenario, case.variant, harm.word()));
+        Story::of_case(typed).map(|story| format!("{}-{}-{}", case.scenario, case.variant, story.word()));
     Path::new(SCENARIO_FOLDER).join(REGRESSIONS).join(format!("{}.toml", of_story.as_ref().unwrap_or(name)))
 }
 

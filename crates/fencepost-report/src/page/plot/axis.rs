@@ -25,18 +25,6 @@ impl PlotAxis {
         PlotAxis { from, to, is_log: true, marks, label }
     }
 
-    /// A linear axis with about five round marks that covers this range.
-    pub fn around(from: f64, to: f64, label: fn(f64) -> String) -> PlotAxis {
-        let power = ((to - from) / 5.0).log10().floor() as i32;
-        let scaled = |count: i64| {
-            if power < 0 { count as f64 / 10_f64.powi(-power) } else { count as f64 * 10_f64.powi(power) }
-        };
-        let factor = [1, 2, 5].into_iter().find(|factor| scaled(*factor) * 6.0 >= to - from).unwrap_or(10);
-        let steps = (from / scaled(factor)).floor() as i64..=(to / scaled(factor)).ceil() as i64;
-        let marks: Vec<f64> = steps.map(|step| scaled(step * factor)).collect();
-        PlotAxis::linear(marks[0], marks[marks.len() - 1], &marks, label)
-    }
-
     /// A linear axis from 0 % to 100 %.
     pub fn shares() -> PlotAxis {
         PlotAxis::linear(0.0, 1.0, &[0.0, 0.25, 0.5, 0.75, 1.0], |share| format!("{:.0} %", share * 100.0))

@@ -2,7 +2,6 @@
 
 use super::axis::PlotAxis;
 use super::theme::{DrawResult, GRID, PlotArea, SHADE, TEXT_COLOUR, render, series};
-use fencepost_explore::Interval;
 use plotters::coord::ranged1d::Ranged;
 use plotters::prelude::{ChartBuilder, Circle, LabelAreaPosition, PathElement, Rectangle};
 use plotters::style::{Color, IntoFont, ShapeStyle};
@@ -17,8 +16,6 @@ pub struct Curve {
     /// Whether each point is drawn as a dot.
     pub has_dots: bool,
     pub points: Vec<(f64, f64)>,
-    /// Confidence intervals, each with its horizontal position.
-    pub whiskers: Vec<(f64, Interval)>,
 }
 
 #[derive(Clone, Debug)]
@@ -69,22 +66,15 @@ impl Panel {
         for (from, to) in &self.shades {
             chart.draw_series([Rectangle::new([(*from, bottom), (*to, top)], SHADE.filled())])?;
         }
-        let span = self.x.range();
+
         for curve in self.curves.iter().filter(|curve| !curve.points.is_empty()) {
-            // Move curves with confidence intervals a little apart, so that equal ones do not hide each other.
-            let step = if curve.whiskers.is_empty() { 0.0 } else { (span.end - span.start) / 80.0 };
-            let shift = (curve.series as f64 - (self.curves.len() - 1) as f64 / 2.0) * step;
             let solid = series(curve.series, false).stroke_width(1);
-            let whisker = |(at, range): &(f64, Interval)| {
-                PathElement::new([(at + shift, range.low), (at + shift, range.high)], solid)
-            };
-            chart.draw_series(curve.whiskers.iter().map(whisker))?;
-            let points: Vec<(f64, f64)> = curve.points.iter().map(|(x, y)| (x + shift, *y)).collect();
+
             let line = series(curve.series, curve.is_dashed).stroke_width(2);
-            chart.draw_series([PathElement::new(points.clone(), line)])?;
+            chart.draw_series([PathElement::new(curve.points.clone(), line)])?;
             if curve.has_dots {
                 let dot = ShapeStyle { filled: true, ..solid };
-                chart.draw_series(points.into_iter().map(|point| Circle::new(point, 3, dot)))?;
+                chart.draw_series(curve.points.iter().map(|point| Circle::new(*point, 3, dot)))?;
             }
         }
         Ok(())
@@ -96,13 +86,8 @@ mod tests {
     use super::*;
 
     fn panel() -> Panel {
-        let curve = Curve {
-            series: 1,
-            is_dashed: false,
-            has_dots: true,
-            points: vec![(1e3, 0.2), (1e5, 0.9)],
-            whiskers: vec![(1e3, Interval { low: 0.1, high: 0.3 })],
-        };
+        let curve =
+            Curve { series: 1, is_dashed: false, has_dots: true, points: vec![(1e3, 0.2), (1e5, 0.9)] };
         Panel {
             name: "how <long> it took".to_owned(),
             x: PlotAxis::times(500.0, 2e6),

@@ -1,6 +1,7 @@
 //! The grid at the top of the report. On a phone, each lock becomes a block with one line for each scenario.
 
 use super::stories::anchor;
+use crate::grid::margin;
 use crate::grid::words::{self, Tone};
 use crate::page::ReportContext;
 use crate::page::format::{either, sentence};
@@ -14,8 +15,11 @@ pub fn grid(report: &ReportContext<'_>) -> Markup {
     html! {
         div #grid {
             @for table in &report.tables {
-                @let all: Vec<usize> = (0..table.columns.len()).collect();
-                @for columns in all.chunks(all.len().div_ceil(all.len().div_ceil(MAX_COLUMNS))) { (block(table, columns)) }
+                @let count = table.columns.len();
+                @for (heading, all) in words::groups(table, (0..count).collect(), count <= MAX_COLUMNS) {
+                    @if let Some(heading) = heading { h3 { (heading) } }
+                    @for columns in all.chunks(all.len().div_ceil(all.len().div_ceil(MAX_COLUMNS))) { (block(table, columns)) }
+                }
             }
             p.note { "A number counts the random runs in which that broke. Each failure links to its shortest story." }
             dl.words.legend { @for (word, meaning) in words::legend(&report.tables) { dt { (word) } dd { (sentence(&meaning)) } } }
@@ -71,7 +75,10 @@ fn cell(lock: &GridLock, column: &Column, cell: Option<&Cell>) -> Markup {
         td class={ "is-" (class(words[0].1)) } {
             // The heading of the column, for screens that have no room for columns.
             span.scenario { (column.scenario.title) @if let Some(cell) = cell { ", " (crate::page::format::counted(cell.runs, "run")) } }
-            a href=[target] { @for (word, tone) in &words { span class=(class(*tone)) { (word) } } }
+            a href=[target] {
+                @for (word, tone) in &words { span class=(class(*tone)) { (word) } }
+                @for line in margin::lines(cell) { span.extent { (line) } }
+            }
         }
     }
 }

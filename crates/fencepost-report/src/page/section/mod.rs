@@ -6,11 +6,11 @@ mod chart;
 mod comparison;
 mod coverage;
 mod detection;
-mod fault_size;
 mod glossary;
 mod grid;
 mod header;
 mod latency;
+mod margins;
 mod matrix;
 mod overlaps;
 mod patterns;
@@ -38,7 +38,7 @@ pub struct Section {
 pub const OPEN: usize = 5;
 
 pub const SECTIONS: &[Section] = &[
-    Section { anchor: "edge", title: "Safety by the size of the fault", render: fault_size::render },
+    Section { anchor: "edge", title: "By what margin?", render: margins::render },
     Section { anchor: "latency", title: "Latency", render: latency::render },
     Section { anchor: "throughput", title: "Throughput", render: throughput::render },
     Section { anchor: "deaths", title: "Recovery after a crash", render: recovery::render },

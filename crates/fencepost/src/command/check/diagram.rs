@@ -71,7 +71,7 @@ fn convert_example(checked: &Checked, row: &PropertyVerdict) -> Option<Converted
     let violations = violated.then(|| violation(example, &tenures, &owners)).flatten();
     let verdict = violations.map_or(Verdict::Holds, |violation| Verdict::Violated(vec![violation]));
     let properties = vec![PropertyReport { property: row.property, verdict }];
-    let judgement = Judgement { properties, seen: Vec::new() };
+    let judgement = Judgement { properties, ..Judgement::default() };
     Some(ConvertedRun { roster: roster(checked, example, &owners), judgement, history, positions })
 }
 

@@ -1,0 +1,82 @@
+//! The words for the margin and the longest outage of a cell.
+
+use crate::formatting::{decimal, in_words};
+use fencepost_explore::grid::{Cell, Doubt};
+use fencepost_explore::store::StoredMargin;
+use fencepost_model::{FaultKind, Span};
+
+/// The first words of a margin, each with its meaning.
+pub(super) const LEGEND: [(&str, &str); 5] = [
+    ("over", "a larger fault breaks it; at this size the search finds nothing"),
+    ("under", "it breaks if the crashed machine is back sooner"),
+    (ANY_SIZE, "no size of the fault was found to be safe"),
+    (NO_FAULT, "it breaks without a fault too"),
+    (NOT_KNOWN, "the margin could not be measured"),
+];
+
+const ANY_SIZE: &str = "any size";
+const NO_FAULT: &str = "no fault";
+const NOT_KNOWN: &str = "size unclear";
+
+pub(super) const OUTAGE: (&str, &str) =
+    ("outage", "the longest time in which a healthy client asked and nobody got it");
+
+/// The margin in a few words, such as `over 1.7 s`. `None` if nothing broke, or no margin was looked for.
+pub(crate) fn short(cell: &Cell) -> Option<String> {
+    let Some((margin, _)) = &cell.margin else {
+        let was_sought =
+            !cell.failures.is_empty() && cell.searched.is_some() && cell.longest_outage.is_some();
+        return was_sought.then(|| NOT_KNOWN.to_owned());
+    };
+    Some(match margin.safe {
+        _ if margin.fault.is_none() => NO_FAULT.to_owned(),
+        None => ANY_SIZE.to_owned(),
+        Some(safe) => {
+            format!("{} {}", if Some(safe) < margin.breaks { "over" } else { "under" }, size(margin, safe))
+        }
+    })
+}
+
+/// The margin with its fault, such as `pause over 1.7 s`.
+pub(crate) fn long(cell: &Cell) -> Option<String> {
+    let short = short(cell)?;
+    Some(match cell.margin.as_ref().and_then(|(margin, _)| kind(margin)).map(FaultKind::facts) {
+        None => short,
+        Some(facts) if short == ANY_SIZE => format!("any {}", facts.noun),
+        Some(facts) => {
+            let noun = if facts.size.is_some() { facts.noun } else { "down for" };
+            format!("{noun} {short}{}", times(cell).map(|times| format!(", {times}")).unwrap_or_default())
+        }
+    })
+}
+
+/// Says how often the fault has to strike at the margin; `None` if once is enough.
+pub(super) fn times(cell: &Cell) -> Option<String> {
+    let (margin, _) = cell.margin.as_ref().filter(|(margin, _)| margin.safe.is_some() && margin.times > 1)?;
+    Some(if margin.times == 2 { "twice".to_owned() } else { format!("{} times", margin.times) })
+}
+
+/// A size of the margin's fault, with its unit.
+pub(crate) fn size(margin: &StoredMargin, size: u64) -> String {
+    match Span(size).as_millis() {
+        _ if kind(margin) == Some(FaultKind::Drift) => format!("{size} ppm"),
+        millis @ ..1_000 => format!("{millis} ms"),
+        millis => format!("{} s", decimal(millis, 3)),
+    }
+}
+
+fn kind(margin: &StoredMargin) -> Option<FaultKind> {
+    FaultKind::of(margin.fault.as_deref()?)
+}
+
+/// The longest outage; `None` if it was not measured, or the cell's fault has no target.
+pub(crate) fn outage(cell: &Cell) -> Option<String> {
+    let (outage, _) = cell.longest_outage.filter(|_| cell.doubt != Some(Doubt::NoTarget))?;
+    Some(if outage.as_millis() == 0 { "none".to_owned() } else { in_words(outage) })
+}
+
+/// The margin and the longest outage, as lines below the harms of a cell.
+pub(crate) fn lines(cell: Option<&Cell>) -> impl Iterator<Item = String> {
+    let outage = cell.and_then(outage).map(|outage| format!("{} {outage}", OUTAGE.0));
+    cell.and_then(long).into_iter().chain(outage)
+}

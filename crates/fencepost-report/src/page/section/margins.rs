@@ -1,0 +1,37 @@
+//! Report section: the sizes between which each lock begins to break, and the run that shows it.
+
+use crate::grid::margin;
+use crate::page::ReportContext;
+use fencepost_explore::grid::{Cell, GridLock};
+use fencepost_explore::store::quoted;
+use maud::{Markup, html};
+
+pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+    let mut scenarios = Vec::new();
+    for table in &report.tables {
+        for (index, column) in table.columns.iter().enumerate() {
+            let rows: Vec<Markup> =
+                table.locks.iter().filter_map(|lock| row(lock, lock.cells[index].as_ref()?)).collect();
+            scenarios.extend((!rows.is_empty()).then_some((&column.scenario.title, rows)));
+        }
+    }
+    (!scenarios.is_empty()).then(|| html! {
+        p {
+            "The size of each fault was halved down to two neighbours: at one a run fails, and at the other the search "
+            "finds nothing. A margin holds for the leases and the work of its scenario."
+        }
+        @for (title, rows) in scenarios { h3 { (title) } dl.words.margins { @for row in rows { (row) } } }
+    })
+}
+
+fn row(lock: &GridLock, cell: &Cell) -> Option<Markup> {
+    let (found, case) = cell.margin.as_ref()?;
+    Some(html! {
+        dt { (lock.name) }
+        dd {
+            strong { (margin::long(cell)?) } ": " (lock.head.describe(&found.property))
+            @if let Some(breaks) = found.safe.and(found.breaks) { " at " (margin::size(found, breaks)) }
+            ". " code { "fencepost replay " (quoted(case)) }
+        }
+    })
+}

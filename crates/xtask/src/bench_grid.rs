@@ -1,0 +1,49 @@
+//! `cargo xtask bench --only grid` measures the grid with its margins, and `margin`, in the program as it is installed.
+
+use std::io;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use crate::bench_systems::time_and_memory;
+use crate::outcome::TaskOutcome;
+use crate::process::{self, BuildRuntime};
+
+const MAX_MEGABYTES: u64 = 200;
+
+/// Each command with its limit in seconds. The first is the baseline: the random runs of the grid alone.
+const CASES: [(&str, f64); 7] = [
+    ("run four-locks", 20.0),
+    ("run four-locks --grid", 20.0),
+    ("margin pause/redis --axis pause.hold", 3.0),
+    ("margin pause/redis-failover --axis pause.hold", 3.0),
+    ("margin pause/redlock --axis pause.hold", 3.0),
+    ("margin pause/quorum --axis pause.hold", 3.0),
+    ("margin pause/raft --axis pause.hold", 3.0),
+];
+
+pub fn run(root: &Path) -> TaskOutcome {
+    match misses(root) {
+        Ok(misses) if misses.is_empty() => TaskOutcome::Passed,
+        Ok(misses) => TaskOutcome::Failed(misses.join("; ")),
+        Err(error) => TaskOutcome::Failed(error.to_string()),
+    }
+}
+
+fn misses(root: &Path) -> io::Result<Vec<String>> {
+    process::run(process::cargo(
+        root,
+        BuildRuntime::Madsim,
+        &["build", "--release", "--package", "fencepost"],
+    ))?;
+    let (folder, mut misses) = (tempfile::tempdir()?, Vec::new());
+    for (arguments, limit) in CASES {
+        let mut command = Command::new(process::target(root).join("release/fencepost"));
+        command.args(arguments.split(' ')).current_dir(&folder).stderr(Stdio::null());
+        let (seconds, megabytes) = time_and_memory(&mut command)?;
+        println!("{arguments:<48}{seconds:>5.1} s {megabytes:>4} MB");
+        if seconds > limit || megabytes > MAX_MEGABYTES {
+            misses.push(format!("`{arguments}` may take {limit} s and {MAX_MEGABYTES} MB"));
+        }
+    }
+    Ok(misses)
+}

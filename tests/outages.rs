@@ -1,0 +1,130 @@
+//! Tests that outages are measured, when they break a property, and who is blamed.
+
+use crate::support::{TempProject, parse_scenario, run_plan};
+use fencepost::StandingKind;
+use fencepost::lock::AnyLock;
+use fencepost::sim::{ClientContext, Projection, RunOptions, Server, SimSystem};
+use fencepost_model::{Assumption, Descriptor, Judgement, Plan, Roster};
+use std::rc::Rc;
+
+fn file(lock: &str, settings: &str, rest: &str) -> String {
+    format!(
+        "title = 'A test'\nseeds = 2\nlength = '32s'\nclients.count = 2\n\
+         variant.it = {{ lock = '{lock}', settings = {{ {settings} }} }}\n{rest}\n"
+    )
+}
+
+fn plan(lock: &str, settings: &str, rest: &str) -> Plan {
+    parse_scenario("test", &file(lock, settings, rest)).plan("it", 0)
+}
+
+fn silent(who: &str) -> String {
+    format!("[[fault]]\nat = '2s'\npartition = {{ who = '{who}', hold = '30s' }}")
+}
+
+fn standing(judgement: &Judgement, property: &str) -> Option<StandingKind> {
+    judgement.of(property).unwrap().violations().first().map(|it| StandingKind::of(&it.standing))
+}
+
+fn seconds(judgement: &Judgement) -> u64 {
+    (judgement.longest_outage.as_millis() + 500) / 1_000
+}
+
+const PATIENT: &str = "nodes = 3, ttl = '2s', node-timeout = '3s'";
+
+#[test]
+fn an_outage_counts_while_a_healthy_client_waits_and_no_healthy_one_works() {
+    for (rest, outage) in [
+        (silent("server"), 30),
+        (format!("workload.patience = '1ms'\n{}", silent("server")), 30),
+        (silent("clients").replace("'2s'", "'0s'"), 0),
+        ("workload.hold = '3500ms'".to_owned(), 0),
+        ("[[fault]]\nat = '1s'\nkill = { who = 'holder' }".to_owned(), 4),
+        ("[[fault]]\nat = '1s'\npause = { who = 'holder', hold = '20s' }".to_owned(), 4),
+    ] {
+        let judgement = run_plan(&plan("redis", "ttl = '4s'", &rest)).judgement;
+        assert_eq!((seconds(&judgement), standing(&judgement, "keeps-serving")), (outage, None), "{rest}");
+    }
+}
+
+#[test]
+fn a_lock_has_to_serve_while_it_has_the_servers_that_it_needs() {
+    let serving = |settings, who| {
+        standing(&run_plan(&plan("redlock", settings, &silent(who))).judgement, "keeps-serving")
+    };
+    assert_eq!(serving(PATIENT, "minority"), Some(StandingKind::Outside(vec![Assumption::ShortTimeouts])));
+    assert_eq!(serving(PATIENT, "majority"), None);
+    assert_eq!(serving("nodes = 3, ttl = '2s'", "minority"), None);
+}
+
+#[test]
+fn a_lock_without_a_lease_does_not_hold_while_its_holder_is_paused() {
+    let plan =
+        plan("postgres-advisory", "", "[[fault]]\nat = '1s'\npause = { who = 'holder', hold = '20s' }");
+    assert_eq!(standing(&run_plan(&plan).judgement, "keeps-serving"), Some(StandingKind::NotClaimed));
+}
+
+/// Redlock with a planted bug: each client needs the first node, because it has that address for all but one.
+struct NeedsFirstNode;
+
+fn redlock() -> &'static dyn SimSystem {
+    crate::support::CATALOGUE.system("redlock").unwrap()
+}
+
+impl SimSystem for NeedsFirstNode {
+    fn descriptor(&self) -> Descriptor {
+        redlock().descriptor()
+    }
+
+    fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
+        redlock().server(plan, index)
+    }
+
+    fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
+        let servers = [0, 0, 1].map(|index| client.servers[index]).into();
+        redlock().lock(ClientContext { servers, ..client })
+    }
+
+    fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {
+        redlock().projection(plan, roster)
+    }
+}
+
+#[test]
+fn a_lock_that_needs_more_servers_than_it_says_is_blamed() {
+    let plan = plan("redlock", "nodes = 3, ttl = '2s'", &silent("node-1"));
+    let workload = crate::support::CATALOGUE.workload(&plan.workload.name).unwrap();
+    let serving = |system| {
+        standing(
+            &fencepost::sim::run(&plan, system, workload, RunOptions::default()).judgement,
+            "keeps-serving",
+        )
+    };
+    assert_eq!([serving(redlock()), serving(&NeedsFirstNode)], [None, Some(StandingKind::Inside)]);
+}
+
+#[test]
+fn a_network_that_is_slower_than_the_time_out_is_the_cause() {
+    for (lock, latency) in [("redlock", "100ms"), ("redis", "400ms"), ("quorum", "400ms"), ("raft", "700ms")]
+    {
+        let judgement =
+            run_plan(&plan(lock, "ttl = '2s'", &format!("network.latency = '{latency}'"))).judgement;
+        let cause = Some(StandingKind::Outside(vec![Assumption::TimelyAnswers]));
+        assert_eq!(
+            [standing(&judgement, "keeps-serving"), standing(&judgement, "progress")],
+            [cause.clone(), cause],
+            "{lock}"
+        );
+    }
+}
+
+#[test]
+fn an_outage_is_shown_for_every_file_and_fails_those_of_format_3() {
+    let project = TempProject::new();
+    for (format, exit) in [(1, 0), (2, 0), (3, 1)] {
+        project
+            .write("s.toml", format!("format = {format}\n{}", file("redlock", PATIENT, &silent("node-3"))));
+        project.run("run s.toml").expect(exit, &["outages in 2 of 2 runs", "`node-timeout`"]);
+    }
+    assert!(!project.run("run s.toml --grid --ask").expect(0, &["progress 2", "outage"]).contains("held"));
+}
