@@ -128,3 +128,20 @@ fn an_outage_is_shown_for_every_file_and_fails_those_of_format_3() {
     }
     assert!(!project.run("run s.toml --grid --ask").expect(0, &["progress 2", "outage"]).contains("held"));
 }
+
+#[test]
+fn a_leader_that_only_its_followers_reach_is_the_cause() {
+    let serving = |sides: &str| {
+        let fault = format!("[[fault]]\nat = '2s'\npartition = {{ who = 'leader', {sides}, hold = '30s' }}");
+        standing(&run_plan(&plan("raft", "ttl = '2s'", &fault)).judgement, "keeps-serving")
+    };
+    assert_eq!(serving("from = 'clients'"), Some(StandingKind::Outside(vec![Assumption::CleanFailures])));
+    assert_eq!([serving("from = 'any-follower'"), serving("shape = 'two-sides'")], [None, None]);
+}
+
+#[test]
+fn a_quorum_holds_while_one_disk_is_stuck_and_when_it_catches_up() {
+    let rest = "workload.think = '0s'\n[[fault]]\nat = '1s'\nstall = { who = 'minority', hold = '30s' }";
+    let judgement = run_plan(&plan("quorum", "ttl = '2s'", rest)).judgement;
+    assert!(judgement.properties.iter().all(|it| !it.verdict.is_violated()), "{judgement:?}");
+}

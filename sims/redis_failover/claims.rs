@@ -2,8 +2,9 @@
 //! loses nothing. `WAIT` adds no claim, because a replica without the key may still be promoted.
 
 use super::settings::FailoverSettings;
-use crate::owner_claims::{at_most, drift_within, never};
+use crate::owner_claims::{at_most, claim, drift_within, never};
 use crate::redis::claims::{StoreAssumptions, durable};
+use crate::stores::kv::LOOKUP_TIMEOUT;
 use fencepost_model::property_name::*;
 use fencepost_model::{Assumption, Claim, ClaimContext, Span};
 
@@ -19,6 +20,9 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         // Replies are truthful only if a failover loses nothing, because a deposed primary may still answer
         // from stale data.
         claim.alternatives = vec![store.forgets_nothing.clone()];
+    }
+    if store.settings.expiry && store.settings.clean_up {
+        claims.push(claim(AVAILABLE, vec![at_most(Assumption::TimelyAnswers, LOOKUP_TIMEOUT)]));
     }
     claims
 }

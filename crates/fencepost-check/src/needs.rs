@@ -16,6 +16,8 @@ pub struct Needs {
     pub(crate) servers: Vec<(Vec<ProcessId>, usize)>,
     /// Zero if the lock has none.
     pub(crate) lease: Span,
+    /// The time that an acquire may lose on silent servers: the lease if it collects votes, else the caller's patience.
+    pub(crate) longest_wait: Span,
     /// The name and the value of the time-out for one request.
     pub(crate) request_timeout: Option<(&'static str, Span)>,
     pub(crate) shortest_timeout: Option<(&'static str, Span)>,
@@ -31,17 +33,28 @@ impl Needs {
             _ => None,
         };
         let level = (descriptor.features)(&plan.variant.settings).service_level.filter(|it| it.has_lease());
+        let lease =
+            level.map(|level| level.lease).or(setting(&"ttl").map(|(_, ttl)| ttl)).unwrap_or_default();
         let [latency, sync] = [&plan.network.latency, &plan.disk.sync].map(|it| it.quantile(u64::MAX / 2));
-        // A leader asks its followers before it answers.
-        let rounds = if descriptor.roles.iter().any(|(role, _)| *role == "leader") { 2 } else { 1 };
+        // A leader has to be found, and asks its followers before it answers.
+        let has_leader = descriptor.roles.iter().any(|(role, _)| *role == "leader");
+        let rounds = if has_leader { 3 } else { 1 };
+        // Other locks finish the attempt that they have begun, however impatient the caller is.
+        let patience = has_leader.then_some(("patience", plan.workload.patience));
         Needs {
             servers: servers(descriptor, plan),
-            lease: level.map(|level| level.lease).or(setting(&"ttl").map(|(_, ttl)| ttl)).unwrap_or_default(),
+            lease,
+            longest_wait: if (descriptor.quorum)(&plan.variant.settings) > 1 {
+                lease
+            } else {
+                plan.workload.patience
+            },
             request_timeout: REQUEST_TIMEOUTS.iter().find_map(setting),
             shortest_timeout: REQUEST_TIMEOUTS
                 .iter()
                 .chain(&OTHER_TIMEOUTS)
                 .filter_map(setting)
+                .chain(patience)
                 .min_by_key(|it| it.1),
             request_time: latency.saturating_mul(2 + 2 * rounds) + sync.saturating_mul(rounds),
         }
@@ -50,8 +63,12 @@ impl Needs {
     /// The claim of a lock that promises to serve during faults.
     pub(crate) fn serving_claim(&self) -> Claim {
         let bounds = vec![
-            Bound { assumption: Assumption::ShortTimeouts, limit: Quantity::Span(self.lease) },
+            Bound {
+                assumption: Assumption::ShortTimeouts,
+                limit: Quantity::Span(self.lease.min(self.longest_wait)),
+            },
             Bound { assumption: Assumption::SteadyFaults, limit: Quantity::Times(0) },
+            Bound { assumption: Assumption::CleanFailures, limit: Quantity::Times(0) },
         ];
         Claim { property: KEEPS_SERVING, alternatives: vec![bounds] }
     }
@@ -63,7 +80,7 @@ impl Needs {
         let in_time = [PROGRESS, AVAILABLE, KEEPS_SERVING, KEEPS_RENEWING, LEASE_EXPIRES];
         for claim in claims.iter_mut().filter(|claim| in_time.contains(&claim.property)) {
             for alternative in &mut claim.alternatives {
-                // The first excess is reported. This one says less than a lock's own assumptions, and more than the other two.
+                // The first excess is reported. This one says less than a lock's own assumptions, and more than the usual ones.
                 let place = alternative.iter().position(|it| it.assumption == Assumption::ShortTimeouts);
                 alternative.insert(place.unwrap_or(alternative.len()), bound);
             }

@@ -59,6 +59,8 @@ named! {
         ShortTimeouts = "short time-outs",
         /// faults stay the same for long enough that the lock can recover
         SteadyFaults = "steady faults",
+        /// a leader or a holder that fails is gone for everybody
+        CleanFailures = "clean failures",
     }
 }
 

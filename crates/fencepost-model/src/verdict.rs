@@ -1,8 +1,8 @@
 //! Verdicts and their evidence, as data. Reports turn them into sentences.
 
 use crate::{
-    Call, Finding, Instant, LockId, NodeId, OpTag, Outcome, OwnerId, ProgramFailure, Site, Span, Standing,
-    TenureId, Token,
+    Call, Finding, Instant, LockId, NodeId, OpTag, Outcome, OwnerId, ProcessId, ProgramFailure, Site, Span,
+    Standing, TenureId, Token,
 };
 use serde::Serialize;
 
@@ -249,12 +249,14 @@ pub enum Evidence {
 #[non_exhaustive]
 pub enum OutageCause {
     Unexplained,
-    /// Servers voted, but clients waited this long for the silent ones, which used up the lease.
+    /// Servers voted, but clients waited this long for the silent ones, which used up the lease or their patience.
     WaitedForSilentServers(Span),
     /// The lock's own time limit, which follows from its time-outs, is this long and was kept.
     WithinOwnLimit(Span),
     /// Faults began or ended again and again before the lock's own time limit had passed.
     ChangingFaults,
+    /// This leader or client could not do its part, but the servers still heard from it.
+    HalfFailed(ProcessId),
 }
 
 /// The way in which a lease ended too early or too late.

@@ -33,14 +33,20 @@ fn describe(exceeded: &Exceeded) -> String {
         Assumption::UndisturbedExpiry => {
             format!("faults occurred {size} while the lease should have run out")
         }
+        Assumption::TimelyAnswers if by == "nobody" => {
+            format!("the round trips of a request exceed a time-out ({size})")
+        }
         Assumption::TimelyAnswers => format!("the round trips of a request exceed {by} ({size})"),
         Assumption::ShortTimeouts if by == "nobody" => {
             format!("the lock's time-outs allow a wait of {measured}")
         }
         Assumption::ShortTimeouts => {
-            format!("with {by}, the wait for silent servers uses up the lease ({size})")
+            format!("with {by}, the wait for silent servers leaves no time to use the lock ({size})")
         }
         Assumption::SteadyFaults => "new faults came before the lock had recovered".to_owned(),
+        Assumption::CleanFailures => {
+            format!("{by} was slow or partly cut off, but the servers still heard from it")
+        }
         Assumption::MajorityAlive => "most servers were down or cut off".to_owned(),
         Assumption::NoLossOrDuplicate => format!("a message from {by} was applied twice"),
         Assumption::ResourceChecksTokens => "the resource does not check tokens".to_owned(),

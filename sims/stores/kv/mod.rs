@@ -47,3 +47,6 @@ pub use {
     server::KvServer,
     sim_port::{SimKeyValue, SimSubscription},
 };
+
+/// Time-out of a request for the primary's address.
+pub(crate) const LOOKUP_TIMEOUT: fencepost_model::Span = fencepost_model::Span::from_millis(100);

@@ -30,7 +30,7 @@
 //! | no eviction, no forced release | state of the tenures that was evicted, or removed by an administrator | `node` |
 //! | undisturbed expiry | periods with faults since the owner stopped; a clock step or a power cut since its acquire | `node` |
 //! | timely answers | the time of an ordinary request on this network | `outage` |
-//! | short time-outs, steady faults | the cause that `keeps-serving` found for an outage | `outage` |
+//! | short time-outs, steady faults, clean failures | the cause that `keeps-serving` found for an outage | `outage` |
 //! | majority alive | never exceeded: what a majority fails to do leaves no event | this file |
 //! | resource checks tokens | always exceeded: a lock lists this assumption only if the gate does not check | this file |
 //!
@@ -225,6 +225,7 @@ impl<'a> Scope<'a> {
             Assumption::TimelyAnswers => outage::request_time(self),
             Assumption::ShortTimeouts => outage::longest_wait(self),
             Assumption::SteadyFaults => outage::changes(self),
+            Assumption::CleanFailures => outage::half_failures(self),
             Assumption::MajorityAlive => Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody },
             Assumption::ResourceChecksTokens => {
                 Measure { amount: Quantity::Times(1), by: ExcessCause::Resource }

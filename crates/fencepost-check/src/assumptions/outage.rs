@@ -1,11 +1,14 @@
-//! Measures what keeps a correct lock from serving: time-outs that do not fit, and faults that keep changing.
+//! Measures what keeps a correct lock from serving: time-outs that do not fit, and faults that change or are partial.
 
 use super::{ExcessCause, Measure, Scope};
 use fencepost_model::{Evidence, OutageCause, Quantity, Span};
 
 pub(super) fn request_time(scope: &Scope<'_>) -> Measure {
     let needs = &scope.state.rules().needs;
-    Measure { amount: Quantity::Span(needs.request_time), by: setting(needs.shortest_timeout) }
+    Measure {
+        amount: Quantity::Span(needs.request_time),
+        by: setting(needs.shortest_timeout.filter(|(_, timeout)| *timeout < needs.request_time)),
+    }
 }
 
 pub(super) fn longest_wait(scope: &Scope<'_>) -> Measure {
@@ -21,6 +24,15 @@ pub(super) fn changes(scope: &Scope<'_>) -> Measure {
     Measure {
         amount: Quantity::Times((cause(scope) == OutageCause::ChangingFaults).into()),
         by: ExcessCause::Nobody,
+    }
+}
+
+pub(super) fn half_failures(scope: &Scope<'_>) -> Measure {
+    match cause(scope) {
+        OutageCause::HalfFailed(process) => {
+            Measure { amount: Quantity::Times(1), by: ExcessCause::Process(process) }
+        }
+        _ => Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody },
     }
 }
 

@@ -9,7 +9,7 @@ use super::{EventSource, Property, RunEnd};
 use crate::outage::{Askers, Outage, Outages, changed_locks};
 use crate::state::{Boundary, Condition};
 use crate::{Findings, LockState};
-use fencepost_model::{Event, Evidence, Instant, OutageCause, Roster, Span, property_name};
+use fencepost_model::{Event, Evidence, Instant, OutageCause, ProcessId, Roster, Span, property_name};
 
 /// The time that any lock gets for elections, failovers and retries, beyond the wait for a lease to end.
 const ALLOWANCE: Span = Span::from_secs(5);
@@ -29,10 +29,12 @@ struct Course {
     needs_expiry: bool,
     /// The largest number of servers that were silent while another one voted.
     silent_at_vote: usize,
-    /// The last change of the faults, as of the previous event.
+    /// The beginning of the current steady part, as of the previous event.
     steady_since: Instant,
-    /// The longest part of the outage in which the faults stayed the same.
+    /// The longest part of the outage in which the faults stayed the same, and no machine had half failed.
     longest_steady: Span,
+    /// The last machine that was in the way without being gone.
+    half_failed: Option<ProcessId>,
 }
 
 impl Default for KeepsServing {
@@ -88,17 +90,23 @@ impl KeepsServing {
 
 impl Course {
     fn note(&mut self, outage: &Outage, state: &LockState) {
-        (self.longest_steady, self.steady_since) = (self.steady(outage, state), state.reach().steady_since);
-        let mut stored = state.on_some_node(outage.lock).iter().filter_map(|id| state.tenure(*id));
+        let (reach, needs, client) =
+            (state.reach(), &state.rules().needs, state.roster().process_of(outage.asker));
+        let stored = || state.on_some_node(outage.lock).iter().filter_map(|id| state.tenure(*id));
+        self.longest_steady = self.steady(outage, state);
+        let half_failed =
+            reach.half_failed(client, stored().filter_map(|it| state.process_of(it.owner())), needs);
+        self.half_failed = half_failed.or(self.half_failed);
+        self.steady_since = match half_failed {
+            Some(_) => Instant::NEVER,
+            None => reach.steady_since.max(self.steady_since.min(state.now())),
+        };
         self.needs_expiry = self.needs_expiry
-            || stored.any(|it| {
+            || stored().any(|it| {
                 state.condition_of(it.owner()) < Condition::Connected || state.is_left_to_expire(it)
             });
-        if let (Some((_, Boundary::Start, _)), Some(client)) =
-            (state.changes().kept, state.process_of(outage.asker))
-        {
-            self.silent_at_vote =
-                self.silent_at_vote.max(state.reach().silent_servers(client, &state.rules().needs));
+        if let Some((_, Boundary::Start, _)) = state.changes().kept {
+            self.silent_at_vote = self.silent_at_vote.max(reach.silent_servers(client, needs));
         }
     }
 
@@ -123,12 +131,14 @@ impl Course {
         let own = bounds.map(|bounds| with_slack(bounds.hand_over + bounds.orphan.max(expiry)));
         let missed = own.filter(|own| self.steady(outage, state) > *own);
         let Some(bound) = missed.into_iter().chain((lasted > usual).then_some(usual)).min() else { return };
-        let timeout = rules.needs.request_timeout.filter(|_| rules.quorum > 1).unwrap_or_default().1;
+        let timeout = rules.needs.request_timeout.unwrap_or_default().1;
         let waited = timeout.saturating_mul(self.silent_at_vote as u64);
         let cause = match own {
-            _ if waited > lease => OutageCause::WaitedForSilentServers(waited),
+            _ if waited > rules.needs.longest_wait => OutageCause::WaitedForSilentServers(waited),
             Some(own) if lasted <= own => OutageCause::WithinOwnLimit(own),
-            Some(_) if missed.is_none() => OutageCause::ChangingFaults,
+            Some(_) if missed.is_none() => {
+                self.half_failed.map_or(OutageCause::ChangingFaults, OutageCause::HalfFailed)
+            }
             _ => OutageCause::Unexplained,
         };
         findings.violated(state, Evidence::Outage { lock, owner, since, lasted, bound, cause }, &[]);

@@ -27,6 +27,8 @@ pub(crate) struct Reach {
     conditions: Vec<Condition>,
     /// Since when no fault has begun or ended. It is in the future while an ended fault can still have an effect.
     pub steady_since: Instant,
+    /// The server that was elected last.
+    pub leader: Option<ProcessId>,
 }
 
 impl Reach {
@@ -64,6 +66,29 @@ impl Reach {
     pub fn silent_servers(&self, client: ProcessId, needs: &Needs) -> usize {
         let voters = needs.servers.iter().take(1).flat_map(|(group, _)| group);
         voters.filter(|server| !self.are_connected(client, **server)).count()
+    }
+
+    /// A machine that is in the way of this client, but that the servers on its side cannot replace, because they still
+    /// hear from it. That is the leader, or one of the `keepers`, for which the lock is stored.
+    pub fn half_failed(
+        &self,
+        client: ProcessId,
+        keepers: impl Iterator<Item = ProcessId>,
+        needs: &Needs,
+    ) -> Option<ProcessId> {
+        let misses_leader =
+            |client: ProcessId| self.leader.is_some_and(|leader| !self.are_connected(client, leader));
+        let keepers = keepers.filter(|it| self.condition(*it) < Condition::Connected || misses_leader(*it));
+        let is_heard = |machine: &ProcessId| {
+            let cuts =
+                self.impairments.iter().map(|(_, it, _)| it).filter(|it| it.impairment == Impairment::Cut);
+            let is_cut =
+                |server| cuts.clone().any(|it| it.faces(*machine, server) || it.faces(server, *machine));
+            let mut servers = needs.servers.iter().flat_map(|(group, _)| group);
+            !self.stopped.contains(machine)
+                && servers.any(|it| self.are_connected(client, *it) && !is_cut(*it))
+        };
+        self.leader.filter(|_| misses_leader(client)).into_iter().chain(keepers).find(is_heard)
     }
 
     fn update(&mut self, roster: &Roster, needs: &Needs) {

@@ -4,9 +4,9 @@ use super::lock::set;
 use super::owner::{AcquireAttempt, OwnerAttempts};
 use super::{Boundary, ChangedLocks, Changes, LockState, Tenure};
 use fencepost_model::{
-    Access, BeliefEnd, Call, ClientEvent, EndReason, Event, EventKind, Instant, LockId, MachineId, Mono,
-    NodeId, OpTag, Outcome, OwnerId, ProcessId, ResourceEvent, Slot, Span, StoreEvent, TenureEvent, TenureId,
-    Token, WorldEvent,
+    Access, BeliefEnd, Call, ClientEvent, EndReason, Event, EventKind, Instant, LockId, LogChange, MachineId,
+    Mono, NodeId, OpTag, Outcome, OwnerId, ProcessId, ResourceEvent, Slot, Span, StoreEvent, TenureEvent,
+    TenureId, Token, WorldEvent,
 };
 
 impl LockState {
@@ -107,6 +107,7 @@ impl LockState {
                 // clients must find the new primary.
                 self.health.disturb(at, self.rules.bounds_in_force().hand_over);
             }
+            StoreEvent::Log { node, change: LogChange::Elected { .. } } => self.reach.leader = Some(*node),
             StoreEvent::NodeUp { node, lost_rows: true } => {
                 if let Some(process) = self.processes.get_mut(node.index()) {
                     process.losses.push(at);

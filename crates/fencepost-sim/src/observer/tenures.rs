@@ -72,6 +72,8 @@ impl Attempts {
     fn add(&mut self, tag: OpTag, tenure: TenureId) {
         self.is_out_of_order |= self.known.last().is_some_and(|(last, _)| *last > tag);
         if self.known.len() == 2 * MAX_TRACKED {
+            // A node that catches up repeats old acquires. They must not push out the one that holds the lock.
+            self.known.sort_by_key(|(tag, _)| *tag);
             self.known.drain(..MAX_TRACKED);
         }
         self.known.push((tag, tenure));
@@ -79,7 +81,7 @@ impl Attempts {
 
     /// The tenures of an operation, newest first.
     fn tenures_of(&self, tag: OpTag) -> impl Iterator<Item = TenureId> + '_ {
-        let mut recent = self.known[self.known.len().saturating_sub(MAX_TRACKED)..].iter();
+        let mut recent = self.known.iter();
         std::iter::from_fn(move || {
             loop {
                 let (of, tenure) = recent.next_back()?;

@@ -2,8 +2,8 @@
 
 use super::super::replication::CommandWithWait;
 use super::super::{
-    Answer, Command, KeyValue, PubSub, RequiredCopies, SimSubscription, SubscriptionConnection,
-    SubscriptionRequest,
+    Answer, Command, KeyValue, LOOKUP_TIMEOUT, PubSub, RequiredCopies, SimSubscription,
+    SubscriptionConnection, SubscriptionRequest,
 };
 use crate::stores::Purpose;
 use fencepost_lock::{Env, Reply};
@@ -19,8 +19,6 @@ use std::rc::Rc;
 pub(super) struct WhoIsPrimary;
 
 const LOOKUP: MessageLabel = MessageLabel { ask: "locate", answer: "locate-reply" };
-/// Time-out of a request for the primary's address.
-const LOOKUP_TIMEOUT: Span = Span::from_millis(100);
 /// Pause before retrying, if no primary was known or the server turned out to be a replica.
 const PAUSE: Span = Span::from_millis(100);
 
