@@ -110,7 +110,7 @@ fn a_known_role_that_a_lock_lacks_is_not_offered() {
                 expect.broken.none = ['exclusive-belief']\n\
                 expect.may-break.none = ['exclusive-effect', 'no-lost-update']\n";
     project.write("lacking.toml", text);
-    project.run("run lacking.toml -v").expect(0, &["kill 0 fired, 2 not offered"]);
+    project.run("run lacking.toml -v").expect(2, &["kill 0 fired, 2 not offered"]);
 }
 
 /// If a file cannot be written, the command says so before it runs anything.

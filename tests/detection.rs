@@ -22,6 +22,7 @@ const MIN_SEEDS: u64 = 12;
 const GRANT: &str = property_name::EXCLUSIVE_GRANT;
 const BELIEF: &str = property_name::EXCLUSIVE_BELIEF;
 const EFFECT: &str = property_name::EXCLUSIVE_EFFECT;
+const SERVING: &str = property_name::KEEPS_SERVING;
 const UPDATE: &str = property_name::NO_LOST_UPDATE;
 /// The assumptions that a paused holder breaks, if it then writes without checking its deadline.
 const PAUSED: &[Assumption] = &[BoundedPause, OwnerObeysDeadline];
@@ -37,13 +38,15 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("debate-pause-after-grant/raft-fenced", &[BELIEF], PAUSED),
     ("debate-pause-after-grant/redlock-cas", &[BELIEF], PAUSED),
     ("elections-renew-lease/etcd", &[property_name::LEASE_EXPIRES], &[Assumption::UndisturbedExpiry]),
+    ("elections-renew-lease/etcd", &[SERVING], &[Assumption::ShortTimeouts]),
+    ("redlock-silent-node/patient", &[SERVING], &[Assumption::ShortTimeouts]),
     ("log-majority-cut/three", &[property_name::LEASE_EXPIRES], &[Assumption::UndisturbedExpiry]),
-    ("dead-holder/no-ttl", &[property_name::PROGRESS], &[]),
+    ("dead-holder/no-ttl", &[SERVING, property_name::PROGRESS], &[]),
     ("hung-renewal/notice", &[BELIEF, EFFECT, UPDATE], &[BoundedPause, RenewalsGetThrough]),
     ("delayed-write/plain", &[EFFECT, UPDATE], &[BoundedDelay]),
-    ("naive-quorum-dead-holder/names", &[property_name::PROGRESS], &[]),
+    ("naive-quorum-dead-holder/names", &[SERVING, property_name::PROGRESS], &[]),
     ("naive-quorum-late-undo/one-name", &[BELIEF, EFFECT, UPDATE, property_name::TRUTHFUL], &[]),
-    ("naive-quorum-late-undo/fresh-names", &[property_name::PROGRESS], &[]),
+    ("naive-quorum-late-undo/fresh-names", &[SERVING, property_name::PROGRESS], &[]),
     ("naive-quorum-race/read-back", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::OWNERSHIP], &[]),
     ("naive-quorum-restart/names-forgotten", &[GRANT, BELIEF, EFFECT, UPDATE], &[DurableNodes]),
     ("naive-quorum-restart/ballots-forgotten", &[GRANT, BELIEF, EFFECT, UPDATE, property_name::FENCING, property_name::OWNERSHIP], &[DurableNodes]),
@@ -60,7 +63,7 @@ const BLAMED: &[(&str, &[&str], &[Assumption])] = &[
     ("database-holder-paused/idle-timeout", &[BELIEF, EFFECT, UPDATE], &[SessionSurvives]),
     ("database-holder-dies/row", &[property_name::PROGRESS], &[]),
     ("database-client-clocks/client-time", &[GRANT, BELIEF, EFFECT, UPDATE], &[ClientClocksAgree]),
-    ("logical-clock/by-entries", &[property_name::PROGRESS], &[]),
+    ("logical-clock/by-entries", &[GRANT, property_name::PROGRESS], &[]),
     ("logical-clock/by-entries-asking", &[GRANT, BELIEF, EFFECT, UPDATE], &[]),
     ("logical-clock/by-entries-asking-fenced", &[GRANT, BELIEF], &[]),
     ("lease-shorter-than-work/lease-only", &[BELIEF, EFFECT, UPDATE], &[WorkWithinLease]),

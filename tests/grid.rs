@@ -66,6 +66,9 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
         "id=\"advice\"",
     ];
     assert!(order.map(|mark| page.find(mark).expect(mark)).is_sorted());
+    let advice = page.split("<div id=\"advice\"").nth(1).unwrap().split("<div id=").next().unwrap();
+    assert!(advice.contains("raft-fenced") && !advice.contains("quorum"), "{advice}");
+    assert!(!page.contains("size unclear"));
     assert!(!page.to_lowercase().contains("not measured"));
     for link in page.split("href=\"#").skip(1).filter_map(|rest| rest.split('"').next()) {
         assert!(page.contains(&format!("id=\"{link}\"")), "{link} leads nowhere");
@@ -175,9 +178,11 @@ fn unequal_leases_are_pointed_out() {
 #[test]
 fn a_cell_says_held_only_if_its_faults_struck_and_clients_competed() {
     let unreached = "on = { event = 'acquired', nth = 900 }\npause = { who = 'holder', hold = '3s' }";
-    project(REDIS, unreached).run("run s.toml --grid").expect(0, &["unclear", "`pause` never took effect"]);
+    project(REDIS, unreached).run("run s.toml --grid").expect(2, &["unclear", "struck in no run"]);
+    let replica = "at = '1s'\nkill = { who = 'replica' }";
+    assert_eq!(cells(&project(REDIS, replica), "s.toml")["redis"], "unclear");
     assert_eq!(
-        cells(&project(REDIS, "at = '1s'\nkill = { who = 'leader' }"), "s.toml")["redis"],
+        cells(&project(&format!("{REDIS}\n[variant.redis-failover]"), replica), "s.toml")["redis"],
         "no-target"
     );
     let alone = TempProject::new();
@@ -262,4 +267,10 @@ fn a_lock_that_ends_the_process_is_a_cell() {
     let project = crate::crashing_locks::project_with(&["overflows", "nothing"]);
     let cells = cells(&project, "planted.toml");
     assert_eq!((&*cells["overflows"], &*cells["nothing"]), ("other", "unclear"));
+}
+
+#[test]
+fn a_dead_holder_stops_a_lock_without_a_lease() {
+    let cells = cells(&TempProject::new(), "crash-holder --seeds 2 --lock sql-row,sql-lease");
+    assert_eq!((&*cells["sql-row"], &*cells["sql-lease"]), ("progress", "held"));
 }

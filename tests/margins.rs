@@ -77,7 +77,7 @@ fn margin_tells_every_pattern_along_an_axis() {
     for (arguments, shape) in [
         ("margins/redis --axis pause.hold --to 40ms --property exclusive-belief", "safe"),
         ("margins/redis --axis pause.hold --from 1s --property exclusive-belief", "broken"),
-        ("margins/redlock --axis delay.by --property exclusive-effect", "not-monotone"),
+        ("margins/redis --axis ttl --property exclusive-effect", "not-monotone"),
     ] {
         assert_eq!(
             event(&project, &format!("margin {arguments}"), "margin")["edges"][0]["shape"],

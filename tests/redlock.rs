@@ -46,11 +46,12 @@ fn a_minority_is_not_enough() {
         .fault("at = '0s'\nkill = { who = 'node-1' }")
         .fault("at = '0s'\nkill = { who = 'node-3' }")
         .run();
-    assert_eq!(run.lines(&["c1.1 acquire"]).len(), 1);
-    assert!(run.has_line("c1.1 acquire: Refused { reason: NoMajority }"));
-    let tries = run.times_of("orders created").len() - 3;
-    assert!(tries > 10, "each try creates one key, apart from the probe's three: {tries}");
-    assert_eq!(run.times_of("orders removed: Deleted").len(), tries + 3);
+    assert_eq!(run.lines(&["c1.1 acquire"]).len(), 2, "it asks again when the nodes are back");
+    let refused = run.time_of("c1.1 acquire: Refused { reason: NoMajority }");
+    let created = run.times_of("orders created");
+    let tries = created.iter().filter(|at| **at < refused).count();
+    assert!(tries > 10, "each try creates one key: {tries}");
+    assert_eq!(run.times_of("orders removed: Deleted").len(), created.len());
     run.assert_all_hold();
 }
 
@@ -201,7 +202,11 @@ fn a_vote_that_comes_after_the_release_is_removed_too() {
 #[test]
 fn a_cancelled_acquire_is_undone_everywhere() {
     let run = one_acquire("ttl = '8s'").fault("at = '3ms 500us'\ncancel = { who = 'c1' }").run();
-    assert_eq!(run.times_of("orders removed: Deleted").len(), 6, "c1's and the probe's keys");
+    assert_eq!(
+        run.times_of("orders removed: Deleted").len(),
+        9,
+        "the keys of c1, of its retry and of the probe"
+    );
     run.assert_all_hold();
 }
 

@@ -6,7 +6,7 @@ use fencepost_sim::FaultOutcome;
 
 fn file(locks: &str, fault: &str) -> String {
     format!(
-        "format = 2\ntitle = 'A test'\nseeds = 2\nlength = '9s'\nclients.count = 3\n{locks}\n[[fault]]\n{fault}\n"
+        "format = 2\ntitle = 'A test'\nseeds = 2\nlength = '20s'\nclients.count = 3\n{locks}\n[[fault]]\n{fault}\n"
     )
 }
 
@@ -41,7 +41,7 @@ fn a_leader_that_is_cut_off_from_the_others_is_replaced() {
 
 #[test]
 fn a_split_brain_gives_wrong_tokens_after_a_failover_and_not_on_a_log() {
-    let fault = "at = '1s'\npartition = { who = 'leader', from = 'store', hold = '7s' }";
+    let fault = "at = '1s'\npartition = { who = 'leader', from = 'store', hold = '15s' }";
     let wrong = |lock, settings| {
         plans(lock, settings, fault)
             .filter(|plan| run_plan(plan).judgement.of("fencing").unwrap().is_violated())
@@ -80,7 +80,7 @@ fn a_fault_that_strikes_no_variant_makes_the_result_unclear() {
         ("at = '1s'\npause = { who = ['c1', 'followers'], hold = '1ms' }", "`follower`", Some("raft")),
         ("at = '1s'\npartition = { who = 'leader', from = 'store', hold = '1ms' }", "strike", Some("raft")),
         ("at-point = { kind = 'sync' }\nkill = { who = 'c1' }", "no run", Some("raft")),
-        ("at = '9s'\nkill = { who = 'c1' }", "`length`", None),
+        ("at = '20s'\nkill = { who = 'c1' }", "`length`", None),
     ] {
         project.write("s.toml", file("locks = ['redis', 'redlock']", fault));
         project.run("run s.toml --ask").expect(2, &["UNCLEAR", cause]);

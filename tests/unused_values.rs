@@ -102,21 +102,21 @@ fn a_replaced_setting_makes_a_scenario_unclear_and_an_idle_key_is_only_named() {
         format!(
             "title = 'Keys'\nlength = '1s'\nseeds = 2\nlocks = ['redis']\nsettings = {{ {settings} }}\n\
              [variant.own]\nlock = 'redlock'\n\
-             [[fault]]\non = {{ event = 'failover' }}\npause = {{ who = 'c1', hold = '1s' }}\n"
+             [[fault]]\nat = '1ms'\npause = {{ who = 'minority', hold = '1ms' }}\n"
         )
     };
     project.write("keys.toml", file("loss-notice = false"));
     let notes = [
         "keys.toml:5, for redis\n  `loss-notice` has no effect: there is no `renew`",
         "keys.toml:5, for own\n  `loss-notice` has no effect: the `settings` at the top",
-        "keys.toml:8, for redis and own\n  `pause` has no effect: it hit nothing",
+        "keys.toml:8, for redis\n  `pause` has no effect: it hit nothing",
     ];
     project.run("run keys.toml").expect(0, &notes);
     project.write("keys.toml", file("retry-max = '10ms'"));
     let unclear = ["UNCLEAR keys/redis", "retry-max", "is not used as given"];
     project.run("run keys.toml --out stored --junit junit.xml").expect(2, &unclear);
     assert!(project.read("junit.xml").contains("retry-max is not used as given"));
-    project.run("report stored --summary").expect(0, &["retry-max", "could not be used as given"]);
+    project.run("report stored --summary").expect(0, &["retry-max", "is not used as given"]);
     project.run("explore keys.toml/redis --runs 2").expect(2, &unclear[1..]);
 }
 

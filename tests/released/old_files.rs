@@ -12,7 +12,7 @@ fn project() -> TempProject {
 fn a_newer_property_is_shown_and_fails_an_old_file_only_if_it_asks() {
     let (project, run) = (project(), "run r-acquire-reply-lost.toml");
     let old = project.read("r-acquire-reply-lost.toml");
-    project.run(&format!("{run} --out stored")).expect(0, &["`available` broke", "add `format = 2`"]);
+    project.run(&format!("{run} --out stored")).expect(0, &["`available` broke", "add `format = 3`"]);
     let summary = project.run("report stored --summary").expect(0, &[]);
     assert!(!summary.to_lowercase().contains("unexpected"), "{summary}");
     project.run("replay r-acquire-reply-lost.toml").expect(0, &["available", "newer than the file"]);

@@ -24,7 +24,7 @@ VALUES = ["2", "2s", "1/2", "w1:9:31s", "w1:9", "w1:9:kill", "pause.hold", "paus
           "(?<who>.+):(?<acquired>got):(?<lock>.+)"]
 
 
-def run(words, folder=None):
+def run(words, folder=RELEASE):
     return subprocess.run([BINARY, *words], cwd=folder, env=ENVIRONMENT, capture_output=True, text=True)
 
 

@@ -4,7 +4,7 @@ use super::{Axis, MarginOptions};
 use crate::grid::{GridPlans, shorten};
 use crate::halving::SizedPlans;
 use crate::search::SearchTarget;
-use fencepost_model::{Distribution, Fault, Placement, Plan, PlannedFault, Span, Target};
+use fencepost_model::{Distribution, Fault, Placement, Plan, PlannedFault, Span};
 use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -94,11 +94,9 @@ fn grid_plans<'a>(target: &'a SearchTarget<'a>, axis: Axis) -> Option<(GridPlans
     let [kind] = target.scenario.fault_kinds()[..] else { return None };
     let mut plan = target.plan(0);
     let is_as_written = plan == target.scenario.plan(&target.variant.name, 0);
-    let is_lacking = |fault: &PlannedFault| {
-        fault.what.target().into_iter().chain(fault.what.peer()).any(|it| matches!(it, Target::Lacking(_)))
-    };
+
     let is_of_axis = axis.setting().is_none() && axis != Axis::ReplicationLag && axis.resize(&mut plan, 1);
-    if !is_as_written || !is_of_axis || plan.faults.iter().any(is_lacking) {
+    if !is_as_written || !is_of_axis || plan.faults.iter().any(|fault| fault.what.lacks_target()) {
         return None;
     }
     let mut plans = GridPlans::of(target, kind, Vec::new());

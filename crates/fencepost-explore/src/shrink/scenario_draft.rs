@@ -76,7 +76,7 @@ impl ScenarioDraft {
             default_gate: Variant::with_defaults(&variant.name, &variant.descriptor).gate,
             commit: plan.workload.commit,
             provider: plan.workload.provider,
-            faults: plan.faults.clone(),
+            faults: plan.faults.iter().filter(|fault| !fault.what.lacks_target()).cloned().collect(),
         }
     }
 

@@ -88,6 +88,11 @@ impl<'a> FaultParameter<'a> {
 }
 
 impl Fault {
+    /// Whether the system under test lacks a machine that the fault names, so that it never fires.
+    pub fn lacks_target(&self) -> bool {
+        self.target().into_iter().chain(self.peer()).any(|target| matches!(target, Target::Lacking(_)))
+    }
+
     /// The parameter with this key in scenario files, if the fault has it.
     pub fn parameter_mut(&mut self, key: &str) -> Option<FaultParameter<'_>> {
         self.parameters_mut().into_iter().find_map(|(known, parameter)| (known == key).then_some(parameter))

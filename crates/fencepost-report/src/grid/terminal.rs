@@ -6,7 +6,7 @@ use crate::formatting::list;
 use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
 use crate::width::{TEXT, two_columns, wrapped};
 use anstyle::Style;
-use fencepost_explore::grid::{CellVerdict, Grid, GridTable};
+use fencepost_explore::grid::{CellVerdict, Grid, GridLock, GridTable};
 use fencepost_explore::store::quoted;
 
 /// The number of spaces between columns.
@@ -85,16 +85,26 @@ fn needed<'a>(columns: impl Iterator<Item = &'a Vec<Lines>>) -> usize {
 /// The first column. Each lock has two rows: its name, and the label of its outages.
 fn names(table: &GridTable, heading: Option<&str>, is_narrow: bool) -> Vec<Lines> {
     let mut column = vec![Lines::from_iter(heading.map(|heading| (heading.to_owned(), HEAD)))];
-    for lock in &table.locks {
-        let has_outages = lock.cells.iter().flatten().any(|cell| margin::outage(cell).is_some());
+    for (row, lock) in table.locks.iter().enumerate() {
         column.push(broken_at_hyphens(
             &lock.name,
             if is_narrow { NAME_WIDTH } else { usize::MAX },
             Style::new(),
         ));
-        column.push(Lines::from_iter(has_outages.then(|| (format!("  {}", margin::OUTAGE.0), MUTED))));
+        column.push(Lines::from_iter(
+            shows_outages(table, row).then(|| (format!("  {}", margin::OUTAGE.0), MUTED)),
+        ));
     }
     column
+}
+
+/// Whether a line of outages follows this row. Variants of one lock share that line if theirs are equal.
+fn shows_outages(table: &GridTable, row: usize) -> bool {
+    let outages =
+        |lock: &GridLock| Vec::from_iter(lock.cells.iter().map(|cell| margin::outage(cell.as_ref()?)));
+    let (lock, next) = (&table.locks[row], table.locks.get(row + 1));
+    outages(lock).iter().any(Option::is_some)
+        && next.is_none_or(|next| next.head.lock != lock.head.lock || outages(next) != outages(lock))
 }
 
 fn broken_at_hyphens(name: &str, room: usize, style: Style) -> Lines {
@@ -119,7 +129,7 @@ fn column(table: &GridTable, index: usize, is_narrow: bool) -> Vec<Lines> {
     };
 
     let mut column: Vec<Lines> = vec![vec![(words::runs(table, index), MUTED)]];
-    for cell in table.locks.iter().map(|lock| lock.cells[index].as_ref()) {
+    for (row, cell) in table.locks.iter().map(|lock| lock.cells[index].as_ref()).enumerate() {
         let mut words = words::cell(cell);
         if is_narrow && words[0].1 == Tone::Bad {
             words.retain(|(_, tone)| *tone != Tone::Warning);
@@ -127,7 +137,8 @@ fn column(table: &GridTable, index: usize, is_narrow: bool) -> Vec<Lines> {
         let margin = cell.and_then(margin::short).into_iter().chain(cell.and_then(margin::times));
         let words = words.into_iter().map(|(word, tone)| (word, style(tone)));
         column.push(words.chain(margin.map(|text| (text, Style::new()))).collect());
-        column.push(Lines::from_iter(cell.and_then(margin::outage).map(|text| (text, MUTED))));
+        let outage = cell.and_then(margin::outage).filter(|_| shows_outages(table, row));
+        column.push(Lines::from_iter(outage.map(|text| (text, MUTED))));
     }
     let room = if is_narrow { width_of(&column) } else { usize::MAX };
     column[0].splice(..0, broken_at_hyphens(&table.columns[index].scenario.id, room, HEAD));

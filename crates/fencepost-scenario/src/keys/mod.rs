@@ -95,8 +95,9 @@ mod tests {
         assert_eq!(fault_kinds().len(), FaultKind::ALL.len());
         for (kind, word, _) in FaultKind::ALL {
             let mut keys = FAULT.key(word).and_then(KeySpec::table).expect(word).names();
-            // A message fault's keys `delay`, `lose` and `duplicate` share one parameter, named `delay`.
-            keys.retain(|key| !matches!(*key, "lose" | "duplicate"));
+            // A message fault's keys `delay`, `lose` and `duplicate` share one parameter, named `delay`. So do
+            // `from` and `shape`.
+            keys.retain(|key| !matches!(*key, "lose" | "duplicate" | "shape"));
             let mut fault = kind.blank::<(), (), ()>();
             assert!(fault.parameters_mut().iter().map(|(key, _)| key).eq(&keys), "{word}");
             assert!(kind.facts().size.is_none_or(|size| keys.contains(&size)), "{word}");

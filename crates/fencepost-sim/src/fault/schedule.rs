@@ -8,7 +8,7 @@ use crate::observer::Triggered;
 use crate::world::{ScheduledStep, WorldState};
 use fencepost_model::{
     EventKind, Fault, FaultId, Instant, PacketFault, Placement, Plan, PlannedFault, ProcessId, ProcessRole,
-    Span, Struck, Target, TriggerEvent, WorldEvent,
+    Span, Struck, TriggerEvent, WorldEvent,
 };
 use serde::Serialize;
 use std::sync::Arc;
@@ -27,10 +27,6 @@ pub enum FaultOutcome {
     NotFired,
     /// The system does not have the role that the fault is aimed at.
     NotOffered,
-}
-
-fn targets_of(what: &Fault) -> impl Iterator<Item = &Target> {
-    what.target().into_iter().chain(what.peer())
 }
 
 /// Whether an owner's code causes this trigger event. If so, a fault without a delay fires before the owner's
@@ -74,7 +70,7 @@ impl WorldState {
     }
 
     fn place_fault(&mut self, index: u32, fault: &PlannedFault, passed: u32) {
-        let lacking = targets_of(&fault.what).any(|target| matches!(target, Target::Lacking(_)));
+        let lacking = fault.what.lacks_target();
         let outcome = if lacking { FaultOutcome::NotOffered } else { FaultOutcome::NotFired };
         self.faults.states.push(FaultState { outcome, hit: Vec::new(), lifted: None, until: Instant::START });
         match (&fault.place, &fault.what) {

@@ -77,7 +77,7 @@ fn cell(lock: &GridLock, column: &Column, cell: Option<&Cell>) -> Markup {
             span.scenario { (column.scenario.title) @if let Some(cell) = cell { ", " (crate::page::format::counted(cell.runs, "run")) } }
             a href=[target] {
                 @for (word, tone) in &words { span class=(class(*tone)) { (word) } }
-                @for line in margin::lines(cell) { span.extent { (line) } }
+                @for line in margin::lines(cell) { span.extent { (line.replace(" ms", "\u{a0}ms")) } }
             }
         }
     }
