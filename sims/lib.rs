@@ -129,7 +129,9 @@ pub const EXPLANATIONS: &[&str] = include!(concat!(env!("OUT_DIR"), "/explanatio
 pub fn catalogue() -> Catalogue {
     let comparison = LockList { name: COMPARISON, text: include_str!("comparison.toml") };
     let four_locks = LockList { name: FOUR_LOCKS, text: include_str!("four_locks.toml") };
-    let mut catalogue = Catalogue::new().with_lock_list(comparison).with_lock_list(four_locks);
+    let grid = LockList { name: "grid", text: include_str!("grid.toml") };
+    let mut catalogue =
+        Catalogue::new().with_lock_list(comparison).with_lock_list(four_locks).with_lock_list(grid);
     for system in SYSTEMS.iter().copied().flatten().map(|make| make()) {
         catalogue = catalogue.with(system.descriptor.name, system);
     }
