@@ -134,3 +134,12 @@ fn clients_that_lived_through_a_fault_have_to_recover() {
         );
     }
 }
+
+#[test]
+fn long_work_rests_on_the_renewals_of_the_client() {
+    let work = "[workload]\nhold = '3s'\nextend-every = '500ms'";
+    assert!(broken("claims-renewal", work).contains("exclusive-belief"));
+    assert_eq!(broken("claims-renewal", &work.replace("3s", "1s")), "");
+    let text = unwrapped(&toy("none", work).run("run case").expect(2, &["UNCLEAR"]));
+    assert!(text.contains("unless a client says `renewed`"), "{text}");
+}

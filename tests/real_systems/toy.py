@@ -86,6 +86,8 @@ def answer_requests():
         if bug in ("no-deadline", "tells-loss"):
             valid_ms = answer.pop("valid_ms", None)
         print(json.dumps(answer), flush=True)
+        if bug == "claims-renewal" and "valid_ms" in answer:
+            print(json.dumps({"renewed": request["lock"], "valid_ms": 9000}), flush=True)
         if bug == "tells-loss" and valid_ms:
             time.sleep(valid_ms / 1000)
             print(json.dumps({"lost": request["lock"]}), flush=True)

@@ -10,10 +10,16 @@ use std::sync::Arc;
 /// The wait after an acquire that failed at once. Without it, no time would pass between attempts.
 const PAUSE_AFTER_FAILURE: Span = Span::from_millis(10);
 
+#[derive(Clone)]
 pub(crate) struct ClientLock {
     pub env: SimEnv,
     pub run: SharedRun,
     pub obeys_deadline: bool,
+}
+
+pub(crate) struct Held {
+    lock: Arc<str>,
+    lease: Lease,
 }
 
 impl ClientLock {
@@ -25,8 +31,13 @@ impl ClientLock {
 }
 
 /// Passes the client's notices on to the owner, until the lock is released.
-async fn pass_on(mut notices: Receiver<Notice>, lease: Lease, env: SimEnv, obeys_deadline: bool) {
+async fn pass_on(
+    mut notices: Receiver<Notice>,
+    lease: Lease,
+    ClientLock { env, run, obeys_deadline }: ClientLock,
+) {
     while let Some(notice) = notices.receive().await {
+        run.borrow_mut().has_renewed |= matches!(notice, Notice::Renewed(_));
         // An owner that has stopped at its deadline does not begin again.
         let has_stopped = obeys_deadline && lease.deadline().is_some_and(|deadline| deadline <= env.mono());
         match notice {
@@ -37,9 +48,9 @@ async fn pass_on(mut notices: Receiver<Notice>, lease: Lease, env: SimEnv, obeys
 }
 
 impl Lock for ClientLock {
-    type Proof = Arc<str>;
+    type Proof = Held;
 
-    async fn acquire(&self, ask: AcquireRequest) -> Acquired<Arc<str>> {
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<Held> {
         if ask.mode != Mode::Exclusive {
             self.run.borrow_mut().cannot_give("a workload with shared locks");
         }
@@ -52,8 +63,9 @@ impl Lock for ClientLock {
             }
             Reply::Granted { token, until, notices } => {
                 let lease = Lease::until(until);
-                self.env.spawn(pass_on(notices, lease.clone(), self.env.clone(), self.obeys_deadline));
-                return Acquired::Granted(Grant::new(ask.name, lease, token));
+                self.env.spawn(pass_on(notices, lease.clone(), self.clone()));
+                let held = Held { lock: ask.name, lease: lease.clone() };
+                return Acquired::Granted(Grant::new(held, lease, token));
             }
             Reply::No => Acquired::Refused(Refusal::TimedOut),
             Reply::Released | Reply::Error => Acquired::Unknown,
@@ -62,12 +74,17 @@ impl Lock for ClientLock {
         failure
     }
 
-    async fn extend(&self, _: &Arc<str>) -> Extended {
-        self.run.borrow_mut().cannot_give("a workload that extends its locks");
-        Extended::Unreachable
+    /// A client renews its lock by itself, so the owner only learns what the client last said.
+    async fn extend(&self, Held { lease, .. }: &Held) -> Extended {
+        self.run.borrow_mut().needs_renewal |= lease.deadline().is_some();
+        match lease.deadline() {
+            _ if lease.is_lost() => Extended::NotHeld,
+            Some(deadline) if deadline <= self.env.mono() => Extended::Unknown,
+            deadline => Extended::Until(deadline),
+        }
     }
 
-    async fn release(&self, lock: &Arc<str>) -> Released {
+    async fn release(&self, Held { lock, .. }: &Held) -> Released {
         match self.ask(lock.clone(), None).await {
             Reply::Released => Released::Released,
             Reply::No => Released::NotHeld,

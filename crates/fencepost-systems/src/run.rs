@@ -29,6 +29,10 @@ pub(crate) struct Run {
     pub patience: Span,
     /// Whether a program has failed, so that the run ends at this instant.
     pub has_stopped: bool,
+    /// Whether the workload wanted to extend a lock that has a deadline.
+    pub needs_renewal: bool,
+    /// Whether any client has said `renewed`.
+    pub has_renewed: bool,
     doubt: Option<UnclearReason>,
 }
 
@@ -74,6 +78,8 @@ impl Run {
             calm_from: Instant::START + plan.length,
             patience: plan.progress_bound + settings.span(TTL),
             has_stopped: false,
+            needs_renewal: false,
+            has_renewed: false,
             doubt: None,
         })
     }
@@ -125,7 +131,11 @@ impl RealRun for Started {
     fn doubt(&self, outcomes: &[FaultOutcome]) -> Option<UnclearReason> {
         let mut faults = self.faults.iter().zip(outcomes);
         let left_out = faults.find_map(|(fault, outcome)| impossible(fault, outcome));
-        self.run.borrow().doubt.clone().or(left_out.map(UnclearReason::NotPossible))
+        let run = self.run.borrow();
+        let lacks_renewal = run.needs_renewal && !run.has_renewed;
+        let unrenewed = lacks_renewal
+            .then(|| "a workload that extends its locks, unless a client says `renewed`".to_owned());
+        run.doubt.clone().or(left_out.or(unrenewed).map(UnclearReason::NotPossible))
     }
 }
 
