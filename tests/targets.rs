@@ -131,3 +131,19 @@ fn mistakes_in_sides_are_named() {
         project.run("run s.toml").expect(254, &[message]);
     }
 }
+
+#[test]
+fn a_rare_fault_can_strike_although_no_run_has_drawn_it() {
+    let project = TempProject::new();
+    let fault = "every = { min = '19s', max = '1h' }\npause = { who = 'holder', hold = '1ms' }";
+    project.write("s.toml", file("lock = 'redis'", fault));
+    project.run("run s.toml").expect(0, &["hit nothing"]);
+}
+
+#[test]
+fn the_list_four_locks_keeps_its_variants() {
+    let project = TempProject::new();
+    let text = file("lock-list = 'four-locks'", "at = '1s'\npause = { who = 'client', hold = '1ms' }");
+    project.write("s.toml", text);
+    project.run("run s.toml").expect(0, &["14 runs"]);
+}

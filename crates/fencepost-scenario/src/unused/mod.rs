@@ -175,7 +175,8 @@ impl RunKeyLines {
 impl Scenario {
     /// The faults that have to strike in some run of these variants, by their 1-based places, each with what to say if
     /// it does not. There are none unless all variants of the file run. `within = "claims"` leaves faults out on
-    /// purpose, and the fix for a regression may remove the step at which its fault struck.
+    /// purpose, and the fix for a regression may remove the step at which its fault struck. A fault whose time may be
+    /// drawn beyond the end of a run can strike, even if it did not.
     pub fn required_faults<'a>(
         &self,
         selected: impl Iterator<Item = &'a Variant>,
@@ -188,7 +189,8 @@ impl Scenario {
         let required = |(fault, line): (&FaultDraft, usize)| {
             (fault.place, UnusedValue::not_as_given(fault.what.word(), why).at_line(line))
         };
-        self.faults_with_target().filter(|_| applies).map(required).collect()
+        let is_due = |fault: &FaultDraft| !matches!(&fault.timing, Timing::At(at) | Timing::Every(at) if at.max() > self.draft.length);
+        self.faults_with_target().filter(|(fault, _)| applies && is_due(fault)).map(required).collect()
     }
 
     /// The faults with their lines, except those of which it is known beforehand that they strike nothing.
