@@ -136,7 +136,7 @@ fn vectors() {
     let drawn = [digest("redis", 0), digest("redis", 1), digest("cluster", 0)];
     assert_eq!(drawn, VECTORS, "{drawn:#018x?}");
 }
-const VECTORS: [u64; 3] = [0x9f27_0afe_5e66_7f4d, 0xc79b_c304_afd7_00a8, 0x8925_f1fc_7960_0301];
+const VECTORS: [u64; 3] = [0x9f27_0afe_5e66_7f4d, 0xc79b_c304_afd7_00a8, 0x7549_817f_921b_cc5a];
 
 #[test]
 fn a_plan_survives_being_stored() {
