@@ -1,4 +1,4 @@
-//! What a lock needs in order to serve: enough servers, and time-outs that fit the network and the lease.
+//! The conditions under which a lock has to serve: enough servers, and time-outs that fit the network and the lease.
 
 use fencepost_model::property_name::{AVAILABLE, KEEPS_RENEWING, KEEPS_SERVING, LEASE_EXPIRES, PROGRESS};
 use fencepost_model::{Assumption, Bound, Claim, Descriptor, Plan, ProcessId, Quantity, SettingValue, Span};

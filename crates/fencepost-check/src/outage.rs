@@ -12,7 +12,7 @@ const LONGEST_GAP: Span = Span::from_secs(1);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Askers {
     Healthy,
-    /// Those that reach the servers which the lock needs. A hung holder is left to `bounded-hold`.
+    /// Healthy clients that can reach enough servers. A hung holder is left to `bounded-hold`.
     Connected,
 }
 

@@ -17,7 +17,7 @@ const ALLOWANCE: Span = Span::from_secs(5);
 /// Checks that a fault which leaves a lock enough servers causes no long outage.
 pub struct KeepsServing {
     outages: Outages,
-    /// What happened in the current outage of each lock, indexed by its id.
+    /// The record of each lock's current outage, indexed by the lock's id.
     courses: Vec<Course>,
     /// Whether the final fault-free period has begun.
     is_over: bool,

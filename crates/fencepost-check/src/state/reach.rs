@@ -1,4 +1,4 @@
-//! Which clients are healthy, and which of them reach the servers that the lock needs.
+//! Finds the healthy clients, and checks whether each can reach the servers that the lock needs.
 
 use crate::Needs;
 use fencepost_model::{

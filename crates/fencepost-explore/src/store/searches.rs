@@ -30,7 +30,7 @@ pub struct StoredSearch {
 }
 
 /// The size of a fault from which a scenario variant breaks. Sizes are nanoseconds, or parts per million for a drift.
-/// That of a crash is the time until the restart.
+/// The size of a crash is the time until the restart.
 #[non_exhaustive]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredMargin {
