@@ -8,7 +8,7 @@ use crate::page::contest::{Contest, Contestant};
 use crate::page::format::{headings, rounded, share, time};
 use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::{PlotAxis, bar};
-use fencepost_explore::grid::Doubt;
+use fencepost_explore::grid::{CellVerdict, Doubt};
 use maud::{Markup, PreEscaped, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
@@ -71,7 +71,9 @@ fn in_scenario(contest: &Contest<'_>, one: &Contestant<'_>, scenario: &str) -> S
     let (served, all) = (owners().filter(|grants| **grants > 0).count() as u64, owners().count() as u64);
     let cell = one.lock.cells.iter().flatten().find(|cell| contest.row(cell.row).head.scenario == scenario);
     match rate(&runs) {
-        None if cell.is_some_and(|cell| cell.doubt == Some(Doubt::NoTarget)) => "no target".to_owned(),
+        None if cell.is_some_and(|cell| cell.doubt == Some(Doubt::NoTarget)) => {
+            CellVerdict::NoTarget.word().to_owned()
+        }
         None => NOT_MEASURED.to_owned(),
         Some(rate) if served == all => rounded(rate),
         Some(rate) => format!("{}, to {} of the clients", rounded(rate), share(served, all)),
