@@ -25,7 +25,7 @@ pub(crate) struct Reach {
     impairments: Vec<(FaultId, Arc<Struck>, Instant)>,
     /// The condition of each process; empty if no fault is in force.
     conditions: Vec<Condition>,
-    /// Since when no fault has begun or ended. It is in the future while an ended fault can still have an effect.
+    /// The last time that a fault began or ended. It is in the future while an ended fault can still have an effect.
     pub steady_since: Instant,
     /// The server that was elected last.
     pub leader: Option<ProcessId>,
