@@ -5,7 +5,6 @@
 mod evidence;
 mod faults;
 mod harness;
-mod imports;
 mod obstacles;
 mod printed_lines;
 mod programs;

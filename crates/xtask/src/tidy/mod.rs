@@ -3,7 +3,9 @@
 //! A rule is a function from the tree of files to findings. It reads no files itself, so each rule
 //! can be tested with text that breaks it and similar text that does not.
 
+mod circles;
 mod finding;
+mod imports;
 mod pages;
 mod portable;
 mod size;
@@ -35,7 +37,7 @@ pub fn run(root: &Path) -> TaskOutcome {
 }
 
 fn findings(tree: &FileTree) -> Vec<TidyFinding> {
-    let rules = [size::check, unfinished::check, pages::check, portable::check];
+    let rules = [size::check, unfinished::check, pages::check, portable::check, circles::check];
     let mut findings: Vec<TidyFinding> = rules.iter().flat_map(|rule| rule(tree)).collect();
     findings.sort();
     findings
