@@ -108,7 +108,7 @@ pub use external::ExternalSystem;
 pub use system_parts::SystemParts;
 
 #[cfg(feature = "simulator")]
-use fencepost_explore::{COMPARISON, Catalogue, FOUR_LOCKS, LockList};
+use fencepost_sweep::{COMPARISON, Catalogue, FOUR_LOCKS, LockList};
 #[cfg(feature = "simulator")]
 use include_dir::{Dir, include_dir};
 

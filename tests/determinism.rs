@@ -7,9 +7,9 @@ use crate::support::{
     ScriptedRun, plan_of_case, quick_plans, quick_scenarios, record_plan, run_plan, run_plan_in,
     run_plan_with,
 };
-use fencepost_explore::SeedRunner;
 use fencepost_model::{Cause, Digest, DrawKey, DrawPurpose, Event, Origin, Plan};
 use fencepost_sim::{FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime};
+use fencepost_sweep::SeedRunner;
 use std::collections::BTreeSet;
 use std::thread;
 

@@ -5,7 +5,7 @@ use crate::support::ROOT;
 use cargo_metadata::MetadataCommand;
 
 /// The crates from the lowest layer to the highest, as in docs/architecture.md.
-const LAYERS: [&str; 17] = [
+const LAYERS: [&str; 19] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
@@ -13,7 +13,9 @@ const LAYERS: [&str; 17] = [
     "fencepost-scenario",
     "fencepost-lock",
     "fencepost-sim",
+    "fencepost-sweep",
     "fencepost-explore",
+    "fencepost-advise",
     "fencepost-report",
     "fencepost-catalogue",
     "fencepost-tokio",
@@ -103,7 +105,7 @@ fn forbidden_because(from: &str, to: &str, condition: Option<&str>) -> Option<St
             None
         };
     }
-    let is_in_runs = layer(from) < layer("fencepost-explore") || from == "fencepost-catalogue";
+    let is_in_runs = layer(from) < layer("fencepost-sweep") || from == "fencepost-catalogue";
     if is_in_runs && from != STANDALONE && FORBIDDEN_IN_RUNS.contains(&to) {
         return Some(format!("{from} uses {to}, but takes part in runs"));
     }

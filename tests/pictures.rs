@@ -2,10 +2,11 @@
 
 use crate::support::{CATALOGUE, INDEX};
 use fencepost::report::{Picture, PictureOptions, ReplayOptions, failure_pictures, picture, replay_story};
-use fencepost_explore::{Replayed, RunRequest, ScenarioIndex, Selection, replay as replay_case};
+use fencepost_explore::replay as replay_case;
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Access, Evidence};
 use fencepost_sim::Runtime;
+use fencepost_sweep::{Replayed, RunRequest, ScenarioIndex, Selection};
 use std::collections::BTreeSet;
 
 /// The room for a picture on a phone that is 375 pixels wide.

@@ -36,7 +36,7 @@ fn log(form: &str, end: &str, millis: i64) -> String {
 const FIELDS: &str = "ts=TIME who=WHO lock=orders op=OP";
 const SENTENCE: &str = "TIME INFO Lock orders OP by WHO";
 const OVERLAP: &str = "a and b overlap for 4s";
-const UNCLEAR: i32 = fencepost_explore::Exit::Unclear as i32;
+const UNCLEAR: i32 = fencepost_sweep::Exit::Unclear as i32;
 
 #[test]
 fn two_lines_for_each_holding_suffice() {

@@ -3,11 +3,10 @@
 //! A whole search at every step would be slow. So the interval is halved with the one plan that is known to fail, and
 //! only the size next to its smallest failure is searched. If another plan fails there, it takes over.
 
-use crate::StopFlag;
 use crate::search::SearchTarget;
-use crate::threads::each_in_parallel;
-use fencepost_model::{Plan, Roster, Verdict, Violation};
+use fencepost_model::{Plan, Quantity, Roster, Verdict, Violation};
 use fencepost_sim::RunResult;
+use fencepost_sweep::{StopFlag, each_in_parallel};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -27,10 +26,10 @@ pub struct FailingRun {
 }
 
 /// The properties that broke at one value, each with the first run that broke it.
-pub(crate) type Broken = BTreeMap<&'static str, FailingRun>;
+pub type Broken = BTreeMap<&'static str, FailingRun>;
 
 /// The properties that the lock offers and this run violates.
-pub(crate) fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunResult) -> Broken {
+pub fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunResult) -> Broken {
     let violated = run.judgement.properties.iter().filter_map(|report| {
         let violation = report.verdict.violations().first()?.clone();
         Some((report.property, FailingRun { plan: plan.clone(), violation, roster: run.roster.clone() }))
@@ -162,4 +161,20 @@ impl<'a, P: SizedPlans> Halving<'a, P> {
         }
         Ok(())
     }
+}
+
+/// Converts a quantity to a plain number: nanoseconds, parts per million or a count.
+pub fn amount(quantity: Quantity) -> u64 {
+    match quantity {
+        Quantity::Span(span) => span.0,
+        Quantity::Ppm(amount) | Quantity::Times(amount) => amount,
+    }
+}
+
+/// The midpoint of two values that differ by more than the resolution, rounded to a multiple of the
+/// resolution if possible.
+pub fn between(low: u64, high: u64, resolution: u64) -> u64 {
+    let half = low + (high - low) / 2;
+    let round = half - half % resolution.max(1);
+    if round > low { round } else { half }
 }

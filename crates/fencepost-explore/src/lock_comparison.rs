@@ -2,14 +2,15 @@
 //! lock, and only differences are kept.
 
 use crate::necessary::{FaultNeed, necessary};
-use crate::{
-    Catalogue, Crash, Exit, NotRepeated, PropertyResult, Refused, Row, RunEvent, ScenarioIndex,
-    SelectedScenario, Selection, StandingKind, StopFlag, Summary, SweepOptions, ViolationExample,
-    exact_interval, external_locks, selection, sweep,
-};
 use fencepost_model::{Descriptor, SettingValue, Settings, property_name as name};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
+use fencepost_sweep::selection::external_locks;
+use fencepost_sweep::{
+    Catalogue, Crash, Exit, NotRepeated, PropertyResult, Refused, Row, RunEvent, ScenarioIndex,
+    SelectedScenario, Selection, StandingKind, StopFlag, Summary, SweepOptions, ViolationExample,
+    exact_interval, selection, sweep,
+};
 use std::collections::BTreeMap;
 
 /// The scenario folders to compare in. The others have no defect-free variants, or too many clients.

@@ -1,7 +1,7 @@
 //! Checks a plan from a file for slips of editing that would silently change its run, or end it with a panic.
 
-use crate::nearest;
 use fencepost_model::{Descriptor, Plan, SettingKind, Site};
+use fencepost_sweep::nearest;
 use std::collections::BTreeMap;
 use std::mem::discriminant;
 

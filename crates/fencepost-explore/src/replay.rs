@@ -1,72 +1,19 @@
 //! Replays one case. It is run twice, the first time with recording.
 
 use crate::grid::{Story, story_plan};
-use crate::guarded_run::run_guarded;
-use crate::selection::{read, source_of, variant_index};
-use crate::shell::quoted;
-use crate::{
-    Catalogue, Exit, Refused, Row, RowStatus, RunCounts, ScenarioIndex, ScenarioSource, Seeds, TextFile,
-    compat, external_locks, store,
-};
+use fencepost_model::shell::quoted;
 use fencepost_model::{GENERATOR, PLAN_FORMAT, Plan, format_number};
 use fencepost_scenario::{Scenario, parse};
-use fencepost_sim::{RunResult, Runtime};
+use fencepost_sim::Runtime;
+use fencepost_sweep::selection::{compat, external_locks, read, source_of, variant_index};
+use fencepost_sweep::{
+    Catalogue, Refused, ReplayError, Replayed, ScenarioIndex, ScenarioSource, TextFile, run_guarded,
+    status_of, store,
+};
 use std::path::Path;
 use std::thread;
 
 const SEED_HELP: &str = "a case ends in `@` and a number, or a word of the grid such as `data`";
-
-/// A case that was run twice: once to record its history, and once to check that it repeats.
-pub struct Replayed {
-    /// The name of the run as the user typed it, such as `scenario/variant@seed`.
-    pub called: String,
-    pub plan: Plan,
-    /// The scenario that the plan was drawn from; `None` if the plan came from a file.
-    pub scenario: Option<Scenario>,
-    /// The result of the first run, with its history.
-    pub result: RunResult,
-    /// The hash of the events of the second run, which checks determinism on another thread; `None` if
-    /// fencepost itself panicked in it.
-    pub second: Option<u64>,
-    /// How the run compares with the scenario's expectations. Without a scenario, every violation is
-    /// unexpected.
-    pub status: RowStatus,
-}
-
-impl Replayed {
-    /// Whether the case is deterministic: both runs gave the same digest (hash of their events).
-    pub fn repeated(&self) -> bool {
-        self.second == Some(self.result.digest)
-    }
-
-    /// The case id, such as `scenario/variant@17`. A run of the grid's search has a word in place of the seed.
-    pub fn name(&self) -> String {
-        let case = &self.plan.case;
-        match Story::of_case(&self.called) {
-            Some(story) => format!("{}/{}@{}", case.scenario, case.variant, story.word()),
-            None => case.to_string(),
-        }
-    }
-
-    pub fn exit(&self) -> Exit {
-        let repeated = if self.repeated() { Exit::AsExpected } else { Exit::NotRepeated };
-        self.status.exit().worst(repeated)
-    }
-}
-
-#[derive(Debug)]
-pub enum ReplayError {
-    /// An error that the user can fix.
-    Refused(Refused),
-    /// A panic in fencepost itself, with its message.
-    Internal(String),
-}
-
-impl From<Refused> for ReplayError {
-    fn from(refused: Refused) -> ReplayError {
-        ReplayError::Refused(refused)
-    }
-}
 
 /// Replays a case (`scenario/variant@seed`, or `@data` for the shortest run that damages data), a case folder of the store, a scenario file with one
 /// variant and one seed, or a plan that was printed as JSON.
@@ -228,15 +175,21 @@ fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
     Ok(plan)
 }
 
-pub(crate) fn status_of(plan: &Plan, scenario: Option<&Scenario>, result: &RunResult) -> RowStatus {
-    let Some(scenario) = scenario else {
-        let broke = result.judgement.properties.iter().any(|report| report.verdict.is_violated());
-        return if broke { RowStatus::Unexpected } else { RowStatus::Ok };
-    };
-    let variant = scenario.variant(&plan.case.variant).expect("the plan was drawn from this scenario");
-    let mut tally = RunCounts::default();
-    tally.add(plan, result, 0, false);
-    let row = Row::judge(scenario, variant, &scenario.id, Seeds::only(plan.case.seed), tally);
-    // An expected violation need not occur in this one seed, so report `Ok` rather than `Deferred`.
-    if scenario.seeds > 1 && row.status == RowStatus::Deferred { RowStatus::Ok } else { row.status }
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use fencepost_sweep::testing::{self, Stub};
+
+    #[test]
+    fn external_locks_have_case_ids_and_keep_single_run_scenarios_unambiguous() {
+        let catalogue = testing::catalogue()
+            .mark_as_shipped()
+            .with("mine", Stub)
+            .with_scenario("one.toml", "title = 'One'\nseeds = 1\nlocks = ['stub']\n");
+        let index = ScenarioIndex::built_in(&catalogue);
+        let (plan, _) = plan_of(&catalogue, &index, "steady/mine@3").expect("a case");
+        assert_eq!(plan.variant.lock, "mine");
+        let (plan, _) = plan_of(&catalogue, &index, "one").expect("one variant and one seed");
+        assert_eq!(plan.variant.lock, "stub");
+    }
 }

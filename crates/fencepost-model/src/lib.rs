@@ -40,12 +40,16 @@ mod hazard;
 mod id;
 mod log_change;
 mod mode;
+#[doc(hidden)]
+pub mod partition;
 mod plan;
 mod preset;
 pub mod property_name;
 mod roster;
 mod service_level;
 mod setting;
+#[doc(hidden)]
+pub mod shell;
 mod site;
 mod stop;
 mod time;

@@ -2,7 +2,7 @@
 
 use crate::formatting::{counted, thousands};
 use crate::paint::{BAD, GOOD, HEAD, MUTED, next_commands, paint};
-use fencepost_explore::store::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety, quoted};
+use fencepost_sweep::store::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety, quoted};
 
 /// The maximum number of `fencepost replay` commands to suggest.
 const MAX_SUGGESTIONS: usize = 3;

@@ -3,7 +3,7 @@
 use crate::SweepReport;
 use crate::detection::DetectionResults;
 use crate::page::DataSheets;
-use fencepost_explore::RunEvent;
+use fencepost_sweep::RunEvent;
 
 impl SweepReport {
     #[deprecated = "use `handle_event`"]

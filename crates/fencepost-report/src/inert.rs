@@ -4,7 +4,7 @@
 //! GitHub Actions obeys a line that begins with `::`, and `##[…]` anywhere; Azure Pipelines obeys `##vso[…]`.
 
 use crate::paint::OWN_STYLE;
-use fencepost_explore::is_unprintable;
+use fencepost_sweep::is_unprintable;
 
 /// Escapes a report for people. Only fencepost's own colours remain.
 pub fn for_terminal(text: &str) -> String {

@@ -1,7 +1,7 @@
 //! JSON Lines: one event per line; the first line carries the format number.
 
 use crate::sentence;
-use fencepost_explore::{Replayed, Row, RunEvent};
+use fencepost_sweep::{Replayed, Row, RunEvent};
 use serde_json::{Value, json};
 
 /// The field `format` of the JSON that `advise`, `remedies`, `explore`, `margin`, `necessary`, `detection`, `try`

@@ -5,9 +5,9 @@ use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, paint};
 use crate::replay::fault_in_words;
 use crate::sentence;
 use crate::width::hanging;
-use fencepost_explore::store::quoted;
 use fencepost_explore::{ComparedLocks, DifferentRow, LockComparison, LockDifference};
 use fencepost_model::property_name::plain_description;
+use fencepost_sweep::store::quoted;
 
 /// With fewer runs than this, a rare failure may go unnoticed.
 const MANY_RUNS: u64 = 200;

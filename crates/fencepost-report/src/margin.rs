@@ -2,10 +2,10 @@
 
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::exact_interval;
 use fencepost_explore::margin::{
     Axis, ClaimedTolerance, Margin, MarginProgress, PropertyThreshold, Rate, ThresholdPattern,
 };
+use fencepost_sweep::exact_interval;
 use serde_json::{Value, json};
 use std::fmt::Write;
 

@@ -3,8 +3,8 @@
 use crate::advice::{assignment, hazard_amount, headline, lock_description, noun};
 use crate::formatting::{counted, distinct, list};
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
-use fencepost_explore::remedies::{CROWD, Remedies, RemedyChange, RemedyResult, WorkCost};
+use fencepost_advise::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
+use fencepost_advise::remedies::{CROWD, Remedies, RemedyChange, RemedyResult, WorkCost};
 use fencepost_model::{Gate, Hazard, property_name};
 use fencepost_scenario::Advice;
 use serde_json::{Value, json};

@@ -3,9 +3,9 @@
 use crate::formatting::{counted, in_words, roughly, thousands};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::StandingKind;
 use fencepost_explore::search::{FoundViolation, SearchEnd, SearchProgress, SearchTarget, Strategy};
 use fencepost_model::property_name;
+use fencepost_sweep::StandingKind;
 use serde_json::{Value, json};
 use std::fmt::Write;
 

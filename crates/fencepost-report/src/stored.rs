@@ -4,8 +4,8 @@ use crate::ci::findings;
 use crate::formatting::{counted, passed, roughly, thousands};
 use crate::paint::{BAD, COMMAND, HEAD, MUTED, UNCLEAR, paint};
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::store::{CountedSweep, StoredRow, StoredSweep};
-use fencepost_explore::{Exit, NotRepeated, PropertyResult, RowStatus, Summary};
+use fencepost_sweep::store::{CountedSweep, StoredRow, StoredSweep};
+use fencepost_sweep::{Exit, NotRepeated, PropertyResult, RowStatus, Summary};
 
 /// The advice for scenarios without `[expect]` in which something broke.
 pub(crate) const ASK_HINT: &str =

@@ -1,9 +1,9 @@
 //! The texts and pictures that are stored with runs.
 
 use crate::{PictureOptions, picture, sentence};
-use fencepost_explore::Replayed;
-use fencepost_explore::store::TextRenderer;
 use fencepost_model::{Roster, Standing, UnclearReason, Violation};
+use fencepost_sweep::Replayed;
+use fencepost_sweep::store::TextRenderer;
 
 /// Renders the descriptions and diagrams of violations that are saved with a sweep's results.
 pub struct StoredTextRenderer;

@@ -5,7 +5,7 @@ use crate::command::run::args::{RunArgs, RunFormat};
 use crate::command::shared_args::RuntimeArg;
 use crate::toml_format;
 use clap::ValueEnum;
-use fencepost_explore::{Refused, Seeds, TextFile};
+use fencepost_sweep::{Refused, Seeds, TextFile};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! The commands that a build without the feature `full` lacks. Each says how to get it.
 
 use clap::{Arg, ArgMatches, Command};
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 
 const COMMANDS: &[&str] =
     if cfg!(feature = "full") { &[] } else { &["try", "check", "completions", "man", "survey", "worker"] };

@@ -80,14 +80,17 @@ mod typed_command;
 // These are the modules of the other crates, each with its old names added.
 pub use compat::*;
 pub use fencepost_catalogue::{catalogue, paxos};
+pub use fencepost_explore::detection;
 pub use fencepost_explore::{
-    Catalogue, ComparedLocks, Exit, LockComparison, LockDifference, PropertyResult, Refused, ReplayError,
-    Replayed, Row, RunEvent, RunRequest, ScenarioIndex, Seeds, Selection, Shrunk, StandingKind, StopFlag,
-    Summary, SweepOptions, ViolationSignature, replay, shrink, shrink_found, sweep, sweep_and_store,
+    ComparedLocks, LockComparison, LockDifference, Shrunk, ViolationSignature, replay, shrink, shrink_found,
 };
-pub use fencepost_explore::{detection, exact_interval};
 #[cfg(feature = "full")]
 pub use fencepost_history as history;
+pub use fencepost_sweep::exact_interval;
+pub use fencepost_sweep::{
+    Catalogue, Exit, PropertyResult, Refused, ReplayError, Replayed, Row, RunEvent, RunRequest,
+    ScenarioIndex, Seeds, Selection, StandingKind, StopFlag, Summary, SweepOptions, sweep, sweep_and_store,
+};
 
 pub use trial::{ComparisonResult, ComparisonTrial, Trial, TrialResult, compare, scenario};
 

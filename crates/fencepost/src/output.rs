@@ -2,8 +2,8 @@
 //! here, because almost any output may contain text of the user's.
 
 use crate::typed_command::as_typed;
-use fencepost_explore::Exit;
 use fencepost_report::inert::{for_programs, for_terminal};
+use fencepost_sweep::Exit;
 use std::io::{ErrorKind, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
 

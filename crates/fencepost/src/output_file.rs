@@ -1,7 +1,7 @@
 //! Writes output files completely or not at all. The path `-` stands for standard output.
 
 use crate::output::{print_data, print_stderr};
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::Path;

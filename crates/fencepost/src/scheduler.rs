@@ -2,7 +2,7 @@
 //! indexed Kubernetes job, or a parallel CI job.
 
 use crate::output::print_stderr;
-use fencepost_explore::{Partition, Refused};
+use fencepost_sweep::{Partition, Refused};
 use std::str::FromStr;
 
 /// The value of `--partition`.

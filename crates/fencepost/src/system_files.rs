@@ -3,9 +3,9 @@
 use crate::command::Command;
 use crate::output::print_stderr;
 use crate::toml_format;
-use fencepost_explore::{Catalogue, Refused, TextFile};
 use fencepost_model::Descriptor;
 use fencepost_scenario::{Diagnostic, Diagnostics};
+use fencepost_sweep::{Catalogue, Refused, TextFile};
 use fencepost_systems::{FileMistake, RealSystem, SYSTEM_FORMAT};
 use std::collections::BTreeMap;
 use std::fs;

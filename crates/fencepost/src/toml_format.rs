@@ -1,8 +1,8 @@
 //! What profiles, try files and system files have in common: the key `format`, and the messages of the TOML parser.
 
-use fencepost_explore::Refused;
 use fencepost_model::format_number;
 use fencepost_scenario::{Diagnostic, Diagnostics, pasted_character};
+use fencepost_sweep::Refused;
 use serde::Deserialize;
 use toml::Spanned;
 

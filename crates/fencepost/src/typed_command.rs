@@ -6,7 +6,7 @@
 
 use crate::cli::Cli;
 use clap::CommandFactory;
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 use std::borrow::Cow;
 use std::env;
 use std::path::{Path, PathBuf};

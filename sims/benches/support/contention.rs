@@ -33,7 +33,7 @@ impl<E: ObservedEnv> Workload<E> for HoldOnly {
 /// A run in which clients contend for one lock, ready to start.
 pub struct Contention {
     plan: Plan,
-    catalogue: fencepost_explore::Catalogue,
+    catalogue: fencepost_sweep::Catalogue,
 }
 
 impl Contention {

@@ -5,8 +5,8 @@ pub mod heap_loop;
 pub mod plans;
 pub mod tiny;
 
-use fencepost_explore::Catalogue;
 use fencepost_scenario::Scenario;
+use fencepost_sweep::Catalogue;
 
 /// The same allocator as in the `fencepost` binary.
 #[global_allocator]

@@ -3,9 +3,9 @@
 
 use fencepost_catalogue::catalogue;
 use fencepost_explore::search::{SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
-use fencepost_explore::{Catalogue, StopFlag};
 use fencepost_scenario::Scenario;
 use fencepost_sim::Runtime;
+use fencepost_sweep::{Catalogue, StopFlag};
 
 const TEXT: &str = include_str!("../../../scenarios/claims/two-owners.toml");
 

@@ -1,8 +1,8 @@
 //! Very short runs, of which a search makes millions: two clients, one tenure each, one fault.
 
 use fencepost_catalogue::catalogue;
-use fencepost_explore::SeedRunner;
 use fencepost_sim::RunOptions;
+use fencepost_sweep::SeedRunner;
 
 const TEXT: &str = r#"
     title = "two clients, one tenure each, one pause"

@@ -9,9 +9,9 @@ use crate::search::{
     FoundViolation, RandomStrategy, SearchOptions, SearchProgress, SearchTarget, Strategy, SystematicOptions,
     SystematicStrategy, search,
 };
-use crate::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection, StandingKind, StopFlag};
 use fencepost_scenario::Scenario;
 use fencepost_sim::Runtime;
+use fencepost_sweep::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection, StandingKind, StopFlag};
 use std::num::NonZero;
 
 /// A known defect, and the variant that has it.

@@ -10,6 +10,7 @@ use fencepost_model::{
     PlannedFault, Span, TenureEvent, TraceEvent,
 };
 use fencepost_scenario::ClaimLimits;
+use fencepost_sweep::signed_size;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::mem::discriminant;
@@ -261,15 +262,6 @@ fn is_movable(fault: &PlannedFault) -> bool {
 /// The number of the `[[fault]]` in the file from which this fault was drawn.
 fn origin(fault: &PlannedFault) -> &str {
     fault.name.split('.').next().unwrap_or_default()
-}
-
-/// A fault's size in nanoseconds or parts per million, negative for a clock that is behind. `None` if it has none.
-pub(crate) fn signed_size(fault: &Fault) -> Option<i64> {
-    match fault.clone().size_mut()? {
-        FaultParameter::Offset(by) => Some(*by),
-        FaultParameter::Ppm(ppm) => Some(i64::from(*ppm)),
-        other => other.amount().map(|amount| amount as i64),
-    }
 }
 
 /// The same fault at the harsher end of its range. A clock that is behind stays behind.

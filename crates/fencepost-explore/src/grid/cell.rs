@@ -1,12 +1,12 @@
 //! One cell of the grid: what the runs of one lock in one scenario show.
 
 use super::{Harm, Story, severity};
-use crate::store::{StoredMargin, StoredRow, StoredRun, StoredViolation};
-use crate::{ConditionResult, StandingKind};
 use fencepost_model::property_name::{
     CAPACITY, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, FENCING, OPERATION_PROPERTIES,
 };
 use fencepost_model::{Span, Standing};
+use fencepost_sweep::store::{StoredMargin, StoredRow, StoredRun, StoredViolation};
+use fencepost_sweep::{ConditionResult, StandingKind};
 use serde::Serialize;
 use std::cmp::Reverse;
 

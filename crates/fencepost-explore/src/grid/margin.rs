@@ -4,9 +4,9 @@ use super::aim::{ATTEMPTS, Aim, Round, extent};
 use super::search::{RowSearch, trimmed};
 use crate::halving::{Edge, Halving, SizedPlans};
 use crate::search::{FoundViolation, SearchTarget};
-use crate::store::StoredMargin;
-use crate::{Seeds, StopFlag};
 use fencepost_model::{FaultKind, Plan, PlannedFault, Span};
+use fencepost_sweep::store::StoredMargin;
+use fencepost_sweep::{Seeds, StopFlag};
 use std::sync::Arc;
 
 /// The plans of the grid's search, followed by some whole runs, with one size for all faults of one kind.
@@ -59,12 +59,11 @@ pub(super) fn cell_margin(
     stop: &StopFlag,
 ) -> Option<(StoredMargin, Arc<Plan>)> {
     let found = failure(target, search, seeds, stop).filter(|_| !search.findings.has_fatal_run())?;
+    let mut margin = StoredMargin::default();
     let Some((kind, size, longest)) = varied(target, &found.plan) else {
-        let fault = found.plan.faults.first().map(|fault| fault.what.word().to_owned());
-        return Some((
-            StoredMargin { fault, property: found.property.to_owned(), ..StoredMargin::default() },
-            found.plan,
-        ));
+        margin.fault = found.plan.faults.first().map(|fault| fault.what.word().to_owned());
+        margin.property = found.property.to_owned();
+        return Some((margin, found.plan));
     };
     let mut whole_runs: Vec<Plan> =
         (0..target.scenario.seeds.min(ATTEMPTS as u64)).map(|seed| target.plan(seed)).collect();
@@ -79,9 +78,9 @@ pub(super) fn cell_margin(
     }
     let Edge { safe, breaks, broken } = edge;
     let found = worst_of(target, Arc::unwrap_or_clone(broken.into_values().next()?.plan))?;
-    let times = found.plan.faults.iter().filter(|fault| fault.what.kind() == kind).count() as u64;
-    let (fault, property) = (Some(kind.word().to_owned()), found.property.to_owned());
-    let margin = StoredMargin { fault, safe, breaks: Some(breaks), times, property, runs: halving.runs() };
+    margin.times = found.plan.faults.iter().filter(|fault| fault.what.kind() == kind).count() as u64;
+    (margin.fault, margin.property) = (Some(kind.word().to_owned()), found.property.to_owned());
+    (margin.safe, margin.breaks, margin.runs) = (safe, Some(breaks), halving.runs());
     safe.is_none_or(|safe| !halving.is_unclear(safe, None)).then_some((margin, found.plan))
 }
 

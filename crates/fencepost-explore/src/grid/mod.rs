@@ -6,15 +6,14 @@
 
 mod aim;
 mod cell;
-mod harm;
 mod margin;
 mod rows;
 mod search;
 mod table;
 
-pub(crate) use aim::{shorten, signed_size};
+pub(crate) use aim::shorten;
 pub use cell::{Cell, CellVerdict, Doubt, Failure, RunHarms, SizedRun};
-pub use harm::{Harm, Story, severity};
+pub use fencepost_sweep::{Harm, Story, severity};
 pub(crate) use margin::GridPlans;
 pub(crate) use rows::story_plan;
 pub use rows::{GridSearchOptions, search_rows};

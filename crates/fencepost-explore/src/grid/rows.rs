@@ -3,16 +3,16 @@
 use super::margin::cell_margin;
 use super::search::{RowSearch, trimmed};
 use super::{Harm, Story};
-use crate::replay::status_of;
 use crate::search::{FoundViolation, SearchTarget};
-use crate::store::{Store, StoredRow, StoredSearch, StoredSweep, StoredViolation, row_digest};
-use crate::threads::each_in_parallel;
-use crate::{
-    Catalogue, Partition, PlanMonitor, Refused, Replayed, Seeds, SelectedScenario, Selection, StopFlag,
-};
 use fencepost_model::Plan;
+use fencepost_model::partition::row_digest;
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
+use fencepost_sweep::store::{Store, StoredRow, StoredSearch, StoredSweep};
+use fencepost_sweep::{
+    Catalogue, Partition, PlanMonitor, Refused, Replayed, Seeds, SelectedScenario, Selection, StopFlag,
+    each_in_parallel, status_of,
+};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -66,8 +66,9 @@ pub fn search_rows(
         let margin = search.as_ref().and_then(|search| cell_margin(&target, search, seeds, stop));
         on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, rows.len() as u64);
         let Some((search, store)) = search.zip(store) else { return Ok(None) };
-        let margin = margin.map(|(margin, _)| margin);
-        Ok(Some(StoredSearch { margin, ..stored(&search, &target, &chosen.called, store)? }))
+        let mut stored = stored(&search, &target, &chosen.called, store)?;
+        stored.margin = margin.map(|(margin, _)| margin);
+        Ok(Some(stored))
     });
     let searches = searches.into_iter().filter_map(Result::transpose).collect::<Result<_, Refused>>()?;
     store.map_or(Ok(()), |store| store.store_searches(searches))
@@ -128,14 +129,9 @@ fn stored(
         let replayed = Replayed { called, plan, scenario: Some(scenario), result, second, status };
         store.store_story(&replayed, &target.variant.descriptor)?;
     }
-    let violation =
-        |it: &FoundViolation| StoredViolation::of(it.property, &it.violation, &it.roster, &*store.renderer);
-    Ok(StoredSearch {
-        scenario: target.scenario.id.clone(),
-        variant: target.variant.name.clone(),
-        runs: search.findings.runs,
-        found: found.iter().map(violation).collect(),
-        unclear: search.doubt(),
-        margin: None,
-    })
+    let mut stored = StoredSearch::default();
+    (stored.scenario, stored.variant) = (target.scenario.id.clone(), target.variant.name.clone());
+    (stored.runs, stored.unclear) = (search.findings.runs, search.doubt());
+    stored.found = found.iter().map(|it| store.violation(it.property, &it.violation, &it.roster)).collect();
+    Ok(stored)
 }

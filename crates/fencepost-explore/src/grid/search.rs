@@ -2,12 +2,11 @@
 
 use super::aim::{ATTEMPTS, Aim, Round, moments, remove_clients, votes};
 use super::{Harm, severity};
-use crate::guarded_run::catch_panic;
 use crate::search::{FoundViolation, SearchFindings, SearchTarget};
-use crate::{StandingKind, StopFlag};
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Plan, Span};
 use fencepost_sim::FaultOutcome;
+use fencepost_sweep::{StandingKind, StopFlag, catch_panic};
 use std::sync::Arc;
 
 /// The search of one scenario variant.
@@ -25,7 +24,7 @@ impl RowSearch {
         let aim = match catch_panic(|| Aim::of(target)) {
             Ok(aim) => aim,
             Err(message) => {
-                search.findings.first_crash = Some(crate::Crash { seed: 0, message });
+                search.findings.first_crash = Some(fencepost_sweep::Crash { seed: 0, message });
                 return Some(search);
             }
         };

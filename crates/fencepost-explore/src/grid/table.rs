@@ -1,9 +1,9 @@
 //! Arranges the rows of a stored run as tables of locks and scenarios.
 
 use super::{Cell, Doubt, Harm, RunHarms};
-use crate::NotRepeated;
-use crate::store::{Head, RowHead, ScenarioHead, StoredRow};
 use fencepost_model::SettingValue;
+use fencepost_sweep::NotRepeated;
+use fencepost_sweep::store::{Head, RowHead, ScenarioHead, StoredRow};
 
 /// The results of a stored run by lock and scenario.
 #[non_exhaustive]

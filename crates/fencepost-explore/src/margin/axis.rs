@@ -94,7 +94,8 @@ impl Axis {
 
     /// Lists every way to inject a fault of size `value` into the fault-free run. With `only_client`, only
     /// points that involve this client are used.
-    pub(crate) fn placements(
+    #[doc(hidden)]
+    pub fn placements(
         self,
         baseline: &Plan,
         run: &RunResult,
@@ -157,7 +158,8 @@ impl Axis {
 
     /// Sets the size of every fault in the plan that this axis varies. Returns `false` if there is nothing to
     /// vary.
-    pub(crate) fn resize(self, plan: &mut Plan, value: u64) -> bool {
+    #[doc(hidden)]
+    pub fn resize(self, plan: &mut Plan, value: u64) -> bool {
         let mut resized = self.setting().is_some();
         for fault in &mut plan.faults {
             match (self, &mut fault.what) {
@@ -187,11 +189,7 @@ impl fmt::Display for Axis {
 }
 
 /// Plans faults that all begin at `place`. Their names are consecutive numbers, starting at `first`.
-pub(crate) fn numbered(
-    first: u64,
-    place: &Placement,
-    faults: impl IntoIterator<Item = Fault>,
-) -> Vec<PlannedFault> {
+pub fn numbered(first: u64, place: &Placement, faults: impl IntoIterator<Item = Fault>) -> Vec<PlannedFault> {
     let plan =
         |(number, what): (u64, Fault)| PlannedFault { name: number.to_string(), place: place.clone(), what };
     (first..).zip(faults).map(plan).collect()

@@ -12,22 +12,19 @@ mod rate;
 mod threshold;
 
 pub use crate::halving::FailingRun;
-pub(crate) use crate::halving::{Broken, broken_in};
+pub(crate) use crate::halving::broken_in;
 pub use axis::Axis;
-pub(crate) use axis::{deaths, drift, numbered, server_machines};
+#[doc(hidden)]
+pub use axis::numbered;
+pub(crate) use axis::{deaths, drift, server_machines};
 pub use rate::{Rate, rates};
-pub(crate) use threshold::between;
 pub use threshold::{PropertyThreshold, ThresholdPattern};
 
-use crate::StopFlag;
-use crate::advise::amount;
 use crate::halving::Halving;
+use crate::halving::amount;
 use crate::search::SearchTarget;
-use crate::threads::threads;
-use fencepost_model::{Plan, PlannedFault};
-use fencepost_sim::RunBuffers;
+use fencepost_sweep::{StopFlag, threads};
 use plans::AxisPlans;
-use std::sync::Arc;
 
 use threshold::find_threshold;
 
@@ -154,46 +151,6 @@ fn formula(target: &SearchTarget<'_>, axis: Axis, property: &str) -> ClaimedTole
     });
     let Some(limits) = limits.collect::<Option<Vec<u64>>>() else { return ClaimedTolerance::Any };
     limits.into_iter().max().map_or(ClaimedTolerance::NotClaimed, ClaimedTolerance::UpTo)
-}
-
-/// The result of injecting a fault at one point after another: the number of runs, and the properties that
-/// broke.
-pub(crate) struct TriedPlacements {
-    pub runs: usize,
-    pub broken: Broken,
-    /// The properties that broke, for each run in which any did.
-    pub failures: Vec<Vec<&'static str>>,
-}
-
-/// Runs the fault-free plan with each of these sets of faults in turn, up to the first run that
-/// breaks one of the properties in `stop_at`.
-pub(crate) fn try_all(
-    target: &SearchTarget<'_>,
-    baseline: &Plan,
-    placements: &[Vec<PlannedFault>],
-    stop_at: &[&'static str],
-    stop: &StopFlag,
-) -> Result<TriedPlacements, String> {
-    let (mut plan, mut broken, mut runs) = (baseline.clone(), Broken::new(), 0);
-    let (topology, mut buffers) = (target.topology(&Arc::new(baseline.clone())), RunBuffers::default());
-    let mut failures = Vec::new();
-    for faults in placements {
-        if stop.is_raised() || stop_at.iter().any(|property| broken.contains_key(property)) {
-            break;
-        }
-        runs += 1;
-        plan.faults = faults.clone();
-        let shared = Arc::new(plan);
-        let found = broken_in(target, &shared, &target.run_on(&topology, &mut buffers, &shared)?);
-        if !found.is_empty() {
-            failures.push(found.keys().copied().collect());
-        }
-        for (property, run) in found {
-            broken.entry(property).or_insert(run);
-        }
-        plan = Arc::unwrap_or_clone(shared);
-    }
-    Ok(TriedPlacements { runs, broken, failures })
 }
 
 /// The fault size up to which the lock claims to keep a property.

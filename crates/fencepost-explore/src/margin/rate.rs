@@ -1,8 +1,8 @@
 //! Measures how often properties break over many seeds. The rates apply to stress tests, not to production.
 
 use super::{Axis, broken_in};
-use crate::StopFlag;
 use crate::search::SearchTarget;
+use fencepost_sweep::StopFlag;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 

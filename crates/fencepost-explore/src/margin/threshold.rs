@@ -2,7 +2,7 @@
 
 use super::plans::AxisPlans;
 use super::{ClaimedTolerance, FailingRun};
-use crate::halving::{Edge, Halving};
+use crate::halving::{Edge, Halving, between};
 
 /// The values of a fault size or setting at which one property starts to break.
 #[derive(Clone, Debug)]
@@ -80,12 +80,4 @@ pub(super) fn find_threshold(
         ),
     };
     Ok((pattern, failing.and_then(|mut broken| broken.remove(property))))
-}
-
-/// The midpoint of two values that differ by more than the resolution, rounded to a multiple of the
-/// resolution if possible.
-pub(crate) fn between(low: u64, high: u64, resolution: u64) -> u64 {
-    let half = low + (high - low) / 2;
-    let round = half - half % resolution.max(1);
-    if round > low { round } else { half }
 }

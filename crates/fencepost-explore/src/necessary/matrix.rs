@@ -9,8 +9,8 @@ use crate::search::{
     SearchFindings, SearchOptions, SearchProgress, SearchTarget, SystematicOptions, SystematicStrategy,
     search,
 };
-use crate::{StandingKind, StopFlag};
 use fencepost_model::{Assumption, Claim, Distribution, Plan, PlannedFault, Span, Target};
+use fencepost_sweep::{StandingKind, StopFlag};
 use std::sync::Arc;
 
 /// A clock drift larger than any lock allows for, in parts per million.

@@ -9,12 +9,13 @@ mod matrix;
 
 pub use matrix::{AssumptionResult, Matrix, matrix};
 
+use crate::ViolationSignature;
 use crate::replay::case_of;
 use crate::search::SearchTarget;
 use crate::shrink::violation_to_keep;
-use crate::{Catalogue, ReplayError, ScenarioIndex, ViolationSignature};
 use fencepost_model::{FaultParameter, Plan, PlannedFault, Span};
 use fencepost_sim::{FaultOutcome, RunResult, Runtime};
+use fencepost_sweep::{Catalogue, ReplayError, ScenarioIndex};
 use std::sync::Arc;
 
 /// The precision of the search for the smallest fault that still causes the violation: the fault's original

@@ -1,10 +1,11 @@
 //! The results of a search so far.
 
 use super::SearchTarget;
-use crate::shrink::severity_rank;
-use crate::{Crash, StandingKind, ViolationSignature};
+use crate::ViolationSignature;
+use crate::signature::severity_rank;
 use fencepost_model::{Instant, Plan, Roster, Span, UnclearReason, Verdict, Violation};
 use fencepost_sim::{BranchResult, RunResult};
+use fencepost_sweep::{Crash, StandingKind};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -188,8 +189,8 @@ impl FoundViolation {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::plan;
     use fencepost_model::{Evidence, LockId, Standing};
+    use fencepost_sweep::testing::plan;
 
     /// Builds the findings of ten runs. The third run is the first with a violation, and the closest near
     /// miss is `gap` nanoseconds.

@@ -27,8 +27,7 @@ pub use strategy::Strategy;
 pub use systematic::{PlaceScope, SystematicOptions, SystematicStrategy};
 pub use target::SearchTarget;
 
-use crate::StopFlag;
-use crate::threads;
+use fencepost_sweep::{StopFlag, threads};
 use std::collections::BTreeMap;
 use std::num::NonZero;
 use std::sync::atomic::{AtomicU64, Ordering};

@@ -1,7 +1,7 @@
 //! One part of a search that is split between machines.
 
 use super::{SearchFindings, SearchTarget, Strategy};
-use crate::{Partition, StopFlag};
+use fencepost_sweep::{Partition, StopFlag};
 
 /// Runs every N-th work unit of another strategy, so that N parts together cover the search exactly once.
 pub struct PartialStrategy {

@@ -5,8 +5,8 @@
 //! further faults only hide them (swarm testing: Groce and others, 2012).
 
 use super::{SearchFindings, SearchTarget, Strategy};
-use crate::StopFlag;
 use fencepost_model::{Cause, Digest, DrawPurpose, Origin, Placement, Plan, Span};
+use fencepost_sweep::StopFlag;
 use std::hash::Hasher;
 use std::sync::Arc;
 
@@ -107,8 +107,8 @@ pub(crate) fn names_any_client(fault: &fencepost_model::PlannedFault, clients: &
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{plan, plan_of};
     use fencepost_model::Target;
+    use fencepost_sweep::testing::{plan, plan_of};
     use std::collections::BTreeSet;
 
     const SEEDS: u64 = 600;

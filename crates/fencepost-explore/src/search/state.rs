@@ -2,8 +2,8 @@
 
 use super::identity::SearchIdentity;
 use super::{SearchFindings, SearchProgress, SearchTarget, Strategy};
-use crate::tally::{Crash, StandingKind};
 use fencepost_model::{Plan, Span, format_number};
+use fencepost_sweep::{Crash, StandingKind};
 use serde::{Deserialize, Serialize};
 use std::fs;
 use std::io;

@@ -1,7 +1,7 @@
 //! The trait of search strategies, which decide what plans to try and in which order.
 
 use super::{SearchFindings, SearchTarget};
-use crate::StopFlag;
+use fencepost_sweep::StopFlag;
 
 /// A way to search, divided into numbered units of work. For the same target and options, a unit must always
 /// contain the same plans. This lets threads divide the work, and a stopped search resume.

@@ -1,7 +1,5 @@
 //! The scenario variant in which a search looks for violations, with methods to build and run its plans.
 
-use crate::guarded_run::catch_panic;
-use crate::{Catalogue, PlanMonitor, Refused};
 use fencepost_check::Rules;
 use fencepost_lock::Workload;
 use fencepost_model::{Claim, Distribution, Plan, Settings, Span, WorkloadPlan};
@@ -10,6 +8,7 @@ use fencepost_sim::{
     Branch, BranchResult, FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime, SimEnv, SimSystem,
     Topology, run_branches, run_on,
 };
+use fencepost_sweep::{Catalogue, PlanMonitor, Refused, catch_panic};
 use std::sync::Arc;
 
 /// One variant of a scenario, prepared to run very many plans.
@@ -43,7 +42,8 @@ impl<'a> SearchTarget<'a> {
         variant: &str,
         runtime: Runtime,
     ) -> Result<SearchTarget<'a>, Refused> {
-        let variant = scenario.variants[crate::selection::variant_index(scenario, variant)?].clone();
+        let variant =
+            scenario.variants[fencepost_sweep::selection::variant_index(scenario, variant)?].clone();
         let plan = scenario.plan(&variant.name, 0);
         let system = catalogue.system(&plan.variant.lock);
         let workload = catalogue.workload(&plan.workload.name);
@@ -145,7 +145,8 @@ impl<'a> SearchTarget<'a> {
     }
 
     /// The number of threads for running plans: normally `wanted`, but 1 after a run has crashed the process.
-    pub(crate) fn threads(&self, wanted: usize) -> usize {
+    #[doc(hidden)]
+    pub fn threads(&self, wanted: usize) -> usize {
         self.monitor.map_or(wanted, |monitor| monitor.threads(wanted))
     }
 

@@ -4,11 +4,10 @@ use super::ViolationSignature;
 use super::scenario_draft::ScenarioDraft;
 use super::twin::Twin;
 use super::verdicts::Verdicts;
-use crate::guarded_run::run_guarded;
-use crate::{Catalogue, StopFlag};
 use fencepost_model::{CaseId, Instant, Plan};
 use fencepost_scenario::{Vocabulary, parse};
 use fencepost_sim::{RunResult, Runtime};
+use fencepost_sweep::{Catalogue, StopFlag, run_guarded};
 
 /// The maximum number of attempts, because a user is waiting for the result.
 const MAX_ATTEMPTS: u64 = 20_000;

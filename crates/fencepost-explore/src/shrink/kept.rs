@@ -1,28 +1,11 @@
 //! Chooses the violations of a run that shrinking has to keep.
 
-use super::ViolationSignature;
 use super::verdicts::Verdicts;
-use crate::{Refused, StandingKind};
+use crate::signature::{DAMAGE, ViolationSignature, harm_rank, severity_rank};
 use fencepost_model::property_name;
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::RunResult;
-
-/// The properties whose violation is damage to the user's data, the worst first.
-const DAMAGE: [&str; 4] = [
-    property_name::NO_LOST_UPDATE,
-    property_name::EXCLUSIVE_EFFECT,
-    property_name::STABLE_READ,
-    property_name::COMPLETE,
-];
-
-/// The properties whose violation can lead to damage, the worst first.
-const CAUSES: [&str; 5] = [
-    property_name::EXCLUSIVE_GRANT,
-    property_name::EXCLUSIVE_BELIEF,
-    property_name::CAPACITY,
-    property_name::FENCING,
-    property_name::OWNERSHIP,
-];
+use fencepost_sweep::{Refused, StandingKind};
 
 /// Selects a violation of `property` if one is given, otherwise the run's most severe violation.
 pub(crate) fn violation_to_keep(
@@ -115,15 +98,4 @@ pub(super) fn broken_in(result: &RunResult) -> Vec<ViolationSignature> {
         .collect();
     broken.sort_by_key(|signature| (severity_rank(signature), signature.property, signature.needs_probe));
     broken
-}
-
-/// The sort key for violations, most severe first: those inside the claims, then those that damage data, then
-/// the others.
-pub(crate) fn severity_rank(signature: &ViolationSignature) -> (bool, usize) {
-    (signature.standing != StandingKind::Inside, harm_rank(signature.property))
-}
-
-/// The sort key for properties, the worst first.
-fn harm_rank(property: &str) -> usize {
-    DAMAGE.iter().chain(&CAUSES).take_while(|other| **other != property).count()
 }

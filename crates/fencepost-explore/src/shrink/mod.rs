@@ -22,36 +22,21 @@ mod title;
 mod twin;
 mod verdicts;
 
-pub(crate) use kept::{severity_rank, violation_to_keep};
+pub(crate) use kept::violation_to_keep;
 pub use size::RunSize;
 
-use crate::guarded_run::run_guarded;
+use crate::ViolationSignature;
 use crate::replay::case_of;
-use crate::{Catalogue, Refused, ReplayError, ScenarioIndex, StandingKind, StopFlag};
 use attempts::Attempts;
-use fencepost_model::{CaseId, Evidence, OwnerId, Plan, ProcessRole, Roster, Violation};
+use fencepost_model::{CaseId, Plan, Roster, Violation};
 use fencepost_scenario::Scenario;
 use fencepost_sim::{RunResult, Runtime};
+use fencepost_sweep::{Catalogue, Refused, ReplayError, ScenarioIndex, StopFlag, run_guarded};
 use regression::SmallestRun;
 pub use scenario_draft::ScenarioDraft;
-use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
 use twin::Twin;
 use verdicts::Verdicts;
-
-/// The violation that every smaller run must still show.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ViolationSignature {
-    pub property: &'static str,
-    /// Whether the lock's assumptions held during the violation, and if not, which were exceeded.
-    pub standing: StandingKind,
-    /// Whether the violation involves the probe, an extra client that requests every lock at the end of a
-    /// run. Shrinking must not bring in the probe, because real systems have none.
-    pub needs_probe: bool,
-    /// Tells apart different ways to violate one property. Holds the kind of evidence (such as a dead holder)
-    /// and a code for its details (such as which call gave a false reply).
-    symptom: (Discriminant<Evidence>, u8),
-}
 
 /// The smallest scenario that still shows a violation, with statistics on how it was found.
 pub struct Shrunk {
@@ -176,49 +161,4 @@ fn shrink_keeping(
         name: format!("{}-{}-{}", plan.case.scenario, plan.case.variant, plan.case.seed),
         signature: signature.clone(),
     })
-}
-
-impl ViolationSignature {
-    /// Extracts the features by which a violation is recognised again in a shrunk run.
-    pub fn of(property: &'static str, violation: &Violation, roster: &Roster) -> ViolationSignature {
-        let standing = StandingKind::of(&violation.standing);
-        ViolationSignature {
-            property,
-            standing,
-            needs_probe: has_probe(violation, roster),
-            symptom: symptom(&violation.evidence),
-        }
-    }
-
-    /// The same violation in another run; `None` if that run does not show it.
-    pub(crate) fn violation<'a>(&self, result: &'a RunResult) -> Option<&'a Violation> {
-        let violations = result.judgement.of(self.property)?.violations();
-        violations
-            .iter()
-            .find(|violation| ViolationSignature::of(self.property, violation, &result.roster) == *self)
-    }
-}
-
-fn symptom(evidence: &Evidence) -> (Discriminant<Evidence>, u8) {
-    let case = match *evidence {
-        Evidence::Foreign { ended, .. } => u8::from(ended),
-        Evidence::FalseReply { call, .. } => call as u8,
-        Evidence::Lease { flaw, .. } => flaw as u8,
-        Evidence::Blocked { kept_for, .. } => u8::from(kept_for.is_some()),
-        _ => evidence.site() as u8,
-    };
-    (discriminant(evidence), case)
-}
-
-/// Whether one of two overlapping tenures belongs to the probe, the client that requests every lock at the
-/// end of a run.
-fn has_probe(violation: &Violation, roster: &Roster) -> bool {
-    let is_probe =
-        |owner: OwnerId| roster.processes[roster.process_of(owner).index()].role == ProcessRole::Probe;
-    match violation.evidence {
-        Evidence::Overlap { first_owner, second_owner, .. } => {
-            is_probe(first_owner) || is_probe(second_owner)
-        }
-        _ => false,
-    }
 }

@@ -6,9 +6,9 @@
 use super::ViolationSignature;
 use super::twin::Twin;
 use super::verdicts::Verdicts;
-use crate::StandingKind;
 use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_scenario::{Scenario, Variant};
+use fencepost_sweep::StandingKind;
 
 /// The `[expect]` of a regression test.
 pub(super) struct Regression {

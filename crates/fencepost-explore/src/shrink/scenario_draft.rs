@@ -1,9 +1,9 @@
 //! An editable scenario that reproduces one run. Shrinking removes parts of it and writes it as a file.
 
 use super::regression::Regression;
-use crate::Catalogue;
 use fencepost_model::{CaseId, Commit, Distribution, Gate, Plan, PlannedFault, SettingValue, Settings, Span};
 use fencepost_scenario::{Scenario, Variant, parse, write_fault};
+use fencepost_sweep::Catalogue;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use toml::{Table, Value};
@@ -230,9 +230,9 @@ fn note_edited_ranges(file: &mut Table, plan: &Plan, drawn: &Plan) {
 fn merge_workload(file: &mut Table, variant: &str) -> Option<()> {
     const LOCK_KEYS: [&str; 3] = ["lock", "locks", "takes"];
     let variants = file.get("variant")?;
-    let variant = variants
-        .get(variant)
-        .or_else(|| variants.get(variant.split_once(crate::external_locks::STAND_IN_SEPARATOR)?.1))?;
+    let variant = variants.get(variant).or_else(|| {
+        variants.get(variant.split_once(fencepost_sweep::selection::external_locks::STAND_IN_SEPARATOR)?.1)
+    })?;
     let own = variant.get("workload")?.as_table()?.clone();
     let shared = file.entry("workload").or_insert(Value::Table(Table::new())).as_table_mut()?;
     if LOCK_KEYS.iter().any(|key| own.contains_key(*key)) {

@@ -2,10 +2,10 @@
 //! starts to fail as the scenario shrinks, the smaller scenario fails for a different reason.
 
 use super::{ScenarioDraft, ViolationSignature};
-use crate::{Catalogue, StandingKind};
 use fencepost_model::property_name::is_operation_property;
 use fencepost_model::{Gate, SettingValue};
 use fencepost_scenario::{Scenario, Variant};
+use fencepost_sweep::{Catalogue, StandingKind};
 use toml::Value;
 
 /// The setting that makes a lock hand out fencing tokens, if it does not always do so.

@@ -1,9 +1,9 @@
 //! Summarises a run as the properties that did not hold, so that two runs can be compared.
 
 use super::kept::{broken_in, properties_of};
-use crate::StandingKind;
 use fencepost_model::Verdict;
 use fencepost_sim::RunResult;
+use fencepost_sweep::StandingKind;
 
 /// The properties that did not hold in one run.
 pub(super) struct Verdicts {

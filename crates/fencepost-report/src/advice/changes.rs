@@ -4,12 +4,12 @@ use super::headline::noun;
 use super::{AdviceResult, Hazard, HazardResult, Headroom, words};
 use crate::formatting::{distinct, either, list};
 use crate::width::hanging;
-use fencepost_explore::advise::{
+use fencepost_advise::advise::{
     HeadroomLossReason, Proposal, Remedy, SuggestedChange, headroom_losses, may_idle_out,
 };
-use fencepost_explore::store::quoted;
 use fencepost_model::{Commit, Gate, SettingValue, Span};
 use fencepost_scenario::{Advice, HoldFigures};
+use fencepost_sweep::store::quoted;
 use std::fmt::Write;
 
 /// A suggested change to the lock's options, as text.

@@ -5,7 +5,7 @@ use super::words::KEEPS_LOCK;
 use super::{headline, named_rows, tolerance, words};
 use crate::ci::annotation_at;
 use crate::formatting::escape_markdown;
-use fencepost_explore::advise::{
+use fencepost_advise::advise::{
     AdviceResult, HazardResult, HeadroomLoss, HeadroomLossReason, MeasuredTolerance, OptionDifference,
     amount, changes,
 };

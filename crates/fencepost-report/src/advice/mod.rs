@@ -11,7 +11,7 @@ mod words;
 
 use crate::formatting::counted;
 use crate::width::hanging;
-use fencepost_explore::advise::{
+use fencepost_advise::advise::{
     AdviceResult, Agreement, HazardResult, Headroom, MeasuredTolerance, Proposal, amount,
 };
 use fencepost_explore::margin::Axis;
@@ -301,8 +301,8 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
         }));
     }
     // Scripts take `null` in `worst` to mean that no hazard breaks the lock.
-    let is_in_doubt = |row: &&fencepost_explore::advise::HazardResult| {
-        use fencepost_explore::advise::Headroom::{NotKnown, NotPromised};
+    let is_in_doubt = |row: &&fencepost_advise::advise::HazardResult| {
+        use fencepost_advise::advise::Headroom::{NotKnown, NotPromised};
         matches!(row.headroom, NotKnown(_) | NotPromised)
     };
     json!({

@@ -7,12 +7,12 @@ use super::{
 };
 use crate::page::{document, format};
 use crate::replay::{first_screen, narrative_of};
-use fencepost_explore::Replayed;
-use fencepost_explore::advise::{
+use fencepost_advise::advise::{
     AdviceResult, HazardResult, Headroom, HeadroomLoss, MeasuredTolerance, ToleranceMap,
 };
-use fencepost_explore::store::quoted;
 use fencepost_scenario::Advice;
+use fencepost_sweep::Replayed;
+use fencepost_sweep::store::quoted;
 use maud::{Markup, html};
 
 /// Optional parts of the page.

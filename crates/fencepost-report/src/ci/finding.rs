@@ -2,8 +2,8 @@
 
 use crate::formatting::counted;
 use fencepost_explore::grid::Harm;
-use fencepost_explore::store::{StoredProperty, StoredRow, quoted};
-use fencepost_explore::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
+use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
+use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 
 /// A result that is not as expected.
 #[derive(Clone, Debug, PartialEq, Eq)]

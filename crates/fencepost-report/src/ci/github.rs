@@ -8,8 +8,8 @@ use super::finding::CiFinding;
 use crate::change_in_words;
 use crate::inert::visible;
 use crate::stored::missing_runs;
-use fencepost_explore::RowStatus;
-use fencepost_explore::store::{Comparison, PropertyChange, StoredRow, quoted};
+use fencepost_sweep::RowStatus;
+use fencepost_sweep::store::{Comparison, PropertyChange, StoredRow, quoted};
 
 /// The lengths at which GitHub cuts off the message and the title of an annotation.
 const MAX_MESSAGE: usize = 4096;

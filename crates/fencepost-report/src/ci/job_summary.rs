@@ -3,8 +3,8 @@
 use super::finding::{CiFinding, findings};
 use crate::formatting::{counted, escape_markdown, inline_code, passed, roughly, short_name, thousands};
 use crate::stored::missing_runs;
-use fencepost_explore::store::StoredRow;
-use fencepost_explore::{NotRepeated, PropertyResult, RowStatus, Summary};
+use fencepost_sweep::store::StoredRow;
+use fencepost_sweep::{NotRepeated, PropertyResult, RowStatus, Summary};
 
 /// Limits on findings and table rows, because GitHub accepts only 1 MiB per step.
 const MAX_FINDINGS: usize = 30;

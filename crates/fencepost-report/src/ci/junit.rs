@@ -5,8 +5,8 @@
 use super::finding::{CiFinding, of_row};
 use crate::formatting::counted;
 use crate::stored::missing_runs;
-use fencepost_explore::store::{StoredProperty, StoredRow, quoted};
-use fencepost_explore::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
+use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
+use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 pub fn junit(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> String {

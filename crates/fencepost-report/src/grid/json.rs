@@ -1,7 +1,7 @@
 //! The grid as one event of `run --format json`.
 
 use fencepost_explore::grid::{Cell, Column, Doubt, Failure, Grid, GridLock};
-use fencepost_explore::store::StoredMargin;
+use fencepost_sweep::store::StoredMargin;
 use serde_json::{Value, json};
 
 /// Formats the event `grid` with its line break.

@@ -2,8 +2,8 @@
 
 use crate::formatting::{decimal, in_words};
 use fencepost_explore::grid::{Cell, Doubt};
-use fencepost_explore::store::StoredMargin;
 use fencepost_model::{FaultKind, Span};
+use fencepost_sweep::store::StoredMargin;
 
 /// The first words of a margin, each with its meaning.
 pub(super) const LEGEND: [(&str, &str); 5] = [

@@ -4,7 +4,7 @@ use super::margin;
 use super::words::{self, Tone};
 use crate::formatting::{escape_markdown, inline_code};
 use fencepost_explore::grid::{Grid, GridTable};
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 
 /// The limit on the number of cells, because GitHub cuts off long comments.
 const MAX_CELLS: usize = 1_000;

@@ -7,7 +7,7 @@ use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
 use crate::width::{TEXT, two_columns, wrapped};
 use anstyle::Style;
 use fencepost_explore::grid::{CellVerdict, Grid, GridLock, GridTable};
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 
 /// The number of spaces between columns.
 const GAP: usize = 2;

@@ -4,8 +4,8 @@ use super::document;
 use super::format::{counted, headings, share, thousands, time, time_cell};
 use super::plot::{Curve, Panel, PlotAxis};
 use fencepost_check::measure::ContentionMetrics;
-use fencepost_explore::CROWDS;
 use fencepost_model::{Span, WorkloadPlan};
+use fencepost_sweep::CROWDS;
 use maud::{Markup, PreEscaped, html};
 
 /// The number of curve colours, and so the maximum number of curves in one plot.

@@ -6,7 +6,7 @@
 
 use super::loaded_run::{LoadedRun, RunMeasurements};
 use fencepost_explore::grid::{GridLock, GridTable};
-use fencepost_explore::store::{RowHead, StoredRow};
+use fencepost_sweep::store::{RowHead, StoredRow};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The lock variants that a report compares, in the order of the stored results.

@@ -1,10 +1,10 @@
 //! Facts from the data sheets of locks, which pages show next to the measurements.
 
 use crate::detection::DetectionResults;
-use fencepost_explore::store::{Head, RowHead};
-use fencepost_explore::{Catalogue, ScenarioIndex};
 use fencepost_model::{Claim, ClaimContext, Descriptor};
 use fencepost_scenario::{Scenario, parse};
+use fencepost_sweep::store::{Head, RowHead};
+use fencepost_sweep::{Catalogue, ScenarioIndex};
 use std::collections::BTreeMap;
 
 /// The data sheets of all locks, and the claims of each scenario variant in a stored run.

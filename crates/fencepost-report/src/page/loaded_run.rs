@@ -3,10 +3,10 @@
 use crate::stored::missing_runs;
 use fencepost_check::measure::Measures;
 use fencepost_explore::grid::{Grid, RunHarms};
-use fencepost_explore::store::{
+use fencepost_sweep::store::{
     CaseHead, Comparison, Head, LANES_FILE, MissingRuns, STORY_FILE, StoredRow, StoredRun, StoredSweep,
 };
-use fencepost_explore::{Refused, RowStatus};
+use fencepost_sweep::{Refused, RowStatus};
 use std::fs;
 use std::path::PathBuf;
 

@@ -12,11 +12,11 @@ use super::format::{either, list, rounded, time};
 use crate::formatting::distinct;
 use crate::grid::safety::{Safety, evidence, extent, gap};
 use fencepost_check::measure::{Death, Victim};
-use fencepost_explore::StandingKind;
 use fencepost_explore::grid::{GridLock, GridTable, Harm, LockTotal};
 use fencepost_model::compat::LOCKS;
 use fencepost_model::property_name::{self, OPERATION_PROPERTIES};
 use fencepost_model::{Assumption, FaultImpact, FaultKind, Gate};
+use fencepost_sweep::StandingKind;
 use std::collections::BTreeSet;
 
 /// The report's label for work with external side effects, which no lock can protect.

@@ -8,9 +8,9 @@ use super::{DataSheets, LoadedRun, ReportContext};
 use crate::comparison::change_in_words;
 use crate::formatting::{either, escape_markdown, inline_code, short_name};
 use crate::grid::{self, safety::Answer};
-use fencepost_explore::RowStatus;
 use fencepost_explore::grid::Harm;
-use fencepost_explore::store::quoted;
+use fencepost_sweep::RowStatus;
+use fencepost_sweep::store::quoted;
 use std::fmt::Write;
 
 /// The maximum number of results to list individually.

@@ -4,15 +4,15 @@ use super::loaded_run::RunMeasurements;
 use super::recommendation::Requirement;
 use super::{DataSheets, LoadedRun, decision};
 use fencepost_check::measure::{Death, GrantTaken, Measures, Recovery, TimeShares, Victim, Window};
-use fencepost_explore::Seeds;
 use fencepost_explore::grid::{Grid, Harm, LockTotal, RunHarms};
-use fencepost_explore::store::{
-    Head, RowCounter, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault, StoredProperty,
-    StoredRequest, StoredRun, StoredSearch, StoredViolation, is_safety,
-};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT};
 use fencepost_model::{
     Assumption, Commit, Exceeded, Instant, Quantity, SettingValue, Settings, Span, Standing, property_name,
+};
+use fencepost_sweep::Seeds;
+use fencepost_sweep::store::{
+    Head, RowCounter, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault, StoredProperty,
+    StoredRequest, StoredRun, StoredSearch, StoredViolation, is_safety,
 };
 
 const SCENARIOS: [&str; 4] = ["calm", "<script>alert(1)</script>", "dies", "one-pause"];

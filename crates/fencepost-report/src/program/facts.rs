@@ -4,8 +4,8 @@ use super::causes::{Cause, Note};
 use super::faults::{FaultType, InjectedFault};
 use super::jobs::{Culprit, JobDamage, JobFacts, JobTrigger, Position};
 use super::troubles::{Served, Trouble};
-use fencepost_explore::Partition;
 use fencepost_model::{Instant, Span, UseCase};
+use fencepost_sweep::Partition;
 use serde::{Deserialize, Serialize};
 
 /// The columns of a row with their values, sorted. Fields of nested JSON are columns of their own.

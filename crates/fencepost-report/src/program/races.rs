@@ -6,7 +6,7 @@ use super::troubles::{Served, Trouble};
 use super::words::{list, runs_of, shorten, some_of};
 use super::{TryFinding, TryReport};
 use crate::formatting::{counted, thousands};
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -6,7 +6,7 @@ use super::headline::{headline, most_severe};
 use super::recorded_run::RecordedRun;
 use super::svg::{Caption, Picture, PictureForm, PictureOptions, draw, draw_with_caption};
 use crate::sentence;
-use fencepost_explore::Replayed;
+use fencepost_sweep::Replayed;
 use maud::{Markup, PreEscaped, html};
 
 /// The number of rows that fit on the first screen, below a headline.

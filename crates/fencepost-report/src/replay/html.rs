@@ -4,9 +4,9 @@ use super::svg::{PictureOptions, messages};
 use super::{fault_text, figure, headline, narrative_of, recorded_run};
 use crate::page::{document, format};
 use crate::sentence;
-use fencepost_explore::Replayed;
-use fencepost_explore::store::quoted;
 use fencepost_model::{Verdict, Violation, property_name};
+use fencepost_sweep::Replayed;
+use fencepost_sweep::store::quoted;
 use maud::{Markup, PreEscaped, html};
 
 /// The maximum number of rows in the page's detailed diagram, unless every event is requested.

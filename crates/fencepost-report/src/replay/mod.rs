@@ -20,9 +20,9 @@ mod verdicts;
 
 use crate::paint::{BAD, HEAD, next_commands, paint};
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::Replayed;
-use fencepost_explore::store::quoted;
 use fencepost_model::EndOfRun;
+use fencepost_sweep::Replayed;
+use fencepost_sweep::store::quoted;
 
 pub(crate) use fault_text::{described, what as fault_in_words};
 pub use figure::failure_pictures;

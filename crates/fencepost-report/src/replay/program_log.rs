@@ -1,7 +1,7 @@
 //! The lines that the programs of a real system printed during a run, between the faults.
 
-use fencepost_explore::Replayed;
 use fencepost_model::{EventKind, TraceEvent, WorldEvent};
+use fencepost_sweep::Replayed;
 
 pub fn program_log(replayed: &Replayed) -> String {
     let (roster, history) = (&replayed.result.roster, &replayed.result.history);

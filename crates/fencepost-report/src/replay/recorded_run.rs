@@ -1,11 +1,11 @@
 //! The data from which a run's diagrams and descriptions are made.
 
 use crate::formatting::short_name;
-use fencepost_explore::Replayed;
 use fencepost_model::{
     Event, EventKind, Instant, Judgement, MachineId, PlannedFault, ProcessId, ProcessRole, Roster, Site,
     Verdict, Violation, WorldEvent,
 };
+use fencepost_sweep::Replayed;
 use std::collections::BTreeMap;
 
 /// A run, or part of a history that was recorded elsewhere.

@@ -4,8 +4,8 @@ use super::recorded_run::RecordedRun;
 use crate::paint::{BAD, GOOD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::Replayed;
 use fencepost_model::{Standing, Verdict, Violation, property_name};
+use fencepost_sweep::Replayed;
 
 /// Returns a paragraph for each violation, and a line for every other kind of verdict.
 pub(super) fn verdicts(replayed: &Replayed) -> String {

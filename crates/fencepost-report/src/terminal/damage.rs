@@ -1,12 +1,12 @@
 //! Names the worst thing that happened to a lock, in two words.
 
-use fencepost_explore::{PropertyTally, Row};
 use fencepost_model::property_name::{
     AVAILABLE, BOUNDED_HOLD, CAPACITY, COMPLETE, DEADLOCK_FREE, EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT,
     EXCLUSIVE_GRANT, FAIR, FENCING, KEEPS_RENEWING, KEEPS_SERVING, LEASE_EXPIRES, NO_LOST_UPDATE, OWNERSHIP,
     PROGRESS, REENTRANT, STABLE_READ, TRUTHFUL, USABLE_LEASE, WELL_BEHAVED,
 };
 use fencepost_model::{Evidence, Site, UseCase};
+use fencepost_sweep::{PropertyTally, Row};
 
 /// A short label for the violation of each property, worst first. Lock-specific properties are not listed,
 /// and rank above all of these.

@@ -10,7 +10,7 @@ mod unexpected;
 
 use crate::formatting::counted;
 use crate::paint::{HEAD, paint};
-use fencepost_explore::{NotRepeated, PropertyResult, Row, RunEvent, Selection, Started};
+use fencepost_sweep::{NotRepeated, PropertyResult, Row, RunEvent, Selection, Started};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Verbosity {

@@ -6,7 +6,7 @@ use super::result::status_note;
 use crate::grid::words::some_of;
 use crate::paint::{HEAD, paint};
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::Row;
+use fencepost_sweep::Row;
 
 /// Widths of the first two columns.
 const TITLE_WIDTH: usize = 40;

@@ -5,9 +5,9 @@ use crate::formatting::{counted, in_words, thousands};
 use crate::paint::{BAD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::{PropertyResult, Row, RowStatus, StandingTally, ViolationExample};
 use fencepost_model::property_name::{AVAILABLE, KEEPS_SERVING, LEASE_EXPIRES};
 use fencepost_model::{Span, UseCase};
+use fencepost_sweep::{PropertyResult, Row, RowStatus, StandingTally, ViolationExample};
 
 /// At most this many explanations of violations are listed for one lock.
 const MAX_REASONS: usize = 3;

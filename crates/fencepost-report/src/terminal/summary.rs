@@ -4,12 +4,12 @@ use super::Verbosity;
 use crate::formatting::{counted, passed, roughly, thousands};
 use crate::paint::{BAD, HEAD, UNCLEAR, next_commands, paint};
 use anstyle::Style;
-use fencepost_explore::store::quoted;
-use fencepost_explore::{
+use fencepost_model::property_name;
+use fencepost_sweep::store::quoted;
+use fencepost_sweep::{
     ConditionResult, NotRepeated, PropertyResult, PropertyTally, Row, RowStatus, StandingKind, StandingTally,
     Summary,
 };
-use fencepost_model::property_name;
 
 /// The maximum number of `fencepost replay` commands to suggest.
 const MAX_SUGGESTIONS: usize = 3;

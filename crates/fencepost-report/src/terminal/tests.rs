@@ -1,7 +1,7 @@
 use super::{ScenarioTexts, overview, result};
 use crate::testing::plain;
-use fencepost_explore::{FaultTally, PropertyResult, PropertyTally, Row, RowStatus, RunCounts, Seeds};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, NO_LOST_UPDATE, PROGRESS};
+use fencepost_sweep::{FaultTally, PropertyResult, PropertyTally, Row, RowStatus, RunCounts, Seeds};
 
 /// A result of 50 runs, in which each listed property broke the given number of times.
 fn row(variant: &str, broken: &[(&'static str, u64)]) -> Row {

@@ -4,10 +4,10 @@ use crate::formatting::counted;
 use crate::paint::{BAD, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::{
+use fencepost_model::property_name;
+use fencepost_sweep::{
     ConditionResult, NotRepeated, PropertyResult, PropertyTally, Row, StandingKind, StandingTally,
 };
-use fencepost_model::property_name;
 
 /// Returns a paragraph for each unexpected result and each run that was not deterministic. Empty if there are
 /// none.

@@ -10,17 +10,16 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::{Args, ValueEnum};
-use fencepost_explore::advise::{
+use fencepost_advise::advise::{
     AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, ToleranceMap,
     advise as compute_advice, headroom_losses, sweep,
 };
-use fencepost_explore::{
-    Catalogue, Exit, Refused, ReplayError, StopFlag, TextFile, ViolationSignature, replay, shrink_found,
-};
+use fencepost_explore::{ViolationSignature, replay, shrink_found};
 use fencepost_model::Hazard;
 use fencepost_report::advice::{self as report, PageExtras};
 use fencepost_report::shrunk;
 use fencepost_scenario::{Advice, parse_advice};
+use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, StopFlag, TextFile};
 use flate2::bufread::MultiGzDecoder;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read};

@@ -6,8 +6,9 @@ use crate::output::print;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;
 use clap::Args;
-use fencepost_explore::{Catalogue, ComparedLocks, Exit, Refused, Seeds, SweepOptions, find_fatal_run};
+use fencepost_explore::ComparedLocks;
 use fencepost_report::lock_comparison;
+use fencepost_sweep::{Catalogue, Exit, Refused, Seeds, SweepOptions, find_fatal_run};
 
 /// The number of runs of each lock in each scenario variant.
 const RUNS: u64 = 30;

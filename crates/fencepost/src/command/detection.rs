@@ -10,10 +10,10 @@ use fencepost_explore::detection::{
     AttemptLimits, DetectionMethod, DetectionResult, PlantedDefect, false_alarms, planted, search_for_defect,
 };
 use fencepost_explore::search::SearchTarget;
-use fencepost_explore::{Catalogue, Exit, ReplayError, StopFlag, threads};
 use fencepost_model::Span;
 use fencepost_report::detection::{DefectResult, DetectionHead, StrategyResult, summary};
 use fencepost_sim::Runtime;
+use fencepost_sweep::{Catalogue, Exit, ReplayError, StopFlag, threads};
 use std::num::NonZero;
 use std::time::Duration;
 

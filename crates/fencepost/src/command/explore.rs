@@ -14,13 +14,12 @@ use fencepost_explore::search::{
     SearchProgress, SearchState, SearchTarget, StateError, Strategy, SystematicOptions, SystematicStrategy,
     search,
 };
-use fencepost_explore::{
-    Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag, ViolationSignature, shrink_found,
-};
+use fencepost_explore::{ViolationSignature, shrink_found};
 use fencepost_model::Span;
 use fencepost_model::compat::{LOCKS, SCENARIOS};
 use fencepost_report::{search as report, shrunk};
 use fencepost_sim::Runtime;
+use fencepost_sweep::{Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag};
 use std::fs;
 use std::num::NonZero;
 use std::path::{Path, PathBuf};

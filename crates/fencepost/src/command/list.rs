@@ -2,11 +2,11 @@
 
 use super::index;
 use clap::{Args, ValueEnum};
-use fencepost_explore::store::{REPORTS, list_stored_runs};
-use fencepost_explore::{Catalogue, Refused};
 use fencepost_model::property_name;
 use fencepost_report::stored;
 use fencepost_report::width::two_columns;
+use fencepost_sweep::store::{REPORTS, list_stored_runs};
+use fencepost_sweep::{Catalogue, Refused};
 use std::path::Path;
 
 #[derive(Debug, Args)]

@@ -3,7 +3,7 @@
 use crate::cli::Cli;
 use clap::{Args, Command, CommandFactory};
 use clap_mangen::Man;
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};

@@ -8,13 +8,14 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::Args;
+use fencepost_explore::ScenarioDraft;
 use fencepost_explore::margin::{
     Axis, MarginOptions, MarginProgress, PropertyThreshold, margin as measure, rates,
 };
 use fencepost_explore::search::SearchTarget;
-use fencepost_explore::{Catalogue, Exit, Refused, ReplayError, RunRequest, ScenarioDraft, StopFlag};
 use fencepost_model::{Span, property_name};
 use fencepost_report::margin as report;
+use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, RunRequest, StopFlag};
 use std::path::PathBuf;
 
 /// Properties to measure if none is named.

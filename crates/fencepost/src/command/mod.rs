@@ -36,12 +36,12 @@ mod worker;
 use crate::output::{colours_on_stderr, print, print_data, print_stderr};
 use crate::supervisor::Supervision;
 use clap::Subcommand;
-use fencepost_explore::{
-    Catalogue, Exit, Refused, ReplayError, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Selection,
-};
 use fencepost_model::Plan;
 use fencepost_report::inert::trusting_colours;
 use fencepost_scenario::Scenario;
+use fencepost_sweep::{
+    Catalogue, Exit, Refused, ReplayError, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Selection,
+};
 use std::fs;
 use std::path::{Path, PathBuf};
 

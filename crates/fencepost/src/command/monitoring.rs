@@ -2,8 +2,8 @@
 
 use crate::output_file::{check_writable, save_and_say};
 use clap::Args;
-use fencepost_explore::Refused;
 use fencepost_report::monitoring::{MonitoredLock, alert_rules, open_metrics};
+use fencepost_sweep::Refused;
 use std::path::PathBuf;
 
 #[derive(Clone, Debug, Default, Args)]

@@ -10,8 +10,8 @@ use crate::supervisor::Supervision;
 use clap::Args;
 use fencepost_explore::necessary::{matrix, necessary as needed};
 use fencepost_explore::search::{SearchProgress, SearchTarget};
-use fencepost_explore::{Catalogue, Exit, ReplayError, RunRequest, Selection};
 use fencepost_report::{necessary as report, search};
+use fencepost_sweep::{Catalogue, Exit, ReplayError, RunRequest, Selection};
 
 #[derive(Debug, Args)]
 pub(crate) struct NecessaryArgs {

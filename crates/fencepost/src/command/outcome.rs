@@ -4,12 +4,12 @@
 use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, save};
 use fencepost_explore::grid::Grid;
-use fencepost_explore::store::{Comparison, StoredRow, StoredSweep, find};
-use fencepost_explore::{Exit, NotRepeated, Partition, Refused, Summary};
 use fencepost_report::grid::markdown;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::stored::missing_runs;
 use fencepost_report::{ci, comparison};
+use fencepost_sweep::store::{Comparison, StoredRow, StoredSweep, find};
+use fencepost_sweep::{Exit, NotRepeated, Partition, Refused, Summary};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};

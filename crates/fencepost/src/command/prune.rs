@@ -1,8 +1,8 @@
 //! `fencepost prune`: deletes old stored runs.
 
 use clap::Args;
-use fencepost_explore::Refused;
-use fencepost_explore::store::{KEEP, KeepReason, Pruning, REPORTS, pruning};
+use fencepost_sweep::Refused;
+use fencepost_sweep::store::{KEEP, KeepReason, Pruning, REPORTS, pruning};
 use std::path::Path;
 
 #[derive(Debug, Args)]

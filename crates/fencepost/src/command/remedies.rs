@@ -8,10 +8,10 @@ use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::{Args, ValueEnum};
-use fencepost_explore::advise::advise;
-use fencepost_explore::remedies::remedies as compare_remedies;
-use fencepost_explore::{Catalogue, Exit};
+use fencepost_advise::advise::advise;
+use fencepost_advise::remedies::remedies as compare_remedies;
 use fencepost_report::remedies as report;
+use fencepost_sweep::{Catalogue, Exit};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]

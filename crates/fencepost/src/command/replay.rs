@@ -7,14 +7,13 @@ use crate::output_file::{check_writable, is_stdout, save};
 use crate::supervisor::{Supervision, fatal_plan};
 use clap::{Args, ValueEnum};
 use fencepost_check::{Rules, export};
-use fencepost_explore::{
-    Catalogue, Exit, Refused, ReplayError, Replayed, plan_of, replay as replay_case, stored_digest,
-};
+use fencepost_explore::{plan_of, replay as replay_case, stored_digest};
 use fencepost_model::Finding;
 use fencepost_report::{
     PictureOptions, ReplayOptions, json, messages, picture, program_log, replay_html, replay_text,
 };
 use fencepost_sim::Runtime;
+use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, Replayed};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -153,8 +152,8 @@ fn draw(args: &ReplayArgs, replayed: &Replayed) -> Result<(), Refused> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use fencepost_explore::{RunRequest, ScenarioIndex, Selection};
     use fencepost_report::Picture;
+    use fencepost_sweep::{RunRequest, ScenarioIndex, Selection};
 
     /// Replays the first six seeds of a scenario variant, and returns the first run that violates a property.
     fn first_violation(catalogue: &Catalogue, index: &ScenarioIndex, variant: &str) -> Option<Replayed> {

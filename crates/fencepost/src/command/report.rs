@@ -3,10 +3,10 @@
 use super::index;
 use crate::output_file::{save, save_and_say};
 use clap::Args;
-use fencepost_explore::store::find;
-use fencepost_explore::{Catalogue, Refused, TextFile};
 use fencepost_report::detection::DetectionResults;
 use fencepost_report::page::{DataSheets, LoadedRun, decision, page, summary};
+use fencepost_sweep::store::find;
+use fencepost_sweep::{Catalogue, Refused, TextFile};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]

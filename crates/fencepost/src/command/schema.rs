@@ -1,8 +1,8 @@
 //! `fencepost schema`: prints the JSON schemas with which editors check scenario, advice and try files.
 
 use clap::{Args, ValueEnum};
-use fencepost_explore::{Catalogue, Refused};
 use fencepost_scenario::{advice_schema, schema as schema_of};
+use fencepost_sweep::{Catalogue, Refused};
 
 #[derive(Debug, Args)]
 pub(crate) struct SchemaArgs {
@@ -42,7 +42,7 @@ pub(crate) fn schema(catalogue: &Catalogue, args: &SchemaArgs) -> Result<String,
 #[cfg(test)]
 mod tests {
     use super::*;
-    use fencepost_explore::ScenarioIndex;
+    use fencepost_sweep::ScenarioIndex;
     use std::path::Path;
 
     /// Editors read a checked-in schema file. It has to match the keys and locks of this build.

@@ -1,9 +1,9 @@
 //! The arguments that several commands have in common.
 
 use clap::{Args, ValueEnum};
-use fencepost_explore::Refused;
-use fencepost_explore::advise::{AdviseOptions, PlaceSample};
+use fencepost_advise::advise::{AdviseOptions, PlaceSample};
 use fencepost_sim::Runtime;
+use fencepost_sweep::Refused;
 use std::num::NonZero;
 
 #[derive(Clone, Debug, Args)]

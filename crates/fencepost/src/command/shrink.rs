@@ -9,11 +9,10 @@ use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::Args;
 use fencepost_explore::grid::Story;
-use fencepost_explore::{
-    Catalogue, Exit, REGRESSIONS, Refused, SCENARIO_FOLDER, Shrunk, shrink as shrink_case,
-};
+use fencepost_explore::{Shrunk, shrink as shrink_case};
 use fencepost_report::shrunk;
 use fencepost_report::width::{TEXT, wrapped};
+use fencepost_sweep::{Catalogue, Exit, REGRESSIONS, Refused, SCENARIO_FOLDER};
 use std::fs;
 use std::path::{Path, PathBuf};
 

@@ -7,12 +7,12 @@ use crate::output_file::{save, save_and_say};
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::{Args, FromArgMatches};
-use fencepost_explore::{Exit, Refused, StopFlag, threads};
 use fencepost_report::json;
 use fencepost_report::libraries::{
     LibraryDefect, LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion,
     index_page, library_page,
 };
+use fencepost_sweep::{Exit, Refused, StopFlag, threads};
 use fencepost_try::parallel::in_parallel;
 use fencepost_try::survey::{LibrarySurvey, PreparedSearch, SurveyFindings, servers_of};
 use serde::Deserialize;

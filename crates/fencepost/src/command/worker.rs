@@ -2,8 +2,8 @@
 
 use crate::output::print_stderr;
 use clap::Args;
-use fencepost_explore::Exit;
 use fencepost_model::Span;
+use fencepost_sweep::Exit;
 use fencepost_try::worker::{fenced, unfenced};
 use std::time::Duration;
 

@@ -1,8 +1,8 @@
 //! The old names in searches, advice, stored runs and reports.
 
-/// See [`fencepost_explore::advise`].
+/// See [`fencepost_advise::advise`].
 pub mod advise {
-    pub use fencepost_explore::advise::*;
+    pub use fencepost_advise::advise::*;
     use fencepost_scenario::Advice;
 
     renamed! {
@@ -79,10 +79,10 @@ pub mod necessary {
     }
 }
 
-/// See [`fencepost_explore::remedies`].
+/// See [`fencepost_advise::remedies`].
 pub mod remedies {
-    use fencepost_explore::advise::HazardOutcome;
-    pub use fencepost_explore::remedies::*;
+    use fencepost_advise::advise::HazardOutcome;
+    pub use fencepost_advise::remedies::*;
 
     renamed! {
         Change => RemedyChange;
@@ -111,10 +111,10 @@ pub mod search {
     }
 }
 
-/// See [`fencepost_explore::store`].
+/// See [`fencepost_sweep::store`].
 pub mod store {
-    use fencepost_explore::Refused;
-    pub use fencepost_explore::store::*;
+    use fencepost_sweep::Refused;
+    pub use fencepost_sweep::store::*;
     use std::path::Path;
 
     renamed! {
@@ -138,11 +138,11 @@ pub mod store {
 
     #[doc(hidden)]
     #[deprecated = "use `TextRenderer`"]
-    pub use fencepost_explore::store::TextRenderer as Pen;
+    pub use fencepost_sweep::store::TextRenderer as Pen;
 
     #[deprecated = "use `store::files`"]
     pub mod form {
-        pub use fencepost_explore::store::files::*;
+        pub use fencepost_sweep::store::files::*;
 
         renamed! {
             Asked => StoredRequest;
@@ -199,7 +199,7 @@ pub mod report {
     }
 
     pub mod advice {
-        use fencepost_explore::advise::{AdviceResult, HazardResult};
+        use fencepost_advise::advise::{AdviceResult, HazardResult};
         pub use fencepost_report::advice::*;
         use fencepost_scenario::Advice;
         use serde_json::Value;
@@ -230,8 +230,8 @@ pub mod report {
     }
 
     pub mod ci {
-        use fencepost_explore::store::{Comparison, StoredRow};
         pub use fencepost_report::ci::*;
+        use fencepost_sweep::store::{Comparison, StoredRow};
 
         renamed! {
             Finding => CiFinding;
@@ -294,8 +294,8 @@ pub mod report {
     }
 
     pub mod remedies {
-        use fencepost_explore::advise::AdviceResult;
-        use fencepost_explore::remedies::Remedies;
+        use fencepost_advise::advise::AdviceResult;
+        use fencepost_advise::remedies::Remedies;
         pub use fencepost_report::remedies::*;
         use fencepost_scenario::Advice;
         use serde_json::Value;

@@ -1,8 +1,8 @@
 //! The old names at the root of the crate.
 
 use crate::{PropertyResult, RunRequest, ScenarioIndex, StopFlag, TrialResult, ViolationSignature};
-use fencepost_explore::store::Store;
-use fencepost_explore::{Catalogue, RunEvent, Selection, Summary, SweepOptions};
+use fencepost_sweep::store::Store;
+use fencepost_sweep::{Catalogue, RunEvent, Selection, Summary, SweepOptions};
 
 renamed! {
     Kept => ViolationSignature;
@@ -22,7 +22,7 @@ pub fn sweep_into(
     store: Option<&Store>,
     on_event: &mut dyn FnMut(&RunEvent),
 ) -> Summary {
-    fencepost_explore::sweep_and_store(catalogue, selection, options, stop, store, on_event)
+    fencepost_sweep::sweep_and_store(catalogue, selection, options, stop, store, on_event)
 }
 
 impl TrialResult {

@@ -16,8 +16,8 @@ pub(crate) use supervision::Supervision;
 
 use crate::output::{print_stderr, unwritable};
 use crate::typed_command;
-use fencepost_explore::Exit;
 use fencepost_model::Finding;
+use fencepost_sweep::Exit;
 use progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
 use std::io::{self, BufRead, BufReader, ErrorKind, IsTerminal, Read, Write};
 use std::path::PathBuf;

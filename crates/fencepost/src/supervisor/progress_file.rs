@@ -2,8 +2,8 @@
 //! The child keeps overwriting the second line with its progress.
 
 use super::CommandStart;
-use fencepost_explore::Seeds;
 use fencepost_model::{Finding, Plan};
+use fencepost_sweep::Seeds;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::{self, File};

@@ -4,10 +4,8 @@
 use super::progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
 use super::{CommandStart, PROGRESS_FILE};
 use crate::output::print_stderr;
-use fencepost_explore::{
-    ActiveCall, ActivePlanCall, Exit, FatalRun, PlanMonitor, RunMonitor, Seeds, StopFlag,
-};
 use fencepost_model::{Finding, Plan};
+use fencepost_sweep::{ActiveCall, ActivePlanCall, Exit, FatalRun, PlanMonitor, RunMonitor, Seeds, StopFlag};
 use std::io::Read;
 use std::path::Path;
 use std::sync::{Arc, Mutex};

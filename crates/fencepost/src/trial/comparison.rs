@@ -2,9 +2,10 @@
 
 use crate::typed_command::cargo_run_beside_test;
 use anstream::adapter::strip_str;
-use fencepost_explore::{Catalogue, ComparedLocks, LockComparison, Refused, Seeds, StopFlag, SweepOptions};
+use fencepost_explore::{ComparedLocks, LockComparison};
 use fencepost_report::lock_comparison;
 use fencepost_sim::SimSystem;
+use fencepost_sweep::{Catalogue, Refused, Seeds, StopFlag, SweepOptions};
 use std::ops::Range;
 
 /// Compares your own lock with the built-in lock for the same servers. Both run the same plans, in every

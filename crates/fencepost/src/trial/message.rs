@@ -3,8 +3,8 @@
 
 use super::TrialResult;
 use anstream::adapter::strip_str;
-use fencepost_explore::{PropertyResult, Row};
 use fencepost_report::{ReplayOptions, replay_story};
+use fencepost_sweep::{PropertyResult, Row};
 
 /// Returns the message without colours, because the output of tests often goes to files.
 pub(super) fn describe(result: &TrialResult) -> String {

@@ -5,13 +5,14 @@ mod message;
 
 pub use comparison::{ComparisonResult, ComparisonTrial, compare};
 
-use fencepost_explore::{
-    Catalogue, PropertyResult, Refused, Replayed, Row, RowStatus, RunEvent, Seeds, Selection, StopFlag,
-    Summary, SweepOptions, replay_plan, sweep,
-};
+use fencepost_explore::replay_plan;
 use fencepost_report::{SweepReport, Verbosity};
 use fencepost_scenario::{ExternalLock, Scenario};
 use fencepost_sim::{Runtime, SimSystem};
+use fencepost_sweep::{
+    Catalogue, PropertyResult, Refused, Replayed, Row, RowStatus, RunEvent, Seeds, Selection, StopFlag,
+    Summary, SweepOptions, sweep,
+};
 use std::num::NonZero;
 use std::ops::Range;
 

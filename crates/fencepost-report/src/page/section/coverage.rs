@@ -3,8 +3,8 @@
 use crate::formatting::roughly;
 use crate::page::ReportContext;
 use crate::page::format::{headings, list, thousands};
-use fencepost_explore::store::StoredRow;
 use fencepost_model::Span;
+use fencepost_sweep::store::StoredRow;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 

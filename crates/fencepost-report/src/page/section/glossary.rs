@@ -2,8 +2,8 @@
 
 use crate::page::ReportContext;
 use crate::page::format::sentence;
-use fencepost_explore::StandingKind;
 use fencepost_model::{Assumption, property_name};
+use fencepost_sweep::StandingKind;
 use maud::{Markup, html};
 use std::collections::BTreeSet;
 

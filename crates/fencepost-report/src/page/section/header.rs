@@ -4,7 +4,7 @@ use super::{grid, stories};
 use crate::grid::safety::Answer;
 use crate::page::ReportContext;
 use crate::page::format::{counted, list, sentence, thousands, yes_or_no};
-use fencepost_explore::Exit;
+use fencepost_sweep::Exit;
 use maud::{Markup, html};
 
 pub fn title(report: &ReportContext<'_>) -> String {

@@ -3,7 +3,7 @@
 use crate::grid::margin;
 use crate::page::ReportContext;
 use fencepost_explore::grid::{Cell, GridLock};
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {

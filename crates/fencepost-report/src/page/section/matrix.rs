@@ -4,9 +4,9 @@ use crate::formatting::{distinct, short_name};
 use crate::page::ReportContext;
 use crate::page::format::{counted, list, thousands};
 use crate::page::recommendation::LockResults;
-use fencepost_explore::PropertyResult;
-use fencepost_explore::store::{ScenarioHead, StoredProperty, StoredRow, quoted};
 use fencepost_model::property_name;
+use fencepost_sweep::PropertyResult;
+use fencepost_sweep::store::{ScenarioHead, StoredProperty, StoredRow, quoted};
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {

@@ -3,7 +3,7 @@
 use crate::page::ReportContext;
 use crate::page::format::counted;
 use crate::terminal::damage::rank;
-use fencepost_explore::store::StoredRow;
+use fencepost_sweep::store::StoredRow;
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {

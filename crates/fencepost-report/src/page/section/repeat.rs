@@ -5,8 +5,8 @@ use crate::page::ReportContext;
 use crate::page::contest::Contestant;
 use crate::page::format::{headings, thousands};
 use crate::page::recommendation::LockResults;
-use fencepost_explore::store::StoredRequest;
 use fencepost_model::Settings;
+use fencepost_sweep::store::StoredRequest;
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {

@@ -4,7 +4,7 @@ use crate::grid::words::first_failure;
 use crate::page::ReportContext;
 use crate::page::format::{capitalised, counted, thousands};
 use fencepost_explore::grid::{Cell, Column, Failure, GridLock};
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 use maud::{Markup, PreEscaped, html};
 
 /// The limit on the bytes of all pictures in this section. A story beyond it has its sentences and its command.

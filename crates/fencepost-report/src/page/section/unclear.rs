@@ -3,8 +3,8 @@
 use crate::formatting::distinct;
 use crate::page::ReportContext;
 use crate::page::format::list;
-use fencepost_explore::store::StoredRow;
-use fencepost_explore::{ConditionResult, PropertyResult};
+use fencepost_sweep::store::StoredRow;
+use fencepost_sweep::{ConditionResult, PropertyResult};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 

@@ -3,8 +3,8 @@
 use crate::page::ReportContext;
 use crate::page::format::{counted, sentence};
 use fencepost_explore::grid::Harm;
-use fencepost_explore::store::{StoredProperty, StoredRow, quoted};
-use fencepost_explore::{PropertyResult, RowStatus};
+use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
+use fencepost_sweep::{PropertyResult, RowStatus};
 use maud::{Markup, html};
 
 /// At most this many results are shown expanded, to keep the page small.

@@ -29,7 +29,7 @@ use super::mark::Lane;
 use super::recorded_run::{RecordedRun, resource_name, service_name};
 use columns::MARGIN;
 use diagram_layout::DiagramLayout;
-use fencepost_explore::Replayed;
+use fencepost_sweep::Replayed;
 use svg_writer::{Anchor, Hatching, SvgWriter, TextStyle};
 use text::escaped;
 

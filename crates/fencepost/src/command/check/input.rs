@@ -1,7 +1,7 @@
 //! Opens the files of a history, so that each can be read several times.
 
 use crate::text_source::text_source;
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, Write, stdin};
 

@@ -2,12 +2,12 @@
 
 use super::input::{self, Input};
 use super::{CheckArgs, Checked, display_name, refused};
-use fencepost_explore::{Exit, Refused};
 use fencepost_history::read::{
     EventOrder, OtherGuess, ReadError, ReadOptions, Reader, WrittenTime, printable,
 };
 use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, Report, judge_all};
 use fencepost_model::{Span, property_name};
+use fencepost_sweep::{Exit, Refused};
 use std::collections::BTreeSet;
 
 /// Judges the history. Refuses it if the verdict rests on a line that was not read, or on a guess.

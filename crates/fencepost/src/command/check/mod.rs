@@ -12,7 +12,6 @@ mod text;
 use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save_and_say};
 use clap::{Args, ValueEnum};
-use fencepost_explore::{Exit, Refused};
 use fencepost_history::read::{
     DateOrder, EventOrder, FieldName, Format, LinePattern, OpName, OtherGuess, ReadError, ReadNote,
     ReadOptions, Reader, Skipped, TimeUnit, UtcOffset, WrittenTime, place, printable,
@@ -21,6 +20,7 @@ use fencepost_history::{
     HistoryOwnerId, HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, ObjectId, Report, Stamp,
 };
 use fencepost_model::Span;
+use fencepost_sweep::{Exit, Refused};
 use input::Input;
 use judging::judge;
 use std::path::PathBuf;

@@ -2,9 +2,9 @@
 
 use super::page::{Category, Page};
 use super::terms;
-use fencepost_explore::{Catalogue, ScenarioIndex};
 use fencepost_model::{SettingKind, SettingValue};
 use fencepost_scenario::{TRANSPORTS, Vocabulary};
+use fencepost_sweep::{Catalogue, ScenarioIndex};
 use std::collections::BTreeMap;
 
 pub(super) fn pages(vocabulary: &Vocabulary) -> Vec<Page> {
@@ -69,7 +69,7 @@ fn values(vocabulary: &Vocabulary) -> Vec<Page> {
 /// Returns pages for all valid scenarios. `fencepost run` reports the invalid ones.
 pub(super) fn scenarios(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {
     let vocabulary = catalogue.vocabulary();
-    let page = |source: &fencepost_explore::ScenarioSource| {
+    let page = |source: &fencepost_sweep::ScenarioSource| {
         let scenario = source.parse(&vocabulary).ok()?;
         let names: Vec<&str> = scenario.variants.iter().map(|variant| variant.name.as_str()).collect();
         let page = Page::new(&scenario.id, Category::Scenario, &scenario.title).paragraph(&scenario.about);

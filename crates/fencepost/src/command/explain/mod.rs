@@ -12,11 +12,11 @@ mod words;
 
 use super::index;
 use clap::Args;
-use fencepost_explore::{Catalogue, Refused};
 use fencepost_model::compat;
 use fencepost_report::formatting::distinct;
 use fencepost_report::width::{TEXT, wrapped};
 use fencepost_scenario::synonyms_of;
+use fencepost_sweep::{Catalogue, Refused};
 use page::{Category, Page};
 
 #[derive(Debug, Args)]
@@ -136,7 +136,7 @@ fn list_terms(pages: &[Page]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use fencepost_explore::ScenarioIndex;
+    use fencepost_sweep::ScenarioIndex;
 
     pub(super) fn pages() -> Vec<Page> {
         let catalogue = crate::catalogue();

@@ -3,10 +3,10 @@
 use super::page::{Category, Page};
 use super::{concepts, presets, sql, systems, terms};
 use fencepost_explore::margin::Axis;
-use fencepost_explore::{Catalogue, Exit, ScenarioIndex};
 use fencepost_model::{Assumption, Commit, Gate, Hazard, PointKind, TriggerEvent, property_name};
 use fencepost_scenario::keys::{ADVICE_TABLES, FAULT, KeySpec, KeyType, TableSpec, fault_kinds, tables};
 use fencepost_scenario::{MESSAGE_KINDS, SOMETIMES_EVENTS, Vocabulary};
+use fencepost_sweep::{Catalogue, Exit, ScenarioIndex};
 
 /// Returns all pages, grouped by category.
 pub(super) fn pages(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {

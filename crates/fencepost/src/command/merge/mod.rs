@@ -8,11 +8,11 @@ use super::outcome::{RequestedReports, ResultsToReport};
 use crate::output::{print, print_stderr, terminal_width};
 use crate::supervisor::CommandStart;
 use clap::{Args, ValueEnum};
-use fencepost_explore::store::{merge as merge_parts, open_parts};
-use fencepost_explore::{Exit, Refused, Summary};
 use fencepost_report::grid::terminal;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::stored;
+use fencepost_sweep::store::{merge as merge_parts, open_parts};
+use fencepost_sweep::{Exit, Refused, Summary};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]

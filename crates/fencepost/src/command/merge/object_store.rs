@@ -5,7 +5,7 @@
 //! this process.
 
 use crate::typed_command::quoted_path;
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus};

@@ -2,7 +2,7 @@
 
 use super::write;
 use crate::typed_command::quoted_path;
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use std::path::{Path, PathBuf};
 
 pub(super) const FILE: &str = "lock.toml";

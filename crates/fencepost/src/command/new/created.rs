@@ -1,8 +1,8 @@
 //! Tracks the files that `fencepost new` has written, so that it can list them.
 
 use super::write;
-use fencepost_explore::Refused;
 use fencepost_report::width::{TEXT, wrapped};
+use fencepost_sweep::Refused;
 use std::path::Path;
 
 #[derive(Default)]

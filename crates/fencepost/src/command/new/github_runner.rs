@@ -2,8 +2,8 @@
 
 use super::source::Source;
 use super::{CreatedFiles, unwritable};
-use fencepost_explore::Refused;
-use fencepost_explore::store::quoted;
+use fencepost_sweep::Refused;
+use fencepost_sweep::store::quoted;
 use std::path::Path;
 
 /// The path of fencepost's source in the user's repository.

@@ -4,7 +4,7 @@
 use super::source::{CRATE, Source, is_checkout};
 use super::{check_free, unwritable, write};
 use crate::typed_command::quoted_path;
-use fencepost_explore::{Catalogue, Refused};
+use fencepost_sweep::{Catalogue, Refused};
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io};
 use toml::Value;

@@ -25,7 +25,7 @@ pub(super) use scenario::schema_line;
 
 use clap::{Args, ValueEnum};
 use created::CreatedFiles;
-use fencepost_explore::{Catalogue, Refused};
+use fencepost_sweep::{Catalogue, Refused};
 use std::fs::{self, OpenOptions};
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};

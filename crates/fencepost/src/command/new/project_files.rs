@@ -1,6 +1,6 @@
 //! Reads the files that describe a user's project.
 
-use fencepost_explore::TextFile;
+use fencepost_sweep::TextFile;
 use std::fmt::Display;
 use std::path::Path;
 

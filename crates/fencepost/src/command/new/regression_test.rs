@@ -8,9 +8,9 @@ use super::project_files::ProjectFiles;
 use super::{CreatedFiles, check_free};
 use crate::command::try_program::{Options, TryArgs};
 use crate::typed_command::quoted_path;
-use fencepost_explore::Refused;
 use fencepost_report::program::{TryFinding, TryReport};
 use fencepost_report::width::wrapped;
+use fencepost_sweep::Refused;
 use serde_json::Value;
 use std::path::{Component, Path};
 

@@ -2,7 +2,7 @@
 
 use super::write;
 use crate::typed_command::quoted_path;
-use fencepost_explore::{Refused, SCENARIO_FOLDER};
+use fencepost_sweep::{Refused, SCENARIO_FOLDER};
 use std::path::{Path, PathBuf};
 
 /// The template of a new scenario file. A line that tells editors where the schema is gets prepended to it.
@@ -40,9 +40,7 @@ pub(in crate::command) fn schema_line(path: &Path) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use fencepost_explore::{
-        Exit, RunRequest, ScenarioIndex, Seeds, Selection, StopFlag, SweepOptions, sweep,
-    };
+    use fencepost_sweep::{Exit, RunRequest, ScenarioIndex, Seeds, Selection, StopFlag, SweepOptions, sweep};
     use std::fs;
 
     #[test]

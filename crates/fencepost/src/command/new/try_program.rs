@@ -3,8 +3,8 @@
 use super::CreatedFiles;
 use super::proposal::{Found, Proposal};
 use crate::typed_command::quoted_path;
-use fencepost_explore::Refused;
-use fencepost_explore::store::quoted;
+use fencepost_sweep::Refused;
+use fencepost_sweep::store::quoted;
 use std::path::{Path, PathBuf};
 use toml::Value;
 

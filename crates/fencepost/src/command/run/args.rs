@@ -3,7 +3,7 @@
 use crate::command::shared_args::ExecutionArgs;
 use crate::scheduler::PartitionArg;
 use clap::{Args, ValueEnum};
-use fencepost_explore::{RunRequest, Seeds};
+use fencepost_sweep::{RunRequest, Seeds};
 use std::path::PathBuf;
 
 #[derive(Clone, Debug, Args)]

@@ -6,12 +6,12 @@ use crate::output_file::{check_writable, save_and_say};
 use crate::progress::Progress;
 use crate::stopwatch::Stopwatch;
 use fencepost_check::Rules;
-use fencepost_explore::{
-    CROWDS, Catalogue, Exit, Refused, ReplayError, Row, SelectedScenario, Selection, StopFlag, measure_crowd,
-};
 use fencepost_report::monitoring::MonitoredLock;
 use fencepost_report::page::{CrowdSeries, contention_page};
 use fencepost_sim::Runtime;
+use fencepost_sweep::{
+    CROWDS, Catalogue, Exit, Refused, ReplayError, Row, SelectedScenario, Selection, StopFlag, measure_crowd,
+};
 use std::path::Path;
 
 /// Returns the metrics to export for each selected variant. `rows` holds one result per variant, in the order

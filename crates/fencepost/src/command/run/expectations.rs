@@ -5,9 +5,9 @@
 
 use crate::output::print_stderr;
 use crate::output_file::save;
-use fencepost_explore::store::{StoredProperty, StoredRow, is_safety};
-use fencepost_explore::{Catalogue, PropertyResult, Refused, TextFile};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept, parse};
+use fencepost_sweep::store::{StoredProperty, StoredRow, is_safety};
+use fencepost_sweep::{Catalogue, PropertyResult, Refused, TextFile};
 use std::path::Path;
 
 /// Writes new expectations into the scenario files and updates `rows` to match. Prints a note for each result

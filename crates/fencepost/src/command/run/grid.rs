@@ -7,12 +7,12 @@ use crate::output_file::save_and_say;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;
 use fencepost_explore::grid::{GridSearchOptions, search_rows};
-use fencepost_explore::store::Store;
-use fencepost_explore::{
-    Catalogue, NotRepeated, Refused, RunEvent, Selection, StopFlag, Summary, SweepOptions,
-};
 use fencepost_report::page::{DataSheets, LoadedRun, page};
 use fencepost_report::{grid, json, stored};
+use fencepost_sweep::store::Store;
+use fencepost_sweep::{
+    Catalogue, NotRepeated, Refused, RunEvent, Selection, StopFlag, Summary, SweepOptions,
+};
 use std::path::Path;
 
 /// The number of unexpected results that are described below the grid.

@@ -18,15 +18,15 @@ use crate::scheduler::PartitionArg;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use args::{RunArgs, RunFormat};
-use fencepost_explore::store::{Head, Store, StoredRequest, StoredRow, StoredSweep};
-use fencepost_explore::{
-    Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, Selection, StopFlag, Summary, SweepOptions,
-    find_fatal_run, sweep_and_store,
-};
 use fencepost_model::UnusedValue;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::unused::notes as unused_notes;
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
+use fencepost_sweep::store::{Head, Store, StoredRequest, StoredRow, StoredSweep};
+use fencepost_sweep::{
+    Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, Selection, StopFlag, Summary, SweepOptions,
+    find_fatal_run, sweep_and_store,
+};
 use storage::Storage;
 use time_taken::TimeTaken;
 

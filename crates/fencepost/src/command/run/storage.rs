@@ -5,9 +5,9 @@ use crate::config;
 use crate::output::print_stderr;
 use crate::supervisor::CommandStart;
 use crate::typed_command::quoted_path;
-use fencepost_explore::Refused;
-use fencepost_explore::store::{Head, MeasurementScope, REPORTS, Store, folder_name, point_latest};
 use fencepost_report::StoredTextRenderer;
+use fencepost_sweep::Refused;
+use fencepost_sweep::store::{Head, MeasurementScope, REPORTS, Store, folder_name, point_latest};
 use std::path::{Path, PathBuf};
 
 /// If this environment variable is `never`, runs are stored only on request.

@@ -1,7 +1,7 @@
 //! Reports how long `fencepost run` took, and estimates how long it would take with 1,000 seeds.
 
 use super::args::RunArgs;
-use fencepost_explore::{Row, Selection, Summary};
+use fencepost_sweep::{Row, Selection, Summary};
 use std::time::Duration;
 
 /// The number of seeds in a thorough run, enough to find rare failures.

@@ -1,10 +1,10 @@
 //! Computes the longest harmless fault for the lock library of a program, as `fencepost advise` does.
 
-use fencepost_explore::advise::{AdviseOptions, PlaceSample, formula};
-use fencepost_explore::{Catalogue, Refused};
+use fencepost_advise::advise::{AdviseOptions, PlaceSample, formula};
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
 use fencepost_report::program::words::time;
 use fencepost_scenario::parse_advice;
+use fencepost_sweep::{Catalogue, Refused};
 use fencepost_try::library::{KNOWN, LockLibrary};
 use fencepost_try::search::references::References;
 

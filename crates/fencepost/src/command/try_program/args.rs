@@ -3,7 +3,7 @@
 use super::options::{OUTPUT, Options, SEARCH};
 use crate::scheduler::PartitionArg;
 use clap::{Args, ValueEnum};
-use fencepost_explore::{Refused, TextFile};
+use fencepost_sweep::{Refused, TextFile};
 use fencepost_try::fault::{InjectedFault, PlacedFault};
 use std::path::{Path, PathBuf};
 

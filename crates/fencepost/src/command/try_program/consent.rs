@@ -3,9 +3,9 @@
 use super::TestSetup;
 use super::options::Exposure;
 use crate::output::print_stderr;
-use fencepost_explore::Refused;
 use fencepost_machine::files::FileSource;
 use fencepost_report::program::hint;
+use fencepost_sweep::Refused;
 use fencepost_try::seal::Seal;
 use std::io::IsTerminal;
 

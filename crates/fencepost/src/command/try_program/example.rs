@@ -4,8 +4,8 @@ use super::outcome;
 use super::test_setup::TestSetup;
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
-use fencepost_explore::{Refused, StopFlag};
 use fencepost_report::program::{TryReport, margin_note};
+use fencepost_sweep::{Refused, StopFlag};
 use fencepost_try::search::SearchHooks;
 use std::time::Duration;
 

@@ -1,8 +1,8 @@
 //! Ends the runs of a test when the user presses Ctrl-C, or when it has used up its time or memory.
 
 use crate::stopwatch::Stopwatch;
-use fencepost_explore::StopFlag;
 use fencepost_report::program::activity::{Activities, Activity};
+use fencepost_sweep::StopFlag;
 use std::collections::BTreeMap;
 use std::thread::JoinHandle;
 use std::time::Duration;

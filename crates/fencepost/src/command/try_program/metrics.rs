@@ -1,8 +1,8 @@
 //! Writes the files of `--metrics` and `--alerts`.
 
 use super::TestSetup;
-use fencepost_explore::Refused;
 use fencepost_model::Span;
+use fencepost_sweep::Refused;
 use fencepost_try::contention;
 use fencepost_try::history::roles::Roles;
 use fencepost_try::record::RunRecord;

@@ -4,8 +4,8 @@
 //! that repeats a run all follow from that field.
 
 use clap::{ArgAction, Args, ValueEnum};
-use fencepost_explore::store::quoted;
 use fencepost_model::Span;
+use fencepost_sweep::store::quoted;
 use fencepost_try::fault::FaultType;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};

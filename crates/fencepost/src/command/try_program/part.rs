@@ -2,11 +2,11 @@
 
 use super::{Options, TryArgs};
 use crate::output_file::{check_writable, save_and_say};
-use fencepost_explore::{Exit, Partition, Refused};
 use fencepost_report::json::Numbered;
 use fencepost_report::program::TryReport;
 use fencepost_report::program::facts::Tried;
 use fencepost_report::program::words::runs_of;
+use fencepost_sweep::{Exit, Partition, Refused};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::fs;

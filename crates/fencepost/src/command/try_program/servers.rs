@@ -1,7 +1,7 @@
 //! Chooses the servers of a test from its options.
 
 use super::options::{Options, Server};
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use fencepost_try::database::DatabaseRoute;
 use fencepost_try::setup::Setup;
 use fencepost_try::store::{Replication, ServerKind};

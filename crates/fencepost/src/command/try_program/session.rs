@@ -8,9 +8,9 @@ use super::{TestSetup, outcome, request};
 use crate::output::{print, print_stderr};
 use crate::output_file::save_and_say;
 use crate::stopwatch::Stopwatch;
-use fencepost_explore::{Exit, Refused, StopFlag};
 use fencepost_report::program::facts::Setting;
 use fencepost_report::program::races::{RaceOutcome, SessionFacts};
+use fencepost_sweep::{Exit, Refused, StopFlag};
 use fencepost_try::session::{SessionHooks, SessionOptions, Source};
 use std::collections::BTreeSet;
 

@@ -2,7 +2,7 @@
 
 use super::processes::{self, Role, in_folder, is_migration};
 use super::{Found, ProjectFiles, Proposal, Server, command};
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 use std::path::{Component, Path};
 use yaml_rust2::{Yaml, YamlLoader};
 

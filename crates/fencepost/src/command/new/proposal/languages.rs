@@ -1,7 +1,7 @@
 //! Reads the manifests of Python, Go, Java and Node projects.
 
 use super::{ProjectFiles, Proposal, command};
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 
 /// The steps that install a project's language and libraries on a CI runner.
 pub(crate) struct Language {

@@ -1,7 +1,7 @@
 //! Tells the processes of a deployment apart, and proposes each for its key of the try file.
 
 use super::{Found, ProjectFiles, Proposal, command};
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 
 /// Words in the name or the command of a process that must run only once.
 const SCHEDULERS: &str = "beat --beat celerybeat clock clockwork cron crond supercronic scheduler rqscheduler \

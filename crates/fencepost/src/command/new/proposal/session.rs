@@ -1,7 +1,7 @@
 //! Looks for something that sends a service its requests: a smoke script, an end-to-end test or a HAR file.
 
 use super::{Found, ProjectFiles, Proposal};
-use fencepost_explore::store::quoted;
+use fencepost_sweep::store::quoted;
 
 const FOLDERS: [&str; 7] = ["", "scripts/", "bin/", "test/", "tests/", "e2e/", "tests/e2e/"];
 const SMOKE_NAMES: [&str; 3] = ["smoke", "smoke-test", "smoketest"];

@@ -6,8 +6,8 @@ use crate::cli::Cli;
 use crate::command::Command;
 use crate::typed_command::quoted_path;
 use clap::Parser;
-use fencepost_explore::store::quoted;
-use fencepost_explore::{Partition, Refused};
+use fencepost_sweep::store::quoted;
+use fencepost_sweep::{Partition, Refused};
 use std::fs;
 use std::path::{Path, PathBuf};
 

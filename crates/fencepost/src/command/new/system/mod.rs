@@ -9,7 +9,7 @@ use super::created::CreatedFiles;
 use super::{ClientLanguage, check_free};
 use crate::system_files::{SYSTEM_FOLDER, is_valid_name};
 use crate::typed_command::quoted_path;
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use std::path::Path;
 
 struct Client {

@@ -2,8 +2,8 @@
 
 use super::super::github_runner::job_word;
 use super::super::{CreatedFiles, source};
-use fencepost_explore::Refused;
-use fencepost_explore::store::quoted;
+use fencepost_sweep::Refused;
+use fencepost_sweep::store::quoted;
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 use std::process::Command;

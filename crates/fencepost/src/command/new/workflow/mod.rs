@@ -7,7 +7,7 @@ mod scenario_suite;
 
 use super::github_runner::install_step;
 use super::{CreatedFiles, advice, check_free};
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use std::path::{Path, PathBuf};
 
 const KINDS: [&str; 4] = ["scenarios", "advice", "try", "lock"];

@@ -5,7 +5,7 @@ use super::super::proposal::{Language, Proposal, SERVERS, Server};
 use super::super::sweep::part_numbers;
 use super::super::{CreatedFiles, try_program};
 use crate::command::try_program::TryArgs;
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use std::path::Path;
 
 /// The servers that a program gets by connecting to them. All are installed if the project names none.

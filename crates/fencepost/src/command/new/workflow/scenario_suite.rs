@@ -3,7 +3,7 @@
 use super::super::github_runner::install_step;
 use super::super::{CreatedFiles, scenario};
 use super::fencepost_checkout;
-use fencepost_explore::{Catalogue, Refused, SCENARIO_FOLDER, ScenarioIndex};
+use fencepost_sweep::{Catalogue, Refused, SCENARIO_FOLDER, ScenarioIndex};
 use std::path::Path;
 
 /// The scenario that is written if the project has none.

@@ -15,7 +15,7 @@ pub(in crate::command::try_program) use session::session_file;
 use super::options::Options;
 use super::test_setup::shell;
 use curl::Curl;
-use fencepost_explore::Refused;
+use fencepost_sweep::Refused;
 use fencepost_try::testbed::Work;
 
 const EXAMPLE: &str = "a request looks like `POST /buy`, or `POST /buy -H 'Cookie: user=1' -d item=7`";

@@ -3,8 +3,8 @@
 mod find;
 
 use super::{Options, TryArgs};
-use fencepost_explore::Refused;
 use fencepost_report::program::{TryFinding, TryReport};
+use fencepost_sweep::Refused;
 use fencepost_wire::http::Exchange;
 use regex::{NoExpand, Regex};
 use serde::Serialize;

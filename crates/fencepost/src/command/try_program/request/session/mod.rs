@@ -3,8 +3,8 @@
 use super::curl::Curl;
 use super::words::{self, Commands, Unreadable};
 use super::{har, hosts, utf16};
-use fencepost_explore::store::quoted;
-use fencepost_explore::{Refused, TextFile};
+use fencepost_sweep::store::quoted;
+use fencepost_sweep::{Refused, TextFile};
 use fencepost_wire::http::Exchange;
 use std::fs::File;
 use std::io::{self, BufReader, Read};

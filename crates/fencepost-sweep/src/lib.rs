@@ -1,0 +1,51 @@
+//! Selects scenarios, runs them over their seeds, and counts and stores the results.
+//!
+//! Start at [`sweep`], which runs a [`Selection`] from a [`Catalogue`] and reports [`RunEvent`]s.
+//! Results do not depend on the number of threads.
+//!
+//! This crate prints nothing and reads no clock.
+
+mod catalogue;
+mod compat;
+mod crowds;
+mod exit;
+mod guarded_run;
+mod hex;
+mod plan_monitor;
+mod refused;
+mod results;
+mod run_monitor;
+mod seeds;
+pub mod selection;
+pub mod store;
+mod sweep;
+#[doc(hidden)]
+pub mod testing;
+mod text_file;
+mod threads;
+
+pub use catalogue::{COMPARISON, Catalogue, EmbeddedScenario, FOUR_LOCKS};
+pub use crowds::{CROWDS, measure_crowd};
+pub use exit::Exit;
+pub use fencepost_model::StopFlag;
+pub use fencepost_model::partition::Partition;
+pub use fencepost_model::shell::is_unprintable;
+pub use fencepost_scenario::{LockList, nearest};
+pub use guarded_run::{SeedRunner, catch_panic, run_guarded};
+pub use plan_monitor::{ActivePlanCall, PlanMonitor};
+pub use refused::Refused;
+pub use results::event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summary};
+pub use results::expectation::{ConditionResult, PropertyResult, RowStatus};
+pub use results::harm::{Harm, Story, severity};
+pub use results::interval::{Interval, exact_interval};
+pub use results::replayed::{ReplayError, Replayed, status_of};
+pub use results::tally::{
+    Crash, FaultTally, PropertyTally, RunCounts, StandingKind, StandingTally, ViolationExample, signed_size,
+};
+pub use run_monitor::{ActiveCall, FatalRun, RunMonitor};
+pub use seeds::Seeds;
+pub use selection::scenario_index::{SCENARIO_FOLDER, ScenarioIndex, ScenarioSource};
+pub use selection::{REGRESSIONS, RunRequest, SUITES, SelectedScenario, Selection};
+pub use sweep::{SweepOptions, find_fatal_run, sweep, sweep_and_store};
+pub use text_file::TextFile;
+pub use threads::{each_in_parallel, in_parallel, threads};

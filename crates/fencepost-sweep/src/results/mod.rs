@@ -1,0 +1,8 @@
+//! The results of runs: their counts, and how they compare with what a scenario expects.
+
+pub mod event;
+pub mod expectation;
+pub mod harm;
+pub mod interval;
+pub mod replayed;
+pub mod tally;

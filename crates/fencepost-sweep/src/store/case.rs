@@ -1,0 +1,88 @@
+//! Case folders. Each holds the first run of a sweep that showed a kind of violation, with everything needed
+//! to examine it.
+
+use super::files::{CaseHead, STORE_FORMAT, StoredViolation, case_folder};
+use super::read::{CASE_FILE, CASES};
+use super::searches::STORIES;
+use super::write::{Store, cannot_write, json};
+use crate::{Refused, Replayed};
+use fencepost_check::Rules;
+use fencepost_check::export;
+use fencepost_model::Descriptor;
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+
+/// The file with the plan of a case, which is all that is needed to run it.
+pub const PLAN_FILE: &str = "plan.json";
+pub const SCENARIO_FILE: &str = "scenario.toml";
+/// The file with the history of the run, in the format of `fencepost check`.
+pub const HISTORY_FILE: &str = "history.jsonl";
+/// The file with an SVG timeline of the run.
+pub const LANES_FILE: &str = "lanes.svg";
+/// The file with the run's picture and its story in words, as a part of an HTML page.
+pub const STORY_FILE: &str = "story.html";
+
+impl Store {
+    /// Stores a run that was recorded. The folder appears only when it is complete.
+    pub(crate) fn store_case(&self, replayed: &Replayed, descriptor: &Descriptor) -> Result<(), Refused> {
+        let case = &replayed.plan.case;
+        let name = case_folder(&case.scenario, &case.variant, case.seed);
+        self.store_folder(CASES, &name, self.files(replayed, descriptor))
+    }
+
+    /// Stores the run in which the grid's search found the worst violation of a variant.
+    #[doc(hidden)]
+    pub fn store_story(&self, replayed: &Replayed, descriptor: &Descriptor) -> Result<(), Refused> {
+        let case = &replayed.plan.case;
+        self.store_folder(
+            STORIES,
+            &format!("{}.{}", case.scenario, case.variant),
+            self.files(replayed, descriptor),
+        )
+    }
+
+    fn store_folder(&self, parent: &str, name: &str, files: Vec<(&str, Vec<u8>)>) -> Result<(), Refused> {
+        self.check_owner()?;
+        let parent = self.dir.join(parent);
+        let (draft, folder) = (parent.join(format!(".{name}.tmp")), parent.join(name));
+        fs::create_dir_all(&draft).map_err(|error| cannot_write(&draft, &error))?;
+        for (file, bytes) in files {
+            let path = draft.join(file);
+            fs::write(&path, bytes).map_err(|error| cannot_write(&path, &error))?;
+        }
+        fs::rename(&draft, &folder).map_err(|error| cannot_write(&folder, &error))
+    }
+
+    fn files(&self, replayed: &Replayed, descriptor: &Descriptor) -> Vec<(&'static str, Vec<u8>)> {
+        let Replayed { plan, result, scenario, .. } = replayed;
+        let rules = Arc::new(Rules::of(descriptor, plan));
+        let scenario = scenario.as_ref().expect("a sweep draws plans from scenarios");
+        let mut shows = Vec::new();
+        for report in &result.judgement.properties {
+            let stored = |one| StoredViolation::of(report.property, one, &result.roster, &*self.renderer);
+            shows.extend(report.verdict.violations().iter().map(stored));
+        }
+        let head = CaseHead {
+            format: STORE_FORMAT,
+            scenario: plan.case.scenario.clone(),
+            variant: plan.case.variant.clone(),
+            seed: plan.case.seed,
+            digest: result.digest,
+            path: scenario.path.clone(),
+            shows,
+        };
+        vec![
+            (PLAN_FILE, json(plan)),
+            (SCENARIO_FILE, scenario.text().as_bytes().to_vec()),
+            (HISTORY_FILE, export::lines(&result.roster, &rules, &result.history).into_bytes()),
+            (LANES_FILE, self.renderer.lanes(replayed).into_bytes()),
+            (STORY_FILE, self.renderer.story(replayed).into_bytes()),
+            (CASE_FILE, json(&head)),
+        ]
+    }
+}
+
+pub fn is_case(folder: &Path) -> bool {
+    folder.join(CASE_FILE).is_file()
+}

@@ -1,0 +1,118 @@
+//! Creates the header of a stored sweep (`run.json`), which says what will be run.
+
+use super::files::{Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredRequest};
+use crate::results::event::planted_defects;
+use crate::{Catalogue, Partition, Seeds, SelectedScenario, Selection};
+use fencepost_model::UseCase;
+use fencepost_model::property_name::PROPERTIES;
+use fencepost_scenario::Variant;
+use fencepost_sim::Runtime;
+use std::collections::BTreeMap;
+
+pub(super) type RowIndices = BTreeMap<(String, String), usize>;
+
+impl Head {
+    /// The header for a sweep over a selection. `started` is the wall-clock time in RFC 3339 format. It is
+    /// passed in, because this crate reads no clock.
+    pub fn of(
+        catalogue: &Catalogue,
+        selection: &Selection,
+        asked: StoredRequest,
+        partition: Option<Partition>,
+        runtime: Runtime,
+        started: &str,
+    ) -> Head {
+        let mut rows = Vec::new();
+        for chosen in &selection.scenarios {
+            rows.extend(chosen.variants().map(|variant| row_of(catalogue, chosen, variant, &asked)));
+        }
+        Head {
+            format: STORE_FORMAT,
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            runtime: runtime.word().to_owned(),
+            started: started.to_owned(),
+            partition,
+            scenarios: selection.scenarios.iter().map(scenario_of).collect(),
+            rows,
+            asked,
+            finished: None,
+        }
+    }
+
+    /// Builds a lookup table from scenario id and variant name to that variant's index in `rows`.
+    pub(super) fn row_indices(&self) -> RowIndices {
+        self.rows.iter().map(|row| (row.scenario.clone(), row.variant.clone())).zip(0..).collect()
+    }
+}
+
+fn scenario_of(chosen: &SelectedScenario) -> ScenarioHead {
+    let scenario = &chosen.scenario;
+    ScenarioHead {
+        id: scenario.id.clone(),
+        title: scenario.title.clone(),
+        about: scenario.about.clone(),
+        cure: scenario.cure.clone(),
+        path: scenario.path.clone(),
+        called: chosen.called.clone(),
+        digest: scenario.digest,
+        seeds: scenario.seeds,
+        within_claims: scenario.within_claims,
+        hits_servers: scenario.hits_servers(),
+        required_faults: scenario.required_faults(chosen.variants()),
+    }
+}
+
+fn row_of(
+    catalogue: &Catalogue,
+    chosen: &SelectedScenario,
+    variant: &Variant,
+    asked: &StoredRequest,
+) -> RowHead {
+    let lock = variant.descriptor.name;
+    let own = catalogue.system(lock).map(|system| system.properties()).unwrap_or_default();
+    let judged: Vec<String> = PROPERTIES
+        .iter()
+        .map(|(name, _)| *name)
+        .chain(own.iter().map(|it| it.name()))
+        .map(str::to_owned)
+        .collect();
+    RowHead {
+        scenario: chosen.scenario.id.clone(),
+        variant: variant.name.clone(),
+        lock: lock.to_owned(),
+        settings: variant.settings.clone(),
+        defects: planted_defects(variant),
+        gate: variant.gate.word().to_owned(),
+        commit: variant.commit,
+        provider: variant.provider,
+        use_case: chosen.scenario.use_case(variant).map(|it| it.word().to_owned()),
+        seeds: Seeds::of(&chosen.scenario, asked.seeds),
+        expect: StoredExpect { ask: asked.ask, ..expected_of(chosen, variant, &judged) },
+        properties: judged,
+        unused: variant.unused.iter().filter(|unused| unused.matters).cloned().collect(),
+    }
+}
+
+fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) -> StoredExpect {
+    let (expect, name) = (&chosen.scenario.expect, variant.name.as_str());
+    let words = |listed: Option<&Vec<&'static str>>| -> Vec<String> {
+        listed.into_iter().flatten().map(|word| (*word).to_owned()).collect()
+    };
+    let line = |property: &String| (property.clone(), expect.line_of(name, property));
+    let sight = |sight: &String| (sight.clone(), expect.line_of_event(sight));
+    StoredExpect {
+        broken: words(expect.broken.get(name)),
+        may_break: words(expect.may_break.get(name)),
+        unasked: expect.unasked().iter().map(|word| (*word).to_owned()).collect(),
+        ask: false,
+        sometimes: expect.sometimes.clone(),
+        lines: judged.iter().map(line).chain(expect.sometimes.iter().map(sight)).collect(),
+    }
+}
+
+impl RowHead {
+    /// Describes a violation of this property in plain words, using the workload's own terms if it has any.
+    pub fn describe<'a>(&self, property: &'a str) -> &'a str {
+        UseCase::describe(self.use_case.as_deref().and_then(UseCase::of), property)
+    }
+}

@@ -1,0 +1,40 @@
+//! Stores the results of sweeps in folders, for reports, comparisons and other machines.
+//!
+//! Start at [`StoredSweep::open`]. The files in a folder are described in [`files`].
+
+mod case;
+mod compare;
+mod count;
+pub mod files;
+mod folder;
+mod from_row;
+mod head;
+mod merge;
+mod parts;
+mod prune;
+mod read;
+mod run_line;
+mod searches;
+mod text_renderer;
+mod write;
+
+pub use crate::results::harm::is_safety;
+#[doc(hidden)]
+pub use case::is_case;
+pub use case::{HISTORY_FILE, LANES_FILE, PLAN_FILE, SCENARIO_FILE, STORY_FILE};
+pub use compare::{BreakLevel, ChangeKind, Comparison, PropertyChange};
+pub use count::{MissingRuns, RowCounter, StoredExample, StoredProperty, StoredRow, StoredStanding};
+pub use files::{
+    CaseHead, Finished, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault, StoredRequest,
+    StoredRun, StoredUnclear, StoredViolation, quoted,
+};
+pub use folder::{LATEST, REPORTS, ReportFolder, find, folder_name, list_stored_runs, point_latest};
+pub use merge::merge;
+pub use parts::open_parts;
+pub use prune::{KEEP, KeepReason, Pruning, pruning};
+#[doc(hidden)]
+pub use read::case_head;
+pub use read::{CountedSweep, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep};
+pub use searches::{StoredMargin, StoredSearch};
+pub use text_renderer::TextRenderer;
+pub use write::{MeasurementScope, Store};

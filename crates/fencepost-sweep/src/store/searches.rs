@@ -1,0 +1,92 @@
+//! The results of the grid's search in a stored sweep: `search.json`, and a story for each row in which it found
+//! something.
+
+use super::files::{STORE_FORMAT, StoredViolation};
+use super::read::{StoredSweep, versioned};
+use super::write::{Store, json, write_atomically};
+use crate::Refused;
+use crate::refused::cannot_read;
+use fencepost_model::{Roster, Violation};
+use serde::{Deserialize, Serialize};
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+const SEARCH_FILE: &str = "search.json";
+/// The subfolder with the search's stories. Each is a folder like those of cases.
+pub(super) const STORIES: &str = "stories";
+
+/// The search of one scenario variant.
+#[non_exhaustive]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredSearch {
+    pub scenario: String,
+    pub variant: String,
+    pub runs: u64,
+    /// The first violation of each property and set of exceeded assumptions, the worst first.
+    pub found: Vec<StoredViolation>,
+    /// The reason why the search does not rule out other violations; `None` if it does.
+    pub unclear: Option<String>,
+    /// `None` if nothing broke, or the margin is not known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub margin: Option<StoredMargin>,
+}
+
+/// The size of a fault from which a scenario variant breaks. Sizes are nanoseconds, or parts per million for a drift.
+/// The size of a crash is the time until the restart.
+#[non_exhaustive]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredMargin {
+    /// The kind of fault; `None` if the lock breaks without any.
+    pub fault: Option<String>,
+    /// The size next to `breaks` at which the search found nothing; `None` if there is none.
+    pub safe: Option<u64>,
+    /// The size in the failing run; `None` if the fault has no size.
+    pub breaks: Option<u64>,
+    /// The number of faults of this kind and size that the failing run needs.
+    pub times: u64,
+    /// The worst property that the failing run breaks.
+    pub property: String,
+    /// The number of runs that the halving took.
+    pub runs: u64,
+}
+
+#[derive(Serialize, Deserialize)]
+struct SearchFile {
+    format: u32,
+    searches: Vec<StoredSearch>,
+}
+
+impl Store {
+    /// A violation that a search has found, with its sentences.
+    #[doc(hidden)]
+    pub fn violation(&self, property: &str, violation: &Violation, roster: &Roster) -> StoredViolation {
+        StoredViolation::of(property, violation, roster, &*self.renderer)
+    }
+
+    #[doc(hidden)]
+    pub fn store_searches(&self, searches: Vec<StoredSearch>) -> Result<(), Refused> {
+        self.check_owner()?;
+        write_searches(&self.dir, searches)
+    }
+}
+
+pub(super) fn write_searches(dir: &Path, searches: Vec<StoredSearch>) -> Result<(), Refused> {
+    write_atomically(&dir.join(SEARCH_FILE), &json(&SearchFile { format: STORE_FORMAT, searches }))
+}
+
+impl StoredSweep {
+    /// The results of the grid's search; empty if there was none.
+    pub fn searches(&self) -> Result<Vec<StoredSearch>, Refused> {
+        let path = self.dir.join(SEARCH_FILE);
+        match std::fs::read_to_string(&path) {
+            Ok(text) => Ok(versioned::<SearchFile>(&path, &text)?.searches),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(Vec::new()),
+            Err(error) => Err(cannot_read(&path, &error)),
+        }
+    }
+
+    /// The folders of the search's stories, with their descriptions.
+    pub fn stories(&self) -> Result<Vec<(PathBuf, super::CaseHead)>, Refused> {
+        self.cases_in(STORIES)
+    }
+}
