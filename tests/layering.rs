@@ -5,7 +5,7 @@ use crate::support::ROOT;
 use cargo_metadata::MetadataCommand;
 
 /// The crates from the lowest layer to the highest, as in docs/architecture.md.
-const LAYERS: [&str; 19] = [
+const LAYERS: [&str; 20] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
@@ -16,13 +16,14 @@ const LAYERS: [&str; 19] = [
     "fencepost-sweep",
     "fencepost-explore",
     "fencepost-advise",
-    "fencepost-report",
     "fencepost-catalogue",
     "fencepost-tokio",
     "fencepost-machine",
     "fencepost-systems",
     "fencepost-wire",
+    "fencepost-findings",
     "fencepost-try",
+    "fencepost-report",
     "fencepost",
     "fencepost-tests",
 ];
@@ -37,6 +38,17 @@ const RUNTIME_CONDITION: &str = "cfg(madsim)";
 
 /// Crates that simulated code must not use, because they read real time or real randomness.
 const FORBIDDEN_IN_RUNS: [&str; 2] = ["tokio", "rand"];
+
+/// The crate that prints, and the lower crates that it must not use, because they know a lock or run real programs.
+const PRINTER: &str = "fencepost-report";
+const NOT_FOR_THE_PRINTER: [&str; 6] = [
+    "fencepost-catalogue",
+    "fencepost-tokio",
+    "fencepost-machine",
+    "fencepost-systems",
+    "fencepost-wire",
+    "fencepost-try",
+];
 
 #[test]
 fn crates_depend_only_on_lower_layers() {
@@ -59,7 +71,8 @@ fn crates_depend_only_on_lower_layers() {
 fn forbidden_dependencies_are_found() {
     for (from, to, condition, expected) in [
         ("fencepost-model", "fencepost-check", None, "in a higher layer"),
-        ("fencepost-report", "fencepost-catalogue", None, "in a higher layer"),
+        ("fencepost-try", "fencepost-report", None, "in a higher layer"),
+        ("fencepost-report", "fencepost-catalogue", None, "only prints"),
         ("fencepost-lock", "fencepost-tests", Some("cfg(unix)"), "in a higher layer"),
         ("fencepost", "xtask", None, "is standalone"),
         ("xtask", "fencepost-model", None, "is standalone"),
@@ -108,6 +121,9 @@ fn forbidden_because(from: &str, to: &str, condition: Option<&str>) -> Option<St
     let is_in_runs = layer(from) < layer("fencepost-sweep") || from == "fencepost-catalogue";
     if is_in_runs && from != STANDALONE && FORBIDDEN_IN_RUNS.contains(&to) {
         return Some(format!("{from} uses {to}, but takes part in runs"));
+    }
+    if from == PRINTER && NOT_FOR_THE_PRINTER.contains(&to) {
+        return Some(format!("{from} uses {to}, but only prints"));
     }
     if (from == STANDALONE && ours(to)) || to == STANDALONE {
         return Some(format!("{from} uses {to}: {STANDALONE} is standalone"));

@@ -41,6 +41,8 @@ mod id;
 mod log_change;
 mod mode;
 #[doc(hidden)]
+pub mod number_text;
+#[doc(hidden)]
 pub mod partition;
 mod plan;
 mod preset;

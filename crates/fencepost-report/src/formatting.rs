@@ -1,6 +1,7 @@
 //! Formats numbers, durations and property names for tables and sentences.
 
 use fencepost_model::Span;
+pub(crate) use fencepost_model::number_text::{counted, thousands};
 
 /// Shortens the name of a property for narrow columns: `belief` for `exclusive-belief`.
 pub(crate) fn short_name(property: &str) -> &str {
@@ -11,25 +12,6 @@ pub(crate) fn short_name(property: &str) -> &str {
 /// The word for results that are not unexpected. With `--ask` nothing is expected, and damage is no pass.
 pub(crate) const fn passed(is_question: bool) -> &'static str {
     if is_question { "answered" } else { "as expected" }
-}
-
-/// Groups digits with spaces: `1 800`.
-pub(crate) fn thousands(number: u64) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(' ');
-        }
-        text.push(digit);
-    }
-    text
-}
-
-/// A number with its noun: `1 run`, `1 800 runs`.
-pub(crate) fn counted(number: u64, noun: &str) -> String {
-    let plural = if number == 1 { "" } else { "s" };
-    format!("{} {noun}{plural}", thousands(number))
 }
 
 /// Joins words as in a sentence: `a`, `a and b`, `a, b and c`.

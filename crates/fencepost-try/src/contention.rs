@@ -10,14 +10,13 @@ use crate::history::locks::{LockChange, LockEvent, LockKind};
 use crate::history::roles::Roles;
 use crate::record::{Happening, RunRecord};
 use crate::words::copy_name;
-use fencepost_check::measure::ContentionMetrics;
+use fencepost_check::measure::{ContentionMetrics, MonitoredLock};
 use fencepost_check::{Judge, Rules};
 use fencepost_model::{
     BeliefEnd, Bounds, Call, ClientEvent, EndOfRun, EndReason, Event, EventKind, Instant, LockId, Mode,
     OpTag, Outcome, OwnerId, ProcessId, ProcessRole, Refusal, Roster, ServiceLevel, Slot, Span, TenureEvent,
     TenureId, WorldEvent,
 };
-use fencepost_report::monitoring::MonitoredLock;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The lower bound on the time that generated alert rules allow for passing the lock to a waiter. A single

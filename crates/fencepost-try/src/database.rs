@@ -3,10 +3,10 @@
 //! The database runs in real time while virtual time stands still, so queries take no time.
 
 use crate::program_socket::read_available;
+use fencepost_findings::obstacles::Failure;
 use fencepost_machine::host::short_sleep;
 use fencepost_machine::seal::OutsideNetwork;
 use fencepost_model::StopFlag;
-use fencepost_report::program::obstacles::Failure;
 use fencepost_wire::postgres::relay::{expects_answer, is_complete, is_in_transaction, with_database};
 use std::io::{self, Write};
 use std::net::TcpStream;

@@ -1,7 +1,7 @@
 //! Faults for running programs, and the places at which they can be injected.
 
+pub use fencepost_findings::faults::{FaultType, InjectedFault};
 use fencepost_model::Span;
-pub use fencepost_report::program::faults::{FaultType, InjectedFault};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;

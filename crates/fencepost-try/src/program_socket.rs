@@ -1,9 +1,9 @@
 //! Fencepost's end of a connection that a program has opened.
 
+use fencepost_findings::obstacles::Failure;
 use fencepost_machine::host::{
     Host, IncomingConnection, MAX_SHORT_SLEEPS, ProgramId, Socket, Traffic, short_sleep,
 };
-use fencepost_report::program::obstacles::Failure;
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
 

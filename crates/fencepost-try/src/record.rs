@@ -3,10 +3,10 @@
 use crate::fault::{FaultMoment, InjectedFault};
 use crate::footprint::Touched;
 use crate::schedule::{Moment, Schedule};
+use fencepost_findings::facts::{Ending, Store};
+use fencepost_findings::troubles::{Served, Trouble};
 use fencepost_machine::host::ProgramExit;
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::facts::{Ending, Store};
-use fencepost_report::program::troubles::{Served, Trouble};
 use fencepost_wire::{Change, Fact, Failure, Statement, StatementKind, shape};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};

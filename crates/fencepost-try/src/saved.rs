@@ -7,7 +7,7 @@ use crate::search::policy::Policy;
 use crate::search::references::References;
 use crate::search::result::Findings;
 use crate::search::saved::{VERSION, WorkerLog};
-use fencepost_report::program::facts::Searched;
+use fencepost_findings::facts::Searched;
 use fencepost_wire::Verb;
 use serde_json::Value;
 

@@ -1,8 +1,8 @@
 //! The pattern of one run, which also gives it its name: who works when, who is held where, and which fault strikes.
 
 use crate::fault::{FaultType, InjectedFault, PlacedFault, span};
+pub use fencepost_findings::facts::Moment;
 use fencepost_model::{Digest, Instant, Span};
-pub use fencepost_report::program::facts::Moment;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 

@@ -4,12 +4,12 @@ use crate::database::DatabaseRoute;
 use crate::output_lines::LinePatterns;
 use crate::seal::Seal;
 use crate::store::{Replication, ServerKind};
+use fencepost_findings::activity::Activities;
 use fencepost_machine::host::{Host, ProgramCommand};
 use fencepost_machine::in_virtual_time;
 use fencepost_machine::real_time::RealTimeHost;
 use fencepost_model::Span;
 use fencepost_model::StopFlag;
-use fencepost_report::program::activity::Activities;
 use std::io;
 use std::path::PathBuf;
 

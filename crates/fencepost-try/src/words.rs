@@ -1,7 +1,7 @@
 //! Short texts that all reports share: names of copies, and times.
 
+pub use fencepost_findings::words::{copy_name, shorten, time};
 use fencepost_model::Span;
-pub use fencepost_report::program::words::{copy_name, shorten, time};
 
 /// Rounds a measured lease to the value that the program has probably set. The store counts whole
 /// milliseconds, and in real time a few of them pass before it is asked.

@@ -161,7 +161,7 @@ fn defects(results: &[LibraryResult]) -> Markup {
             "documented, can be configured, or comes from the client library underneath."
         }
         @for (defect, ids) in affected {
-            h3 { (defect.observed_and_expected().0) }
+            h3 { (super::observed_and_expected(defect).0) }
             p {
                 @for (index, (id, condition)) in ids.iter().enumerate() {
                     @if index > 0 { " · " }

@@ -31,7 +31,7 @@ pub fn library_page(result: &LibraryResult) -> String {
             @for (defect, run) in &result.defects {
                 section id=(kebab_name(defect)) {
                     p.eyebrow { "For the maintainers" }
-                    h2 { (defect.observed_and_expected().0) }
+                    h2 { (super::observed_and_expected(*defect).0) }
                     pre { (report(result, *defect, run)) }
                 }
             }
@@ -77,7 +77,7 @@ fn report(result: &LibraryResult, defect: LibraryDefect, run: &SurveyRun) -> Str
         worker.settings,
         run.summary,
         story_text(&run.story),
-        defect.observed_and_expected().1,
+        super::observed_and_expected(defect).1,
         command(result, run),
         library = worker.library,
     )

@@ -45,7 +45,7 @@ pub fn alert_rules(locks: &[MonitoredLock]) -> String {
 }
 
 fn promise_alerts(lock: &MonitoredLock) -> Vec<Alert> {
-    let (rules, labels) = (&lock.rules, lock.label_text());
+    let (rules, labels) = (&lock.rules, super::label_text(lock));
     let above = |name, metric: &str, limit: Span, summary| {
         let query = format!("lock_{metric}_max_seconds{{{labels}}} > {}", limit.as_millis() as f64 / 1e3);
         Alert { name, query, summary }

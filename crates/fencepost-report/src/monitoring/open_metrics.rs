@@ -69,7 +69,7 @@ fn family((name, help, reading): &Family, locks: &[&MonitoredLock]) -> String {
     let number = |value: u64| value as f64 / scale;
     let mut text = format!("# TYPE {name} {kind}\n{unit}# HELP {name} {help}\n");
     for lock in locks {
-        let labels = lock.label_text();
+        let labels = super::label_text(lock);
         match reading {
             MetricKind::Counter(of) => {
                 text += &format!("{name}_total{{{labels}}} {}\n", number(of(&lock.metrics)))

@@ -17,7 +17,7 @@ pub fn junit(program: &TryReport) -> String {
     for found in program.findings.iter().filter(|found| found.is_harm) {
         let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
         status.set_message(found.what.as_str()).set_description(story_text(&found.story) + &repeat(found));
-        add(&found.title(), status);
+        add(&super::title(found), status);
     }
     for unclear in &program.unclear {
         let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
@@ -40,7 +40,7 @@ pub fn junit(program: &TryReport) -> String {
 pub fn annotations(program: &TryReport, file: Option<&str>) -> String {
     let harm = program.findings.iter().filter(|found| found.is_harm);
     let harm = harm.map(|found| {
-        annotation_at("error", file, 1, &found.title(), &story_text(&found.story), &repeat(found))
+        annotation_at("error", file, 1, &super::title(found), &story_text(&found.story), &repeat(found))
     });
     let unclear = program
         .unclear

@@ -26,7 +26,7 @@ pub fn page(program: &TryReport) -> String {
                 section #others { h2 { "Also seen" } @for found in others { (other(found)) } }
             }
             section #tried { h2 { "What was tried" } (tried(program))
-                @for (label, note) in program.touched() { p { strong { (label) } " " (note) "." } }
+                @for (label, note) in super::touched(program) { p { strong { (label) } " " (note) "." } }
             }
         }
     };
@@ -52,7 +52,7 @@ fn head(program: &TryReport, worst: Option<&TryFinding>) -> Markup {
 
 fn headline(program: &TryReport, worst: Option<&TryFinding>) -> String {
     match worst {
-        Some(found) => found.title(),
+        Some(found) => super::title(found),
         None if !program.unclear.is_empty() => "Not known yet whether this program is safe".to_owned(),
         None => "None of the faults that were tried did damage".to_owned(),
     }
@@ -141,7 +141,7 @@ fn other(found: &TryFinding) -> Markup {
         details {
             summary {
                 @if found.is_harm { strong.bad { "✗ " } }
-                (format::capitalised(&found.title())) " " span.tally {
+                (format::capitalised(&super::title(found))) " " span.tally {
                     @if found.is_accepted { "accepted; " }
                     @if found.needs.is_some() { "needs " } @else { "after " } (found.after.join("; "))
                 }

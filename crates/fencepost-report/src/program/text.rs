@@ -4,7 +4,6 @@ use super::races::{RaceRow, RaceVerdict};
 use super::{StoryStep, TryFinding, TryReport};
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, UNCLEAR, paint};
 use crate::width::{TEXT, hanging};
-use fencepost_model::Span;
 
 /// The maximum number of steps to print for a run. Longer runs are trimmed so that the first wrong step stays
 /// visible.
@@ -79,7 +78,7 @@ fn brief(found: &TryFinding) -> String {
         return format!("{mark}  {}\n", hanging(&format!("{}{after}", found.what), 8));
     };
     let remedy = found.remedy.iter().filter(|_| found.is_harm).map(|remedy| margin_note("Cure", remedy));
-    let what = format!("\n{}  {}\n", mark(found), hanging(&found.title(), 8));
+    let what = format!("\n{}  {}\n", mark(found), hanging(&super::title(found), 8));
     [what, margin_note("Needs", needs)].into_iter().chain(remedy).chain([names(found)]).collect()
 }
 
@@ -87,20 +86,6 @@ fn brief(found: &TryFinding) -> String {
 fn names(found: &TryFinding) -> String {
     let names: Vec<String> = found.names.iter().map(|name| format!("{name:?}")).collect();
     if names.is_empty() { String::new() } else { margin_note("Name", &names.join(", ")) }
-}
-
-/// Says that a search ended before all its runs were done. `rest` is the real time that they would take.
-pub fn unfinished(done: usize, planned: usize, is_broken: bool, rest: Option<Span>) -> String {
-    let damage = if is_broken { "only" } else { "no damage in" };
-    let rest = rest.map(|rest| match rest.as_millis().div_ceil(1000) {
-        seconds @ ..120 => format!("; the rest takes about {seconds} s more"),
-        seconds => format!("; the rest takes about {} minutes more", seconds.div_ceil(60)),
-    });
-    let tried = if is_broken { " were tried" } else { "" };
-    format!(
-        "{damage} {done} of {planned} runs{tried}{}; `--for TIME` sets the limit",
-        rest.unwrap_or_default()
-    )
 }
 
 fn line(moment: &StoryStep, who: usize) -> String {
@@ -152,7 +137,7 @@ pub fn summary(program: &TryReport, shown: Option<&TryFinding>, is_verbose: bool
         let gap = if text.ends_with("\n\n") { "" } else { "\n" };
         text += &format!("{gap}{}", margin_note("Tried", &program.tried.join(", ")));
     }
-    text.extend(program.touched().map(|(label, note)| margin_note(label, &note)));
+    text.extend(super::touched(program).map(|(label, note)| margin_note(label, &note)));
     if let Some(untried) = &program.untried {
         text += &margin_note("Missing", untried);
     }

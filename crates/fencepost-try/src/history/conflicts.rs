@@ -3,7 +3,7 @@
 use super::History;
 use super::items::named_items;
 use crate::record::{Origin, Step};
-use fencepost_report::program::facts::{Item, ItemKind};
+use fencepost_findings::facts::{Item, ItemKind};
 use fencepost_wire::{Fact, StatementKind, shape};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,7 +3,7 @@
 use super::items::{LINES, call_item, is_made};
 use super::roles::Roles;
 use crate::record::{Happening, RunRecord, Step};
-use fencepost_report::program::facts::{Item, ItemKind, Role};
+use fencepost_findings::facts::{Item, ItemKind, Role};
 use fencepost_wire::{Fact, StatementKind, shape};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -7,7 +7,7 @@ use super::outcome::differing;
 use super::work::{Pair, paired};
 use super::{History, Strike};
 use crate::record::{Answer, Attempt, Step};
-use fencepost_report::program::facts::{Item, ItemKind, Role};
+use fencepost_findings::facts::{Item, ItemKind, Role};
 use fencepost_wire::{Change, Fact, StatementKind};
 use std::collections::{BTreeMap, BTreeSet};
 

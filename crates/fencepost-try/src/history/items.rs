@@ -1,7 +1,7 @@
 //! Names the item of the outcome that a call, a change or a step belongs to.
 
 use crate::record::Step;
-use fencepost_report::program::facts::{Item, ItemKind};
+use fencepost_findings::facts::{Item, ItemKind};
 use fencepost_wire::{Call, Change, shape};
 use std::collections::BTreeSet;
 

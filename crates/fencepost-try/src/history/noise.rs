@@ -9,8 +9,8 @@ use super::outcome::{self, Measure, Outcome, Part, differing, part};
 use super::roles::Roles;
 use crate::fault::InjectedFault;
 use chrono::{DateTime, NaiveDateTime};
+use fencepost_findings::facts::{Evidence, Item, ItemKind, MASKED, NULL, Role};
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::facts::{Evidence, Item, ItemKind, MASKED, NULL, Role};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The seconds by which a time may be off, because programs round it.

@@ -4,7 +4,7 @@ use super::History;
 use super::expiring::{self, EXPIRED};
 use super::items::{LINES, call_item, changed_item, is_made, named_items};
 use crate::record::{Answer, Happening};
-use fencepost_report::program::facts::{
+use fencepost_findings::facts::{
     Cells, Difference, HOME_COLUMN, Item, ItemKind, KEY_COLUMN, MISSING, NULL, TARGET_COLUMN, Wrong,
 };
 use fencepost_wire::{Change, Fact, shape};

@@ -4,8 +4,8 @@
 
 use super::sections;
 use crate::record::{Condition, KeyUse, RunRecord, Step};
+use fencepost_findings::facts::{Evidence, Item, ItemKind, Role, RoleOf};
 use fencepost_model::Span;
-use fencepost_report::program::facts::{Evidence, Item, ItemKind, Role, RoleOf};
 use fencepost_wire::{Fact, Verb, shape};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,7 +3,7 @@
 use super::History;
 use super::baseline::Baseline;
 use crate::record::Step;
-use fencepost_report::program::facts::Doubt;
+use fencepost_findings::facts::Doubt;
 use fencepost_wire::Fact;
 use fencepost_wire::store::{OBJECT, is_text};
 use std::collections::BTreeMap;

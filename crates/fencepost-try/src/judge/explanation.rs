@@ -1,9 +1,9 @@
 //! The cause of damage as data.
 
 use crate::history::conflicts::Conflict;
+use fencepost_findings::causes::Cause;
+use fencepost_findings::facts::Situation;
 use fencepost_model::Span;
-use fencepost_report::program::causes::Cause;
-use fencepost_report::program::facts::Situation;
 
 /// The cause of damage, with the steps that show it best.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -6,8 +6,8 @@ use crate::history::baseline::Baseline;
 use crate::history::locks::{LockChange, LockEvent, SECTION};
 use crate::history::{History, sections, stores};
 use crate::record::Happening;
+use fencepost_findings::facts::{Doubt, Symptom};
 use fencepost_model::Span;
-use fencepost_report::program::facts::{Doubt, Symptom};
 
 pub(super) fn judge(run: &History<'_>, baseline: &Baseline<'_>, verdict: &mut Verdict) {
     let (has_exits, permits) =

@@ -9,10 +9,10 @@ use crate::history::job::marks::{Effect, mark};
 use crate::history::job::ticks::REPEATS_OF_TWO_LEADERS;
 use crate::history::outcome::{difference, differing, part};
 use crate::record::{Condition, Happening, RunEvent};
+use fencepost_findings::causes::Cause;
+use fencepost_findings::facts::{Doubt, Symptom};
+use fencepost_findings::jobs::{Culprit, JobDamage, Misdeed};
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::causes::Cause;
-use fencepost_report::program::facts::{Doubt, Symptom};
-use fencepost_report::program::jobs::{Culprit, JobDamage, Misdeed};
 use std::collections::BTreeMap;
 
 /// A takeover within this time has waited for no lease.

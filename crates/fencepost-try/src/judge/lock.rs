@@ -9,8 +9,8 @@ use crate::history::locks::{self, LockChange, LockEvent, LockKind};
 use crate::history::roles::{Roles, blames_lock, names_lease};
 use crate::record::{Answer, Happening, RunEvent, Step};
 use crate::words::round_lease;
+use fencepost_findings::causes::Cause;
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::causes::Cause;
 use fencepost_wire::{Fact, Failure, StatementKind};
 use std::collections::BTreeSet;
 

@@ -20,8 +20,8 @@ use crate::history::items::{call_item, is_made};
 use crate::history::locks::LockChange;
 use crate::history::roles::Roles;
 use crate::record::{Happening, MAX_EVENTS, RunRecord};
-use fencepost_report::program::causes::Note;
-use fencepost_report::program::facts::{Doubt, Role, Symptom};
+use fencepost_findings::causes::Note;
+use fencepost_findings::facts::{Doubt, Role, Symptom};
 use fencepost_wire::{Call, Fact};
 use std::collections::BTreeSet;
 

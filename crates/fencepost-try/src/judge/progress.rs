@@ -8,9 +8,9 @@ use crate::history::items::changed_item;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
 use crate::history::{History, stores};
 use crate::record::{Answer, Attempt, Step};
+use fencepost_findings::causes::Note;
+use fencepost_findings::facts::{Role, Symptom};
 use fencepost_model::Span;
-use fencepost_report::program::causes::Note;
-use fencepost_report::program::facts::{Role, Symptom};
 use fencepost_wire::{Change, Fact, Failure};
 
 /// A copy that was held for longer than this may have failed because of a time-out of its own.

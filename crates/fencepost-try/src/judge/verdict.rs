@@ -1,9 +1,9 @@
 //! The input and the result of the judge.
 
 use crate::history::History;
+use fencepost_findings::causes::Cause;
+use fencepost_findings::facts::{Doubt, Symptom};
 use fencepost_model::Span;
-use fencepost_report::program::causes::Cause;
-use fencepost_report::program::facts::{Doubt, Symptom};
 
 /// A run without overlap that may explain another one.
 #[derive(Debug)]

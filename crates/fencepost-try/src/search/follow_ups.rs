@@ -11,8 +11,8 @@ use crate::history::{History, stores};
 use crate::judge::lock::lacks_usual_lock;
 use crate::record::{self, Happening, RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
+use fencepost_findings::facts::Item;
 use fencepost_model::Span;
-use fencepost_report::program::facts::Item;
 use fencepost_wire::{Fact, StatementKind};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -10,10 +10,10 @@ use crate::history::roles::{Hints, Roles};
 use crate::history::{History, sections, stores};
 use crate::record::{Answer, Attempt, Happening, MAX_EVENTS, RunRecord};
 use crate::testbed::Subject;
+use fencepost_findings::facts::{Difference, Item, ItemKind, Role};
+use fencepost_findings::obstacles::{Obstacle, Reply};
+use fencepost_findings::troubles::Trouble;
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::facts::{Difference, Item, ItemKind, Role};
-use fencepost_report::program::obstacles::{Obstacle, Reply};
-use fencepost_report::program::troubles::Trouble;
 use fencepost_wire::{Fact, Verb};
 use std::collections::BTreeSet;
 

@@ -9,8 +9,8 @@ use crate::judge::lock::is_renewal;
 use crate::record::{Origin, RunRecord, Step};
 use crate::schedule::{Moment, Overlap, Place, Schedule, Variant};
 use crate::testbed::Subject;
+use fencepost_findings::facts::ItemKind;
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::facts::ItemKind;
 use fencepost_wire::{Fact, StatementKind};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,8 +3,8 @@
 use crate::history::effects;
 use crate::history::roles::Roles;
 use crate::record::RunRecord;
-use fencepost_report::program::facts::{Ending, Item};
-use fencepost_report::program::obstacles::Obstacle;
+use fencepost_findings::facts::{Ending, Item};
+use fencepost_findings::obstacles::Obstacle;
 use std::collections::BTreeSet;
 
 /// The things that a request did in its session.

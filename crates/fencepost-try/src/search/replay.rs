@@ -4,7 +4,7 @@ use super::Search;
 use super::follow_ups::follow_ups;
 use crate::record::RunRecord;
 use crate::schedule::Schedule;
-use fencepost_report::program::obstacles::Failure;
+use fencepost_findings::obstacles::Failure;
 use std::io;
 
 impl Search<'_, '_> {

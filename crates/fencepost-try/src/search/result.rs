@@ -17,12 +17,12 @@ use crate::judge::{Sign, Verdict, sorted_labels};
 use crate::record::RunRecord;
 use crate::schedule::{Moment, Schedule, Variant};
 use crate::story::story;
-use fencepost_model::Span;
-use fencepost_report::program::causes::{Cause, Note};
-use fencepost_report::program::facts::{
+use fencepost_findings::causes::{Cause, Note};
+use fencepost_findings::facts::{
     Circumstance, Doubt, Found, HOME_COLUMN, Item, ItemKind, Omission, Role, Searched, Symptom, Tried,
     Trigger,
 };
+use fencepost_model::Span;
 use fencepost_wire::shape;
 use std::collections::{BTreeMap, BTreeSet};
 

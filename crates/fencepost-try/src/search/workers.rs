@@ -6,8 +6,8 @@ use super::patterns::current_name;
 use crate::fault::FaultType;
 use crate::history::job::Job;
 use crate::schedule::{Pace, Schedule, Trial};
-use fencepost_report::program::facts::Doubt;
-use fencepost_report::program::obstacles::Failure;
+use fencepost_findings::facts::Doubt;
+use fencepost_findings::obstacles::Failure;
 use std::collections::BTreeSet;
 use std::io;
 

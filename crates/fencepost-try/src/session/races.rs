@@ -2,8 +2,8 @@
 
 use super::record::{Kind, Recording, path};
 use crate::search::repeats::Deed;
-use fencepost_report::program::facts::Item;
-use fencepost_report::program::races::{Partner, RaceOutcome, Raced, Untested};
+use fencepost_findings::facts::Item;
+use fencepost_findings::races::{Partner, RaceOutcome, Raced, Untested};
 use fencepost_wire::http::Exchange;
 use fencepost_wire::shape;
 use std::cmp::Reverse;

@@ -7,10 +7,10 @@ use crate::history::job::{Job, MAX_REPEATS};
 use crate::judge::Course;
 use crate::record::{Happening, RunRecord};
 use crate::schedule::Spot;
+use fencepost_findings::causes::Cause;
+use fencepost_findings::facts::{Deed, Ending, Line, Remark, Result};
+use fencepost_findings::jobs::Position;
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::causes::Cause;
-use fencepost_report::program::facts::{Deed, Ending, Line, Remark, Result};
-use fencepost_report::program::jobs::Position;
 use std::collections::BTreeMap;
 
 pub fn story(job: &Job, run: &RunRecord, course: &Course) -> Vec<Line> {

@@ -1,6 +1,6 @@
 //! Keeps a story short.
 
-use fencepost_report::program::facts::Line;
+use fencepost_findings::facts::Line;
 
 /// The most steps of a story. A few of them take two lines in a terminal.
 const MAX_STEPS: usize = 16;

@@ -9,7 +9,7 @@ mod questions;
 
 pub use experiment::{LibrarySurvey, PreparedSearch, servers_of};
 
-use fencepost_report::libraries::{LibraryDefect, SurveyAnswer, SurveyQuestion, SurveyRun};
+use fencepost_findings::survey::{LibraryDefect, SurveyAnswer, SurveyQuestion, SurveyRun};
 use std::collections::BTreeMap;
 use std::io;
 

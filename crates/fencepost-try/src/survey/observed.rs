@@ -3,8 +3,8 @@
 use crate::fault::InjectedFault;
 use crate::history::sections;
 use crate::record::{Condition, Happening, RunEvent, RunRecord};
+use fencepost_findings::survey::SurveyGrade;
 use fencepost_model::{Instant, Span};
-use fencepost_report::libraries::SurveyGrade;
 use std::collections::BTreeSet;
 
 /// The prefixes of the lines that worker programs print.

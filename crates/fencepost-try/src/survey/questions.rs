@@ -9,9 +9,9 @@ use super::observed::{
 };
 use crate::fault::{InjectedFault, OUTAGE};
 use crate::words::time;
+use fencepost_findings::survey::SurveyGrade::{Broken, Disrupted, Fine, NotTried};
+use fencepost_findings::survey::{LibraryDefect, SurveyGrade, SurveyQuestion, SurveyedStore};
 use fencepost_model::Span;
-use fencepost_report::libraries::SurveyGrade::{self, Broken, Disrupted, Fine, NotTried};
-use fencepost_report::libraries::{LibraryDefect, SurveyQuestion, SurveyedStore};
 use std::io;
 use std::rc::Rc;
 

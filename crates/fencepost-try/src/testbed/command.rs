@@ -6,11 +6,11 @@ use crate::record::{Attempt, RunRecord, ending};
 use crate::schedule::Schedule;
 use crate::store::usual_server;
 use crate::words::shorten;
+use fencepost_findings::activity::Activity;
+use fencepost_findings::obstacles::{Failure, silent_failure};
+use fencepost_findings::troubles::{Problem, Trouble};
 use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, UncontrolledAction, host_and_port};
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::activity::Activity;
-use fencepost_report::program::obstacles::{Failure, silent_failure};
-use fencepost_report::program::troubles::{Problem, Trouble};
 use std::io;
 use std::sync::Arc;
 

@@ -8,7 +8,7 @@ use crate::store::value::differs;
 use crate::store::value::{LoggedKeyChange, LoggedValue, StoreKey};
 use crate::store::{AtomicStep, KeyReader, ServerKind, cluster_answer};
 use crate::words::shorten;
-use fencepost_report::program::troubles::{Problem, Trouble};
+use fencepost_findings::troubles::{Problem, Trouble};
 use fencepost_wire::redis::KeyAccess;
 use fencepost_wire::{Fact, Handling, Output, Request, StatementKind};
 use std::io;

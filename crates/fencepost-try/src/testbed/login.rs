@@ -5,7 +5,7 @@
 
 use super::connection::Reply;
 use super::{Message, Subject, Testbed};
-use fencepost_report::program::troubles::Problem;
+use fencepost_findings::troubles::Problem;
 use fencepost_wire::Request;
 use fencepost_wire::postgres::scram::{ScramKey, ScramLogin, ScramProof, ScramStep};
 use fencepost_wire::protocol::POSTGRES;

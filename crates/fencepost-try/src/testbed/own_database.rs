@@ -3,7 +3,7 @@
 use super::connection::Upstream;
 use super::{Role, Testbed};
 use crate::database::DatabaseSession;
-use fencepost_report::program::troubles::Problem;
+use fencepost_findings::troubles::Problem;
 use fencepost_wire::Fact;
 use std::collections::VecDeque;
 use std::io;

@@ -1,6 +1,6 @@
 //! The parts that programs play on a testbed.
 
-use fencepost_report::program::troubles::Actor;
+use fencepost_findings::troubles::Actor;
 
 /// The job of a program on the testbed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

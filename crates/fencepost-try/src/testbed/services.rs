@@ -4,11 +4,11 @@ use super::command::FIRST_COPY_MACHINE;
 use super::{Role, Testbed};
 use crate::record::ending;
 use crate::words::shorten;
+use fencepost_findings::activity::Activity;
+use fencepost_findings::obstacles::Failure;
+use fencepost_findings::troubles::Problem;
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::activity::Activity;
-use fencepost_report::program::obstacles::Failure;
-use fencepost_report::program::troubles::Problem;
 use std::io;
 use std::net::SocketAddr;
 

@@ -3,10 +3,10 @@
 use super::connection::{Connection, Reply};
 use super::{Message, PreparedData, Role, Testbed, Work};
 use crate::record::RunRecord;
+use fencepost_findings::activity::Activity;
 use fencepost_machine::files::TreeCopier;
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::activity::Activity;
 use fencepost_wire::http::{Exchange, WholeResponse};
 use std::io;
 

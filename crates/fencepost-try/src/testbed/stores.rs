@@ -5,10 +5,10 @@
 
 use super::{NAP, Role, Testbed};
 use crate::scratch;
+use fencepost_findings::troubles::Problem;
 use fencepost_machine::files::{FileSource, Files, shown};
 use fencepost_machine::host::{Footprint, ProgramCommand, ProgramExit};
 use fencepost_model::Span;
-use fencepost_report::program::troubles::Problem;
 use std::io;
 use std::net::SocketAddr;
 

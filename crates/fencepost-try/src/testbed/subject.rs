@@ -2,8 +2,8 @@
 
 use crate::scratch;
 use crate::setup::Setup;
+use fencepost_findings::obstacles::Failure;
 use fencepost_machine::host::ProgramCommand;
-use fencepost_report::program::obstacles::Failure;
 use fencepost_wire::http::{Exchange, ServiceRequest, Stub};
 use fencepost_wire::postgres::scram::ScramKey;
 use fencepost_wire::tls::{Authority, trust_variables};

@@ -3,7 +3,7 @@
 
 use crate::harness::{Test, damage};
 use crate::shell;
-use fencepost_report::program::TryReport;
+use fencepost_findings::TryReport;
 
 /// Tests a shell script that runs `work` under a lock, with pauses.
 /// Like most libraries, the script fails if it has lost its lock.

@@ -1,9 +1,9 @@
 //! Searches a program, or runs it once.
 
+use fencepost_findings::TryReport;
+use fencepost_findings::facts::Setting;
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::Span;
-use fencepost_report::program::TryReport;
-use fencepost_report::program::facts::Setting;
 use fencepost_try::fault::{FaultMoment, FaultType};
 use fencepost_try::history::roles::{Hints, Roles};
 use fencepost_try::record::{Happening, RunEvent, RunRecord, Step};

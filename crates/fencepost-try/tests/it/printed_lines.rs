@@ -2,8 +2,8 @@
 
 use crate::harness::{Test, assert_ok, damage};
 use crate::shell;
+use fencepost_findings::TryReport;
 use fencepost_model::Span;
-use fencepost_report::program::TryReport;
 use fencepost_try::contention::measure;
 use fencepost_try::fault::FaultType;
 use fencepost_try::history::History;

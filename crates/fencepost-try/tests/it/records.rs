@@ -4,7 +4,8 @@
 //! damage. `b_` is a broken handler and `c_` a correct one, both model-labelled; `w_` tests a protocol, `r_` a
 //! public report, `p_` a package, and `j_` a worker of `tests/try_workers.rs`.
 
-use fencepost_report::program::facts::{self, Deed, Found, Remark, Searched};
+use fencepost_findings::facts;
+use fencepost_findings::facts::{Deed, Found, Remark, Searched};
 use fencepost_try::saved::SavedRuns;
 use fencepost_try::schedule::Schedule;
 use fencepost_try::search::patterns::drop_equivalent;

@@ -1,8 +1,8 @@
 //! Logs of earlier releases open, and keep their verdicts. Those in `logs` have version 1, and are named after their cases
 //! in `scenarios/services`.
 
-use fencepost_report::program::TryReport;
-use fencepost_report::program::facts::Setting;
+use fencepost_findings::TryReport;
+use fencepost_findings::facts::Setting;
 use fencepost_try::record::{RunRecord, Watch};
 use fencepost_try::saved::SavedRuns;
 use fencepost_try::schedule::{Schedule, Watched};

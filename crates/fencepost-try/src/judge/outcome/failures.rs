@@ -6,8 +6,8 @@ use crate::history::effects::Effect;
 use crate::history::interrupted::{Interrupted, has_escaped, survived};
 use crate::history::outcome::{difference, part};
 use crate::judge::verdict::{Likeness, Verdict};
-use fencepost_report::program::causes::Note;
-use fencepost_report::program::facts::{Doubt, Item, ItemKind, Moment, Symptom};
+use fencepost_findings::causes::Note;
+use fencepost_findings::facts::{Doubt, Item, ItemKind, Moment, Symptom};
 use fencepost_wire::StatementKind;
 
 impl Comparison<'_> {

@@ -11,8 +11,8 @@ use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
 use crate::history::work::{Progress, paired};
 use crate::record::{Attempt, Step};
-use fencepost_report::program::causes::Note;
-use fencepost_report::program::facts::{
+use fencepost_findings::causes::Note;
+use fencepost_findings::facts::{
     Difference, Doubt, Ending, Evidence, Item, ItemKind, MASKED, Role, Symptom, Wrong,
 };
 use fencepost_wire::Fact;

@@ -6,8 +6,8 @@ use crate::history::roles::Roles;
 use crate::plan::Timing;
 use crate::record::{Happening, Origin, Step};
 use crate::search::patterns::LONGEST_WAIT;
+use fencepost_findings::facts::Ending;
 use fencepost_model::{Instant, Span};
-use fencepost_report::program::facts::Ending;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

@@ -8,12 +8,12 @@ use crate::history::noise::Comparison;
 use crate::record::Happening;
 use crate::schedule::WorkerFault;
 use crate::story::job::{position, story};
-use fencepost_model::Span;
-use fencepost_report::program::causes::{Cause, Note};
-use fencepost_report::program::facts::{
+use fencepost_findings::causes::{Cause, Note};
+use fencepost_findings::facts::{
     Doubt, Evidence, Found, ItemKind, Omission, Role, RoleOf, Searched, Situation, Symptom, Tried, Trigger,
 };
-use fencepost_report::program::jobs::{JobFacts, JobFault, JobTrigger};
+use fencepost_findings::jobs::{JobFacts, JobFault, JobTrigger};
+use fencepost_model::Span;
 use std::collections::BTreeSet;
 
 impl JobRuns {

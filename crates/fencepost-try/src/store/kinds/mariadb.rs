@@ -2,8 +2,8 @@
 
 use super::row::{Ready, Row, Start, USUAL, copy_template, words};
 use crate::scratch;
-use fencepost_report::program::facts::Store;
-use fencepost_report::program::obstacles::Failure;
+use fencepost_findings::facts::Store;
+use fencepost_findings::obstacles::Failure;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -11,7 +11,7 @@ pub(super) mod row;
 mod zookeeper;
 
 use crate::scratch;
-use fencepost_report::program::facts::Store;
+use fencepost_findings::facts::Store;
 use row::Row;
 use std::io;
 use std::path::PathBuf;

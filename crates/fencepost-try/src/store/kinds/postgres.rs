@@ -2,7 +2,7 @@
 
 use super::row::{Ready, Row, Start, USUAL, copy_template};
 use crate::scratch;
-use fencepost_report::program::facts::Store;
+use fencepost_findings::facts::Store;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,7 +1,7 @@
 //! Redis, or Valkey in its place.
 
 use super::row::{Ready, Row, USUAL};
-use fencepost_report::program::facts::Store;
+use fencepost_findings::facts::Store;
 
 pub const ROW: Row = Row {
     name: "Redis",

@@ -1,8 +1,8 @@
 //! The things that have to be known to start a kind of server.
 
 use crate::scratch;
-use fencepost_report::program::facts::Store;
-use fencepost_report::program::obstacles::Failure;
+use fencepost_findings::facts::Store;
+use fencepost_findings::obstacles::Failure;
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};

@@ -7,8 +7,8 @@ use super::facts::{
 use super::figures::{Time, WorkerFigures, WorkerFinding};
 use super::jobs::{JobFacts, JobFault};
 use super::symptoms::answers;
-use super::words::{MAX_SENTENCE_CHARS, list, runs_of, shorten, some_of, time};
-use super::{TryFinding, TryReport, unfinished};
+use super::words::{MAX_SENTENCE_CHARS, list, runs_of, shorten, some_of, time, unfinished};
+use super::{TryFinding, TryReport};
 use fencepost_model::{Span, property_name};
 use std::collections::BTreeMap;
 

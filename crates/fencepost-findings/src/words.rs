@@ -159,3 +159,17 @@ pub fn runs_of(kind: Tried, count: usize) -> String {
         None => format!("{count} {word}s"),
     }
 }
+
+/// Says that a search ended before all its runs were done. `rest` is the real time that they would take.
+pub fn unfinished(done: usize, planned: usize, is_broken: bool, rest: Option<Span>) -> String {
+    let damage = if is_broken { "only" } else { "no damage in" };
+    let rest = rest.map(|rest| match rest.as_millis().div_ceil(1000) {
+        seconds @ ..120 => format!("; the rest takes about {seconds} s more"),
+        seconds => format!("; the rest takes about {} minutes more", seconds.div_ceil(60)),
+    });
+    let tried = if is_broken { " were tried" } else { "" };
+    format!(
+        "{damage} {done} of {planned} runs{tried}{}; `--for TIME` sets the limit",
+        rest.unwrap_or_default()
+    )
+}

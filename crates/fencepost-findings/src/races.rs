@@ -1,13 +1,14 @@
 //! The races of a session, and the report with one row for each.
 
+pub use super::report::{RaceRow, RaceVerdict};
+
 use super::facts::{Ending, Omission, Searched, Setting};
 use super::obstacles::Obstacle;
 use super::troubles::{Served, Trouble};
 use super::words::{list, runs_of, shorten, some_of};
 use super::{TryFinding, TryReport};
-use crate::formatting::{counted, thousands};
-use fencepost_sweep::store::quoted;
-use serde::{Deserialize, Serialize};
+use fencepost_model::number_text::{counted, thousands};
+use fencepost_model::shell::quoted;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Everything that a session has shown so far.
@@ -79,46 +80,6 @@ pub enum Untested {
     NoState,
     Obstacle(Obstacle, Option<Trouble>),
     BrokeDown(String),
-}
-
-/// A row of the table.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RaceRow {
-    /// The value for `--race`.
-    pub name: String,
-    pub request: String,
-    /// `itself`, `another of its kind`, or the other request.
-    pub with: String,
-    pub verdict: RaceVerdict,
-    /// The damage, or the runs that are missing.
-    pub detail: Option<String>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum RaceVerdict {
-    Broken,
-    Unclear,
-    NotReached,
-    /// It has only damage that the try file accepts.
-    Known,
-    Ok,
-    Apart,
-    NoWrites,
-}
-
-impl RaceVerdict {
-    pub const fn words(self) -> &'static str {
-        match self {
-            RaceVerdict::Broken => "BROKEN",
-            RaceVerdict::Unclear => "UNCLEAR",
-            RaceVerdict::NotReached => "not reached",
-            RaceVerdict::Known => "known",
-            RaceVerdict::Ok => "ok",
-            RaceVerdict::Apart => "apart",
-            RaceVerdict::NoWrites => "no writes",
-        }
-    }
 }
 
 impl Untested {

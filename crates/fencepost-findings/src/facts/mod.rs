@@ -1,11 +1,13 @@
 //! What a search of `fencepost try` has found, as data. The engine fills these types, and this crate has their words.
 
+pub(crate) mod jobs;
+
 use super::causes::{Cause, Note};
 use super::faults::{FaultType, InjectedFault};
-use super::jobs::{Culprit, JobDamage, JobFacts, JobTrigger, Position};
 use super::troubles::{Served, Trouble};
+use fencepost_model::partition::Partition;
 use fencepost_model::{Instant, Span, UseCase};
-use fencepost_sweep::Partition;
+use jobs::{Culprit, JobDamage, JobFacts, JobTrigger, Position};
 use serde::{Deserialize, Serialize};
 
 /// The columns of a row with their values, sorted. Fields of nested JSON are columns of their own.
