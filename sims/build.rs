@@ -21,15 +21,14 @@ fn main() -> io::Result<()> {
     suites.sort();
     write_list("suites.rs", &suites, r#"("{}", include_dir!("$CARGO_MANIFEST_DIR/../scenarios/{}"))"#)?;
 
-    // Find the lock modules by parsing `lib.rs`. A macro could declare and list them, but rustfmt would then
+    // Find the lock modules by parsing `locks/mod.rs`. A macro could declare and list them, but rustfmt would then
     // not find their files.
-    println!("cargo::rerun-if-changed=lib.rs");
-    let root = fs::read_to_string("lib.rs")?;
-    let (_, modules) = root.split_once("`build.rs` adds them").expect("a comment in lib.rs marks the locks");
+    println!("cargo::rerun-if-changed=locks/mod.rs");
+    let modules = fs::read_to_string("locks/mod.rs")?;
     let module = |line: &str| Some(line.strip_prefix("pub mod ")?.split_once(';')?.0.to_owned());
     let locks: Vec<String> = modules.lines().filter_map(module).collect();
     write_list("systems.rs", &locks, "{}::SYSTEMS")?;
-    let explanation = r#"include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/{}/explain.txt"))"#;
+    let explanation = r#"include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locks/{}/explain.txt"))"#;
     write_list("explanations.rs", &locks, explanation)
 }
 

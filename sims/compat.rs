@@ -2,7 +2,7 @@
 
 #![allow(non_upper_case_globals, non_snake_case, reason = "they stand in for renamed enum variants")]
 
-use crate::paxos::PaxosSettings;
+use crate::quorum::PaxosSettings;
 use crate::raft::RaftSettings;
 use crate::redis::RedisSettings;
 use crate::redlock::{NodePersistence, RedlockSettings};

@@ -1,11 +1,11 @@
 //! The locks and workloads that ship with fencepost.
 //!
-//! Each system has a folder with its data sheet (`descriptor`), its algorithm (`lock`), the code
+//! Each system has a folder in `locks` with its data sheet (`descriptor`), its algorithm (`lock`), the code
 //! that derives tenures from store events (`projection`), and a README of what is modelled and what
 //! is left out. The servers are models of real ones. They are under `stores`, one folder for each
 //! kind of store, and know nothing about locks.
 //!
-//! To add a lock here, add its folder and its `pub mod` line below. To add a lock from your own
+//! To add a lock here, add its folder and its `pub mod` line to `locks/mod.rs`. To add a lock from your own
 //! crate, write it against a port, such as [`KeyValue`](stores::kv::KeyValue), and pass it to the
 //! system that has these servers.
 //!
@@ -27,85 +27,25 @@
 )]
 
 #[macro_use]
-mod declare;
-mod background_renewal;
+mod data_sheet;
 #[cfg(feature = "simulator")]
 mod compat;
-#[cfg(feature = "simulator")]
-mod contender_queue;
-mod enabled_defects;
-#[cfg(feature = "simulator")]
-mod external;
-#[cfg(feature = "simulator")]
-mod holder_rows;
-
-#[cfg(feature = "simulator")]
-mod lease;
-#[cfg(feature = "simulator")]
-mod owner_claims;
-#[cfg(feature = "simulator")]
-mod polling;
+mod locks;
 #[cfg(feature = "simulator")]
 pub mod presets;
-#[cfg(feature = "simulator")]
-mod recipe;
-#[cfg(feature = "simulator")]
-mod session;
+mod shared;
 pub mod stores;
-#[cfg(feature = "simulator")]
-mod system_parts;
-mod unused;
 #[cfg(feature = "simulator")]
 pub mod workloads;
 
-// Every module from here on is a folder of locks. `build.rs` adds them to the catalogue in this order.
-
-// Trivial locks for tests, such as one that grants every request.
+pub use data_sheet::enabled_defects::EnabledDefects;
 #[cfg(feature = "simulator")]
-pub mod trivial;
-
-// Locks on Redis.
-pub mod redis;
-pub mod redis_failover;
-pub mod redlock;
-
-// Algorithms that rely on a majority.
+pub use locks::external::ExternalSystem;
 #[cfg(feature = "simulator")]
-pub mod naive;
+pub use locks::quorum as paxos;
+pub use locks::*;
 #[cfg(feature = "simulator")]
-pub mod paxos;
-#[cfg(feature = "simulator")]
-pub mod raft;
-
-// Locks on coordination services.
-#[cfg(feature = "simulator")]
-pub mod consul;
-#[cfg(feature = "simulator")]
-pub mod etcd;
-#[cfg(feature = "simulator")]
-pub mod kubernetes;
-#[cfg(feature = "simulator")]
-pub mod zookeeper;
-
-// Locks on databases and files.
-#[cfg(feature = "simulator")]
-pub mod coordinator;
-#[cfg(feature = "simulator")]
-pub mod dynamodb;
-#[cfg(feature = "simulator")]
-pub mod file;
-#[cfg(feature = "simulator")]
-pub mod optimistic;
-#[cfg(feature = "simulator")]
-pub mod sql_session;
-#[cfg(feature = "simulator")]
-pub mod sql_table;
-
-pub use enabled_defects::EnabledDefects;
-#[cfg(feature = "simulator")]
-pub use external::ExternalSystem;
-#[cfg(feature = "simulator")]
-pub use system_parts::SystemParts;
+pub use shared::system_parts::SystemParts;
 
 #[cfg(feature = "simulator")]
 use fencepost_sweep::{COMPARISON, Catalogue, FOUR_LOCKS, LockList};
@@ -118,7 +58,7 @@ use include_dir::{Dir, include_dir};
 static SUITES: &[(&str, Dir<'_>)] = include!(concat!(env!("OUT_DIR"), "/suites.rs"));
 
 #[cfg(feature = "simulator")]
-const SYSTEMS: &[system_parts::Systems] = include!(concat!(env!("OUT_DIR"), "/systems.rs"));
+const SYSTEMS: &[shared::system_parts::Systems] = include!(concat!(env!("OUT_DIR"), "/systems.rs"));
 
 /// The text of `explain.txt` in each folder of locks, for `fencepost explain`.
 #[cfg(feature = "simulator")]
@@ -127,9 +67,9 @@ pub const EXPLANATIONS: &[&str] = include!(concat!(env!("OUT_DIR"), "/explanatio
 /// Returns all locks, workloads, presets and scenarios that ship.
 #[cfg(feature = "simulator")]
 pub fn catalogue() -> Catalogue {
-    let comparison = LockList { name: COMPARISON, text: include_str!("comparison.toml") };
-    let four_locks = LockList { name: FOUR_LOCKS, text: include_str!("four_locks.toml") };
-    let grid = LockList { name: "grid", text: include_str!("grid.toml") };
+    let comparison = LockList { name: COMPARISON, text: include_str!("lock_lists/comparison.toml") };
+    let four_locks = LockList { name: FOUR_LOCKS, text: include_str!("lock_lists/four_locks.toml") };
+    let grid = LockList { name: "grid", text: include_str!("lock_lists/grid.toml") };
     let mut catalogue =
         Catalogue::new().with_lock_list(comparison).with_lock_list(four_locks).with_lock_list(grid);
     for system in SYSTEMS.iter().copied().flatten().map(|make| make()) {

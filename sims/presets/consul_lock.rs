@@ -2,7 +2,7 @@
 
 use super::etcd_mutex::MEMBERS;
 use super::option::{FLAG, TIME, conflict, millis};
-use crate::declare::number;
+use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, Settings, Span};
 
 /// How long an agent that is cut off from the servers lets its clients wait for an error. Measured with

@@ -2,7 +2,7 @@
 
 use super::etcd_mutex::MEMBERS;
 use super::option::{TIME, as_timeout, conflict, millis};
-use crate::declare::number;
+use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {

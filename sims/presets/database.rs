@@ -1,7 +1,7 @@
 //! Options of the database, which the presets of SQL locks share.
 
 use super::option::NO_TIMEOUT;
-use crate::declare::SettingType;
+use crate::data_sheet::declare::SettingType;
 use crate::stores::sql::{PoolMode, StandbyMode};
 use fencepost_model::{MappedSettings, PresetOption, SettingValue, Settings};
 

@@ -1,6 +1,6 @@
 //! Preset options that describe how Redis is deployed, rather than how the client library is configured.
 
-use crate::declare::number;
+use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, PresetOption, SettingKind, SettingValue, Settings};
 
 pub(super) const REPLICAS: PresetOption = option! {

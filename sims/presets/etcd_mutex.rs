@@ -1,7 +1,7 @@
 //! `concurrency.Mutex` and `concurrency.Election` of etcd's Go client.
 
 use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, millis, time_if_set};
-use crate::declare::number;
+use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {

@@ -1,7 +1,7 @@
 //! Lock files: `FileLock` of Python's filelock, and `Lockfile` of nightlyone/lockfile for Go.
 
 use super::option::{TIME, polls_every, seconds};
-use crate::declare::SettingType;
+use crate::data_sheet::declare::SettingType;
 use crate::stores::files::Mount;
 use fencepost_model::{MappedSettings, Preset, PresetOption, Settings, Span};
 

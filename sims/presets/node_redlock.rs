@@ -5,7 +5,7 @@ use super::deployment::{
     PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, deployment_code, on_independent_servers,
 };
 use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, millis, time_if_set, version};
-use crate::declare::number;
+use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Settings, Span, VERSION};
 
 pub(super) const PRESET: Preset = Preset {

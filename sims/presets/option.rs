@@ -1,6 +1,6 @@
 //! Declares the options of libraries, and formats their values.
 
-use crate::declare::LONGEST_LEASE;
+use crate::data_sheet::declare::LONGEST_LEASE;
 use fencepost_model::{
     OptionConflict, PresetOption, SettingKind, SettingSpec, SettingValue, Settings, Span, VERSION,
 };

@@ -3,7 +3,7 @@
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed, deployment_code};
 use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, polls_every, seconds, time_if_set, version};
 use super::{AFTER_UNKNOWN, OWN_KEY};
-use crate::declare::number;
+use crate::data_sheet::declare::number;
 use fencepost_model::{
     MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, SettingValue, Settings,
     Span, VERSION,

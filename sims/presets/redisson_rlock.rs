@@ -3,7 +3,7 @@
 use super::AFTER_UNKNOWN;
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed, deployment_code};
 use super::option::{FLAG, NO_TIMEOUT, TIME, as_timeout, millis, time_if_set, version};
-use crate::declare::number;
+use crate::data_sheet::declare::number;
 use fencepost_model::{
     MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, Settings, Span, VERSION,
 };

@@ -8,6 +8,8 @@ pub mod etcd;
 #[cfg(feature = "simulator")]
 pub mod files;
 #[cfg(feature = "simulator")]
+pub(crate) mod holder_keys;
+#[cfg(feature = "simulator")]
 pub(crate) mod items;
 #[cfg(feature = "simulator")]
 pub mod kubernetes;

@@ -1,7 +1,7 @@
 //! A held `flock` lock, and how it ends when its process dies or its NFS lease expires.
 
 use super::{FileSystemRules, Mount};
-use crate::holder_rows::holder_row;
+use crate::stores::holder_keys::holder_row;
 use fencepost_model::{Mode, Mono, Span};
 use fencepost_sim::{Pid, ReplyTo, ServerContext};
 use std::sync::Arc;

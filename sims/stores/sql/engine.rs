@@ -4,7 +4,7 @@ use super::lock_table::{Hold, LockTable, Lockable};
 use super::rows::{RowVersion, RowWrites};
 use super::serializable::{SerialOrder, SerialStep};
 use super::{Dialect, Isolation, LockScope, NamedLock, RowStatement, SqlAnswer, SqlError, Statement};
-use crate::holder_rows::holder_row;
+use crate::stores::holder_keys::holder_row;
 use fencepost_model::{EndReason, Mono, Span, Wall};
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -5,7 +5,7 @@ use super::lock_table::{Hold, Lockable};
 use super::serializable::SerialStep;
 use super::{Dialect, Isolation, LockScope, RowCondition, RowStatement, RowValues};
 use super::{SqlAnswer, SqlError, SqlRow, SqlTime};
-use crate::holder_rows::holder_row;
+use crate::stores::holder_keys::holder_row;
 use fencepost_model::{Mode, Wall};
 use std::sync::Arc;
 

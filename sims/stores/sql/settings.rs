@@ -1,8 +1,8 @@
 //! The settings of the server, and the part of a data sheet that all locks on it share.
 
 use super::SqlRules;
-use crate::declare::{LEASE, PART_OF_LEASE, TIMEOUT, number};
-use crate::unused::Unused;
+use crate::data_sheet::declare::{LEASE, PART_OF_LEASE, TIMEOUT, number};
+use crate::data_sheet::unused::Unused;
 use fencepost_model::{Descriptor, MachineSpec, Settings, Span};
 
 /// The commit duration that tolerance formulas assume: the longest sync of the default disk.

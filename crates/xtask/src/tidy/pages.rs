@@ -5,9 +5,6 @@ use super::finding::TidyFinding;
 use super::tree::{FileTree, SourceFile, line_of};
 use crate::programs;
 
-/// Folders under `sims/` that do not contain a simulated lock.
-const NOT_SYSTEMS: [&str; 7] = ["src", "stores", "workloads", "benches", "examples", "tests", "bin"];
-
 /// Markdown files in this folder need no title, because they are generated for inclusion in other pages.
 const GALLERY: &str = "reports/gallery/";
 
@@ -114,13 +111,9 @@ fn undescribed_systems(tree: &FileTree) -> impl Iterator<Item = TidyFinding> {
     folders.map(move |folder| TidyFinding::new(folder, 1, "the folder has no README.md", help))
 }
 
-/// Whether the folder holds one simulated lock (`sims/NAME`) or store (`sims/stores/NAME`). The same paths
-/// under `sims/src/` count too.
+/// Whether the folder holds one simulated lock or store.
 fn is_system(folder: &str) -> bool {
-    let Some(inside) = folder.strip_prefix("sims/") else { return false };
-    let inside = inside.strip_prefix("src/").unwrap_or(inside);
-    let name = inside.strip_prefix("stores/").unwrap_or(inside);
-    !name.contains('/') && !NOT_SYSTEMS.contains(&name)
+    folder.rsplit_once('/').is_some_and(|(parent, _)| ["sims/locks", "sims/stores"].contains(&parent))
 }
 
 #[cfg(test)]
@@ -162,13 +155,13 @@ mod tests {
     #[test]
     fn systems_are_described() {
         let tree = FileTree::of(&[
-            ("sims/src/redis/mod.rs", ""),
-            ("sims/redlock/lock.rs", ""),
-            ("sims/redlock/README.md", "# Redlock"),
+            ("sims/locks/redis/mod.rs", ""),
+            ("sims/locks/redlock/lock.rs", ""),
+            ("sims/locks/redlock/README.md", "# Redlock"),
             ("sims/stores/kv/port.rs", ""),
             ("sims/workloads/steady/a.rs", ""),
-            ("sims/redlock/parts/b.rs", ""),
+            ("sims/locks/redlock/parts/b.rs", ""),
         ]);
-        assert_eq!(places(&check(&tree)), [("sims/src/redis", 1), ("sims/stores/kv", 1)]);
+        assert_eq!(places(&check(&tree)), [("sims/locks/redis", 1), ("sims/stores/kv", 1)]);
     }
 }

@@ -1,0 +1,46 @@
+//! The data sheet of the mutex on etcd: its features, settings, servers and claims.
+
+use super::claims::claims;
+use super::tolerance::tolerances;
+use super::{EtcdDefect, EtcdSettings};
+use crate::shared::session::progress_bounds;
+use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings};
+
+pub const DESCRIPTOR: Descriptor = Descriptor {
+    name: "etcd",
+    about: "`concurrency.Mutex` of etcd: each client creates a key with a lease, and the oldest key has the lock",
+    not_modelled: "reads from followers, compaction, restoring a backup",
+    libraries: |_| &["`concurrency.Mutex` of etcd (its token is the revision in `Header()`)"],
+    features,
+    settings: EtcdSettings::SPECS,
+    defects: EtcdDefect::SPECS,
+    roles: &[("store", "an etcd server"), ("leader", "the leader at the time of the fault")],
+    machines: |settings| MachineSpec::numbered("etcd", "store", EtcdSettings::of(settings).members),
+    quorum: |_| 1,
+    rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
+    claims,
+    bounds: |settings| Some(bounds(&EtcdSettings::of(settings))),
+    tolerances,
+};
+
+fn features(settings: &Settings) -> Features {
+    let settings = EtcdSettings::of(settings);
+    let level = ServiceLevel::of_lease(settings.validity(), bounds(&settings).hand_over);
+    Features {
+        tokens: true,
+        deadline: settings.deadline,
+        extend: true,
+        service_level: Some(level.renewed_every(settings.longest_renewal())),
+        status: true,
+        loss_notice: settings.loss_notice,
+        fair: true,
+        keep_alive: true,
+        datagrams: true,
+        ..Features::default()
+    }
+}
+
+fn bounds(settings: &EtcdSettings) -> Bounds {
+    let failed_try = settings.command_timeout + settings.retry;
+    progress_bounds(&settings.log(), settings.ttl, settings.members, failed_try)
+}

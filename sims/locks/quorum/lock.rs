@@ -1,0 +1,238 @@
+//! Acquire, extend, release and status of the Paxos lock.
+
+use super::observed_versions::{LeaseJudgement, ObservedVersions};
+use super::proposal::{Promised, ProposalHistory};
+use super::round::{Failure, NodeReports};
+use super::{PaxosDefect, PaxosSettings};
+use crate::shared::polling::UndoOnDrop;
+use crate::stores::Purpose;
+use crate::stores::register::{RegisterRequest, Registers, Version};
+use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Status};
+use fencepost_model::{Mono, Refusal, Span, StoreValue, Token};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::sync::Arc;
+
+/// A lock stored in a register that is replicated with Paxos.
+///
+/// Source of the two phases: CASPaxos (D. Rystsov, 2018, arXiv 1802.07000). Each change of
+/// the register is a proposal of its own, and clients are the proposers. The version's number
+/// is the fencing token.
+#[derive(Clone)]
+pub struct PaxosLock<E, P> {
+    pub(super) env: E,
+    pub(super) nodes: Rc<[P]>,
+    pub(super) settings: Rc<PaxosSettings>,
+    /// The largest ballot number that this process has heard of.
+    pub(super) largest_number: Rc<Cell<u64>>,
+    pub(super) observed: Rc<RefCell<ObservedVersions>>,
+}
+
+/// The data that a client needs to extend and release a tenure.
+pub struct PaxosProof {
+    proposals: Rc<ProposalHistory>,
+    content: StoreValue,
+}
+
+/// The status of a lock whose register has this content.
+pub(super) fn status_of(content: Option<StoreValue>, proof: Option<&PaxosProof>) -> Status {
+    match content {
+        None => Status::Free,
+        Some(content) => Status::Held { by_me: proof.is_some_and(|proof| proof.content == content) },
+    }
+}
+
+impl<E: Env, P: Registers> PaxosLock<E, P> {
+    pub fn new(env: E, nodes: Vec<P>, settings: PaxosSettings) -> PaxosLock<E, P> {
+        PaxosLock {
+            env,
+            nodes: nodes.into(),
+            settings: Rc::new(settings),
+            largest_number: Rc::default(),
+            observed: Rc::default(),
+        }
+    }
+
+    /// Tries once to acquire the lock: runs the prepare phase, and proposes a new version if the lock is free
+    /// or expired.
+    async fn try_acquire(
+        &self,
+        proposals: &Rc<ProposalHistory>,
+        clean_up: &mut Option<UndoOnDrop>,
+    ) -> Result<Grant<PaxosProof>, Failure> {
+        let promised = self.prepare(Purpose::Acquire, &proposals.key, |_| true).await?;
+        let newest = promised.seen.version();
+        if newest.content.is_some() && !proposals.is_mine(newest.content) {
+            // Another client holds the lock. After our prepare, a majority rejects older ballots, so it is
+            // safe to start timing that client's lease.
+            let now = self.env.mono();
+            let verdict =
+                self.observed.borrow_mut().seen_on_majority(&proposals.key, newest, now, &self.settings);
+            if verdict != LeaseJudgement::Over {
+                return Err(Failure::Held {
+                    certain: promised.seen.count_version(newest) >= self.settings.majority(),
+                });
+            }
+        }
+        self.take(proposals, clean_up, &promised, newest).await
+    }
+
+    /// Tries to take the lock by proposing the register's next version with our value.
+    pub(super) async fn take(
+        &self,
+        proposals: &Rc<ProposalHistory>,
+        clean_up: &mut Option<UndoOnDrop>,
+        promised: &Promised,
+        newest: Version,
+    ) -> Result<Grant<PaxosProof>, Failure> {
+        let content = match newest.content {
+            Some(content) if proposals.is_mine(newest.content) => content,
+            _ => self.fresh_content(proposals),
+        };
+        let version = proposals.next_version(newest, Some(content));
+        clean_up.get_or_insert_with(|| self.withdraw_on_drop(proposals));
+        let until = self.env.mono() + self.settings.validity();
+        self.propose(Purpose::Acquire, &proposals.key, promised.ballot, version, None).await?;
+        if self.env.mono() >= until {
+            return Err(Failure::Late);
+        }
+        let proof = PaxosProof { proposals: proposals.clone(), content };
+        Ok(Grant::new(proof, Lease::until(Some(until)), Some(Token(version.number))))
+    }
+
+    /// Reads the register, and returns its newest version if the lock may be free. Unlike a prepare, a read
+    /// disturbs nobody's proposal and costs no disk sync.
+    pub(super) async fn read_if_free(&self, proposals: &ProposalHistory) -> Result<Version, Failure> {
+        let majority = self.settings.majority();
+        let agree = |seen: &NodeReports| seen.count_version(seen.version()) >= majority;
+        let read = RegisterRequest::Read { key: proposals.key.clone() };
+        let seen = self.round(Purpose::Acquire, read, None, agree).await?;
+        let newest = seen.version();
+        if newest.content.is_none() || proposals.is_mine(newest.content) {
+            return Ok(newest);
+        }
+        let (now, mut observed) = (self.env.mono(), self.observed.borrow_mut());
+        let certain = agree(&seen);
+        let verdict = if certain {
+            observed.seen_on_majority(&proposals.key, newest, now, &self.settings)
+        } else {
+            observed.seen_on_minority(&proposals.key, newest, now, &self.settings)
+        };
+        if verdict == LeaseJudgement::Wait { Err(Failure::Held { certain }) } else { Ok(newest) }
+    }
+
+    /// Draws a random pause, so that contenders do not retry in lockstep. The more proposals have failed in a
+    /// row, the longer it may be.
+    pub(super) fn pause(&self, failures: u32) -> Span {
+        self.env.random_span(self.settings.retry_min, self.settings.longest_pause(failures))
+    }
+
+    /// Polls the register after a failed attempt, until the lock may be free. Returns the latest reason for a
+    /// refusal if the caller's deadline would pass first.
+    async fn wait(
+        &self,
+        proposals: &ProposalHistory,
+        until: Mono,
+        mut failures: u32,
+        mut last: Failure,
+    ) -> Result<(), Refusal> {
+        loop {
+            let next = self.env.mono() + self.pause(failures);
+            if next >= until {
+                return Err(last.refusal());
+            }
+            self.env.sleep_until(next).await;
+            let Err(failure) = self.read_if_free(proposals).await else { return Ok(()) };
+            if matches!(failure, Failure::Held { .. }) {
+                failures = 0;
+            }
+            last = failure;
+        }
+    }
+
+    /// Extends the lease by writing a new version of the register with the same holder. Contenders see the
+    /// new version and restart their wait.
+    async fn renew(&self, proof: &PaxosProof) -> Result<Extended, Failure> {
+        let key = &proof.proposals.key;
+        let Promised { ballot, seen } = self.prepare(Purpose::Extend, key, |_| true).await?;
+        let newest = seen.version();
+        if newest.content != Some(proof.content) {
+            // The register no longer names us as the holder, so the lock is lost. Write its newest version to
+            // a majority, so that a later read cannot bring our old value back.
+            self.propose(Purpose::Extend, key, ballot, newest, None).await?;
+            return Ok(Extended::NotHeld);
+        }
+        let version = proof.proposals.next_version(newest, Some(proof.content));
+        let until = self.env.mono() + self.settings.validity();
+        self.propose(Purpose::Extend, key, ballot, version, None).await?;
+        Ok(if self.env.mono() < until { Extended::Until(Some(until)) } else { Extended::Unknown })
+    }
+}
+
+impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
+    type Proof = PaxosProof;
+
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<PaxosProof> {
+        let proposals = ProposalHistory::of(ask.name.clone());
+        let (mut clean_up, mut failures) = (None, 0);
+        loop {
+            let tried = if self.settings.has(PaxosDefect::AdoptsNothing) {
+                self.try_without_adopting(&proposals, &mut clean_up).await
+            } else {
+                self.try_acquire(&proposals, &mut clean_up).await
+            };
+            let failure = match tried {
+                Ok(grant) => {
+                    clean_up.into_iter().for_each(UndoOnDrop::settled);
+                    return Acquired::Granted(grant);
+                }
+                Err(failure) => failure,
+            };
+            failures = if failure == Failure::Outbid { failures + 1 } else { 0 };
+            if let Err(refusal) = self.wait(&proposals, ask.wait_until, failures, failure).await {
+                // If this acquire has sent a proposal, its outcome is unknown: the proposal may have been
+                // accepted, or may still arrive.
+                return if clean_up.is_some() { Acquired::Unknown } else { Acquired::Refused(refusal) };
+            }
+        }
+    }
+
+    async fn extend(&self, proof: &PaxosProof) -> Extended {
+        let until = self.env.mono() + self.settings.command_timeout;
+        for failures in 1.. {
+            match self.renew(proof).await {
+                Ok(extended) => return extended,
+                Err(Failure::Outbid) if self.env.mono() < until => self.env.sleep(self.pause(failures)).await,
+                Err(_) => break,
+            }
+        }
+        Extended::Unknown
+    }
+
+    async fn release(&self, proof: &PaxosProof) -> Released {
+        let clean_up = self.withdraw_on_drop(&proof.proposals);
+        let until = self.env.mono() + self.settings.command_timeout;
+        for failures in 1.. {
+            match self.withdraw(&proof.proposals).await {
+                Ok(released) => {
+                    clean_up.settled();
+                    return released;
+                }
+                Err(Failure::Outbid) if self.env.mono() < until => self.env.sleep(self.pause(failures)).await,
+                Err(_) => break,
+            }
+        }
+        Released::Unknown
+    }
+
+    async fn status(&self, name: Arc<str>, proof: Option<&PaxosProof>) -> Status {
+        if self.settings.has(PaxosDefect::OwnershipReadOneNode) {
+            return self.status_of_one_node(name, proof).await;
+        }
+        let agree = |seen: &NodeReports| seen.agreeing() >= self.settings.majority();
+        match self.round(Purpose::Status, RegisterRequest::Read { key: name }, None, agree).await {
+            Ok(seen) if agree(&seen) => status_of(seen.version().content, proof),
+            _ => Status::Unknown,
+        }
+    }
+}

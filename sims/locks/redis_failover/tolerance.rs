@@ -1,0 +1,24 @@
+//! Formulas for how much of each hazard the lock tolerates when nothing else goes wrong.
+
+use super::settings::FailoverSettings;
+use crate::redis::tolerance::lease;
+use crate::shared::lease::LeaseTiming;
+use fencepost_model::{Hazard, Tolerance, ToleranceContext, ToleratedAmount};
+
+/// Returns the same tolerances as for a single Redis, except that any failover can break the lock.
+pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
+    let settings = FailoverSettings::of(inputs.context.settings);
+    let why = match settings.replicas.required_copies() {
+        None => "replication is asynchronous: a replica that has not the key yet may be promoted",
+        Some(_) => {
+            "`WAIT` counts copies and does not choose who is promoted: a replica without the key may be"
+        }
+    };
+    // With `WAIT`, an answer comes only after a replica has the key, which takes another round trip.
+    let trips = if settings.replicas.required_copies().is_some() { 2 } else { 1 };
+    let lease = lease(&settings.redis, inputs);
+    let lease = LeaseTiming { acquire_round_trips: trips, renewal_round_trips: trips, ..lease };
+    let mut tolerances = lease.tolerances();
+    tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Nothing, why));
+    tolerances
+}

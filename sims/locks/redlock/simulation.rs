@@ -1,0 +1,88 @@
+//! Runs Redlock in the simulator.
+
+use super::projection::{RedlockProjection, ReplicatedProjection};
+use super::{DESCRIPTOR, RedlockLock, RedlockSettings, settings, topology};
+use crate::ExternalSystem;
+use crate::redis::Keys;
+use crate::redis_failover::group_member;
+use crate::shared::system_parts::{SystemParts, Systems};
+use crate::stores::kv::failover::SimFailoverKeyValue;
+use crate::stores::kv::{Eviction, KvServer, SimKeyValue};
+use fencepost_lock::{AnyLock, ErasedLock, Lock};
+use fencepost_model::{Plan, Roster};
+use fencepost_sim::{ClientContext, Projection, Server, SimEnv};
+use std::rc::Rc;
+
+pub(crate) const SYSTEMS: Systems = &[shipped];
+
+/// Sets up your own lock to run on independent simulated Redis nodes. `make` builds the lock's code for one
+/// client process, with one port for each node.
+///
+/// Your lock has the settings of the built-in lock, except those for replicas. It is held to the same claims,
+/// unless you state others with `SimSystem::with_descriptor`.
+pub fn system<L: Lock>(
+    make: impl Fn(SimEnv, Vec<SimKeyValue>, RedlockSettings) -> L + Send + Sync + 'static,
+) -> ExternalSystem {
+    let lock = move |client: ClientContext| lock(&client, ports(&client), &make);
+    let is_of_replicas =
+        |name: &str| name == "replicas" || settings::OF_REPLICAS.iter().any(|it| it.name == name);
+    let system = shipped().with_own_lock("your own lock on independent Redis nodes", lock);
+    system.on_redis(projection).keeping(|name| !is_of_replicas(name))
+}
+
+/// The built-in lock, whose defects scenarios can switch on.
+pub fn shipped() -> SystemParts {
+    SystemParts {
+        descriptor: DESCRIPTOR,
+        server,
+        lock: |client| match failover_ports(&client) {
+            Some(ports) => lock(&client, ports, RedlockLock::new),
+            None => lock(&client, ports(&client), RedlockLock::new),
+        },
+        projection: |plan, roster| projection(plan, roster, Keys::SHIPPED),
+        properties: Vec::new,
+        unused_settings: settings::unused,
+        is_self_contained: true,
+    }
+}
+
+fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
+    let settings = RedlockSettings::of_plan(plan);
+    let node = KvServer::new(settings.persistence.of_server(), Eviction::Never);
+    let node = match settings.silence() {
+        Some(silence) => node.with_delayed_restarts(silence),
+        None => node,
+    };
+    let Some(replication) = topology::replication(&plan.variant.settings) else { return Box::new(node) };
+    let nodes = topology::nodes(plan);
+    let size = nodes[0].len();
+    group_member(&replication, &nodes[index / size], index % size, node)
+}
+
+fn ports(client: &ClientContext) -> Vec<SimKeyValue> {
+    client.servers.iter().map(|node| SimKeyValue::new(client.env.clone(), *node)).collect()
+}
+
+/// A connection to the current primary of each node; `None` if the nodes have no replicas.
+fn failover_ports(client: &ClientContext) -> Option<Vec<SimFailoverKeyValue>> {
+    let servers = topology::replication(&client.plan.variant.settings)?.servers();
+    let port = |group: &Vec<_>| SimFailoverKeyValue::new(client.env.clone(), group[servers..].into(), None);
+    Some(topology::nodes(&client.plan).iter().map(port).collect())
+}
+
+fn lock<P, L: Lock>(
+    client: &ClientContext,
+    ports: Vec<P>,
+    make: impl Fn(SimEnv, Vec<P>, RedlockSettings) -> L,
+) -> Rc<dyn AnyLock> {
+    let settings = RedlockSettings::of_plan(&client.plan);
+    let lock = ErasedLock::boxed(make(client.env.clone(), ports, settings.clone()));
+    settings.with_renewal(client.env.clone(), lock)
+}
+
+fn projection(plan: &Plan, roster: &Roster, keys: Keys) -> Box<dyn Projection> {
+    if RedlockSettings::of_plan(plan).replicas > 0 {
+        return Box::new(ReplicatedProjection::new(topology::nodes(plan), roster, keys));
+    }
+    Box::new(RedlockProjection::new(roster, keys))
+}

@@ -1,0 +1,204 @@
+//! Calculates which retries of a renewal still reach the store in time when the connection fails.
+
+use crate::shared::failed_renewal::FailedRenewal;
+use fencepost_model::Span;
+
+/// Background renewal of a lease, and how the client retries a renewal.
+#[derive(Clone)]
+pub(crate) struct Renewals {
+    pub interval: Span,
+    /// The client's reaction when a renewal and all its retries have failed.
+    pub failed: FailedRenewal,
+    /// Time-out of a single renewal request.
+    pub request_timeout: Span,
+    /// The pause before each retry of a renewal; empty if there are no retries.
+    pub pauses: Vec<Span>,
+    /// Whether the client retries after a failure to connect.
+    pub retries_refused: bool,
+    /// The first retransmission time-out of a connection; it doubles with every try.
+    pub retransmit: Span,
+}
+
+/// How a connection fails.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Outage {
+    /// Packets vanish without an error: a command fails at its time-out.
+    Silent,
+    /// The other side refuses connections: a command fails at once.
+    Refused,
+    /// The connection breaks, and the client can reconnect at once.
+    Broken,
+}
+
+/// A summary of the renewal attempts that a client can make during an outage before its lease expires.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Attempts {
+    /// Time of the last attempt, counted from the first attempt of the first failed renewal.
+    pub last: Span,
+    /// The number of renewal requests sent after the first failed one.
+    pub retries: u64,
+}
+
+impl Renewals {
+    /// A renewal schedule without retries: after a failure, the client waits for the next regular renewal.
+    pub fn plain(interval: Span, request_timeout: Span, retransmit: Span) -> Renewals {
+        let (failed, pauses) = (FailedRenewal::Next, Vec::new());
+        Renewals { interval, failed, request_timeout, pauses, retries_refused: false, retransmit }
+    }
+
+    /// Renewals that are repeated after `pause` until one succeeds.
+    pub fn repeated(interval: Span, request_timeout: Span, pause: Span, retransmit: Span) -> Renewals {
+        let (failed, pauses) = (FailedRenewal::Repeat, vec![pause]);
+        Renewals { interval, failed, request_timeout, pauses, retries_refused: true, retransmit }
+    }
+
+    /// Counts the attempts to renew that the client makes during an outage, within `window` after the first
+    /// failed one.
+    pub fn tries(&self, window: Span, outage: Outage) -> Attempts {
+        if outage == Outage::Refused && !self.retries_refused && !self.pauses.is_empty() {
+            return Renewals { pauses: Vec::new(), ..self.clone() }.tries(window, outage);
+        }
+        let cycle = self.cycle(outage);
+        let whole = match self.failed {
+            FailedRenewal::Stop => 0,
+            _ => (window.0 / cycle.0).saturating_sub(1),
+        };
+        // The loop below steps through only the last renewal cycles, so count the requests of the earlier
+        // cycles by multiplication. Subtract one, because the very first request is not a retry.
+        let further = (whole * (self.pauses.len() as u64 + 1)).saturating_sub(1);
+        let mut tries = Attempts { last: Span::ZERO, retries: further };
+        let mut begins = cycle.saturating_mul(whole);
+        while begins <= window {
+            let mut sent = begins;
+            for retry in 0..=self.pauses.len() {
+                if retry > 0 {
+                    sent = sent + self.fails_in(outage) + self.pauses[retry - 1];
+                }
+                if sent > window {
+                    break;
+                }
+                tries.retries += u64::from(sent > Span::ZERO);
+                tries.last = tries.last.max(self.last_transmission(sent, window, outage));
+            }
+            if self.failed == FailedRenewal::Stop {
+                break;
+            }
+            begins += cycle;
+        }
+        tries
+    }
+
+    /// Time from the start of a failed renewal to the start of the next one.
+    fn cycle(&self, outage: Outage) -> Span {
+        let attempts = self.fails_in(outage).saturating_mul(self.pauses.len() as u64 + 1);
+        let rest = match self.failed {
+            FailedRenewal::Next => self.interval,
+            FailedRenewal::Repeat | FailedRenewal::Stop => Span::ZERO,
+        };
+        let cycle = self.pauses.iter().fold(attempts + rest, |sum, pause| sum + *pause);
+        cycle.max(Span::from_millis(1))
+    }
+
+    fn fails_in(&self, outage: Outage) -> Span {
+        match outage {
+            Outage::Silent => self.request_timeout,
+            Outage::Refused | Outage::Broken => Span::ZERO,
+        }
+    }
+
+    /// The time of the last attempt to renew within `window`, if the server refuses connections. Takes the
+    /// worst case of pauses up to twice as long as configured, to allow for jitter and reconnecting.
+    pub fn last_refused(&self, window: Span) -> Span {
+        let slower = |parts: u64| {
+            let pauses = self.pauses.iter().map(|pause| Span(pause.0 / 4 * parts)).collect();
+            Renewals { pauses, ..self.clone() }.tries(window, Outage::Refused).last
+        };
+        let jittered = (5..=8).map(slower).min().unwrap_or_default();
+        jittered.min(self.tries(window, Outage::Refused).last)
+    }
+
+    /// Time of the last transmission, within `window`, of a request sent at `sent`. If packets are dropped
+    /// silently, TCP retransmits until the command times out.
+    fn last_transmission(&self, sent: Span, window: Span, outage: Outage) -> Span {
+        if outage != Outage::Silent {
+            return sent;
+        }
+        let until = window.min(sent + self.request_timeout);
+        transmissions(self.retransmit)
+            .map(|after| sent + after)
+            .take_while(|at| *at < until)
+            .last()
+            .unwrap_or(sent)
+    }
+}
+
+/// Times at which a connection transmits its data, counted from the first transmission. The
+/// time-outs double.
+pub(crate) fn transmissions(retransmit: Span) -> impl Iterator<Item = Span> {
+    let first = retransmit.max(Span(1));
+    std::iter::successors(Some(Span::ZERO), move |after| Some(after.saturating_mul(2) + first))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn renewals(failed: FailedRenewal, times_out_in: u64, pauses: &[u64]) -> Renewals {
+        Renewals {
+            interval: Span::from_secs(10),
+            failed,
+            request_timeout: Span::from_millis(times_out_in),
+            pauses: pauses.iter().map(|pause| Span::from_millis(*pause)).collect(),
+            retries_refused: true,
+            retransmit: Span::from_millis(200),
+        }
+    }
+
+    fn last(renewals: &Renewals, outage: Outage) -> u64 {
+        renewals.tries(Span::from_secs(20), outage).last.0 / 1_000_000
+    }
+
+    /// With Redisson's timing, a renewal makes five attempts, each with a 3 s time-out and 1 s apart. If
+    /// packets are dropped, the last attempt begins after 16 s, and TCP last retransmits it 1.4 s later.
+    #[test]
+    fn retries_and_their_retransmissions_count() {
+        let next = renewals(FailedRenewal::Next, 3_000, &[1_000; 4]);
+        assert_eq!(last(&next, Outage::Silent), 17_400);
+        // If connections are refused, the five attempts of a renewal fail within 4 s. The next renewal begins
+        // 10 s later, and makes its last attempt at 18 s.
+        assert_eq!(last(&next, Outage::Refused), 18_000);
+        assert_eq!(next.tries(Span::from_secs(20), Outage::Refused).retries, 9);
+    }
+
+    #[test]
+    fn a_renewal_that_stops_has_only_its_own_retries() {
+        let stop = renewals(FailedRenewal::Stop, 3_000, &[1_500; 3]);
+        assert_eq!(last(&stop, Outage::Refused), 4_500);
+        let once = renewals(FailedRenewal::Stop, 3_000, &[]);
+        assert_eq!((last(&once, Outage::Refused), last(&once, Outage::Silent)), (0, 1_400));
+    }
+
+    /// Measured with Redisson 3.52, a lease of 15 s and a server that refused connections: an
+    /// outage of 4 s did no harm, and one of 8 s did.
+    #[test]
+    fn retries_may_delay_the_next_renewal_beyond_the_lease() {
+        let next =
+            Renewals { interval: Span::from_secs(5), ..renewals(FailedRenewal::Next, 3_000, &[1_000; 4]) };
+        assert_eq!(next.last_refused(Span::from_millis(9_995)), Span::from_secs(5));
+    }
+
+    /// redis-py 6 sends commands again, but does not retry a failed connection.
+    #[test]
+    fn some_clients_do_not_try_again_to_connect() {
+        let stop = Renewals { retries_refused: false, ..renewals(FailedRenewal::Stop, 3_000, &[500, 1_000]) };
+        assert_eq!((last(&stop, Outage::Refused), last(&stop, Outage::Broken)), (0, 1_500));
+    }
+
+    /// The cost of this calculation must not grow with the number of renewals in a lease of a year.
+    #[test]
+    fn long_leases_are_not_counted_renewal_by_renewal() {
+        let next = renewals(FailedRenewal::Next, 3_000, &[]);
+        let tries = next.tries(Span::from_secs(366 * 24 * 3600), Outage::Refused);
+        assert_eq!((tries.last, tries.retries), (Span::from_secs(31_622_400), 3_162_240));
+    }
+}
