@@ -3,7 +3,8 @@
 use std::path::Path;
 use std::{env, fs, io};
 
-/// Scenario folders that are not embedded in the binary: example programs and locally saved regressions.
+/// Scenario folders that are not embedded in the binary: locally saved regressions, and what an older checkout installed
+/// for its example programs.
 const LEFT_OUT: [&str; 4] = ["programs", "regressions", "services", "stores"];
 
 fn main() -> io::Result<()> {

@@ -162,7 +162,7 @@ fn cargo_target_exists(command: &str) -> bool {
         // covers.
         ["cargo", "test"] | ["cargo", "run", "--example", "tokio", "--features", "tokio"] => true,
         ["cargo", "test", "-p", package] => file(format!("crates/{package}/Cargo.toml")),
-        // `cargo build` and `cargo run` are meant for the projects in scenarios/programs, which
+        // `cargo build` and `cargo run` are meant for the projects in examples/programs, which
         // `cargo xtask programs` builds.
         ["cargo", "build" | "run"] => true,
         ["cargo", "sim"] => true,

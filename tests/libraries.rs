@@ -10,7 +10,7 @@ use std::process::Command;
 const PUBLISHED: &str = "reports/libraries";
 
 fn survey(out: &Path, args: &str) -> CommandOutput {
-    CommandOutput::of(command_in(ROOT, BINARY, &format!("survey scenarios/programs {args} --out")).arg(out))
+    CommandOutput::of(command_in(ROOT, BINARY, &format!("survey examples/programs {args} --out")).arg(out))
 }
 
 /// Whether the example project and `redis-server` are installed. In CI, `cargo xtask test` fails if a project

@@ -12,7 +12,7 @@ const FIXED: &str = "redis-cli incr stock";
 const AWKWARD: &str = "'\"\\n\n`${x}` é😀\u{2028}";
 
 fn pytest(folder: impl AsRef<Path>) -> Command {
-    let python = format!("{ROOT}/scenarios/services/django/.venv/bin/python");
+    let python = format!("{ROOT}/examples/services/django/.venv/bin/python");
     assert!(Path::new(&python).exists(), "run `cargo xtask programs` first");
     let mut command = command_in(folder, &python, "-B -m pytest -p fencepost -p no:cacheprovider");
     command.env("PYTHONPATH", format!("{ROOT}/packages/python")).env("FENCEPOST_BINARY", BINARY);

@@ -1,2 +1,2 @@
 // The rules and the tools are those of the example service.
-export { default } from '../../scenarios/services/express/eslint.config.js';
+export { default } from '../../examples/services/express/eslint.config.js';

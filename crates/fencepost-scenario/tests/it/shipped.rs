@@ -12,8 +12,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).expect("the folder can be read");
     let mut paths: Vec<PathBuf> = entries.map(|entry| entry.expect("an entry").path()).collect();
     paths.sort();
-    // Skip the example programs, whose TOML files are package manifests rather than scenarios.
-    paths.retain(|path| !path.ends_with("scenarios/programs") && !path.ends_with("scenarios/services"));
+
     let (folders, files): (Vec<_>, Vec<_>) = paths.into_iter().partition(|path| path.is_dir());
     let below = folders.iter().flat_map(|folder| self::files(folder));
     let tomls = files.into_iter().filter(|path| path.extension().is_some_and(|end| end == "toml"));

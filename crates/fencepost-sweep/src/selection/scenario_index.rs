@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 /// The scenario folder of a checkout.
 pub const SCENARIO_FOLDER: &str = "scenarios";
 
-/// The subfolders with example programs, each with a path in it that tells it from a user's folder of that name. They are
-/// skipped, because their TOML files are not scenarios.
+/// The subfolders in which older checkouts have example programs, each with a path in it that tells it from a user's
+/// folder of that name. They are skipped, because their TOML files are not scenarios.
 const EXAMPLES: [(&str, &str); 2] = [("programs", "."), ("services", "django/cases.toml")];
 
 /// The scenarios that can be named without a path: those on disk, then the other built-in ones.

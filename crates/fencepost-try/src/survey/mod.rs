@@ -1,7 +1,7 @@
 //! Asks the same questions about every lock library, and answers each by running a small worker program.
 //!
 //! A worker takes its seconds of work as an argument, and prints the lines that
-//! `scenarios/programs/README.md` describes. So libraries on different servers can be compared.
+//! `examples/programs/README.md` describes. So libraries on different servers can be compared.
 
 mod experiment;
 mod observed;

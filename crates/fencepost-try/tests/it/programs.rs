@@ -1,4 +1,4 @@
-//! Runs the example programs of `scenarios/programs` in the same way as users would.
+//! Runs the example programs of `examples/programs` in the same way as users would.
 
 use crate::command;
 use crate::harness::{Test, assert_ok, damage, loses_update, transcript};

@@ -1,5 +1,5 @@
 //! Logs of earlier releases open, and keep their verdicts. Those in `logs` have version 1, and are named after their cases
-//! in `scenarios/services`.
+//! in `examples/services`.
 
 use fencepost_findings::TryReport;
 use fencepost_findings::facts::Setting;

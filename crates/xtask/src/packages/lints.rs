@@ -11,10 +11,10 @@ use crate::process;
 
 /// The checks. They run in the folder of the packages, and `$1` is a scratch folder with a copy of the Python files.
 const CHECKS: [&str; 5] = [
-    "../../scenarios/services/django/.venv/bin/ruff check --no-cache",
-    "../../scenarios/services/django/.venv/bin/ruff format --no-cache --check",
-    "../../scenarios/services/django/.venv/bin/mypy --config-file mypy.ini --cache-dir \"$1-cache\" \"$1\"",
-    "../../scenarios/services/express/node_modules/.bin/eslint --max-warnings 0",
+    "../../examples/services/django/.venv/bin/ruff check --no-cache",
+    "../../examples/services/django/.venv/bin/ruff format --no-cache --check",
+    "../../examples/services/django/.venv/bin/mypy --config-file mypy.ini --cache-dir \"$1-cache\" \"$1\"",
+    "../../examples/services/express/node_modules/.bin/eslint --max-warnings 0",
     "! gofmt -l . 2>&1 | grep .",
 ];
 

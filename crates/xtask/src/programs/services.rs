@@ -1,4 +1,4 @@
-//! Selects, installs and lints the example services in `scenarios/services`.
+//! Selects, installs and lints the example services in `examples/services`.
 
 use std::io;
 use std::path::Path;
@@ -11,7 +11,7 @@ use super::tools::Tools;
 use crate::outcome::TaskOutcome;
 
 /// The folder of the services, relative to the root of the repository.
-pub const FOLDER: &str = "scenarios/services/";
+pub const FOLDER: &str = "examples/services/";
 
 /// The services that only `--all` prepares, because they are large.
 const LARGE: &[&str] = &["spring"];

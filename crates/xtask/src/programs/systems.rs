@@ -14,8 +14,8 @@ pub const BUILT: [&str; 2] = ["systems/python/.venv", "systems/go/bin"];
 const INSTALL: [&str; 2] = ["sh systems/python/install.sh", "go -C systems/go build -o bin/ ./cmd/..."];
 
 /// Begins each check. The linters are those of the example services.
-const PRELUDE: &str = "PATH=\"$PWD/scenarios/services/django/.venv/bin:$PWD/scenarios/services/express/node_modules/.bin:$PATH\"
-    starters=crates/fencepost/src/command/new/system express=scenarios/services/express
+const PRELUDE: &str = "PATH=\"$PWD/examples/services/django/.venv/bin:$PWD/examples/services/express/node_modules/.bin:$PATH\"
+    starters=crates/fencepost/src/command/new/system express=examples/services/express
     python=\"--no-cache --config systems/python/ruff.toml systems/python tests/real_systems tests/applications $starters\"";
 
 const CHECKS: [&str; 8] = [
