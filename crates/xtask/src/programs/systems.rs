@@ -16,7 +16,7 @@ const INSTALL: [&str; 2] = ["sh systems/python/install.sh", "go -C systems/go bu
 /// Begins each check. The linters are those of the example services.
 const PRELUDE: &str = "PATH=\"$PWD/examples/services/django/.venv/bin:$PWD/examples/services/express/node_modules/.bin:$PATH\"
     starters=crates/fencepost/src/command/new/system express=examples/services/express
-    python=\"--no-cache --config systems/python/ruff.toml systems/python tests/real_systems tests/applications $starters\"";
+    python=\"--no-cache --config systems/python/ruff.toml systems/python tests/real_systems tests/try_program/applications $starters\"";
 
 const CHECKS: [&str; 8] = [
     "ruff check $python",

@@ -1,0 +1,5 @@
+//! Tests `fencepost check`.
+
+mod exported;
+mod histories;
+mod plain_logs;

@@ -1,0 +1,8 @@
+//! Tests the command line, its input, and the workflows that it writes.
+
+mod bad_input;
+mod commands;
+mod inputs;
+mod output;
+mod scenario_workflow;
+mod workflows;

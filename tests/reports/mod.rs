@@ -1,0 +1,7 @@
+//! Tests stored runs, and the reports for people, CI and monitoring.
+
+pub mod ci;
+mod figures;
+mod monitoring;
+mod pictures;
+mod store;

@@ -1,0 +1,15 @@
+//! Tests the simulator: clocks, networks, processes, faults and determinism.
+
+mod beliefs;
+mod bench_baseline;
+mod causality;
+mod clocks;
+mod connections;
+mod contact;
+pub mod determinism;
+mod faults;
+mod links;
+mod provider;
+mod restarts;
+mod targets;
+mod transactions;

@@ -1,0 +1,8 @@
+//! Tests that whole runs get the right verdict and the right blame.
+
+mod blame;
+mod detection;
+mod every_key;
+mod outages;
+mod unused_values;
+mod wrong_answers;
