@@ -4,7 +4,7 @@
 //! vary between runs, so they are compared with limits. They are measured on the catalogue's example
 //! `benchmark`, which describes the benchmarks and their names.
 
-use crate::programs::tools::Tools;
+use crate::tools::Tools;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};

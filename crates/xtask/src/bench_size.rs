@@ -6,7 +6,7 @@ use std::process::Command;
 
 use crate::bench_try::{MAX_MEGABYTES, binary, observe};
 use crate::outcome::TaskOutcome;
-use crate::programs::tools::Tools;
+use crate::tools::Tools;
 
 /// The first size is the one with which the others are compared.
 const ROWS: [u32; 3] = [10, 100_000, 1_000_000];

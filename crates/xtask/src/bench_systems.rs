@@ -8,7 +8,7 @@ use std::{fs, io, thread};
 use crate::bench_try::binary;
 use crate::outcome::TaskOutcome;
 use crate::programs::systems;
-use crate::programs::tools::Tools;
+use crate::tools::Tools;
 
 const MIN_RATIO: f64 = 10.0;
 const MAX_MEGABYTES: u64 = 500;

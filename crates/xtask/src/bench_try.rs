@@ -16,7 +16,7 @@ use tempfile::TempDir;
 use crate::outcome::TaskOutcome;
 use crate::process::{self, BuildRuntime, output_of};
 use crate::programs::services::{self, Service};
-use crate::programs::tools::Tools;
+use crate::tools::Tools;
 
 const MIN_RATIO: f64 = 20.0;
 pub const MAX_MEGABYTES: u64 = 300;

@@ -14,7 +14,6 @@ mod conformance;
 mod dist;
 mod gallery;
 mod gate;
-mod head_start;
 mod libraries;
 mod navigation;
 mod outcome;
@@ -22,17 +21,15 @@ mod packages;
 mod process;
 mod programs;
 mod slurm;
-mod steps;
-mod test_results;
 mod tidy;
-mod tier;
+mod tools;
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use crate::gate::tier::Tier;
 use crate::outcome::TaskOutcome;
 use crate::programs::ProgramSelection;
-use crate::tier::Tier;
 
 use clap::{Parser, Subcommand};
 

@@ -13,7 +13,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::process::{self, BuildRuntime};
-use crate::programs::tools::Tools;
+use crate::tools::Tools;
 use case::Case;
 use install::Installation;
 use result::{CaseResult, Run};

@@ -9,7 +9,6 @@ mod plugins;
 mod project;
 pub mod services;
 pub mod systems;
-pub mod tools;
 
 use std::fs;
 use std::io;
@@ -20,10 +19,10 @@ use serde::Serialize;
 
 use crate::outcome::TaskOutcome;
 use crate::process;
+use crate::tools::Tools;
 use languages::Language;
 use project::ExampleProject;
 use services::Service;
-use tools::Tools;
 
 /// The folder of the projects, relative to the root of the repository.
 pub const FOLDER: &str = "examples/programs/";

@@ -8,8 +8,8 @@ use std::process::Command;
 use super::Program;
 use super::languages::Language;
 use super::services::Service;
-use super::tools::Tools;
 use crate::process;
+use crate::tools::Tools;
 
 /// The file that describes a project's programs to `fencepost survey`.
 pub const DESCRIPTION: &str = "library.toml";

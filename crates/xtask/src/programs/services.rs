@@ -7,8 +7,8 @@ use serde::Serialize;
 
 use super::ProgramSelection;
 use super::project::ExampleProject;
-use super::tools::Tools;
 use crate::outcome::TaskOutcome;
+use crate::tools::Tools;
 
 /// The folder of the services, relative to the root of the repository.
 pub const FOLDER: &str = "examples/services/";

@@ -2,9 +2,9 @@
 //!
 //! The steps themselves then find the work done, and cargo shows them its warnings and errors again.
 
+use crate::gate::steps::{STEPS, StepAction};
+use crate::gate::tier::Tier;
 use crate::process::{self, BuildRuntime};
-use crate::steps::{STEPS, StepAction};
-use crate::tier::Tier;
 use std::path::Path;
 use std::process::{Command, Stdio};
 

@@ -1,7 +1,7 @@
 //! Selects the steps and tests that `cargo xtask test` runs.
 
+use crate::gate::steps::StepAction;
 use crate::process::BuildRuntime::{Bare, Madsim};
-use crate::steps::StepAction;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tier {
@@ -101,7 +101,7 @@ impl Tier {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::steps::STEPS;
+    use crate::gate::steps::STEPS;
 
     #[test]
     fn each_tier_skips_its_own_steps() {

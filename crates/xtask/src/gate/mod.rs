@@ -1,17 +1,21 @@
 //! `cargo xtask test` runs every step, shows its output live, and ends with a summary of all steps.
 
+mod head_start;
+mod steps;
+mod test_results;
+pub mod tier;
+
 use std::fmt::Write as _;
 use std::path::Path;
 
-use crate::head_start;
+use crate::gate::steps::{COMPONENTS, STEPS, StepAction};
+use crate::gate::test_results::TestResults;
+use crate::gate::tier::Tier;
 use crate::outcome::TaskOutcome;
 use crate::packages;
 use crate::process::{self, BuildRuntime};
 use crate::programs;
-use crate::steps::{COMPONENTS, STEPS, StepAction};
-use crate::test_results::TestResults;
 use crate::tidy;
-use crate::tier::Tier;
 
 struct StepResult {
     name: &'static str,
