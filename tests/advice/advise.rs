@@ -211,6 +211,7 @@ fn a_lease_may_last_a_year() {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_formula_and_search_agree_for_every_preset() {
     assert_eq!(CATALOGUE.presets().len(), 20);
     for preset in CATALOGUE.presets() {

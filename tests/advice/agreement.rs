@@ -130,6 +130,7 @@ fn compare(text: &str, advice: &Advice, places: PlaceSample) -> Result<(), Strin
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_advise_and_remedies_agree() {
     let from = env_number("ADVICE_FROM").unwrap_or(0);
     let count = env_number("ADVICE_FILES").unwrap_or(DEFAULT_FILES);

@@ -119,6 +119,7 @@ fn a_holder_is_never_told_to_ignore_a_loss() {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_a_session_without_the_node_check_is_proposed() {
     let file = "lock = { preset = 'consul-lock', SessionTTL = '30s', LockDelay = '0s', members = 1OPTIONS }\n\
                 environment.unreachable.max = '10s'";

@@ -39,6 +39,7 @@ fn agree(run: &Verdict, history: Option<&HistoryVerdict>) -> Option<bool> {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_a_run_is_judged_the_same_when_it_is_read_from_a_file() {
     let mut differences = Vec::new();
     let mut broken: BTreeMap<&str, u32> = BTreeMap::new();

@@ -210,6 +210,7 @@ fn shell(project: &TempProject, script: &str) -> CommandOutput {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "needs shell"]
 fn pipes_are_sorted_and_devices_are_refused() {
     let project = TempProject::new();
     project.write("a.log", joined(&tenure(JSON, "a", 0, 3_004)));
@@ -222,6 +223,7 @@ fn pipes_are_sorted_and_devices_are_refused() {
 /// The limit on memory allows 1 kB for each name, as a million names in 1 GB do.
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "needs shell"]
 fn each_order_may_have_a_lock_of_its_own() {
     let project = TempProject::new();
     let order = |n: u64| {

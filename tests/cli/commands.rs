@@ -233,6 +233,7 @@ fn documented_output_matches_the_real_output() {
 
 /// `fencepost explain` suggests a working command for each property, assumption, fault, lock and exit code.
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_the_commands_that_explain_suggests_work() {
     let project = sandbox();
     let all = format!("\n{}", project.run("explain").stdout);

@@ -56,6 +56,7 @@ fn check(project: &TempProject, event: GitHubEvent<'_>) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs shell, git"]
 fn a_worse_lock_fails_and_a_harmless_change_passes() {
     let project = repository(Some(SCENARIO));
     let main = commit_to_main(&project);
@@ -77,6 +78,7 @@ fn a_worse_lock_fails_and_a_harmless_change_passes() {
 }
 
 #[test]
+#[ignore = "needs shell, git"]
 fn the_first_run_needs_no_baseline() {
     let project = repository(None);
     project.write(
@@ -88,6 +90,7 @@ fn the_first_run_needs_no_baseline() {
 }
 
 #[test]
+#[ignore = "needs shell, git"]
 fn a_main_branch_without_valid_scenarios_does_not_block_a_change() {
     let project = repository(Some(SCENARIO));
     std::fs::remove_file(project.path(ORDERS)).unwrap();
@@ -103,6 +106,7 @@ fn a_main_branch_without_valid_scenarios_does_not_block_a_change() {
 }
 
 #[test]
+#[ignore = "needs shell, git"]
 fn a_regression_fails_the_workflow_until_it_is_fixed() {
     let project = repository(Some(SCENARIO));
     project.run("shrink release-no-owner-check/bare-delete@0").expect(0, &[]);
@@ -117,6 +121,7 @@ fn a_regression_fails_the_workflow_until_it_is_fixed() {
 
 /// A script stands in for `cargo run`: it starts the version of the lock `mine` that the checked-out commit names.
 #[test]
+#[ignore = "needs shell, git"]
 fn a_lock_project_is_compared_with_its_own_code_on_the_main_branch() {
     let project = TempProject::with_planted_locks(ORDERS, crate::reports::ci::SCENARIO);
     git(&project, "init --quiet");

@@ -25,6 +25,7 @@ pub fn write_script(project: &TempProject, name: &str, script: &str) {
 }
 
 #[test]
+#[ignore = "needs shell, git"]
 fn a_workflow_checks_settings() {
     let project = TempProject::new();
     project.run("new workflow").expect(0, &["Wrote  lock.toml", "Wrote  .github/fencepost-source.tar.gz"]);
@@ -45,6 +46,7 @@ fn real_cargo() -> String {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, git"]
 fn a_workflow_installs_the_project_and_joins_its_parts() {
     let project = TempProject::new();
     let release = release(&project);
@@ -90,6 +92,7 @@ fn a_workflow_installs_the_servers_of_the_project_and_of_its_try_file() {
 
 /// A program that is installed away from the checkout writes projects that depend on no name in a registry.
 #[test]
+#[ignore = "needs shell, git"]
 fn an_installed_program_writes_projects_from_its_own_source() {
     let project = TempProject::new();
     project.run("new workflow").expect(0, &[]);
@@ -122,6 +125,7 @@ fn an_installed_program_writes_projects_from_its_own_source() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd, git"]
 fn a_workflow_runs_a_program_under_faults() {
     let project = TempProject::new();
     let release = release(&project);
@@ -135,6 +139,7 @@ fn a_workflow_runs_a_program_under_faults() {
 /// The generated workflow for a Rust lock runs. A stub for `cargo test` only checks the dependencies, because
 /// `tests/locks/own_locks.rs` already builds the project.
 #[test]
+#[ignore = "needs shell, git"]
 fn a_workflow_tests_a_lock_in_rust() {
     let project = TempProject::new();
     let repository = project.path("repository");
@@ -162,6 +167,7 @@ fn assert_same_as_on_one_machine(project: &TempProject, merged: &str) {
 }
 
 #[test]
+#[ignore = "needs shell"]
 fn a_sweep_on_github_gives_the_result_of_one_machine() {
     let project = TempProject::new();
     let release = release(&project);
@@ -172,6 +178,7 @@ fn a_sweep_on_github_gives_the_result_of_one_machine() {
 
 /// The generated Slurm script, run locally for each task, gives the same result as a sweep on one machine.
 #[test]
+#[ignore = "needs shell"]
 fn a_sweep_on_slurm_gives_the_result_of_one_machine() {
     let project = TempProject::new();
 
@@ -189,6 +196,7 @@ fn a_sweep_on_slurm_gives_the_result_of_one_machine() {
 /// The commands of the generated Kubernetes jobs, run locally, give the same result as a sweep on one
 /// machine.
 #[test]
+#[ignore = "needs shell"]
 fn a_sweep_on_kubernetes_gives_the_result_of_one_machine() {
     let project = TempProject::new();
 

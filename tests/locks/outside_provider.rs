@@ -38,6 +38,7 @@ fn with_provider(mut plan: Plan, gate: Gate) -> Plan {
 /// With an idempotency key for each job, no update is lost and no job runs twice, whatever the lock and
 /// faults. Without keys, both happen. A paused holder may still do its job late.
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_a_unique_key_stops_double_effects_under_every_plan() {
     let (plans, mut sites) = (quick_plans(2), BTreeSet::new());
     assert!(plans.len() > 300, "only {} plans", plans.len());

@@ -110,6 +110,7 @@ fn a_bug_is_reported_once() {
 /// This is the tests' only release build without madsim, so it also checks that such a build produces the
 /// same runs.
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_in_the_project_of_the_template_without_madsim() {
     let project = TempProject::new();
     succeed(project.command("new lock mine --checkout").arg(ROOT));
@@ -173,6 +174,7 @@ without renewal: the lease of the lock has ended
 ";
 
 #[test]
+#[ignore = "needs shell, redis-server"]
 fn the_lock_of_the_template_runs_on_a_real_redis() {
     let example = || Command::new(env!("CARGO_BIN_EXE_tokio-example"));
     CommandOutput::of(&mut example()).expect(0, &[END_OF_EXAMPLE]);

@@ -115,6 +115,7 @@ fn grants_twice(projection: fn(&Plan, &Roster) -> Box<dyn Projection>) -> bool {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_a_projection_that_knows_the_time_sees_when_a_lease_ends() {
     assert!(!grants_twice(|_, _| Box::new(Expiry::<true>::default())));
     assert!(grants_twice(|_, _| Box::new(Expiry::<false>::default())), "grants never end");

@@ -18,6 +18,7 @@ fn broken(bug: &str, rest: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_power_cut_loses_what_was_not_synced_and_a_kill_does_not() {
     let crash = |kind| format!("[[fault]]\nat = '2s'\n{kind} = {{ who = 'leader', restart-after = '10ms' }}");
     assert!(broken("no-sync", &crash("power-cut")).contains("fencing"));
@@ -27,6 +28,7 @@ fn a_power_cut_loses_what_was_not_synced_and_a_kill_does_not() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_clock_jump_moves_only_the_wall_clock() {
     let jump = format!("{LONG_HOLDS}[[fault]]\nat = '500ms'\njump = {{ who = 'node-1', by = '5s' }}");
     assert!(broken("wall-clock", &jump).contains("exclusive-belief"));
@@ -34,6 +36,7 @@ fn a_clock_jump_moves_only_the_wall_clock() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_fast_clock_ends_leases_early() {
     let drift = |ppm| format!("{LONG_HOLDS}[[fault]]\nat = '0s'\ndrift = {{ who = 'store', ppm = {ppm} }}");
     assert!(broken("none", &drift(500_000)).contains("exclusive-belief"));
@@ -41,6 +44,7 @@ fn a_fast_clock_ends_leases_early() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_paused_holder_loses_an_update_unless_its_token_is_checked() {
     let pause = "[workload]\nhold = '200ms'\nobeys-deadline = false\n\
                  [[fault]]\non = { event = 'acquired', after = '100ms' }\npause = { who = 'holder', hold = '3s' }";
@@ -49,6 +53,7 @@ fn a_paused_holder_loses_an_update_unless_its_token_is_checked() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn an_owner_stops_at_its_deadline_or_when_it_is_told() {
     let slow = "[workload]\nhold = '3s'";
     assert!(broken("no-deadline", slow).contains("exclusive-belief"));
@@ -58,6 +63,7 @@ fn an_owner_stops_at_its_deadline_or_when_it_is_told() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn nothing_is_granted_while_the_server_is_cut_off_slow_or_stopped() {
     let first_grant = |fault: &str| -> f64 {
         let log = toy("none", fault).run("replay case/toy@0 --log").expect(0, &[]);
@@ -73,6 +79,7 @@ fn nothing_is_granted_while_the_server_is_cut_off_slow_or_stopped() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_skewed_server_reads_another_date() {
     let faults = "[[fault]]\nskew = { who = 'node-1', by = '1000000s' }\n\
                   [[fault]]\nat = '1s'\nrestart = { who = 'node-1' }";
@@ -80,6 +87,7 @@ fn a_skewed_server_reads_another_date() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_program_that_fails_gets_a_sentence_with_its_last_lines() {
     for (bug, what, last_line) in [
         ("client-crashes", "ended with code 7", "the client's last words"),
@@ -96,6 +104,7 @@ fn a_program_that_fails_gets_a_sentence_with_its_last_lines() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn what_cannot_be_injected_or_observed_never_holds() {
     for (rest, reason) in [
         ("[[fault]]\nat = '1s'\nevict = { who = 'store' }", "the fault `evict`"),
@@ -110,6 +119,7 @@ fn what_cannot_be_injected_or_observed_never_holds() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_search_finds_the_bug_and_shrinks_it_to_one_fault() {
     let faults = ["jump = { who = 'store', by = '5s' }", "pause = { who = 'store', hold = '100ms' }"];
     let faults = faults.map(|fault| format!("[[fault]]\nevery = '400ms'\n{fault}\n")).concat();
@@ -123,6 +133,7 @@ fn a_search_finds_the_bug_and_shrinks_it_to_one_fault() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn clients_that_lived_through_a_fault_have_to_recover() {
     // The server is back during the run, only at its end, or after the clients have finished.
     for (work, restart) in [("", ", restart-after = '1s'"), ("", ""), ("workload.per-owner = 8", "")] {
@@ -136,6 +147,7 @@ fn clients_that_lived_through_a_fault_have_to_recover() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn long_work_rests_on_the_renewals_of_the_client() {
     let work = "[workload]\nhold = '3s'\nextend-every = '500ms'";
     assert!(broken("claims-renewal", work).contains("exclusive-belief"));

@@ -3,6 +3,7 @@
 use super::{system_file, toy, unwrapped};
 
 #[test]
+#[ignore = "needs tracing, examples"]
 fn a_system_joins_any_scenario_and_is_found_again_by_its_name() {
     let project = toy("none", "");
     std::fs::rename(project.path("systems"), project.path("elsewhere")).unwrap();
@@ -43,6 +44,7 @@ fn a_mistake_in_the_file_is_named_before_anything_runs() {
 }
 
 #[test]
+#[ignore = "needs tracing, examples"]
 fn a_system_that_does_not_start_is_unclear() {
     for (old, new, reason) in [
         ("python3 -S toy.py server", "no-such-server", "no-such-server: not found"),
@@ -65,6 +67,7 @@ fn a_system_that_does_not_start_is_unclear() {
 }
 
 #[test]
+#[ignore = "needs tracing, examples"]
 fn the_log_has_the_warm_up_also_if_that_fails() {
     let project = toy("none", "");
     project.run("replay case/toy@0 --log").expect(0, &["(warm-up) ready at", "\"lock\":\"warm-up\""]);

@@ -9,6 +9,7 @@ fn run(scenario: &str, locks: &str, seeds: &str) {
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn redis_and_redlock_grant_twice_after_restarts_and_clock_jumps() {
     for scenario in ["redis-restarts", "redis-clock-jumps"] {
         run(scenario, "redis,redlock,real-redis,real-redlock", "5");
@@ -16,11 +17,13 @@ fn redis_and_redlock_grant_twice_after_restarts_and_clock_jumps() {
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn sentinel_grants_twice_after_a_partition() {
     run("sentinel-partition", "redis-failover,real-sentinel", "5");
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server, etcd, zookeeper"]
 fn etcd_and_zookeeper_lose_no_update_with_a_token() {
     run("fenced-mixed-faults", "real-etcd,real-zookeeper", &seeds(2, 100).to_string());
 }
@@ -36,26 +39,31 @@ fn starter_works(language: &str) {
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn the_starter_works_in_python() {
     starter_works("python");
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn the_starter_works_in_node() {
     starter_works("node");
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn the_starter_works_in_go() {
     starter_works("go");
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn the_starter_works_in_java() {
     starter_works("java");
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn the_starter_works_in_rust() {
     starter_works("rust");
 }

@@ -35,9 +35,15 @@ struct Check {
     writes: Option<String>,
 }
 
-pub fn breaks(release: &Release) -> Vec<Break> {
+/// Runs either the checks that start other programs, or the rest.
+pub fn breaks(release: &Release, with_programs: bool) -> Vec<Break> {
     let list: CheckList = toml::from_str(&release.read("checks.toml")).expect("checks.toml is valid");
-    list.check.iter().flat_map(|check| check.breaks(release)).collect()
+    let starts_programs = |check: &Check| check.run.starts_with("try ") || check.run == "new workflow";
+    list.check
+        .iter()
+        .filter(|check| starts_programs(check) == with_programs)
+        .flat_map(|check| check.breaks(release))
+        .collect()
 }
 
 impl Check {

@@ -59,7 +59,13 @@ fn guard(mut find_breaks: impl FnMut(&Release) -> Vec<Break>) {
 
 #[test]
 fn released_files_and_json_fields_still_work() {
-    guard(checks::breaks);
+    guard(|release| checks::breaks(release, false));
+}
+
+#[test]
+#[ignore = "needs tracing, git, redis-server"]
+fn released_commands_that_start_programs_still_work() {
+    guard(|release| checks::breaks(release, true));
 }
 
 /// The parser rejects a wrong command, flag or value before it reaches `--help`. So nothing has to run, and
@@ -129,6 +135,7 @@ fn released_lock_projects_compile() {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_of_released_lock_projects_with_cargo() {
     guard(lock_project::breaks_with_cargo);
 }

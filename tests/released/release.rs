@@ -1,6 +1,6 @@
 //! Finds the releases in the corpus, and reads their files.
 
-use crate::support::{ROOT, TempProject, command_in, succeed};
+use crate::support::{ROOT, TempProject};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -43,7 +43,9 @@ impl Release {
 }
 
 pub fn unpack(archive: &Path, project: &TempProject) {
-    succeed(command_in(&project.folder, "tar", "-xzf").arg(archive));
+    tar::Archive::new(flate2::read::GzDecoder::new(fs::File::open(archive).unwrap()))
+        .unpack(&project.folder)
+        .unwrap();
 }
 
 /// The sorted paths of all files under a folder, relative to it.

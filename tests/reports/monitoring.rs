@@ -53,6 +53,7 @@ impl Exported {
 }
 
 #[test]
+#[ignore = "needs shell, promtool"]
 fn alerts_fire_for_each_bug_and_not_for_its_cure() {
     for (case, alerts) in [
         ("contention", &[][..]),
@@ -78,6 +79,7 @@ fn the_wait_for_the_first_election_is_not_measured() {
 /// lock for 0.5 s and the waiter polls every 0.2 s.
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[test]
+#[ignore = "needs tracing, promtool"]
 fn a_real_program_is_measured() {
     let files = Exported::of("try");
     assert_eq!(files.0.read("metrics"), Exported::of("try").0.read("metrics"), "the metrics repeat");
@@ -103,6 +105,7 @@ fn the_page_goes_up_to_ten_thousand_clients() {
 }
 
 #[test]
+#[ignore = "needs shell, promtool"]
 fn control_characters_in_a_name_leave_the_rules_valid() {
     let project = TempProject::new();
     let name = "a\x1b[31m\x7f'\u{9b}.toml";

@@ -213,7 +213,7 @@ fn a_killed_sweep_leaves_readable_results() {
         assert!(begun, "the sweep begins within a minute");
         sleep_millis(moment * moment * 5);
         let kill = format!("kill -9 -{}", child.id());
-        Command::new("sh").args(["-c", &kill]).status().unwrap();
+        Command::new("/bin/sh").args(["-c", &kill]).status().unwrap();
         child.wait().unwrap();
         let stored = StoredSweep::open(&out).unwrap();
         let whole = stored.count_runs().unwrap();
@@ -247,7 +247,7 @@ fn a_full_disk_ends_the_sweep_and_leaves_it_unfinished() {
     let project = TempProject::new();
     let script =
         format!("trap '' XFSZ; ulimit -f 200; exec '{BINARY}' run trivial --seeds 2000 -q --out full");
-    CommandOutput::of(command_in(&project.folder, "sh", "-c").arg(script))
+    CommandOutput::of(command_in(&project.folder, "/bin/sh", "-c").arg(script))
         .expect(254, &["full/runs.jsonl` cannot be written"]);
     let stored = StoredSweep::open(&project.path("full")).unwrap();
     assert_eq!(stored.head.finished, None);

@@ -88,6 +88,7 @@ fn the_picture_of_the_readme_is_current() {
 
 /// `own_locks.rs` builds the lock project of step 4.
 #[test]
+#[ignore = "needs shell, git"]
 fn the_guide_works_from_top_to_bottom() {
     let (project, guide) =
         (TempProject::new(), std::fs::read_to_string(format!("{ROOT}/docs/simulator.md")).unwrap());

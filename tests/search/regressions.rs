@@ -53,6 +53,7 @@ fn regressions_of_some_planted_bugs_fail_with_the_bug_only() {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_regressions_of_all_planted_bugs_fail_with_the_bug_only() {
     assert_regressions_of_planted_bugs(1);
 }

@@ -240,6 +240,7 @@ impl Sequence for EtcdSequence {
 }
 
 #[test]
+#[ignore = "needs tracing, etcd"]
 fn etcd_and_its_model_agree() {
     let kinds = ["Granted", "Revoked", "NoLease", "Alive", "Transacted", "Found", "fired", "waits"];
     compare::<EtcdSequence>(sequence_count(60), 0, &kinds)
@@ -247,6 +248,7 @@ fn etcd_and_its_model_agree() {
 }
 
 #[test]
+#[ignore = "needs tracing, etcd"]
 fn a_model_whose_leases_end_too_early_is_noticed() {
     let difference = compare::<EtcdSequence>(20, 200_000, &[]).expect_err("its clock is 20 % fast");
     assert!(difference.contains("model:"), "{difference}");

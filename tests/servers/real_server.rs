@@ -122,6 +122,7 @@ impl RealServer {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn time_passes_only_when_the_test_says_so() {
     let mut redis = RealServer::start(ServerKind::Redis);
     let link = redis.connect();

@@ -149,6 +149,7 @@ fn compare(batch: u64, numbers: Range<u64>, gain: Span) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn redis_and_its_model_agree() {
     for (batch, numbers) in (0..).zip(batches(sequence_count(80))) {
         compare(batch, numbers, Span::ZERO).unwrap_or_else(|difference| panic!("{difference}"));
@@ -156,6 +157,7 @@ fn redis_and_its_model_agree() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_model_whose_keys_expire_a_millisecond_early_is_noticed() {
     assert!(compare(0, 0..20, Span::from_millis(1)).is_err());
 }

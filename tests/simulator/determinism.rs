@@ -96,6 +96,7 @@ fn a_seed_gives_the_same_run_after_another_one() {
 
 /// Reusing the buffers of earlier runs does not change a run.
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_reused_buffers_do_not_change_a_run() {
     let mut buffers = RunBuffers::default();
     for plan in quick_plans(1) {
@@ -106,6 +107,7 @@ fn long_sweep_reused_buffers_do_not_change_a_run() {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_recording_judging_and_measuring_do_not_change_a_run() {
     for plan in quick_plans(1) {
         let recorded = record_plan(&plan);
@@ -122,6 +124,7 @@ fn long_sweep_recording_judging_and_measuring_do_not_change_a_run() {
 
 /// Recording possible fault injection points for a search does not change the run.
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_listing_fault_places_does_not_change_a_run() {
     let options = RunOptions { compare: true, places: FaultPlaceListing::WithStates, ..recording() };
     for plan in quick_plans(1).iter().step_by(10) {
@@ -156,6 +159,7 @@ fn run_messy_plan() {
 
 /// Two threads run the same cases at the same time, in opposite orders, and get the same results.
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_concurrent_runs_do_not_affect_each_other() {
     let plans = quick_plans(1);
     let run = |plan| outcome(&record_plan(plan));
@@ -169,6 +173,7 @@ fn long_sweep_concurrent_runs_do_not_affect_each_other() {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_a_stored_plan_is_the_same_run() {
     for plan in quick_plans(1) {
         let stored = serde_json::to_string(&plan).expect("a plan can be serialised");

@@ -7,7 +7,7 @@ use crate::support::{BINARY, env_number, sleep_millis};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-/// Overrides how many runs the test aborts: `FENCEPOST_ABORTED_ROUNDS=1000 cargo test aborted`.
+/// Overrides how many runs the test aborts: `FENCEPOST_ABORTED_ROUNDS=1000 cargo test aborted -- --ignored`.
 const ROUNDS: &str = "FENCEPOST_ABORTED_ROUNDS";
 
 /// An environment variable that marks all processes of one aborted run, so that survivors can be found.
@@ -26,6 +26,7 @@ const PROGRAMS: [&str; 4] = [
 const SIGNALS: [&[&str]; 3] = [&["KILL"], &["INT", "INT"], &["TERM"]];
 
 #[test]
+#[ignore = "needs tracing"]
 fn an_aborted_try_leaves_nothing_behind() {
     let rounds = env_number(ROUNDS).unwrap_or(24) as usize;
     let folder = tempfile::tempdir().unwrap();

@@ -14,6 +14,7 @@ fn try_python(script: &str) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_command_may_be_sent_in_two_writes() {
     for setting in ["", "redis.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 0)"] {
         let script = format!(
@@ -29,6 +30,7 @@ for _ in range(20):
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_statement_is_cancelled_on_any_port() {
     let client = CLIENT.replace("5432", "6543").replace(
         "        if kind == b\"D\"",
@@ -52,6 +54,7 @@ fn try_psql(url: &str, last_line: &str) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, postgres"]
 fn a_client_of_postgresql_may_insist_on_a_certificate_and_a_password() {
     for options in ["sslmode=verify-full", "channel_binding=require"] {
         try_psql(&format!("postgresql://app:made-up@db.test/shop?{options}"), "")
@@ -65,6 +68,7 @@ fn a_client_of_postgresql_may_insist_on_a_certificate_and_a_password() {
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_client_without_a_password_is_not_blamed_for_an_idle_connection() {
     let script = CLIENT.replace(
         "    value = None\n",

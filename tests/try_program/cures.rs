@@ -38,6 +38,7 @@ fn cures(name: &str, faults: &str, broken: &str, cure: &str, cured: &str) {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn locks_that_miss_the_work() {
     let locked = "acquire; ADD; release";
     cures("no-lock:n", "none", "ADD", "Let Redis decide in one step: a command such as INCR", "ask 'INCR n'");
@@ -50,6 +51,7 @@ fn locks_that_miss_the_work() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn locks_that_let_two_in() {
     let locked = "acquire; ADD; release";
     let two_steps = r#"until [ $(ask "EXISTS lock") = :0 ]; do sleep 0.5; done; ask "SET lock $me EX 9"; ADD; ask "DEL lock""#;
@@ -68,6 +70,7 @@ fn locks_that_let_two_in() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn leases_that_end() {
     let (locked, cure) = ("acquire; ADD; release", "Let Redis refuse the late write");
     let fenced = r#"acquire; n=$(ask "GET n"); sleep 0.01; fenced $n || exit 1; release"#;
@@ -76,6 +79,7 @@ fn leases_that_end() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn faults_between_two_steps() {
     let pay = |key| {
         format!(r#"acquire; [ $(ask "GET paid") = 1 ] || {{ charge {key}; ask "SET paid 1"; }}; release"#)
@@ -110,6 +114,7 @@ fn faults_between_two_steps() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_request_that_is_left_half_done() {
     let run = |handler| {
         try_with(&service(handler), &["--server", "model", "--faults", "kill", "--request", "POST /"])
@@ -122,6 +127,7 @@ fn a_request_that_is_left_half_done() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, python3"]
 fn waits_that_never_end() {
     let both = |first, second| {
         let take = |key| format!(r#"until [ $(ask "SETNX {key} $me") = :1 ]; do sleep 3; done"#);

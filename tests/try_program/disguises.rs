@@ -21,6 +21,7 @@ fn names<const N: usize>() -> [String; N] {
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn the_names_of_tables_and_functions_do_not_matter() {
     let [table, function] = names();
     let schema = format!(
@@ -32,6 +33,7 @@ fn the_names_of_tables_and_functions_do_not_matter() {
 
 /// Each table is as one order leaves it, so only the stale read tells this write skew from steps that pass each other.
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_view_or_a_function_hides_no_stale_read() {
     let side = |name| {
         format!(
@@ -55,6 +57,7 @@ sql(f"update {{own}} set n = {{n}} + 1")"#
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_compressed_body_is_compared() {
     let work = |number: &str| {
         format!(
@@ -72,6 +75,7 @@ with socket.create_connection(("pay.test", 80)) as outside:
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn an_output_option_changes_no_verdict() {
     let [key, other] = names();
     let work = ADD.replace("GET n", &format!("GET {key}")).replace("SET n", &format!("SET {key}"));
@@ -84,6 +88,7 @@ fn an_output_option_changes_no_verdict() {
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_role_accepts_a_stale_value_in_one_column() {
     let schema = "create table page as select 0 as shown, 0 as sold; create table view ()";
     let work = |sold: &str| {

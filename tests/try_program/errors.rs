@@ -18,6 +18,7 @@ fn try_errors(handler: &str) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_failed_read_is_no_empty_answer() {
     let add = |price: &str| {
         format!(
@@ -37,6 +38,7 @@ fn a_failed_read_is_no_empty_answer() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_copy_that_ignores_an_error_also_works_before_and_after_the_other() {
     let locked = |work: &str| {
         reading(&format!(
@@ -65,6 +67,7 @@ fn a_copy_that_ignores_an_error_also_works_before_and_after_the_other() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn work_that_is_due_again_after_an_expiry_is_no_repeat() {
     let project = service("ask('INCR calls')\nif ask('SET sent 1 NX EX 600') == 'OK': ask('INCR mails')");
     try_with(&project, &[&ERRORS[..], &["-v", "--log", "log.json"]].concat()).expect(0, &["error repl"]);
@@ -72,6 +75,7 @@ fn work_that_is_due_again_after_an_expiry_is_no_repeat() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn the_search_sends_an_error_that_clients_do_not_retry() {
     let project = job("ask 'INCR n'");
     for (options, code) in [(["--faults", "error"], "BUSY"), (["--fault", "w1:1:error"], "READONLY")] {
@@ -82,6 +86,7 @@ fn the_search_sends_an_error_that_clients_do_not_retry() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_job_must_not_write_what_a_failed_read_has_left() {
     let run = |on_error: &str| {
         let work = format!(
@@ -95,6 +100,7 @@ n=$(ask "GET n"); [[ $n = -* ]] && {on_error}; ask "SET n $((n + 1))"; ask "DEL 
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_failed_write_is_missed_although_the_later_ones_are_made() {
     let plan = |on_error: &str| {
         format!(
@@ -109,6 +115,7 @@ fn a_failed_write_is_missed_although_the_later_ones_are_made() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_lost_write_counts_although_its_value_is_masked() {
     let reset = service("import os\nif ask('DEL token') == '1': ask(f'SET password {os.urandom(8).hex()}')");
     let options = [
@@ -125,6 +132,7 @@ fn a_lost_write_counts_although_its_value_is_masked() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_lost_write_counts_although_its_key_is_written() {
     let run = |handler: &str, requests: &[&str]| {
         let requests = requests.iter().flat_map(|it| ["--request", *it]);

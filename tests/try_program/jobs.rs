@@ -70,12 +70,14 @@ pub fn unwrapped(command: &mut std::process::Command) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_program_without_a_lock_is_judged() {
     try_with(&job(ADD), &[]).expect(1, &["n is 1 instead of 2", "Needs no fault", "no-lock:n"]);
     try_with(&job(r#"ask "INCR n""#), &[]).expect(0, &["None of these faults did damage"]);
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn the_same_command_gives_the_same_bytes_and_its_finding_can_be_replayed() {
     let project = job(&format!("{LOCK}; {ADD}; ask 'DEL lock'"));
     let first = try_with(&project, &["--faults", "pause"]).stdout;
@@ -87,6 +89,7 @@ fn the_same_command_gives_the_same_bytes_and_its_finding_can_be_replayed() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn known_findings_keep_a_check_green_until_something_new_breaks() {
     let project = job(&format!("{LOCK}; {ADD}; ask 'DEL lock'"));
     project.write("try.toml", "floor = '9s'\naccept = 'lock-lost:n'\nfaults = ['pause', 'restart']\n");
@@ -101,6 +104,7 @@ fn known_findings_keep_a_check_green_until_something_new_breaks() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn redis_starts_with_the_keys_and_scripts_that_the_preparation_has_left() {
     let project = job(r#"[ "$(ask 'GET id')" = "$(ask "EVALSHA $(ask 'GET sha') 0")" ] && ask 'INCR n'"#);
     let newest = "return(redis.call('XRANGE','jobs','-','+')[1][1])";
@@ -112,6 +116,7 @@ fn redis_starts_with_the_keys_and_scripts_that_the_preparation_has_left() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd, python3"]
 fn a_query_with_several_statements_keeps_its_meaning() {
     let script = r#"
 pg() { psql -XAtqh db.test -U app postgres -c 'CREATE TEMP TABLE t (n int UNIQUE)' "${@/#/-c}" -c 'TABLE t' 2>/dev/null | xargs; }
@@ -129,11 +134,13 @@ ask 'INCR n'"#;
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_search_that_does_not_finish_is_unclear() {
     try_with(&job(r#"ask "INCR n""#), &["--for", "1ms"]).expect(2, &["no damage in 0 of"]);
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn what_cannot_be_judged_is_never_ok() {
     for (script, reason) in [
         (
@@ -152,6 +159,7 @@ fn what_cannot_be_judged_is_never_ok() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_late_entry_that_repeats_another_is_damage() {
     let append = |number: &str| {
         let work = format!(r#"n=$(ask "{number}"); sleep 0.01; ask "XADD invoices * number ${{n#:}}""#);
@@ -163,6 +171,7 @@ fn a_late_entry_that_repeats_another_is_damage() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_test_with_its_own_threads_runs_as_one_copy() {
     let worker = |work: &str| format!("({ASK}{LOCK}; {work}; ask 'DEL lock') &\n");
     let test = |work: &str| job(&format!("ask FLUSHDB\n{}wait", worker(work).repeat(2)));
@@ -172,6 +181,7 @@ fn a_test_with_its_own_threads_runs_as_one_copy() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn noise_is_masked_and_named_but_hides_no_damage() {
     let stamp = r#"ask "SET seen $(date +%s)"; ask "SET job:$SRANDOM 1""#;
     try_with(&job(stamp), &["--faults", "kill"]).expect(0, &["vary: the name of job:?."]);
@@ -179,6 +189,7 @@ fn noise_is_masked_and_named_but_hides_no_damage() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn the_data_are_prepared_once_and_checked_after_each_run() {
     let project = job(r#"[ "$(ask 'GET stock')" -gt 0 ] && ask 'DECR stock'; true"#);
     project.write("before.sh", format!("{ASK}echo >>prepared; ask 'SET stock 1'"));
@@ -193,6 +204,7 @@ fn the_data_are_prepared_once_and_checked_after_each_run() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_value_of_the_program_stays_text() {
     let project = job(r#"n=$(ask "STRLEN n"); ask "SET n <b>\e]0;x\a${n#:}""#);
     let output = try_with(&project, &["--html", "page.html", "--faults", "kill"]);
@@ -202,6 +214,7 @@ fn a_value_of_the_program_stays_text() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_service_gets_its_requests_with_headers_and_bodies() {
     let project =
         service("key = self.headers['Item'] + self.body\nask(f'SET {key} {int(ask(\"GET \" + key)) + 1}')");
@@ -221,6 +234,7 @@ fn a_service_gets_its_requests_with_headers_and_bodies() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn calls_to_the_outside_are_answered_by_a_stub_or_a_mock() {
     let project =
         service("if ask('GET paid') == '0':\n    ask('SET paid ' + call('https://pay.test/charges')['id'])");
@@ -238,6 +252,7 @@ fn calls_to_the_outside_are_answered_by_a_stub_or_a_mock() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_service_that_remembers_requests_is_started_anew_for_each_run() {
     let project = service("if not seen:\n    ask(f'SET n {int(ask(\"GET n\")) + 1}')\nseen.append(1)");
     try_with(&project, &["--faults", "clock", "--request", "POST /"])
@@ -245,6 +260,7 @@ fn a_service_that_remembers_requests_is_started_anew_for_each_run() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn an_event_loop_that_waits_as_long_as_a_key_lasts_finds_it_gone() {
     let wait = "python3 -Sc 'import select; select.select([], [], [], 5)'";
     let script = format!(
@@ -254,6 +270,7 @@ fn an_event_loop_that_waits_as_long_as_a_key_lasts_finds_it_gone() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_copy_that_succeeds_without_its_usual_write_has_lost_it() {
     let run = |create: &str| {
         let project = job(&format!(
@@ -268,6 +285,7 @@ if [ $1 = read ]; then ask "HSETNX title text default"; elif exists; then ask "H
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_copy_that_leaves_the_same_work_to_another_is_only_noted() {
     let project = job(
         r#"n=$(ask "GET busy"); [ $n = 1 ] && exit; ask "SET busy 1 EX 9"; ask "INCR n"; ask "SET busy 0 EX 9""#,
@@ -276,6 +294,7 @@ fn a_copy_that_leaves_the_same_work_to_another_is_only_noted() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn an_entry_of_a_cache_is_no_lock() {
     let project = job(
         r#"cached() { n=$(ask "GET cache"); [ $n != 0 ] || { n=$(ask "GET n"); ask "SET cache $n NX EX 60"; }; }
@@ -288,6 +307,7 @@ case $1 in read) cached ;; write) ask "SET n 2"; ask "DEL cache" ;; check) cache
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_call_that_only_an_overlap_repeats_needs_a_lock() {
     let project = job(r#"[ $1 ] && { ask "SET due 1"; exit; }
 [ $(ask "GET due") = 1 ] || exit 0

@@ -13,20 +13,13 @@ fn survey(out: &Path, args: &str) -> CommandOutput {
     CommandOutput::of(command_in(ROOT, BINARY, &format!("survey examples/programs {args} --out")).arg(out))
 }
 
-/// Whether the example project and `redis-server` are installed. In CI, `cargo xtask test` fails if a project
-/// is missing.
-fn is_installed(project: &str) -> bool {
+fn assert_installed(project: &str) {
     let list =
         fs::read_to_string(format!("{ROOT}/target/programs.json")).expect("run `cargo xtask programs` first");
     let list: Vec<serde_json::Value> = serde_json::from_str(&list).unwrap();
     let program = list.iter().find(|it| it["name"] == format!("{project}/unfenced"));
     let program = program.unwrap_or_else(|| panic!("`cargo xtask test --long` installs {project}"));
-    let is_ready =
-        program["problem"].is_null() && Command::new("redis-server").arg("--version").output().is_ok();
-    if !is_ready {
-        eprintln!("not run: {project}");
-    }
-    is_ready
+    assert!(program["problem"].is_null(), "{program}");
 }
 
 fn copy_of_results() -> tempfile::TempDir {
@@ -38,14 +31,14 @@ fn copy_of_results() -> tempfile::TempDir {
 /// Checks that libraries still give the published results of `fencepost survey`, each for these questions.
 fn check(libraries: &[(&str, &str, &str)]) {
     for (project, id, questions) in libraries {
-        if is_installed(project) {
-            survey(Path::new(PUBLISHED), &format!("--only {id} --check {questions}")).expect(0, &[]);
-        }
+        assert_installed(project);
+        survey(Path::new(PUBLISHED), &format!("--only {id} --check {questions}")).expect(0, &[]);
     }
 }
 
 /// The library that starts most quickly is asked most questions.
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn libraries_behave_as_published() {
     let all = "long-work,pause,told,dead-holder,late-grant,lost-reply,outage,data-loss,failover,clock";
     check(&[
@@ -57,6 +50,7 @@ fn libraries_behave_as_published() {
 
 /// Up to two libraries for each language.
 #[test]
+#[ignore = "needs --long, tracing, examples, redis-server"]
 fn long_sweep_of_more_libraries() {
     check(&[
         ("redislock", "bsm-redislock", "long-work,late-grant,late-release"),
@@ -74,10 +68,9 @@ fn long_sweep_of_more_libraries() {
 }
 
 #[test]
+#[ignore = "needs tracing, examples"]
 fn a_wrong_figure_in_the_survey_is_noticed() {
-    if !is_installed("go") {
-        return;
-    }
+    assert_installed("go");
     let folder = copy_of_results();
     let path = folder.path().join("results/redsync.json");
     let text = fs::read_to_string(&path).unwrap();
@@ -86,6 +79,7 @@ fn a_wrong_figure_in_the_survey_is_noticed() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn the_published_page_shows_a_recorded_result_for_every_worker() {
     let folder = copy_of_results();
     survey(folder.path(), "--only").expect(0, &[]);
@@ -105,6 +99,7 @@ fn the_published_page_shows_a_recorded_result_for_every_worker() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn the_result_of_another_program_is_left_off_the_page() {
     let folder = copy_of_results();
     let path = folder.path().join("results/redsync.json");

@@ -10,6 +10,7 @@ fn try_script(script: &str, options: &str) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn the_time_limit_ends_even_the_first_run() {
     let endless_script = r#"ask "EVAL 'while true do end' 0""#;
     for (script, options) in [("while :; do :; done", ""), (endless_script, "--pairs")] {
@@ -18,12 +19,14 @@ fn the_time_limit_ends_even_the_first_run() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_script_cannot_catch_its_own_end() {
     let script = r#"ask "EVAL 'while true do pcall(function() while true do end end) end' 0"; exit 1"#;
     try_script(script, "--server model --jobs 1 --copies 1").expect(2, &["the script runs for too long"]);
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn large_values_work_up_to_a_stated_limit() {
     let set = |bytes: usize| {
         format!(

@@ -44,6 +44,7 @@ fn long_work(step: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_waiter_that_gives_up_and_goes_on_sets_the_margin() {
     let acquire =
         |end: &str| format!("acquire() {{ for _ in 1 2 3; do take && return; sleep 0.2; done; {end}; }}");
@@ -53,6 +54,7 @@ fn a_waiter_that_gives_up_and_goes_on_sets_the_margin() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_foreign_release_lets_a_third_attempt_in() {
     let work = format!("acquire; {ADD}; release");
     tell_apart(["release() { ask 'DEL lock'; }", ""], &work, "pause", "foreign-release:n")
@@ -60,6 +62,7 @@ fn a_foreign_release_lets_a_third_attempt_in() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_late_renewal_must_not_take_the_lock_again() {
     let broken = r#"renew() { [ "$(script "if (c('get', k) or me) == me then return c('set', k, me, 'px', 1000) end")" = +OK ]; }"#;
     let work = r#"acquire; n=$(ask "GET n"); sleep 0.01; renew || exit 1; ask "SET n $((n + 1))"; release"#;
@@ -70,6 +73,7 @@ fn a_late_renewal_must_not_take_the_lock_again() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn renewals_must_go_on_after_an_error() {
     let steps = ["step() { [ $stopped ] || renew || stopped=1; }", "step() { renew || renew || exit 1; }"];
     tell_apart(steps, &long_work("step"), "error", "renewal-stopped:n")
@@ -78,6 +82,7 @@ fn renewals_must_go_on_after_an_error() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_renewal_that_removes_the_lock_is_told_from_a_crash() {
     let broken = r#"renew() { owned "c('del', k)" 1000; }"#;
     try_lock(broken, &long_work("renew || { echo lock lost; exit 1; }"), "term")
@@ -89,6 +94,7 @@ fn a_renewal_that_removes_the_lock_is_told_from_a_crash() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_renewal_that_fails_must_keep_the_lock() {
     // The client retries at once. The copy goes on after a failed renewal, unless the one before has failed too.
     let step = |on_error: &str| {
@@ -100,6 +106,7 @@ fn a_renewal_that_fails_must_keep_the_lock() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_signal_for_waiters_must_outlast_the_release() {
     let lock = |end: &str| {
         format!(
@@ -113,6 +120,7 @@ release() {{ script "c('del', k, 'signal') c('lpush', 'signal', 1) c('pexpire', 
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_reentrant_lock_needs_an_owner_for_each_copy() {
     let lock = r#"
 take() { [ "$(script "if c('exists', k) > c('hexists', k, me) then return 0 end c('hincrby', k, me, 1) return c('pexpire', k, 1000)")" = :1 ]; }
@@ -128,6 +136,7 @@ release() { script "if c('hincrby', k, me, -1) < 1 then c('hdel', k, me) end"; }
 
 /// The waiters stand in a list. A place in it ends after 10 s, or never.
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_waiter_that_dies_must_not_block_the_queue() {
     let lock = |lease: &str| {
         format!(
@@ -142,6 +151,7 @@ acquire() {{ take && return; ask "RPUSH queue $me"; {lease}; until take; do slee
 
 /// These locks are known only by the lines that the copies print.
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn printed_lines_show_waiters_that_block_each_other() {
     let run = |enter: &str| {
         let project = job(&format!("{enter}; echo in; sleep 0.1; echo out; ask 'DECR holders'"));
@@ -157,6 +167,7 @@ fn printed_lines_show_waiters_that_block_each_other() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_transaction_that_watch_aborts_has_to_be_tried_again() {
     let add = r#"add() { ask "WATCH n"; n=$(ask "GET n"); ask MULTI; ask "SET n $((n + 1))"; [ "$(ask EXEC)" = "*1" ]; }"#;
     let twins = [format!("{add}; work() {{ add; }}"), format!("{add}; work() {{ add || add; }}")];
@@ -165,6 +176,7 @@ fn a_transaction_that_watch_aborts_has_to_be_tried_again() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn an_order_does_not_deliver_a_write_that_its_copy_has_timed_out_and_sent_again() {
     let write = r#"write() { printf "SET n $1\r\n" >&3; read -rt 0.1 <&3 || { exec 3<>/dev/tcp/cache.test/6379; ask "SET n $1"; }; }"#;
     let work = r#"until take; do sleep 0.1; done; n=$(ask "GET n"); sleep 0.3; write $((n + 1)); release"#;
@@ -173,12 +185,14 @@ fn an_order_does_not_deliver_a_write_that_its_copy_has_timed_out_and_sent_again(
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_write_counts_although_its_copy_has_timed_out_and_ended() {
     let add = r#"add() { printf "INCR n\r\n" >&3; read -rt 0.1 <&3 || exit 1; }"#;
     try_lock(add, "add; sleep 0.3; add", "none").expect(0, &["Tried"]);
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_waiter_must_take_the_lock_once_it_is_free() {
     let only_waits = r#"acquire() { take || until [ "$(ask "EXISTS lock")" = :0 ]; do sleep 0.5; done; }"#;
     tell_apart([only_waits, ""], &format!("acquire; {ADD}; release"), "none", "result-ignored:n")
@@ -186,6 +200,7 @@ fn a_waiter_must_take_the_lock_once_it_is_free() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn an_error_is_no_grant() {
     let fails_open = r#"take() { [[ "$(ask "SET lock $me NX PX 1000")" = [+-]* ]]; }"#;
     let work = format!("for _ in 1 2; do acquire; {ADD}; release; done");
@@ -194,6 +209,7 @@ fn an_error_is_no_grant() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server"]
 fn long_sweep_a_waiter_that_never_sleeps_outlasts_the_lease_of_a_dead_holder() {
     let spin = |lease| {
         format!(
@@ -204,6 +220,7 @@ fn long_sweep_a_waiter_that_never_sleeps_outlasts_the_lease_of_a_dead_holder() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_waiter_that_polls_every_two_milliseconds_fits_into_the_record() {
     let poll = r#"acquire() { until ask "SET lock $me NX EX 59" >/dev/null; [[ $answer = +* ]]; do ask "GET other" >/dev/null; ask "GET more" >/dev/null; read -rt 0.002 <&3; done; }"#;
     let text = try_lock(poll, r#"acquire; ask "INCR n"; release"#, "pause").expect(0, &["Tried"]);
@@ -211,6 +228,7 @@ fn a_waiter_that_polls_every_two_milliseconds_fits_into_the_record() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_write_goes_on_although_a_renewal_was_held_after_it() {
     let renewals = "(exec 3<>/dev/tcp/cache.test/6379; while sleep 0.012 && renew; do :; done) &";
     let text = try_lock("", &format!("acquire; {renewals} {ADD}; kill $!; release"), "clock")
@@ -219,6 +237,7 @@ fn a_write_goes_on_although_a_renewal_was_held_after_it() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_waiter_that_only_counts_has_done_no_work() {
     let work = r#"until [ "$(ask "INCR calls")" = :1 ]; do sleep 0.6; done; ask "EXPIRE calls 1"; ask "RPUSH outbox 1""#;
     let text = try_lock("", work, "kill").expect(1, &["stuck-lock:hang"]);
@@ -226,6 +245,7 @@ fn a_waiter_that_only_counts_has_done_no_work() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_mutex_is_judged_by_its_printed_lines() {
     let run = |functions: &str| {
         let project = job(&format!("{LOCK}{functions}\nacquire; echo in; sleep 0.1; echo out; release"));
@@ -239,6 +259,7 @@ fn a_mutex_is_judged_by_its_printed_lines() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn each_copy_of_an_endless_loop_gets_one_turn() {
     let run = |work: &str| {
         let project = job(&format!("{LOCK}\nwhile :; do acquire; {work}; release; sleep 1; done"));
@@ -249,6 +270,7 @@ fn each_copy_of_an_endless_loop_gets_one_turn() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn an_output_option_does_not_change_the_search() {
     let project = job(&format!("{LOCK}\nacquire; {ADD}; release"));
     let run = |options: &str| {
@@ -259,6 +281,7 @@ fn an_output_option_does_not_change_the_search() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_numbered_place_has_to_be_reached() {
     let project = job(&format!("{LOCK}\nacquire; {ADD}; release"));
     let run =

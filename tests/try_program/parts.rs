@@ -21,6 +21,7 @@ fn stored(project: &TempProject, folder: &str) -> Value {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn the_parts_give_the_result_of_one_machine() {
     let project = project_with_parts();
     project.run("try try.toml --out single").expect(1, &[]);
@@ -37,6 +38,7 @@ fn the_parts_give_the_result_of_one_machine() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn parts_of_release_00210ff7_give_the_same_result() {
     let project = project_with_parts();
     project.run("merge parts --out new").expect(1, &[]);
@@ -58,6 +60,7 @@ fn parts_of_release_00210ff7_give_the_same_result() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn parts_that_are_not_the_whole_never_pass() {
     let project = project_with_parts();
     let write_part = |part: u8, change: &dyn Fn(&mut Value)| {

@@ -124,6 +124,7 @@ impl Outside {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn no_socket_leads_outside_and_each_attempt_is_listed() {
     for machine in [Machine::Plain, Machine::OrdinaryUser, Machine::Container] {
         for search in ["--no-fault", "--pause w1:1:1s"] {
@@ -139,11 +140,13 @@ fn no_socket_leads_outside_and_each_attempt_is_listed() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_machine_that_forbids_tracing_is_told_what_allows_it() {
     try_on(Machine::WithoutTracing, &job(ADD), "").expect(254, &["--cap-add SYS_PTRACE", "--real-time"]);
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn real_time_is_sealed_too_or_asks_first() {
     let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
     let run = |machine, options: &str| {
@@ -171,6 +174,7 @@ fn real_time_is_sealed_too_or_asks_first() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn each_run_starts_with_the_prepared_files_and_leaves_none() {
     let changes = "mkdir out; mv old/a out/; rm -r old; mkdir old; echo 1 >>ledger; chmod 600 ledger";
     let checks = r#"[ -e token ] && [ -e old/a ] && [ ! -e out ] && [ "$(cat ledger)" = 0 ] || exit 1"#;
@@ -187,6 +191,7 @@ fn each_run_starts_with_the_prepared_files_and_leaves_none() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn without_private_files_a_change_needs_consent() {
     let project = job(r#"ask 'INCR n'; echo >"$(mktemp)"; echo 1 >>ledger; rm other"#);
     project.write("other", "");
@@ -211,6 +216,7 @@ mariadb --no-defaults -h db.test -e "SELECT 1 INTO OUTFILE '$PWD/out/rows$(ask '
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd, python3"]
 fn servers_change_no_file_of_the_user() {
     let check = |machine, options, code, parts: &[&str]| {
         let project = exporting_job();
@@ -226,6 +232,7 @@ fn servers_change_no_file_of_the_user() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn redis_saves_over_no_file_of_the_user() {
     for machine in WITH_NAMESPACES {
         let project = job(r#"ask "CONFIG SET dir $PWD/out"; ask 'INCR n'; [ "$(ask SAVE)" = +OK ]"#);
@@ -237,12 +244,14 @@ fn redis_saves_over_no_file_of_the_user() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, python3"]
 fn postgresql_starts_in_a_container_and_leaves_no_shared_memory() {
     let project = job("psql -Xqh db.test -U app postgres -c 'SELECT count(*) FROM pg_class' && ask 'INCR n'");
     try_on(Machine::WithoutAdmin, &project, "--no-fault").expect(0, &["PostgreSQL behind", "segments: 0"]);
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, python3"]
 fn a_server_reads_the_files_that_the_preparation_has_written() {
     let project = job(r#"psql -Xqh db.test -U app postgres -c "COPY seen FROM '$PWD/rows'""#);
     project
@@ -252,6 +261,7 @@ fn a_server_reads_the_files_that_the_preparation_has_written() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_file_that_copies_share_makes_the_result_unclear() {
     for (script, shared) in [
         ("ask 'INCR n'; echo $(($(cat count) + 1)) >count", Some("count")),
@@ -271,6 +281,7 @@ fn a_file_that_copies_share_makes_the_result_unclear() {
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "a real server, outside any run")]
+#[ignore = "needs tracing, redis-server, postgres, python3"]
 fn a_database_of_the_user_is_the_only_one_that_is_reached() {
     let server = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = server.local_addr().unwrap();

@@ -19,6 +19,7 @@ fn try_scripts(before: &str, job: &str) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd"]
 fn row_security_applies_to_the_work_but_not_to_migrations() {
     let before = r#"pg "create table note (owner text); alter table note enable row level security, force row level security;
         create policy own on note using (owner = 'me'); insert into note values ('me'), ('other')""#;
@@ -29,6 +30,7 @@ test "$(pg 'update note set owner = owner returning owner')" = me"#;
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd"]
 fn mariadb_has_system_tables_and_the_defaults_of_mysql() {
     let before = r#"my "create table town (name text); create procedure list() select 1; create user reader;
         create event tidy on schedule every 1 day starts '2037-01-01' do select 1""#;
@@ -45,6 +47,7 @@ fn is_restored(read: &str, original: &str, change: &str) {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd"]
 fn settings_and_privileges_of_postgresql_are_restored() {
     is_restored("pg 'show work_mem'", "4MB", r#"pg "alter database shop set work_mem = '5MB'""#);
     is_restored(
@@ -55,11 +58,13 @@ fn settings_and_privileges_of_postgresql_are_restored() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd"]
 fn settings_of_mariadb_are_restored() {
     is_restored("my 'select @@max_error_count'", "64", "my 'set global max_error_count = 9'");
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd"]
 fn settings_and_functions_of_redis_are_restored() {
     let cli = "redis-cli -h cache.test";
     is_restored(&format!("{cli} config get timeout | tail -1"), "0", "ask 'CONFIG SET timeout 900'");
@@ -68,6 +73,7 @@ fn settings_and_functions_of_redis_are_restored() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd"]
 fn a_large_redis_is_compared_and_restored_without_reading_it() {
     let cli = "redis-cli -h cache.test";
     let before = format!(

@@ -112,6 +112,7 @@ fn mistake(project: &Project, cases: &Cases, case: &Case, options: &[&str]) -> O
 
 /// The long sweeps add the faults and the other languages.
 #[test]
+#[ignore = "needs tracing, examples, redis-server, postgres, mariadbd"]
 fn a_race_is_told_from_its_correct_twin() {
     let orders = ["--faults", "none"];
     check("go", &["for-update-autocommit", "for-update"], &orders);
@@ -119,6 +120,7 @@ fn a_race_is_told_from_its_correct_twin() {
 
 /// Times are left out, because they depend on the versions of the servers and of Python.
 #[test]
+#[ignore = "needs tracing, examples, redis-server, postgres, mariadbd"]
 fn the_story_in_the_readme_is_what_its_command_prints() {
     let readme = std::fs::read_to_string(Path::new(ROOT).join("README.md")).unwrap();
     let (_, story) = readme.split_once("```console\n$ fencepost try ").unwrap();
@@ -135,27 +137,32 @@ fn the_story_in_the_readme_is_what_its_command_prints() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, examples, redis-server, postgres, mariadbd"]
 fn long_sweep_of_go() {
     check("go", &[], &[]);
 }
 
 #[test]
+#[ignore = "needs --long, tracing, examples, redis-server, postgres, mariadbd"]
 fn long_sweep_of_django() {
     check("django", &["release-before-commit", "lock-and-for-update"], &[]);
 }
 
 #[test]
+#[ignore = "needs --long, tracing, examples, redis-server, postgres, mariadbd"]
 fn long_sweep_of_fastapi() {
     check("fastapi", &["pay-without-key", "insert-where-not-exists"], &[]);
 }
 
 #[test]
+#[ignore = "needs --long, tracing, examples, redis-server, postgres, mariadbd"]
 fn long_sweep_of_express() {
     check("express", &["mail-then-mark", "opposite-gifts", "refund-with-key"], &[]);
 }
 
 /// The gate does not install Spring Boot, whose cases take minutes each.
 #[test]
+#[ignore = "needs tracing, examples, redis-server, postgres, mariadbd"]
 fn every_project_has_a_test() {
     let projects = projects();
     for project in

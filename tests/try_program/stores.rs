@@ -52,6 +52,7 @@ fn locked(lease: &str, work: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_lease_in_a_store_ends_in_virtual_time() {
     try_store(&locked("100", ADD), &["--faults", "pause", "--lease", "2m"])
         .expect(1, &["your store behind port 7000", "lease-ran-out:n", "Safe up to a pause of 9"]);
@@ -61,6 +62,7 @@ fn a_lease_in_a_store_ends_in_virtual_time() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn data_in_a_store_are_prepared_for_each_run_and_judged_by_the_check() {
     let options = ["--faults", "term", "--before", "bash before.sh", "--after", "bash after.sh"];
     try_store(COUNT, &options).expect(1, &["your check failed: n is 11", "Needs no fault"]);
@@ -69,6 +71,7 @@ fn data_in_a_store_are_prepared_for_each_run_and_judged_by_the_check() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn what_cannot_be_seen_in_a_store_is_never_ok() {
     try_store(COUNT, &[]).expect(2, &["no work was seen", "`--after COMMAND`"]);
     try_store(&format!("{COUNT}; ask 'INCR visits'"), &["--no-fault"]).expect(2, &["`put n` depends on"]);
@@ -83,6 +86,7 @@ fn what_cannot_be_seen_in_a_store_is_never_ok() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_worker_is_killed_between_its_claim_in_a_store_and_its_work() {
     let worker = |take: &str, finish: &str| {
         let script =

@@ -41,6 +41,7 @@ pub fn try_copies(schema: &str, work: &str, arguments: &str) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_release_in_a_transaction_does_not_hide_a_read_before_the_lock() {
     let schema = "create table turn as select false as taken; create table total as select 0 as n";
     let read = r#"n = sql("select n from total")"#;
@@ -54,6 +55,7 @@ committed("update turn set taken = false")"#;
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_lock_on_a_row_of_its_own_is_not_blamed() {
     let schema = "create table gift as select generate_series(1, 2) as id; create table receipt (number int);
         create table log (took int)";
@@ -79,6 +81,7 @@ sql(f"insert into log values ({{int((time.time() - began) * 1000)}})")"#
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_row_of_totals_that_the_first_copy_creates_is_no_lock() {
     let schema = "create table total (id int primary key, n int); create table vote (id serial)";
     let work = r#"if not sql("select id from total"): sql("insert into total values (1, 0) on conflict do nothing")
@@ -89,6 +92,7 @@ sql(f"update total set n = {sql('select count(*) from vote')}")"#;
 }
 
 #[test]
+#[ignore = "needs --long, tracing, postgres, python3"]
 fn long_sweep_two_statements_deadlock_unless_they_write_their_rows_in_the_same_order() {
     let schema = "create table item (id int primary key, n int); insert into item values (1, 0), (2, 0);
         create function sell(a int, b int) returns int language sql as
@@ -105,6 +109,7 @@ fn long_sweep_two_statements_deadlock_unless_they_write_their_rows_in_the_same_o
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn heartbeats_in_a_table_must_go_on_after_an_error() {
     let schema = "create table lease as select now() as until; create table total as select 0 as n";
     let work = r#"if not sql("select from lease where until <= now() for update; update lease set until = now() + '2.5 s' where until <= now() returning 1"):
@@ -121,6 +126,7 @@ sql("update lease set until = now()")"#;
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_lock_in_the_script_of_a_migration_is_not_blamed() {
     let schema = "create table version (n int primary key); create table item (id int)";
     let work = r#"if not sql("select n from version"):
@@ -131,6 +137,7 @@ fn a_lock_in_the_script_of_a_migration_is_not_blamed() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, postgres, python3"]
 fn long_sweep_a_time_stamp_that_only_a_late_copy_sets_is_no_damage() {
     let schema = "create table total as select 0 as n, null::timestamptz as tidied";
     let work = r#"began = time.time()
@@ -143,6 +150,7 @@ if time.time() > began + 0.102: sql("update total set tidied = now()")"#;
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_time_stamp_that_repeats_set_in_other_rows_hides_no_damage() {
     let schema = "create table total as select generate_series(0, 999) id, 0 n, null::timestamptz seen";
     let work = r#"import random
@@ -153,6 +161,7 @@ sql(f"update total set n = {OLD} + 1 where id = 0")"#;
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_time_stamp_that_only_a_race_sets_is_damage() {
     let schema = "create table item as select null::timestamptz as sold, null::timestamptz as withdrawn";
     let work = r#"if sql("select 1 from item where sold is null and withdrawn is null"):
@@ -161,6 +170,7 @@ fn a_time_stamp_that_only_a_race_sets_is_damage() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, postgres, python3"]
 fn long_sweep_a_lock_that_ends_with_its_statement_is_told_so() {
     let work = r#"sql("select pg_advisory_xact_lock(1)")
 sql(f"with ignored as (update total set n = {sql('select n from total')} + 1) select where false")"#;
@@ -170,6 +180,7 @@ sql(f"with ignored as (update total set n = {sql('select n from total')} + 1) se
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn a_failure_at_a_check_from_before_the_lock_is_not_blamed_on_a_later_write() {
     let schema = "create table parent as select 1 as id; create table page (slug text, live bool)";
     let work = |when_taken| {

@@ -147,6 +147,7 @@ fn queue(flags: &str, options: &[&str]) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_job_runs_twice_after_its_lease_unless_it_is_idempotent() {
     let output = queue("plain", &[]);
     let times = ["A pause of 15 minutes makes", "After a kill, the job runs again in 15 minutes"];
@@ -163,6 +164,7 @@ fn a_job_runs_twice_after_its_lease_unless_it_is_idempotent() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_log_keeps_its_fields_and_its_verdict() {
     let project = project(QUEUE);
     let options = ["--before", "python3 -S w.py add", "--faults", "kill", "--log", "log.json"];
@@ -181,6 +183,7 @@ fn a_log_keeps_its_fields_and_its_verdict() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_run_is_found_by_its_name_although_its_time_has_moved() {
     let replay = |name| queue("beats", &["--replay", name]);
     replay("w1-at-20ms:kill").expect(0, &["Tried 1 kill"]);
@@ -189,6 +192,7 @@ fn a_run_is_found_by_its_name_although_its_time_has_moved() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_a_floor_and_accepted_names_keep_a_worker_green() {
     let known = ["--faults", "pause", "--floor"];
     queue("plain", &[&known[..], &["10m"]].concat()).expect(0, &["known", "The floor is 10 minutes"]);
@@ -197,6 +201,7 @@ fn long_sweep_a_floor_and_accepted_names_keep_a_worker_green() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
     let kill = ["--faults", "kill"];
     let text = queue("abort", &["--faults", "pause"]).stdout;
@@ -224,17 +229,20 @@ fn long_sweep_the_contract_of_the_queue_is_told_from_a_bug_of_the_job() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_a_takeover_that_counts_polls_is_not_hidden_by_skipped_time() {
     queue("plain counts 300", &["--faults", "kill"]).expect(1, &["not-idempotent", "times vary a lot"]);
     queue("plain counts 0", &["--faults", "kill"]).expect(1, &["job-lost", "although it is still stored"]);
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_a_job_that_waits_in_a_queue_which_recovers_by_chance_is_not_called_lost() {
     queue("once overlooks counts 300", &["--faults", "kill"]).expect(2, &["may have hidden its second run"]);
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_repeated_call_is_not_excused_by_a_stub_that_refuses_every_call() {
     let options = ["--faults", "kill", "--stub", "POST pay.test/charges -> 404"];
     let test = |flags, more: &[&str]| {
@@ -249,11 +257,13 @@ fn a_repeated_call_is_not_excused_by_a_stub_that_refuses_every_call() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_write_counts_although_its_copy_ends_before_the_answer() {
     queue("once abrupt", &["--faults", "term"]).expect(0, &["deployments"]);
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn an_acknowledgement_arrives_although_its_copy_ends_right_after_sending_it() {
     queue("hasty", &["--faults", "term"]).expect(0, &["deployments"]);
     let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", "term"];
@@ -262,12 +272,14 @@ fn an_acknowledgement_arrives_although_its_copy_ends_right_after_sending_it() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_a_leader_whose_term_ends_in_each_leap_still_gets_to_its_sweep() {
     let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", "pause"];
     run(&project(LED_QUEUE), &options, "w.py").expect(1, &["lease-ran-out:after-pause"]);
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_a_client_must_not_miss_a_job_that_ends_between_two_of_its_reads() {
     let options = ["--faults", "pause", "--effect", r"charged (\d+)"];
     let reads = |keys| run(&project(QUEUE), &options, &format!("w.py add status {keys} // w.py once"));
@@ -278,6 +290,7 @@ fn long_sweep_a_client_must_not_miss_a_job_that_ends_between_two_of_its_reads() 
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn the_data_of_the_job_are_judged_and_those_of_the_queue_are_not() {
     queue("count", &["--faults", "kill"]).expect(1, &["total is 2 instead of 1", "own: q:jobs"]);
     queue("set", &["--faults", "kill"]).expect(0, &["changes paid:?"]);
@@ -292,6 +305,7 @@ fn expiring(job: &str, options: &[&str]) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_counter_is_judged_although_the_run_outlasts_it() {
     expiring("ask('INCR total'); ask('EXPIRE total 3600')", &[])
         .expect(1, &["total is 2 instead of 1", "not-idempotent:after-kill"]);
@@ -300,6 +314,7 @@ fn a_counter_is_judged_although_the_run_outlasts_it() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_an_expiry_excuses_no_write_of_a_job() {
     let adds = "ask('SET paid 1'); ask(f'SET total {int(ask(\"GET total\") or 0) + 1} EX 3600')";
     expiring(adds, &[]).expect(1, &["total is 2 instead of 1"]);
@@ -316,6 +331,7 @@ fn long_sweep_an_expiry_excuses_no_write_of_a_job() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_a_deployment_finds_a_renewal_that_stops() {
     let term = ["--faults", "term"];
     queue("long lazy", &term).expect(1, &["renewal-stopped:after-deployment"]);
@@ -325,6 +341,7 @@ fn long_sweep_a_deployment_finds_a_renewal_that_stops() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_a_client_that_is_told_of_a_failure_is_judged() {
     let options = ["--effect", "charged", "--faults", "pause"];
     let test =
@@ -334,6 +351,7 @@ fn long_sweep_a_client_that_is_told_of_a_failure_is_judged() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn work_that_cannot_be_seen_is_never_ok() {
     let project = project(QUEUE);
     run(&project, &["--before", "python3 -S w.py add"], "w.py")
@@ -344,6 +362,7 @@ fn work_that_cannot_be_seen_is_never_ok() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_late_copy_fires_a_tick_again_unless_the_lock_names_the_tick() {
     let cron = |flags: &str, faults| {
         run(&project(CRON), &["--effect", r"fired (\d+)", "--faults", faults], &format!("w.py {flags}"))
@@ -363,6 +382,7 @@ fn a_late_copy_fires_a_tick_again_unless_the_lock_names_the_tick() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_the_tick_after_a_skipped_one_is_no_second_run() {
     let project = project(&format!("{CRON}    time.sleep(20); ask('SET beat 1 EX 99')\n"));
     let text = run(&project, &["--effect", r"fired (\d+)", "--faults", "kill"], "w.py call per-tick")
@@ -371,6 +391,7 @@ fn long_sweep_the_tick_after_a_skipped_one_is_no_second_run() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_leader_must_get_its_lock_and_its_expiry_in_one_step() {
     let program = LEADER.replace("if has('for-ever') else", "if has('two-steps') else");
     let leader = |flags| run(&project(&program), &["--effect", "fired", "--faults", "kill"], flags);
@@ -379,6 +400,7 @@ fn a_leader_must_get_its_lock_and_its_expiry_in_one_step() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_two_leaders_and_no_leader_are_found() {
     let leader = |flags: &str, faults| {
         run(&project(LEADER), &["--effect", "fired", "--faults", faults], &format!("w.py {flags}"))
@@ -412,6 +434,7 @@ while True:
 "#;
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3"]
 fn long_sweep_a_copy_that_removes_or_renews_the_lock_of_another_is_named() {
     let test = |flags: &str, faults| {
         let options = ["--before", "python3 -S w.py add", "--effect", r"charged (\d+)", "--faults", faults];
@@ -444,6 +467,7 @@ while not stopping:
 "#;
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn the_tables_behind_the_stored_functions_of_a_queue_are_not_judged() {
     let project = TempProject::new();
     project.write("w.py", format!("{}{STORED_QUEUE}", crate::try_program::tables::CLIENT));
@@ -487,6 +511,7 @@ fn swept_queue(flags: &str, options: &[&str]) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3, postgres"]
 fn long_sweep_a_late_statement_meets_the_sweep_of_its_own_copy() {
     let text = swept_queue("plain", &["--faults", "pause", "--floor", "60s"])
         .expect(1, &["lease-ran-out:after-delay"]);
@@ -496,6 +521,7 @@ fn long_sweep_a_late_statement_meets_the_sweep_of_its_own_copy() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3, postgres"]
 fn long_sweep_a_job_that_a_sweep_gives_up_has_not_run_again() {
     let text = swept_queue("gives-up", &["--faults", "kill"]).expect(1, &["job-lost:after-kill"]);
     assert!(!text.contains("half-done") && !text.contains("runs again"), "{text}");
@@ -513,6 +539,7 @@ while not time.sleep(30):
 "#;
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server, python3, postgres"]
 fn long_sweep_a_claim_in_a_with_clause_is_told_from_an_empty_poll() {
     let project = TempProject::new();
     project.write("w.py", format!("{}{LOGGED_QUEUE}", crate::try_program::tables::CLIENT));

@@ -110,6 +110,7 @@ fn a_retry_without_a_pause_is_refused_with_the_reason() {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_every_shipped_suite_passes_at_its_declared_seeds() {
     let suites = INDEX.folders();
     assert!(suites.len() >= 8, "{suites:?}");

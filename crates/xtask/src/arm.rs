@@ -60,7 +60,7 @@ fn test(root: &Path, options: &Options) -> io::Result<()> {
         cross_build(root, &folder, &["test", "--no-run", "--lib", "--tests", "-p", "fencepost-machine"])?;
     for (number, test) in tests.iter().enumerate() {
         fs::copy(test, system.join(format!("test-{number}")))?;
-        script += &format!("/test-{number} '{filter}' || failed=1\n");
+        script += &format!("/test-{number} --include-ignored '{filter}' || failed=1\n");
     }
     script += &format!("[ $failed ] || echo '{TESTS_PASSED}'\n");
     if options.tests.is_none() {

@@ -24,11 +24,12 @@ mod slurm;
 mod tidy;
 mod tools;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use crate::gate::tier::Tier;
 use crate::outcome::TaskOutcome;
+use crate::process::root;
 use crate::programs::ProgramSelection;
 
 use clap::{Parser, Subcommand};
@@ -47,7 +48,7 @@ enum Task {
         /// Skip the tests of `fencepost-copy`, which need a build of their own
         #[arg(long)]
         quick: bool,
-        /// Run only format, lints, project rules and the short tests, for everyday work
+        /// Run only format, lints, project rules and the tests that need only Rust, for everyday work
         #[arg(long, conflicts_with = "quick")]
         fast: bool,
         /// Also run the long sweeps: more lock libraries, and a lock project in a release build
@@ -106,6 +107,10 @@ enum Task {
 }
 
 fn main() -> ExitCode {
+    if let Some(path) = tools::search_path() {
+        // SAFETY: no other thread exists yet.
+        unsafe { std::env::set_var("PATH", path) };
+    }
     let root = root();
     let outcome = match Cli::parse().task {
         Task::Test { fast: true, .. } => gate::run(&root, Tier::Fast),
@@ -132,10 +137,4 @@ fn main() -> ExitCode {
         eprintln!("error: {why}");
     }
     outcome.exit_code()
-}
-
-/// The root of the checkout that this binary was built in.
-fn root() -> PathBuf {
-    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    here.ancestors().nth(2).expect("the crate is two folders below the root").to_owned()
 }

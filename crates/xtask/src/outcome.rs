@@ -38,7 +38,7 @@ impl TaskOutcome {
 
     /// Returns 0, or 1 for a failure, or 2 if something could not run (1 with `CI=true`).
     pub fn exit_code(&self) -> ExitCode {
-        ExitCode::from(self.code(std::env::var("CI").is_ok_and(|ci| ci == "true")))
+        ExitCode::from(self.code(crate::process::is_ci()))
     }
 
     fn code(&self, ci: bool) -> u8 {

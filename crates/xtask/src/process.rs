@@ -116,6 +116,16 @@ pub fn succeeds(program: &str, args: &[&str]) -> bool {
     output_of(Command::new(program).args(args)).is_ok()
 }
 
+/// The root of the checkout that this binary was built in.
+pub fn root() -> PathBuf {
+    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
+    here.ancestors().nth(2).expect("the crate is two folders below the root").to_owned()
+}
+
+pub fn is_ci() -> bool {
+    std::env::var("CI").is_ok_and(|ci| ci == "true")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -139,7 +149,7 @@ mod tests {
 
     #[test]
     fn both_outputs_come_in_order() {
-        let mut shell = Command::new("sh");
+        let mut shell = Command::new("/bin/sh");
         shell.args(["-c", "echo one; echo two >&2; echo three; exit 3"]);
         let (mut screen, mut lines) = (Vec::new(), Vec::new());
         let status =

@@ -42,11 +42,13 @@ fn same_replies_to_generated(templates: &'static str, clients: usize, cases: u32
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn generated_commands_get_the_same_replies() {
     same_replies_to_generated(grammar::ALL, 1, 200);
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn generated_commands_of_several_clients_get_the_same_replies() {
     same_replies_to_generated(grammar::SHARED, 3, 100);
 }
@@ -65,6 +67,7 @@ fn same_replies(script: &str) {
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn blocked_clients_are_served_in_turn() {
     same_replies(
         "0 BLPOP a b 0
@@ -92,6 +95,7 @@ fn blocked_clients_are_served_in_turn() {
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn messages_reach_whoever_is_subscribed() {
     same_replies(
         "0 SUBSCRIBE a b
@@ -123,6 +127,7 @@ fn messages_reach_whoever_is_subscribed() {
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn transactions_see_changes_of_watched_keys() {
     same_replies(
         "0 WATCH a b
@@ -161,6 +166,7 @@ fn transactions_see_changes_of_watched_keys() {
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn clients_are_told_when_keys_change_that_they_track() {
     same_replies(
         "0 HELLO 3
@@ -217,6 +223,7 @@ fn clients_are_told_when_keys_change_that_they_track() {
 }
 
 #[test]
+#[ignore = "needs redis-server"]
 fn scripts_get_the_same_replies() {
     same_replies(
         "0 RPUSH l a b

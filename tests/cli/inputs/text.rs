@@ -58,6 +58,7 @@ fn the_names_in_a_history_do_nothing() {
 
 #[test]
 #[cfg(target_os = "linux")]
+#[ignore = "needs tracing"]
 fn the_output_of_a_program_does_nothing() {
     let project = TempProject::new();
     project.write("job.sh", r"printf 'a\033[35mb\007\n::error::MINE ##[error]\n' >&2; exit 3");

@@ -108,6 +108,7 @@ const COMMON_SITUATIONS: [&str; 8] =
     ["gets", "SHARE", "DuplicateKey", "LockTimeout", "Deadlock", "idle for", "disconnects", "restarts"];
 
 #[test]
+#[ignore = "needs tracing, postgres, mariadbd"]
 fn the_model_agrees_with_postgresql() {
     compare(
         ServerKind::Postgres,
@@ -118,6 +119,7 @@ fn the_model_agrees_with_postgresql() {
 }
 
 #[test]
+#[ignore = "needs tracing, postgres, mariadbd"]
 fn the_model_agrees_with_mariadb() {
     compare(ServerKind::Mysql, Dialect::Mysql, Dialect::Postgres, &[]);
 }

@@ -200,6 +200,7 @@ impl Sequence for ZooKeeperSequence {
 }
 
 #[test]
+#[ignore = "needs tracing, zookeeper"]
 fn zookeeper_and_its_model_agree() {
     let kinds = [
         "Created",

@@ -24,6 +24,7 @@ fn try_service(client: &str, handler: &str, options: &str) -> CommandOutput {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, python3, curl"]
 fn the_first_request_may_create_a_table() {
     let set_up = r#"if not sql("select 1 from pg_tables where tablename = 'total'"):
     committed("select pg_advisory_xact_lock(1)", "create table if not exists total (n int)")
@@ -45,6 +46,7 @@ fn the_first_request_may_create_a_table() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd, python3, curl"]
 fn a_race_starts_with_the_rows_that_the_session_had_written() {
     let handler = r#"if path == "/open":
     sql("create table if not exists coupon (used int)")
@@ -60,6 +62,7 @@ return 200"#;
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, mariadbd, python3, curl"]
 fn mariadb_says_which_table_of_a_join_was_written() {
     let schema = "create table shop (id int); create table stock (n int); insert into shop values (1); insert into stock values (5)";
     let options = format!(
@@ -79,6 +82,7 @@ return 200"#
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, python3, curl"]
 fn a_failed_write_is_missed_in_a_transaction_that_has_written_its_table() {
     let run = |on_error: &str| {
         let handler = format!(
@@ -96,6 +100,7 @@ return sql("commit") or 200"#
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, python3, curl"]
 fn a_failed_read_does_not_excuse_a_write_that_is_left_out() {
     let run = |on_error: &str| {
         let handler = format!(
@@ -116,6 +121,7 @@ return 200 if sql("insert into refund values (1) returning 1") and not sql("comm
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, python3, curl"]
 fn a_request_may_do_less_in_a_race_than_in_its_session() {
     // `/use` needs the ticket, and after that `/join` finds its member.
     let run = |count: &str| {

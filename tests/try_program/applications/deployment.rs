@@ -3,6 +3,7 @@
 use super::{project, shop, try_in, try_orders};
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn the_statements_of_workers_are_places() {
     let run = |program: String| try_in(&project(), "--faults none --request 'POST /report'", &program);
     for how in ["", "polls"] {
@@ -16,6 +17,7 @@ fn the_statements_of_workers_are_places() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn a_read_after_the_last_effect_of_a_job_is_no_place() {
     let project = project();
     let options = format!(
@@ -31,6 +33,7 @@ fn a_read_after_the_last_effect_of_a_job_is_no_place() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn a_job_that_is_queued_before_its_data_is_found() {
     let options = format!("--session 'curl -s -d 17 localhost:8000/invoice' --worker '{}'", shop("worker"));
     try_orders(&options, "early-job")
@@ -39,6 +42,7 @@ fn a_job_that_is_queued_before_its_data_is_found() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn a_scheduler_runs_once_and_has_to_stay_up() {
     let options = |option| format!("--request 'POST /report' --{option} '{}'", shop("worker report"));
     try_orders(&options("worker"), "").expect(1, &["no-lock:reports"]);
@@ -48,6 +52,7 @@ fn a_scheduler_runs_once_and_has_to_stay_up() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn two_requests_meet_in_one_process() {
     let requests = "--request 'POST /note -d ann' --request 'POST /note -d bob'";
     try_orders(requests, "shared")
@@ -58,12 +63,14 @@ fn two_requests_meet_in_one_process() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn each_copy_may_have_a_folder_of_its_own() {
     try_orders("--request 'POST /note -d ann'", "index").expect(254, &["before it listened"]);
     try_orders("--request 'POST /note -d ann' --own-folder index", "index").expect(0, &["Tried"]);
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn the_stub_does_not_answer_for_the_server_that_seeds_the_data() {
     for bugs in ["", "slow"] {
         let seed = format!(
@@ -76,6 +83,7 @@ fn the_stub_does_not_answer_for_the_server_that_seeds_the_data() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn an_expected_refusal_does_not_hide_the_other_answers_of_a_command() {
     let project = project();
     project.write("seed.sh", "redis-cli SET login:ann token; redis-cli SET order:1 new");
@@ -86,6 +94,7 @@ fn an_expected_refusal_does_not_hide_the_other_answers_of_a_command() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn a_limit_in_the_memory_of_a_service_is_no_result_of_a_race() {
     // The runs without overlap use up the limit of each process.
     let request = "--jobs 1 --request 'POST /visit'";

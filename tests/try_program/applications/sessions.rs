@@ -17,6 +17,7 @@ fn with_verdict(json: &str, wanted: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn each_request_races_with_itself_and_with_those_that_share_its_data() {
     let broken = try_orders(&format!("{SESSION} --format json"), "cart cancel-and-ship").expect(1, &[]);
     assert_eq!(
@@ -33,6 +34,7 @@ fn each_request_races_with_itself_and_with_those_that_share_its_data() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn a_write_that_every_request_makes_is_raced_only_with_itself() {
     let session = "--session 'curl localhost:8000/a localhost:8000/b; curl -X POST localhost:8000/report localhost:8000/login'";
     let correct = try_orders(&format!("{session} --format json"), "visits").expect(0, &[]);
@@ -41,6 +43,7 @@ fn a_write_that_every_request_makes_is_raced_only_with_itself() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn a_finding_is_repeated_and_saved_as_one_race() {
     let project = project();
     let options = format!("{SESSION} --faults none --skip '*orders*' --save-test race.toml --html race.html");
@@ -58,6 +61,7 @@ fn a_finding_is_repeated_and_saved_as_one_race() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn faults_come_after_all_orders() {
     // The first race needs a fault to break, and the second only an order.
     let session = "--session 'curl -X POST localhost:8000/limit; curl -X POST localhost:8000/note -d ann; curl -X POST localhost:8000/note -d bob'";
@@ -69,6 +73,7 @@ fn faults_come_after_all_orders() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn parts_split_the_races() {
     let project = project();
     let part = |part| {
@@ -84,6 +89,7 @@ fn parts_split_the_races() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn logins_in_memory_lead_to_one_process() {
     let options = format!("{SESSION} --race 'POST /cart'");
     try_orders(&options, "memory cart").expect(1, &["cart is 1 instead of 2"]);
@@ -100,6 +106,7 @@ fn logins_in_memory_lead_to_one_process() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn the_tokens_of_a_recording_are_replaced() {
     let entry = |path: &str, headers: Value, cookie: &str, body: Value| {
         let cookies =
@@ -133,6 +140,7 @@ fn the_tokens_of_a_recording_are_replaced() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn a_session_that_has_not_tested_its_requests_is_never_ok() {
     let login = "curl -s -X POST localhost:8000/login";
     for (session, reason) in [
@@ -151,6 +159,7 @@ fn a_session_that_has_not_tested_its_requests_is_never_ok() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn options_that_contradict_a_session_are_refused() {
     for (options, reason) in [
         ("--race x", "needs `--session`"),
@@ -165,6 +174,7 @@ fn options_that_contradict_a_session_are_refused() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3, curl"]
 fn a_race_stops_at_its_first_finding_unless_it_is_named() {
     let session = "--jobs 1 --session 'curl -X POST localhost:8000/visit'";
     try_orders(session, "lost-visits").expect(1, &["no-lock:visits", "Tried 1 order "]);

@@ -239,6 +239,7 @@ fn every_option_of_every_preset_has_an_effect_or_is_named() {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_every_setting_has_an_effect_or_is_named_beside_every_switch() {
     check_all(false, |_, (switch, _), spec| {
         !OUT_OF_REACH.iter().any(|(other, name)| other == switch && spec.name.starts_with(name))
@@ -246,6 +247,7 @@ fn long_sweep_every_setting_has_an_effect_or_is_named_beside_every_switch() {
 }
 
 #[test]
+#[ignore = "needs --long"]
 fn long_sweep_every_option_has_an_effect_or_is_named_beside_every_switch() {
     check_all(true, |_, _, _| true);
 }

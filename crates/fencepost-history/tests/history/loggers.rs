@@ -1,9 +1,8 @@
-//! Runs the loggers for other languages, if the language is installed, and reads what they write.
+//! Runs the loggers for other languages, and reads what they write.
 
 use super::reading::events;
 use fencepost_history::read::Format;
 use fencepost_history::{Action, Phase};
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -18,20 +17,9 @@ fn scratch(name: &str) -> PathBuf {
     folder
 }
 
-/// Runs a command, and returns `false` if the program is not installed. The notice about that is written
-/// directly to stderr, because the test harness would capture `eprintln!`.
-fn ran(command: &mut Command) -> bool {
-    match command.output() {
-        Ok(output) => {
-            assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
-            true
-        }
-        Err(error) => {
-            let program = command.get_program().to_string_lossy().into_owned();
-            let _ = writeln!(std::io::stderr(), "not run: the logger that needs `{program}`: {error}");
-            false
-        }
-    }
+fn run(command: &mut Command) {
+    let output = command.output().unwrap_or_else(|error| panic!("{command:?}: {error}"));
+    assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
 }
 
 fn read_back(file: &Path) {
@@ -50,18 +38,19 @@ fn read_back(file: &Path) {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn python() {
     let file = scratch("python").join("history.jsonl");
     let program = "import sys; from fencepost_log import FencepostLog; log = FencepostLog(sys.argv[1], 'pod \"3\"'); \
                    log.log('acquiring', 'orders'); log.log('acquired', 'orders', 33); log.log('releasing', 'orders')";
     let mut python = Command::new("python3");
     python.env("PYTHONDONTWRITEBYTECODE", "1").env("PYTHONPATH", loggers());
-    if ran(python.args(["-c", program]).arg(&file)) {
-        read_back(&file);
-    }
+    run(python.args(["-c", program]).arg(&file));
+    read_back(&file);
 }
 
 #[test]
+#[ignore = "needs javac"]
 fn java() {
     let folder = scratch("java");
     let main = "public class Main { public static void main(String[] a) throws Exception {
@@ -69,18 +58,14 @@ fn java() {
         log.log(\"acquiring\", \"orders\", 0); log.log(\"acquired\", \"orders\", 33); log.log(\"releasing\", \"orders\", 0); } }";
     std::fs::write(folder.join("Main.java"), main).unwrap();
     let mut javac = Command::new("javac");
-    let compiled = ran(javac
-        .arg("-d")
-        .arg(&folder)
-        .arg(folder.join("Main.java"))
-        .arg(loggers().join("FencepostLog.java")));
+    run(javac.arg("-d").arg(&folder).arg(folder.join("Main.java")).arg(loggers().join("FencepostLog.java")));
     let file = folder.join("history.jsonl");
-    if compiled && ran(Command::new("java").arg("-cp").arg(&folder).arg("Main").arg(&file)) {
-        read_back(&file);
-    }
+    run(Command::new("java").arg("-cp").arg(&folder).arg("Main").arg(&file));
+    read_back(&file);
 }
 
 #[test]
+#[ignore = "needs go"]
 fn search() {
     let folder = scratch("go");
     std::fs::create_dir(folder.join("fencepostlog")).unwrap();
@@ -92,9 +77,8 @@ fn search() {
 \tlog.Log(\"acquiring\", \"orders\", 0)\n\tlog.Log(\"acquired\", \"orders\", 33)\n\tlog.Log(\"releasing\", \"orders\", 0)\n}\n";
     std::fs::write(folder.join("main.go"), main).unwrap();
     let file = folder.join("history.jsonl");
-    if ran(Command::new("go").current_dir(&folder).args(["run", "."]).arg(&file)) {
-        read_back(&file);
-    }
+    run(Command::new("go").current_dir(&folder).args(["run", "."]).arg(&file));
+    read_back(&file);
 }
 
 #[path = "../../loggers/fencepost_log.rs"]

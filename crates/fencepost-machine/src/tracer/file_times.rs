@@ -294,6 +294,7 @@ mod tests {
 
     /// On x86-64, the tracer answers the first call from each function, and the stub answers the others.
     #[test]
+    #[ignore = "needs tracing, python3"]
     fn each_way_to_ask_shows_such_files_as_old() {
         use crate::host::{Host, ProgramCommand};
         use std::io::Read;

@@ -5,6 +5,7 @@ use fencepost_machine::host::ProgramExit;
 use std::io::Write;
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_daemon_ends_when_its_work_is_done() {
     let script =
         "os.fork() and os._exit(0); os.setsid(); os.fork() and os._exit(0); time.sleep(5); print('done')";
@@ -12,6 +13,7 @@ fn a_daemon_ends_when_its_work_is_done() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn a_background_client_ends_with_its_own_exit_code() {
     let host = &mut *tracer();
     let client = "(exec 3<>/dev/tcp/127.0.0.1/6379; read -u 3 line; echo $line; exit 3) &";
@@ -25,6 +27,7 @@ fn a_background_client_ends_with_its_own_exit_code() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_daemon_gets_the_signal_to_terminate() {
     let host = &mut *tracer();
     let started = start(host, &python("os.fork() and os._exit(0); os.setsid(); time.sleep(5)"));
@@ -34,6 +37,7 @@ fn a_daemon_gets_the_signal_to_terminate() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, python3"]
 fn stray_processes_do_not_keep_a_program_alive() {
     let host = &mut *tracer();
     let script = r#"

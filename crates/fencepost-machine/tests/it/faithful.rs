@@ -32,6 +32,7 @@ fn both_print(script: &str, expected: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn ignored_signals_do_not_disturb_a_wait() {
     let script = r#"
 signal.signal(signal.SIGALRM, signal.SIG_IGN); signal.setitimer(signal.ITIMER_REAL, 0.007, 0.007)
@@ -45,6 +46,7 @@ waits(lambda: (c(libc.select(0, None, None, None, time_left)), time_left[:]))"#;
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_handler_ends_a_sleep_and_restarts_a_receive() {
     let script = r#"
 near, far = socketpair(); far.setblocking(False); signal.set_wakeup_fd(far.fileno())
@@ -56,6 +58,7 @@ print(c(libc.nanosleep(longs(900, 0), left)), 800 < left[0] < 900); signal.alarm
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_stopped_process_waits_until_it_is_continued() {
     let script = r#"
 child = os.fork()
@@ -67,6 +70,7 @@ print('continuing'); os.kill(child, signal.SIGCONT); print(os.waitpid(child, 0)[
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn bad_arguments_get_the_errors_of_the_kernel() {
     let script = r#"
 print(c(libc.nanosleep(longs(0, 2000 * MS), None)), c(libc.nanosleep(longs(-1, 0), None)), c(libc.nanosleep(8, None)))
@@ -76,6 +80,7 @@ s = socket(); print([c(libc.setsockopt(it, SOL_SOCKET, SO_RCVTIMEO, longs(0, MS)
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn sockets_time_out_in_every_call() {
     let script = r#"
 timeout = struct.pack('ll', 0, 40000); server = create_server(('127.0.0.1', 0))
@@ -91,6 +96,7 @@ waits(lambda: 0 < near.send(bytes(8 * MS)) < 8 * MS); waits(lambda: os.write(nea
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn signal_timers_fire_and_can_be_read() {
     let script = r#"
 signal.setitimer(signal.ITIMER_REAL, 900, 7); left, every = signal.getitimer(signal.ITIMER_REAL)
@@ -109,6 +115,7 @@ libc.timer_settime(timer, 1, longs(0, 0, *divmod(time.monotonic_ns() + 30 * MS, 
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_timer_file_survives_dup_and_forgets_expirations_when_set() {
     let script = r#"
 start = time.monotonic(); first = libc.timerfd_create(time.CLOCK_MONOTONIC, 0)
@@ -121,6 +128,7 @@ libc.timerfd_gettime(timer, setting); print(setting[0], 800 < setting[2] <= 900)
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_priority_inheriting_mutex_times_out_by_the_wall_clock() {
     let script = r#"
 attributes, mutex, done = longs(0), longs(*[0] * 8), _thread.allocate_lock(); done.acquire()
@@ -131,6 +139,7 @@ _thread.start_new_thread(lambda: (waits(lock), done.release()), ()); done.acquir
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn files_age_by_the_clock_of_the_program() {
     let script = r#"
 def is_since(path, start): return start - 0.02 < os.stat(path).st_mtime <= time.time()
@@ -149,6 +158,7 @@ print(status[14] * 1000 * MS + status[15] == os.stat('folder/file').st_mtime_ns,
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn all_clocks_advance_together() {
     let script = r#"
 def uptime(): info = longs(*[0] * 16); libc.sysinfo(info); return info[0]
@@ -162,6 +172,7 @@ print(boot() - 1 <= uptime() <= boot() + 1)"#;
 
 #[test]
 #[cfg(target_arch = "x86_64")]
+#[ignore = "needs tracing, python3"]
 fn the_time_stamp_counter_follows_the_clock() {
     let counter = r#"
 import ctypes, mmap
@@ -176,6 +187,7 @@ def during(seconds): start = rdtsc(); time.sleep(seconds); return rdtscp() - sta
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_port_can_be_bound_twice_only_with_the_option_for_it() {
     let script = r#"
 for shares in False, True:
@@ -185,6 +197,7 @@ for shares in False, True:
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_datagram_can_be_answered() {
     let script = r#"
 def talk(family, server_name, client_name):
@@ -199,6 +212,7 @@ print({talk(AF_UNIX, 'server', 'client'), talk(AF_UNIX, '', ''), talk(inet, (hos
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_timer_fires_on_time_while_the_program_keeps_reading_the_clock() {
     let script = r#"
 fired = []; signal.signal(signal.SIGALRM, lambda *_: fired.append(True)); signal.setitimer(signal.ITIMER_REAL, 0.001)
@@ -208,6 +222,7 @@ print(fired)"#;
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_loop_that_waits_for_the_clock_to_move_ends_soon() {
     let script =
         "start, turns = time.monotonic(), 0\nwhile time.monotonic() == start: turns += 1\nprint(turns < 200)";

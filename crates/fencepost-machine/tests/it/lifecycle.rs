@@ -6,6 +6,7 @@ use fencepost_model::StopFlag;
 use std::path::Path;
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_wait_after_a_signal_handler_has_its_own_deadline() {
     let script = r#"
 import _thread
@@ -20,6 +21,7 @@ for wait in time.sleep, lambda seconds: lock.acquire(timeout=seconds):
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_terminated_program_runs_its_handler() {
     let host = &mut *tracer();
     let script = "signal.signal(15, lambda *_: (time.sleep(2), print('bye'), sys.exit())); time.sleep(99)";
@@ -31,6 +33,7 @@ fn a_terminated_program_runs_its_handler() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_forgotten_program_leaves_nothing_behind() {
     let host = &mut *tracer();
     let script = "s = create_server(('', 80)); signal.alarm(9); os.fork(); os.write(1, b'%d ' % os.getpid()); s.accept()";
@@ -50,6 +53,7 @@ fn a_forgotten_program_leaves_nothing_behind() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn the_machine_selects_clock_and_random_numbers() {
     let host = &mut *tracer();
     let [first, other, again] = [1, 2, 1].map(|machine| {
@@ -60,6 +64,7 @@ fn the_machine_selects_clock_and_random_numbers() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn all_clocks_step_including_those_of_later_servers() {
     let host = &mut *tracer();
     let mut early = start(host, &bash("sleep 0.1; date +%s"));
@@ -71,6 +76,7 @@ fn all_clocks_step_including_those_of_later_servers() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn the_stop_flag_interrupts_a_busy_program() {
     let (host, stop) = (&mut *tracer(), StopFlag::new());
     host.stop_on(stop.clone());
@@ -80,6 +86,7 @@ fn the_stop_flag_interrupts_a_busy_program() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn polling_threads_let_time_pass_cheaply() {
     let script = r#"
 import _thread

@@ -17,6 +17,7 @@ for family, server in (AF_INET, "127.0.0.9"), (AF_INET6, "::1"):
 "#;
 
 #[test]
+#[ignore = "needs tracing, postgres, python3"]
 fn connections_to_all_hosts_are_accepted_with_their_names() {
     let host = &mut *tracer();
     let script = r#"
@@ -37,6 +38,7 @@ os.wait(); print(a.recv(9))"#;
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn copies_listen_on_the_same_port() {
     let host = &mut *tracer();
     let real = TcpListener::bind("127.0.0.1:0").unwrap();
@@ -65,6 +67,7 @@ else: a.accept()[0].send(b"hi")"#
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn datagrams_reach_only_own_sockets() {
     let real = UdpSocket::bind("127.0.0.1:0").unwrap();
     real.set_nonblocking(true).unwrap();
@@ -81,6 +84,7 @@ print(a.recvfrom(9)); a.connect(("127.0.0.1", {port})); print(os.write(a.fileno(
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn unix_sockets_are_private() {
     let (host, folder) = (&mut *tracer(), tempfile::tempdir().unwrap());
     let real = folder.path().join("real");
@@ -103,6 +107,7 @@ print(s.getsockname(), c.getpeername()); os.unlink("control")"#,
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn sends_are_held_and_connections_refused() {
     let host = &mut *tracer();
     let script =

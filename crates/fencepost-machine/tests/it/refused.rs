@@ -3,6 +3,7 @@
 use crate::output_of;
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn calls_that_escape_the_tracer_and_unknown_calls_fail() {
     // Natively, these arguments give other errors.
     let calls =
@@ -24,6 +25,7 @@ print(call({unshare}, {network}), call({unshare}, {files}), call(400), call(9999
 
 #[test]
 #[cfg(target_arch = "x86_64")]
+#[ignore = "needs tracing, python3"]
 fn calls_of_i386_fail() {
     // The code calls `getpid` with `int 0x80`. A kernel without support for i386 answers with SIGSEGV.
     let script = r#"

@@ -6,6 +6,7 @@ use fencepost_model::{Instant, Span};
 /// Each stop is a voluntary switch of context, which the kernel counts.
 #[test]
 #[cfg(target_arch = "x86_64")]
+#[ignore = "needs tracing, python3"]
 fn clock_readings_and_calls_for_unchanged_files_hardly_stop() {
     let script = r#"
 import resource
@@ -19,6 +20,7 @@ print([stops(it) < 200 for it in calls])"#;
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn all_functions_show_the_same_time() {
     let script = r#"
 import ctypes
@@ -31,6 +33,7 @@ print(libc.time(None), libc.time(ctypes.byref(seconds)), seconds.value, time.tim
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_process_that_wakes_without_a_stop_sees_the_new_time() {
     let script = r#"
 start, (near, far) = time.monotonic(), os.pipe()
@@ -40,6 +43,7 @@ time.sleep(900); os.write(far, b'x'); os.wait()"#;
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_step_of_the_clock_reaches_a_process_in_an_untraced_call() {
     let script = "signal.signal(signal.SIGTERM, lambda *_: print(round(time.time() - start)))
 start = time.time()
@@ -56,6 +60,7 @@ while True: signal.pause()";
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_busy_wait_ends_on_time_and_its_readings_are_fast_again() {
     let script = r#"
 import resource

@@ -45,6 +45,7 @@ fn settings(wait: usize, wait_timeout: Span) -> FailoverSettings {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn a_lock_and_its_tokens_survive_a_failover() {
     let mut group = Group::start().await;
     let copied = start(LockSetup::sentinel(group.sentinels("shop"), settings(1, Span::from_secs(30))));
@@ -77,6 +78,7 @@ async fn a_lock_and_its_tokens_survive_a_failover() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn no_lock_comes_from_a_replica_or_an_unknown_group() {
     let primary = Redis::start().await;
     let replica = Redis::with(&format!("replicaof 127.0.0.1 {}", primary.port)).await;

@@ -19,6 +19,7 @@ async fn has_key(server: &Redis) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+#[ignore = "needs shell, redis-server"]
 async fn contenders_exclude_each_other_and_get_growing_tokens() {
     for wait_by in [WaitBy::Polling, WaitBy::Notice] {
         let server = Redis::start().await;
@@ -35,6 +36,7 @@ async fn contenders_exclude_each_other_and_get_growing_tokens() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn the_contention_test_loses_updates_without_exclusion() {
     let server = Redis::start().await;
     let clients = [(); 3].map(|()| start(LockSetup::redis(server.url(), patient())));
@@ -42,6 +44,7 @@ async fn the_contention_test_loses_updates_without_exclusion() {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn a_held_lock_is_refused_until_its_guard_is_dropped() {
     let server = Redis::start().await;
     let locks = start(LockSetup::redis(server.url(), patient()));
@@ -59,6 +62,7 @@ async fn a_held_lock_is_refused_until_its_guard_is_dropped() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn a_renewed_lock_outlives_its_first_lease_and_another_one_does_not() {
     let (server, ttl) = (Redis::start().await, Span::from_secs(3));
     let locks = start(LockSetup::redis(server.url(), renewed(ttl)));
@@ -74,6 +78,7 @@ async fn a_renewed_lock_outlives_its_first_lease_and_another_one_does_not() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn the_holder_hears_of_a_loss_and_leaves_the_next_holder_alone() {
     let server = Redis::start().await;
     let locks = start(LockSetup::redis(server.url(), renewed(patient().ttl)));
@@ -86,6 +91,7 @@ async fn the_holder_hears_of_a_loss_and_leaves_the_next_holder_alone() {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn an_extension_moves_the_expiry_even_if_the_server_has_forgotten_the_script() {
     let server = Redis::start().await;
     let guard = start(LockSetup::redis(server.url(), patient())).acquire("orders", ONCE).await.unwrap();
@@ -102,6 +108,7 @@ async fn an_extension_moves_the_expiry_even_if_the_server_has_forgotten_the_scri
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn a_dead_server_ends_the_lease_and_grants_nothing_until_it_is_back() {
     let mut server = Redis::start().await;
     let locks = start(LockSetup::redis(server.url(), renewed(Span::from_secs(2))));
@@ -117,6 +124,7 @@ async fn a_dead_server_ends_the_lease_and_grants_nothing_until_it_is_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn a_paused_server_ends_the_lease_although_no_command_times_out() {
     let server = Redis::start().await;
     let locks = start(LockSetup::redis(server.url(), renewed(Span::from_secs(2))));
@@ -132,6 +140,7 @@ async fn a_paused_server_ends_the_lease_although_no_command_times_out() {
 
 /// Tokens keep growing only if the server keeps its data.
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn the_client_reconnects_after_a_restart() {
     for (config, token) in [("appendonly yes\nappendfsync always", 2), ("", 1)] {
         let mut server = Redis::with(config).await;
@@ -144,6 +153,7 @@ async fn the_client_reconnects_after_a_restart() {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn a_local_lock_excludes_one_on_a_thread_and_stops_with_its_local_set() {
     let server = Redis::start().await;
     let setup = || LockSetup::redis(server.url(), RedisSettings { fencing: true, ..patient() });
@@ -161,6 +171,7 @@ async fn a_local_lock_excludes_one_on_a_thread_and_stops_with_its_local_set() {
 
 /// The server holds the acquire back, so that it is executed after the caller has gone.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn a_cancelled_acquire_leaves_no_key() {
     let server = Redis::start().await;
     let locks = start(LockSetup::redis(server.url(), RedisSettings { fencing: true, ..patient() }));
@@ -177,6 +188,7 @@ async fn a_cancelled_acquire_leaves_no_key() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn an_acquire_without_an_answer_is_unknown() {
     let server = Redis::start().await;
     let settings = RedisSettings { command_timeout: Span::from_secs(1), ..patient() };
@@ -192,6 +204,7 @@ async fn an_acquire_without_an_answer_is_unknown() {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn an_error_of_the_server_is_no_grant() {
     for (setup, code) in [
         ("CONFIG SET maxmemory 1", "OOM"),
@@ -208,6 +221,7 @@ async fn an_error_of_the_server_is_no_grant() {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn the_url_gives_the_password_and_the_database() {
     let server = Redis::with("requirepass secret").await;
     let locks = |login: &str, database: u8| {
@@ -236,6 +250,7 @@ async fn a_server_of_another_kind_grants_nothing() {
 
 /// The command does not fit into the socket's buffer, and its reply takes many reads.
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn a_large_command_and_its_reply_arrive_whole() {
     let server = Redis::start().await;
     let _locks = start(LockSetup::custom_redis(server.url(), patient(), |env, redis, _| {
@@ -295,6 +310,7 @@ impl Lock for Scripted {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn a_lock_of_your_own_runs_scripts_and_its_panic_ends_every_lease() {
     let server = Redis::start().await;
     let locks = start(LockSetup::custom_redis(server.url(), patient(), |env, redis, _| Scripted(env, redis)));

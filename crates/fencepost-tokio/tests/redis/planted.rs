@@ -14,6 +14,7 @@ fn twins(settings: RedisSettings, defect: &str) -> [(RedisSettings, bool); 2] {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn only_a_defective_release_deletes_the_key_of_the_next_holder() {
     for defect in ["release-no-owner-check", "constant-owner-token"] {
         for (settings, is_planted) in twins(patient(), defect) {
@@ -29,6 +30,7 @@ async fn only_a_defective_release_deletes_the_key_of_the_next_holder() {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn only_a_defective_extension_misses_the_loss() {
     for (settings, is_planted) in twins(patient(), "extend-false-success") {
         let server = Redis::start().await;
@@ -39,6 +41,7 @@ async fn only_a_defective_extension_misses_the_loss() {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn only_a_defective_acquire_leaves_its_key_after_a_time_out() {
     let settings = RedisSettings { command_timeout: Span::from_secs(1), ..patient() };
     for (settings, is_planted) in twins(settings, "ambiguous-acquire-abandoned") {

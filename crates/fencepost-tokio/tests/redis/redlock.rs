@@ -19,6 +19,7 @@ fn settings() -> RedlockSettings {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+#[ignore = "needs shell, redis-server"]
 async fn three_of_five_servers_give_exclusion_and_two_give_no_lock() {
     let (mut servers, urls) = five().await;
     let clients = [
@@ -43,6 +44,7 @@ async fn three_of_five_servers_give_exclusion_and_two_give_no_lock() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs shell, redis-server"]
 async fn the_lease_is_renewed_until_a_majority_has_lost_the_key() {
     let (servers, urls) = five().await;
     let settings = RedlockSettings { renew: Some(Span::from_millis(50)), ..settings() };
@@ -57,6 +59,7 @@ async fn the_lease_is_renewed_until_a_majority_has_lost_the_key() {
 }
 
 #[tokio::test]
+#[ignore = "needs shell, redis-server"]
 async fn only_a_defective_lock_is_granted_by_a_minority() {
     let (mut servers, urls) = five().await;
     servers[..3].iter_mut().for_each(Redis::kill);

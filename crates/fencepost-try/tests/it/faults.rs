@@ -30,6 +30,7 @@ fn place_of(test: &Test, command: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn slow_work_lets_the_rest_of_a_program_renew_its_lock() {
     let test = Test::on_model(shell(RENEWED));
     let place = place_of(&test, "SET done yes");
@@ -44,6 +45,7 @@ fn slow_work_lets_the_rest_of_a_program_renew_its_lock() {
 
 /// A reply counts as a single place even if a pause delays it, so later places keep their numbers.
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn an_answer_that_is_seen_after_a_pause_is_one_place() {
     let test = Test::on_model(shell(RENEWED));
     let (calm, paused) = (test.run(&[]), test.run(&["w1:4:pause:1s"]));
@@ -55,6 +57,7 @@ fn an_answer_that_is_seen_after_a_pause_is_one_place() {
 /// Data lost during a network outage arrives with TCP's next retransmission: after 0.2, 0.6, 1.4, 3 or 6.2
 /// seconds.
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_silent_connection_loses_nothing_and_delivers_it_late() {
     let test = Test::on_model(shell(RENEWED));
     let place = place_of(&test, "SET done yes");
@@ -89,6 +92,7 @@ ask "DEL lock:stock"
 /// A pause loses an update even if waiters give up early, because a later job takes the lock, as in
 /// production.
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_pause_does_harm_to_programs_that_wait_for_a_short_time_only() {
     for tries in ["1", "10"] {
         let test = Test::on_model(shell(&WITHOUT_WAITING.replace("$1", tries)));

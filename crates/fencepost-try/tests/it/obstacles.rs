@@ -11,6 +11,7 @@ fn describe(script: &str) -> (String, String) {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, etcd"]
 fn a_program_that_cannot_be_tested_gets_a_reason_and_advice() {
     let connect = "exec 3<>/dev/tcp/127.0.0.1/6379;";
     for (script, message, help) in [

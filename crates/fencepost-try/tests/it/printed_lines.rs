@@ -31,12 +31,14 @@ fn mailer(prints: &str, effect: &str) -> TryReport {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_job_that_is_done_twice_is_damage() {
     let report = mailer("sent the invoice of order 17", r"sent the invoice of order (\d+)");
     assert_eq!(damage(&report), Some("`17` was done twice"));
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn late_work_without_the_name_of_a_job_is_counted() {
     assert_eq!(damage(&mailer("sent an invoice", "^sent")), Some("the work was done twice instead of once"));
 }
@@ -62,6 +64,7 @@ fn with_two_keys(permits: usize) -> Test {
 /// Three copies share a semaphore with two permits, so one has to wait about a second. Two holders at once
 /// are a finding only if the user declares a single permit.
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_semaphore_may_have_as_many_holders_as_permits() {
     assert_ok(&with_two_keys(2).search());
     assert_eq!(
@@ -73,6 +76,7 @@ fn a_semaphore_may_have_as_many_holders_as_permits() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_pause_lets_one_copy_too_many_into_a_semaphore() {
     let report = Test { kinds: vec![FaultType::Pause], ..with_two_keys(2) }.search();
     assert_eq!(damage(&report), Some("3 copies worked at once, but the semaphore allows 2"));
@@ -80,6 +84,7 @@ fn a_pause_lets_one_copy_too_many_into_a_semaphore() {
 
 /// With starts that are 10 ms apart, only another order shows the race.
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_semaphore_gets_orders() {
     let search = |acquire| {
         let mut test = semaphore(2, acquire, "ask 'DECR holders'");
@@ -92,6 +97,7 @@ fn a_semaphore_gets_orders() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_permit_of_a_killed_copy_has_to_come_back() {
     let search = |expiry| {
         let acquire = format!(r#"[ "$(ask "SET permit $$ NX {expiry}")" = +OK ] || exit 0"#);

@@ -17,31 +17,29 @@ struct Example {
     name: String,
     folder: String,
     command: Vec<String>,
-    /// Why the example program could not be built, if so. Its test is then skipped, because
-    /// `cargo xtask programs` has already reported the problem.
+    /// Why the example program could not be built, if so.
     problem: Option<String>,
 }
 
-pub fn program(name: &str) -> Option<ProgramCommand> {
+pub fn program(name: &str) -> ProgramCommand {
     let list = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/programs.json");
     let list = std::fs::read_to_string(list).expect("run `cargo xtask programs` first");
     let examples: Vec<Example> = serde_json::from_str(&list).expect("the list of programs is valid JSON");
     let example =
         examples.into_iter().find(|example| example.name == name).expect("the program is in the list");
-    if let Some(problem) = example.problem {
-        eprintln!("not run: {name}: {problem}");
-        return None;
-    }
+    assert_eq!(example.problem, None, "{name} is not installed");
     let words: Vec<&str> = example.command.iter().map(String::as_str).collect();
-    Some(command(&words, Some(&example.folder)))
+    command(&words, Some(&example.folder))
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn a_pause_before_the_write_loses_an_update_and_a_fencing_token_prevents_it() {
     check_pauses(&LANGUAGES);
 }
 
 #[test]
+#[ignore = "needs --long, tracing, examples, redis-server"]
 fn long_sweep_of_pauses_in_java_and_rust() {
     check_pauses(&["java", "rust"]);
 }
@@ -50,7 +48,7 @@ fn check_pauses(languages: &[&str]) {
     for &language in languages {
         for (kind, is_harmed) in [("unfenced", true), ("fenced", false)] {
             let name = format!("{language}/{kind}");
-            let Some(program) = program(&name) else { continue };
+            let program = program(&name);
             let report = Test::on_real_redis(program).pause_before_write();
             assert_eq!(
                 (loses_update(&report), damage(&report).is_some()),
@@ -62,19 +60,22 @@ fn check_pauses(languages: &[&str]) {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, examples, redis-server"]
 fn long_sweep_a_fenced_program_comes_out_clean_under_every_kind_of_fault() {
-    let Some(program) = program("go/fenced") else { return };
+    let program = program("go/fenced");
     let kinds = FaultType::ALL.into_iter().filter(|kind| *kind != FaultType::Failover).collect();
     assert_ok(&Test { kinds, depth: 1, ..Test::on_real_redis(program) }.search());
 }
 
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn a_run_repeats() {
     check_repeats(&LANGUAGES, 3);
 }
 
 /// Java is left out, because Redisson's threads race for their connections.
 #[test]
+#[ignore = "needs --long, tracing, examples, redis-server"]
 fn long_sweep_of_repeated_runs() {
     check_repeats(&["go", "node", "python", "rust"], 10);
 }
@@ -82,7 +83,7 @@ fn long_sweep_of_repeated_runs() {
 /// Checks that everything happens in the same order in each run.
 fn check_repeats(languages: &[&str], runs: usize) {
     for language in languages {
-        let Some(program) = program(&format!("{language}/unfenced")) else { continue };
+        let program = program(&format!("{language}/unfenced"));
         let test = Test::on_real_redis(program);
         let first = transcript(&test.run(&[]));
         for _ in 1..runs {
@@ -96,8 +97,9 @@ fn check_repeats(languages: &[&str], runs: usize) {
 
 /// One failed renewal makes python-redis-lock lose an update, because its renewal thread silently exits.
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn an_error_during_a_renewal_loses_an_update() {
-    let Some(mut program) = program("python-redis-lock/unfenced") else { return };
+    let mut program = program("python-redis-lock/unfenced");
     program.arguments.push("45".into());
     let test = Test::on_real_redis(program);
     let renewal =

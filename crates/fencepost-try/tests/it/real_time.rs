@@ -32,17 +32,20 @@ fn free_port() -> u16 {
 
 /// A pause causes a lost update in real time, too. The test retries, because timing varies on a busy machine.
 #[test]
+#[ignore = "needs tracing"]
 fn a_pause_loses_an_update_in_real_time() {
     // The pause is long enough for the waiter to take the lock and finish, even on a busy machine.
     assert!((0..8).any(|_| loses_update(&in_real_time(free_port()).replay("w1:5:pause:6s"))));
 }
 
 #[test]
+#[ignore = "needs --long, tracing"]
 fn long_sweep_a_search_in_real_time_finds_the_pause() {
     assert!((0..3).any(|_| loses_update(&in_real_time(free_port()).search())));
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn whoever_has_the_port_is_named() {
     let (_listener, port) = listener();
     let error = in_real_time(port).try_search(None).expect_err("the port is taken");

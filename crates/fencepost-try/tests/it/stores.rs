@@ -9,29 +9,22 @@ use fencepost_try::output_lines::LinePatterns;
 use fencepost_try::record::Happening;
 use fencepost_try::store::{Replication, ServerKind};
 
-/// Whether to skip a test because its server is not installed. `cargo xtask test` installs the servers, and
-/// fails in CI if it cannot.
-fn is_missing(kind: ServerKind) -> bool {
-    kind.installed().inspect_err(|error| eprintln!("not run: {error}")).is_err()
-}
-
 #[test]
+#[ignore = "needs tracing, examples, redis-server"]
 fn a_program_takes_the_same_course_with_the_model_and_with_a_real_server() {
     compare_with_the_model(&LANGUAGES[..1]);
 }
 
 #[test]
+#[ignore = "needs --long, tracing, examples, redis-server"]
 fn long_sweep_of_more_languages_with_the_model() {
     compare_with_the_model(&LANGUAGES[1..]);
     compare_with_the_model(&["rust"]);
 }
 
 fn compare_with_the_model(languages: &[&str]) {
-    if is_missing(ServerKind::Redis) {
-        return;
-    }
     for language in languages {
-        let Some(program) = program(&format!("{language}/unfenced")) else { continue };
+        let program = program(&format!("{language}/unfenced"));
         let tests = [Test::on_model, Test::on_real_redis].map(|test| test(program.clone()));
         let [model, real] = tests.each_ref().map(Test::pause_before_write);
         assert!(loses_update(&model), "{language}");
@@ -70,10 +63,8 @@ all "DEL lock"
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_failover_loses_the_lock_only_if_the_replica_is_behind() {
-    if is_missing(ServerKind::Redis) {
-        return;
-    }
     let mut test = with_lock_on(&[6379]);
     test.setup.replication = Some(Replication::Managed);
     assert_ok(&test.replay("w1:2:failover"));
@@ -85,10 +76,8 @@ fn a_failover_loses_the_lock_only_if_the_replica_is_behind() {
 
 /// The sentinel's timer has a random jitter, and a time-out that is too short shows in one run of five.
 #[test]
+#[ignore = "needs --long, tracing, redis-server"]
 fn long_sweep_of_failovers_in_which_the_sentinel_trusts_the_new_primary() {
-    if is_missing(ServerKind::Redis) {
-        return;
-    }
     let mut test = Test::on_real_redis(shell(
         r#"
 exec 4<>/dev/tcp/127.0.0.1/26379
@@ -118,6 +107,7 @@ true
 /// A lock on three servers survives a lost request or a restart without data, but both together lose an
 /// update.
 #[test]
+#[ignore = "needs tracing, redis-server"]
 fn a_majority_survives_a_lost_request_or_a_restart_but_not_both() {
     let mut test = with_lock_on(&[6380, 6381, 6382]);
     test.setup.uses_model = true;
@@ -131,6 +121,7 @@ fn a_majority_survives_a_lost_request_or_a_restart_but_not_both() {
 }
 
 #[test]
+#[ignore = "needs --long, tracing, redis-server"]
 fn long_sweep_only_pairs_of_faults_break_a_majority() {
     let mut test = with_lock_on(&[6380, 6381, 6382]);
     (test.setup.uses_model, test.kinds, test.depth) = (true, vec![FaultType::Cut, FaultType::Restart], 1);
@@ -141,6 +132,7 @@ fn long_sweep_only_pairs_of_faults_break_a_majority() {
 /// A pause loses an update if the lock has a time-out (ZooKeeper, etcd), but not if it is tied to a database
 /// connection.
 #[test]
+#[ignore = "needs --long, tracing, examples, postgres, mariadbd, etcd, zookeeper"]
 fn long_sweep_locks_in_other_servers_run_in_virtual_time() {
     for (project, kind, port, lease) in [
         ("kazoo", ServerKind::Zookeeper, 2181, Some(10)),
@@ -148,9 +140,7 @@ fn long_sweep_locks_in_other_servers_run_in_virtual_time() {
         ("pals", ServerKind::Postgres, 5432, None),
         ("pymysqllock", ServerKind::Mysql, 3306, None),
     ] {
-        let Some(program) = program(&format!("{project}/unfenced")).filter(|_| !is_missing(kind)) else {
-            continue;
-        };
+        let program = program(&format!("{project}/unfenced"));
         let mut test = Test::on_model(program);
         test.setup.servers.push((kind, port));
         test.setup.lines =
@@ -162,14 +152,12 @@ fn long_sweep_locks_in_other_servers_run_in_virtual_time() {
 }
 
 #[test]
+#[ignore = "needs tracing, redis-server, postgres, mariadbd"]
 fn a_late_change_of_a_database_is_seen() {
     for (kind, port, client) in [
         (ServerKind::Postgres, 5432, "psql -h 127.0.0.1 -U postgres -c"),
         (ServerKind::Mysql, 3306, "mariadb -h 127.0.0.1 -P 3306 test -e"),
     ] {
-        if is_missing(kind) {
-            continue;
-        }
         let mut test = Test::on_model(shell(&format!(
             r#"
 until [ "$(ask "SET lock $$ NX EX 4")" = "+OK" ]; do sleep 0.5; done

@@ -21,6 +21,7 @@ fn run(script: &str) -> (Tracer, StartedProgram, String) {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn a_program_sleeps_in_virtual_time() {
     let (tracer, started, printed) = run("a=$(date +%s); sleep 1000; b=$(date +%s); echo $((b - a))");
     assert_eq!(tracer.exit_of(started.program), Some(ProgramExit::Code(0)));
@@ -30,6 +31,7 @@ fn a_program_sleeps_in_virtual_time() {
 
 /// All processes of a program have the same clock, and the tracer waits for all of them.
 #[test]
+#[ignore = "needs tracing"]
 fn processes_that_it_starts_are_part_of_a_program() {
     let (tracer, _, printed) = run("(sleep 5; echo second) & (sleep 3; echo first) & wait; echo last");
     assert_eq!(printed, "first\nsecond\nlast\n");
@@ -37,6 +39,7 @@ fn processes_that_it_starts_are_part_of_a_program() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn the_clock_shows_the_same_in_each_run() {
     let look = || run("date +%s.%N; sleep 0.25; date +%s.%N; head -c 0 /dev/null").2;
     assert_eq!(look(), look());
@@ -44,6 +47,7 @@ fn the_clock_shows_the_same_in_each_run() {
 
 /// Virtual time advances for a program that busy-waits on the clock, so that its loop ends.
 #[test]
+#[ignore = "needs tracing"]
 fn time_passes_for_a_program_that_waits_by_reading_the_clock() {
     let (tracer, ..) =
         run("bash -c 'end=$((EPOCHSECONDS + 30)); while [ $EPOCHSECONDS -lt $end ]; do :; done'");
@@ -52,6 +56,7 @@ fn time_passes_for_a_program_that_waits_by_reading_the_clock() {
 }
 
 #[test]
+#[ignore = "needs tracing"]
 fn a_posix_timer_fires_in_virtual_time() {
     let (tracer, started, printed) = run("timeout 1000 sleep 2000; echo $?");
     assert_eq!((printed.as_str(), tracer.now().0 / 1_000_000_000), ("124\n", 1000));
@@ -60,6 +65,7 @@ fn a_posix_timer_fires_in_virtual_time() {
 
 /// No process outlives the tracer, even one that ignores signals or starts its own session.
 #[test]
+#[ignore = "needs tracing"]
 fn nothing_is_left_running() {
     let mut tracer = Tracer::new().expect("this machine allows tracing");
     let script = "trap '' TERM INT HUP; setsid sleep 987654 & echo $!; sleep 987654";

@@ -39,6 +39,7 @@ const SCHEMA: &str = r#"
     CREATE DATABASE audit; CREATE TABLE audit.log (n int)"#;
 
 #[test]
+#[ignore = "needs shell, mariadbd"]
 fn changes_are_seen_and_undone() {
     let contents = &mut MysqlContents::default();
     let (server, program) = &mut start(contents);
@@ -126,6 +127,7 @@ fn schema(server: &mut Server, contents: &mut MysqlContents, program: &mut Proce
 }
 
 #[test]
+#[ignore = "needs shell, mariadbd"]
 fn only_the_changed_rows_of_a_large_table_are_reported() {
     let contents = &mut MysqlContents::default();
     let (server, program) = &mut start(contents);
@@ -142,6 +144,7 @@ fn only_the_changed_rows_of_a_large_table_are_reported() {
 }
 
 #[test]
+#[ignore = "needs shell, mariadbd"]
 fn a_journal_misses_no_change_of_a_large_table() {
     let contents = &mut MysqlContents::default();
     let (server, program) = &mut start(contents);
@@ -166,6 +169,7 @@ fn a_journal_misses_no_change_of_a_large_table() {
 }
 
 #[test]
+#[ignore = "needs shell, mariadbd"]
 fn the_catalogue_says_what_a_view_reads() {
     let contents = &mut MysqlContents::default();
     let (server, program) = &mut start(contents);

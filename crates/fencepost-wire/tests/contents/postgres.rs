@@ -38,6 +38,7 @@ const SCHEMA: &str = r#"
     CREATE SEQUENCE small MAXVALUE 10; CREATE SEQUENCE cached CACHE 20"#;
 
 #[test]
+#[ignore = "needs shell, postgres"]
 fn changes_are_seen_and_undone() {
     let (server, contents) = (&mut Server::start(START, "ready to accept"), &mut PostgresContents::default());
     contents.admit(server, &login("a\"b'c", "shop")).unwrap();
@@ -140,6 +141,7 @@ fn schema(server: &mut Server, contents: &mut PostgresContents, program: &mut Pr
 }
 
 #[test]
+#[ignore = "needs shell, postgres"]
 fn a_large_table_is_compared_by_its_journal() {
     let (server, contents) = (&mut Server::start(START, "ready to accept"), &mut PostgresContents::default());
     let mut program = psql(server, "postgres");

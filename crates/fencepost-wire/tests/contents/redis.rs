@@ -78,6 +78,7 @@ fn changes_are_seen_and_undone_in_the_model() {
 }
 
 #[test]
+#[ignore = "needs shell, redis-server"]
 fn changes_are_seen_and_undone_in_a_real_server() {
     let server =
         &mut Server::start("exec redis-server --port $PORT --bind 127.0.0.1 --save ''", "Ready to accept");

@@ -16,6 +16,9 @@ pub fn compile(root: &Path, tier: Tier, runtime: BuildRuntime) {
                 [args, &["--no-run"][..]].concat()
             }
             StepAction::Cargo(of, args @ ["clippy" | "doc", ..]) if *of == runtime => args.to_vec(),
+            StepAction::Tests if runtime == BuildRuntime::Madsim => {
+                [&super::rings::TEST[..], &["--no-run"]].concat()
+            }
             _ => continue,
         };
         let cargo = process::cargo(root, runtime, &args);

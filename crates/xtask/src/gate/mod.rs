@@ -1,6 +1,8 @@
 //! `cargo xtask test` runs every step, shows its output live, and ends with a summary of all steps.
 
 mod head_start;
+mod needs;
+mod rings;
 mod steps;
 mod test_results;
 pub mod tier;
@@ -8,13 +10,17 @@ pub mod tier;
 use std::fmt::Write as _;
 use std::path::Path;
 
+use crate::gate::needs::Needs;
 use crate::gate::steps::{COMPONENTS, STEPS, StepAction};
 use crate::gate::test_results::TestResults;
 use crate::gate::tier::Tier;
 use crate::outcome::TaskOutcome;
 use crate::packages;
 use crate::process::{self, BuildRuntime};
-use crate::programs;
+use crate::programs::{
+    self,
+    ProgramSelection::{Swept, Tested},
+};
 use crate::tidy;
 
 struct StepResult {
@@ -38,34 +44,75 @@ pub fn run(root: &Path, tier: Tier) -> TaskOutcome {
 #[expect(clippy::disallowed_types, reason = "tasks report wall time and simulate nothing")]
 fn run_steps(root: &Path, tier: Tier) -> TaskOutcome {
     let mut rows: Vec<StepResult> = Vec::new();
-    let mut compiled = true;
+    let mut gate = Gate { root, tier, needs: Needs::default(), ignored: Some(Vec::new()) };
     for (number, (name, step)) in STEPS.iter().enumerate() {
         let label = format!("[{}/{}] {name}", number + 1, STEPS.len());
         println!("\n{label}: {}", step.title());
         let (begun, mut tests) = (std::time::Instant::now(), TestResults::default());
-        let outcome = match (tier.skips(step), step) {
-            (Some(option), _) => TaskOutcome::Skipped(option),
-            _ if !compiled => TaskOutcome::NotRun("the tests do not compile: mend that first".into()),
-            (_, StepAction::Tidy) => tidy::run(root),
-            (_, StepAction::Programs) if tier == Tier::Long => {
-                programs::run(root, programs::ProgramSelection::Swept)
-            }
-            (_, StepAction::Programs) => programs::run(root, programs::ProgramSelection::Tested),
-            (_, StepAction::Cargo(runtime, args)) => cargo(root, *runtime, tier, args, &mut tests),
-            (_, StepAction::KnownBugs) => packages::repeat(root).into(),
-            (_, StepAction::ServiceLints) => {
-                programs::services::lint(root, programs::ProgramSelection::Tested)
-            }
-        };
-        if matches!(step, StepAction::Cargo(BuildRuntime::Madsim, ["test", ..])) {
-            compiled = tests.binaries > 0;
-        }
+        let outcome = gate.run(step, &mut tests).unwrap_or_else(TaskOutcome::Failed);
         let seconds = begun.elapsed().as_secs_f64();
         println!("{label}: {} in {seconds:.1} s", outcome.word());
         rows.push(StepResult { name, outcome, seconds, tests });
     }
-    print!("\n{}", summary(&rows));
-    verdict(&rows)
+    print!("\n{}", summary(&rows, &gate.needs.cures()));
+    ending(verdict(&rows), process::is_ci())
+}
+
+/// The outcome that sets the exit code. Only CI has to be able to run everything.
+fn ending(verdict: TaskOutcome, is_ci: bool) -> TaskOutcome {
+    match verdict {
+        TaskOutcome::NotRun(_) if is_ci => TaskOutcome::Failed("with CI=true, everything has to run".into()),
+        TaskOutcome::NotRun(_) => TaskOutcome::Passed,
+        other => other,
+    }
+}
+
+/// The state that steps pass on to later ones.
+struct Gate<'a> {
+    root: &'a Path,
+    tier: Tier,
+    needs: Needs,
+    /// The ignored tests with their reasons; `None` if the tests do not compile.
+    ignored: Option<Vec<(String, String)>>,
+}
+
+impl Gate<'_> {
+    fn run(&mut self, step: &StepAction, tests: &mut TestResults) -> Result<TaskOutcome, String> {
+        let Gate { root, tier, .. } = *self;
+        if let Some(option) = tier.skips(step) {
+            return Ok(TaskOutcome::Skipped(option));
+        }
+        let Some(ignored) = &self.ignored else {
+            return Ok(TaskOutcome::NotRun("the tests do not compile: mend that first".into()));
+        };
+        let unmet = self.needs.unmet(root, step.needs())?;
+        if !unmet.is_empty() {
+            return Ok(TaskOutcome::NotRun(format!("needs {}", unmet.join(", "))));
+        }
+        Ok(match step {
+            StepAction::Tidy => tidy::run(root),
+            StepAction::Programs => {
+                let outcome =
+                    programs::install_examples(root, if tier == Tier::Long { Swept } else { Tested });
+                self.needs
+                    .0
+                    .insert(needs::EXAMPLES.into(), (outcome != TaskOutcome::Passed).then(|| outcome.note()));
+                outcome
+            }
+            StepAction::Tests => {
+                let outcome = rings::only_rust(root, tier, tests);
+                self.ignored = (tests.binaries > 0).then(|| tests.reasons.clone());
+                tests.left_out = if tier == Tier::Fast { tests.reasons.len() } else { 0 };
+                outcome
+            }
+            StepAction::RealPrograms => {
+                rings::real_programs(root, tier, self.needs.select(root, ignored, tier == Tier::Long)?, tests)
+            }
+            StepAction::Cargo(runtime, args) => cargo(root, *runtime, tier, args, tests),
+            StepAction::KnownBugs => packages::repeat(root).into(),
+            StepAction::ServiceLints => programs::services::lint(root, Tested),
+        })
+    }
 }
 
 fn cargo(
@@ -80,14 +127,12 @@ fn cargo(
     {
         return TaskOutcome::NotRun(format!("needs {component}: rustup component add {component}"));
     }
-    let mut command = process::cargo(root, runtime, &tier.arguments(args));
-    command.envs(tier.variables());
-    match process::stream(command, |line| tests.read(line)) {
-        Err(error) => TaskOutcome::NotRun(format!("cargo did not start: {error}")),
-        Ok(status) if args[0] == "test" => tests.judge(status.success()),
-        Ok(status) if status.success() => TaskOutcome::Passed,
-        Ok(_) => TaskOutcome::failed(),
+    let mut command = process::cargo(root, runtime, args);
+    if args[0] != "test" {
+        return process::run(command).map_or(TaskOutcome::failed(), |()| TaskOutcome::Passed);
     }
+    command.args(["--", "--include-ignored"]);
+    rings::run(command, tier, tests)
 }
 
 /// Returns the overall result of `cargo xtask test`: the worst outcome of any step. Steps that were skipped
@@ -96,8 +141,13 @@ fn verdict(rows: &[StepResult]) -> TaskOutcome {
     rows.iter().map(|row| row.outcome.clone()).max().unwrap_or_else(TaskOutcome::failed)
 }
 
-fn summary(rows: &[StepResult]) -> String {
-    let mut text = format!("{:<14} {:<9} {:>8} {:>6}  note\n", "step", "outcome", "seconds", "tests");
+fn summary(rows: &[StepResult], cures: &str) -> String {
+    let not_run = rows.iter().flat_map(|row| &row.tests.not_run);
+    let mut text: String = not_run.map(|(test, needs)| format!("NOT RUN {test}: needs {needs}\n")).collect();
+    if !cures.is_empty() {
+        let _ = writeln!(text, "\nmissing        cure\n{cures}");
+    }
+    text += &format!("{:<14} {:<9} {:>8} {:>6}  note\n", "step", "outcome", "seconds", "tests");
     let mut all = TestResults::default();
     for StepResult { name, outcome, seconds, tests } in rows {
         let ran = if tests.binaries > 0 { (tests.passed + tests.failed).to_string() } else { String::new() };
@@ -130,7 +180,7 @@ fn last_line(rows: &[StepResult]) -> String {
         TaskOutcome::NotRun(_) => "incomplete",
         TaskOutcome::Failed(_) => "failed",
     };
-    let filtered: u32 = rows.iter().map(|row| row.tests.filtered).sum();
+    let filtered: usize = rows.iter().map(|row| row.tests.left_out).sum();
     parts.extend((filtered > 0).then(|| format!("{filtered} slow tests left out")));
     if parts.is_empty() { format!("gate: {word}") } else { format!("gate: {word} ({})", parts.join("; ")) }
 }
@@ -160,10 +210,25 @@ bare build     left out       1.0         left out by --quick
 
 gate: failed (FAILED: lints; NOT RUN: format; left out: bare build)
 ";
-        assert_eq!(summary(&rows), expected);
+        assert_eq!(summary(&rows, ""), expected);
         assert_eq!(last_line(&rows[2..]), "gate: passed (left out: bare build)");
         assert_eq!(last_line(&rows[2..3]), "gate: passed");
         assert!(last_line(&rows[..1]).starts_with("gate: incomplete"));
+    }
+
+    #[test]
+    fn a_test_that_cannot_run_is_named_and_fails_only_in_ci() {
+        let not_run = vec![("a::b".into(), "etcd".into())];
+        let tests = TestResults { binaries: 1, passed: 7, not_run, ..TestResults::default() };
+        let rows = [StepResult { tests, ..row("real programs", TaskOutcome::NotRun(String::new())) }];
+        let text = summary(&rows, "etcd  install it\n");
+        for part in
+            ["NOT RUN a::b: needs etcd", "install it", " 7 passed; 0 failed; 1 ignored", "gate: incomplete"]
+        {
+            assert!(text.contains(part), "{text}");
+        }
+        assert_eq!([false, true].map(|is_ci| ending(verdict(&rows), is_ci).word()), ["passed", "FAILED"]);
+        assert_eq!(ending(TaskOutcome::failed(), false), TaskOutcome::failed());
     }
 
     #[test]
@@ -171,14 +236,15 @@ gate: failed (FAILED: lints; NOT RUN: format; left out: bare build)
         let mut tests = TestResults::default();
         tests.read("test result: ok. 7 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out");
         let rows = [StepResult { tests, ..row("tests", TaskOutcome::Passed) }];
-        assert!(summary(&rows).contains("\ntest result: ok. 7 passed; 0 failed; 0 ignored;"));
+        assert!(summary(&rows, "").contains("\ntest result: ok. 7 passed; 0 failed; 0 ignored;"));
     }
 
     #[test]
     fn filtered_tests_are_counted() {
         let mut tests = TestResults::default();
-        tests.read("test result: ok. 7 passed; 0 failed; 0 ignored; 0 measured; 3 filtered out");
-        let text = summary(&[StepResult { tests, ..row("tests", TaskOutcome::Passed) }]);
+        tests.read("test result: ok. 7 passed; 0 failed; 0 ignored; 0 measured; 90 filtered out");
+        tests.left_out = 3;
+        let text = summary(&[StepResult { tests, ..row("tests", TaskOutcome::Passed) }], "");
         assert!(text.contains("; 3 filtered out;"), "{text}");
         assert!(text.ends_with("gate: passed (3 slow tests left out)\n"), "{text}");
     }

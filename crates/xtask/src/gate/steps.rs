@@ -9,6 +9,10 @@ pub enum StepAction {
     Programs,
     /// Runs the linters and type checkers of the example services.
     ServiceLints,
+    /// Runs the tests that need only Rust.
+    Tests,
+    /// Runs the other tests, as far as this machine can.
+    RealPrograms,
     /// Repeats a few runs on other people's packages, and compares them with the stored results.
     KnownBugs,
     /// Runs cargo with these arguments. `cargo test` fails if no test ran.
@@ -37,7 +41,8 @@ pub const STEPS: &[(&str, StepAction)] = &[
         ),
     ),
     ("tidy", StepAction::Tidy),
-    ("tests", StepAction::Cargo(Madsim, &["test", "--workspace", "--no-fail-fast"])),
+    ("tests", StepAction::Tests),
+    ("real programs", StepAction::RealPrograms),
     ("known bugs", StepAction::KnownBugs),
     (
         "object stores",
@@ -50,12 +55,24 @@ pub const STEPS: &[(&str, StepAction)] = &[
 pub const COMPONENTS: [(&str, &str); 2] = [("fmt", "rustfmt"), ("clippy", "clippy")];
 
 impl StepAction {
+    /// The needs of the whole step, by their names in `needs.rs`.
+    pub fn needs(&self) -> &'static [&'static str] {
+        match self {
+            StepAction::ServiceLints => &["examples"],
+            StepAction::KnownBugs => &["tracing", "examples", "redis-server"],
+            StepAction::Cargo(Bare, _) => &["python3"],
+            _ => &[],
+        }
+    }
+
     /// The command that one would type for this step, without its environment variables.
     pub fn title(&self) -> String {
         match self {
             StepAction::Tidy => "cargo xtask tidy".into(),
             StepAction::Programs => "cargo xtask programs".into(),
             StepAction::ServiceLints => "cargo xtask programs --lint".into(),
+            StepAction::Tests => "cargo test --workspace".into(),
+            StepAction::RealPrograms => "cargo test --workspace -- --ignored NAMES".into(),
             StepAction::KnownBugs => crate::packages::repeat_command(),
             StepAction::Cargo(Madsim, args) => format!("cargo {}", args.join(" ")),
             StepAction::Cargo(Bare, args) => format!("cargo {} (without madsim)", args.join(" ")),

@@ -10,8 +10,12 @@ pub struct TestResults {
     pub failed: u32,
     /// The number of tests that were skipped because of an `ignore` attribute.
     pub ignored: u32,
-    /// The number of tests that a filter on the command line left out.
-    pub filtered: u32,
+    /// The names of these tests, each with the text of its attribute.
+    pub reasons: Vec<(String, String)>,
+    /// The number of tests that the tier leaves out.
+    pub left_out: usize,
+    /// The tests that this machine cannot run, each with what it lacks.
+    pub not_run: Vec<(String, String)>,
     /// The lines that name failed tests.
     pub failures: Vec<String>,
 }
@@ -23,7 +27,11 @@ impl TestResults {
             self.passed += count(result, "passed");
             self.failed += count(result, "failed");
             self.ignored += count(result, "ignored");
-            self.filtered += count(result, "filtered");
+        } else if let Some((test, reason)) =
+            line.strip_prefix("test ").and_then(|it| it.split_once(" ... ignored"))
+        {
+            let test = test.trim_end_matches(" - should panic");
+            self.reasons.push((test.to_owned(), reason.trim_start_matches(", ").to_owned()));
         } else if line.starts_with("test ") && line.ends_with("FAILED") {
             self.failures.push(line.to_owned());
         }
@@ -33,8 +41,8 @@ impl TestResults {
         self.binaries += other.binaries;
         self.passed += other.passed;
         self.failed += other.failed;
-        self.ignored += other.ignored;
-        self.filtered += other.filtered;
+        self.left_out += other.left_out;
+        self.not_run.extend_from_slice(&other.not_run);
         self.failures.extend_from_slice(&other.failures);
     }
 
@@ -47,8 +55,8 @@ impl TestResults {
             TaskOutcome::Failed(format!("{} tests failed", self.failed))
         } else if !succeeded {
             TaskOutcome::failed()
-        } else if self.ignored > 0 {
-            TaskOutcome::Failed(format!("{} tests are switched off", self.ignored))
+        } else if self.ignored as usize != self.reasons.len() {
+            TaskOutcome::Failed("the names of the ignored tests could not be read".into())
         } else if self.passed == 0 {
             TaskOutcome::Failed("selected no test".into())
         } else {
@@ -59,10 +67,10 @@ impl TestResults {
     /// The sum of all results, in the format that cargo uses for one binary.
     pub fn total(&self, seconds: f64) -> String {
         let word = if self.failed == 0 { "ok" } else { "FAILED" };
-        let TestResults { passed, failed, ignored, filtered, .. } = self;
+        let (TestResults { passed, failed, left_out, .. }, ignored) = (self, self.not_run.len());
         format!(
             "test result: {word}. {passed} passed; {failed} failed; {ignored} ignored; 0 measured; \
-             {filtered} filtered out; finished in {seconds:.2}s"
+             {left_out} filtered out; finished in {seconds:.2}s"
         )
     }
 }
@@ -94,6 +102,13 @@ mod tests {
         assert_eq!(tests.failures, ["test layering::line ... FAILED"]);
         assert_eq!(tests.judge(false), TaskOutcome::Failed("1 tests failed".into()));
         assert!(tests.total(1.5).starts_with("test result: FAILED. 5 passed; 1 failed; 0 ignored;"));
+    }
+
+    #[test]
+    fn ignored_tests_are_read_with_their_reasons() {
+        let tests =
+            of(&["test a::b ... ignored, needs go, etcd", "test c ... ignored", "test ignored ... ok"]);
+        assert_eq!(tests.reasons, [("a::b".into(), "needs go, etcd".into()), ("c".into(), String::new())]);
     }
 
     #[test]

@@ -39,6 +39,7 @@ fn every_result_has_its_case() {
 }
 
 #[test]
+#[ignore = "needs shell"]
 fn the_first_result_is_kept_and_a_failed_installation_is_no_result() {
     let checkout = tempfile::tempdir().expect("a folder");
     let (root, fencepost) = (checkout.path(), checkout.path().join("fencepost"));

@@ -6,7 +6,7 @@ pub struct Language {
     pub name: &'static str,
     /// The file that identifies a project of this language.
     pub manifest: &'static str,
-    /// The tools that this language needs, by their names in `tools.rs`.
+    /// The tools that this language needs, by their names in `tools/list.rs`.
     pub tools: &'static [&'static str],
     /// The commands that install and build a project. They run in its folder.
     pub install: &'static [&'static [&'static str]],

@@ -43,8 +43,9 @@ const SWEPT: &[&str] = &[
     "symfony-lock",
 ];
 
-/// The servers and tools that tests start, by their names in `tools.rs`.
-const SERVERS: &[&str] = &["promtool", "redis-server", "etcd", "zookeeper", "postgres", "mariadbd"];
+/// The servers and tools that tests start, by their names in `tools/list.rs`.
+const SERVERS: &[&str] =
+    &["shell", "git", "curl", "promtool", "redis-server", "etcd", "zookeeper", "postgres", "mariadbd"];
 
 /// The projects to prepare.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -81,6 +82,17 @@ struct Prepared {
 
 /// Prepares the projects and lists their programs and services. Nothing is installed or built twice.
 pub fn run(root: &Path, selection: ProgramSelection) -> TaskOutcome {
+    let outcome = install_examples(root, selection);
+    let missing = Tools::find_or_install(SERVERS.iter()).problem(SERVERS);
+    missing
+        .inspect(|problem| println!("not ready: {problem}"))
+        .map(TaskOutcome::NotRun)
+        .into_iter()
+        .fold(outcome, TaskOutcome::max)
+}
+
+/// Like [`run`], but passes without the servers, which only some tests need.
+pub fn install_examples(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     let prepared = prepare(root, selection).and_then(|Prepared { programs, services, problems }| {
         write_list(root, "programs", &programs)?;
         write_list(root, "services", &services)?;
@@ -90,7 +102,7 @@ pub fn run(root: &Path, selection: ProgramSelection) -> TaskOutcome {
         Err(error) => TaskOutcome::NotRun(format!("the examples could not be prepared: {error}")),
         Ok(problems) => {
             problems.iter().for_each(|problem| println!("not ready: {problem}"));
-            if problems.is_empty() { TaskOutcome::Passed } else { TaskOutcome::NotRun(problems.join("; ")) }
+            problems.into_iter().next().map_or(TaskOutcome::Passed, TaskOutcome::NotRun)
         }
     }
 }
@@ -117,7 +129,6 @@ fn prepare(root: &Path, selection: ProgramSelection) -> io::Result<Prepared> {
     let tools = Tools::find_or_install(needed.chain(SERVERS).chain(systems::TOOLS));
 
     let mut prepared = Prepared::default();
-    prepared.problems.extend(tools.problem(SERVERS));
     prepared
         .problems
         .extend(tools.problem(systems::TOOLS).map_or_else(|| systems::install(root), |it| vec![it]));

@@ -176,6 +176,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs shell"]
     fn a_project_is_installed_again_only_when_something_changed() {
         let folder = tempfile::tempdir().expect("a folder");
         let project = project(folder.path());
@@ -216,6 +217,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs shell"]
     fn linting_goes_on_after_a_failure() {
         let folder = tempfile::tempdir().expect("a folder");
         let failures = project(folder.path()).lint();

@@ -56,7 +56,7 @@ pub fn lint(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     let tools = Tools::find_or_install(
         projects.iter().flat_map(|project| project.language.tools).chain(super::systems::TOOLS),
     );
-    let (mut failures, mut problems) = (Vec::new(), Vec::new());
+    let (mut failures, mut problems) = (Vec::new(), Vec::from_iter(tools.problem(super::systems::TOOLS)));
     for (project, problem) in projects.iter().zip(super::install(&projects, &tools)) {
         match problem {
             None => failures.extend(project.lint()),

@@ -5,8 +5,8 @@ use std::process::Command;
 
 use crate::process;
 
-/// The tools that the clients need, by their names in `tools.rs`.
-pub const TOOLS: &[&str] = &["python3", "go", "node", "javac"];
+/// The tools that the clients need, by their names in `tools/list.rs`.
+pub const TOOLS: &[&str] = &["shell", "python3", "go", "node", "npm", "javac"];
 
 /// The folders that the installation creates.
 pub const BUILT: [&str; 2] = ["systems/python/.venv", "systems/go/bin"];

@@ -20,6 +20,7 @@ fn after_power_cut(script: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_power_cut_undoes_the_writes_since_the_last_sync() {
     let synced = "os.write(f, b'abcd'); os.fsync(f)";
     for (script, left) in [
@@ -44,6 +45,7 @@ fn a_power_cut_undoes_the_writes_since_the_last_sync() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_power_cut_keeps_lengths_that_were_set_and_files_that_are_mapped_for_writing() {
     for (script, left) in [
         ("os.write(f, b'ab'); os.ftruncate(f, 4); os.pwrite(f, b'cdef', 3)", "0000"),
@@ -60,6 +62,7 @@ fn a_power_cut_keeps_lengths_that_were_set_and_files_that_are_mapped_for_writing
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_sync_blocks_only_its_thread_and_covers_only_earlier_writes() {
     let mut world = World::new(1, &["solo"]);
     let script = "
@@ -78,6 +81,7 @@ input(), os.write(f, b'during'), print('written'), input()";
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_power_cut_keeps_what_was_written_back() {
     let mut world = World::new(1, &["solo"]);
     let machine = world.machines[0];

@@ -22,6 +22,7 @@ fn output_of(script: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn all_ways_to_read_a_clock_agree_also_after_a_fork() {
     let number = libc::SYS_clock_gettime;
     let script = format!(
@@ -44,6 +45,7 @@ sys.exit(child and os.wait()[1])"
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn the_two_clocks_are_independent() {
     let mut world = World::new(1, &["solo"]);
     let script = "
@@ -61,6 +63,7 @@ print(time.monotonic() - began, time.time())";
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_wait_for_a_date_follows_a_jump_of_the_wall_clock() {
     let mut world = World::new(1, &["solo"]);
     let script = "import ctypes; ctypes.CDLL(None).clock_nanosleep(0, 1, (ctypes.c_long * 2)(60, 0), None)";
@@ -72,6 +75,7 @@ fn a_wait_for_a_date_follows_a_jump_of_the_wall_clock() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn threads_signals_and_children_wait_in_virtual_time() {
     let script = "
 import select, subprocess, threading
@@ -94,6 +98,7 @@ show('spun')";
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn any_thread_can_end_its_process_or_execute_a_program() {
     let script = "
 import threading
@@ -108,6 +113,7 @@ for action in lambda: os._exit(3), lambda: os.execvp('sh', ['sh', '-c', 'exit 4'
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn the_end_of_the_first_process_ends_the_machine_and_it_starts_again() {
     let mut world = World::new(1, &["solo"]);
     world.start(0, &bash("echo kept > file; sleep 99 & printf last >&2; exit 3"));

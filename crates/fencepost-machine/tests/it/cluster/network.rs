@@ -6,6 +6,7 @@ use fencepost_machine::host::UncontrolledAction;
 use fencepost_machine::{ClockReading, MachineInput, MachineOutput};
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn machines_talk_by_name_and_see_each_others_addresses() {
     let mut world = World::new(1, &["server", "one", "two"]);
     let server = "
@@ -37,6 +38,7 @@ for line in sys.stdin:
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn datagrams_reach_other_machines_and_show_their_sender() {
     let mut world = World::new(1, &["server", "client"]);
     let server = "
@@ -62,6 +64,7 @@ b"b('10.77.0.2', 32769)" ('10.77.0.2', 32769)
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_closed_port_refuses_and_a_killed_peer_resets() {
     let mut world = World::new(1, &["server", "client"]);
     world.start(0, &python("listener = create_server(('', 80)); peer = listener.accept(); time.sleep(99)"));
@@ -79,6 +82,7 @@ for port, timeout in (81, None), (81, 5), (80, 5):
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_machine_reaches_itself_and_nothing_outside() {
     let mut world = World::new(1, &["solo"]);
     let outside = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
@@ -118,6 +122,7 @@ print(os.getcwd(), sorted(os.listdir()))",
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_connect_waits_for_the_answer_through_signals_or_times_out() {
     let mut world = World::new(1, &["client", "silent"]);
     let script = "
@@ -148,6 +153,7 @@ create_connection(('silent', 80)).send(b'hi'), show('connected')";
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_machine_has_only_its_own_interfaces() {
     let mut world = World::new(1, &["other", "own"]);
     let script = "
@@ -165,6 +171,7 @@ while entry:
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn only_a_socket_with_keep_alive_probes_its_silent_peer() {
     let mut world = World::new(1, &["server", "client"]);
     let client = "

@@ -22,6 +22,7 @@ fn repeated(seed: u64, names: &[&str], run: impl Fn(&mut World) + Sync) -> Strin
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn random_bytes_depend_on_the_seed_the_machine_and_the_start() {
     let script = "print(os.urandom(8).hex(), open('/dev/urandom', 'rb').read(8).hex(), hash('a'))";
     let run = |world: &mut World| [0, 1, 0].into_iter().for_each(|it| world.start(it, &python(script)));
@@ -31,6 +32,7 @@ fn random_bytes_depend_on_the_seed_the_machine_and_the_start() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn the_load_and_the_environment_of_the_real_machine_are_hidden() {
     let printed = repeated(1, &["solo"], |world| {
         world.start(0, &ProgramCommand::new(&["cat", "/proc/loadavg", "/proc/stat", "/proc/meminfo"]));
@@ -41,6 +43,7 @@ fn the_load_and_the_environment_of_the_real_machine_are_hidden() {
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn threads_that_wake_together_run_in_one_order() {
     let script = "
 import threading
@@ -58,6 +61,7 @@ for _ in range(8): threading.Thread(target=work).start()";
 }
 
 #[test]
+#[ignore = "needs tracing, python3"]
 fn a_write_that_exceeds_the_buffer_of_its_socket_ends_in_one_step() {
     let printed = repeated(1, &["server", "client"], |world| {
         world.start(
@@ -74,6 +78,7 @@ fn a_write_that_exceeds_the_buffer_of_its_socket_ends_in_one_step() {
 }
 
 #[test]
+#[ignore = "needs tracing, etcd, python3"]
 fn etcd_repeats_its_elections() {
     let printed = repeated(1, &["m1", "m2", "m3"], |world| {
         (0..3).for_each(|member| world.start(member, &world::etcd(member)));

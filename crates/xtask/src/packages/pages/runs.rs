@@ -147,7 +147,7 @@ mod tests {
     #[test]
     fn a_shell_reads_a_quoted_command_back() {
         for text in [r"try --effect 'order (\d+)' -- a", r#"--send 'curl "$URL/$(cat a)"'"#, r"a\\b\"] {
-            let mut shell = std::process::Command::new("sh");
+            let mut shell = std::process::Command::new("/bin/sh");
             shell.args(["-c", &format!("printf %s {}", quoted(text))]);
             assert_eq!(crate::process::output_of(&mut shell).expect("a shell starts"), text);
         }

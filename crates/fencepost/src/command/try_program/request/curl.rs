@@ -260,6 +260,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs shell"]
     fn the_bytes_are_those_of_the_real_curl() {
         let (folder, listener) = (tempfile::tempdir().unwrap(), TcpListener::bind("127.0.0.1:0").unwrap());
         let host = listener.local_addr().unwrap().to_string();
