@@ -33,13 +33,14 @@ def accepts(line):
 
 
 def entries(command):
-    """Yields each argument and flag in the short help: its names, whether it takes a value, and its values."""
-    for entry in re.split(r"\n(?= {2,6}[-<\[])", run([command, "-h"]).stdout)[1:]:
-        text = " ".join(entry.split("\n\n")[0].split())
+    """Yields each argument and flag in the help: its names, whether it takes a value, and its values."""
+    for entry in re.split(r"\n(?= {2,6}[-<\[])", run([command, "--help"]).stdout)[1:]:
+        text = " ".join(entry.split())
         listed = re.search(r"\[possible values: ([^]]*)]", text)
+        described = re.findall(r"(?m)^ +- ([\w-]+)", entry)
         flag = re.match(r"(?:(-\w), )?(--[\w-]+)( <)?", text)
         names = [name for name in flag.group(1, 2) if name] if flag else []
-        yield names, bool(flag and flag[3]), listed[1].split(", ") if listed else []
+        yield names, bool(flag and flag[3]), listed[1].split(", ") if listed else described
 
 
 def command_lines():

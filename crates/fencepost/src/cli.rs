@@ -33,9 +33,29 @@ const OTHERS: [(&str, &[&str]); 2] = [
     ("files", &["list", "report", "check", "merge", "prune", "schema", "completions"]),
 ];
 
+/// The options that `-h` shows for commands with many. `--help` shows all.
+const SHORT_HELP: [(&str, &str); 4] = [
+    ("run", "grid ask html seeds lock scenario jobs format against out quiet verbose"),
+    ("explore", "lock strategy deviations kinds for runs first jobs format"),
+    ("check", "model lease clock-error format svg field op pattern"),
+    ("try", "request session before after for"),
+];
+
+fn with_short_help(command: Command, (name, shown): (&str, &str)) -> Command {
+    command.mut_subcommand(name, |one| {
+        one.mut_args(|option| {
+            let is_hidden = option.get_long().is_some_and(|long| !shown.split(' ').any(|it| it == long));
+            option.hide_short_help(is_hidden)
+        })
+        .after_help(format!("`fencepost {name} --help` shows all options."))
+        .after_long_help("")
+    })
+}
+
 /// Returns the clap command, with a custom help text in place of the derived one.
 pub(crate) fn command() -> Command {
     let command = crate::left_out::with_placeholders(Cli::command());
+    let command = SHORT_HELP.into_iter().fold(command, with_short_help);
     let row = |label: &str, text: &str| wrapped(&format!("  {label:<9}"), &" ".repeat(11), text, TEXT);
     let about = |name| command.find_subcommand(name).and_then(Command::get_about).map(ToString::to_string);
     let main = MAIN.map(|name| row(name, &about(name).unwrap_or_default())).concat();
@@ -66,6 +86,25 @@ mod tests {
     fn the_help_fits_one_screen() {
         let help = command().render_long_help().to_string();
         assert!(help.lines().count() <= 24 && help.lines().all(|line| line.len() <= TEXT), "{help}");
+    }
+
+    #[test]
+    fn each_short_help_has_at_most_forty_lines_and_the_long_one_has_the_rest() {
+        let help =
+            |name, flag| command().try_get_matches_from(["fencepost", name, flag]).unwrap_err().to_string();
+        let all = command();
+        for one in all.get_subcommands() {
+            let [short, long] = ["-h", "--help"].map(|flag| help(one.get_name(), flag));
+            assert!(short.lines().count() <= 40, "{short}");
+            for option in one.get_arguments().filter(|it| !it.is_hide_set()).filter_map(|it| it.get_long()) {
+                assert!(long.contains(&format!(" --{option}")), "{option}");
+            }
+        }
+        for (name, shown) in SHORT_HELP {
+            shown
+                .split(' ')
+                .for_each(|option| assert!(help(name, "-h").contains(&format!(" --{option} ")), "{option}"));
+        }
     }
 
     #[test]
