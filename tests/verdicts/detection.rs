@@ -12,7 +12,7 @@ use fencepost_model::Assumption::{
 use fencepost_model::{EndOfRun, Finding, Standing, UnclearReason, Verdict, property_name};
 use fencepost_scenario::{Scenario, Variant};
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, LazyLock, Mutex, OnceLock};
 
 /// Number of seeds within which every expected violation must occur.
 const MAX_SEEDS: u64 = 60;
@@ -191,11 +191,16 @@ fn run_seeds(scenario: &Scenario, variant: &Variant) -> Found {
 
 /// The built-in scenarios violate only what they expect. Only a planted defect may cause a violation while
 /// the lock's assumptions hold.
-#[test]
-fn shipped_scenarios_violate_exactly_what_they_expect() {
-    for scenario in quick_scenarios() {
-        for variant in &scenario.variants {
-            let (name, found) = (format!("{}/{}", scenario.id, variant.name), sweep(&scenario, variant));
+fn check_shipped_scenarios(family: &str) {
+    static SCENARIOS: LazyLock<Vec<Scenario>> = LazyLock::new(quick_scenarios);
+    let is_wanted = |variant: &&Variant| family_of(variant.descriptor.name) == family;
+    assert!(
+        SCENARIOS.iter().flat_map(|it| &it.variants).any(|it| is_wanted(&it)),
+        "no scenario has {family}"
+    );
+    for scenario in &*SCENARIOS {
+        for variant in scenario.variants.iter().filter(is_wanted) {
+            let (name, found) = (format!("{}/{}", scenario.id, variant.name), sweep(scenario, variant));
             for (property, standings) in &found {
                 let is_allowed = scenario.expect.may_violate(&variant.name, property)
                     || scenario.expect.unasked().contains(property);
@@ -208,6 +213,45 @@ fn shipped_scenarios_violate_exactly_what_they_expect() {
             }
         }
     }
+}
+
+/// Declares a test for each folder of `sims/locks`, so that `cargo test redlock` runs that lock's scenarios.
+macro_rules! families {
+    ($($family:ident: $locks:pat,)+) => {
+        fn family_of(lock: &str) -> &'static str {
+            match lock {
+                $($locks => stringify!($family),)+
+                _ => panic!("add {lock} to `families!`"),
+            }
+        }
+
+        mod shipped_scenarios_violate_exactly_what_they_expect {$(
+            #[test]
+            fn $family() {
+                super::check_shipped_scenarios(stringify!($family));
+            }
+        )+}
+    };
+}
+
+families! {
+    redis: "redis" | "redis-semaphore" | "redis-rwlock",
+    redis_failover: "redis-failover",
+    redlock: "redlock",
+    quorum: "paxos",
+    raft: "raft",
+    naive: "naive-quorum",
+    consul: "consul" | "consul-semaphore",
+    etcd: "etcd" | "etcd-rwlock",
+    kubernetes: "kubernetes",
+    zookeeper: "zookeeper" | "zookeeper-semaphore" | "zookeeper-rwlock",
+    coordinator: "coordinator",
+    dynamodb: "dynamodb",
+    file: "file",
+    optimistic: "optimistic",
+    sql_session: "postgres-advisory" | "mysql-get-lock" | "sql-for-update",
+    sql_table: "sql-row" | "sql-lease",
+    trivial: "none" | "always" | "never",
 }
 
 /// The classic scenarios violate exactly the properties listed in the table `BLAMED`, and each violation is
