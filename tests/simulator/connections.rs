@@ -3,6 +3,7 @@
 
 use crate::support::ScriptedRun;
 use fencepost_lock::{join_all, race};
+use fencepost_model::{EventKind, Instant, Span, WorldEvent};
 
 const CLIENT_AND_STORE: &[&str] = &["c1:", "store:"];
 
@@ -379,4 +380,28 @@ fn a_time_out_closes_a_dedicated_connection() {
     let lines = run.lines(CLIENT_AND_STORE);
     assert_eq!(lines[..3], ["3ms store: heard quiet", "10ms c1: quiet unknown", "11ms store: lost c1"]);
     assert_eq!(lines[3..5], ["13ms store: heard again", "14ms c1: answered again"]);
+}
+
+#[test]
+fn a_message_that_got_through_does_not_time_out_a_later_one() {
+    let run = ScriptedRun::with_echo()
+        .set("network.give-up = '2s'")
+        .fault("at = '50ms'\npartition = { who = 'c1', hold = '100ms' }")
+        .fault("at = '1500ms'\npartition = { who = 'c1', hold = '1s' }")
+        .client("c1", async |me| {
+            for (pause, text) in [("0s", "one"), ("100ms", "two"), ("1500ms", "three")] {
+                me.sleep(pause).await;
+                me.ask_and_log(text, "8s").await;
+            }
+        })
+        .run();
+    assert!(run.time_of("c1: answered three") > run.time_of("c1: answered two") + Span::from_secs(2));
+}
+
+#[test]
+fn an_idle_connection_does_not_delay_an_early_end() {
+    let run = ScriptedRun::with_echo().set("length = '1m'").with_early_tail();
+    let run = run.client("c1", async |me| me.ask_and_log("late 100ms", "1s").await).run();
+    let end = run.select_events(|it| matches!(it, EventKind::World(WorldEvent::CalmTail)).then_some(()))[0].0;
+    assert_eq!(end, Instant::START + Span::from_millis(104));
 }

@@ -116,6 +116,12 @@ impl ScriptedRun {
         self
     }
 
+    /// Ends the faults as soon as the clients are done.
+    pub fn with_early_tail(mut self) -> ScriptedRun {
+        self.options.early_tail = true;
+        self
+    }
+
     /// Neither judges the run nor keeps its history.
     pub fn unobserved(mut self) -> ScriptedRun {
         self.options = RunOptions { record: false, judge: false, ..self.options };

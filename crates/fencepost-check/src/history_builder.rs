@@ -33,6 +33,7 @@ pub struct HistoryBuilder {
     mode: Mode,
     slot: Slot,
     has_deadline: bool,
+    lease: Option<Span>,
     sequence: u32,
 }
 
@@ -57,6 +58,7 @@ impl HistoryBuilder {
             mode: Mode::Exclusive,
             slot: Slot(0),
             has_deadline: true,
+            lease: None,
             sequence: 0,
         }
     }
@@ -68,6 +70,10 @@ impl HistoryBuilder {
             process.role = ProcessRole::Client;
         }
         history
+    }
+
+    pub fn exported(self) -> String {
+        crate::export::lines(&self.roster.into(), &self.rules.into(), &self.events)
     }
 
     pub fn timeline(self) -> crate::Timeline {
@@ -125,6 +131,12 @@ impl HistoryBuilder {
         self
     }
 
+    /// Sets the time that grants and extensions promise.
+    pub fn lease(mut self, lease: &str) -> HistoryBuilder {
+        self.lease = Some(span(lease));
+        self
+    }
+
     pub fn without_deadline(mut self) -> HistoryBuilder {
         self.has_deadline = false;
         self
@@ -148,7 +160,7 @@ impl HistoryBuilder {
 
     pub fn granted_on(mut self, tenure: &str, node: &str, token: Option<u64>) -> HistoryBuilder {
         let (id, tag, node, token) = (self.id(tenure), self.tag(tenure), node_of(node), token.map(Token));
-        let (lock, slot, mode, promised) = (self.lock, self.slot, self.mode, None);
+        let (lock, slot, mode, promised) = (self.lock, self.slot, self.mode, self.lease);
         self.tenure(TenureEvent::Granted { tenure: id, node, tag, lock, slot, mode, promised, token })
     }
 
@@ -157,8 +169,8 @@ impl HistoryBuilder {
     }
 
     pub fn extended_on(mut self, tenure: &str, node: &str) -> HistoryBuilder {
-        let tenure = self.id(tenure);
-        self.tenure(TenureEvent::Extended { tenure, node: node_of(node), promised: None })
+        let (tenure, promised) = (self.id(tenure), self.lease);
+        self.tenure(TenureEvent::Extended { tenure, node: node_of(node), promised })
     }
 
     pub fn gone(self, tenure: &str, reason: EndReason) -> HistoryBuilder {

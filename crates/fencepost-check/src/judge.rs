@@ -291,4 +291,12 @@ mod tests {
         assert_eq!(at, [instant("4s"), instant("2s")]);
         assert_eq!(kept[0].standing, Standing::Inside);
     }
+
+    #[test]
+    fn a_property_that_subscribes_to_the_store_sees_its_rows() {
+        let table: Vec<Box<dyn Property>> = vec![Box::new(Panicking { at_end: false })];
+        let judged = HistoryBuilder::new().changes_row_by_itself("n1").judged_by(EndOfRun::Complete, table);
+        let why = UnclearReason::CheckerPanicked("stumbled over event 0".to_owned());
+        assert_eq!(judged.verdict("clumsy"), &Verdict::Unclear(why));
+    }
 }

@@ -30,3 +30,17 @@ fn record(roster: &Roster, line: &Line) -> String {
     text.extend([token, tenure, mode, refused].into_iter().flatten());
     text + "}\n"
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::history_builder::HistoryBuilder;
+    use fencepost_model::Mode;
+
+    #[test]
+    fn only_a_shared_acquire_is_written_as_shared() {
+        let text = |mode| {
+            HistoryBuilder::new().mode(mode).asks("a1").granted("a1").believes("a1").acquired("a1").exported()
+        };
+        assert_eq!([Mode::Shared, Mode::Exclusive].map(|mode| text(mode).contains("shared")), [true, false]);
+    }
+}

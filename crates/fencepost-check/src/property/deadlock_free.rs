@@ -300,4 +300,11 @@ mod tests {
         let one = history().at("1s").asks("a1").granted("a1").asks("b1").granted("b1");
         one.asks("a2").asks("b2").at("60s").judged().holds(DEADLOCK_FREE);
     }
+
+    #[test]
+    fn an_owner_waits_for_itself_only_while_it_thinks_that_it_holds_the_lock() {
+        let again = |history: HistoryBuilder| history.at("2s").asks("a2").at("20s").judged();
+        assert_eq!(cycle(&again(has(history(), 1, "a1"))).0, [0]);
+        again(has(history(), 1, "a1").releases("a1")).holds(DEADLOCK_FREE);
+    }
 }

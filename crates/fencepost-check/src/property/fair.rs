@@ -83,8 +83,8 @@ impl Fair {
 
 #[cfg(test)]
 mod tests {
-    use crate::history_builder::HistoryBuilder;
-    use fencepost_model::{EndReason::Released, Evidence, Verdict, property_name::FAIR};
+    use crate::history_builder::{HistoryBuilder, span};
+    use fencepost_model::{Bounds, EndReason::Released, Evidence, Mode, Verdict, property_name::FAIR};
 
     fn queue() -> HistoryBuilder {
         HistoryBuilder::new().rules(|rules| rules.features.fair = true)
@@ -123,5 +123,15 @@ mod tests {
         let judged =
             HistoryBuilder::new().granted("a1").waits("b1").gone("a1", Released).granted("c1").judged();
         assert_eq!(judged.verdict(FAIR), &Verdict::NotOffered);
+    }
+
+    #[test]
+    fn a_reader_may_overtake_a_writer_only_for_a_while() {
+        let bounds = Bounds { hand_over: span("1s"), dead_holder: span("5s"), orphan: span("1s") };
+        let lock =
+            HistoryBuilder::new().rules(|it| (it.features.waiting_writers, it.bounds) = (true, Some(bounds)));
+        let reads = |at| lock.clone().waits("b1").at(at).mode(Mode::Shared).granted("c1").judged();
+        reads("4s").holds(FAIR);
+        assert_eq!(reads("6s").violations(FAIR).len(), 1);
     }
 }

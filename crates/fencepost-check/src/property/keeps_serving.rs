@@ -144,3 +144,20 @@ impl Course {
         findings.violated(state, Evidence::Outage { lock, owner, since, lasted, bound, cause }, &[]);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::history_builder::{HistoryBuilder, span};
+    use fencepost_model::{Bounds, Evidence, OutageCause, property_name::KEEPS_SERVING};
+
+    #[test]
+    fn an_outage_without_faults_is_not_put_down_to_them() {
+        let bounds = Bounds { hand_over: span("1s"), dead_holder: span("1s"), orphan: span("1s") };
+        let lock = HistoryBuilder::new().rules(|it| it.bounds = Some(bounds)).claim(KEEPS_SERVING, &[&[]]);
+        let until = |at| lock.clone().asks("a1").at(at).judged();
+        until("2s").holds(KEEPS_SERVING);
+        let judged = until("20s");
+        let evidence = &judged.violation(KEEPS_SERVING).evidence;
+        assert!(matches!(evidence, Evidence::Outage { cause: OutageCause::Unexplained, .. }), "{evidence:?}");
+    }
+}

@@ -205,4 +205,14 @@ mod tests {
         let one_down = dead_holder().asks("b1").killed("n3").at("50s").judged();
         assert!(one_down.verdict(LEASE_EXPIRES).is_violated());
     }
+
+    #[test]
+    fn a_lease_has_to_end_although_its_owner_died_before_the_answer() {
+        let asked = dead_holder().gone("a1", EndReason::Expired).asks("c1");
+        for dead in [asked.clone().granted("c1").killed("c"), asked.killed("c").granted("c1")] {
+            let until = |at| dead.clone().asks("b1").at(at).gone("c1", EndReason::Expired).judged();
+            until("12s").holds(LEASE_EXPIRES);
+            assert!(until("40s").verdict(LEASE_EXPIRES).is_violated());
+        }
+    }
 }

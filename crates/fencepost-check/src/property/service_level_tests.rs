@@ -133,3 +133,13 @@ fn a_lock_that_states_nothing_does_not_pass() {
         assert_eq!(*judged.verdict(property), Verdict::NotOffered);
     }
 }
+
+#[test]
+fn renewal_may_stop_at_the_longest_hold() {
+    let limited = |limit| {
+        let history = held(Some("3s"))
+            .rules(|it| it.features.service_level.as_mut().unwrap().max_hold = Some(span(limit)));
+        history.at("10s").promise_ends("a1")
+    };
+    assert_pair(KEEPS_RENEWING, limited("11s"), limited("10s"));
+}

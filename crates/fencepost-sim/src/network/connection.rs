@@ -273,4 +273,16 @@ mod tests {
         assert_eq!((second.slot(), second.number), (first.slot(), 1));
         assert!(network.connection(first).is_none(), "the old id does not refer to the new connection");
     }
+
+    /// The systematic search leaves out a plan whose state has the hash of an earlier one.
+    #[test]
+    fn the_hash_tells_connections_apart_but_not_slots() {
+        let hash = |number, slot| {
+            let mut digest = fencepost_model::Digest::default();
+            ConnectionId { number, slot }.hash(&mut digest);
+            digest.value()
+        };
+        assert_ne!(hash(1, 0), hash(2, 0));
+        assert_eq!(hash(1, 0), hash(1, 1));
+    }
 }

@@ -148,3 +148,22 @@ fn a_lock_that_is_never_freed_is_excused_only_by_a_clock_that_was_set_back_that_
     };
     assert_eq!([-10_000, -10, 10_000].map(|by| is_excused(history(by), PROGRESS)), [true, false, false]);
 }
+
+#[test]
+fn drift_excuses_a_takeover_only_at_the_end_of_the_extended_lease() {
+    let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(BoundedDrift, Quantity::Ppm(0))]]);
+    let extended = claimed.drifts("n1", 1_000).lease("10s").asks("a1").granted("a1").at("5s").extended("a1");
+    assert!(is_excused(extended.clone().at("14990ms").lets_b_in(), EXCLUSIVE_GRANT));
+    assert!(!is_excused(extended.at("11s").lets_b_in(), EXCLUSIVE_GRANT));
+}
+
+#[test]
+fn a_pause_counts_although_a_late_request_has_revived_the_tenure() {
+    let paused = || held(EXCLUSIVE_EFFECT, BoundedPause, NO_TIME).paused("a").at("2s").deadline_reached("a1");
+    let wakes = |it: HistoryBuilder| {
+        let between = it.at("3s").lets_b_in().reads("b1", 0);
+        between.at("8s").granted("a1").at("9s").resumed("a").writes("a1", 0)
+    };
+    assert!(is_excused(wakes(paused().promise_ends("a1").gone("a1", EndReason::Expired)), EXCLUSIVE_EFFECT));
+    assert!(!is_excused(wakes(paused()), EXCLUSIVE_EFFECT));
+}
