@@ -164,7 +164,9 @@ fn cargo_target_exists(command: &str) -> bool {
         // These are meant for the project that `fencepost new lock` creates, which tests/locks/own_locks.rs
         // covers.
         ["cargo", "test"] | ["cargo", "run", "--example", "tokio", "--features", "tokio"] => true,
-        ["cargo", "test", "-p", package] => file(format!("crates/{package}/Cargo.toml")),
+        ["cargo", "test", "--test", "main", lock] => file(format!("sims/locks/{lock}/mod.rs")),
+        ["cargo", "test", "--workspace", "NAME", "--", "--ignored"] => true,
+        ["cargo", "test", "-p", package, ..] => file(format!("crates/{package}/Cargo.toml")),
         // `cargo build` and `cargo run` are meant for the projects in examples/programs, which
         // `cargo xtask programs` builds.
         ["cargo", "build" | "run"] => true,

@@ -109,6 +109,11 @@ impl Gate<'_> {
                 rings::real_programs(root, tier, self.needs.select(root, ignored, tier == Tier::Long)?, tests)
             }
             StepAction::Cargo(runtime, args) => cargo(root, *runtime, tier, args, tests),
+            StepAction::ShellLints => {
+                let mut command = std::process::Command::new("shellcheck");
+                command.args(steps::SCRIPTS).current_dir(root);
+                process::run(command).into()
+            }
             StepAction::KnownBugs => packages::repeat(root).into(),
             StepAction::ServiceLints => programs::services::lint(root, Tested),
         })

@@ -9,6 +9,7 @@ pub enum StepAction {
     Programs,
     /// Runs the linters and type checkers of the example services.
     ServiceLints,
+    ShellLints,
     /// Runs the tests that need only Rust.
     Tests,
     /// Runs the other tests, as far as this machine can.
@@ -23,6 +24,7 @@ pub enum StepAction {
 pub const STEPS: &[(&str, StepAction)] = &[
     ("programs", StepAction::Programs),
     ("service lints", StepAction::ServiceLints),
+    ("shell lints", StepAction::ShellLints),
     ("format", StepAction::Cargo(Madsim, &["fmt", "--all", "--check"])),
     ("lints", StepAction::Cargo(Madsim, &["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"])),
     (
@@ -51,6 +53,8 @@ pub const STEPS: &[(&str, StepAction)] = &[
     ("documentation", StepAction::Cargo(Madsim, &["doc", "--workspace", "--no-deps"])),
 ];
 
+pub const SCRIPTS: [&str; 2] = [".ci/run", "crates/xtask/src/tools/unpack.sh"];
+
 /// Subcommands of cargo that need a component of the toolchain, each with its name for `rustup component add`.
 pub const COMPONENTS: [(&str, &str); 2] = [("fmt", "rustfmt"), ("clippy", "clippy")];
 
@@ -58,6 +62,7 @@ impl StepAction {
     /// The needs of the whole step, by their names in `needs.rs`.
     pub fn needs(&self) -> &'static [&'static str] {
         match self {
+            StepAction::ShellLints => &["shellcheck"],
             StepAction::ServiceLints => &["examples"],
             StepAction::KnownBugs => &["tracing", "examples", "redis-server"],
             StepAction::Cargo(Bare, _) => &["python3"],
@@ -71,6 +76,7 @@ impl StepAction {
             StepAction::Tidy => "cargo xtask tidy".into(),
             StepAction::Programs => "cargo xtask programs".into(),
             StepAction::ServiceLints => "cargo xtask programs --lint".into(),
+            StepAction::ShellLints => format!("shellcheck {}", SCRIPTS.join(" ")),
             StepAction::Tests => "cargo test --workspace".into(),
             StepAction::RealPrograms => "cargo test --workspace -- --ignored NAMES".into(),
             StepAction::KnownBugs => crate::packages::repeat_command(),

@@ -24,6 +24,7 @@ impl Tier {
                 Tier::Fast,
                 StepAction::Programs
                 | StepAction::ServiceLints
+                | StepAction::ShellLints
                 | StepAction::RealPrograms
                 | StepAction::KnownBugs
                 | StepAction::Cargo(Bare, _)
@@ -59,6 +60,7 @@ mod tests {
             [
                 "programs",
                 "service lints",
+                "shell lints",
                 "minimal lints",
                 "tokio lints",
                 "real programs",

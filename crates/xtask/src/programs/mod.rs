@@ -44,8 +44,18 @@ const SWEPT: &[&str] = &[
 ];
 
 /// The servers and tools that tests start, by their names in `tools/list.rs`.
-const SERVERS: &[&str] =
-    &["shell", "git", "curl", "promtool", "redis-server", "etcd", "zookeeper", "postgres", "mariadbd"];
+const SERVERS: &[&str] = &[
+    "shell",
+    "git",
+    "curl",
+    "shellcheck",
+    "promtool",
+    "redis-server",
+    "etcd",
+    "zookeeper",
+    "postgres",
+    "mariadbd",
+];
 
 /// The projects to prepare.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -33,6 +33,7 @@ pub const TOOLS: &[Tool] = &[
         Impossible,
     ),
     tool("git", "git --version", "git", Conda("git")),
+    tool("shellcheck", "shellcheck --version", "shellcheck", Debian),
     tool("curl", "curl --version", "curl", Debian),
     tool("redis-server", "redis-server --version", "redis-server", Debian),
     tool("promtool", "promtool --version", "prometheus", Debian),
