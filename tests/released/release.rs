@@ -42,10 +42,19 @@ impl Release {
     }
 }
 
+/// Ignores the permissions in the archive: some of its folders are read-only.
 pub fn unpack(archive: &Path, project: &TempProject) {
-    tar::Archive::new(flate2::read::GzDecoder::new(fs::File::open(archive).unwrap()))
-        .unpack(&project.folder)
-        .unwrap();
+    let mut archive = tar::Archive::new(flate2::read::GzDecoder::new(fs::File::open(archive).unwrap()));
+    for mut entry in archive.entries().unwrap().map(Result::unwrap) {
+        let path = project.folder.path().join(entry.path().unwrap());
+        if entry.header().entry_type().is_dir() {
+            fs::create_dir_all(path).unwrap();
+        } else {
+            assert!(entry.header().entry_type().is_file(), "{}", path.display());
+            fs::create_dir_all(path.with_file_name("")).unwrap();
+            std::io::copy(&mut entry, &mut fs::File::create(path).unwrap()).unwrap();
+        }
+    }
 }
 
 /// The sorted paths of all files under a folder, relative to it.

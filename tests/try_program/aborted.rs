@@ -26,7 +26,7 @@ const PROGRAMS: [&str; 4] = [
 const SIGNALS: [&[&str]; 3] = [&["KILL"], &["INT", "INT"], &["TERM"]];
 
 #[test]
-#[ignore = "needs tracing"]
+#[ignore = "needs tracing, redis-server, postgres, python3"]
 fn an_aborted_try_leaves_nothing_behind() {
     let rounds = env_number(ROUNDS).unwrap_or(24) as usize;
     let folder = tempfile::tempdir().unwrap();

@@ -12,6 +12,9 @@ const MARKS: [(&str, &str); 4] = [
     (concat!("```", "ignore"), "let the example run, or at least compile with `no_run`"),
 ];
 
+/// The beginning of an attribute that leaves a test to the gate, which runs it.
+const NEEDS: &str = r#"#[ignore = "needs "#;
+
 pub fn check(tree: &FileTree) -> Vec<TidyFinding> {
     let mut findings = Vec::new();
     for file in tree.files() {
@@ -20,7 +23,11 @@ pub fn check(tree: &FileTree) -> Vec<TidyFinding> {
             let finding = |at| {
                 TidyFinding::new(&file.path, line_of(text, at), format!("`{mark}` has no place here"), help)
             };
-            findings.extend(text.match_indices(mark).map(|(at, _)| finding(at)));
+            findings.extend(
+                text.match_indices(mark)
+                    .filter(|(at, _)| !text[*at..].starts_with(NEEDS))
+                    .map(|(at, _)| finding(at)),
+            );
         }
     }
     findings
@@ -35,7 +42,12 @@ mod tests {
     fn unfinished_work_is_found() {
         let later = format!("//\n// {}: later\n#[test]", MARKS[0].0);
         let skipped = format!("{} = \"slow\"]", MARKS[2].0);
-        let tree = FileTree::of(&[("a.rs", &later), ("b.rs", &skipped), ("c.rs", "// to do, ignored")]);
+        let tree = FileTree::of(&[
+            ("a.rs", &later),
+            ("b.rs", &skipped),
+            ("c.rs", "// to do, ignored"),
+            ("d.rs", NEEDS),
+        ]);
         assert_eq!(places(&check(&tree)), [("a.rs", 2), ("b.rs", 1)]);
     }
 }
