@@ -24,8 +24,8 @@ const PARSE_ONLY: &[(&str, &str)] = &[
         "explore two-owners --strategy systematic",
         "tests/search/strategies.rs searches there with one deviation",
     ),
-    ("margin margins", "tests/search/strategies.rs measures margins"),
-    ("margin margins-drift", "the same"),
+    ("margin margins --axis pause.hold", "tests/search/strategies.rs measures margins"),
+    ("margin margins-drift --axis drift.ppm", "the same"),
     ("necessary assumptions", "tests/search/strategies.rs finds needed assumptions"),
     (
         "detection --starts 1 --for 2s --runs 2000 --twin-runs 20",
