@@ -17,11 +17,15 @@ done
 libraries="lib/$(uname -m)-linux-gnu"
 for program in root/usr/bin/* root/usr/sbin/* root/usr/lib/postgresql/*/bin/*; do
     [ -f "$program" ] || continue
+    case $program in
+        */mariadb-install-db) options="--basedir=\"\$folder/root/usr\"" ;;
+        *) options= ;;
+    esac
     cat > starter <<END
 #!/bin/sh
 folder=\${0%/bin/*}
 export LD_LIBRARY_PATH="\$folder/root/usr/$libraries:\$folder/root/$libraries"
-exec "\$folder/$program" "\$@"
+exec "\$folder/$program" "\$@" $options
 END
     chmod +x starter
     mv starter "bin/${program##*/}"
