@@ -1,15 +1,12 @@
 //! Runs one batch: as many worlds as fit into a fixed number of steps.
 
-use crate::coverage::Excess;
-use crate::situation::{Situation, fired};
-use crate::tally::{Doubt, Example, Tally};
+use crate::finished_run::FinishedRun;
+use crate::situation::Situation;
+use crate::tally::Tally;
 use crate::verifier::Verifier;
 use crate::world::{Dice, World, WorldKind};
-use fencepost_explore::ViolationSignature;
 use fencepost_explore::search::{PlaceScope, SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
-use fencepost_model::{
-    EndOfRun, Evidence, Finding, Instant, Plan, Span, Standing, StopFlag, UnclearReason, Verdict, Violation,
-};
+use fencepost_model::{EndOfRun, Plan, Span, StopFlag};
 use fencepost_sim::RunResult;
 use fencepost_sweep::{StandingKind, run_guarded};
 use std::collections::BTreeSet;
@@ -104,7 +101,9 @@ impl Batch<'_> {
             run = run_guarded(catalogue, &plan, runtime, subject.is_real())?;
             floods = self.floods(&plan, &run)?;
         }
-        self.count(world, target, &plan, &run, floods)?;
+        let is_cut_short = run.end == EndOfRun::OutOfBudget && !floods;
+        FinishedRun { subject, world, claims: target.claims(), plan: &plan, result: &run, is_cut_short }
+            .add_to(&mut self.tally)?;
         let records = self.missing.iter().any(Situation::needs_history);
         // The first run of each batch is always repeated, to check that the lock is deterministic.
         let is_wanted = self.tally.coverage.runs == 1 || records;
@@ -112,8 +111,7 @@ impl Batch<'_> {
             let digest = run.digest;
             run = run_guarded(catalogue, &plan, runtime, records)?;
             if run.digest != digest {
-                (self.tally.doubt, self.tally.is_final) =
-                    (Some((plan.case.to_string(), Doubt::NotRepeated)), true);
+                (self.tally.has_diverged, self.tally.is_final) = (true, true);
             }
         }
         let reached = Situation::reached_in(&plan, &run).into_iter().filter(|it| self.missing.remove(it));
@@ -132,91 +130,4 @@ impl Batch<'_> {
         let middle = run_guarded(self.verifier.catalogue, &half, self.verifier.runtime, false)?.ended_at;
         Ok(run.ended_at.since(middle) < FLOOD_INTERVAL.saturating_mul(half.budget.steps))
     }
-
-    fn count(
-        &mut self,
-        world: &World,
-        target: &SearchTarget<'_>,
-        plan: &Arc<Plan>,
-        run: &RunResult,
-        floods: bool,
-    ) -> Result<(), String> {
-        let is_cut_short = run.end == EndOfRun::OutOfBudget && !floods;
-        let (subject, tally) = (self.verifier.subject, &mut self.tally);
-        let fired: BTreeSet<String> = fired(plan, run).map(|fault| fault.word().to_owned()).collect();
-        fired.iter().for_each(|kind| *tally.coverage.faults.entry(kind.clone()).or_default() += 1);
-        tally.coverage.runs += 1;
-        tally.coverage.cut_short += u64::from(is_cut_short);
-        tally.coverage.simulated_millis += run.ended_at.since(Instant::START).as_millis();
-        tally.steps += if subject.is_real() { 0 } else { run.steps };
-        for report in &run.judgement.properties {
-            let property = report.property;
-            let is_promised = || {
-                target.claims().iter().any(|it| it.property == property)
-                    || world.is_tame() && subject.usually_promises(property)
-            };
-            match &report.verdict {
-                Verdict::NotOffered => continue,
-                Verdict::Unclear(UnclearReason::CheckerPanicked(message)) => {
-                    return Err(format!("{}: {message}", plan.case));
-                }
-                Verdict::Unclear(UnclearReason::TailCutShort)
-                    if run.end == EndOfRun::OutOfBudget || !is_promised() =>
-                {
-                    continue;
-                }
-                Verdict::Unclear(reason) => {
-                    tally.is_final |= run.events == 0;
-                    tally
-                        .doubt
-                        .get_or_insert_with(|| (plan.case.to_string(), Doubt::Unjudged(reason.clone())));
-                    continue;
-                }
-                Verdict::Holds | Verdict::Violated(_) => {}
-            }
-
-            if !tally.coverage.promises.contains(property) && is_promised() {
-                tally.coverage.promises.insert(property.to_owned());
-            }
-            for violation in report.verdict.violations() {
-                if is_cut_short
-                    && matches!(
-                        violation.evidence,
-                        Evidence::Misbehaviour { finding: Finding::Flooded(_), .. }
-                    )
-                {
-                    continue;
-                } else if subject.is_to_blame(property, &violation.standing, world.is_tame()) {
-                    let signature = ViolationSignature::of(property, violation, &run.roster);
-                    tally.add_example(Example {
-                        world: world.number,
-                        plan: plan.clone(),
-                        signature,
-                        steps: run.steps,
-                    });
-                    tally.is_final |= is_runaway(violation);
-                } else if let Standing::Outside(all) = &violation.standing {
-                    let excess = |it: &_| Excess {
-                        properties: [property.to_owned()].into(),
-                        smallest: Clone::clone(it),
-                    };
-                    all.iter().for_each(|it| tally.coverage.add_excess(excess(it)));
-                } else if plan.workload.use_case().is_none() && plan.workload.obeys_deadline
-                    || subject.features.permits.is_some()
-                {
-                    tally.coverage.add_unpromised(property.to_owned(), fired.clone());
-                }
-            }
-        }
-        Ok(())
-    }
-}
-
-/// Whether the lock's code uses up real time in a way that steps do not measure or bound.
-fn is_runaway(violation: &Violation) -> bool {
-    violation.ends_the_run()
-        || matches!(
-            violation.evidence,
-            Evidence::Misbehaviour { finding: Finding::Spun | Finding::Flooded(_), .. }
-        )
 }

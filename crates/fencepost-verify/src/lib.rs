@@ -9,6 +9,7 @@
 mod batch;
 mod broken;
 mod coverage;
+mod finished_run;
 mod search;
 mod situation;
 mod subject;
@@ -22,6 +23,6 @@ pub use coverage::{Coverage, Excess};
 pub use search::{Effort, SearchLimits};
 pub use situation::Situation;
 pub use subject::Subject;
-pub use tally::{Doubt, Tally};
+pub use tally::Tally;
 pub use usual::USUAL_ASSUMPTIONS;
 pub use verifier::Verifier;

@@ -9,8 +9,10 @@ use std::sync::Arc;
 #[derive(Default)]
 pub struct Tally {
     pub coverage: Coverage,
-    /// The first run that left a question open, by the name of its case.
-    pub doubt: Option<(String, Doubt)>,
+    /// The first run that could not be judged, by the name of its case.
+    pub unjudged: Option<(String, UnclearReason)>,
+    /// Whether a second run of some plan went differently.
+    pub has_diverged: bool,
     /// The property of the first broken promise, and the number of its run.
     pub first: Option<(&'static str, u64)>,
     /// The shortest run that breaks each promise.
@@ -19,13 +21,6 @@ pub struct Tally {
     pub(crate) steps: u64,
     /// Whether further runs are pointless, as with a lock that spins.
     pub(crate) is_final: bool,
-}
-
-#[derive(Clone, Debug)]
-pub enum Doubt {
-    Unjudged(UnclearReason),
-    /// A second run of the same plan went differently.
-    NotRepeated,
 }
 
 pub(crate) struct Example {
@@ -51,7 +46,8 @@ impl Tally {
     pub(crate) fn merge(&mut self, later: Tally) {
         self.first = self.first.or(later.first.map(|(property, run)| (property, self.coverage.runs + run)));
         self.coverage.merge(later.coverage);
-        self.doubt = self.doubt.take().or(later.doubt);
+        self.unjudged = self.unjudged.take().or(later.unjudged);
+        self.has_diverged |= later.has_diverged;
         later.examples.into_values().for_each(|example| self.add_example(example));
         self.steps += later.steps;
         self.is_final |= later.is_final;

@@ -5,7 +5,7 @@ use crate::formatting::list;
 use crate::sentence;
 use fencepost_explore::harm_rank;
 use fencepost_sweep::{Exit, Partition};
-use fencepost_verify::{BrokenPromise, Coverage, Doubt, Situation, Subject, Tally};
+use fencepost_verify::{BrokenPromise, Coverage, Situation, Subject, Tally};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ impl LockAnswer {
         let unused = subject.variant.unused.iter().filter(|it| it.matters);
         let mut doubts: BTreeSet<String> =
             unused.map(|it| format!("{} is not used as given: {}", it.key, it.why)).collect();
-        if let Some((case, Doubt::Unjudged(reason))) = &tally.doubt {
+        if let Some((case, reason)) = &tally.unjudged {
             doubts.insert(format!("in {case}, {}", sentence::why(reason)));
         }
         let is_lost = broken.is_empty() && tally.broken_count() > 0;
@@ -50,7 +50,7 @@ impl LockAnswer {
             coverage: tally.coverage.clone(),
             required: Situation::required_of(subject),
             doubts,
-            repeats: !is_lost && !matches!(tally.doubt, Some((_, Doubt::NotRepeated))),
+            repeats: !is_lost && !tally.has_diverged,
             stopped: false,
         }
     }
