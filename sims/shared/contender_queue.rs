@@ -16,13 +16,19 @@ pub(crate) fn prefix_of(lock: &str) -> Arc<str> {
 pub(crate) struct ContenderQueue {
     locks: Vec<TrackedLock>,
     reports: FirstReports,
+    /// The changes of the last event.
+    changes: KeyChanges,
 }
+
+/// Changes, each with the number of its key.
+type KeyChanges = Vec<(u64, TenureChange)>;
 
 struct TrackedLock {
     lock: LockId,
     prefix: Arc<str>,
     /// The existing keys, in the order in which they were created.
     keys: Vec<Contender>,
+    keys_created: u64,
     /// The number of contenders that currently hold the lock. They are the first entries of `keys`.
     holders: usize,
     admission: Admission,
@@ -39,6 +45,7 @@ pub(crate) enum Admission {
 }
 
 struct Contender {
+    number: u64,
     key: String,
     created_by: OpTag,
     token: Token,
@@ -51,10 +58,11 @@ impl ContenderQueue {
             lock,
             prefix: prefix_of(name),
             keys: Vec::new(),
+            keys_created: 0,
             holders: 0,
             admission,
         });
-        ContenderQueue { locks: watched.collect(), reports: FirstReports::new(roster) }
+        ContenderQueue { locks: watched.collect(), reports: FirstReports::new(roster), changes: Vec::new() }
     }
 }
 
@@ -62,13 +70,20 @@ impl Projection for ContenderQueue {
     fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
         let Some(row) = self.reports.row(event) else { return };
         if let Some(watched) = self.locks.iter_mut().find(|watched| row.key.starts_with(&*watched.prefix)) {
-            watched.changed(&row, changes);
+            self.changes.clear();
+            watched.changed(&row, &mut self.changes);
+            changes.extend(self.changes.iter().map(|(_, change)| *change));
         }
+    }
+
+    /// The key of an abandoned try can share the lock with the key of the next.
+    fn entry_of_change(&self, index: usize) -> Option<u64> {
+        self.changes.get(index).map(|(number, _)| *number)
     }
 }
 
 impl TrackedLock {
-    fn changed(&mut self, row: &ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
+    fn changed(&mut self, row: &ReportedRow<'_>, changes: &mut KeyChanges) {
         let (node, lock) = (row.node, self.lock);
         match (row.change, row.by) {
             (RowChange::Created { value: StoreValue::Integer(token), .. }, Some(created_by)) => {
@@ -77,7 +92,15 @@ impl TrackedLock {
                     Admission::Permits(_) => (Mode::Permit, false),
                     Admission::ReadWrite(read) => read(row.key),
                 };
-                let new = Contender { key: row.key.to_owned(), created_by, token: Token(token as u64), mode };
+                self.keys_created += 1;
+                let number = self.keys_created;
+                let new = Contender {
+                    number,
+                    key: row.key.to_owned(),
+                    created_by,
+                    token: Token(token as u64),
+                    mode,
+                };
                 if downgrades {
                     changes.push(self.granted(node, &new));
                     self.keys.insert(self.holders, new);
@@ -87,7 +110,7 @@ impl TrackedLock {
                 self.keys.push(new);
                 self.admit(node, changes);
                 if self.holders < self.keys.len() {
-                    changes.push(TenureChange::Waits { node, created_by, lock });
+                    changes.push((number, TenureChange::Waits { node, created_by, lock }));
                 }
             }
             // The server is about to end the holder's session before its lease is over. Record the lease time
@@ -96,17 +119,17 @@ impl TrackedLock {
                 let Some(place) = self.place_of(row.key).filter(|place| *place < self.holders) else {
                     return;
                 };
-                let created_by = self.keys[place].created_by;
-                changes.push(TenureChange::Extended { node, created_by, promised: Some(left) });
+                let Contender { number, created_by, .. } = self.keys[place];
+                changes.push((number, TenureChange::Extended { node, created_by, promised: Some(left) }));
             }
             (RowChange::Removed { reason }, by) => {
                 let Some(place) = self.place_of(row.key) else { return };
-                let created_by = self.keys.remove(place).created_by;
+                let Contender { number, created_by, .. } = self.keys.remove(place);
                 if place < self.holders {
                     self.holders -= 1;
-                    changes.push(removed(node, created_by, reason, by));
+                    changes.push((number, removed(node, created_by, reason, by)));
                 } else {
-                    changes.push(TenureChange::WaitsNoMore { node, created_by, lock });
+                    changes.push((number, TenureChange::WaitsNoMore { node, created_by, lock }));
                 }
                 self.admit(node, changes);
             }
@@ -115,7 +138,7 @@ impl TrackedLock {
     }
 
     /// Grants the lock to as many waiters at the front of the queue as may hold it together.
-    fn admit(&mut self, node: NodeId, changes: &mut Vec<TenureChange>) {
+    fn admit(&mut self, node: NodeId, changes: &mut KeyChanges) {
         while let Some(next) = self.keys.get(self.holders) {
             let has_room = match self.admission {
                 Admission::Permits(permits) => self.holders < permits,
@@ -133,8 +156,8 @@ impl TrackedLock {
         self.keys.iter().position(|contender| contender.key == key)
     }
 
-    fn granted(&self, node: NodeId, to: &Contender) -> TenureChange {
+    fn granted(&self, node: NodeId, to: &Contender) -> (u64, TenureChange) {
         let token = matches!(self.admission, Admission::First).then_some(to.token);
-        granted(node, to.created_by, self.lock, to.mode, None, token)
+        (to.number, granted(node, to.created_by, self.lock, to.mode, None, token))
     }
 }

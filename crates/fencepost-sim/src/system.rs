@@ -114,6 +114,13 @@ pub trait Projection {
     fn state(&self, _node: NodeId, _created_by: OpTag) -> u64 {
         0
     }
+
+    /// Returns the id of the entry that a change of the last event is about, in place of [`state`](Self::state).
+    ///
+    /// Only a lock in which one acquire can have several entries on one node at once needs this. Ids are above 0.
+    fn entry_of_change(&self, _index: usize) -> Option<u64> {
+        None
+    }
 }
 
 /// A no-op `Projection` for a system without servers.

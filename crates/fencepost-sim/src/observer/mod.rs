@@ -165,15 +165,15 @@ impl Observer {
     #[inline(never)]
     fn report_changes(&mut self, moment: Moment<'_>) {
         for index in 0..self.changes.len() {
-            self.tenure_changed(moment, self.changes[index]);
+            self.tenure_changed(moment, self.changes[index], self.projection.entry_of_change(index));
         }
         self.changes.clear();
     }
 
-    fn tenure_changed(&mut self, moment: Moment<'_>, change: TenureChange) {
+    fn tenure_changed(&mut self, moment: Moment<'_>, change: TenureChange, entry: Option<u64>) {
         let event = match change {
             TenureChange::Granted { node, created_by, lock, slot, mode, promised, token } => {
-                let state = self.projection.state(node, created_by);
+                let state = entry.unwrap_or_else(|| self.projection.state(node, created_by));
                 let tenure = self.tenures.tenure_created(created_by, node, state);
                 self.promise(moment, tenure, node, promised);
                 TenureEvent::Granted { tenure, node, tag: created_by, lock, slot, mode, promised, token }
@@ -183,12 +183,12 @@ impl Observer {
                 TenureEvent::WaitsNoMore { tag, lock, node }
             }
             TenureChange::Extended { node, created_by, promised } => {
-                let tenure = self.tenures.tenure_stored(created_by, node);
+                let tenure = self.tenures.tenure_stored(created_by, node, entry);
                 self.promise(moment, tenure, node, promised);
                 TenureEvent::Extended { tenure, node, promised }
             }
             TenureChange::Gone { node, created_by, reason } => {
-                let tenure = self.tenures.tenure_stored(created_by, node);
+                let tenure = self.tenures.tenure_stored(created_by, node, entry);
                 let may_trigger = self.collects_triggers && reason == EndReason::Expired;
                 let leases = may_trigger.then(|| self.tenures.running_leases(tenure));
                 self.tenures.gone(tenure, node, self.rightful_ends.contains(&reason));

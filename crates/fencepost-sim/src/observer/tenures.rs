@@ -171,8 +171,12 @@ impl Tenures {
 
     /// Returns the tenure of the lock entry that the acquire `created_by` stored on `node`. If there are
     /// several, prefers the tenure that the node still stores, then one inherited from another server, then
-    /// the node's latest.
-    pub fn tenure_stored(&mut self, created_by: OpTag, node: NodeId) -> TenureId {
+    /// the node's latest. `entry` is the entry's id, if the projection knows it.
+    pub fn tenure_stored(&mut self, created_by: OpTag, node: NodeId, entry: Option<u64>) -> TenureId {
+        let with_id = |id| self.tenures_of(created_by).find(|it| self.tenures[it.index()].state == id);
+        if let Some(tenure) = entry.and_then(with_id) {
+            return tenure;
+        }
         let newest = |wanted: &dyn Fn(&NodePromise<LeaseTimer>) -> bool| {
             let has = |tenure: &TenureId| self.tenures[tenure.index()].promises.iter().any(wanted);
             self.tenures_of(created_by).find(has)
@@ -388,6 +392,10 @@ mod tests {
         let first = created(&mut tenures, 1, 7);
         tenures.gone(first, ProcessId(1), false);
         assert_eq!(created(&mut tenures, 1, 7), first);
-        assert_eq!(tenures.tenure_stored(OpTag::default(), ProcessId(1)), first, "and it is there again");
+        assert_eq!(
+            tenures.tenure_stored(OpTag::default(), ProcessId(1), None),
+            first,
+            "and it is there again"
+        );
     }
 }
