@@ -83,16 +83,22 @@ impl Needs {
         Claim { property: KEEPS_SERVING, alternatives: vec![bounds] }
     }
 
-    /// Adds the lock's time-out as an assumption to each claim that something happens in time.
+    /// Adds the lock's time-outs as assumptions to each claim that something happens in time: the shortest in its
+    /// settings, and a fixed one that its claim of `progress` states.
     pub(crate) fn assume_timely_answers(&self, claims: &mut [Claim]) {
-        let Some((_, timeout)) = self.shortest_timeout else { return };
-        let bound = Bound { assumption: Assumption::TimelyAnswers, limit: Quantity::Span(timeout) };
+        let assumption = Assumption::TimelyAnswers;
+        let set =
+            self.shortest_timeout.map(|(_, timeout)| Bound { assumption, limit: Quantity::Span(timeout) });
+        let of_progress = claims.iter().filter(|it| it.property == PROGRESS).flat_map(|it| &it.alternatives);
+        let fixed = of_progress.flatten().copied().find(|it| it.assumption == assumption);
         let in_time = [PROGRESS, AVAILABLE, KEEPS_SERVING, KEEPS_RENEWING, LEASE_EXPIRES, USABLE_LEASE];
         for claim in claims.iter_mut().filter(|claim| in_time.contains(&claim.property)) {
             for alternative in &mut claim.alternatives {
+                alternative.retain(|it| Some(*it) != fixed);
                 // The first excess is reported. This one says less than a lock's own assumptions, and more than the usual ones.
                 let place = alternative.iter().position(|it| it.assumption == Assumption::ShortTimeouts);
-                alternative.insert(place.unwrap_or(alternative.len()), bound);
+                let place = place.unwrap_or(alternative.len());
+                alternative.splice(place..place, set.into_iter().chain(fixed));
             }
         }
     }

@@ -1,16 +1,17 @@
 //! The properties that the lock claims, and under which assumptions.
 
-use super::KubernetesSettings;
-use crate::shared::owner_claims::{StopsInTime, always, claim, drift_within, owner_claims};
+use super::settings::{ELECTION_TIMEOUT, KubernetesSettings};
+use crate::shared::owner_claims::{StopsInTime, always, at_most, claim, drift_within, owner_claims};
 use crate::stores::log::properties;
 use fencepost_model::property_name::*;
-use fencepost_model::{Claim, ClaimContext};
+use fencepost_model::{Assumption, Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = KubernetesSettings::of(context.settings);
     let rates = drift_within(settings.drift_allowance);
-    let certain = [OWNERSHIP, PROGRESS, WELL_BEHAVED].into_iter().chain(properties::NAMES);
+    let certain = [OWNERSHIP, WELL_BEHAVED].into_iter().chain(properties::NAMES);
     let mut claims: Vec<Claim> = certain.map(always).collect();
+    claims.push(claim(PROGRESS, vec![at_most(Assumption::TimelyAnswers, ELECTION_TIMEOUT)]));
     // Grants are exclusive only if the holder's renew deadline, plus clock drift, fits within the lease.
     if settings.renew_deadline + settings.ttl.millionths(settings.drift_allowance) <= settings.ttl {
         claims.push(claim(EXCLUSIVE_GRANT, vec![rates]));
