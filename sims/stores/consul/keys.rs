@@ -173,15 +173,11 @@ impl StateMachine for ConsulState {
     }
 
     fn deadlines(&self) -> Vec<(ConsulDeadline, Span)> {
-        let of_session = |(id, options): (&ConsulSessionId, &SessionOptions)| {
-            // Consul guarantees only `ttl`, but expires the session after twice that.
-            [
-                (ConsulDeadline::Ttl(*id), options.ttl.saturating_mul(2)),
-                (ConsulDeadline::Check(*id), options.check),
-            ]
-        };
+        // Consul guarantees only `ttl`, but expires the session after twice that.
+        let ttls = self.sessions.iter().map(|(id, it)| (ConsulDeadline::Ttl(*id), it.ttl.saturating_mul(2)));
+        let checks = self.sessions.iter().map(|(id, it)| (ConsulDeadline::Check(*id), it.check));
         let delays = self.delays.iter().map(|((began, _), span)| (ConsulDeadline::Delay(*began), *span));
-        let mut deadlines: Vec<_> = self.sessions.iter().flat_map(of_session).chain(delays).collect();
+        let mut deadlines: Vec<_> = ttls.chain(checks).chain(delays).collect();
         // All keys of an ended session have the same lock-delay deadline, so keep only one copy of it.
         deadlines.dedup();
         deadlines

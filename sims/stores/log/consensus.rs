@@ -1,7 +1,7 @@
 //! Wraps a node of the `raft` crate, and makes its election time-outs deterministic.
 //!
 //! The `raft` crate draws a new election time-out at every reset, from a generator that the kernel seeds. So
-//! after calling the node, this wrapper overwrites the time-out with a value computed from the run's seed and
+//! before each tick, this wrapper overwrites the time-out with a value computed from the run's seed and
 //! the term.
 
 use super::LogSettings;
@@ -14,6 +14,8 @@ pub(super) struct Consensus {
     node: RawNode<LogStorage>,
     seed: u64,
     election_ticks: usize,
+    /// Whether the node is known to have no output. Most ticks cause none, and asking the node is slow.
+    is_idle: bool,
 }
 
 impl Consensus {
@@ -32,9 +34,7 @@ impl Consensus {
         };
         let quiet = slog::Logger::root(slog::Discard, slog::o!());
         let node = RawNode::new(&config, storage, &quiet).expect("the Raft configuration and log are valid");
-        let mut raft_node = Consensus { node, seed, election_ticks };
-        raft_node.set_election_timeout();
-        raft_node
+        Consensus { node, seed, election_ticks, is_idle: false }
     }
 
     /// Sets the election time-out to between one and two times the configured one. The value depends only on
@@ -47,21 +47,20 @@ impl Consensus {
         self.node.raft.set_randomized_election_timeout(self.election_ticks + rank as usize);
     }
 
-    /// Calls the Raft node, and then restores the deterministic election time-out, which the call may have
-    /// randomised.
-    fn with_node<T>(&mut self, operation: impl FnOnce(&mut RawNode<LogStorage>) -> T) -> T {
-        let result = operation(&mut self.node);
-        self.set_election_timeout();
-        result
+    /// The node, for a call that may cause output.
+    fn wake(&mut self) -> &mut RawNode<LogStorage> {
+        self.is_idle = false;
+        &mut self.node
     }
 
     pub fn tick(&mut self) {
-        self.with_node(|node| node.tick());
+        self.set_election_timeout();
+        self.is_idle &= !self.node.tick();
     }
 
     /// Handles a message from another member. Errors are ignored: such a message is out of date.
     pub fn step(&mut self, message: Message) {
-        let _ = self.with_node(|node| node.step(message));
+        let _ = self.wake().step(message);
     }
 
     /// Appends an entry to the log. Returns its index and term, or `None` if this member may not
@@ -70,39 +69,40 @@ impl Consensus {
         if !self.leads() {
             return None;
         }
-        self.with_node(|node| node.propose(vec![], data)).ok()?;
+        self.wake().propose(vec![], data).ok()?;
         Some((self.node.raft.raft_log.last_index(), self.node.raft.term))
     }
 
     /// Proposes a log entry that no client waits for, such as a lease expiry. A follower forwards it to the
     /// leader.
     pub fn propose_own(&mut self, data: Vec<u8>) {
-        let _ = self.with_node(|node| node.propose(vec![], data));
+        let _ = self.wake().propose(vec![], data);
     }
 
     /// Starts Raft's read index protocol, which asks a majority whether this member still leads. The
     /// confirmation arrives in a later `Ready`, tagged with `context`.
     pub fn confirm(&mut self, context: Vec<u8>) {
-        self.with_node(|node| node.read_index(context));
+        self.wake().read_index(context);
     }
 
     /// Raft's pending messages, writes and committed entries; `None` if there are none.
     pub fn ready(&mut self) -> Option<Ready> {
-        self.node.has_ready().then(|| self.node.ready())
+        self.is_idle = self.is_idle || !self.node.has_ready();
+        (!self.is_idle).then(|| self.node.ready())
     }
 
     /// Tells Raft that `ready` has been processed and, where required, synced to disk.
     pub fn advance(&mut self, ready: Ready) -> raft::LightReady {
-        self.node.advance_append(ready)
+        self.wake().advance_append(ready)
     }
 
     /// Tells the Raft node that the state machine has applied all entries committed so far.
     pub fn applied(&mut self) {
-        self.node.advance_apply();
+        self.wake().advance_apply();
     }
 
     pub fn snapshot_lost(&mut self, to: u64) {
-        self.with_node(|node| node.report_snapshot(to, SnapshotStatus::Failure));
+        self.wake().report_snapshot(to, SnapshotStatus::Failure);
     }
 
     /// The members that have been sent a snapshot and have not answered yet.

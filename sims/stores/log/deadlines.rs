@@ -32,6 +32,9 @@ impl<D: Copy + Ord> Deadlines<D> {
     /// each new deadline, and drops the timers of deadlines that are gone.
     pub fn sync_with(&mut self, mut wanted: Vec<(D, Span)>, now: Mono) {
         wanted.sort_unstable_by_key(|(deadline, _)| *deadline);
+        if wanted.iter().map(|(deadline, _)| deadline).eq(self.running.keys()) {
+            return;
+        }
         let (mut wanted, mut new) = (wanted.into_iter().peekable(), Vec::new());
         self.running.retain(|running, _| {
             new.extend(std::iter::from_fn(|| wanted.next_if(|(deadline, _)| deadline < running)));

@@ -25,7 +25,7 @@ const TICK: u32 = 0;
 
 enum Input<M: StateMachine> {
     Client(ReplyTo, LogRequestOf<M>),
-    Message(Message),
+    Message(Box<Message>),
     Renewal(ProcessId, Renewal<M::Deadline>),
     Tick,
 }
@@ -118,7 +118,7 @@ impl<M: StateMachine> LogServer<M> {
             Input::Message(mut message) => {
                 self.misread(&mut message);
                 if !self.ignores_vote_request(world, &message) {
-                    self.raft_node().step(message);
+                    self.raft_node().step(*message);
                 }
             }
             Input::Renewal(from, renewal) => self.handle_renewal(world, from, renewal),
@@ -428,8 +428,10 @@ impl<M: StateMachine> Server for LogServer<M> {
 
     fn datagram(&mut self, world: &mut ServerContext<'_>, from: ProcessId, body: Box<dyn Any>) {
         let input = match body.downcast() {
-            Ok(renewal) => Input::Renewal(from, *renewal),
-            Err(body) => Input::Message(*body.downcast().expect("members send renewals or Raft messages")),
+            Ok(message) => Input::Message(message),
+            Err(body) => {
+                Input::Renewal(from, *body.downcast().expect("members send renewals or Raft messages"))
+            }
         };
         self.receive(world, input);
     }
