@@ -4,7 +4,7 @@ use super::place::FaultPlaceKind;
 use crate::exchange::Wait;
 use crate::machine::{TimerAction, machine_of};
 use crate::world::WorldState;
-use fencepost_model::{Instant, OwnerId, Placement, Point, PointKind, ProcessId};
+use fencepost_model::{Fault, Instant, OwnerId, Placement, Point, PointKind, ProcessId};
 use std::rc::Rc;
 
 /// Faults that wait for a decision point.
@@ -122,8 +122,11 @@ impl WorldState {
 
     #[cold]
     fn end_of_stops(&self, process: ProcessId) -> Instant {
-        let active = self.faults.states.iter().filter(|fault| fault.hit.contains(&machine_of(process)));
-        active.fold(self.now, |latest, fault| latest.max(fault.until))
+        let all = self.faults.states.iter().zip(&self.plan.faults);
+        let stops =
+            all.filter(|(_, fault)| matches!(fault.what, Fault::Pause { .. } | Fault::Suspend { .. }));
+        let active = stops.filter(|(state, _)| state.hit.contains(&machine_of(process)));
+        active.fold(self.now, |latest, (state, _)| latest.max(state.until))
     }
 
     /// Handles a decision point. A fault that waits for it fires here, before the code goes on.
