@@ -4,7 +4,7 @@ use super::observed_versions::{LeaseJudgement, ObservedVersions};
 use super::proposal::{Promised, ProposalHistory};
 use super::round::{Failure, LatestPrepares, NodeReports};
 use super::{PaxosDefect, PaxosSettings};
-use crate::shared::polling::UndoOnDrop;
+use crate::shared::polling::{UndoOnDrop, pause_before_retry};
 use crate::stores::Purpose;
 use crate::stores::register::{RegisterRequest, Registers, Version};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Status};
@@ -32,6 +32,9 @@ pub struct PaxosLock<E, P> {
     /// The back-off of each lock whose last acquire gave up. The next one continues it: otherwise impatient callers
     /// would never pause, and outbid each other and the holder for ever.
     interrupted: Rc<RefCell<BTreeMap<Arc<str>, BackOff>>>,
+    /// The withdrawals that have been outbid and are still retried. New acquires wait for these: otherwise
+    /// withdrawals pile up, and outbid every proposal.
+    pub(super) contested: Rc<RefCell<Vec<Rc<ProposalHistory>>>>,
 }
 
 #[derive(Clone, Copy)]
@@ -65,6 +68,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
             largest_number: Rc::default(),
             observed: Rc::default(),
             interrupted: Rc::default(),
+            contested: Rc::default(),
         }
     }
 
@@ -193,6 +197,17 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<PaxosProof> {
         let proposals = ProposalHistory::of(ask.name.clone());
         let (mut clean_up, mut failures) = (None, 0);
+        while self.contested.borrow().iter().any(|it| it.key == ask.name) {
+            if !pause_before_retry(
+                &self.env,
+                (self.settings.retry_min, self.settings.retry_max),
+                ask.wait_until,
+            )
+            .await
+            {
+                return Acquired::Refused(Refusal::TimedOut);
+            }
+        }
         let interrupted = self.interrupted.borrow().get(&ask.name).copied();
         if let Some(back_off) = interrupted.filter(|it| self.env.mono() < it.until + self.settings.retry_max)
         {

@@ -94,8 +94,12 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         let (lock, proposals) = (self.clone(), proposals.clone());
         UndoOnDrop::spawning(&self.env, async move {
             for failures in 1.. {
-                if lock.withdraw(&proposals).await.is_ok() {
-                    return;
+                let withdrawn = lock.withdraw(&proposals).await;
+                lock.contested.borrow_mut().retain(|it| !Rc::ptr_eq(it, &proposals));
+                match withdrawn {
+                    Ok(_) => return,
+                    Err(Failure::Outbid) => lock.contested.borrow_mut().push(proposals.clone()),
+                    Err(_) => {}
                 }
                 lock.env.sleep(lock.pause(failures)).await;
             }
