@@ -64,7 +64,12 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         if self.settings.has(EtcdDefect::IdentityPerSession) {
             return self.shared_session(ask).await;
         }
-        let idle = self.idle.borrow_mut().pop().filter(|session| !session.is_over());
+        // An idle session is not kept alive, and only a lock with a deadline renews it at the grant.
+        let idle = self
+            .idle
+            .borrow_mut()
+            .pop()
+            .filter(|it| !it.is_over() && (self.settings.deadline || !it.is_overdue()));
         let session = match idle {
             Some(session) => Reply::Done(session),
             None => self.open_session(ask).await,

@@ -81,6 +81,11 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
         self.rules.tells_deadline.then(|| self.valid_until())
     }
 
+    /// Whether a keep-alive should have been sent by now.
+    pub fn is_overdue(&self) -> bool {
+        self.env.mono() > self.next_renewal()
+    }
+
     /// Whether the session may have run out.
     pub fn is_over(&self) -> bool {
         self.env.mono() >= self.valid_until()
