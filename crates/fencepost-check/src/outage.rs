@@ -2,7 +2,9 @@
 
 use crate::LockState;
 use crate::state::{Boundary, ChangedLocks, Condition};
-use fencepost_model::{Call, ClientEvent, Event, EventKind, Instant, LockId, OwnerId, Span};
+use fencepost_model::{
+    Call, ClientEvent, Event, EventKind, Instant, LockId, Outcome, OwnerId, Refusal, Span,
+};
 
 /// The time between two failed acquires counts up to this length. Nobody knows what a client would have been told
 /// in the rest of it.
@@ -137,14 +139,13 @@ pub(crate) fn changed_locks(event: &Event, state: &LockState) -> impl Iterator<I
     indices.map(|index| LockId(index as u16))
 }
 
+/// Whether the lock has turned an acquire down. A caller that cancels it has learnt nothing about the lock.
 fn has_failed(event: &Event) -> bool {
-    use fencepost_model::Outcome::{Refused, Unknown};
-    matches!(
-        event.kind,
-        EventKind::Client(ClientEvent::Returned {
-            call: Call::Acquire,
-            outcome: Refused { .. } | Unknown,
-            ..
-        })
-    )
+    let EventKind::Client(ClientEvent::Returned { call: Call::Acquire, outcome, .. }) = event.kind else {
+        return false;
+    };
+    match outcome {
+        Outcome::Refused { reason } => reason != Refusal::Cancelled,
+        other => other == Outcome::Unknown,
+    }
 }

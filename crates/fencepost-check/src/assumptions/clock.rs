@@ -2,7 +2,7 @@
 //! measure.
 
 use super::{ExcessCause, Measure, Scope};
-use fencepost_model::{MachineId, ProcessRole, Quantity, Span, TenureId};
+use fencepost_model::{Evidence, MachineId, ProcessRole, Quantity, Span, TenureId};
 use std::collections::BTreeSet;
 
 pub(super) fn drift(scope: &Scope<'_>) -> Measure {
@@ -92,7 +92,12 @@ fn node_machines<'a>(scope: &'a Scope<'_>, id: TenureId) -> impl Iterator<Item =
     promises.filter_map(|promise| scope.state.machine_of(promise.node))
 }
 
-fn all_node_machines(scope: &Scope<'_>) -> Vec<MachineId> {
+/// The machines whose clocks time the tenures. A free lock has none, but a waiter's entry at any server can close it.
+pub(super) fn all_node_machines(scope: &Scope<'_>) -> Vec<MachineId> {
+    if let Evidence::NoHandOver { .. } = scope.evidence {
+        let servers = scope.state.roster().processes.iter().filter(|it| it.role == ProcessRole::Server);
+        return servers.map(|it| it.machine).collect();
+    }
     let machines = scope.nodes().into_iter().filter_map(|node| scope.state.machine_of(node));
     Vec::from_iter(BTreeSet::from_iter(machines))
 }

@@ -11,7 +11,7 @@
 //!
 //! Nothing explains an owner that was never granted the lock, unless votes for it had run out or were lost.
 
-use super::{Scope, owner};
+use super::{Scope, clock, owner};
 use crate::Tenure;
 use fencepost_model::property_name::{EXCLUSIVE_GRANT, OWNERSHIP, USABLE_LEASE};
 use fencepost_model::{
@@ -242,14 +242,15 @@ impl Scope<'_> {
         !self.state.tenures_of(*tag).filter_map(|id| self.state.tenure(id)).any(|tenure| tenure.has_run_out)
     }
 
-    /// For a lock that stayed taken too long: whether the servers' clocks were set back by that much.
+    /// For a lock that stayed taken or closed too long: whether the servers' clocks were set back by that much.
     fn steps_explain_overstay(&self) -> bool {
-        let (Evidence::DeadHolder { since, bound, .. } | Evidence::Orphan { since, bound, .. }) =
-            self.evidence
+        let (Evidence::DeadHolder { since, bound, .. }
+        | Evidence::Orphan { since, bound, .. }
+        | Evidence::NoHandOver { since, bound, .. }) = self.evidence
         else {
             return !self.is_baseless_grant();
         };
-        let machines = self.nodes().into_iter().filter_map(|node| self.state.machine_of(node));
+        let machines = clock::all_node_machines(self).into_iter();
         let set_back =
             machines.filter_map(|id| self.state.machine(id)).map(|it| it.set_back(self.from, self.to));
         let (set_back, stayed) = (set_back.max().unwrap_or(Span::ZERO), self.to.since(*since));

@@ -130,8 +130,10 @@ impl Tenure {
         self.duplicates += u32::from(again);
         self.last_duplicate = again.then_some(event).or(self.last_duplicate);
         self.last_operation = Some(at);
-        if self.belief.ended.is_some_and(|ended| sent <= ended) {
-            self.delay_past_belief = self.delay_past_belief.max(at.since(sent));
+        // An operation that leaves after a notice of loss was begun before it, and has waited for its connection.
+        let was_lost = self.belief.end_reason == Some(BeliefEnd::Lost);
+        if let Some(ended) = self.belief.ended.filter(|ended| sent <= *ended || was_lost) {
+            self.delay_past_belief = self.delay_past_belief.max(at.since(sent.min(ended)));
         }
         let late = self.belief.deadline_passed_at.is_some_and(|reached| sent > reached);
         self.sent_late += u32::from(late);
