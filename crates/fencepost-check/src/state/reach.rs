@@ -2,9 +2,9 @@
 
 use crate::Needs;
 use fencepost_model::{
-    FaultId, Impairment, Instant, ProcessId, ProcessRole, Roster, Span, Struck, WorldEvent,
+    FaultId, Impairment, Instant, MachineId, ProcessId, ProcessRole, Roster, Span, Struck, WorldEvent,
 };
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The situation of a client, from worst to best.
@@ -29,6 +29,8 @@ pub(crate) struct Reach {
     pub steady_since: Instant,
     /// The time by which every message and sync that an ended fault has slowed down is done.
     pub drained: Instant,
+    /// The time by which each wall clock has made up for all its steps back.
+    caught_up: BTreeMap<MachineId, Instant>,
     /// The server that was elected last.
     pub leader: Option<ProcessId>,
 }
@@ -59,11 +61,20 @@ impl Reach {
                     self.impairments.extract_if(.., |it| it.0 == *fault).fold(at, |at, it| at.max(it.2));
             }
             // A lease ends late until a clock that was set back has caught up.
-            WorldEvent::Stepped { by, .. } => settles += Span((*by).min(0).unsigned_abs()),
+            WorldEvent::Stepped { machine, by } => {
+                let caught_up = self.caught_up.entry(*machine).or_default();
+                settles = at.max(*caught_up) + Span((*by).min(0).unsigned_abs());
+                *caught_up = settles;
+            }
             _ => return,
         }
         self.steady_since = self.steady_since.max(settles).max(self.drained);
         self.update(roster, needs);
+    }
+
+    /// The time until which slow messages, slow syncs and clocks that were set back have an effect.
+    pub fn lingers_until(&self) -> Instant {
+        self.caught_up.values().copied().fold(self.drained, Instant::max)
     }
 
     #[inline]

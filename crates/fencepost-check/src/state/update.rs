@@ -210,8 +210,9 @@ impl LockState {
         let at = self.now;
         self.health.take(event, at, &self.roster);
         self.reach.take(event, at, &self.roster, &self.rules.needs);
-        if self.reach.drained > at {
-            self.health.disturb(at, self.reach.drained.since(at));
+        let lingers = self.reach.lingers_until().since(at);
+        if lingers > Span::ZERO {
+            self.health.disturb(at, lingers);
         }
         match *event {
             WorldEvent::Paused { process } => self.with_process(process, |it| it.stops.begin(at)),
