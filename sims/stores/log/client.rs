@@ -86,6 +86,8 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
             Some(session) => session,
             None => match self.ask(purpose, &LogRequest::Propose(Proposal::Open), until).await {
                 Reply::Done(LogAnswer::Opened(session)) => {
+                    // Keep a session that another call has opened meanwhile: only it can cancel that call's commands.
+                    let session = self.state.session.get().unwrap_or(session);
                     self.state.session.set(Some(session));
                     session
                 }
