@@ -17,6 +17,9 @@
 //! nodes as a grant needs keep its state: from the grant until the state is gone, for whatever
 //! reason. A promise counts only for *granted*: a node that voted, and lost its vote before the
 //! last one voted, still counts. After a status call without a guard, *held* may mean any owner.
+//!
+//! A quorum's nodes answer at different instants. So for another attempt's tenure, it is enough that each node of
+//! a quorum had it at some instant of the call.
 
 use super::{EventSource, Property};
 use crate::state::{Boundary, Presence};
@@ -169,6 +172,12 @@ impl Truthful {
         let mut gone = self.held(lock).gone.into_iter().flatten();
         present.any(|tenure| is_another(tenure.attempt))
             || gone.any(|gone| is_another(gone.attempt) && gone.event > open.event)
+            || state.rules().quorum > 1
+                && state.tenures().any(|(_, it)| {
+                    let copies =
+                        it.promises.iter().filter(|node| node.kept || node.details.dropped > open.event);
+                    it.lock == lock && is_another(it.attempt) && copies.count() >= state.rules().quorum
+                })
     }
 
     /// The tenures that a reply may refer to. Only faults that affected them can excuse a false reply.
@@ -305,6 +314,24 @@ mod tests {
         second(first()).acquired("a1").judged().holds(TRUTHFUL);
         let ran_out = second(first().promise_ends_on("a1", "n1"));
         assert_false(&ran_out.acquired("a1").judged(), GRANTED);
+    }
+
+    #[test]
+    fn held_needs_each_node_of_a_quorum_during_the_call() {
+        let held = Outcome::Refused { reason: fencepost_model::Refusal::Held };
+        let first = || {
+            HistoryBuilder::new()
+                .rules(|rules| rules.quorum = 2)
+                .at("1s")
+                .asks("a1")
+                .granted_on("a1", "n1", None)
+        };
+        let dropped = |history: HistoryBuilder| history.gone_from("a1", "n1", EndReason::Released);
+        let refused = |history: HistoryBuilder| {
+            history.granted_on("a1", "n2", None).returns("b1", Call::Acquire, held).judged()
+        };
+        refused(dropped(first().asks("b1"))).holds(TRUTHFUL);
+        assert_false(&refused(dropped(first()).asks("b1")), held);
     }
 
     #[test]

@@ -181,6 +181,8 @@ impl<T: Default> Promises<T> {
 pub struct NodeIncidents {
     /// The end of the last promised lease, if the node's clock is right; `None` if no time was promised.
     pub(crate) promised_until: Option<Instant>,
+    /// The number of the event at which the node last dropped its copy.
+    pub(crate) dropped: u64,
     pub(crate) session_ended: bool,
     pub(crate) evicted: u32,
     pub(crate) forced: u32,
@@ -195,6 +197,10 @@ impl Promises {
         if promise.kept {
             promise.details.promised_until = until;
         }
+    }
+
+    pub(crate) fn note_drop(&mut self, node: NodeId, event: u64) {
+        self.of(node).details.dropped = event;
     }
 
     /// Whether dropping the lock at this node would break a promise.

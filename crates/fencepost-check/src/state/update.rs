@@ -131,7 +131,7 @@ impl LockState {
     }
 
     fn take_tenure(&mut self, event: &TenureEvent) {
-        let (roles, at) = (self.roles, self.now);
+        let (roles, at, number) = (self.roles, self.now, self.event);
         match *event {
             TenureEvent::Granted { tenure, node, tag, lock, slot, mode, token, promised } => {
                 let delay = self.process(node).map(|it| (it.last_delay, node));
@@ -162,6 +162,7 @@ impl LockState {
                         known.taken_over_by = known.taken_over_by.or(by.map(|tag| tag.owner));
                     }
                     known.promises.note_removal(node, reason);
+                    known.promises.note_drop(node, number);
                     known.promises.gone(node, rightful, roles);
                     self.update_grant(tenure);
                     self.note_lapse(tenure, was_owed && rightful);
