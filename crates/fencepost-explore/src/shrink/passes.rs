@@ -151,7 +151,8 @@ fn fewer_operations(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioD
 
 /// Removes optional behaviour from the workload, such as extending the lock or asking for its status.
 fn without_optional_calls(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
-    let optional = ["extend-every", "ask-status", "takes", "locks", "readers", "transport"];
+    let optional =
+        ["extend-every", "ask-status", "takes", "locks", "ordered", "readers", "transport", "obeys-deadline"];
     let present = optional.into_iter().filter(|key| draft.get("workload", key).is_some());
     present.map(|key| draft.with("workload", key, None)).collect()
 }
