@@ -26,6 +26,9 @@ pub const MESSAGE_KINDS: &[&str] = &[
     "charge-reply",
     "replicate",
     "replicate-ack",
+    "open",
+    "accept",
+    "close",
 ];
 
 /// The words of `expect.sometimes`, each with its meaning. `fired:<fault>` is allowed as well.

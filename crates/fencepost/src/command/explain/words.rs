@@ -139,7 +139,11 @@ fn fault_triggers() -> Vec<Page> {
         let is_there = matches!(what, "read" | "write" | "commit" | "rollback");
         let whom = if is_there { "at the resource" } else { "of the lock" };
         let call = if what.starts_with(['a', 'e']) { "an" } else { "a" };
-        Page::new(*name, Category::Message, format!("{way} {call} {what} {whom}"))
+        let about = match what {
+            "open" | "accept" | "close" => format!("the packet that {what}s a connection"),
+            _ => format!("{way} {call} {what} {whom}"),
+        };
+        Page::new(*name, Category::Message, about)
             .row("where", "`message` of [[fault]], and `at-point`")
             .row("example", format!("message = {{ kind = \"{name}\", nth = 3, delay = \"2s\" }}"))
     };
