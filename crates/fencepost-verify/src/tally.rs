@@ -53,3 +53,17 @@ impl Tally {
         self.is_final |= later.is_final;
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unjudged_run_does_not_hide_one_that_diverges() {
+        let unjudged = Some(("world-1".to_owned(), UnclearReason::NobodyAsked));
+        let mut tally = Tally { unjudged, ..Tally::default() };
+        tally.merge(Tally { has_diverged: true, ..Tally::default() });
+        tally.merge(Tally::default());
+        assert!(tally.has_diverged && tally.unjudged.is_some());
+    }
+}
