@@ -33,6 +33,10 @@ pub struct RedlockProof {
     extended: Cell<u64>,
     /// The deadline of the grant, before any extension.
     first_deadline: Mono,
+    /// The deadline after the last successful extension.
+    deadline: Cell<Mono>,
+    /// Whether the last extension has failed.
+    is_in_doubt: Cell<bool>,
 }
 
 /// State of a tenure on one node.
@@ -200,7 +204,14 @@ fn grant<E: Env, P: KeyValue>(
         }
     };
     let states = outcomes.into_iter().map(settle).collect();
-    let proof = RedlockProof { entry, states, extended: Cell::new(0), first_deadline: until };
+    let proof = RedlockProof {
+        entry,
+        states,
+        extended: Cell::new(0),
+        first_deadline: until,
+        deadline: Cell::new(until),
+        is_in_doubt: Cell::new(false),
+    };
     Grant::new(proof, Lease::until(Some(until)), None)
 }
 
@@ -233,6 +244,10 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
             return Extended::Unreachable;
         }
         let began = self.env.mono();
+        // Give up at the deadline. Failing extensions would keep a minority of the keys in everybody's way for ever.
+        if proof.is_in_doubt.replace(true) && self.settings.has_deadline() && began >= proof.deadline.get() {
+            return Extended::Unreachable;
+        }
         let keep = || self.extension(&proof.entry);
         let requests = self.nodes.iter().map(|node| self.vote(node, Purpose::Extend, keep()));
         let votes = match self.settings.has_deadline() {
@@ -250,6 +265,8 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
             && let Some(until) = self.valid_until(began)
         {
             proof.extended.set(proof.extended.get() + 1);
+            proof.deadline.set(until);
+            proof.is_in_doubt.set(false);
             if self.settings.has(RedlockDefect::ExtendAddsToDeadline) {
                 let added = self.settings.validity().saturating_mul(proof.extended.get());
                 return Extended::Until(Some(proof.first_deadline + added));
