@@ -42,9 +42,6 @@ impl<E: Env, P: Members<Tree>> UnusedNode<E, P> {
                         return;
                     }
                 }
-                // This znode has our id but belongs to an earlier session. `Find` returns only one match, so
-                // our own znode may exist too. Look again after a pause.
-                Reply::Done(ZooKeeperAnswer::Found(Some(node))) if node.owner < self.session.id => {}
                 Reply::Done(_) => return,
                 _ => {}
             }

@@ -48,7 +48,7 @@ pub enum ZooKeeperCommand {
     /// Create an ephemeral sequential node with `id` in its name.
     Create { request: RequestId, parent: Arc<str>, id: u64 },
     /// Find the child node with `id` in its name. Like `sync` followed by `getChildren`, this sees the
-    /// effects of the session's earlier requests.
+    /// effects of the session's earlier requests. Among several such nodes, the session's own comes first.
     Find { request: RequestId, parent: Arc<str>, id: u64 },
     /// Delete a node, whichever session has created it.
     Delete { request: RequestId, path: NodePath },

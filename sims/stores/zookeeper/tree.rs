@@ -157,9 +157,10 @@ impl StateMachine for Tree {
             ZooKeeperCommand::Create { request, parent, id } => {
                 self.create(request.session, parent, id, entry)
             }
-            ZooKeeperCommand::Find { parent, id, .. } => {
-                let mut children = self.children(&parent).into_iter().flat_map(BTreeMap::values);
-                ZooKeeperAnswer::Found(children.find(|node| node.id == id).cloned())
+            ZooKeeperCommand::Find { request, parent, id } => {
+                let children = self.children(&parent).into_iter().flat_map(BTreeMap::values);
+                let named = children.filter(|node| node.id == id);
+                ZooKeeperAnswer::Found(named.min_by_key(|node| node.owner != request.session).cloned())
             }
             ZooKeeperCommand::Delete { path, .. } => self.delete(&path, entry),
         }
