@@ -85,7 +85,7 @@ impl<E: Env, P: KeyValue> Undo<E, P> {
             let began = self.env.mono();
             let until = self.env.mono() + self.pace.timeout;
             let reply = self.server.run(Purpose::Release, self.removal.clone(), until).await;
-            if matches!(reply, Reply::Done(_)) && self.is_over() {
+            if matches!(reply, Reply::Done(_)) && self.is_over(began) {
                 return;
             }
             self.env.sleep_until(began + gap).await;
@@ -93,7 +93,8 @@ impl<E: Env, P: KeyValue> Undo<E, P> {
         }
     }
 
-    fn is_over(&self) -> bool {
-        self.sent_at.is_none_or(|sent_at| self.env.mono() >= sent_at + self.pace.lease)
+    /// Whether a delete that began at this time comes after the acquire, which may have waited for its connection.
+    fn is_over(&self, began: Mono) -> bool {
+        self.sent_at.is_none_or(|sent_at| began >= sent_at + self.pace.timeout + self.pace.lease)
     }
 }
