@@ -87,9 +87,11 @@ impl ZooKeeperSequence {
                 call(DELETE, &[sized(real_path(path)), int(-1)].concat()).map(|_| ZooKeeperAnswer::Deleted)
             }
             ZooKeeperCommand::Create { id, .. } => self.create(both, by, *id, &model),
-            ZooKeeperCommand::Find { id, .. } => self
-                .children(both, by)
-                .map(|all| ZooKeeperAnswer::Found(all.into_iter().find(|node| node.id == *id))),
+            // The server only lists the children. The choice among them is the client's.
+            ZooKeeperCommand::Find { request, id, .. } => self.children(both, by).map(|all| {
+                let named = all.into_iter().filter(|node| node.id == *id);
+                ZooKeeperAnswer::Found(named.min_by_key(|node| node.owner != request.session))
+            }),
             other => unreachable!("no sequence sends {other:?}"),
         };
         let real = real.unwrap_or_else(|failure| match failure {
