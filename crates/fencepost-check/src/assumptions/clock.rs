@@ -92,9 +92,11 @@ fn node_machines<'a>(scope: &'a Scope<'_>, id: TenureId) -> impl Iterator<Item =
     promises.filter_map(|promise| scope.state.machine_of(promise.node))
 }
 
-/// The machines whose clocks time the tenures. A free lock has none, but a waiter's entry at any server can close it.
+/// The machines whose clocks time the tenures. A free lock has none, but a waiting writer's entry can keep readers out.
 pub(super) fn all_node_machines(scope: &Scope<'_>) -> Vec<MachineId> {
-    if let Evidence::NoHandOver { .. } = scope.evidence {
+    if let Evidence::NoHandOver { .. } = scope.evidence
+        && scope.state.rules().features.shared
+    {
         let servers = scope.state.roster().processes.iter().filter(|it| it.role == ProcessRole::Server);
         return servers.map(|it| it.machine).collect();
     }

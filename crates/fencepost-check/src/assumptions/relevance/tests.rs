@@ -150,6 +150,20 @@ fn a_lock_that_is_never_freed_is_excused_only_by_a_clock_that_was_set_back_that_
 }
 
 #[test]
+fn a_clock_that_was_set_back_excuses_a_late_hand_over_only_in_a_lock_with_readers() {
+    let excuses = |(shared, by): (bool, i64)| {
+        let bounds = Bounds { hand_over: span("1s"), dead_holder: span("2s"), orphan: span("1s") };
+        let claimed = HistoryBuilder::new().claim(PROGRESS, &[&[(NoWallStep, NEVER)]]);
+        let free = claimed.rules(|rules| (rules.bounds, rules.features.shared) = (Some(bounds), shared));
+        let machine = fencepost_model::MachineId(3);
+        let stepped =
+            free.at("1s").world(fencepost_model::WorldEvent::Stepped { machine, by: by * 1_000_000 });
+        is_excused(stepped.calm_tail().probes("b").at("9s"), PROGRESS)
+    };
+    assert_eq!([(true, -10_000), (true, -10), (false, -10_000)].map(excuses), [true, false, false]);
+}
+
+#[test]
 fn drift_excuses_a_takeover_only_at_the_end_of_the_extended_lease() {
     let claimed = HistoryBuilder::new().claim(EXCLUSIVE_GRANT, &[&[(BoundedDrift, Quantity::Ppm(0))]]);
     let extended = claimed.drifts("n1", 1_000).lease("10s").asks("a1").granted("a1").at("5s").extended("a1");
