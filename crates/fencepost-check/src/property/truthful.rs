@@ -174,9 +174,9 @@ impl Truthful {
             || gone.any(|gone| is_another(gone.attempt) && gone.event > open.event)
             || state.rules().quorum > 1
                 && state.tenures().any(|(_, it)| {
-                    let copies =
-                        it.promises.iter().filter(|node| node.kept || node.details.dropped > open.event);
-                    it.lock == lock && is_another(it.attempt) && copies.count() >= state.rules().quorum
+                    let votes =
+                        it.promises.votes(state.roles, |node| node.kept || node.details.dropped > open.event);
+                    it.lock == lock && is_another(it.attempt) && votes >= state.rules().quorum
                 })
     }
 
@@ -332,6 +332,7 @@ mod tests {
         };
         refused(dropped(first().asks("b1"))).holds(TRUTHFUL);
         assert_false(&refused(dropped(first()).asks("b1")), held);
+        assert_false(&refused(dropped(dropped(first()).asks("b1"))), held);
     }
 
     #[test]

@@ -54,7 +54,7 @@ pub struct LockState {
     tail: Option<Instant>,
     health: Health,
     reach: Reach,
-    roles: NodeRoles,
+    pub(crate) roles: NodeRoles,
 }
 
 /// The changes made by the current event.

@@ -200,7 +200,10 @@ impl Promises {
     }
 
     pub(crate) fn note_drop(&mut self, node: NodeId, event: u64) {
-        self.of(node).details.dropped = event;
+        let promise = self.of(node);
+        if promise.kept {
+            promise.details.dropped = event;
+        }
     }
 
     /// Whether dropping the lock at this node would break a promise.
