@@ -94,6 +94,25 @@ fn code_that_misbehaves_is_a_finding() {
     }
 }
 
+/// The systematic search puts faults at these packets, so the file of a finding has to name them.
+#[test]
+fn a_scenario_can_delay_the_packets_of_a_connection() {
+    for kind in ["open", "accept", "close"] {
+        let project = TempProject::new();
+        let file = |nth: u32| {
+            format!(
+                "title = 'Late'\nlock = 'redis'\nlength = '5s'\nseeds = 1\nexpect.sometimes = ['fired:message']\n\
+                 [[fault]]\nmessage = {{ kind = '{kind}', nth = {nth}, delay = '1s' }}\n\
+                 [[fault]]\nat = '2s'\nkill = {{ who = 'client' }}\n"
+            )
+        };
+        project.write("first.toml", file(1));
+        project.run("run first.toml").expect(0, &[]);
+        project.write("never.toml", file(999));
+        project.run("run never.toml").expect(2, &[]);
+    }
+}
+
 #[test]
 fn wrong_input_is_refused() {
     let project = TempProject::new();
