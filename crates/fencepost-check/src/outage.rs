@@ -3,7 +3,8 @@
 use crate::LockState;
 use crate::state::{Boundary, ChangedLocks, Condition};
 use fencepost_model::{
-    Call, ClientEvent, Event, EventKind, Instant, LockId, Outcome, OwnerId, Refusal, Span,
+    Call, ClientEvent, Event, EventKind, Instant, LockId, LogChange, Outcome, OwnerId, Refusal, Span,
+    StoreEvent,
 };
 
 /// The time between two failed acquires counts up to this length. Nobody knows what a client would have been told
@@ -128,11 +129,15 @@ impl Outage {
     }
 }
 
-/// The locks whose holders or askers the event can have changed.
+/// The locks whose holders or askers the event can have changed. A new leader may be out of an asker's reach.
 #[inline(always)]
 pub(crate) fn changed_locks(event: &Event, state: &LockState) -> impl Iterator<Item = LockId> + use<> {
     let indices = match (&event.kind, state.changes().touched) {
-        (EventKind::World(_), _) | (_, ChangedLocks::All) => 0..state.roster().locks.len(),
+        (
+            EventKind::World(_) | EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }),
+            _,
+        )
+        | (_, ChangedLocks::All) => 0..state.roster().locks.len(),
         (_, ChangedLocks::One(lock)) => lock.index()..lock.index() + 1,
         (_, ChangedLocks::Nothing) => 0..0,
     };

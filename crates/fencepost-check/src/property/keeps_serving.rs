@@ -31,6 +31,9 @@ struct Course {
     silent_at_vote: usize,
     /// The beginning of the current steady part, as of the previous event.
     steady_since: Instant,
+    /// The length of the outage as of the previous event, and how much of it lies in the current steady part.
+    lasted: Span,
+    steady: Span,
     /// The longest part of the outage in which the faults stayed the same, and no machine had half failed.
     longest_steady: Span,
     /// The last machine that was in the way without being gone.
@@ -49,7 +52,7 @@ impl Property for KeepsServing {
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
-        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure | EventSource::World)
+        source != EventSource::Resource
     }
 
     #[inline(always)]
@@ -93,7 +96,8 @@ impl Course {
         let (reach, needs, client) =
             (state.reach(), &state.rules().needs, state.roster().process_of(outage.asker));
         let stored = || state.on_some_node(outage.lock).iter().filter_map(|id| state.tenure(*id));
-        self.longest_steady = self.steady(outage, state);
+        let steady = self.steady_now(outage, state);
+        self.longest_steady = self.longest_steady.max(steady);
         let half_failed =
             reach.half_failed(client, stored().filter_map(|it| state.process_of(it.owner())), needs);
         self.half_failed = half_failed.or(self.half_failed);
@@ -101,6 +105,7 @@ impl Course {
             Some(_) => Instant::NEVER,
             None => reach.steady_since.max(self.steady_since.min(state.now())),
         };
+        (self.lasted, self.steady) = (outage.lasted, steady.min(state.now().since(self.steady_since)));
         self.needs_expiry = self.needs_expiry
             || stored().any(|it| {
                 state.condition_of(it.owner()) < Condition::Connected || state.is_left_to_expire(it)
@@ -110,9 +115,9 @@ impl Course {
         }
     }
 
-    fn steady(&self, outage: &Outage, state: &LockState) -> Span {
-        let current = state.now().since(self.steady_since.max(outage.since));
-        self.longest_steady.max(current.min(outage.lasted))
+    /// The share of the outage that lies in the current steady part. It does not grow while nobody asks.
+    fn steady_now(&self, outage: &Outage, state: &LockState) -> Span {
+        (self.steady + outage.lasted.saturating_sub(self.lasted)).min(state.now().since(self.steady_since))
     }
 
     fn judge(&self, outage: &Outage, state: &LockState, findings: &mut Findings) {
@@ -129,7 +134,7 @@ impl Course {
         let usual = with_slack(expiry + ALLOWANCE);
         let bounds = rules.bounds.filter(|_| rules.claim(property_name::KEEPS_SERVING).is_some());
         let own = bounds.map(|bounds| with_slack(bounds.hand_over + bounds.orphan.max(expiry)));
-        let missed = own.filter(|own| self.steady(outage, state) > *own);
+        let missed = own.filter(|own| self.longest_steady.max(self.steady_now(outage, state)) > *own);
         let Some(bound) = missed.into_iter().chain((lasted > usual).then_some(usual)).min() else { return };
         let waited = rules.request_timeout().saturating_mul(self.silent_at_vote as u64);
         let cause = match own {
@@ -149,14 +154,24 @@ mod tests {
     use crate::history_builder::{HistoryBuilder, span};
     use fencepost_model::{Bounds, Evidence, OutageCause, property_name::KEEPS_SERVING};
 
+    fn lock() -> HistoryBuilder {
+        let bounds = Bounds { hand_over: span("1s"), dead_holder: span("1s"), orphan: span("1s") };
+        HistoryBuilder::new().rules(|it| it.bounds = Some(bounds)).claim(KEEPS_SERVING, &[&[]])
+    }
+
     #[test]
     fn an_outage_without_faults_is_not_put_down_to_them() {
-        let bounds = Bounds { hand_over: span("1s"), dead_holder: span("1s"), orphan: span("1s") };
-        let lock = HistoryBuilder::new().rules(|it| it.bounds = Some(bounds)).claim(KEEPS_SERVING, &[&[]]);
-        let until = |at| lock.clone().asks("a1").at(at).judged();
+        let until = |at| lock().asks("a1").at(at).judged();
         until("2s").holds(KEEPS_SERVING);
         let judged = until("20s");
         let evidence = &judged.violation(KEEPS_SERVING).evidence;
         assert!(matches!(evidence, Evidence::Outage { cause: OutageCause::Unexplained, .. }), "{evidence:?}");
+    }
+
+    #[test]
+    fn the_time_after_the_last_fault_counts_only_while_somebody_asks() {
+        let asking = lock().asks("a1").at("1500ms").paused("b").at("3s").resumed("b");
+        asking.clone().refused("a1").at("5500ms").judged().holds(KEEPS_SERVING);
+        asking.at("5500ms").judged().violation(KEEPS_SERVING);
     }
 }
