@@ -51,8 +51,11 @@ impl RenewingLock {
 impl Lock for RenewingLock {
     type Proof = Rc<RedisProof<SimEnv>>;
 
-    async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
+    async fn acquire(&self, mut ask: AcquireRequest) -> Acquired<Self::Proof> {
         let (began, gives_up) = (self.env.mono(), ask.wait_until);
+        if self.bug == Bug::WaitsForLeaseAfterLostReply {
+            ask.wait_until = began;
+        }
         match self.inner.acquire(ask).await {
             Acquired::Granted(Grant { proof, lease, token, slot }) => {
                 if self.bug == Bug::CountsFromFirstAttempt {

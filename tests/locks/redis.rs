@@ -9,11 +9,48 @@ fn one_acquire(settings: &str) -> ScriptedRun {
     ScriptedRun::with_redis(settings).client("c1", async |me| me.try_to_hold("100ms").await)
 }
 
+/// The same client, whose time is up after its first attempt.
+fn one_attempt(settings: &str) -> ScriptedRun {
+    one_acquire(settings).set("workload.patience = '1ms'")
+}
+
+#[test]
+fn an_acquire_goes_on_after_a_lost_reply() {
+    for wait_by in ["poll", "notify"] {
+        let run = one_acquire(&format!("ttl = '8s', wait-by = '{wait_by}'"))
+            .fault("message = { kind = 'acquire-reply', lose = true }")
+            .run();
+        assert!(run.first_time_of("c1: has it") < Instant(70_000_000));
+        run.assert_all_hold();
+    }
+}
+
+#[test]
+fn the_last_attempt_comes_when_the_wait_ends() {
+    let run = one_acquire("ttl = '8s', retry-min = '2s', retry-max = '2s'")
+        .set("workload.patience = '1s'")
+        .client_after("10ms", "c2", async |me| me.try_to_hold("100ms").await)
+        .run();
+    assert_eq!(run.lines(&["c2: has it"]), ["1s 12ms c2: has it"]);
+}
+
+/// The server is back 5 s after the release. By then, only a key without an expiry can be left.
+#[test]
+fn a_clean_up_gives_up_once_its_key_has_expired() {
+    for (settings, is_deleted) in [("ttl = '1s'", false), ("ttl = '1s', expiry = false", true)] {
+        let run = one_acquire(&format!("{settings}, persistence = 'aof-always'"))
+            .fault("at = '50ms'\nkill = { who = 'store', restart-after = '5s' }")
+            .run();
+        let is_late = |(sent, _): &(Instant, Instant)| (5_000_000_000..9_000_000_000).contains(&sent.0);
+        assert_eq!(run.message_times("release").iter().any(is_late), is_deleted, "{settings}");
+    }
+}
+
 /// If the reply to a successful acquire is lost, the client deletes the key, so that others need not wait for
 /// the lease to expire.
 #[test]
 fn an_unknown_acquire_is_cleaned_up() {
-    let run = one_acquire("ttl = '8s'").fault("message = { kind = 'acquire-reply', lose = true }").run();
+    let run = one_attempt("ttl = '8s'").fault("message = { kind = 'acquire-reply', lose = true }").run();
     assert_eq!(run.lines(&["c1:"]), ["4ms c1: Unknown"]);
     assert_eq!(run.first_time_of("orders created"), Instant(3_000_000));
     // Deleting the key needs a new connection, so the command arrives after three network delays.
@@ -25,7 +62,7 @@ fn an_unknown_acquire_is_cleaned_up() {
 /// If the reply to an acquire comes after the time-out, the client deletes the key.
 #[test]
 fn an_acquire_that_timed_out_is_cleaned_up() {
-    let run = one_acquire("ttl = '8s', command-timeout = '200ms'")
+    let run = one_attempt("ttl = '8s', command-timeout = '200ms'")
         .fault("message = { kind = 'acquire-reply', delay = '1s' }")
         .run();
     assert_eq!(run.lines(&["c1:"]), ["200ms c1: Unknown"]);
@@ -37,7 +74,7 @@ fn an_acquire_that_timed_out_is_cleaned_up() {
 /// that, a repeated deletion removes the key, so it does not block the lock for a whole lease.
 #[test]
 fn an_acquire_that_comes_after_its_clean_up_is_removed_too() {
-    let run = one_acquire("ttl = '8s', command-timeout = '200ms'")
+    let run = one_attempt("ttl = '8s', command-timeout = '200ms'")
         .fault("message = { kind = 'acquire', delay = '1s' }")
         .run();
     let created = run.first_time_of("orders created");

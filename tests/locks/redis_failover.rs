@@ -1,7 +1,7 @@
 //! Tests which locks survive a failover of Redis. Messages take 1 ms. A first command takes 8 ms,
 //! because the client first has to ask for the primary.
 
-use crate::support::{Run, ScriptedClient, ScriptedRun, acquire_once, plan_of_case, run_plan};
+use crate::support::{Run, ScriptedClient, ScriptedRun, acquire_once};
 use fencepost_catalogue::redis_failover;
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT};
 use fencepost_model::{Assumption, Span, Standing, Violation};
@@ -164,8 +164,37 @@ fn a_wait_that_times_out_is_no_grant() {
         .run();
     assert_eq!(run.lines(&["c1:"]), ["208ms c1: Refused(TimedOut)"]);
     let created = run.first_time_of("orders created");
-    assert_eq!(run.first_time_of("orders removed: Deleted"), created + Span::from_millis(102));
+    // The client asks for the primary again before it deletes the key.
+    assert_eq!(run.first_time_of("orders removed: Deleted"), created + Span::from_millis(104));
     run.assert_all_hold();
+}
+
+/// The retry finds its own key, of which no replica has a copy.
+#[test]
+fn a_repeated_acquire_waits_for_a_copy_too() {
+    let run = with_failover(&format!("{MANAGED}, wait = 1, command-retries = 1, command-timeout = '300ms'"))
+        .set("workload.patience = '50ms'")
+        .fault("at = '50ms'\npartition = { who = 'store', from = 'replica', hold = '5s' }")
+        .fault("message = { kind = 'acquire-reply', lose = true }")
+        .client_after("100ms", "c1", acquire_once)
+        .run();
+    assert!(run.lines(&["c1:"])[0].ends_with("Refused(TimedOut)"));
+}
+
+/// The old primary is back at 4 s, and the sentinels demote it 8 s later. The first client has been idle since 0.2 s.
+#[test]
+fn an_idle_client_does_not_go_back_to_a_replaced_primary() {
+    let run = with_failover(SENTINEL)
+        .fault("at = '1s'\nkill = { who = 'store', restart-after = '3s' }")
+        .client_after("100ms", "c1", async |me| {
+            me.hold("100ms").await;
+            me.sleep("5s").await;
+            me.hold("100ms").await;
+        })
+        .client_after("4s", "c2", async |me| me.hold("2s").await)
+        .run();
+    assert_eq!(run.lines(&["c1: has it"]).len(), 2);
+    assert!(run.violations(EXCLUSIVE_GRANT).is_empty() && run.violations(EXCLUSIVE_BELIEF).is_empty());
 }
 
 #[test]
@@ -179,12 +208,18 @@ fn a_wait_for_a_copy_costs_a_round_trip() {
 /// only answered its deletions of keys from earlier failed acquires.
 #[test]
 fn late_replies_to_clean_ups_do_not_count_as_renewals() {
-    let result = run_plan(&plan_of_case("failover-storm/managed-wait@2826"));
-    let judged = result.judgement.of(EXCLUSIVE_BELIEF).expect("the property is judged");
+    let settings = format!("{MANAGED}, renew = '1s', deadline = false, loss-notice = false");
+    let mut run = two_clients(&settings, ["100ms", "1s"], "8s").set("workload.patience = '9s'");
+    run = run.fault("message = { kind = 'acquire-reply', lose = true }");
+    for nth in 1..=6 {
+        run = run.fault(&format!("message = {{ kind = 'extend', nth = {nth}, lose = true }}"));
+    }
+    let run = run.run();
+    assert!(run.message_times("release-reply").len() > 8, "the clean-up goes on for a lease");
     let blamed = |violation: &Violation| match &violation.standing {
         Standing::Outside(exceeded) => exceeded.iter().map(|one| one.assumption).collect(),
         other => panic!("{other:?} at {}", violation.at),
     };
-    let blamed: Vec<Vec<Assumption>> = judged.violations().iter().map(blamed).collect();
+    let blamed: Vec<Vec<Assumption>> = run.violations(EXCLUSIVE_BELIEF).iter().map(blamed).collect();
     assert!(blamed.iter().any(|one| one.contains(&Assumption::RenewalsGetThrough)), "{blamed:?}");
 }

@@ -69,13 +69,18 @@ impl Check {
             return vec![Break::new(&self.run, format!("`{found}` is in:\n{text}"))];
         }
         let Some(file) = &self.fields else { return Vec::new() };
-        let json = self.writes.as_ref().map_or(output.stdout, |file| project.read(file));
+        let mut json = self.writes.as_ref().map_or(output.stdout, |file| project.read(file));
         let head: serde_json::Value = match serde_json::Deserializer::from_str(&json).into_iter().next() {
             Some(Ok(head)) => head,
             _ => serde_json::Value::Null,
         };
         if !head["format"].is_u64() && !head["version"].is_u64() {
             return vec![Break::new(&self.run, "the output does not begin with its format number")];
+        }
+        // A search shows only the faults of the first runs that break something, so one output may lack a kind.
+        for seed in (1..16).filter(|_| self.run.starts_with("explore ") && self.writes.is_none()) {
+            let later = ["--from".to_owned(), seed.to_string()];
+            json += &CommandOutput::of(project.command("").args(self.arguments()).args(later)).stdout;
         }
         let lost = fields::lost(&release.read(&format!("json/{file}")), &json);
         lost.into_iter().map(|(path, message)| Break::new(format!("{file} {path}"), message)).collect()

@@ -9,11 +9,9 @@ impl Entry {
     /// Sets the key if it does not exist.
     #[inline(always)]
     pub(super) fn acquire(&self, settings: &RedisSettings) -> Command {
-        let (key, value, mut lives) =
-            (self.key.clone(), self.value, settings.expiry.then(|| sent_ttl(settings)));
-        if settings.has(RedisDefect::SetnxThenExpire) || settings.has(RedisDefect::WallClockExpiry) {
-            lives = None;
-        } else if settings.wait_by == WaitBy::Notice {
+        let (key, value, lives) =
+            (self.key.clone(), self.value, sets_expiry(settings).then(|| sent_ttl(settings)));
+        if settings.wait_by == WaitBy::Notice && !omits_expiry(settings) {
             // A client that waits for release messages needs to know when the holder's key expires. Only the
             // script for retries returns that TTL, so use it for the first try too; it then acts like
             // `SET NX`.
@@ -82,6 +80,15 @@ impl Entry {
         let channel = (settings.wait_by == WaitBy::Notice).then(|| channel_of(&self.key));
         Command::Eval(Script::DecrementHolds { key, value, holds, lives, channel })
     }
+}
+
+/// Whether an acquire gives its key an expiry.
+pub(super) fn sets_expiry(settings: &RedisSettings) -> bool {
+    settings.expiry && !omits_expiry(settings)
+}
+
+fn omits_expiry(settings: &RedisSettings) -> bool {
+    settings.has(RedisDefect::SetnxThenExpire) || settings.has(RedisDefect::WallClockExpiry)
 }
 
 /// The lease that commands ask for. It differs from `ttl` only with the defect `ttl-rounded-down`.

@@ -46,25 +46,27 @@ pub struct RedisProof<E: Env> {
 /// The reason why an attempt was not granted.
 #[derive(Clone, Copy)]
 pub(super) struct Denied {
-    pub refusal: Refusal,
+    /// `None` if the store did not answer.
+    pub refusal: Option<Refusal>,
     /// Remaining lifetime of the existing key, if the store reported it.
     pub remaining_ttl: Option<Span>,
 }
 
 impl From<Refusal> for Denied {
     fn from(refusal: Refusal) -> Denied {
-        Denied { refusal, remaining_ttl: None }
+        Denied { refusal: Some(refusal), remaining_ttl: None }
     }
 }
 
 impl Denied {
     /// Returns the refusal to report for this attempt; `before` is that of the previous attempts. A time-out
     /// takes precedence over `Held`, because the attempt that timed out may have set the key itself.
-    pub fn after(self, before: Refusal) -> Refusal {
-        match self.refusal {
+    pub fn after(self, before: Option<Refusal>) -> Option<Refusal> {
+        match (self.refusal, before) {
             // The existing key may be left over from an earlier attempt of ours.
-            Refusal::Held if before == Refusal::TimedOut => before,
-            refusal => refusal,
+            (Some(Refusal::Held), None | Some(Refusal::TimedOut)) => Some(Refusal::TimedOut),
+            (Some(Refusal::Unreachable), None | Some(Refusal::TimedOut)) => before,
+            (refusal, _) => refusal,
         }
     }
 }
@@ -85,6 +87,8 @@ struct Unsettled<'a, E: Env, P: KeyValue> {
     entry: &'a Entry,
     /// When the acquire command was last sent. Until it is answered, it may still set the lock's key.
     sent_at: Mono,
+    /// The port's count of commands before the acquire; `None` if the key is known to be set.
+    sent_before: Option<u64>,
 }
 
 impl<E: Env, P: KeyValue> Unsettled<'_, E, P> {
@@ -101,7 +105,9 @@ impl<E: Env, P: KeyValue> Drop for Unsettled<'_, E, P> {
         // Scale the retry interval with the lease, so that a day-long lease is not retried twice a second.
         let slowest = timeout.max(Span(settings.ttl.0 / 1_000));
         let pace = Pace { timeout, slowest, lease: settings.ttl };
-        drop(CleanUp::of(env, store, self.entry.release(settings), self.sent_at, pace));
+        let clean_up = CleanUp::of(env, store, self.entry.release(settings), self.sent_at, pace);
+        let clean_up = clean_up.only_if_sent(self.sent_before);
+        drop(if commands::sets_expiry(settings) { clean_up } else { clean_up.without_expiry() });
     }
 }
 
@@ -144,11 +150,12 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 
     /// Makes one attempt, with a fresh random value: the clean-up of a failed attempt must not delete the key
     /// that the next one sets. Returns an error if somebody else has the lock, the store cannot be reached,
-    /// or the answer came too late.
-    pub(super) async fn try_acquire(&self, key: &Arc<str>) -> Result<Acquired<RedisProof<E>>, Denied> {
+    /// or the answer came too late or not at all.
+    pub(super) async fn try_acquire(&self, key: &Arc<str>) -> Result<Grant<RedisProof<E>>, Denied> {
         let entry = Entry { key: key.clone(), value: self.fresh_value() };
         let sent_at = self.env.mono();
-        let mut clean_up = Unsettled { lock: self, entry: &entry, sent_at };
+        let mut clean_up =
+            Unsettled { lock: self, entry: &entry, sent_at, sent_before: self.store.commands_sent() };
         let (reply, last_unanswered) = if self.settings.has(RedisDefect::SetnxThenExpire) {
             (Box::pin(self.set_then_expire(&entry)).await, None)
         } else if self.settings.has(RedisDefect::WallClockExpiry) {
@@ -173,7 +180,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             }
             Reply::Done(Answer::TimeToLive(rest)) => {
                 clean_up.settled();
-                Err(Denied { refusal: Refusal::Held, remaining_ttl: rest })
+                Err(Denied { refusal: Some(Refusal::Held), remaining_ttl: rest })
             }
             // Too few replicas have the key, so treat the acquire as failed. The clean-up deletes the key.
             Reply::Done(Answer::TooFewCopies) => Err(Refusal::TimedOut.into()),
@@ -187,7 +194,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                     return Err(Refusal::TimedOut.into());
                 }
                 clean_up.settled();
-                Ok(Acquired::Granted(self.grant(entry, &answer, until, last_unanswered)))
+                Ok(self.grant(entry, &answer, until, last_unanswered))
             }
             Reply::Refused => {
                 clean_up.settled();
@@ -199,7 +206,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 clean_up.settled();
                 Err(Refusal::TimedOut.into())
             }
-            Reply::Unknown => Ok(Acquired::Unknown),
+            Reply::Unknown => Err(Denied { refusal: None, remaining_ttl: None }),
         }
     }
 
@@ -268,7 +275,7 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
         proof.watchdog.iter().for_each(Watchdog::stop);
         let entry = &proof.held.entry;
         let sent_at = proof.last_unanswered.unwrap_or(self.env.mono());
-        let clean_up = Unsettled { lock: self, entry, sent_at };
+        let clean_up = Unsettled { lock: self, entry, sent_at, sent_before: None };
         let (reply, last_unanswered) = if self.settings.has(RedisDefect::GetThenDelRelease) {
             (Box::pin(self.get_then_delete(entry)).await, None)
         } else {

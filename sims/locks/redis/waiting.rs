@@ -15,27 +15,16 @@ const AFTER_EXPIRY: Span = Span::from_millis(1);
 type NextMessage = Pin<Box<dyn Future<Output = Reply<Answer>>>>;
 
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
-    /// Draws a random pause between two polls, so that contenders do not retry in lockstep.
-    fn pause(&self) -> Span {
-        self.env.random_span(self.settings.retry_min, self.settings.retry_max)
-    }
-
-    /// Picks the time of the next attempt to acquire; `None` if it would be past the acquire's time-out.
-    fn next_attempt(&self, ask: &AcquireRequest) -> Option<Mono> {
-        Some(self.env.mono() + self.pause()).filter(|next| *next < ask.wait_until)
-    }
-
-    /// Pauses before the next attempt. Returns `false` at once if the caller's time would be up by
-    /// then.
-    async fn pause_within(&self, ask: &AcquireRequest) -> bool {
-        let Some(next) = self.next_attempt(ask) else { return false };
-        self.env.sleep_until(next).await;
-        true
+    /// Waits before the next attempt, at most until the caller's time is up. The pause is random, so that
+    /// contenders do not retry in lockstep.
+    async fn pause(&self, ask: &AcquireRequest) {
+        let next = self.env.mono() + self.env.random_span(self.settings.retry_min, self.settings.retry_max);
+        self.env.sleep_until(next.min(ask.wait_until)).await;
     }
 }
 
 impl<E: Env, P: PubSub> RedisLock<E, P> {
-    /// Tries to acquire the lock until it is granted, the outcome is unknown, or the acquire times out. With
+    /// Tries to acquire the lock until it is granted or the caller's time is up, and once more at that moment. With
     /// `detached`, the attempts run in a separate task, which keeps running if the caller is cancelled.
     pub(super) async fn take(&self, ask: AcquireRequest, detached: bool) -> Acquired<RedisProof<E>> {
         // Box the futures of the two rare branches to keep this function's future small. It is moved on every
@@ -46,14 +35,16 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
         if self.settings.wait_by == WaitBy::Notice {
             return Box::pin(self.await_notices(&ask)).await;
         }
-        let mut refusal = Refusal::Held;
+        let mut refusal = Some(Refusal::Held);
         loop {
             refusal = match self.try_acquire(&ask.name).await {
-                Ok(acquired) => return acquired,
+                Ok(grant) => return Acquired::Granted(grant),
                 Err(denied) => denied.after(refusal),
             };
-            let Some(next) = self.next_attempt(&ask) else { return Acquired::Refused(refusal) };
-            self.env.sleep_until(next).await;
+            if self.env.mono() >= ask.wait_until {
+                return refusal.map_or(Acquired::Unknown, Acquired::Refused);
+            }
+            self.pause(&ask).await;
         }
     }
 
@@ -65,14 +56,17 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
     async fn await_notices(&self, ask: &AcquireRequest) -> Acquired<RedisProof<E>> {
         let connection = self.store.subscription_connection();
         let mut message: Option<NextMessage> = None;
-        let mut refusal = Refusal::Held;
+        let mut refusal = Some(Refusal::Held);
         loop {
             let denied = match self.try_acquire(&ask.name).await {
-                Ok(acquired) => return acquired,
+                Ok(grant) => return Acquired::Granted(grant),
                 Err(denied) => denied,
             };
             refusal = denied.after(refusal);
-            let should_retry = match &mut message {
+            if self.env.mono() >= ask.wait_until {
+                return refusal.map_or(Acquired::Unknown, Acquired::Refused);
+            }
+            match &mut message {
                 None => {
                     message = self.subscribe(ask, &connection).await;
                     if self.settings.has(RedisDefect::LostWakeup)
@@ -81,9 +75,11 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
                         next.as_mut().await;
                         *next = next_message(&connection, ask);
                     }
-                    message.is_some() || self.pause_within(ask).await
+                    if message.is_none() {
+                        self.pause(ask).await;
+                    }
                 }
-                Some(_) if denied.refusal != Refusal::Held => self.pause_within(ask).await,
+                Some(_) if denied.refusal != Some(Refusal::Held) => self.pause(ask).await,
                 Some(next) => {
                     let heard = self.wait_for_message(ask, denied, next).await;
                     match heard {
@@ -93,11 +89,7 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
                         Some(_) => message = None,
                         None => {}
                     }
-                    self.env.mono() < ask.wait_until
                 }
-            };
-            if !should_retry {
-                return Acquired::Refused(refusal);
             }
         }
     }

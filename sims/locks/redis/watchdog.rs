@@ -88,7 +88,8 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
                 self.wait_for_expiry().await;
             }
             loop {
-                if self.lock.env.mono() >= ends_at() {
+                let began = self.lock.env.mono();
+                if began >= ends_at() {
                     return;
                 }
                 match self.lock.extend_lease(&self.held).await {
@@ -103,7 +104,10 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
                         self.lock.env.sleep(pauses.fold(Span::ZERO, |sum, pause| sum + pause)).await;
                         return;
                     }
-                    Extended::Unreachable | Extended::Unknown => {}
+                    // A refused connection fails at once, so the retries need a pace.
+                    Extended::Unreachable | Extended::Unknown => {
+                        self.lock.env.sleep_until(ends_at().min(began + settings.retry_min)).await;
+                    }
                 }
             }
         }

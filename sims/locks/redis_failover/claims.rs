@@ -4,7 +4,7 @@
 use super::settings::FailoverSettings;
 use crate::redis::claims::{StoreAssumptions, durable};
 use crate::shared::owner_claims::{at_most, claim, drift_within, never};
-use crate::stores::kv::LOOKUP_TIMEOUT;
+use crate::stores::kv::LOOKUP_INTERVAL;
 use fencepost_model::property_name::*;
 use fencepost_model::{Assumption, Claim, ClaimContext, Span};
 
@@ -25,7 +25,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         }
     }
     if store.settings.expiry && store.settings.clean_up {
-        claims.push(claim(AVAILABLE, vec![at_most(Assumption::TimelyAnswers, LOOKUP_TIMEOUT)]));
+        claims.push(claim(AVAILABLE, vec![at_most(Assumption::TimelyAnswers, LOOKUP_INTERVAL)]));
     }
     claims
 }

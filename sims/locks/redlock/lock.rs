@@ -78,7 +78,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
 
     async fn cast_vote(&self, node: &P, entry: &Entry) -> NodeOutcome<E, P> {
         let sent_at = self.env.mono();
-        let mut clean_up = self.clean_up(node, entry, sent_at);
+        let mut clean_up = self.clean_up(node, entry, sent_at).only_if_sent(node.commands_sent());
         let vote = self.vote(node, Purpose::Acquire, entry.set(Some(self.settings.ttl))).await;
         match vote {
             Vote::Yes | Vote::No => clean_up.answered(),
@@ -227,15 +227,14 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
                 Ok(grant) => return Acquired::Granted(grant),
                 Err(count) => count,
             };
-            let next = self.next_try(began);
-            if next >= ask.wait_until {
+            if self.env.mono() >= ask.wait_until {
                 return match count {
                     count if count.is_unreachable(&self.settings) => Acquired::Refused(Refusal::Unreachable),
                     count if count.may_be_majority(&self.settings) => Acquired::Unknown,
                     _ => Acquired::Refused(Refusal::NoMajority),
                 };
             }
-            self.env.sleep_until(next).await;
+            self.env.sleep_until(self.next_try(began).min(ask.wait_until)).await;
         }
     }
 

@@ -20,6 +20,9 @@ struct Undo<E, P> {
     /// arrive after the delete.
     sent_at: Option<Mono>,
     pace: Pace,
+    /// The port's count of commands before the acquire; `None` if the clean-up does not depend on it.
+    sent_before: Option<u64>,
+    key_expires: bool,
 }
 
 /// The time-outs and retry intervals for deleting a key that an abandoned acquire may have set.
@@ -30,7 +33,7 @@ pub struct Pace {
     /// The upper limit of the retry interval, which doubles after each attempt to delete the key.
     pub slowest: Span,
     /// The TTL that the unanswered command requested. The clean-up keeps retrying for this long, in case that
-    /// command arrives late.
+    /// command arrives late. Without an answer, it gives up after twice this time, when the key has expired.
     pub lease: Span,
 }
 
@@ -38,7 +41,23 @@ impl<E: Env, P: KeyValue> CleanUp<E, P> {
     /// Creates the clean-up for a command sent to `server` at `sent_at`. `removal` undoes that command.
     pub fn of(env: &E, server: &P, removal: Command, sent_at: Mono, pace: Pace) -> Self {
         let (env, server) = (env.clone(), server.clone());
-        CleanUp { undo: Some(Undo { env, server, removal, sent_at: Some(sent_at), pace }) }
+        let sent_at = Some(sent_at);
+        CleanUp {
+            undo: Some(Undo { env, server, removal, sent_at, pace, sent_before: None, key_expires: true }),
+        }
+    }
+
+    /// Skips the clean-up if the acquire is never sent. `sent_before` is [`KeyValue::commands_sent`] from before
+    /// the acquire.
+    pub fn only_if_sent(mut self, sent_before: Option<u64>) -> Self {
+        self.undo.iter_mut().for_each(|undo| undo.sent_before = sent_before);
+        self
+    }
+
+    /// Says that the key has no expiry, so that the clean-up never gives up.
+    pub fn without_expiry(mut self) -> Self {
+        self.undo.iter_mut().for_each(|undo| undo.key_expires = false);
+        self
     }
 
     /// Records that the acquire was answered. It can no longer arrive late, so the clean-up may stop after
@@ -69,7 +88,9 @@ impl<E: Env, P: KeyValue> CleanUp<E, P> {
 
 impl<E: Env, P: KeyValue> Drop for CleanUp<E, P> {
     fn drop(&mut self) {
-        if let Some(undo) = self.undo.take() {
+        if let Some(undo) = self.undo.take()
+            && (undo.sent_before.is_none() || undo.sent_before != undo.server.commands_sent())
+        {
             let env = undo.env.clone();
             env.spawn(undo.run());
         }
@@ -77,15 +98,18 @@ impl<E: Env, P: KeyValue> Drop for CleanUp<E, P> {
 }
 
 impl<E: Env, P: KeyValue> Undo<E, P> {
-    /// Deletes the key, and retries until the server answers. If the acquire was never answered, keeps
-    /// deleting until one lease after it was sent, because a delayed acquire could still set the key.
+    /// Deletes the key, and retries until the server answers or the key has expired. If the acquire was never
+    /// answered, keeps deleting until one lease after it was sent, because a delayed acquire could still set the key.
     async fn run(self) {
         let mut gap = self.pace.timeout;
+        let expired_at = self.env.mono() + self.pace.timeout + self.pace.lease.saturating_mul(2);
         loop {
             let began = self.env.mono();
             let until = self.env.mono() + self.pace.timeout;
             let reply = self.server.run(Purpose::Release, self.removal.clone(), until).await;
-            if matches!(reply, Reply::Done(_)) && self.is_over(began) {
+            if matches!(reply, Reply::Done(_)) && self.is_over(began)
+                || self.key_expires && began >= expired_at
+            {
                 return;
             }
             self.env.sleep_until(began + gap).await;

@@ -152,6 +152,21 @@ impl Command {
         Command::redis(&[&["EVAL", text, &count], keys, arguments].concat())
     }
 
+    /// The key that this command has written, if it is an acquire that also writes a key that it has set before.
+    #[cfg(feature = "simulator")]
+    pub(super) fn rewritten(&self, answer: &Answer) -> Option<&Arc<str>> {
+        let Command::Eval(script) = self else { return None };
+        match script {
+            _ if !matches!(answer, Answer::Ok | Answer::Integer(_)) => None,
+            #[allow(deprecated, reason = "the old name writes too")]
+            Script::SetIfAbsentOrEqual { key, .. }
+            | Script::SetOrReturnTtl { key, .. }
+            | Script::TakeOrTell { key, .. }
+            | Script::SetIfRoom { key, .. } => Some(key),
+            _ => None,
+        }
+    }
+
     /// The channel on which this command announces a lock's release. `None` if it has no channel, or if
     /// `answer` shows that it did not delete the key.
     pub(super) fn published(&self, answer: &Answer) -> Option<&Arc<str>> {

@@ -9,6 +9,7 @@ mod clean_up;
 mod command;
 mod durability;
 mod entry;
+mod failover_client;
 mod port;
 mod script_texts;
 
@@ -16,6 +17,8 @@ pub use clean_up::{CleanUp, Pace};
 pub use command::{Answer, Command, KeyLimit, Script};
 pub use durability::{Eviction, Persistence, RequiredCopies};
 pub use entry::Entry;
+#[doc(hidden)]
+pub use failover_client::{FailoverClient, FailoverGroup};
 pub use port::{KeyValue, PubSub, SubscriptionConnection, SubscriptionRequest};
 #[doc(hidden)]
 pub use script_texts::{LuaArgument, LuaCall, text_of, value_of};
@@ -40,15 +43,12 @@ mod sim_port;
 mod subscriptions;
 
 #[cfg(feature = "simulator")]
-pub(crate) use server::KvDefects;
-#[cfg(feature = "simulator")]
 pub(super) use server::arm;
+#[cfg(feature = "simulator")]
+pub(crate) use {failover_client::LOOKUP_INTERVAL, server::KvDefects};
 #[cfg(feature = "simulator")]
 pub use {
     keyspace::{KeyState, Keyspace},
     server::KvServer,
     sim_port::{SimKeyValue, SimSubscription},
 };
-
-/// Time-out of a request for the primary's address.
-pub(crate) const LOOKUP_TIMEOUT: fencepost_model::Span = fencepost_model::Span::from_millis(100);

@@ -16,6 +16,12 @@ pub trait KeyValue: Clone + 'static {
         command: Command,
         deadline: Mono,
     ) -> impl Future<Output = Reply<Answer>> + 'static;
+
+    /// The number of commands that this port and its clones may have sent so far; `None` if it does not count them.
+    /// A cancelled command needs no clean-up if this number has not changed.
+    fn commands_sent(&self) -> Option<u64> {
+        None
+    }
 }
 
 /// A connection to a key-value server that also has publish and subscribe.

@@ -10,9 +10,11 @@ const SET_AND_COUNT: &str = "\
     if ARGV[2] then redis.call('set', KEYS[1], ARGV[1], 'px', ARGV[2]) \
     else redis.call('set', KEYS[1], ARGV[1]) end \
     return count";
+/// A retry that finds its own key writes it again, because `WAIT` covers only the writes of its own connection.
 const SET_OR_FIND: &str = "\
     local found = redis.call('get', KEYS[1]) \
     if found == ARGV[1] then \
+    redis.call('set', KEYS[1], found, 'keepttl') \
     local count = KEYS[2] and redis.call('get', KEYS[2]) \
     return count and tonumber(count) or redis.status_reply('OK') \
     end \
@@ -24,6 +26,7 @@ const SET_OR_FIND: &str = "\
 const SET_OR_TTL: &str = "\
     local found = redis.call('get', KEYS[1]) \
     if found == ARGV[1] then \
+    redis.call('set', KEYS[1], found, 'keepttl') \
     local count = KEYS[2] and redis.call('get', KEYS[2]) \
     return count and tonumber(count) or redis.status_reply('OK') \
     end \
@@ -34,7 +37,7 @@ const SET_OR_TTL: &str = "\
     return count or redis.status_reply('OK')";
 const SET_IF_ROOM: &str = "\
     local found = redis.call('get', KEYS[1]) \
-    if found then return found == ARGV[1] and redis.status_reply('OK') end \
+    if found then return found == ARGV[1] and redis.call('set', KEYS[1], found, 'keepttl') end \
     local count = 0 \
     for place = 7, #ARGV do count = count + #redis.call('keys', ARGV[place] .. '*') end \
     if count >= tonumber(ARGV[3]) and redis.call('exists', ARGV[4]) == 0 then \
@@ -52,12 +55,13 @@ const DECREMENT_HOLDS: &str = "\
     return count \
     end \
     redis.call('del', KEYS[1]) \
-    if ARGV[4] then redis.call('publish', ARGV[4], '0') end \
+    if ARGV[4] then redis.pcall('publish', ARGV[4], '0') end \
     return 0";
+/// `pcall` lets the release succeed for a user who may not publish.
 const DELETE_AND_PUBLISH: &str = "\
     if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end \
     redis.call('del', KEYS[1]) \
-    redis.call('publish', ARGV[2], '0') \
+    redis.pcall('publish', ARGV[2], '0') \
     return 1";
 const DELETE: &str =
     "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";

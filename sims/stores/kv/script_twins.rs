@@ -53,7 +53,14 @@ impl Twins {
             let changes = server.keys.take_changes();
             changes.filter(|(_, change)| *change != RowChange::Attempted).collect::<Vec<_>>()
         };
-        assert_eq!(changes(&mut self.lua), changes(&mut self.rust), "{script:?} at {now}");
+        let mut in_rust = changes(&mut self.rust);
+        // The server logs a key that is written again as it was, without reporting a change.
+        if let Some(key) = Command::Eval(script.clone()).rewritten(&answer)
+            && in_rust.is_empty()
+        {
+            in_rust.push((key.clone(), self.rust.keys.rows()[key].found(now, true)));
+        }
+        assert_eq!(changes(&mut self.lua), in_rust, "{script:?} at {now}");
         assert_eq!(self.lua.keys.rows(), self.rust.keys.rows(), "{script:?} at {now}");
         answer
     }

@@ -206,6 +206,9 @@ impl KvServer {
             // Like Redis, send published messages together with the replies of this event loop iteration.
             self.answers.extend(self.subscriptions.publish(channel));
         }
+        if !self.is_plain() {
+            self.changed.extend(command.rewritten(&answer).cloned());
+        }
         let offset = |server: &KvServer| server.replication.as_ref().map(|replication| replication.offset());
         let before = offset(self);
         self.report_changes(world);

@@ -32,6 +32,11 @@ impl SimEnv {
         Request::new(self, Transport::Pool, server, label, Body::of(body), deadline)
     }
 
+    /// Whether the next [`SimEnv::request`] to this server can use an open connection.
+    pub fn has_idle_connection(&self, server: ProcessId) -> bool {
+        self.with(|state| state.network.has_idle(self.process, server))
+    }
+
     /// Like [`SimEnv::request`], but with datagrams. The request and the answer may be lost,
     /// duplicated or overtaken.
     pub fn ask<Q: Clone + 'static, A: 'static>(

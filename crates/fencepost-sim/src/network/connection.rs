@@ -169,6 +169,10 @@ impl Network {
         entry.insert(Connection::opening(id, client, server))
     }
 
+    pub fn has_idle(&self, client: ProcessId, server: ProcessId) -> bool {
+        self.pools[client.index()].idle.iter().any(|(to, _)| *to == server)
+    }
+
     /// Takes the newest idle connection to this server out of the client's pool.
     #[inline]
     pub fn take_idle(&mut self, client: ProcessId, server: ProcessId) -> Option<ConnectionId> {

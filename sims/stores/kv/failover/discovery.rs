@@ -2,12 +2,12 @@
 
 use super::super::replication::CommandWithWait;
 use super::super::{
-    Answer, Command, KeyValue, LOOKUP_TIMEOUT, PubSub, RequiredCopies, SimSubscription,
+    Answer, Command, FailoverClient, FailoverGroup, KeyValue, PubSub, RequiredCopies, SimSubscription,
     SubscriptionConnection, SubscriptionRequest,
 };
 use crate::stores::Purpose;
-use fencepost_lock::{Env, Reply};
-use fencepost_model::{Mono, ProcessId, Span};
+use fencepost_lock::Reply;
+use fencepost_model::{Mono, ProcessId};
 use fencepost_sim::{MessageLabel, SimEnv};
 use std::cell::{Cell, RefCell};
 use std::future::Future;
@@ -19,20 +19,11 @@ use std::rc::Rc;
 pub(super) struct WhoIsPrimary;
 
 const LOOKUP: MessageLabel = MessageLabel { ask: "locate", answer: "locate-reply" };
-/// Pause before retrying, if no primary was known or the server turned out to be a replica.
-const PAUSE: Span = Span::from_millis(100);
 
-/// A client for simulated servers with failover. It asks a sentinel or the hosted service for the primary,
-/// and asks again when that server stops answering or says that it is a replica. Source: the Sentinel client
-/// guidelines.
+/// A client for simulated servers with failover. It asks a sentinel or the hosted service for the primary
+/// before each new connection, and after each failure. Source: the Sentinel client specification.
 #[derive(Clone)]
-pub struct SimFailoverKeyValue {
-    env: SimEnv,
-    monitors: Rc<[ProcessId]>,
-    primary: Rc<Cell<Option<ProcessId>>>,
-    /// The replica acknowledgements (`WAIT`) that acquires and extensions need; `None` if they do not wait.
-    copies: Option<RequiredCopies>,
-}
+pub struct SimFailoverKeyValue(Rc<FailoverClient<SimEnv, SimGroup>>);
 
 impl SimFailoverKeyValue {
     /// Creates a client on the machine of `env`. `monitors` are the sentinels or the hosted service. `copies`
@@ -42,67 +33,49 @@ impl SimFailoverKeyValue {
         monitors: Rc<[ProcessId]>,
         copies: Option<RequiredCopies>,
     ) -> SimFailoverKeyValue {
-        SimFailoverKeyValue { env, monitors, primary: Rc::default(), copies }
+        let group = SimGroup { env: env.clone(), monitors, commands_sent: Cell::new(0) };
+        SimFailoverKeyValue(FailoverClient::new(env, group, copies))
+    }
+}
+
+struct SimGroup {
+    env: SimEnv,
+    monitors: Rc<[ProcessId]>,
+    commands_sent: Cell<u64>,
+}
+
+impl FailoverGroup for SimGroup {
+    type Server = ProcessId;
+
+    fn monitor_count(&self) -> usize {
+        self.monitors.len()
     }
 
-    /// Returns the known primary, or asks the sentinels or the hosted service for it. `None` if the deadline
-    /// comes first.
-    async fn find(&self, deadline: Mono) -> Option<ProcessId> {
-        loop {
-            if let Some(primary) = self.primary.get() {
-                return Some(primary);
-            }
-            for server in self.monitors.iter() {
-                let until = deadline.min(self.env.mono() + LOOKUP_TIMEOUT);
-                let reported: Reply<Option<ProcessId>> =
-                    self.env.request(*server, LOOKUP, WhoIsPrimary, until).await;
-                if let Reply::Done(Some(primary)) = reported {
-                    self.primary.set(Some(primary));
-                    return Some(primary);
-                }
-                if self.env.mono() >= deadline {
-                    return None;
-                }
-            }
-            self.pause(deadline).await?;
-        }
+    async fn locate(&self, monitor: usize, deadline: Mono) -> Option<ProcessId> {
+        let reported: Reply<Option<ProcessId>> =
+            self.env.request(self.monitors[monitor], LOOKUP, WhoIsPrimary, deadline).await;
+        reported.done().flatten()
     }
 
-    /// Waits before the next try. Returns `None` at once if the deadline would come first.
-    async fn pause(&self, deadline: Mono) -> Option<()> {
-        let next = self.env.mono() + PAUSE;
-        if next >= deadline {
-            return None;
-        }
-        self.env.sleep_until(next).await;
-        Some(())
+    fn is_connected(&self, server: &ProcessId, _: Option<RequiredCopies>) -> bool {
+        self.env.has_idle_connection(*server)
     }
 
-    async fn send(self, purpose: Purpose, command: Command, deadline: Mono) -> Reply<Answer> {
-        let copies = self.copies.filter(|_| matches!(purpose, Purpose::Acquire | Purpose::Extend));
-        loop {
-            let Some(primary) = self.find(deadline).await else { return Reply::Refused };
-            let command = command.clone();
-            let reply = match copies {
-                Some(copies) => {
-                    let waited = CommandWithWait { command, copies };
-                    self.env.request(primary, purpose.label(), waited, deadline).await
-                }
-                None => self.env.request(primary, purpose.label(), command, deadline).await,
-            };
-            match reply {
-                Reply::Done(Answer::ReadOnly) | Reply::Refused => {}
-                Reply::Unknown => {
-                    self.primary.set(None);
-                    return Reply::Unknown;
-                }
-                answered => return answered,
+    async fn send(
+        &self,
+        server: &ProcessId,
+        purpose: Purpose,
+        command: Command,
+        copies: Option<RequiredCopies>,
+        deadline: Mono,
+    ) -> Reply<Answer> {
+        self.commands_sent.set(self.commands_sent.get() + 1);
+        match copies {
+            Some(copies) => {
+                let waited = CommandWithWait { command, copies };
+                self.env.request(*server, purpose.label(), waited, deadline).await
             }
-            // The command was not executed. Another server may be primary by now.
-            self.primary.set(None);
-            if self.pause(deadline).await.is_none() {
-                return Reply::Refused;
-            }
+            None => self.env.request(*server, purpose.label(), command, deadline).await,
         }
     }
 }
@@ -131,9 +104,9 @@ impl SubscriptionConnection for SimFailoverSubscription {
         let (store, at) = (self.store.clone(), self.at.clone());
         async move {
             if matches!(asked, SubscriptionRequest::Subscribe { .. }) {
-                let Some(primary) = store.find(deadline).await else { return Reply::Refused };
+                let Some(primary) = store.0.primary(deadline).await else { return Reply::Refused };
                 *at.borrow_mut() =
-                    Some(Rc::new(SimSubscription::new(store.env.dedicated_connection(primary))));
+                    Some(Rc::new(SimSubscription::new(store.0.group().env.dedicated_connection(primary))));
             }
             let connection = at.borrow().clone();
             match connection {
@@ -151,6 +124,10 @@ impl KeyValue for SimFailoverKeyValue {
         command: Command,
         deadline: Mono,
     ) -> impl Future<Output = Reply<Answer>> + 'static {
-        self.clone().send(purpose, command, deadline)
+        self.0.clone().send(purpose, command, deadline)
+    }
+
+    fn commands_sent(&self) -> Option<u64> {
+        Some(self.0.group().commands_sent.get())
     }
 }
