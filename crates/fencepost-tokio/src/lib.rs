@@ -29,6 +29,8 @@
 mod error;
 mod guard;
 mod locks;
+#[cfg(test)]
+mod outage_tests;
 mod port;
 mod runtime;
 mod service;

@@ -101,10 +101,19 @@ pub(super) fn decode(command: &Command, value: Value) -> Result<Answer, ServerEr
     })
 }
 
-/// Redis 6 puts the code of an error inside a script into the text of an `ERR`.
 fn is_not_executed(error: &ServerError) -> bool {
+    has_code(error, &NOT_EXECUTED)
+}
+
+/// Whether only a replica answers with this error.
+pub(super) fn is_from_replica(error: &ServerError) -> bool {
+    has_code(error, &["MASTERDOWN", "READONLY"])
+}
+
+/// Redis 6 puts the code of an error inside a script into the text of an `ERR`.
+fn has_code(error: &ServerError, codes: &[&str]) -> bool {
     let inner = error.details().unwrap_or_default().split(' ').filter_map(|word| word.strip_prefix('-'));
-    inner.chain([error.code()]).any(|code| NOT_EXECUTED.contains(&code))
+    inner.chain([error.code()]).any(|code| codes.contains(&code))
 }
 
 /// Whether the answer shows that a built-in command has written nothing that replicas have to confirm.

@@ -2,18 +2,27 @@
 
 use super::pipeline::Pipeline;
 use crate::{TokioEnv, TokioTask};
-use fencepost_lock::{Either, Env, Notify, TaskHandle, race, timeout};
+use fencepost_lock::{Either, Env, Notify, TaskHandle, join_all, race, timeout};
 use fencepost_model::Span;
+use futures_util::FutureExt;
 use redis::aio::MultiplexedConnection;
 use redis::{
     AsyncConnectionConfig, Cmd, ConnectionAddr, ConnectionInfo, RedisConnectionInfo, RedisResult, Value, cmd,
 };
 use std::cell::{Cell, OnceCell};
+use std::io;
 use std::rc::Rc;
 use tokio::net::TcpStream;
 
 /// Connecting has a time limit of its own, because it takes several round trips, and a command may allow only one.
 const CONNECT_TIMEOUT: Span = Span::from_secs(2);
+
+/// The kind of server that a new connection has to find.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    Any,
+    Primary,
+}
 
 /// A connection that is being opened, is open, or has ended. Dropping it closes the socket.
 pub(super) struct Connection {
@@ -43,12 +52,18 @@ impl Pipe {
             Pipe::Other(connection) => Box::pin(connection.clone().send_packed_command(command)).await,
         }
     }
+
+    /// Whether the task of the crate `redis` has ended. Only then does a command fail without waiting. The crate
+    /// skips the probe otherwise, because nobody waits for its answer.
+    fn has_lost_its_task(&self) -> bool {
+        matches!(self, Pipe::Other(_)) && matches!(self.send(&cmd("PING")).now_or_never(), Some(Err(_)))
+    }
 }
 
 impl Connection {
-    pub fn open(env: &TokioEnv, server: ConnectionInfo) -> Connection {
+    pub fn open(env: &TokioEnv, server: ConnectionInfo, role: Role) -> Connection {
         let state = Rc::new(State::default());
-        Connection { task: env.spawn(drive(env.clone(), server, state.clone())), state }
+        Connection { task: env.spawn(drive(env.clone(), server, role, state.clone())), state }
     }
 
     /// Waits until the connection is open. An error says why it cannot be opened.
@@ -61,13 +76,18 @@ impl Connection {
         }
     }
 
+    pub fn is_opening(&self) -> bool {
+        self.state.opened.get().is_none()
+    }
+
     /// Makes later commands use a new connection. Those in flight still get their answers.
     pub fn retire(&self) {
         self.state.is_retired.set(true);
     }
 
     pub fn is_retired(&self) -> bool {
-        self.state.is_retired.get()
+        let pipe = self.state.opened.get().and_then(|opened| opened.as_ref().ok());
+        self.state.is_retired.get() || pipe.is_some_and(Pipe::has_lost_its_task)
     }
 }
 
@@ -78,8 +98,8 @@ impl Drop for Connection {
 }
 
 /// Opens the connection, and reads and writes until it breaks.
-async fn drive(env: TokioEnv, server: ConnectionInfo, state: Rc<State>) {
-    let (opened, stream) = match timeout(&env, env.mono() + CONNECT_TIMEOUT, connect(&server)).await {
+async fn drive(env: TokioEnv, server: ConnectionInfo, role: Role, state: Rc<State>) {
+    let (opened, stream) = match timeout(&env, env.mono() + CONNECT_TIMEOUT, connect(&server, role)).await {
         Some(Ok((pipe, stream))) => (Ok(pipe), stream),
         Some(Err(error)) => (Err(error.to_string()), None),
         None => (Err(format!("no connection within {CONNECT_TIMEOUT}")), None),
@@ -94,33 +114,46 @@ async fn drive(env: TokioEnv, server: ConnectionInfo, state: Rc<State>) {
 }
 
 /// For plain TCP, also returns the stream, which the caller has to drive.
-async fn connect(server: &ConnectionInfo) -> RedisResult<(Pipe, Option<TcpStream>)> {
+async fn connect(server: &ConnectionInfo, role: Role) -> RedisResult<(Pipe, Option<TcpStream>)> {
     if let ConnectionAddr::Tcp(host, port) = server.addr() {
         let mut stream = TcpStream::connect((host.as_str(), *port)).await?;
         stream.set_nodelay(true)?;
         let pipeline = Rc::new(Pipeline::default());
+        let pipe = Pipe::Tcp(pipeline.clone());
         let drive = async {
             pipeline.drive(&mut stream).await;
             std::future::pending().await
         };
         let (Either::First(result) | Either::Second(result)) =
-            race(greet(&pipeline, server.redis_settings()), drive).await;
-        return result.map(|()| (Pipe::Tcp(pipeline), Some(stream)));
+            race(greet(&pipe, login_commands(server.redis_settings()), role), drive).await;
+        return result.map(|()| (pipe, Some(stream)));
     }
     let config = AsyncConnectionConfig::new().set_response_timeout(None).set_connection_timeout(None);
     let tcp = server.tcp_settings().clone().set_nodelay(true);
     let client = redis::Client::open(server.clone().set_tcp_settings(tcp))?;
-    Ok((Pipe::Other(client.get_multiplexed_async_connection_with_config(&config).await?), None))
+    // The crate logs in, and has had an answer by then.
+    let pipe = Pipe::Other(client.get_multiplexed_async_connection_with_config(&config).await?);
+    if role == Role::Primary {
+        greet(&pipe, Vec::new(), role).await?;
+    }
+    Ok((pipe, None))
 }
 
-/// Logs in, selects the database, and makes sure that a Redis answers before any command of a lock is sent.
-async fn greet(pipeline: &Pipeline, login: &RedisConnectionInfo) -> RedisResult<()> {
-    if let Some(password) = login.password() {
-        pipeline.send(cmd("AUTH").arg(login.username()).arg(password)).await?.extract_error()?;
+fn login_commands(login: &RedisConnectionInfo) -> Vec<Cmd> {
+    let auth = login.password().map(|password| cmd("AUTH").arg(login.username()).arg(password).clone());
+    auth.into_iter().chain((login.db() != 0).then(|| cmd("SELECT").arg(login.db()).clone())).collect()
+}
+
+/// Sends the commands of the login, and makes sure that a Redis in this role answers. It takes one round trip.
+async fn greet(pipe: &Pipe, mut commands: Vec<Cmd>, role: Role) -> RedisResult<()> {
+    commands.push(cmd(if role == Role::Primary { "ROLE" } else { "PING" }));
+    let mut replies = join_all(commands.iter().map(|command| pipe.send(command))).await;
+    let last = replies.pop().expect("each command has a reply");
+    replies.into_iter().try_for_each(|reply| reply?.extract_error().map(drop))?;
+    // To `PING`, an error such as `LOADING` is an answer too.
+    match last? {
+        _ if role == Role::Any => Ok(()),
+        Value::Array(parts) if parts.first() == Some(&Value::BulkString(b"master".into())) => Ok(()),
+        other => other.extract_error().and(Err(io::Error::other("it is not the primary").into())),
     }
-    if login.db() != 0 {
-        pipeline.send(cmd("SELECT").arg(login.db())).await?.extract_error()?;
-    }
-    // An error such as `LOADING` is an answer too.
-    pipeline.send(&cmd("PING")).await.map(drop)
 }

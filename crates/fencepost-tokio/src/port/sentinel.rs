@@ -1,20 +1,21 @@
-//! The port to whichever server the sentinels name as the primary. It has the steps and times of the simulated one.
+//! The port to whichever server the sentinels name as the primary. Its steps are those of [`FailoverClient`].
 
+use super::connection::Role;
 use super::subscription::{Publisher, TokioSubscription};
 use super::{TokioKeyValue, address};
 use crate::{SetupError, TokioEnv};
 use fencepost_catalogue::stores::Purpose;
-use fencepost_catalogue::stores::kv::{Answer, Command, KeyValue, PubSub, RequiredCopies};
-use fencepost_lock::{Env, Reply};
-use fencepost_model::{Mono, Span};
+use fencepost_catalogue::stores::kv::{
+    Answer, Command, FailoverClient, FailoverGroup, KeyValue, PubSub, RequiredCopies,
+};
+use fencepost_lock::Reply;
+use fencepost_model::Mono;
 use redis::{ConnectionAddr, ConnectionInfo, IntoConnectionInfo};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-/// Time-out of a request for the primary's address, or for a server's role.
-const LOOKUP_TIMEOUT: Span = Span::from_millis(100);
-/// Pause before retrying, if no primary was known or the server took no command.
-const PAUSE: Span = Span::from_millis(100);
+/// The most connections for `WAIT` that stay open without a command.
+const MAX_IDLE: usize = 32;
 
 /// The addresses of the sentinels, and the name under which they monitor the primary.
 #[derive(Clone)]
@@ -52,116 +53,107 @@ impl Sentinels {
     }
 }
 
-/// A client of real servers with Sentinel. It asks for the primary, and asks again when that server stops
-/// answering or takes no command.
+/// A client of real servers with Sentinel. It asks for the primary before each new connection, and after each
+/// failure.
 #[derive(Clone)]
-pub struct TokioFailoverKeyValue(Rc<Group>);
+pub struct TokioFailoverKeyValue(Rc<FailoverClient<TokioEnv, Group>>);
 
 struct Group {
     env: TokioEnv,
     settings: Sentinels,
     sentinels: Vec<TokioKeyValue>,
-    /// The server that a sentinel named last. It is kept while its role is in doubt, so that it can finish connecting.
+    /// The server that a sentinel named last. Its connections stay open until one names another.
     named: RefCell<Option<Rc<Primary>>>,
-    primary: RefCell<Option<Rc<Primary>>>,
-    /// The replica acknowledgements that acquires and extensions need; `None` if they do not wait.
-    copies: Option<RequiredCopies>,
+    commands_sent: Rc<Cell<u64>>,
 }
 
-pub(super) struct Primary {
-    pub shared: TokioKeyValue,
+struct Primary {
+    shared: TokioKeyValue,
     /// Idle connections for commands with `WAIT`, which would block all others on the shared one.
     idle: RefCell<Vec<TokioKeyValue>>,
-}
-
-fn command(words: &[&str]) -> Command {
-    Command::Redis(words.iter().map(|word| word.as_bytes().to_vec()).collect())
 }
 
 impl TokioFailoverKeyValue {
     pub(crate) fn new(env: TokioEnv, settings: Sentinels, copies: Option<RequiredCopies>) -> Self {
         let sentinels =
             settings.addresses.iter().map(|it| TokioKeyValue::new(env.clone(), it.clone())).collect();
-        let (named, primary) = Default::default();
-        TokioFailoverKeyValue(Rc::new(Group { env, settings, sentinels, named, primary, copies }))
+        let (named, commands_sent) = Default::default();
+        let group = Group { env: env.clone(), settings, sentinels, named, commands_sent };
+        TokioFailoverKeyValue(FailoverClient::new(env, group, copies))
     }
 
-    /// Returns the known primary, or asks the sentinels for it. `None` if the deadline comes first.
-    pub(super) async fn find(&self, deadline: Mono) -> Option<Rc<Primary>> {
-        loop {
-            for sentinel in &self.0.sentinels {
-                if let Some(primary) = self.0.primary.borrow().clone() {
-                    return Some(primary);
-                }
-                if let Some(primary) = Box::pin(self.ask(sentinel, deadline)).await {
-                    self.0.primary.replace(Some(primary.clone()));
-                    return Some(primary);
-                }
-                if self.0.env.mono() >= deadline {
-                    return None;
-                }
-            }
-            self.pause(deadline).await?;
+    /// Returns the server for a new connection; `None` if the deadline comes first.
+    pub(super) async fn primary(&self, deadline: Mono) -> Option<TokioKeyValue> {
+        Some(self.0.primary(deadline).await?.shared.clone())
+    }
+}
+
+impl Group {
+    fn port_to(&self, address: ConnectionInfo) -> TokioKeyValue {
+        TokioKeyValue::with_role(self.env.clone(), address, Role::Primary, self.commands_sent.clone())
+    }
+
+    /// Reads a sentinel's answer. An error says why it names no primary.
+    fn address_in(&self, answer: Answer) -> Result<ConnectionInfo, String> {
+        if let Answer::List(parts) = &answer
+            && let [Answer::Text(host), Answer::Text(port)] = &**parts
+            && let Ok(port) = port.parse()
+        {
+            return Ok(self.settings.primary_at(host.to_string(), port));
         }
+        Err(match answer {
+            Answer::Error(text) => text.into(),
+            _ => format!("it monitors no `{}`", self.settings.name),
+        })
+    }
+}
+
+impl FailoverGroup for Group {
+    type Server = Rc<Primary>;
+
+    fn monitor_count(&self) -> usize {
+        self.sentinels.len()
     }
 
-    /// Asks one sentinel for the primary, and that server for its role.
-    async fn ask(&self, sentinel: &TokioKeyValue, deadline: Mono) -> Option<Rc<Primary>> {
-        let Group { env, settings, named, .. } = &*self.0;
-        let until = || deadline.min(env.mono() + LOOKUP_TIMEOUT);
-        let lookup = command(&["SENTINEL", "GET-MASTER-ADDR-BY-NAME", &settings.name]);
-        let address = match sentinel.clone().send(lookup, None, until()).await.done()? {
-            Answer::List(parts) => match &*parts {
-                [Answer::Text(host), Answer::Text(port)] => {
-                    settings.primary_at(host.to_string(), port.parse().ok()?)
-                }
-                _ => return None,
-            },
-            Answer::Error(text) => return sentinel.failed(text, Reply::Refused).done(),
-            _ => {
-                return sentinel.failed(format!("it monitors no `{}`", settings.name), Reply::Refused).done();
-            }
+    async fn locate(&self, monitor: usize, deadline: Mono) -> Option<Rc<Primary>> {
+        let (sentinel, words) =
+            (&self.sentinels[monitor], ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", &self.settings.name]);
+        let lookup = Command::Redis(words.iter().map(|word| word.as_bytes().to_vec()).collect());
+        let address = match self.address_in(sentinel.clone().send(lookup, None, deadline).await.done()?) {
+            Ok(address) => address,
+            Err(why) => return sentinel.failed(why, Reply::Refused).done(),
         };
-        let known = named.take().filter(|known| known.shared.address().addr() == address.addr());
-        let primary = known.unwrap_or_else(|| {
-            Rc::new(Primary { shared: TokioKeyValue::new(env.clone(), address), idle: RefCell::default() })
-        });
-        named.replace(Some(primary.clone()));
-        match primary.shared.clone().send(command(&["ROLE"]), None, until()).await.done()? {
-            Answer::List(role) if role.first() == Some(&Answer::Text("master".into())) => Some(primary),
-            Answer::Error(text) => primary.shared.failed(text, Reply::Refused).done(),
-            _ => primary.shared.failed("it is not the primary", Reply::Refused).done(),
+        let mut named = self.named.borrow_mut();
+        named.take_if(|known| known.shared.address().addr() != address.addr());
+        let new = || Rc::new(Primary { shared: self.port_to(address), idle: RefCell::default() });
+        Some(named.get_or_insert_with(new).clone())
+    }
+
+    fn is_connected(&self, primary: &Rc<Primary>, copies: Option<RequiredCopies>) -> bool {
+        match copies {
+            Some(_) => primary.idle.borrow().last().is_some_and(TokioKeyValue::is_connected),
+            None => primary.shared.is_connected(),
         }
     }
 
-    /// Waits before the next try. Returns `None` at once if the deadline would come first.
-    async fn pause(&self, deadline: Mono) -> Option<()> {
-        let next = Some(self.0.env.mono() + PAUSE).filter(|next| *next < deadline)?;
-        self.0.env.sleep_until(next).await;
-        Some(())
-    }
-
-    async fn send(self, purpose: Purpose, command: Command, deadline: Mono) -> Reply<Answer> {
-        let copies = self.0.copies.filter(|_| matches!(purpose, Purpose::Acquire | Purpose::Extend));
-        loop {
-            let Some(primary) = self.find(deadline).await else { return Reply::Refused };
-            let server = match copies {
-                Some(_) => (primary.idle.borrow_mut().pop()).unwrap_or_else(|| {
-                    TokioKeyValue::new(self.0.env.clone(), primary.shared.address().clone())
-                }),
-                None => primary.shared.clone(),
-            };
-            let reply = server.clone().send(command.clone(), copies, deadline).await;
-            primary.idle.borrow_mut().extend(copies.map(|_| server));
-            if matches!(reply, Reply::Done(_)) {
-                return reply;
-            }
-            // Another server may be the primary by now. Only a command that was not executed is sent there.
-            self.0.primary.replace(None);
-            if reply == Reply::Unknown || self.pause(deadline).await.is_none() {
-                return reply;
-            }
+    async fn send(
+        &self,
+        primary: &Rc<Primary>,
+        _: Purpose,
+        command: Command,
+        copies: Option<RequiredCopies>,
+        deadline: Mono,
+    ) -> Reply<Answer> {
+        if copies.is_none() {
+            return primary.shared.clone().send(command, None, deadline).await;
         }
+        let idle = primary.idle.borrow_mut().pop();
+        let port = idle.unwrap_or_else(|| self.port_to(primary.shared.address().clone()));
+        let reply = port.clone().send(command, copies, deadline).await;
+        if port.is_connected() && primary.idle.borrow().len() < MAX_IDLE {
+            primary.idle.borrow_mut().push(port);
+        }
+        reply
     }
 }
 
@@ -172,7 +164,11 @@ impl KeyValue for TokioFailoverKeyValue {
         command: Command,
         deadline: Mono,
     ) -> impl Future<Output = Reply<Answer>> + 'static {
-        self.clone().send(purpose, command, deadline)
+        self.0.clone().send(purpose, command, deadline)
+    }
+
+    fn commands_sent(&self) -> Option<u64> {
+        Some(self.0.group().commands_sent.get())
     }
 }
 
@@ -180,6 +176,6 @@ impl PubSub for TokioFailoverKeyValue {
     type Subscription = TokioSubscription;
 
     fn subscription_connection(&self) -> TokioSubscription {
-        TokioSubscription::new(self.0.env.clone(), Publisher::Primary(self.clone()))
+        TokioSubscription::new(self.0.group().env.clone(), Publisher::Primary(self.clone()))
     }
 }

@@ -1,54 +1,78 @@
 //! The port to one real server.
 
-use super::commands::{ScriptHashes, decode, encode, error_text, wrote_nothing};
-use super::connection::{Connection, Pipe};
+use super::address::error_at;
+use super::commands::{ScriptHashes, decode, encode, error_text, is_from_replica, wrote_nothing};
+use super::connection::{Connection, Pipe, Role};
 use super::subscription::{Publisher, TokioSubscription};
 use crate::TokioEnv;
 use fencepost_catalogue::stores::Purpose;
 use fencepost_catalogue::stores::kv::{Answer, Command, KeyValue, PubSub, RequiredCopies};
-use fencepost_lock::{Reply, timeout};
+use fencepost_lock::{Env, Reply, timeout};
 use fencepost_model::Mono;
 use redis::{ConnectionInfo, RedisResult, Value};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::fmt::Display;
 use std::pin::pin;
 use std::rc::Rc;
 
-/// A client of one real Redis. It connects when it is first used, and again after an error or a time-out. It
-/// never repeats a command that the server may have executed.
+/// A client of one real Redis. It connects when it is first used, and again after an error, a time-out or an
+/// answer from a replica. It never repeats a command that the server may have executed.
 #[derive(Clone)]
 pub struct TokioKeyValue(Rc<Server>);
 
 struct Server {
     env: TokioEnv,
     address: ConnectionInfo,
+    role: Role,
+    /// The ports to the primaries of one group share this count.
+    commands_sent: Rc<Cell<u64>>,
     connection: RefCell<Option<Rc<Connection>>>,
     hashes: ScriptHashes,
 }
 
 impl TokioKeyValue {
     pub(crate) fn new(env: TokioEnv, address: ConnectionInfo) -> TokioKeyValue {
+        TokioKeyValue::with_role(env, address, Role::Any, Rc::default())
+    }
+
+    pub(super) fn with_role(
+        env: TokioEnv,
+        address: ConnectionInfo,
+        role: Role,
+        commands_sent: Rc<Cell<u64>>,
+    ) -> TokioKeyValue {
         let (connection, hashes) = Default::default();
-        TokioKeyValue(Rc::new(Server { env, address, connection, hashes }))
+        TokioKeyValue(Rc::new(Server { env, address, role, commands_sent, connection, hashes }))
     }
 
     pub(super) fn address(&self) -> &ConnectionInfo {
         &self.0.address
     }
 
+    /// Whether the next command will use an existing connection, which may still be opening.
+    pub(super) fn is_connected(&self) -> bool {
+        self.0.connection.borrow().as_ref().is_some_and(|connection| !connection.is_retired())
+    }
+
     fn connection(&self) -> Rc<Connection> {
         let mut current = self.0.connection.borrow_mut();
         current.take_if(|connection| connection.is_retired());
-        current.get_or_insert_with(|| Rc::new(Connection::open(&self.0.env, self.0.address.clone()))).clone()
+        current
+            .get_or_insert_with(|| {
+                Rc::new(Connection::open(&self.0.env, self.0.address.clone(), self.0.role))
+            })
+            .clone()
     }
 
     #[cold]
     pub(super) fn failed<T>(&self, why: impl Display, reply: Reply<T>) -> Reply<T> {
-        self.0.env.note_error(format!("{}: {why}", self.0.address.addr()));
+        self.0.env.note_error(error_at(&self.0.address, why));
         reply
     }
 
     /// Sends a command. With `copies`, it is followed by `WAIT`, which blocks the connection.
+    ///
+    /// The wait for a new connection is also limited by the deadline, but then moves it.
     pub(super) async fn send(
         self,
         command: Command,
@@ -56,12 +80,16 @@ impl TokioKeyValue {
         deadline: Mono,
     ) -> Reply<Answer> {
         let (env, connection) = (&self.0.env, self.connection());
+        let waits_since = connection.is_opening().then(|| env.mono());
         let pipe = match timeout(env, deadline, connection.opened()).await {
             Some(Ok(pipe)) => pipe,
             Some(Err(why)) => return self.failed(why, Reply::Refused),
             None => return self.failed("no connection in time", Reply::Refused),
         };
-        let exchanged = timeout(env, deadline, pin!(self.exchange(pipe, &command, copies))).await;
+        let deadline = waits_since.map_or(deadline, |since| deadline + env.mono().since(since));
+        self.0.commands_sent.set(self.0.commands_sent.get() + 1);
+        let exchanged =
+            timeout(env, deadline, pin!(self.exchange(&connection, pipe, &command, copies))).await;
         let why = match exchanged {
             Some(Ok(reply)) => return reply,
             Some(Err(error)) => error.to_string(),
@@ -73,6 +101,7 @@ impl TokioKeyValue {
 
     async fn exchange(
         &self,
+        connection: &Connection,
         pipe: &Pipe,
         command: &Command,
         copies: Option<RequiredCopies>,
@@ -83,7 +112,13 @@ impl TokioKeyValue {
                 Value::ServerError(error) if error.code() == "NOSCRIPT" && hashes.is_some() => hashes = None,
                 value => match decode(command, value) {
                     Ok(answer) => break answer,
-                    Err(error) => return Ok(self.failed(error_text(&error), Reply::Refused)),
+                    Err(error) => {
+                        // The address may lead to another server by now.
+                        if is_from_replica(&error) {
+                            connection.retire();
+                        }
+                        return Ok(self.failed(error_text(&error), Reply::Refused));
+                    }
                 },
             }
         };
@@ -113,6 +148,10 @@ impl KeyValue for TokioKeyValue {
         deadline: Mono,
     ) -> impl Future<Output = Reply<Answer>> + 'static {
         self.clone().send(command, None, deadline)
+    }
+
+    fn commands_sent(&self) -> Option<u64> {
+        Some(self.0.commands_sent.get())
     }
 }
 

@@ -35,7 +35,7 @@ impl TokioSubscription {
         self.open.set(None);
         let server = match &self.publisher {
             Publisher::Server(server) => Some(server.clone()),
-            Publisher::Primary(group) => group.find(deadline).await.map(|primary| primary.shared.clone()),
+            Publisher::Primary(group) => group.primary(deadline).await,
         };
         let Some(server) = server else { return Reply::Refused };
         let subscribed = async {

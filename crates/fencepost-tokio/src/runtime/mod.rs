@@ -69,7 +69,7 @@ pub(crate) async fn run<F: Future<Output = ()> + 'static>(clock: Clock, main: im
             tasks.poll_woken();
             alarm.poll(timers, context);
             if tasks.try_sleep(context.waker()) {
-                let is_over = tasks.is_empty() || lingered.as_mut().poll(context).is_ready();
+                let is_over = tasks.len() == 0 || lingered.as_mut().poll(context).is_ready();
                 return if is_over { Poll::Ready(()) } else { Poll::Pending };
             }
         }
@@ -83,6 +83,11 @@ pub(crate) async fn run<F: Future<Output = ()> + 'static>(clock: Clock, main: im
 impl TokioEnv {
     pub(crate) fn clock(&self) -> Clock {
         self.0.clock
+    }
+
+    #[cfg(test)]
+    pub(crate) fn task_count(&self) -> usize {
+        self.0.tasks.len()
     }
 
     /// Keeps the text of an error, because the ports' replies have no room for it.

@@ -131,8 +131,8 @@ impl Tasks {
         woken.sleeper.is_some()
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.tasks.borrow().is_empty()
+    pub fn len(&self) -> usize {
+        self.tasks.borrow().len()
     }
 
     /// Drops all tasks, and every task that is spawned from now on.

@@ -195,7 +195,7 @@ async fn an_acquire_without_an_answer_is_unknown() {
     let locks = start(LockSetup::redis(server.url(), settings));
     locks.acquire("invoices", LONG).await.unwrap().release().await;
     server.ask::<()>("CLIENT PAUSE 120000 WRITE").await;
-    let error = locks.acquire("orders", LONG).await.unwrap_err();
+    let error = locks.acquire("orders", ONCE).await.unwrap_err();
     assert!(
         matches!(&error, AcquireError::Unknown { cause: Some(why) } if why.ends_with("no answer in time"))
     );

@@ -8,6 +8,8 @@ use tempfile::TempDir;
 
 pub struct Redis {
     pub port: u16,
+    /// The value of `{tls-port}` in the configuration.
+    pub tls_port: u16,
     folder: TempDir,
     sentinel: bool,
     process: Option<Child>,
@@ -22,12 +24,14 @@ impl Redis {
     pub async fn with(lines: &str) -> Redis {
         // Another process may take the port between our look and the server's start.
         for _ in 0..5 {
-            let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+            let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
+            let [port, tls_port] = listeners.map(|it| it.local_addr().unwrap().port());
+            let lines = lines.replace("{tls-port}", &tls_port.to_string());
             let (folder, sentinel) = (tempfile::tempdir().unwrap(), lines.starts_with("sentinel"));
             let own = if sentinel { "" } else { "save ''\nrepl-diskless-sync-delay 0\nunixsocket socket" };
             let config = format!("bind 127.0.0.1\nport {port}\nlogfile log\n{own}\n{lines}\n");
             std::fs::write(folder.path().join("redis.conf"), config).unwrap();
-            let mut server = Redis { port, folder, sentinel, process: None };
+            let mut server = Redis { port, tls_port, folder, sentinel, process: None };
             if server.launch().await {
                 return server;
             }
@@ -70,6 +74,13 @@ impl Redis {
         let mut connection = client.get_multiplexed_async_connection_with_config(&config).await?;
         let words = Vec::from_iter(command.split(' '));
         redis::Cmd::new().arg(words).query_async(&mut connection).await
+    }
+
+    /// The number after `label` in `INFO`.
+    pub async fn count(&self, label: &str) -> u64 {
+        let info: String = self.ask("INFO all").await;
+        let rest = info.split_once(label).expect(label).1;
+        rest[..rest.find(|it: char| !it.is_ascii_digit()).unwrap()].parse().unwrap()
     }
 
     /// Sends a signal such as `STOP` to the process.
