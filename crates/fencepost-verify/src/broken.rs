@@ -47,14 +47,15 @@ impl Verifier<'_> {
         let plan = &Plan { budget, ..(**plan).clone() };
         // A mended lock may still break anything outside its claims, because the world is harsh.
         let mut tolerated = self.catalogue.properties();
-        let fails_by_itself =
-            signature.standing == StandingKind::Inside && !self.subject.variant.is_planted();
+        let is_claimed = signature.standing == StandingKind::Inside;
+        let fails_by_itself = is_claimed && !self.subject.variant.is_planted();
         tolerated.retain(|other| fails_by_itself || *other != property);
         world.scenario.expect.may_break.insert(name.clone(), tolerated);
         let is_recorded = example.steps <= MAX_STORY_STEPS;
-        let shrunk = match is_recorded
-            .then(|| shrink_only(self.catalogue, &world.scenario, plan, signature, self.runtime, stop))
-        {
+        let stays_tame = |run: &_| is_claimed || world.is_tame(run);
+        let shrunk = match is_recorded.then(|| {
+            shrink_only(self.catalogue, &world.scenario, plan, signature, &stays_tame, self.runtime, stop)
+        }) {
             Some(Err(ReplayError::Internal(message))) => return Err(message),
             result => result.and_then(Result::ok),
         };
@@ -77,7 +78,8 @@ impl Verifier<'_> {
         };
         let blamed = |property: &str| {
             let mut all = run.result.judgement.of(property)?.violations().iter();
-            all.find(|it| self.subject.is_to_blame(property, &it.standing, world.is_tame())).cloned()
+            all.find(|it| self.subject.is_to_blame(property, &it.standing, world.is_tame(&run.result)))
+                .cloned()
         };
         let properties = run.result.judgement.properties.iter().map(|report| report.property);
         let also = properties.filter(|other| *other != property && blamed(other).is_some()).collect();

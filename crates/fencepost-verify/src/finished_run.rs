@@ -70,7 +70,7 @@ impl FinishedRun<'_> {
     fn add_violation(&self, property: &'static str, violation: &Violation, tally: &mut Tally) {
         let FinishedRun { subject, world, plan, result, .. } = *self;
         let is_plain_work = plan.workload.use_case().is_none() && plan.workload.obeys_deadline;
-        if subject.is_to_blame(property, &violation.standing, world.is_tame()) {
+        if subject.is_to_blame(property, &violation.standing, world.is_tame(result)) {
             let signature = ViolationSignature::of(property, violation, &result.roster);
             tally.add_example(Example {
                 world: world.number,
@@ -90,7 +90,7 @@ impl FinishedRun<'_> {
 
     fn is_promised(&self, property: &str) -> bool {
         self.claims.iter().any(|it| it.property == property)
-            || self.world.is_tame() && self.subject.usually_promises(property)
+            || self.world.is_tame(self.result) && self.subject.usually_promises(property)
     }
 
     fn fault_kinds(&self) -> BTreeSet<String> {

@@ -1,7 +1,7 @@
 //! The usual promises of a lease lock, to which a lock is held if its data sheet does not promise exclusion.
 //!
 //! The checkers cannot measure assumptions in real servers. So these promises count only in worlds whose faults
-//! were reduced until they cannot exceed the usual assumptions.
+//! cannot exceed the usual assumptions.
 
 use fencepost_model::Assumption::{
     BoundedDrift, BoundedPause, ClientClocksAgree, DurableNodes, MonotonicCountsSuspension, NoEviction,

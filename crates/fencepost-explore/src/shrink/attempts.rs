@@ -28,6 +28,8 @@ pub(super) struct Attempts<'a> {
     is_real: bool,
     /// The steps of the simulator that attempts may still use; `None` for no limit.
     pub steps_left: Option<u64>,
+    /// A further condition on each smaller run. It gets the history only for a real system.
+    pub accepts: &'a dyn Fn(&RunResult) -> bool,
     pub tried: u64,
     pub succeeded: u64,
 }
@@ -46,6 +48,7 @@ impl<'a> Attempts<'a> {
             case: &plan.case,
             is_real: catalogue.is_real(&plan.variant.lock),
             steps_left: None,
+            accepts: &|_| true,
             kept: Vec::new(),
             runtime,
             stop,
@@ -80,9 +83,9 @@ impl<'a> Attempts<'a> {
     fn run(&mut self, draft: &ScenarioDraft, most_steps: u64) -> Option<RunResult> {
         let mut plan = self.plan_of(draft)?;
         plan.budget.steps = plan.budget.steps.min(most_steps);
-        let result = run_guarded(self.catalogue, &plan, self.runtime, false).ok()?;
+        let result = run_guarded(self.catalogue, &plan, self.runtime, self.is_real).ok()?;
         self.steps_left = self.steps_left.map(|left| left.saturating_sub(result.steps));
-        if result.steps > most_steps {
+        if result.steps > most_steps || !(self.accepts)(&result) {
             return None;
         }
         self.kept.iter().all(|signature| signature.violation(&result).is_some()).then_some(result)

@@ -113,15 +113,18 @@ pub fn shrink_found(
 }
 
 /// Like [`shrink_found`], but keeps only the given violation, and does at most some seconds of work.
+/// A smaller run counts only if `accepts` says so.
 pub fn shrink_only(
     catalogue: &Catalogue,
     scenario: &Scenario,
     plan: &Plan,
     kept: &ViolationSignature,
+    accepts: &dyn Fn(&RunResult) -> bool,
     runtime: Runtime,
     stop: &StopFlag,
 ) -> Result<Shrunk, ReplayError> {
     let mut attempts = Attempts::new(catalogue, plan, runtime, stop);
+    attempts.accepts = accepts;
     attempts.steps_left = (!catalogue.is_real(&plan.variant.lock)).then_some(2_000_000);
     shrink_keeping(attempts, scenario, plan, |_| vec![kept.clone()])
 }

@@ -17,6 +17,7 @@ const EVERYBODY: &str = r#"["clients", "servers"]"#;
 /// Returns the tables `[[fault]]`.
 pub(super) fn draw(frame: &Frame<'_>) -> String {
     let incidents = match frame.kind {
+        WorldKind::Comeback => return super::comeback::fault(frame),
         WorldKind::Tiny => 0,
         WorldKind::Crowd => frame.dice.between(0, 1),
         WorldKind::Lasting | WorldKind::Slow => frame.dice.between(1, 2),

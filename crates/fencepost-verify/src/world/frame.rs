@@ -1,5 +1,6 @@
 //! The choices on which the rest of a world depends: its kind, its clients and its times.
 
+use super::comeback::NEWS_SPREADS;
 use super::dice::{Dice, percent};
 use crate::subject::Subject;
 use fencepost_model::{Quantity, SettingValue, Span};
@@ -20,6 +21,15 @@ pub(crate) enum WorldKind {
     Crowd,
     /// Few operations and no faults, for the systematic search.
     Tiny,
+    /// A real leader that crashes, is replaced and comes back, and clients that are often idle.
+    Comeback,
+}
+
+impl WorldKind {
+    /// Whether the world is meant to keep what the lock assumes.
+    pub fn is_tame(self) -> bool {
+        matches!(self, WorldKind::Tame | WorldKind::Comeback)
+    }
 }
 
 pub(super) struct Frame<'a> {
@@ -36,6 +46,8 @@ pub(super) struct Frame<'a> {
     /// The longest work under a lock, and the longest pause before the next.
     pub hold: Span,
     pub think: Span,
+    /// The time for which the leader is down in a comeback; zero in other worlds.
+    pub downtime: Span,
     /// The longest time that a message travels.
     pub latency: Span,
     /// Whether clients reach the resource by datagrams.
@@ -56,7 +68,10 @@ impl<'a> Frame<'a> {
         let times = times_of(subject, lease);
         let is_brisk = is_model && (kind == WorldKind::Storm || kind != WorldKind::Slow && dice.one_in(3));
         let pace = if is_brisk { dice.pick(&times) } else { lease };
+        let downtime =
+            if kind == WorldKind::Comeback { dice.percent_of(NEWS_SPREADS, 150, 800) } else { Span::ZERO };
         let length = match kind {
+            WorldKind::Comeback => downtime + percent(lease, 300),
             _ if !is_model => dice.percent_of(pace, 300, 500),
             WorldKind::Crowd | WorldKind::Tiny => dice.percent_of(pace, 20, 400),
             WorldKind::Storm => dice.percent_of(pace, 1_000, 6_000).min(percent(lease, 1_000)),
@@ -70,6 +85,7 @@ impl<'a> Frame<'a> {
         let clients = match kind {
             WorldKind::Crowd => dice.spread(6, 16),
             WorldKind::Tiny | WorldKind::Slow => 2,
+            WorldKind::Comeback => dice.between(4, 6),
             _ => dice.pick(&[1, 2, 2, 2, 2, 3, 3, 3, 4, 5]),
         };
         let owners =
@@ -85,6 +101,7 @@ impl<'a> Frame<'a> {
         let has_datagrams = is_model && !subject.variant.commit.is_transaction() && dice.one_in(10);
         let (hold, think) = match kind {
             WorldKind::Crowd => (dice.percent_of(latency, 100, 2_000), Span::ZERO),
+            WorldKind::Comeback => (dice.percent_of(lease, 30, 90), dice.percent_of(downtime, 120, 250)),
             _ => (dice.percent_of(pace, 1, 30), dice.percent_of(pace, 1, 200)),
         };
         let (extends, asks_status) =
@@ -102,11 +119,12 @@ impl<'a> Frame<'a> {
             length,
             hold,
             think,
+            downtime,
             latency,
             has_datagrams,
             times,
         };
-        let works_long = kind != WorldKind::Crowd && !frame.dice.one_in(3);
+        let works_long = !matches!(kind, WorldKind::Crowd | WorldKind::Comeback) && !frame.dice.one_in(3);
         Frame { hold: if works_long { frame.size() } else { hold }, ..frame }
     }
 
@@ -140,6 +158,7 @@ pub(super) fn range(min: Span, max: Span) -> String {
 
 fn draw_kind(subject: &Subject, dice: &Dice) -> WorldKind {
     match dice.between(1, 32) {
+        27.. if subject.is_real() && subject.has_leader() => WorldKind::Comeback,
         _ if subject.has_usual_promises && dice.one_in(2) => WorldKind::Tame,
         1..=3 => WorldKind::Tame,
         4..=6 => WorldKind::Lasting,

@@ -2,6 +2,7 @@
 //!
 //! Each world switches most features off, because they hide each other's bugs (swarm testing: Groce and others, 2012).
 
+mod comeback;
 mod dice;
 mod faults;
 mod frame;
@@ -14,6 +15,7 @@ use crate::subject::Subject;
 use crate::usual;
 use fencepost_model::Plan;
 use fencepost_scenario::{ClaimLimits, SCENARIO_FORMAT, Scenario, Vocabulary, parse};
+use fencepost_sim::RunResult;
 use frame::Frame;
 
 /// The budget of a run in steps. It grows with the lease, because waiting for a longer one takes more retries.
@@ -46,15 +48,16 @@ impl World {
         Ok(World { number, kind, scenario })
     }
 
-    pub fn is_tame(&self) -> bool {
-        self.kind == WorldKind::Tame
+    /// Whether this run of the world is known to keep what the lock assumes.
+    pub fn is_tame(&self, run: &RunResult) -> bool {
+        self.kind.is_tame() && (self.kind != WorldKind::Comeback || comeback::is_orderly(run))
     }
 
     pub fn plan(&self, subject: &Subject, seed: u64) -> Plan {
         let mut plan = self.scenario.plan(&subject.variant.name, seed);
         let by_lease = subject.lease().unwrap_or_default().as_millis().saturating_mul(STEPS_PER_MILLISECOND);
         plan.budget.steps = by_lease.clamp(LEAST_BUDGET, plan.budget.steps);
-        if self.is_tame() {
+        if self.kind == WorldKind::Tame {
             let usual = subject.has_usual_promises.then(|| usual::assumed_of(&subject.variant));
             ClaimLimits::of(usual.as_ref().unwrap_or(&subject.variant), &plan.workload).apply_to(&mut plan);
         }

@@ -32,7 +32,7 @@ pub(super) fn draw(frame: &Frame<'_>, vocabulary: &Vocabulary) -> String {
     if matches!(kind, WorldKind::Crowd | WorldKind::Tiny) {
         set("per-owner", dice.between(1, 2).to_string());
     }
-    if *kind != WorldKind::Tame && dice.one_in(5) {
+    if !kind.is_tame() && dice.one_in(5) {
         set("obeys-deadline", "false".to_owned());
     }
     if frame.extends {
