@@ -31,11 +31,14 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
         io::Result::Ok((seconds, megabytes as f64))
     };
     measure("run four-locks --grid --lock raft --jobs 2")?;
-    let (one, two) = (measure("verify raft --jobs 1")?, measure("verify raft --jobs 2")?);
+    measure("verify raft --jobs 2")?;
+    // Single timings vary too much, so one and two threads take turns.
+    let seconds = |jobs: u32| io::Result::Ok(measure(&format!("verify raft --jobs {jobs} --effort 0.3"))?.0);
+    let speeds = (0..5).map(|_| Ok(seconds(1)? / seconds(2)?)).collect::<io::Result<_>>()?;
     let figures = [
         ("seconds to find the median bug", median(found), 0.0..=1.0),
         ("seconds to shrink it", median(shrunk), 0.0..=10.0),
-        ("speed of two threads", one.0 / two.0, 1.8..=f64::INFINITY),
+        ("speed of two threads", median(speeds), 1.8..=f64::INFINITY),
         ("megabytes at ten times the effort", measure("verify raft --jobs 2 --effort 10")?.1, 0.0..=300.0),
     ];
     figures.iter().for_each(|(name, value, _)| println!("{name:<48}{value:>6.2}"));
