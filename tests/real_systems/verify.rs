@@ -1,6 +1,7 @@
 //! Tests `fencepost verify` on real programs.
 
 use super::toy;
+use crate::support::{ROOT, TempProject, seeds};
 
 #[test]
 #[ignore = "needs tracing, python3"]
@@ -14,4 +15,40 @@ fn a_sound_service_passes_only_after_enough_runs() {
 #[ignore = "needs tracing, python3"]
 fn a_server_that_crashes_is_a_finding() {
     toy("server-crashes", "").run("verify case --first").expect(1, &["well-behaved", "ended with code 1"]);
+}
+
+#[test]
+#[ignore = "needs tracing, redis-server"]
+fn the_locks_on_tokio_keep_their_promises() {
+    let systems =
+        ["redis", "sentinel", "redlock"].map(|it| format!("{ROOT}/systems/tokio-{it}.toml")).join(" ");
+    let args = format!("verify {systems} --effort {} --format json", seeds(1, 50) as f64 / 10.0);
+    let output = TempProject::new().run(&args);
+    assert_eq!(output.stdout.lines().count(), 3, "{}", output.stderr);
+    for line in output.stdout.lines() {
+        let answer: serde_json::Value = serde_json::from_str(line).unwrap();
+        assert!(answer["broken"][0].is_null() && answer["coverage"]["reached"][0].is_string(), "{answer}");
+    }
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_client_that_goes_back_to_a_replaced_leader_is_a_finding() {
+    let verify = |bug: &str| {
+        let project = TempProject::new();
+        let command =
+            |role: &str| format!("'python3 -S failover.py {role} {{hosts}} {{replica-1}} {{ttl-ms}} {bug}'");
+        let [primary, standby, client] = ["primary", "standby", "client"].map(command);
+        project.write("systems/failover.py", include_str!("failover.py"));
+        project.write(
+            "systems/failover.toml",
+            format!(
+                "format = 1\nservers = 1\nleader = 'leading'\nserver = {primary}\nclient = {client}\n\
+                 [others.replica]\nservers = 1\nserver = {standby}\n"
+            ),
+        );
+        project.run("verify systems/failover.toml --first")
+    };
+    verify("keeps-address").expect(1, &["exclusive-belief", "node-1"]);
+    verify("none").expect(0, &["HELD"]);
 }
