@@ -9,7 +9,8 @@
 //! | extended; counted | had this tenure |
 //! | released | had this tenure, and then no longer had it |
 //! | not-held | did not have this tenure |
-//! | refused: held; held by another | had another attempt's tenure |
+//! | refused: held | had another attempt's tenure |
+//! | held by another | had a tenure other than this one |
 //! | held by me | had this tenure |
 //! | free | had no tenure of the lock |
 //!
@@ -167,16 +168,19 @@ impl Truthful {
     }
 
     fn had_another(&self, open: OpenCall, lock: LockId, state: &LockState) -> bool {
-        let is_another = |attempt: OpTag| attempt != open.tag.of_attempt();
-        let mut present = state.on_enough_nodes(lock).iter().filter_map(|id| state.tenure(*id));
+        // A late request of the guard's own acquire can make a second tenure, which is not the guard's.
+        let is_another = |id: TenureId, attempt: OpTag| {
+            attempt != open.tag.of_attempt() || !open.tag.is_acquire() && open.own != Some(id)
+        };
+        let mut present = state.on_enough_nodes(lock).iter().filter_map(|id| Some((*id, state.tenure(*id)?)));
         let mut gone = self.held(lock).gone.into_iter().flatten();
-        present.any(|tenure| is_another(tenure.attempt))
-            || gone.any(|gone| is_another(gone.attempt) && gone.event > open.event)
+        present.any(|(id, tenure)| is_another(id, tenure.attempt))
+            || gone.any(|gone| is_another(gone.tenure, gone.attempt) && gone.event > open.event)
             || state.rules().quorum > 1
-                && state.tenures().any(|(_, it)| {
+                && state.tenures().any(|(id, it)| {
                     let votes =
                         it.promises.votes(state.roles, |node| node.kept || node.details.dropped > open.event);
-                    it.lock == lock && is_another(it.attempt) && votes >= state.rules().quorum
+                    it.lock == lock && is_another(id, it.attempt) && votes >= state.rules().quorum
                 })
     }
 

@@ -229,8 +229,8 @@ impl LockState {
     }
 
     /// Whether the tenure has to expire, because no client can be expected to remove it. That is so if its
-    /// owner is dead or has not called release, a server lost power and may have forgotten the release, or
-    /// one of its messages was a whole lease late.
+    /// owner is dead or has not called release, a server lost power and may have forgotten the release, a clock step
+    /// has kept it beyond its lease, or one of its messages was a whole lease late.
     pub(crate) fn is_left_to_expire(&self, tenure: &Tenure) -> bool {
         let Some(attempt) = self.attempt(tenure.attempt) else { return true };
         let restarted = |promise: &NodePromise| {
@@ -239,6 +239,7 @@ impl LockState {
         self.death_of(tenure.attempt).is_some()
             || (tenure.belief.since.is_some() && attempt.release_called.is_none())
             || tenure.promises.iter().any(restarted)
+            || tenure.has_run_out && self.health().clock_changed >= Some(attempt.invoked)
             || self.rules.features.service_level.is_some_and(|level| {
                 attempt.longest_delay + self.stop_before_unseen_grant(tenure) >= level.lease
             })
