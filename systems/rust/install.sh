@@ -1,3 +1,4 @@
+#!/bin/sh
 # Builds the client of fencepost-tokio into the folder bin.
 set -e
 cd "$(dirname "$0")"

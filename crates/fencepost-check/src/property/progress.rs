@@ -36,7 +36,7 @@ pub struct Progress {
     was_asked: bool,
     /// Since when each lock has been asked for without a break.
     asked: BTreeMap<LockId, Instant>,
-    /// The grant of each lock that ended last, and when.
+    /// The tenure of each lock that lost its quorum last, and when.
     last_grants: BTreeMap<LockId, (TenureId, Instant)>,
 }
 
@@ -84,8 +84,10 @@ impl Progress {
                 self.end_wait_at_grant(tenure, state, findings);
             }
         }
-        if let Some((id, Boundary::End)) = changes.grant {
-            self.last_grants.extend(state.tenure(id).map(|it| (it.lock, (id, state.now()))));
+        for ended in [changes.grant, changes.present] {
+            if let Some((id, Boundary::End)) = ended {
+                self.last_grants.extend(state.tenure(id).map(|it| (it.lock, (id, state.now()))));
+            }
         }
         if let Some((tenure, Boundary::End, since)) = changes.kept {
             self.check_kept(tenure, since, tail, state, findings);
@@ -132,9 +134,10 @@ impl Progress {
         }
     }
 
-    /// The last time at which a quorum granted the lock to another tenure, so that this one was in nobody's way.
+    /// The last time at which a quorum granted or stored another tenure, so that this one was in nobody's way.
     fn outvoted_until(&self, id: TenureId, lock: LockId, state: &LockState) -> Option<Instant> {
-        let current = state.granted(lock).iter().map(|other| (*other, state.now()));
+        let current =
+            state.granted(lock).iter().chain(state.on_enough_nodes(lock)).map(|other| (*other, state.now()));
         let mut all = current.chain(self.last_grants.get(&lock).copied());
         all.find(|(other, _)| *other != id && state.rules().quorum > 1).map(|(_, at)| at)
     }

@@ -53,7 +53,7 @@ pub const STEPS: &[(&str, StepAction)] = &[
     ("documentation", StepAction::Cargo(Madsim, &["doc", "--workspace", "--no-deps"])),
 ];
 
-pub const SCRIPTS: [&str; 2] = [".ci/run", "crates/xtask/src/tools/unpack.sh"];
+pub const SCRIPTS: [&str; 3] = [".ci/run", "crates/xtask/src/tools/unpack.sh", "systems/rust/install.sh"];
 
 /// Subcommands of cargo that need a component of the toolchain, each with its name for `rustup component add`.
 pub const COMPONENTS: [(&str, &str); 2] = [("fmt", "rustfmt"), ("clippy", "clippy")];
