@@ -5,7 +5,8 @@
 //!
 //! *Hand-over*: the wait begins when no node stores the lock and a live owner requests it. It ends when
 //! somebody gets the lock, or when nobody requests it any more. Winning a minority of nodes does not end it,
-//! because contenders might split the votes for ever.
+//! because contenders might split the votes for ever. A request that was a whole lease late does, because no
+//! clean-up need wait that long.
 //!
 //! *Dead holder*: the time counts from the end of all faults, the owner's death or the storing of the lock,
 //! whichever is latest. It ends when the store drops the lock, for whatever reason. An owner stays dead even
@@ -156,8 +157,11 @@ impl Progress {
         }
         self.was_asked = true;
         self.asked.entry(lock).or_insert(state.now());
+        let mut stored = state.on_some_node(lock).iter().filter_map(|id| state.tenure(*id));
         if state.is_free(lock) {
             self.wait_of(lock).get_or_insert(state.now());
+        } else if stored.any(|it| was_a_lease_late(it, state)) {
+            self.end_wait(lock, state, findings);
         }
     }
 
@@ -176,6 +180,11 @@ impl Progress {
         }
         &mut self.waits[lock.index()]
     }
+}
+
+fn was_a_lease_late(tenure: &Tenure, state: &LockState) -> bool {
+    let level = state.rules().features.service_level.filter(|level| level.has_lease());
+    tenure.slowest_vote.zip(level).is_some_and(|((delay, _), level)| delay >= level.lease)
 }
 
 /// The time since which a live owner has not wanted this lock. `None` if the owner thinks it holds the lock,

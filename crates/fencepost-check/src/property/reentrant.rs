@@ -60,6 +60,11 @@ impl Property for Reentrant {
     }
 }
 
+/// Whether a late request has made this tenure, after its acquire had won another. It has no holds.
+fn is_stray(id: TenureId, state: &LockState) -> bool {
+    state.tenure(id).and_then(|it| state.tenure_of_guard(it.attempt)).is_some_and(|own| own != id)
+}
+
 /// Whether a call can change the number of holds.
 const fn changes_count(call: Call) -> bool {
     !matches!(call, Call::Extend | Call::Status)
@@ -116,8 +121,8 @@ impl Reentrant {
             return;
         }
         self.holds.remove(&attempt);
-        let kept =
-            state.tenures_of(tag).find(|id| state.tenure(*id).is_some_and(|it| it.presence.is_there()));
+        let mut own = state.tenures_of(tag).filter(|id| !is_stray(*id, state));
+        let kept = own.find(|id| state.tenure(*id).is_some_and(|it| it.presence.is_there()));
         if let (Call::Release, Some(tenure)) = (call, kept) {
             let evidence = Evidence::Unbalanced { tenure, owner: tag.owner, holds: 0 };
             findings.violated(state, evidence, &[tenure]);
@@ -125,7 +130,7 @@ impl Reentrant {
     }
 
     fn ended(&mut self, id: TenureId, state: &LockState, findings: &mut Findings) {
-        let Some(tenure) = state.tenure(id) else { return };
+        let Some(tenure) = state.tenure(id).filter(|_| !is_stray(id, state)) else { return };
         let holds = self.holds.get(&tenure.attempt).copied().unwrap_or_default();
         if holds.count > 0 && holds.in_doubt == 0 {
             let evidence = Evidence::Unbalanced { tenure: id, owner: tenure.owner(), holds: holds.count };

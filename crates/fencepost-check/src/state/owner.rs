@@ -138,7 +138,11 @@ impl AcquireAttempt {
         }
     }
 
-    pub fn answered(&mut self, at: Instant) {
+    /// Ends the store's silence, unless the request is a late one from before the acquire returned.
+    pub fn answered(&mut self, sent: Instant, at: Instant) {
+        if sent < self.returned {
+            return;
+        }
         self.longest_silence = self.longest_silence.max(at.since(self.heard));
         self.heard = at;
     }
@@ -181,11 +185,11 @@ mod tests {
         let mut owner = OwnerAttempts::default();
         owner.invoked(tag(1), LockId(0), Instant(0));
         let attempt = owner.attempt_mut(tag(1)).expect("the attempt was just recorded");
-        attempt.answered(Instant(90));
+        attempt.answered(Instant(90), Instant(90));
         attempt.believed(Instant(100));
         assert_eq!(attempt.longest_silence, Span::ZERO);
         for at in [110, 150, 160] {
-            attempt.answered(Instant(at));
+            attempt.answered(Instant(at), Instant(at));
         }
         assert_eq!((attempt.longest_silence, attempt.heard), (Span(40), Instant(160)));
     }

@@ -97,10 +97,10 @@ impl LockState {
                     self.note_stale(*tag, *node);
                 }
             }
-            StoreEvent::Answered { tag, node, .. } => {
+            StoreEvent::Answered { node, tag, sent } => {
                 self.note_stale(*tag, *node);
                 if let Some(attempt) = self.attempt_mut(*tag).filter(|attempt| attempt.status != Some(*tag)) {
-                    attempt.answered(at);
+                    attempt.answered(*sent, at);
                 }
             }
             StoreEvent::Promoted { node } => {

@@ -8,8 +8,8 @@ use crate::process;
 /// The tools that the clients need, by their names in `tools/list.rs`.
 pub const TOOLS: &[&str] = &["shell", "python3", "go", "node", "npm", "javac"];
 
-/// The folders that the installation creates.
-pub const BUILT: [&str; 2] = ["systems/python/.venv", "systems/go/bin"];
+/// The folders that the installation, or the first run of a system, creates.
+pub const BUILT: [&str; 3] = ["systems/python/.venv", "systems/go/bin", "systems/rust/bin"];
 
 const INSTALL: [&str; 2] = ["sh systems/python/install.sh", "go -C systems/go build -o bin/ ./cmd/..."];
 
