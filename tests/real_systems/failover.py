@@ -1,4 +1,4 @@
-"""A lock server with a standby, and its client. Arguments: the role, both hosts, the lease in ms, and a bug."""
+"""A lock server with a standby, and its client. Arguments: the role, both hosts, the lease, and a bug."""
 
 import json
 import socket
@@ -24,7 +24,7 @@ def is_refusing(host):
 
 
 def serve():
-    """The standby takes over once the primary is dead, and waits out its last lease. The primary is never told."""
+    """The standby replaces a dead primary, and waits out its last lease. The primary is never told."""
     leads, leases, unknown, next_probe = role == "primary", {}, (0, 0), time.monotonic() + 0.5
     listener = socket.create_server((primary if leads else standby, 7000))
     listener.settimeout(0.5)
