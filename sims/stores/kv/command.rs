@@ -152,7 +152,7 @@ impl Command {
         Command::redis(&[&["EVAL", text, &count], keys, arguments].concat())
     }
 
-    /// The key that this command has written, if it is an acquire that also writes a key that it has set before.
+    /// The key of a granted acquire that can be retried; `None` for other commands. A retry writes this key again.
     #[cfg(feature = "simulator")]
     pub(super) fn rewritten(&self, answer: &Answer) -> Option<&Arc<str>> {
         let Command::Eval(script) = self else { return None };

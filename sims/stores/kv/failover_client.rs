@@ -7,7 +7,7 @@ use fencepost_model::{Mono, Span};
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// The wait before the next monitor is asked too. A monitor's answer allows new connections for as long.
+/// The time between requests to two monitors, and the age up to which an answer is used for new connections.
 pub(crate) const LOOKUP_INTERVAL: Span = Span::from_millis(100);
 /// The least time that a monitor gets for its answer, which may then serve a later command.
 const LOOKUP_TIMEOUT: Span = Span::from_millis(500);

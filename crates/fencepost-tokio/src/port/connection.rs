@@ -53,8 +53,8 @@ impl Pipe {
         }
     }
 
-    /// Whether the task of the crate `redis` has ended. Only then does a command fail without waiting. The crate
-    /// skips the probe otherwise, because nobody waits for its answer.
+    /// Whether the task of the crate `redis` has ended. A `PING` then fails at its first poll. On an open
+    /// connection, the crate discards the dropped `PING`.
     fn has_lost_its_task(&self) -> bool {
         matches!(self, Pipe::Other(_)) && matches!(self.send(&cmd("PING")).now_or_never(), Some(Err(_)))
     }

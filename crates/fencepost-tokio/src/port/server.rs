@@ -72,7 +72,7 @@ impl TokioKeyValue {
 
     /// Sends a command. With `copies`, it is followed by `WAIT`, which blocks the connection.
     ///
-    /// The wait for a new connection is also limited by the deadline, but then moves it.
+    /// A new connection has to open before the deadline. The time that this takes is then added to the deadline.
     pub(super) async fn send(
         self,
         command: Command,

@@ -1,7 +1,7 @@
 //! The world in which a real leader crashes, is replaced, and comes back while some clients are idle.
 //!
-//! Such a failover loses nothing, because the network is healthy. So the usual promises count, although no other
-//! failover keeps their assumptions. A client that goes back to the old leader breaks them.
+//! The network is healthy, so this failover loses no write, and the usual promises apply. A client that reconnects
+//! to the old leader breaks them.
 
 use super::dice::percent;
 use super::frame::{Frame, range};
@@ -17,7 +17,8 @@ pub(super) fn fault(Frame { lease, downtime, .. }: &Frame<'_>) -> String {
     format!("[[fault]]\nat = {at}\nkill = {{ who = \"leader\", restart-after = \"{downtime}\" }}\n")
 }
 
-/// Whether no server came back before everybody could know its successor. Until then, any client may be sent to it.
+/// Whether the old leader stayed down until all servers knew the new one. Before that, a monitor may still send a
+/// correct client to the old leader.
 pub(super) fn is_orderly(run: &RunResult) -> bool {
     let mut replaced_at = Instant::NEVER;
     run.history.iter().all(|event| match event.kind {
