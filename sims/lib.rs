@@ -73,7 +73,7 @@ pub fn catalogue() -> Catalogue {
     let mut catalogue =
         Catalogue::new().with_lock_list(comparison).with_lock_list(four_locks).with_lock_list(grid);
     for system in SYSTEMS.iter().copied().flatten().map(|make| make()) {
-        catalogue = catalogue.with(system.descriptor.name, system);
+        catalogue = catalogue.with(system.descriptor.name, shared::system_parts::Shipped(system));
     }
     for (suite, folder) in SUITES {
         for file in folder.files().filter(|file| file.path().extension().is_some_and(|it| it == "toml")) {

@@ -5,7 +5,7 @@ use crate::support::ROOT;
 use cargo_metadata::MetadataCommand;
 
 /// The crates from the lowest layer to the highest, as in docs/architecture.md.
-const LAYERS: [&str; 21] = [
+const LAYERS: [&str; 22] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
@@ -19,6 +19,7 @@ const LAYERS: [&str; 21] = [
     "fencepost-advise",
     "fencepost-catalogue",
     "fencepost-tokio",
+    "fencepost-io",
     "fencepost-machine",
     "fencepost-systems",
     "fencepost-wire",

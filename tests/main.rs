@@ -12,6 +12,7 @@ mod real_systems;
 mod released;
 mod reports;
 mod search;
+mod services;
 mod simulator;
 mod support;
 mod try_program;

@@ -74,3 +74,41 @@ impl SimSystem for SystemParts {
         self.is_self_contained
     }
 }
+
+/// A lock of the catalogue. Lints keep its code from reading the clocks and random numbers of `std`, which they cannot
+/// do for [`SystemParts`] that a user has put together.
+pub(crate) struct Shipped(pub SystemParts);
+
+impl SimSystem for Shipped {
+    fn descriptor(&self) -> Descriptor {
+        self.0.descriptor
+    }
+
+    fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
+        self.0.server(plan, index)
+    }
+
+    fn lock(&self, client: ClientContext) -> Rc<dyn AnyLock> {
+        self.0.lock(client)
+    }
+
+    fn properties(&self) -> Vec<Box<dyn Property>> {
+        self.0.properties()
+    }
+
+    fn projection(&self, plan: &Plan, roster: &Roster) -> Box<dyn Projection> {
+        self.0.projection(plan, roster)
+    }
+
+    fn unused_settings(&self) -> UnusedSettings {
+        self.0.unused_settings
+    }
+
+    fn is_self_contained(&self) -> bool {
+        self.0.is_self_contained
+    }
+
+    fn is_shipped(&self) -> bool {
+        true
+    }
+}

@@ -20,10 +20,10 @@ impl Purpose {
     /// Names of the request and of its reply, as scenario files use them.
     pub(crate) const fn label(self) -> MessageLabel {
         match self {
-            Purpose::Acquire => MessageLabel { ask: "acquire", answer: "acquire-reply" },
-            Purpose::Extend => MessageLabel { ask: "extend", answer: "extend-reply" },
-            Purpose::Release => MessageLabel { ask: "release", answer: "release-reply" },
-            Purpose::Status => MessageLabel { ask: "status", answer: "status-reply" },
+            Purpose::Acquire => MessageLabel::ACQUIRE,
+            Purpose::Extend => MessageLabel::EXTEND,
+            Purpose::Release => MessageLabel::RELEASE,
+            Purpose::Status => MessageLabel::STATUS,
             Purpose::Subscribe => MessageLabel { ask: "subscribe", answer: "subscribe-reply" },
             Purpose::Listen => MessageLabel { ask: "listen", answer: "listen-reply" },
         }

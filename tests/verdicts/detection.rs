@@ -317,6 +317,17 @@ fn run_beside_correct_client(how: Misbehaviour) -> Run {
     if how == Misbehaviour::Floods { builder.set("budget.steps = 400").run() } else { builder.run() }
 }
 
+/// Removes the file and line from a panic of the misbehaving test lock.
+fn without_place(finding: &Finding) -> Finding {
+    let message =
+        |text: &str| text.strip_prefix("tests/support/").unwrap().split_once(": ").unwrap().1.to_owned();
+    match finding {
+        Finding::Panicked(text) => Finding::Panicked(message(text)),
+        Finding::ServerPanicked(text) => Finding::ServerPanicked(message(text)),
+        other => other.clone(),
+    }
+}
+
 /// Misbehaving lock code is reported with the name of its owner, and the run continues.
 #[test]
 fn misbehaving_code_is_a_finding_with_a_name() {
@@ -330,10 +341,11 @@ fn misbehaving_code_is_a_finding_with_a_name() {
         (Misbehaviour::NeverReturns, Finding::NeverReturned("acquire".to_owned())),
     ] {
         let run = run_beside_correct_client(how);
-        assert_eq!(run.findings(), [(Some("c1.1".to_owned()), finding.clone())], "{how:?}");
+        let [(name, found)] = &run.findings()[..] else { panic!("{how:?}: {:?}", run.findings()) };
+        assert_eq!((name.as_deref(), without_place(found)), (Some("c1.1"), finding), "{how:?}");
         let (owner, judged) = run.misbehaviour().unwrap_or_else(|| panic!("{how:?} was not judged"));
         assert_eq!(owner.map(|owner| run.result.roster.owner(owner)), Some("c1.1"), "{how:?}");
-        assert_eq!(judged, finding, "{how:?}");
+        assert_eq!(judged, *found, "{how:?}");
         assert_eq!(run.violations(property_name::WELL_BEHAVED)[0].standing, Standing::Inside, "{how:?}");
         assert_run_goes_on(&run, how);
     }
@@ -364,7 +376,8 @@ fn a_panic_in_a_task_ends_that_task_alone() {
 #[test]
 fn a_server_that_panics_is_a_finding() {
     let run = run_beside_correct_client(Misbehaviour::BreaksServer);
-    assert_eq!(run.findings(), [(None, Finding::ServerPanicked("asked to panic".to_owned()))]);
+    let [(None, found)] = &run.findings()[..] else { panic!("{:?}", run.findings()) };
+    assert_eq!(without_place(found), Finding::ServerPanicked("asked to panic".to_owned()));
     assert_eq!(run.misbehaviour().map(|(owner, _)| owner), Some(None));
     assert!(run.has_line("c1: goes on"));
     assert!(run.has_line("store dies") && !run.has_line("store starts, life 1"));

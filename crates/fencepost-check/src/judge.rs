@@ -5,7 +5,7 @@ use crate::outage::{Askers, Outages};
 use crate::property::{EventSource, Properties, RunEnd};
 use crate::sometimes::MetConditions;
 use crate::{Findings, LockState, Rules};
-use fencepost_model::property_name::is_seen_by_clients;
+use fencepost_model::property_name::EXCLUSIVE_GRANT;
 use fencepost_model::{
     EndOfRun, Event, EventKind, Instant, Judgement, Roster, Span, StoreEvent, UnclearReason, Verdict,
 };
@@ -22,6 +22,8 @@ pub struct Judge {
     active: u64,
     /// Whether the measurements or any property need the low-level events about changes in a server's data.
     needs_store_events: bool,
+    /// Whether the servers need not report their grants, and have reported none so far.
+    lacks_grants: bool,
     findings: Findings,
     seen: MetConditions,
     outages: Outages,
@@ -50,13 +52,13 @@ impl Judge {
             #[inline(always)]
             |index, property| {
                 assert!(index < 64, "at most 64 properties can be judged");
-                let is_observed = !rules.is_real || is_seen_by_clients(property.name());
-                let is_offered = is_observed && property.offered(&rules, &roster);
+                let is_offered = rules.observes(property.name()) && property.offered(&rules, &roster);
                 findings.register(property.name(), is_offered);
                 active |= u64::from(is_offered) << index;
                 needs_store_events |= is_offered && property.subscribes_to(EventSource::Store, &roster);
             },
         );
+        let lacks_grants = rules.is_service;
         let (state, seen) = (LockState::new(roster, rules), MetConditions::default());
         let (outages, longest_outage) = (Outages::of(Askers::Healthy), Span::ZERO);
         Judge {
@@ -64,6 +66,7 @@ impl Judge {
             properties,
             active,
             needs_store_events,
+            lacks_grants,
             findings,
             seen,
             outages,
@@ -132,6 +135,9 @@ impl Judge {
             meter.observe(event, &self.state);
         }
         self.seen.note(event, &self.state);
+        if source == EventSource::Tenure && self.lacks_grants {
+            self.lacks_grants = self.state.changes().grant.is_none();
+        }
         if matches!(source, EventSource::Call | EventSource::Owner | EventSource::World) {
             let longest = &mut self.longest_outage;
             self.outages.observe(event, &self.state, &mut |outage| *longest = outage.lasted.max(*longest));
@@ -184,14 +190,14 @@ impl Judge {
     fn close(&mut self, how: EndOfRun, at: Instant) {
         self.state.close(at);
         let end = RunEnd { how, at };
-        let finish = |Judge { properties, state, findings, .. }: &mut Judge, selected: u64| {
+        let finish = |Judge { properties, state, findings, lacks_grants, .. }: &mut Judge, selected: u64| {
             properties.for_each(
                 #[inline(always)]
                 |index, property| {
                     if selected >> index & 1 == 1 {
                         findings.current = index;
                         property.finish(&end, state, findings);
-                        if !property.applied() {
+                        if !property.applied() || *lacks_grants && property.name() == EXCLUSIVE_GRANT {
                             findings.overrule(Verdict::NotOffered);
                         }
                     }

@@ -44,6 +44,8 @@ pub struct Rules {
     pub fault_names: Vec<&'static str>,
     /// Whether the servers are real programs, so that grants are known only from the clients' answers.
     pub is_real: bool,
+    /// Whether the servers are a user's own code, which need not report its grants.
+    pub is_service: bool,
     pub needs: Needs,
 }
 
@@ -104,6 +106,8 @@ impl Rules {
         };
         let gates = [(Site::Resource, Some(plan.variant.gate)), (Site::Provider, plan.workload.provider)];
         let (quorum, is_real) = ((descriptor.quorum)(settings), descriptor.is_real());
+        let is_service = descriptor.is_service();
+        let unseen_lease = if is_real || is_service { needs.lease } else { Span::ZERO };
         let replicas =
             (0..u64::BITS).zip(&plan.machines).filter(|(_, it)| quorum > 1 && it.role == "replica");
         Rules {
@@ -113,9 +117,10 @@ impl Rules {
             site_claims: sites.flat_map(of_site).collect(),
             claims,
             bounds,
-            // The lease of a dead holder cannot be seen in real servers, so the bound has to include it.
-            progress_bound: plan.progress_bound + if is_real { settings.span("ttl") } else { Span::ZERO },
+            // The lease of a dead holder cannot be seen in such servers, so the bound has to include it.
+            progress_bound: plan.progress_bound + unseen_lease,
             is_real,
+            is_service,
             needs,
             features,
             call_time: (plan.network.latency.max() + plan.disk.sync.max()).saturating_mul(MESSAGES_PER_CALL),
@@ -128,6 +133,17 @@ impl Rules {
             period: plan.workload.period(),
             fault_names: plan.faults.iter().map(|fault| fault.what.word()).collect(),
         }
+    }
+
+    /// Whether a grant may be known only from the answer that a client gets.
+    pub const fn has_unseen_grants(&self) -> bool {
+        self.is_real || self.is_service
+    }
+
+    /// Whether the events of a run show enough to judge this property.
+    pub(crate) fn observes(&self, property: &str) -> bool {
+        (!self.is_real || property_name::is_seen_by_clients(property))
+            && (!self.is_service || property_name::is_seen_in_services(property))
     }
 
     /// The length that the final fault-free period needs to judge progress: the time to remove a dead holder
@@ -195,6 +211,7 @@ impl Default for Rules {
             period: Span::from_secs(1),
             fault_names: Vec::new(),
             is_real: false,
+            is_service: false,
             needs: Needs::default(),
         }
     }

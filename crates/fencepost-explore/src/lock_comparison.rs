@@ -3,7 +3,7 @@
 
 use crate::necessary::{FaultNeed, necessary};
 use fencepost_model::{Descriptor, SettingValue, Settings, property_name as name};
-use fencepost_scenario::{Scenario, Variant};
+use fencepost_scenario::{ExternalLock, Scenario, Variant, Vocabulary};
 use fencepost_sim::Runtime;
 use fencepost_sweep::selection::external_locks;
 use fencepost_sweep::{
@@ -92,7 +92,7 @@ pub struct DifferentRow {
 
 impl ComparedLocks {
     /// Finds the scenarios for a comparison. `lock` defaults to the catalogue's only external lock, and
-    /// `reference` to the built-in lock for the same servers.
+    /// `reference` to the built-in lock whose servers are most like its own.
     pub fn resolve(
         catalogue: &Catalogue,
         index: &ScenarioIndex,
@@ -107,10 +107,14 @@ impl ComparedLocks {
         let reference = reference_of(catalogue, lock, reference)?;
         check_service_level(catalogue, lock, reference)?;
         let (mut scenarios, mut left_out) = (Vec::new(), BTreeMap::new());
-        let vocabulary = catalogue.vocabulary();
+        let (vocabulary, shares_servers) =
+            (catalogue.vocabulary(), made_from(catalogue, lock).name == reference);
         for source in index.sources().iter().filter(|source| SUITES.contains(&source.folder.as_str())) {
-            let scenario = selection::read(catalogue, source, &vocabulary)?;
-            let variants = pairs(catalogue, &scenario, [reference, lock], &mut left_out);
+            let mut scenario = selection::read(catalogue, source, &vocabulary)?;
+            let variants = match shares_servers {
+                true => pairs(catalogue, &scenario, [reference, lock], &mut left_out),
+                false => guest_pairs(&mut scenario, [reference, lock], &vocabulary),
+            };
             if !variants.is_empty() {
                 let called = scenario.id.clone();
                 scenarios.push(SelectedScenario { scenario, variants, called });
@@ -210,20 +214,28 @@ fn own_lock<'a>(catalogue: &'a Catalogue, asked: Option<&str>) -> Result<&'a str
     }
 }
 
-/// The built-in lock to compare with: the requested one, or else the one whose descriptor the user's lock is
-/// based on.
+/// The data sheet of a user's lock, with the name of the lock that it is based on.
+fn made_from(catalogue: &Catalogue, lock: &str) -> Descriptor {
+    catalogue.system(lock).map_or(Descriptor::EMPTY, |system| system.descriptor())
+}
+
+/// The built-in lock to compare with: the requested one, else the one whose descriptor the user's lock is based
+/// on, else the main lock with such servers.
 fn reference_of<'a>(catalogue: &'a Catalogue, lock: &str, asked: Option<&str>) -> Result<&'a str, Refused> {
     let own: Vec<&str> = catalogue.external_locks().collect();
     let shipped = || catalogue.descriptors().map(|it| it.name).filter(|name| !own.contains(name));
-    let made_from = catalogue.system(lock).map(|system| system.descriptor().name).unwrap_or_default();
+    let descriptor = made_from(catalogue, lock);
+    let wanted = match asked {
+        Some(asked) => catalogue.lock_name(asked),
+        None if shipped().any(|name| name == descriptor.name) => descriptor.name,
+        None if descriptor.roles.iter().any(|(role, _)| *role == "leader") => "raft",
+        None if (descriptor.machines)(&Settings::defaults(descriptor.settings)).len() > 1 => "paxos",
+        None => "redis",
+    };
     let help = format!("name one with `--with`: {}", shipped().collect::<Vec<_>>().join(", "));
-    match shipped().find(|name| *name == asked.unwrap_or(made_from)) {
-        Some(reference) => Ok(reference),
-        None if asked.is_none() => {
-            Err(Refused::bad(format!("no lock that ships uses the same servers as `{lock}`"), help))
-        }
-        None => Err(Refused::no_such("shipped lock", asked.unwrap_or_default(), shipped(), &help)),
-    }
+    shipped()
+        .find(|name| *name == wanted)
+        .ok_or_else(|| Refused::no_such("shipped lock", wanted, shipped(), &help))
 }
 
 /// Fails if the user's lock is based on a built-in one but omits its `service_level`, the time limits for
@@ -270,6 +282,45 @@ fn pairs(
         }
     }
     pairs
+}
+
+/// Like [`pairs`], for locks with different servers. The variants of the scenario are about other locks then, so
+/// both stand in for them, with only the settings that the user's lock has too.
+fn guest_pairs(scenario: &mut Scenario, [reference, own]: [&str; 2], vocabulary: &Vocabulary) -> Vec<usize> {
+    let mut pairs: Vec<usize> = Vec::new();
+    for like in scenario.own_variants().to_vec() {
+        let name = external_locks::stand_in_name(own, &like.name);
+        let Some(index) = scenario.variants.iter().position(|other| other.name == name) else { continue };
+        let mine = scenario.variants[index].clone();
+        let setup =
+            |it: &Variant| (it.settings.clone(), it.gate, it.commit, it.provider, it.own_workload.clone());
+        let is_repeated =
+            pairs.iter().skip(1).step_by(2).any(|it| setup(&scenario.variants[*it]) == setup(&mine));
+        if is_repeated || !has_features_of(&mine, &like) {
+            continue;
+        }
+        let (name, lock) = (external_locks::stand_in_name(reference, &like.name), reference.to_owned());
+        let guest = ExternalLock { name, lock, like: Some(like.name), ..ExternalLock::default() };
+        let Ok(mut with_guest) = scenario.clone().with_external_lock(&guest, vocabulary) else { continue };
+        let theirs = with_guest.variants.last_mut().expect("the guest was added");
+        let unshared =
+            theirs.descriptor.settings.iter().filter(|spec| mine.settings.get(spec.name).is_none());
+        unshared.for_each(|spec| theirs.settings.set(spec.name, (spec.default)()));
+        if theirs.features().tokens || !theirs.gate.needs_tokens() {
+            pairs.extend([scenario.variants.len(), index]);
+            *scenario = with_guest;
+        }
+    }
+    pairs
+}
+
+/// Whether a lock can be used in all the ways in which a scenario may use this variant.
+fn has_features_of(lock: &Variant, variant: &Variant) -> bool {
+    let uses = |it: &Variant| {
+        let features = it.features();
+        [features.shared, features.permits.is_some(), features.reentrant, features.optimistic]
+    };
+    uses(lock).into_iter().zip(uses(variant)).all(|(has, needs)| has || !needs)
 }
 
 /// A setting that the variant uses and the user's lock lacks; `None` if the lock fits.

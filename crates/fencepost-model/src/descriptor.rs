@@ -68,6 +68,29 @@ impl Descriptor {
         self.not_modelled == Descriptor::REAL.not_modelled
     }
 
+    /// The data sheet from which that of a user's own servers is built.
+    pub const SERVICE: Descriptor = Descriptor {
+        not_modelled: "nothing, because servers and clients are your own code; the clients' answers are observed, \
+                       and grants if the servers report them",
+        ..Descriptor::EMPTY
+    };
+
+    /// Like [`SERVICE`](Descriptor::SERVICE), for servers and clients on tokio.
+    pub const TOKIO_SERVICE: Descriptor = Descriptor {
+        not_modelled: "threads, and full socket buffers; servers and clients are your own code on tokio; the \
+                       clients' answers are observed, and grants if the servers report them",
+        ..Descriptor::EMPTY
+    };
+
+    /// Whether the servers are a user's own code, which need not report what it grants.
+    pub fn is_service(&self) -> bool {
+        self.not_modelled == Descriptor::SERVICE.not_modelled || self.is_on_tokio()
+    }
+
+    pub fn is_on_tokio(&self) -> bool {
+        self.not_modelled == Descriptor::TOKIO_SERVICE.not_modelled
+    }
+
     /// The name of the lock that a system file describes: `real-etcd` for `systems/etcd.toml`. `None` if the path
     /// does not end in `.toml`.
     pub fn name_of_system_file(path: &str) -> Option<String> {

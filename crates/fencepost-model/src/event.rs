@@ -518,7 +518,7 @@ pub enum TraceEvent {
         /// Why the connection broke: `reset` or `timed out`.
         how: &'static str,
     },
-    /// A program of a real system printed a line.
+    /// A program of a real system printed a line, or simulated code logged one.
     Printed {
         process: ProcessId,
         line: Arc<str>,

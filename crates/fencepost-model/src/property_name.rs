@@ -66,6 +66,11 @@ pub fn is_seen_by_clients(property: &str) -> bool {
     SEEN_BY_CLIENTS.contains(&property) || property == KEEPS_SERVING
 }
 
+/// Whether a property can be judged for a user's own servers, which report at most their grants.
+pub fn is_seen_in_services(property: &str) -> bool {
+    is_seen_by_clients(property) || [EXCLUSIVE_GRANT, CAPACITY].contains(&property)
+}
+
 pub fn is_operation_property(property: &str) -> bool {
     OPERATION_PROPERTIES.contains(&property)
 }

@@ -33,6 +33,8 @@ pub enum UnclearReason {
     ProgramFailed(Box<ProgramFailure>),
     /// A real system cannot be given this part of the plan, such as "the fault `evict`".
     NotPossible(String),
+    /// The code under test used something that the run does not control. The text names it and the cure.
+    NotSimulated(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

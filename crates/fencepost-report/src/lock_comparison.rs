@@ -30,8 +30,8 @@ pub fn to_text(locks: &ComparedLocks, comparison: &LockComparison, is_verbose: b
     }
     if let Some(first) = comparison.not_repeated.first() {
         let why = format!(
-            "{} gave another result the second time. Does your lock use a clock or random numbers that do not come \
-             from `env`?",
+            "{} gave another result the second time. Does your lock keep state in a static, or use a generator \
+             with a seed of its own?",
             first.case
         );
         text += &format!("{}  {}\n", paint(BAD, "NOT REPEATED"), hanging(&why, 14));

@@ -269,11 +269,17 @@ fn program_failure(failure: &ProgramFailure) -> String {
 /// A further sentence that names the replacement for a call that cannot work in a run. Empty for other findings.
 const fn replacement(finding: &Finding) -> &'static str {
     match finding {
-        Finding::CalledTokio | Finding::StartedThread => {
-            ". A run has one thread, and no runtime of tokio or async-std. Wait with `env.sleep`, start tasks with \
+        Finding::CalledTokio => {
+            ". Only a service of `fencepost-io` runs on tokio. Otherwise wait with `env.sleep`, start tasks with \
              `env.spawn`, and reach the servers through the client that your lock is given"
         }
-        Finding::SleptInRealTime => ". No virtual time passes in that. Write `env.sleep(span).await`",
+        Finding::StartedThread => {
+            ". A run has one thread. Wait with `env.sleep` and start tasks with `env.spawn`. On tokio, use \
+             `fencepost_io::fs` in place of `tokio::fs`, and `spawn` in place of `spawn_blocking`"
+        }
+        Finding::SleptInRealTime => {
+            ". No virtual time passes in that. Write `env.sleep(span).await`, or use a timer of your server or of tokio"
+        }
         _ => "",
     }
 }
@@ -300,6 +306,7 @@ pub fn why(why: &UnclearReason) -> String {
         UnclearReason::CheckerPanicked(message) => format!("the checker panicked: {}", one_line(message)),
         UnclearReason::ProgramFailed(failure) => program_failure(failure),
         UnclearReason::NotPossible(what) => format!("a real system cannot be given {}", one_line(what)),
+        UnclearReason::NotSimulated(reason) => reason.clone(),
     }
 }
 

@@ -96,7 +96,8 @@ impl Variant {
 
     /// Whether the property applies to the lock. Only `fencing` may not: it needs tokens.
     pub fn offers(&self, property: &str) -> bool {
-        let is_observed = !self.descriptor.is_real() || property_name::is_seen_by_clients(property);
+        let is_observed = (!self.descriptor.is_real() || property_name::is_seen_by_clients(property))
+            && (!self.descriptor.is_service() || property_name::is_seen_in_services(property));
         is_observed && (property != FENCING || self.has_tokens())
     }
 

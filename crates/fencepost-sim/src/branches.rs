@@ -138,46 +138,44 @@ fn run_trunk(
     let options = RunOptions { runtime: Runtime::Bare, compare: true, ..RunOptions::default() };
     let servers = inputs.servers();
     let start_client = |env: &SimEnv, role| inputs.start_client(env, role, &servers);
-    Runtime::Bare.run(inputs.plan.key, |clock| {
-        // Access the world and the plan only through raw pointers, because the compiler does not know that
-        // restoring a snapshot changes them.
-        let world = inputs.world(&mut RunBuffers::default(), options, &start_client, clock);
-        let world = Box::into_raw(Box::new(world));
-        let plan = Box::into_raw(Box::new(Some(Plan::clone(inputs.plan))));
-        let (mut has_begun, mut violated) = (false, 0);
-        while let Some(Branch { step, .. }) = branches.get(results.len()) {
-            if *step > 0 {
-                // SAFETY: the world is in the region, and nobody else refers to it.
-                let trunk = unsafe { &mut *black_box(world) };
-                if !has_begun {
-                    trunk.begin();
-                    has_begun = true;
-                }
-                if trunk.run_until(step - 1).is_some() {
-                    return;
-                }
+    // Access the world and the plan only through raw pointers, because the compiler does not know that
+    // restoring a snapshot changes them.
+    let world = inputs.world(&mut RunBuffers::default(), options, &start_client, None);
+    let world = Box::into_raw(Box::new(world));
+    let plan = Box::into_raw(Box::new(Some(Plan::clone(inputs.plan))));
+    let (mut has_begun, mut violated) = (false, 0);
+    while let Some(Branch { step, .. }) = branches.get(results.len()) {
+        if *step > 0 {
+            // SAFETY: the world is in the region, and nobody else refers to it.
+            let trunk = unsafe { &mut *black_box(world) };
+            if !has_begun {
+                trunk.begin();
+                has_begun = true;
             }
-            region.save();
-            for branch in branches[results.len()..].iter().take_while(|branch| branch.step == *step) {
-                if !Region::outside(|| begin(results.len())) {
-                    return;
-                }
-                // SAFETY: the world and the plan are in the region, and nobody else refers to them. Both are
-                // restored afterwards.
-                let result =
-                    unsafe { run_branch(&mut *black_box(world), &mut *black_box(plan), branch, has_begun) };
-                if region.has_escaped() {
-                    return;
-                }
-                results.push(result);
-                violated += usize::from(!result.all_hold);
-                if results.len() > MIN_BRANCHES_TO_GIVE_UP && violated * 2 > results.len() {
-                    return;
-                }
-                region.restore();
+            if trunk.run_until(step - 1).is_some() {
+                return;
             }
         }
-    });
+        region.save();
+        for branch in branches[results.len()..].iter().take_while(|branch| branch.step == *step) {
+            if !Region::outside(|| begin(results.len())) {
+                return;
+            }
+            // SAFETY: the world and the plan are in the region, and nobody else refers to them. Both are
+            // restored afterwards.
+            let result =
+                unsafe { run_branch(&mut *black_box(world), &mut *black_box(plan), branch, has_begun) };
+            if region.has_escaped() {
+                return;
+            }
+            results.push(result);
+            violated += usize::from(!result.all_hold);
+            if results.len() > MIN_BRANCHES_TO_GIVE_UP && violated * 2 > results.len() {
+                return;
+            }
+            region.restore();
+        }
+    }
 }
 
 /// Adds the branch's fault and runs to the end. The caller restores the world afterwards.

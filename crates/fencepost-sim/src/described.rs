@@ -1,7 +1,7 @@
 //! Wrappers that replace a system's data sheet, or the way its store events are interpreted as grants. They
 //! let users run their own locks on the built-in servers.
 
-use crate::{ClientContext, Projection, Server, SimSystem};
+use crate::{ClientContext, NotStarted, Projection, RealRun, Server, SimSystem};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
 use fencepost_model::{Descriptor, Plan, Roster, UnusedSettings};
@@ -37,6 +37,10 @@ impl<S: SimSystem> SimSystem for WithDescriptor<S> {
         self.system.properties()
     }
 
+    fn start_programs(&self, plan: &Plan, roster: &Roster) -> Result<Option<Box<dyn RealRun>>, NotStarted> {
+        self.system.start_programs(plan, roster)
+    }
+
     fn unused_settings(&self) -> UnusedSettings {
         self.system.unused_settings()
     }
@@ -61,6 +65,10 @@ impl<S: SimSystem> SimSystem for WithProjection<S> {
 
     fn properties(&self) -> Vec<Box<dyn Property>> {
         self.system.properties()
+    }
+
+    fn start_programs(&self, plan: &Plan, roster: &Roster) -> Result<Option<Box<dyn RealRun>>, NotStarted> {
+        self.system.start_programs(plan, roster)
     }
 
     fn unused_settings(&self) -> UnusedSettings {

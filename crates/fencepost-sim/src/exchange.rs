@@ -19,6 +19,14 @@ pub struct MessageLabel {
     pub answer: &'static str,
 }
 
+/// The labels at which shipped scenarios and `verify` aim their faults.
+impl MessageLabel {
+    pub const ACQUIRE: MessageLabel = MessageLabel { ask: "acquire", answer: "acquire-reply" };
+    pub const EXTEND: MessageLabel = MessageLabel { ask: "extend", answer: "extend-reply" };
+    pub const RELEASE: MessageLabel = MessageLabel { ask: "release", answer: "release-reply" };
+    pub const STATUS: MessageLabel = MessageLabel { ask: "status", answer: "status-reply" };
+}
+
 /// Identifies the operation that sent a message. The operation keys the message's random latency, and the
 /// message's effects are attributed to it.
 #[derive(Clone, Copy, Default)]

@@ -1,8 +1,8 @@
 //! The simulated world: machines with clocks, processes, network links, faults and an observer. It
 //! runs one plan at a time, always with the same result.
 //!
-//! [`run()`] runs a plan. A system of your own implements [`SimSystem`], and its servers implement
-//! [`Server`]. A lock that uses servers that ship with fencepost needs neither. It is given to the
+//! [`run()`] runs a plan. Servers of your own implement [`Server`], and form a [`Service`]. With a data sheet,
+//! they form a [`SimSystem`]. A lock that uses servers that ship with fencepost needs neither. It is given to the
 //! system of those servers, and states its own claims with [`SimSystem::with_descriptor`].
 //!
 //! ```
@@ -27,13 +27,13 @@ mod machine;
 mod memory;
 mod network;
 mod observer;
+mod ordinary;
 mod panics;
 mod real;
-#[cfg(all(madsim, target_os = "linux"))]
-mod real_sleep;
 mod run;
 mod runtime;
 mod server;
+mod service;
 mod system;
 mod topology;
 mod waker;
@@ -53,5 +53,6 @@ pub use real::{NotStarted, RealRun};
 pub use run::{PROBE, RESOURCE, RunOptions, RunResult, run, run_on};
 pub use runtime::Runtime;
 pub use server::{DeathCause, Pid, Server, ServerContext, StartKind};
+pub use service::{Service, ServiceSetup};
 pub use system::{ClientContext, NoProjection, Projection, SimSystem, TenureChange, WallClocks};
 pub use topology::{Topology, roster_of};

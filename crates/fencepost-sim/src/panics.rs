@@ -5,7 +5,7 @@ use crate::heartbeat;
 use crate::memory::Region;
 use fencepost_model::Finding;
 use std::any::Any;
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind};
 use std::sync::Once;
 
@@ -22,10 +22,14 @@ enum Running {
     AfterRealSleep,
     /// Code under test that has tried to start a thread, which madsim refuses.
     AfterThreadStart,
+    /// Code under test that has panicked, as `PANIC` describes. A runtime such as tokio may panic again for that.
+    AfterPanic,
 }
 
 thread_local! {
     static RUNNING: Cell<Running> = const { Cell::new(Running::Simulator) };
+    /// The place and the message of the first panic in the last call of code under test that had one.
+    static PANIC: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
 /// Parts of the messages with which tokio panics outside its runtime.
@@ -43,26 +47,30 @@ pub(crate) fn catch_finding<T>(work: impl FnOnce() -> T) -> Result<T, Finding> {
     match RUNNING.replace(outer) {
         Running::AfterRealSleep => Err(Finding::SleptInRealTime),
         Running::AfterThreadStart => Err(Finding::StartedThread),
-        Running::Simulator | Running::CodeUnderTest => result.map_err(finding_of),
+        running => result.map_err(|payload| finding_of(&*payload, running == Running::AfterPanic)),
     }
+}
+
+#[cfg(target_os = "linux")]
+pub(crate) fn is_under_test() -> bool {
+    RUNNING.get() != Running::Simulator
 }
 
 /// Makes a sleep the finding of the code under test. Returns `false` if this thread runs no such code.
 #[cfg(all(madsim, target_os = "linux"))]
 pub(crate) fn report_real_sleep() -> bool {
-    let is_under_test = RUNNING.get() != Running::Simulator;
-    if is_under_test {
+    if is_under_test() {
         RUNNING.set(Running::AfterRealSleep);
     }
-    is_under_test
+    is_under_test()
 }
 
 #[cold]
-fn finding_of(payload: Box<dyn Any + Send>) -> Finding {
+fn finding_of(payload: &(dyn Any + Send), was_seen_by_hook: bool) -> Finding {
     if payload.is::<Spinning>() {
         return Finding::Spun;
     }
-    let message = message_of(&*payload);
+    let message = if was_seen_by_hook { PANIC.with_borrow(String::clone) } else { message_of(payload) };
     if WITHOUT_TOKIO.iter().any(|part| message.contains(part)) {
         return Finding::CalledTokio;
     }
@@ -74,6 +82,14 @@ fn is_from_thread_start(panic: &PanicHookInfo<'_>) -> bool {
     let file = panic.location().map_or("", |location| location.file());
     file.split_once("library/std/src/sys/")
         .is_some_and(|(_, module)| module.starts_with("thread/") || module.ends_with("/thread.rs"))
+}
+
+/// The file, line and message of a panic. The file of a library begins at its folder, which is the same everywhere.
+fn describe(panic: &PanicHookInfo<'_>) -> String {
+    let message = message_of(panic.payload());
+    let Some(place) = panic.location() else { return message };
+    let in_registry = place.file().split_once("/registry/src/").and_then(|(_, rest)| rest.split_once('/'));
+    format!("{}:{}: {message}", in_registry.map_or(place.file(), |(_, file)| file), place.line())
 }
 
 pub(crate) fn message_of(payload: &(dyn Any + Send)) -> String {
@@ -95,6 +111,9 @@ pub(crate) fn quiet_panics() {
                 Region::outside(|| before(info));
             } else if is_from_thread_start(info) {
                 RUNNING.set(Running::AfterThreadStart);
+            } else if RUNNING.get() == Running::CodeUnderTest {
+                RUNNING.set(Running::AfterPanic);
+                Region::outside(|| PANIC.set(describe(info)));
             }
         }));
     });

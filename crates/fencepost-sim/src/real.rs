@@ -1,18 +1,21 @@
 //! The hooks through which real programs take the place of models. The simulator keeps time, the network, the faults,
 //! the workload and the resource, and a [`Server`] passes everything else on to each machine's program.
 
+use crate::client::Spinning;
 use crate::machine::TimerAction;
+use crate::server::Requester;
 use crate::world::{ScheduledStep, WorldState};
-use crate::{ClientContext, FaultOutcome, RunResult, Server, ServerContext, SimEnv, Topology};
+use crate::{ClientContext, FaultOutcome, LinkId, RunResult, Server, ServerContext, SimEnv, Topology};
 use fencepost_check::Judge;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
-    EndOfRun, Event, EventKind, Finding, Instant, Judgement, Plan, ProcessId, ProgramFailure, TraceEvent,
-    UnclearReason, Verdict,
+    EndOfRun, Event, EventKind, Finding, Instant, Judgement, OpTag, Plan, ProcessId, ProgramFailure,
+    TraceEvent, TriggerEvent, UnclearReason, Verdict,
 };
+use std::any::Any;
 use std::rc::Rc;
 
-/// The programs of a real system during one run.
+/// The programs of a real system, or of a service on tokio, during one run.
 #[doc(hidden)]
 pub trait RealRun {
     /// The handler for the program of a server, a client or the probe.
@@ -25,10 +28,11 @@ pub trait RealRun {
     fn doubt(&self, faults: &[FaultOutcome]) -> Option<UnclearReason>;
 }
 
-/// Replaces every verdict that is not a violation or about something that is not offered.
+/// Replaces the verdicts on all that is offered. A violation stays, unless a flaw of the simulation may have caused it.
 pub(crate) fn make_unclear(judgement: &mut Judgement, reason: &UnclearReason) {
+    let is_flawed = matches!(reason, UnclearReason::NotSimulated(_));
     for report in &mut judgement.properties {
-        if matches!(report.verdict, Verdict::Holds | Verdict::Unclear(_)) {
+        if report.verdict != Verdict::NotOffered && (is_flawed || !report.verdict.is_violated()) {
             report.verdict = Verdict::Unclear(reason.clone());
         }
     }
@@ -91,6 +95,36 @@ impl ServerContext<'_> {
         self.state.trace(|| TraceEvent::Printed { process, line: line.into() });
     }
 
+    /// Whether this process still lives. A fault may have killed it during the handler.
+    pub fn is_alive(&self) -> bool {
+        self.state.machines[self.me()].alive
+    }
+
+    /// Like [`write`](ServerContext::write), for a body of this size.
+    pub fn write_sized(&mut self, link: LinkId, label: &'static str, body: Box<dyn Any>, bytes: usize) {
+        self.state.write_link(self.me(), link, label, body, bytes as u32);
+    }
+
+    /// Sets off the faults that wait for the first request of this acquire.
+    pub fn report_acquire_sent(&mut self, acquire: OpTag) {
+        self.state.trigger_faults((TriggerEvent::AcquireSent, Some(acquire.owner)));
+    }
+
+    /// Like [`name_request`](ServerContext::name_request), at the client.
+    pub fn name_call(&mut self, name: (u64, u64), call: OpTag) {
+        self.state.observer.name_request(name, Requester { tag: Some(call), tenure: None, sent: None });
+    }
+
+    /// Makes all verdicts unclear, because the code has used something that is not simulated.
+    pub fn report_not_simulated(&mut self, reason: &str) {
+        self.state.doubt(reason);
+    }
+
+    /// Stops code that keeps running without letting time pass.
+    pub fn stop_spinning(&self) -> ! {
+        std::panic::panic_any(Spinning)
+    }
+
     /// Ends the run at this instant. A `failure` is reported as misbehaviour.
     pub fn abandon_run(&mut self, failure: Option<Box<ProgramFailure>>) {
         if let Some(failure) = failure {
@@ -107,6 +141,11 @@ impl SimEnv {
         self.process
     }
 
+    /// The call of an owner whose code is running.
+    pub fn running_call(&self) -> Option<OpTag> {
+        self.with(|state| state.clients.operation.as_ref().map(|operation| operation.tag))
+    }
+
     /// Calls [`Server::timer`] for this client's program as soon as its process runs.
     pub fn wake_program(&self) {
         self.with(|state| {
@@ -118,9 +157,9 @@ impl SimEnv {
 }
 
 impl WorldState {
-    /// Calls [`Server::timer`] with 0 as soon as the process runs, if it has a real program.
+    /// Calls [`Server::timer`] with 0 as soon as the process runs.
     pub fn wake_program(&mut self, process: ProcessId) {
-        if self.has_real_programs && self.machines[process].alive {
+        if self.machines[process].alive {
             let now = self.machines.clock_of(process).mono(self.now);
             self.set_timer(process, now, TimerAction::Server(0));
         }

@@ -4,9 +4,10 @@ use crate::buffers::RunBuffers;
 use crate::client::{Shared, SimEnv, recover};
 use crate::fault::{FaultOutcome, FaultPlace, FaultPlaceListing};
 use crate::observer::EventLog;
+use crate::ordinary::StdLibrary;
 use crate::panics::message_of;
 use crate::real::{RealRun, make_unclear};
-use crate::runtime::{Runtime, RuntimeClock};
+use crate::runtime::Runtime;
 use crate::server::{ResourceServer, Server};
 use crate::system::{ClientContext, SimSystem};
 use crate::topology::Topology;
@@ -16,7 +17,7 @@ use fencepost_check::{Judge, Properties, Rules};
 use fencepost_lock::{Owner, Workload, probe};
 use fencepost_model::{
     EndOfRun, Event, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry, ProcessId, ProcessRole, Roster,
-    Site, Span,
+    Site, Span, UnclearReason,
 };
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -122,18 +123,25 @@ pub fn run_on(
     options: RunOptions,
 ) -> RunResult {
     debug_assert!(topology.fits(plan), "a run with the participants of another one");
-    let real = match system.start_programs(plan, &topology.roster) {
-        Ok(real) => real,
-        Err(not_started) => return not_started.into_result(topology, plan),
+    let run = |buffers: &mut RunBuffers, std_library| match system.start_programs(plan, &topology.roster) {
+        Ok(real) => {
+            let inputs = RunInputs { topology, plan, system, workload, real: real.as_deref() };
+            run_at(&inputs, buffers, options, std_library)
+        }
+        Err(not_started) => not_started.into_result(topology, plan),
     };
-    let inputs = RunInputs { topology, plan, system, workload, real: real.as_deref() };
-    let on_runtime = |clock| run_at(&inputs, buffers, options, clock);
     // Skip madsim for code that uses only the simulated environment, because starting it dominates a short
     // run. Recorded runs start it anyway, so that a replay exposes code that is wrongly declared
     // self-contained.
-    let is_bare = real.is_some() || inputs.is_self_contained() && !options.record;
-    let runtime = if is_bare { Runtime::Bare } else { options.runtime };
-    let result = catch_unwind(AssertUnwindSafe(|| runtime.run(plan.key, on_runtime)));
+    let avoids_std = (system.is_self_contained() || system.is_shipped()) && workload.is_self_contained();
+    let is_bare =
+        topology.rules.is_real || avoids_std && !(options.record && options.runtime == Runtime::Madsim);
+    let result = catch_unwind(AssertUnwindSafe(|| match is_bare {
+        true => run(buffers, None),
+        false => StdLibrary::control(plan.key, options.record && !system.is_shipped(), |std_library| {
+            run(&mut RunBuffers::default(), Some(std_library))
+        }),
+    }));
     result.unwrap_or_else(|payload| {
         let text = format!("case {}: {}", plan.case, message_of(&*payload));
         resume_unwind(Box::new(text))
@@ -153,11 +161,11 @@ fn run_at(
     inputs: &RunInputs<'_>,
     buffers: &mut RunBuffers,
     options: RunOptions,
-    clock: RuntimeClock,
+    std_library: Option<StdLibrary>,
 ) -> RunResult {
     let servers = inputs.servers();
     let start_client = |env: &SimEnv, role: ProcessRole| inputs.start_client(env, role, &servers);
-    let mut world = inputs.world(buffers, options, &start_client, clock);
+    let mut world = inputs.world(buffers, options, &start_client, std_library);
     let shared = world.shared.clone();
     world.begin();
     let end = world.run_until(u64::MAX).unwrap_or(EndOfRun::Complete);
@@ -167,7 +175,8 @@ fn run_at(
     }
     let tasks = world.close();
     let mut result = conclude(&mut shared.state.borrow_mut(), end);
-    if let Some(reason) = inputs.real.and_then(|real| real.doubt(&result.fault_outcomes)) {
+    let not_simulated = shared.state.borrow_mut().doubt.take().map(UnclearReason::NotSimulated);
+    if let Some(reason) = not_simulated.or_else(|| inputs.real?.doubt(&result.fault_outcomes)) {
         make_unclear(&mut result.judgement, &reason);
     }
     // Keep the buffers for the next run, unless some code still holds a handle to the simulated world.
@@ -191,11 +200,6 @@ fn schedule_beginning(state: &mut WorldState, topology: &Topology) {
 }
 
 impl RunInputs<'_> {
-    /// Whether both the lock and the workload use nothing but the simulated environment.
-    pub fn is_self_contained(&self) -> bool {
-        self.system.is_self_contained() && self.workload.is_self_contained()
-    }
-
     /// The system's servers.
     pub fn servers(&self) -> Rc<[ProcessId]> {
         ids_of(&self.topology.roster, ProcessRole::Server).collect()
@@ -207,19 +211,17 @@ impl RunInputs<'_> {
         buffers: &mut RunBuffers,
         options: RunOptions,
         start_client: &'a StartClient<'a>,
-        clock: RuntimeClock,
+        std_library: Option<StdLibrary>,
     ) -> World<'a> {
         let RunInputs { topology, plan, system, .. } = *self;
         let (buffers, tasks) = buffers.take();
         let projection = system.projection(plan, &topology.roster);
-        let state =
-            RefCell::new(WorldState::new(buffers, plan, topology, self.event_log(options), projection));
-        let shared = Rc::new(Shared { state, spawned: RefCell::default() });
-        schedule_beginning(&mut shared.state.borrow_mut(), topology);
-        let servers = servers_of(plan, &topology.roster, system, self.real);
-
-        shared.state.borrow_mut().has_early_tail = options.early_tail;
-        World::new(shared, servers, tasks, start_client, clock)
+        let mut state = WorldState::new(buffers, plan, topology, self.event_log(options), projection);
+        (state.std_library, state.has_early_tail) = (std_library, options.early_tail);
+        schedule_beginning(&mut state, topology);
+        let servers = servers_of(&state, system, self.real);
+        let shared = Rc::new(Shared { state: RefCell::new(state), spawned: RefCell::default() });
+        World::new(shared, servers, tasks, start_client)
     }
 
     fn event_log(&self, options: RunOptions) -> EventLog {
@@ -308,11 +310,11 @@ fn ids_of(roster: &Roster, role: ProcessRole) -> impl Iterator<Item = ProcessId>
 }
 
 fn servers_of(
-    plan: &Plan,
-    roster: &Roster,
+    state: &WorldState,
     system: &dyn SimSystem,
     real: Option<&dyn RealRun>,
 ) -> Vec<Option<Box<dyn Server>>> {
+    let WorldState { plan, roster, .. } = state;
     let mut next_server = 0;
     let server = |(index, process): (u32, &ProcessEntry)| -> Option<Box<dyn Server>> {
         if let Some(real) = real.filter(|_| process.role != ProcessRole::Resource) {
@@ -321,6 +323,7 @@ fn servers_of(
         match process.role {
             ProcessRole::Server => {
                 next_server += 1;
+                state.before_code_of(ProcessId(index));
                 Some(system.server(plan, next_server - 1))
             }
             ProcessRole::Resource => {

@@ -37,14 +37,20 @@ pub trait SimSystem: Send + Sync {
         false
     }
 
+    /// Whether the system ships with fencepost, so that it reads no clock or random generator of `std`.
+    #[doc(hidden)]
+    fn is_shipped(&self) -> bool {
+        false
+    }
+
     /// The function that lists the settings which the lock ignores or replaces. Results name those that a file
     /// states. By default, every setting is used as given.
     fn unused_settings(&self) -> UnusedSettings {
         |_| Vec::new()
     }
 
-    /// Starts the programs of a real system, which then replace [`server`](SimSystem::server) and
-    /// [`lock`](SimSystem::lock). `None` for a model.
+    /// Starts the programs of a real system or of a service on tokio, which then replace
+    /// [`server`](SimSystem::server) and [`lock`](SimSystem::lock). `None` for a model.
     #[doc(hidden)]
     fn start_programs(&self, _plan: &Plan, _roster: &Roster) -> Result<Option<Box<dyn RealRun>>, NotStarted> {
         Ok(None)

@@ -52,6 +52,8 @@ struct NamedSystem {
 pub const COMPARISON: &str = "comparison";
 /// The folder of scenarios that compare the Redis, Redlock, quorum and Raft locks.
 pub const FOUR_LOCKS: &str = "four-locks";
+/// The folder of scenarios whose faults go beyond what locks tolerate, in search of broken promises.
+pub(crate) const HUNT: &str = "hunt";
 /// The folder of scenarios that show locking patterns and application workloads. They run along with the lock
 /// comparison.
 pub(crate) const PATTERNS: &str = "patterns";
@@ -88,7 +90,7 @@ impl Catalogue {
     /// In the folder [`COMPARISON`], every scenario runs each external lock as an additional variant. It must
     /// keep its own claims; beyond them, it may violate whatever the file allows any defect-free variant to
     /// violate. Other scenarios run an external lock only on request. `SCENARIO/LOCK` expects every property
-    /// to hold. `SCENARIO/LOCK-as-VARIANT` copies the settings, the gate and the allowed violations of that
+    /// to hold, and in the folder `hunt` only the lock's claims. `SCENARIO/LOCK-as-VARIANT` copies the settings, the gate and the allowed violations of that
     /// variant.
     #[must_use]
     pub fn mark_as_shipped(mut self) -> Catalogue {
@@ -119,7 +121,15 @@ impl Catalogue {
 
     /// Whether the scenario has the text of one that was added before `mark_as_shipped`.
     pub fn is_shipped_scenario(&self, scenario: &Scenario) -> bool {
-        self.scenarios[..self.shipped_scenarios].iter().any(|shipped| shipped.text == scenario.text())
+        self.is_shipped_text(scenario.text())
+    }
+
+    pub(crate) fn is_shipped_text(&self, text: &str) -> bool {
+        self.scenarios[..self.shipped_scenarios].iter().any(|shipped| shipped.text == text)
+    }
+
+    pub(crate) fn has_own_locks(&self) -> bool {
+        self.systems.len() > self.shipped
     }
 
     /// Returns the current name of a renamed lock, unless another lock has taken the old name.

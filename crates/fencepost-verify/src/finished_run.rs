@@ -53,7 +53,7 @@ impl FinishedRun<'_> {
             Verdict::Unclear(UnclearReason::TailCutShort)
                 if self.result.end == EndOfRun::OutOfBudget || !self.is_promised(property) => {}
             Verdict::Unclear(reason) => {
-                tally.is_final |= self.result.events == 0;
+                tally.is_final |= self.result.events == 0 || matches!(reason, UnclearReason::NotSimulated(_));
                 tally.unjudged.get_or_insert_with(|| (self.plan.case.to_string(), reason.clone()));
             }
             Verdict::Holds | Verdict::Violated(_) => {

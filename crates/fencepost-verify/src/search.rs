@@ -10,8 +10,9 @@ use std::num::NonZero;
 use std::str::FromStr;
 use std::sync::Mutex;
 
-/// The batches of the default effort, for a model and for a real system.
+/// The batches of the default effort: for a model, for code on tokio, whose steps cost more, and for a real system.
 const DEFAULT_BATCHES: u64 = 400;
+const DEFAULT_TOKIO_BATCHES: u64 = 60;
 const DEFAULT_REAL_BATCHES: u64 = 40;
 /// A search ends early once it has taken this many times the steps of its batches. That happens if single runs are
 /// very long, as with a lease of an hour.
@@ -67,7 +68,11 @@ struct Queue {
 impl Verifier<'_> {
     /// The number of batches within these limits; `None` if they have no end.
     pub fn batches(&self, limits: SearchLimits) -> Option<u64> {
-        let default = if self.subject.is_real() { DEFAULT_REAL_BATCHES } else { DEFAULT_BATCHES };
+        let default = match self.subject.variant.descriptor {
+            lock if lock.is_real() => DEFAULT_REAL_BATCHES,
+            lock if lock.is_on_tokio() => DEFAULT_TOKIO_BATCHES,
+            _ => DEFAULT_BATCHES,
+        };
         let all = (default as f64 * limits.effort?.0).ceil() as u64;
         Some(limits.partition.map_or(all, |Partition { part, of }| (all + of - part) / of))
     }

@@ -51,7 +51,8 @@ impl Situation {
     /// The situations that the lock's features call for.
     pub fn required_of(subject: &Subject) -> BTreeSet<Situation> {
         let (features, has_servers) = (subject.features, !subject.servers.is_empty());
-        let (has_lease, is_observed) = (subject.lease().is_some(), has_servers && !subject.is_real());
+        let is_observed = has_servers && !subject.is_real() && !subject.is_service();
+        let has_lease = subject.lease().is_some();
         let extends = has_lease && (features.extend || features.keep_alive);
         let is_required = |situation: &Situation| match situation {
             Situation::Contention | Situation::HandOver | Situation::Death => true,

@@ -91,6 +91,11 @@ impl Subject {
         self.variant.descriptor.is_real()
     }
 
+    /// Whether the servers are a user's own, which need not report their grants.
+    pub fn is_service(&self) -> bool {
+        self.variant.descriptor.is_service()
+    }
+
     /// Whether one of several servers leads, and a fault can be aimed at it.
     pub(crate) fn has_leader(&self) -> bool {
         let elects = self.variant.descriptor.roles.iter().any(|(role, _)| *role == "leader");

@@ -10,7 +10,7 @@ use fencepost_model::Assumption::{
 use fencepost_model::property_name::{
     CAPACITY, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, FENCING, OWNERSHIP, PROGRESS,
 };
-use fencepost_model::{Bound, Claim, ClaimContext, Descriptor, Quantity, Span};
+use fencepost_model::{Assumption, Bound, Claim, ClaimContext, Descriptor, Quantity, Span};
 use fencepost_scenario::Variant;
 
 pub(crate) const PROMISES: [&str; 6] =
@@ -18,6 +18,10 @@ pub(crate) const PROMISES: [&str; 6] =
 
 /// The assumptions of the usual promises, in words.
 pub const USUAL_ASSUMPTIONS: &str = "clocks are right, clients are not paused and obey their deadlines, and no server loses data in a restart, an eviction or a failover to a replica";
+
+/// The same for a user's own servers. Their disks are simulated, so they have to survive crashes and power cuts.
+pub const SERVICE_ASSUMPTIONS: &str =
+    "clocks are right, clients are not paused and obey their deadlines, and disks keep what was synced";
 
 /// Whether the claims say nothing about exclusion, although the lock is meant to exclude.
 pub(crate) fn applies(variant: &Variant, claims: &[Claim]) -> bool {
@@ -29,16 +33,19 @@ pub(crate) fn applies(variant: &Variant, claims: &[Claim]) -> bool {
 /// The variant with the usual claims in place of its own.
 pub(crate) fn assumed_of(variant: &Variant) -> Variant {
     let has_replicas = variant.descriptor.roles.iter().any(|(role, _)| *role == "replica");
-    let claims = if has_replicas { claims::<true> } else { claims::<false> };
+    let claims: fn(&ClaimContext<'_>) -> _ = match (variant.descriptor.is_service(), has_replicas) {
+        (true, _) => |_| claims(&[]),
+        (false, false) => |_| claims(&[DurableNodes]),
+        (false, true) => |_| claims(&[DurableNodes, SynchronousReplication]),
+    };
     Variant { descriptor: Descriptor { claims, ..variant.descriptor }, ..variant.clone() }
 }
 
-fn claims<const HAS_REPLICAS: bool>(_: &ClaimContext<'_>) -> Vec<Claim> {
+/// The usual claims, which also make these assumptions about the servers.
+fn claims(of_servers: &[Assumption]) -> Vec<Claim> {
     let no_time = [BoundedPause, MonotonicCountsSuspension, ClientClocksAgree]
         .map(|it| (it, Quantity::Span(Span::ZERO)));
-    let never = [NoWallStep, DurableNodes, NoEviction]
-        .into_iter()
-        .chain(HAS_REPLICAS.then_some(SynchronousReplication));
+    let never = [NoWallStep, NoEviction].into_iter().chain(of_servers.iter().copied());
     let all =
         never.map(|it| (it, Quantity::Times(0))).chain(no_time).chain([(BoundedDrift, Quantity::Ppm(0))]);
     let bounds: Vec<Bound> = all.map(|(assumption, limit)| Bound { assumption, limit }).collect();

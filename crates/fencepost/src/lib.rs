@@ -32,10 +32,11 @@
 //!
 //! A lock implements [`lock::Lock`]. It uses its environment ([`lock::Env`]) and a port to its
 //! store, such as [`stores::kv::KeyValue`]. It runs on the built-in servers: [`redis::system`],
-//! [`redlock::system`], [`redis_failover::system`], [`paxos::system`] or [`raft::system`]. Servers
-//! of your own implement [`sim::SimSystem`] and [`sim::Server`]. The simulated Redis runs your
-//! commands and Lua scripts: see [`stores::kv::Command`]. Clients of `raft` can only use the built-in
-//! lock table.
+//! [`redlock::system`], [`redis_failover::system`], [`paxos::system`] or [`raft::system`]. The
+//! simulated Redis runs your commands and Lua scripts: see [`stores::kv::Command`].
+//!
+//! **Write your own servers**: as handlers in a [`sim::Service`], as a state machine for [`raft::service`], or on
+//! tokio with the crate `fencepost-io`.
 //!
 //! Everything that the binary does is also available from code: find scenarios in a [`ScenarioIndex`], make
 //! a [`Selection`], and [`sweep`] it.

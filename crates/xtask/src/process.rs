@@ -22,7 +22,7 @@ impl BuildRuntime {
     /// `--config build.rustflags=[]` and an empty `CARGO_BUILD_RUSTFLAGS` leave it unchanged.
     pub fn flags(self) -> &'static str {
         match self {
-            BuildRuntime::Madsim => "--cfg madsim",
+            BuildRuntime::Madsim => "--cfg madsim --cfg tokio_unstable",
             BuildRuntime::Bare => "",
         }
     }
@@ -139,8 +139,11 @@ mod tests {
     fn each_runtime_sets_its_own_flags_and_folder() {
         let root = Path::new("checkout");
         let default = cargo(root, BuildRuntime::Madsim, &["doc"]);
-        assert_eq!(set_for(&default, "RUSTFLAGS").as_deref(), Some("--cfg madsim"));
-        assert_eq!(set_for(&default, "RUSTDOCFLAGS").as_deref(), Some("--cfg madsim -D warnings"));
+        assert_eq!(set_for(&default, "RUSTFLAGS").as_deref(), Some("--cfg madsim --cfg tokio_unstable"));
+        assert_eq!(
+            set_for(&default, "RUSTDOCFLAGS").as_deref(),
+            Some("--cfg madsim --cfg tokio_unstable -D warnings")
+        );
         let bare = cargo(root, BuildRuntime::Bare, &["test"]);
         assert_eq!(set_for(&bare, "RUSTFLAGS").as_deref(), Some(""), "unset would leave madsim in");
         assert_eq!(set_for(&bare, "RUSTDOCFLAGS").as_deref(), Some(""));

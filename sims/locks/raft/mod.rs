@@ -6,6 +6,7 @@ mod commands;
 mod defects;
 mod descriptor;
 mod lock;
+mod own_state;
 mod projection;
 mod settings;
 mod table;
@@ -14,6 +15,7 @@ pub use commands::{Deadline, HolderQuery, LockView, RaftCommand, RaftOutcome, Tu
 pub use defects::RaftDefect;
 pub use descriptor::DESCRIPTOR;
 pub use lock::{RaftLock, RaftProof};
+pub use own_state::{RaftLog, ReplicatedState, service};
 pub use settings::RaftSettings;
 pub use table::LockTable;
 

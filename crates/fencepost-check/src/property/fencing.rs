@@ -104,7 +104,7 @@ impl Fencing {
 
     fn judge(&mut self, tenure: &Tenure, new: RankedToken, state: &LockState, findings: &mut Findings) {
         let place = (tenure.lock, tenure.slot);
-        if state.rules().is_real {
+        if state.rules().has_unseen_grants() {
             return judge_late(place, new, state, findings);
         }
         let Some((_, mark)) = self.marks.iter_mut().find(|(marked, _)| *marked == place) else {

@@ -129,7 +129,8 @@ impl Course {
         let stated =
             rules.healthy_bounds().filter(|_| lease > Span::ZERO).map_or(Span::ZERO, |it| it.dead_holder);
         // The leases in real servers cannot be seen. A new leader may start a lease afresh.
-        let expiry = if self.needs_expiry || rules.is_real { stated.max(lease + lease) } else { lease };
+        let expiry =
+            if self.needs_expiry || rules.has_unseen_grants() { stated.max(lease + lease) } else { lease };
         let with_slack = |limit: Span| limit + rules.call_time + state.health().clock_error(limit);
         let usual = with_slack(expiry + ALLOWANCE);
         let bounds = rules.bounds.filter(|_| rules.claim(property_name::KEEPS_SERVING).is_some());

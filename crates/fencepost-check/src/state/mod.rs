@@ -334,7 +334,7 @@ impl LockState {
         let was_asked_before = |one: &Tenure, other: &Tenure| {
             self.attempt(one.attempt).is_some_and(|attempt| Some(attempt.invoked) <= other.belief.since)
         };
-        let tokens_decide = self.rules.is_real
+        let tokens_decide = self.rules.has_unseen_grants()
             && first.token != second.token
             && was_asked_before(first, second)
             && was_asked_before(second, first);

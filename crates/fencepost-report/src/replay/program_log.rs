@@ -1,4 +1,4 @@
-//! The lines that the programs of a real system printed during a run, between the faults.
+//! The lines that servers and clients printed or logged during a run, between the faults.
 
 use fencepost_model::{EventKind, TraceEvent, WorldEvent};
 use fencepost_sweep::Replayed;
@@ -24,6 +24,6 @@ pub fn program_log(replayed: &Replayed) -> String {
     if has_lines {
         text
     } else {
-        "No program printed anything in this run. Only a real system has programs.\n".to_owned()
+        "Nothing was printed in this run. Real programs can print, and your own lock can use `tracing` or `log`.\n".to_owned()
     }
 }

@@ -31,9 +31,10 @@ pub(super) fn verdicts(replayed: &Replayed) -> String {
 /// The reason why some properties were not judged, to follow the word "not".
 pub(super) fn why_lacking(replayed: &Replayed) -> &'static str {
     let variant = replayed.scenario.as_ref().and_then(|it| it.variant(&replayed.plan.case.variant));
-    match variant.is_some_and(|variant| variant.descriptor.is_real()) {
-        true => "observed in real servers, or not offered",
-        false => "offered by this lock",
+    match variant.map(|variant| variant.descriptor) {
+        Some(lock) if lock.is_real() => "observed in real servers, or not offered",
+        Some(lock) if lock.is_service() => "seen by clients, or not offered",
+        _ => "offered by this lock",
     }
 }
 

@@ -20,6 +20,9 @@ pub struct LockAnswer {
     pub variant: String,
     /// Whether the lock was held to the usual promises, because it states none about exclusion.
     pub usual_promises: bool,
+    /// Whether those promises also count when servers crash.
+    #[serde(default)]
+    pub counts_crashes: bool,
     /// `None` if all worlds were run.
     pub partition: Option<Partition>,
     pub broken: Vec<PromiseReport>,
@@ -45,6 +48,7 @@ impl LockAnswer {
             name: subject.variant.name.clone(),
             variant: subject.table.trim().to_owned(),
             usual_promises: subject.has_usual_promises,
+            counts_crashes: subject.is_service(),
             partition: None,
             broken: broken.iter().map(PromiseReport::of).collect(),
             coverage: tally.coverage.clone(),

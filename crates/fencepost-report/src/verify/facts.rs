@@ -7,7 +7,7 @@ use crate::page::format::counted;
 use fencepost_explore::harm_rank;
 use fencepost_model::Span;
 use fencepost_model::property_name::plain_description;
-use fencepost_verify::{Excess, USUAL_ASSUMPTIONS};
+use fencepost_verify::{Excess, SERVICE_ASSUMPTIONS, USUAL_ASSUMPTIONS};
 
 /// A list of statements about a lock.
 pub(super) struct Facts {
@@ -49,7 +49,8 @@ impl LockAnswer {
         let coverage = &self.coverage;
         let facts = |label, lead, items| Facts { label, lead, items };
         let line = |text: String| Vec::from_iter((!text.is_empty()).then_some(text));
-        let usual = Vec::from_iter(self.usual_promises.then(|| USUAL_ASSUMPTIONS.to_owned()));
+        let assumed = if self.counts_crashes { SERVICE_ASSUMPTIONS } else { USUAL_ASSUMPTIONS };
+        let usual = Vec::from_iter(self.usual_promises.then(|| assumed.to_owned()));
         let mut all = vec![facts(
             "Assumed",
             "no data sheet says when this lock excludes, so it is held to the usual promises of a lease lock, as long as",

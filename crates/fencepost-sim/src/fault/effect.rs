@@ -137,7 +137,9 @@ impl WorldState {
             Fault::Jump { by, .. } => {
                 self.machines[machine].clock.step(*by);
                 self.emit(EventKind::World(WorldEvent::Stepped { machine, by: *by }));
-                self.wake_program(process);
+                if self.has_real_programs {
+                    self.wake_program(process);
+                }
             }
             Fault::Drift { ppm, hold, .. } => {
                 self.machines[machine].drifts.push((fault, *ppm));

@@ -53,11 +53,9 @@ impl Network {
     /// incarnation.
     pub fn add_link(&mut self, opener: ProcessId, acceptor: ProcessId, incarnation: u16) -> LinkId {
         assert!(opener != acceptor, "a server has no link to itself");
-        let before = self.links.iter().filter(|link| {
-            let link = &self.connections[**link];
-            (link.client, link.server) == (opener, acceptor)
-        });
-        let number = before.count() as u32;
+        let mut newest_first = self.links.iter().rev().map(|link| &self.connections[*link]);
+        let last = newest_first.find(|link| (link.client, link.server) == (opener, acceptor));
+        let number = last.and_then(|last| last.link.as_ref()).map_or(0, |ends| ends.number + 1);
         let ends = LinkEnds { ends: [LinkEnd::opening(incarnation), LinkEnd::opening(u16::MAX)], number };
         let connection = self.insert(opener, acceptor);
         (connection.link, connection.state) = (Some(ends), ConnectionState::Closed);

@@ -170,7 +170,7 @@ impl Observer {
         self.changes.clear();
     }
 
-    fn tenure_changed(&mut self, moment: Moment<'_>, change: TenureChange, entry: Option<u64>) {
+    pub fn tenure_changed(&mut self, moment: Moment<'_>, change: TenureChange, entry: Option<u64>) {
         let event = match change {
             TenureChange::Granted { node, created_by, lock, slot, mode, promised, token } => {
                 let state = entry.unwrap_or_else(|| self.projection.state(node, created_by));

@@ -6,7 +6,6 @@ use super::tasks::{StartClient, Tasks};
 use super::{Notification, ScheduledStep};
 use crate::client::{Shared, SimEnv};
 use crate::panics::{catch_finding, quiet_panics};
-use crate::runtime::RuntimeClock;
 use crate::server::{Server, ServerContext, StartKind};
 use crate::waker;
 use fencepost_model::{EndOfRun, Finding, Instant, OwnerId, ProcessId, ProcessRole};
@@ -17,7 +16,6 @@ pub(crate) struct World<'a> {
     servers: Servers,
     pub(super) tasks: Tasks,
     start_client: &'a StartClient<'a>,
-    pub(super) runtime: RuntimeClock,
     /// The number of the run, by which its wakers are recognised.
     pub(super) run: u32,
 }
@@ -28,12 +26,11 @@ impl<'a> World<'a> {
         servers: Vec<Option<Box<dyn Server>>>,
         tasks: Tasks,
         start_client: &'a StartClient<'a>,
-        runtime: RuntimeClock,
     ) -> World<'a> {
         quiet_panics();
         let run = waker::begin_run();
         let servers = Servers(servers);
-        World { shared, servers, tasks, start_client, runtime, run }
+        World { shared, servers, tasks, start_client, run }
     }
 
     /// Starts the processes that are waiting to start, without advancing time.
@@ -150,11 +147,14 @@ impl<'a> World<'a> {
             ProcessRole::Client | ProcessRole::Probe => {
                 let env = SimEnv { shared: self.shared.clone(), process, incarnation };
                 let start = self.start_client;
-                if let Err(finding) = catch_finding(|| start(&env, role)) {
-                    self.shared.state.borrow_mut().misbehaved(None, finding);
-                }
-                // Only a real client has a program beside its tasks.
+                self.shared.state.borrow().before_code_of(process);
+                let started = catch_finding(|| start(&env, role));
                 let state = &mut self.shared.state.borrow_mut();
+                state.after_code_of(process);
+                if let Err(finding) = started {
+                    state.misbehaved(None, finding);
+                }
+                // Only a real client, or one on tokio, has a program beside its tasks.
                 self.servers.serve(state, process, |program, world| program.start(world, boot));
             }
         }

@@ -7,7 +7,7 @@ use crate::machine::TimerAction;
 use crate::network::{Message, Packet};
 use crate::panics::catch_finding;
 use crate::server::{Server, ServerContext, ServerInput};
-use fencepost_model::{DrawPurpose, Finding, MachineId, ProcessId, ProcessRole};
+use fencepost_model::{DrawPurpose, Finding, MachineId, OwnerId, ProcessId, ProcessRole};
 
 /// The servers of a run, indexed by process. `None` for clients and for servers that have panicked.
 pub(super) struct Servers(pub Vec<Option<Box<dyn Server>>>);
@@ -116,7 +116,9 @@ impl Servers {
             // The handlers are our own code, and may wait long for a program.
             return handler(&mut **server, &mut ServerContext::new(state, process));
         }
+        state.before_code_of(process);
         let result = catch_finding(|| handler(&mut **server, &mut ServerContext::new(state, process)));
+        state.after_code_of(process);
         if let Err(finding) = result {
             self.crash(state, process, finding);
         }
@@ -125,15 +127,12 @@ impl Servers {
     #[cold]
     fn crash(&mut self, state: &mut WorldState, process: ProcessId, finding: Finding) {
         self.0[process.index()] = None;
-        let text = match finding {
-            Finding::Panicked(text) => text,
-            Finding::CalledTokio | Finding::StartedThread | Finding::SleptInRealTime => {
-                "a server cannot use tokio, threads or `std::thread::sleep`; set a timer through its `ServerContext`"
-                    .to_owned()
-            }
-            other => format!("{other:?}"),
+        let owner = state.roster.owners.iter().position(|owner| owner.process == process);
+        let finding = match finding {
+            Finding::Panicked(text) if owner.is_none() => Finding::ServerPanicked(text),
+            other => other,
         };
-        state.misbehaved(None, Finding::ServerPanicked(text));
+        state.misbehaved(owner.map(|index| OwnerId(index as u32)), finding);
         state.machines[process].has_panicked = true;
         state.kill(process);
     }

@@ -9,7 +9,9 @@ use crate::fault::Faults;
 use crate::machine::{Machines, TimerAction, WakeUp};
 use crate::network::{Message, Network};
 use crate::observer::{EventLog, Moment, Observer};
+use crate::ordinary::StdLibrary;
 use crate::server::DeathCause;
+use crate::service::ServiceState;
 use crate::system::Projection;
 use crate::topology::Topology;
 use fencepost_model::{
@@ -60,6 +62,11 @@ pub(crate) struct WorldState {
     /// The longest that the lock waits for one answer.
     pub request_timeout: Span,
     pub has_real_programs: bool,
+    /// `None` if the code under test is known to read nothing from `std`.
+    pub std_library: Option<StdLibrary>,
+    pub service: Option<Box<ServiceState>>,
+    /// The first reason why the run is no true simulation of the code under test.
+    pub doubt: Option<String>,
     /// Whether the run ends early, because a real program has failed.
     pub is_abandoned: bool,
     /// When the final fault-free period began, or is planned to begin.
@@ -102,6 +109,9 @@ impl WorldState {
             recovery_ends: Instant::START,
             request_timeout: topology.rules.request_timeout(),
             has_real_programs: topology.rules.is_real,
+            std_library: None,
+            service: ServiceState::of(&topology.rules, plan),
+            doubt: None,
             is_abandoned: false,
             tail_began: Instant::START + plan.length,
             before_tail: None,
@@ -201,6 +211,7 @@ impl WorldState {
         self.emit(EventKind::Client(ClientEvent::Returned { tag, call, lock, outcome }));
         match outcome {
             Outcome::Granted { deadline, token } => {
+                self.check_token(token);
                 let tenure = self.observer.tenures.tenure_won(tag.of_attempt());
                 let started =
                     ClientEvent::BeliefStarted { tenure, tag, lock, slot: Slot(0), mode, deadline, token };
@@ -235,6 +246,12 @@ impl WorldState {
             self.clients.owners[owner.index()].open_call = None;
         }
         self.emit(EventKind::Client(ClientEvent::Misbehaved { owner, finding }));
+    }
+
+    /// Makes all verdicts of the run unclear, for this reason.
+    #[cold]
+    pub fn doubt(&mut self, reason: &str) {
+        self.doubt.get_or_insert_with(|| reason.to_owned());
     }
 
     /// Reports as misbehaviour that the run has exceeded its limit on steps or on bytes in flight.

@@ -47,7 +47,8 @@ impl World<'_> {
             return process.waiting.tasks.push(slot);
         }
         let spins = process.polls.count(state.now) > POLLS_AT_ONE_INSTANT;
-        self.runtime.advance_to(state.now);
+        let process = task.process;
+        state.before_code_of(process);
         state.enter_task(slot, task);
         drop(borrowed);
 
@@ -66,7 +67,9 @@ impl World<'_> {
                 ended => self.end_task(slot, ended.err()),
             }
         }
-        self.shared.state.borrow_mut().clients.leave_task();
+        let mut state = self.shared.state.borrow_mut();
+        state.clients.leave_task();
+        state.after_code_of(process);
     }
 
     /// Reports and removes a task that has returned, or that has misbehaved as `finding` describes.
@@ -75,6 +78,7 @@ impl World<'_> {
         let Task { process, owner, worker_of, .. } = self.tasks[slot as usize];
         let mut state = self.shared.state.borrow_mut();
         state.clients.leave_task();
+        state.after_code_of(process);
         if let Some(finding) = finding {
             state.misbehaved(owner, finding);
             state.machines[process].polls = InstantCounter::default();
@@ -90,8 +94,12 @@ impl World<'_> {
         let task = self.tasks.remove(slot as usize);
         task.handle.slot.set(None);
         self.shared.state.borrow_mut().clients.reset_calls();
-        if let Err(finding) = catch_finding(|| drop(task.future)) {
-            self.shared.state.borrow_mut().misbehaved(task.owner, finding);
+        self.shared.state.borrow().before_code_of(task.process);
+        let dropped = catch_finding(|| drop(task.future));
+        let mut state = self.shared.state.borrow_mut();
+        state.after_code_of(task.process);
+        if let Err(finding) = dropped {
+            state.misbehaved(task.owner, finding);
         }
     }
 

@@ -1,8 +1,10 @@
 //! Runs external locks (added by the user, and named in no scenario file) as variants of every scenario.
 
+use crate::catalogue::HUNT;
 use crate::selection::scenario_index::is_in_folder;
 use crate::{COMPARISON, Catalogue, FOUR_LOCKS, Refused, ScenarioIndex, Selection, selection};
 use fencepost_model::Gate;
+use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_scenario::{ExternalLock, Scenario, Vocabulary};
 
 /// Separates the name of a user's lock from that of the variant whose configuration it copies, as in
@@ -31,8 +33,21 @@ pub fn add_external_locks(
         for external in std::iter::once(alone).chain(others.iter().map(like)) {
             scenario = scenario.clone().with_external_lock(&external, vocabulary).unwrap_or(scenario);
         }
+        if is_in_folder(&scenario.path, HUNT) {
+            hold_to_claims(&mut scenario, lock, vocabulary);
+        }
     }
     scenario
+}
+
+/// Lets an external lock violate anything outside its claims.
+fn hold_to_claims(scenario: &mut Scenario, lock: &str, vocabulary: &Vocabulary) {
+    let guests = &scenario.variants[scenario.own_variants().len()..];
+    if let Some(guest) = guests.iter().find(|guest| guest.name == lock && !scenario.within_claims) {
+        let all = vocabulary.properties.iter().copied();
+        let breakable = all.filter(|property| guest.offers(property) && *property != WELL_BEHAVED).collect();
+        scenario.expect.may_break.insert(lock.to_owned(), breakable);
+    }
 }
 
 /// Whether a scenario belongs to a suite that compares locks, which the user's locks join by default.

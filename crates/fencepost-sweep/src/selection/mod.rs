@@ -336,7 +336,16 @@ pub fn read(
     source: &ScenarioSource,
     vocabulary: &Vocabulary,
 ) -> Result<Scenario, Refused> {
-    let scenario = compat::excuse_newer_properties(catalogue, source.parse(vocabulary)?);
+    let scenario = match catalogue.has_own_locks() && catalogue.is_shipped_text(&source.read()?) {
+        // A user's lock may have the name of one of its variants.
+        true => {
+            let mut shipped = vocabulary.clone();
+            shipped.systems.retain(|lock| catalogue.is_shipped(lock.name));
+            source.parse(&shipped)?
+        }
+        false => source.parse(vocabulary)?,
+    };
+    let scenario = compat::excuse_newer_properties(catalogue, scenario);
     Ok(external_locks::add_external_locks(catalogue, scenario, vocabulary))
 }
 

@@ -117,6 +117,9 @@ impl Incident<'_> {
             3 => format!("{}, message = \"{}-reply\"", point("deliver"), self.request()),
             4 if !subject.servers.is_empty() => "at-point = { kind = \"sync\"".to_owned(),
             5 if subject.has_leader() => format!("on = {{ event = \"failover\", after = {after}"),
+            _ if subject.is_service() => {
+                on(&["acquire-sent", "acquired", "acquired", "released", "write-sent"])
+            }
             _ => on(&[
                 "acquire-sent",
                 "acquire-sent",
@@ -177,6 +180,7 @@ impl Incident<'_> {
             if is_lasting { format!(", hold = \"{}\"", frame.length) } else { time("hold", self.size) };
         let direction = dice.pick(&["", "", "", ", direction = \"to\"", ", direction = \"from\""]);
         let (who, sign) = (self.target(kind, is_triggered), dice.pick(&["", "-"]));
+        let sees_tasks = !frame.subject.is_real() && !frame.subject.variant.descriptor.is_on_tokio();
         let rest = match kind {
             Message => return self.message(),
             Restart | Evict | Cancel => String::new(),
@@ -184,7 +188,7 @@ impl Incident<'_> {
             Kill | PowerCut => time("restart-after", percent(self.size, dice.pick(&[1, 10, 100]))),
             Stall if dice.one_in(3) => time("slower", frame.size()) + &hold,
             Pause | Suspend | Stall => hold,
-            Hang => format!("{hold}, background = {}", !frame.subject.is_real() && dice.one_in(2)),
+            Hang => format!("{hold}, background = {}", sees_tasks && dice.one_in(2)),
             Partition if is_triggered && !frame.subject.servers.is_empty() && dice.one_in(4) => {
                 return format!("partition = {{ who = {EVERYBODY}, from = {EVERYBODY}{hold} }}");
             }

@@ -25,17 +25,12 @@ pub(crate) enum WorldKind {
     Comeback,
 }
 
-impl WorldKind {
-    /// Whether the world is meant to keep what the lock assumes.
-    pub fn is_tame(self) -> bool {
-        matches!(self, WorldKind::Tame | WorldKind::Comeback)
-    }
-}
-
 pub(super) struct Frame<'a> {
     pub subject: &'a Subject,
     pub dice: Dice,
     pub kind: WorldKind,
+    /// Whether the world is meant to keep what the lock assumes.
+    pub is_tame: bool,
     pub clients: u64,
     pub owners: u64,
     /// The lock's lease, or a second if it has none.
@@ -64,6 +59,9 @@ impl<'a> Frame<'a> {
     pub fn draw(subject: &'a Subject, number: u64) -> Frame<'a> {
         let (dice, is_model) = (Dice::new(number), !subject.is_real());
         let kind = draw_kind(subject, &dice);
+        // The usual promises count only in tame worlds, and a service can afford those of every kind.
+        let is_tame = matches!(kind, WorldKind::Tame | WorldKind::Comeback)
+            || subject.is_service() && subject.has_usual_promises && !dice.one_in(4);
         let lease = subject.lease().unwrap_or(Span::from_secs(1)).max(MILLISECOND);
         let times = times_of(subject, lease);
         let is_brisk = is_model && (kind == WorldKind::Storm || kind != WorldKind::Slow && dice.one_in(3));
@@ -78,7 +76,7 @@ impl<'a> Frame<'a> {
             WorldKind::Slow => dice.percent_of(pace, 600, 1_200),
             _ => dice.percent_of(pace, 200, 1_000),
         };
-        let latency = match is_model && kind == WorldKind::Harsh && dice.one_in(8) {
+        let latency = match is_model && kind == WorldKind::Harsh && !is_tame && dice.one_in(8) {
             true => dice.percent_of(dice.pick(&times).min(pace), 2, 60),
             false => dice.percent_of(ordinary_latency(subject), 2, 100),
         };
@@ -112,6 +110,7 @@ impl<'a> Frame<'a> {
             subject,
             dice,
             kind,
+            is_tame,
             clients,
             owners,
             lease,
@@ -126,6 +125,12 @@ impl<'a> Frame<'a> {
         };
         let works_long = !matches!(kind, WorldKind::Crowd | WorldKind::Comeback) && !frame.dice.one_in(3);
         Frame { hold: if works_long { frame.size() } else { hold }, ..frame }
+    }
+
+    /// Whether the lock has to make progress here although it states no time-outs. Its disks are then fast, and its
+    /// callers patient.
+    pub fn is_easy(&self) -> bool {
+        self.is_tame && self.subject.is_service() && self.subject.has_usual_promises
     }
 
     /// An estimate of how often each owner gets the lock. Faults that wait for a later turn would never strike.
@@ -159,13 +164,13 @@ pub(super) fn range(min: Span, max: Span) -> String {
 fn draw_kind(subject: &Subject, dice: &Dice) -> WorldKind {
     match dice.between(1, 32) {
         27.. if subject.is_real() && subject.has_leader() => WorldKind::Comeback,
-        _ if subject.has_usual_promises && dice.one_in(2) => WorldKind::Tame,
+        _ if subject.has_usual_promises && !subject.is_service() && dice.one_in(2) => WorldKind::Tame,
         1..=3 => WorldKind::Tame,
         4..=6 => WorldKind::Lasting,
         _ if subject.is_real() => WorldKind::Harsh,
         7..=12 if !subject.servers.is_empty() => WorldKind::Storm,
         13 => WorldKind::Crowd,
-        14 => WorldKind::Tiny,
+        14 if !subject.is_service() => WorldKind::Tiny,
         15..=18 => WorldKind::Slow,
         _ => WorldKind::Harsh,
     }

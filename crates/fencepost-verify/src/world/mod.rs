@@ -13,7 +13,7 @@ pub(crate) use frame::WorldKind;
 
 use crate::subject::Subject;
 use crate::usual;
-use fencepost_model::Plan;
+use fencepost_model::{Plan, Span};
 use fencepost_scenario::{ClaimLimits, SCENARIO_FORMAT, Scenario, Vocabulary, parse};
 use fencepost_sim::RunResult;
 use frame::Frame;
@@ -21,10 +21,13 @@ use frame::Frame;
 /// The budget of a run in steps. It grows with the lease, because waiting for a longer one takes more retries.
 const LEAST_BUDGET: u64 = 300_000;
 const STEPS_PER_MILLISECOND: u64 = 5;
+/// The longest sync of a disk that is not slow.
+const EASY_SYNC: Span = Span::from_millis(10);
 
 pub(crate) struct World {
     pub number: u64,
     pub kind: WorldKind,
+    is_meant_tame: bool,
     pub scenario: Scenario,
 }
 
@@ -32,32 +35,33 @@ impl World {
     /// Fails if the drawn text is no valid scenario, which is a bug in this module.
     pub fn draw(subject: &Subject, vocabulary: &Vocabulary, number: u64) -> Result<World, String> {
         let frame = Frame::draw(subject, number);
-        let Frame { kind, length, clients, owners, ref dice, .. } = frame;
+        let Frame { kind, length, clients, owners, is_tame, ref dice, .. } = frame;
         let mut text =
             format!("format = {SCENARIO_FORMAT}\ntitle = \"World {number}\"\nlength = \"{length}\"\n");
         text += &format!("[clients]\ncount = {clients}\nowners-per-client = {owners}\n");
         text += &format!("[network]\nlatency = {}\n", frame.up_to(frame.latency));
         if kind == WorldKind::Storm && !dice.one_in(3) {
-            text += &format!("[disk]\nsync = {}\n", frame.up_to(dice.percent_of(frame.pace, 2, 50)));
+            let slowest = if frame.is_easy() { EASY_SYNC } else { dice.percent_of(frame.pace, 2, 50) };
+            text += &format!("[disk]\nsync = {}\n", frame.up_to(slowest));
         }
         text.extend(
             [&workload::draw(&frame, vocabulary), &subject.table, &faults::draw(&frame)].map(String::as_str),
         );
         let id = format!("world-{number}");
         let scenario = parse(&id, &id, &text, vocabulary).map_err(|mistakes| mistakes.render(false))?;
-        Ok(World { number, kind, scenario })
+        Ok(World { number, kind, is_meant_tame: is_tame, scenario })
     }
 
     /// Whether this run of the world is known to keep what the lock assumes.
     pub fn is_tame(&self, run: &RunResult) -> bool {
-        self.kind.is_tame() && (self.kind != WorldKind::Comeback || comeback::is_orderly(run))
+        self.is_meant_tame && (self.kind != WorldKind::Comeback || comeback::is_orderly(run))
     }
 
     pub fn plan(&self, subject: &Subject, seed: u64) -> Plan {
         let mut plan = self.scenario.plan(&subject.variant.name, seed);
         let by_lease = subject.lease().unwrap_or_default().as_millis().saturating_mul(STEPS_PER_MILLISECOND);
         plan.budget.steps = by_lease.clamp(LEAST_BUDGET, plan.budget.steps);
-        if self.kind == WorldKind::Tame {
+        if self.is_meant_tame && self.kind != WorldKind::Comeback {
             let usual = subject.has_usual_promises.then(|| usual::assumed_of(&subject.variant));
             ClaimLimits::of(usual.as_ref().unwrap_or(&subject.variant), &plan.workload).apply_to(&mut plan);
         }

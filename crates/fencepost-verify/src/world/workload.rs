@@ -28,11 +28,12 @@ pub(super) fn draw(frame: &Frame<'_>, vocabulary: &Vocabulary) -> String {
         2 | 3 => dice.percent_of(*pace, 20, 100),
         _ => dice.percent_of(frame.lease, 100, 600).max(frame.size().saturating_mul(2)),
     };
-    set("patience", at_least_a_millisecond(patience));
+    let least = if frame.is_easy() { percent(frame.lease, 25) } else { Span::ZERO };
+    set("patience", at_least_a_millisecond(patience.max(least)));
     if matches!(kind, WorldKind::Crowd | WorldKind::Tiny) {
         set("per-owner", dice.between(1, 2).to_string());
     }
-    if !kind.is_tame() && dice.one_in(5) {
+    if !frame.is_tame && dice.one_in(5) {
         set("obeys-deadline", "false".to_owned());
     }
     if frame.extends {

@@ -29,7 +29,7 @@ pub(crate) struct ReplayArgs {
     /// Show every event, not only those of the tenures that matter
     #[arg(long)]
     pub all: bool,
-    /// Print what the servers and clients of a real system have printed, instead of the story
+    /// Print what the servers and clients have printed or logged, instead of the story
     #[arg(long, conflicts_with_all = ["plan", "format", "verbose", "all", "export", "svg", "messages", "html"])]
     pub log: bool,
     /// Print the plan as JSON instead of running it

@@ -36,7 +36,7 @@ pub(crate) enum Format {
 pub(crate) enum RuntimeArg {
     /// A madsim runtime, which also controls clocks and random numbers that libraries read directly
     Madsim,
-    /// No runtime
+    /// No runtime. Your own code still gets madsim, if the build has it
     Bare,
 }
 

@@ -42,6 +42,28 @@ pub const STEPS: &[(&str, StepAction)] = &[
             &["clippy", "-p", "fencepost-tokio", "--all-targets", "--all-features", "--", "-D", "warnings"],
         ),
     ),
+    (
+        "io lints",
+        StepAction::Cargo(
+            Madsim,
+            &["clippy", "-p", "fencepost-io", "--no-default-features", "--", "-D", "warnings"],
+        ),
+    ),
+    (
+        "openraft lints",
+        StepAction::Cargo(
+            Madsim,
+            &[
+                "clippy",
+                "--manifest-path",
+                "examples/openraft/Cargo.toml",
+                "--all-targets",
+                "--",
+                "-D",
+                "warnings",
+            ],
+        ),
+    ),
     ("tidy", StepAction::Tidy),
     ("tests", StepAction::Tests),
     ("real programs", StepAction::RealPrograms),

@@ -28,7 +28,7 @@ impl Tier {
                 | StepAction::RealPrograms
                 | StepAction::KnownBugs
                 | StepAction::Cargo(Bare, _)
-                | StepAction::Cargo(Madsim, ["doc", ..] | ["clippy", "-p", ..]),
+                | StepAction::Cargo(Madsim, ["doc", ..] | ["clippy", "-p" | "--manifest-path", ..]),
             ) => Some("--fast"),
             _ => None,
         }
@@ -63,6 +63,8 @@ mod tests {
                 "shell lints",
                 "minimal lints",
                 "tokio lints",
+                "io lints",
+                "openraft lints",
                 "real programs",
                 "known bugs",
                 "object stores",

@@ -4,6 +4,7 @@
 use super::source::{CRATE, Source, is_checkout};
 use super::{check_free, unwritable, write};
 use crate::typed_command::quoted_path;
+use clap::ValueEnum;
 use fencepost_sweep::{Catalogue, Refused};
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io};
@@ -12,16 +13,47 @@ use toml::Value;
 /// The folder for a copy of fencepost's source, in a project that has neither a checkout nor a Git URL to use.
 const VENDORED: &str = "vendor/fencepost";
 
-/// The files of a project. Placeholders such as `{{name}}` are filled in.
-const FILES: [(&str, &str); 7] = [
-    ("Cargo.toml", include_str!("project/manifest.toml")),
-    ("src/lib.rs", include_str!("project/lib.rs")),
+/// The lock from which a project starts.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum LockTemplate {
+    /// A client for the simulated Redis
+    Redis,
+    /// Three servers of your own and their client, on tokio
+    Quorum,
+}
+
+/// Files of a project, with their paths. Placeholders such as `{{name}}` are filled in.
+type Files = &'static [(&'static str, &'static str)];
+
+const COMMON: Files = &[
     ("src/main.rs", include_str!("project/main.rs")),
-    ("tests/safe.rs", include_str!("project/safe.rs")),
-    ("examples/tokio.rs", include_str!("project/tokio.rs")),
     (".cargo/config.toml", include_str!("project/config.toml")),
     (".gitignore", "/target\n"),
 ];
+const REDIS: Files = &[
+    ("Cargo.toml", include_str!("project/manifest.toml")),
+    ("src/lib.rs", include_str!("project/lib.rs")),
+    ("tests/safe.rs", include_str!("project/safe.rs")),
+    ("examples/tokio.rs", include_str!("project/tokio.rs")),
+];
+const QUORUM: Files = &[
+    ("Cargo.toml", include_str!("quorum/manifest.toml")),
+    ("src/lib.rs", include_str!("quorum/lib.rs")),
+    ("src/client.rs", include_str!("quorum/client.rs")),
+    ("src/protocol.rs", include_str!("quorum/protocol.rs")),
+    ("src/server.rs", include_str!("quorum/server.rs")),
+    ("tests/safe.rs", include_str!("quorum/safe.rs")),
+    ("examples/real.rs", include_str!("quorum/real.rs")),
+];
+
+impl LockTemplate {
+    fn files(self) -> impl Iterator<Item = &'static (&'static str, &'static str)> {
+        COMMON.iter().chain(match self {
+            LockTemplate::Redis => REDIS,
+            LockTemplate::Quorum => QUORUM,
+        })
+    }
+}
 
 /// The lock that `fencepost new lock` generates. It is compiled with this crate's tests, so that errors in
 /// the template are caught.
@@ -33,6 +65,7 @@ mod template;
 pub(super) fn new(
     catalogue: &Catalogue,
     name: &str,
+    template: LockTemplate,
     out: Option<&Path>,
     checkout: Option<&Path>,
 ) -> Result<String, Refused> {
@@ -52,17 +85,17 @@ pub(super) fn new(
     };
     fs::create_dir_all(&folder).map_err(|error| unwritable(&folder, &error))?;
     // The folder is new, so nothing of the user's is removed.
-    fill(&folder, name, &source).inspect_err(|_| drop(fs::remove_dir_all(&folder)))?;
-    Ok(describe(&folder))
+    fill(&folder, name, template, &source).inspect_err(|_| drop(fs::remove_dir_all(&folder)))?;
+    Ok(describe(&folder, template))
 }
 
-fn fill(folder: &Path, name: &str, source: &Source) -> Result<(), Refused> {
+fn fill(folder: &Path, name: &str, template: LockTemplate, source: &Source) -> Result<(), Refused> {
     let failed = |error| unwritable(folder, &error);
     let sources = match source {
         Source::Git { url, revision } => {
             let git =
                 format!("git = {}, rev = {}", Value::from(url.as_str()), Value::from(revision.as_str()));
-            [git.clone(), git]
+            [git.clone(), git.clone(), git]
         }
         Source::Checkout(checkout) => path_dependencies(folder, checkout).map_err(failed)?,
         _ => {
@@ -70,29 +103,33 @@ fn fill(folder: &Path, name: &str, source: &Source) -> Result<(), Refused> {
             source.unpack(&copy).and_then(|()| path_dependencies(folder, &copy)).map_err(failed)?
         }
     };
-    FILES.iter().try_for_each(|(path, template)| write(&folder.join(path), filled(template, name, &sources)))
+    template.files().try_for_each(|(path, text)| write(&folder.join(path), filled(text, name, &sources)))
 }
 
-/// Returns the dependencies on `fencepost` and `fencepost-tokio` in `checkout`. Copies its `Cargo.lock`, so that
-/// the project uses tested versions of other crates.
-fn path_dependencies(folder: &Path, checkout: &Path) -> io::Result<[String; 2]> {
+/// Returns the dependencies on `fencepost`, `fencepost-tokio` and `fencepost-io` in `checkout`. Copies its
+/// `Cargo.lock`, so that the project uses tested versions of other crates.
+fn path_dependencies(folder: &Path, checkout: &Path) -> io::Result<[String; 3]> {
     if checkout.join("Cargo.lock").is_file() {
         fs::copy(checkout.join("Cargo.lock"), folder.join("Cargo.lock"))?;
     }
     let path = relative_path(&fs::canonicalize(folder)?, &fs::canonicalize(checkout.join(CRATE))?);
     let path = path.to_string_lossy().replace('\\', "/");
-    Ok([path.clone(), path + "-tokio"].map(|path| format!("path = {}", Value::from(path))))
+    Ok(["", "-tokio", "-io"].map(|end| format!("path = {}", Value::from(path.clone() + end))))
 }
 
-fn describe(folder: &Path) -> String {
+fn describe(folder: &Path, template: LockTemplate) -> String {
+    let (place, real, example) = match template {
+        LockTemplate::Redis => ("src/lib.rs", "a real Redis", "tokio --features tokio"),
+        LockTemplate::Quorum => ("src/server.rs and src/client.rs", "real sockets", "real"),
+    };
     let (typed, folder) = (quoted_path(folder), folder.display());
     format!(
-        "Wrote  {folder}: a lock that works, in src/lib.rs, and its tests\n\
+        "Wrote  {folder}: a lock that works, in {place}, and its tests\n\
          Next   cd {typed}\n\
          \x20      cargo test\n\n\
          Then change the lock, and test again: each broken promise comes with its story.\n\
          For a longer search: cargo run --release -- verify\n\
-         To run it on a real Redis: cargo run --example tokio --features tokio\n"
+         To run it on {real}: cargo run --example {example}\n"
     )
 }
 
@@ -124,14 +161,19 @@ fn is_taken_by_rust(name: &str) -> bool {
     TAKEN.split_whitespace().any(|taken| taken == name)
 }
 
-fn filled(template: &str, name: &str, [source, tokio_source]: &[String; 2]) -> String {
+fn filled(template: &str, name: &str, [source, tokio_source, io_source]: &[String; 3]) -> String {
     // The lock's library needs another name than the crates that the example imports.
-    let suffix = if matches!(name, "tokio" | "tempfile") { "_lock" } else { "" };
+    let suffix = if matches!(name, "tokio" | "tempfile" | "rand" | "serde" | "serde-json" | "tracing") {
+        "_lock"
+    } else {
+        ""
+    };
     let library = name.replace('-', "_") + suffix;
     // The example has no placeholder, so that the tests can compile it.
     let text = template.replace("use my_lock::", "use {{crate}}::");
     let text = text.replace("{{name}}", name).replace("{{crate}}", &library);
-    let text = text.replace("{{tokio-source}}", tokio_source);
+    let text = text.replace("{{profile}}\n", include_str!("project/profile.toml"));
+    let text = text.replace("{{tokio-source}}", tokio_source).replace("{{io-source}}", io_source);
     text.replace("{{source}}", source).replace("{{rust}}", env!("CARGO_PKG_RUST_VERSION"))
 }
 
@@ -197,11 +239,11 @@ mod tests {
 
     #[test]
     fn nothing_is_left_to_fill_in() {
-        for (path, template) in FILES {
+        for (path, template) in [COMMON, REDIS, QUORUM].concat() {
             let text = filled(template, "my-lock", &Default::default());
             assert!(!text.contains("{{"), "{path}: {text}");
         }
-        let main = |name| filled(FILES[2].1, name, &Default::default());
+        let main = |name| filled(COMMON[0].1, name, &Default::default());
         assert!(main("my-lock").contains(".with(\"my-lock\", my_lock::system())"));
         assert!(main("tokio").contains(".with(\"tokio\", tokio_lock::system())"));
     }
@@ -211,14 +253,16 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let place = folder.path().join("mine");
         let catalogue = crate::catalogue();
-        let text = new(&catalogue, "mine", Some(&place), None).expect("a new folder");
+        let text = new(&catalogue, "mine", LockTemplate::Redis, Some(&place), None).expect("a new folder");
         assert!(text.contains("-- verify"), "{text}");
-        for (path, _) in FILES {
+        for (path, _) in LockTemplate::Redis.files() {
             assert!(place.join(path).is_file(), "{path}");
         }
-        let refused = new(&catalogue, "mine", Some(&place), None).expect_err("the folder exists");
+        let refused =
+            new(&catalogue, "mine", LockTemplate::Redis, Some(&place), None).expect_err("the folder exists");
         assert!(refused.to_string().contains("nothing is overwritten"), "{refused}");
-        let nowhere = new(&catalogue, "mine", Some(&place.join("x")), Some(&place)).expect_err("no checkout");
+        let nowhere = new(&catalogue, "mine", LockTemplate::Redis, Some(&place.join("x")), Some(&place))
+            .expect_err("no checkout");
         assert!(nowhere.to_string().contains("is not a checkout of fencepost"), "{nowhere}");
     }
 }

@@ -46,6 +46,9 @@ pub(crate) struct NewArgs {
     /// here, or else the source that this program was installed from]
     #[arg(long, value_name = "FOLDER")]
     pub checkout: Option<PathBuf>,
+    /// For `lock`: the lock to start from [default: redis]
+    #[arg(long, value_enum)]
+    pub template: Option<lock::LockTemplate>,
     /// For `system`: the language of the client [default: python]
     #[arg(long, value_enum)]
     pub language: Option<ClientLanguage>,
@@ -76,7 +79,10 @@ pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refus
     let words: Vec<&str> = args.what.iter().map(String::as_str).collect();
     let (out, binary) = (args.out.as_deref(), args.binary.as_deref());
     match words.as_slice() {
-        ["lock", name] => lock::new(catalogue, name, out, args.checkout.as_deref()),
+        ["lock", name] => {
+            let template = args.template.unwrap_or(lock::LockTemplate::Redis);
+            lock::new(catalogue, name, template, out, args.checkout.as_deref())
+        }
         ["lock"] => Err(Refused::bad("the lock has no name", "type one: `fencepost new lock mine`")),
         ["workflow", kind @ ..] => workflow::new(kind.first().copied(), out, binary, args.parts, &args.words),
         ["sweep", scheduler @ ..] => {
@@ -110,6 +116,7 @@ fn check_options(args: &NewArgs) -> Result<(), Refused> {
     let kind = args.what.first().map_or("", String::as_str);
     for (is_given, option, kinds) in [
         (args.checkout.is_some(), "`--checkout`", ["lock"].as_slice()),
+        (args.template.is_some(), "`--template`", &["lock"]),
         (args.language.is_some(), "`--language`", &["system"]),
         (args.binary.is_some(), "`--binary`", &["workflow", "sweep"]),
         (args.parts.is_some(), "`--parts`", &["sweep", "workflow"]),

@@ -1,0 +1,93 @@
+//! Write a lock service on tokio, and run the same source in fencepost's simulator and in production.
+//!
+//! Use [`net`] and [`fs`] in place of tokio's modules of these names. In a simulated run they reach the simulated
+//! network and disk. Anywhere else they are tokio's. `spawn`, timers, `select!` and channels are tokio's own.
+//!
+//! A client implements [`Lock`], and `service` hands it to fencepost together with the server.
+//! `fencepost new lock mine --template quorum` writes both, and `docs/own-service.md` is the guide.
+//!
+//! **Features.** `simulator` is on by default. Turn it off for production, so that no function of libc is replaced.
+
+#[cfg(feature = "simulator")]
+macro_rules! either {
+    ($value:expr, $it:pat => $use:expr) => {
+        match $value {
+            $crate::simulated::Either::Real($it) => $use,
+            $crate::simulated::Either::Simulated($it) => $use,
+        }
+    };
+}
+
+#[cfg(feature = "simulator")]
+pub mod fs;
+#[cfg(feature = "simulator")]
+pub mod net;
+#[cfg(feature = "simulator")]
+mod simulated;
+
+pub use fencepost_lock::{AcquireRequest, Acquired, Extended, Grant, Lease, Lock, Released};
+pub use fencepost_model::{Mode, Mono, Refusal, Token};
+#[cfg(feature = "simulator")]
+pub use simulated::service;
+#[cfg(not(feature = "simulator"))]
+pub use tokio::{fs, net};
+
+use std::hash::{BuildHasher, RandomState};
+use std::net::SocketAddr;
+use std::sync::LazyLock;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// The configuration that each server and client gets. In production, it comes from your own settings.
+#[derive(Clone, Debug)]
+pub struct Cluster {
+    pub servers: Vec<SocketAddr>,
+    /// The length of a lease.
+    pub ttl: Duration,
+}
+
+/// Converts a time of tokio or `std` for a [`Grant`] or an [`AcquireRequest`].
+pub fn mono(at: impl Into<Instant>) -> Mono {
+    Mono(at.into().duration_since(zero()).as_nanos() as u64)
+}
+
+/// The inverse of [`mono`].
+pub fn instant(at: Mono) -> Instant {
+    zero() + Duration::from_nanos(at.0)
+}
+
+fn zero() -> Instant {
+    static REAL: LazyLock<Instant> = LazyLock::new(Instant::now);
+    #[cfg(feature = "simulator")]
+    if let Some(machine) = simulated::Machine::current() {
+        return machine.zero;
+    }
+    *REAL
+}
+
+/// A random number for one attempt to get a lock. Called in `acquire` itself, it also tells [`report_holder`] whose
+/// attempt that is.
+pub fn attempt_id() -> u64 {
+    let id = RandomState::new().hash_one(());
+    #[cfg(feature = "simulator")]
+    simulated::name_attempt(id);
+    id
+}
+
+/// Reports that this server has just granted or extended a lock for one `ttl`, or has freed it (`None`). `holder` is
+/// an [`attempt_id`]. An expiry needs no report. Outside a simulated run, this does nothing.
+///
+/// This is optional, and adds the property `exclusive-grant`. With a leader, only the leader reports. Otherwise a
+/// grant counts once a majority has reported it.
+#[cfg_attr(not(feature = "simulator"), expect(unused_variables, reason = "only the simulator listens"))]
+pub fn report_holder(lock: &str, holder: Option<u64>) {
+    #[cfg(feature = "simulator")]
+    simulated::report(|| simulated::Call::Holder(lock.to_owned(), holder));
+}
+
+/// Reports that this server has begun to lead. Outside a simulated run, this does nothing.
+#[cfg_attr(not(feature = "simulator"), expect(unused_variables, reason = "only the simulator listens"))]
+pub fn report_leader(term: u64) {
+    #[cfg(feature = "simulator")]
+    simulated::report(|| simulated::Call::Leader(term));
+}

@@ -1,0 +1,73 @@
+//! Replaces the functions of glibc through which a simulated process would sleep, or leave the simulation. All other
+//! code gets the real ones.
+
+use super::machine::{Call, Machine};
+use libc::{addrinfo, c_char, c_int, c_void, epoll_event, mode_t};
+
+const REAL_SOCKET: &str =
+    "the lock tried to open a real socket; use `fencepost_io::net` in place of `tokio::net` or `std::net`";
+const REAL_FILE: &str = "the lock tried to write a real file; use `fencepost_io::fs` in place of `std::fs`";
+const REAL_NAME: &str = "the lock tried to look up a host name; use the addresses in `Cluster::servers`";
+
+/// Returns at once, and tells the host how long tokio wanted to sleep. That is the only way to learn its next timer.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn epoll_wait(set: c_int, events: *mut epoll_event, most: c_int, millis: c_int) -> c_int {
+    let Some(machine) = Machine::current() else {
+        // SAFETY: the arguments are those of the caller.
+        return unsafe { libc::epoll_pwait(set, events, most, millis, std::ptr::null()) };
+    };
+    let mut pending = machine.pending();
+    pending.sleep = Some(millis);
+    pending.host.iter().for_each(std::task::Waker::wake_by_ref);
+    0
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn socket(domain: c_int, kind: c_int, protocol: c_int) -> c_int {
+    // SAFETY: the call has no pointers.
+    if refuse(REAL_SOCKET) {
+        -1
+    } else {
+        unsafe { libc::syscall(libc::SYS_socket, domain, kind, protocol) as c_int }
+    }
+}
+
+/// `mode` has no meaning unless the flags create a file.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn open64(path: *const c_char, flags: c_int, mode: mode_t) -> c_int {
+    let writes = flags & (libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT) != 0;
+    // SAFETY: the arguments are those of the caller.
+    if writes && refuse(REAL_FILE) {
+        -1
+    } else {
+        unsafe { libc::openat64(libc::AT_FDCWD, path, flags, mode) }
+    }
+}
+
+#[unsafe(no_mangle)]
+unsafe extern "C" fn getaddrinfo(
+    host: *const c_char,
+    service: *const c_char,
+    hints: *const addrinfo,
+    found: *mut *mut addrinfo,
+) -> c_int {
+    type Find =
+        unsafe extern "C" fn(*const c_char, *const c_char, *const addrinfo, *mut *mut addrinfo) -> c_int;
+    if refuse(REAL_NAME) {
+        return libc::EAI_SYSTEM;
+    }
+    // SAFETY: glibc's function has this type, and the arguments are those of the caller.
+    unsafe {
+        let original = libc::dlsym(libc::RTLD_NEXT, c"getaddrinfo".as_ptr());
+        std::mem::transmute::<*mut c_void, Find>(original)(host, service, hints, found)
+    }
+}
+
+/// If a simulated process is running, makes its run unclear, sets `errno`, and returns `true`.
+fn refuse(reason: &'static str) -> bool {
+    let Some(machine) = Machine::current() else { return false };
+    machine.call(Call::NotSimulated(reason));
+    // SAFETY: each thread has its own `errno`.
+    unsafe { *libc::__errno_location() = libc::EPERM };
+    true
+}

@@ -1,0 +1,115 @@
+//! The simulated machine as tasks see it. They must be `Send`, so they queue their calls instead of touching the world.
+
+use super::disk::{Disk, Snapshot};
+use super::socket::{Route, Stream};
+use fencepost_model::OpTag;
+use std::cell::{Cell, RefCell};
+use std::io;
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::task::Waker;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::Instant;
+
+thread_local! {
+    static CURRENT: RefCell<Option<Arc<Machine>>> = const { RefCell::new(None) };
+    /// Whether `CURRENT` is set. Unlike that, it can be read while a thread starts or ends.
+    static IS_ENTERED: Cell<bool> = const { Cell::new(false) };
+}
+
+pub(crate) type Answer<T> = oneshot::Sender<io::Result<T>>;
+
+/// A task's request to the kernel of its machine.
+pub(crate) enum Call {
+    Listen(SocketAddr, mpsc::UnboundedSender<Stream>, Answer<SocketAddr>),
+    Connect(SocketAddr, Answer<Stream>),
+    /// No bytes mean that the stream is shut down for writing.
+    Write(Route, Vec<u8>),
+    Close(Route),
+    /// Gives up the connections that nobody waits for any more.
+    CancelConnects,
+    Sync(Snapshot, Answer<()>),
+    Attempt(u64, OpTag),
+    Holder(String, Option<u64>),
+    Leader(u64),
+    /// The server's main function has returned, as this text says.
+    Exit(String),
+    NotSimulated(&'static str),
+}
+
+/// One life of a simulated process.
+pub(crate) struct Machine {
+    /// The `Instant` at which the machine's monotonic clock read zero.
+    pub zero: Instant,
+    disk: Arc<Mutex<Disk>>,
+    pending: Mutex<Pending>,
+}
+
+/// All that has happened since the host last looked.
+#[derive(Default)]
+pub(super) struct Pending {
+    pub calls: Vec<Call>,
+    /// The milliseconds for which the runtime wants to sleep; negative for ever.
+    pub sleep: Option<i32>,
+    /// Woken when `sleep` is set.
+    pub host: Option<Waker>,
+}
+
+/// A guard for which a machine is the current one.
+pub(super) struct Entered;
+
+impl Machine {
+    pub(super) fn new(zero: Instant, disk: Arc<Mutex<Disk>>) -> Arc<Machine> {
+        Arc::new(Machine { zero, disk, pending: Mutex::default() })
+    }
+
+    /// The machine whose code is running; `None` outside a simulated run.
+    pub fn current() -> Option<Arc<Machine>> {
+        IS_ENTERED.get().then(|| CURRENT.with_borrow(Option::clone)).flatten()
+    }
+
+    pub(super) fn enter(self: &Arc<Machine>) -> Entered {
+        CURRENT.set(Some(self.clone()));
+        IS_ENTERED.set(true);
+        Entered
+    }
+
+    pub fn disk(&self) -> MutexGuard<'_, Disk> {
+        self.disk.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn pending(&self) -> MutexGuard<'_, Pending> {
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn call(&self, call: Call) {
+        self.pending().calls.push(call);
+    }
+
+    /// Makes a call, and waits for its answer.
+    pub async fn ask<T>(&self, call: impl FnOnce(Answer<T>) -> Call) -> io::Result<T> {
+        let (answer, answered) = oneshot::channel();
+        self.call(call(answer));
+        answered.await.map_err(io::Error::other)?
+    }
+}
+
+impl std::fmt::Debug for Machine {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("simulated")
+    }
+}
+
+impl Drop for Entered {
+    fn drop(&mut self) {
+        IS_ENTERED.set(false);
+        CURRENT.take();
+    }
+}
+
+/// Makes a call if a simulated machine is running.
+pub(crate) fn report(call: impl FnOnce() -> Call) {
+    if let Some(machine) = Machine::current() {
+        machine.call(call());
+    }
+}

@@ -1,0 +1,27 @@
+//! Runs each simulated process on a tokio runtime of its own. The crate's README describes the parts.
+
+mod client;
+mod disk;
+mod file;
+mod host;
+mod kernel;
+#[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+mod libc_hooks;
+mod machine;
+mod service;
+mod socket;
+mod tcp;
+
+pub(crate) use client::name_attempt;
+pub(crate) use disk::Access;
+pub(crate) use file::OpenFile;
+pub(crate) use machine::{Call, Machine, report};
+pub use service::service;
+pub(crate) use socket::{Listener, Stream};
+
+/// A socket or file of tokio, or its simulated counterpart.
+#[derive(Debug)]
+pub(crate) enum Either<R, S> {
+    Real(R),
+    Simulated(S),
+}

@@ -1,0 +1,212 @@
+//! The kernel's side of TCP. Each connection between two machines travels over one link of the simulator.
+
+use super::machine::{Answer, Machine};
+use super::socket::{Incoming, Route, Stream};
+use fencepost_model::{ProcessId, ProcessRole, Roster};
+use fencepost_sim::{LinkId, MessageLabel, ServerContext};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::io::{self, ErrorKind};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::rc::Rc;
+use std::sync::Arc;
+use tokio::sync::mpsc::UnboundedSender;
+
+/// The label of messages that belong to no call of a client.
+const DATA: &str = "data";
+/// The first port that the kernel chooses by itself.
+const FIRST_FREE_PORT: u16 = 32_768;
+
+pub(super) fn address_of(process: ProcessId) -> IpAddr {
+    Ipv4Addr::from_bits(Ipv4Addr::new(10, 0, 0, 1).to_bits() + process.0).into()
+}
+
+/// The contents of TCP's headers, which a link does not carry. All machines of a run share them.
+pub(super) struct Network {
+    machines: BTreeMap<IpAddr, ProcessId>,
+    /// The addresses of the caller and of the called, while a link opens. The entry of a refused link is removed.
+    opening: RefCell<BTreeMap<LinkId, [SocketAddr; 2]>>,
+    /// For each end that was closed in order, the number of messages that it had sent.
+    closed: RefCell<BTreeMap<(LinkId, ProcessId), u64>>,
+}
+
+impl Network {
+    pub fn of(roster: &Roster) -> Network {
+        let all = (0..).map(ProcessId).zip(&roster.processes);
+        let own = all.filter(|(_, process)| process.role != ProcessRole::Resource);
+        let machines = own.map(|(id, _)| (address_of(id), id)).collect();
+        Network { machines, opening: RefCell::default(), closed: RefCell::default() }
+    }
+}
+
+/// The body of a message on a link.
+pub(super) struct Segment {
+    bytes: Vec<u8>,
+    /// The label for whatever the receiver sends back.
+    answer: &'static str,
+}
+
+struct End {
+    feed: UnboundedSender<Incoming>,
+    peer: ProcessId,
+    answer: &'static str,
+    sent: u64,
+    received: u64,
+}
+
+/// The listeners and connections of one process.
+pub(super) struct Sockets {
+    machine: Arc<Machine>,
+    network: Rc<Network>,
+    me: ProcessId,
+    listeners: BTreeMap<u16, (IpAddr, UnboundedSender<Stream>)>,
+    connecting: BTreeMap<LinkId, Answer<Stream>>,
+    ends: BTreeMap<Route, End>,
+    /// The number of ports that the kernel has chosen.
+    chosen: u64,
+}
+
+impl Sockets {
+    pub fn new(machine: Arc<Machine>, network: Rc<Network>, me: ProcessId) -> Sockets {
+        let (listeners, connecting, ends) = Default::default();
+        Sockets { machine, network, me, listeners, connecting, ends, chosen: 0 }
+    }
+
+    fn is_own(&self, address: IpAddr) -> bool {
+        address.is_unspecified() || address.is_loopback() || address == address_of(self.me)
+    }
+
+    fn free_port(&mut self) -> u16 {
+        self.chosen += 1;
+        FIRST_FREE_PORT + (self.chosen % u64::from(FIRST_FREE_PORT)) as u16
+    }
+
+    fn listener(&self, at: SocketAddr) -> Option<UnboundedSender<Stream>> {
+        let (bound, accept) = self.listeners.get(&at.port())?;
+        (!accept.is_closed() && (bound.is_unspecified() || *bound == at.ip())).then(|| accept.clone())
+    }
+
+    fn add(&mut self, route: Route, peer: ProcessId, addresses: [SocketAddr; 2]) -> Stream {
+        let (stream, feed) = Stream::new(self.machine.clone(), route, addresses);
+        self.ends.insert(route, End { feed, peer, answer: DATA, sent: 0, received: 0 });
+        stream
+    }
+
+    pub fn listen(&mut self, mut at: SocketAddr, accept: UnboundedSender<Stream>) -> io::Result<SocketAddr> {
+        if at.port() == 0 {
+            at.set_port(self.free_port());
+        }
+        if !self.is_own(at.ip()) {
+            return Err(ErrorKind::AddrNotAvailable.into());
+        } else if self.listeners.get(&at.port()).is_some_and(|(_, other)| !other.is_closed()) {
+            return Err(ErrorKind::AddrInUse.into());
+        }
+        self.listeners.insert(at.port(), (at.ip(), accept));
+        Ok(at)
+    }
+
+    pub fn connect(&mut self, world: &mut ServerContext<'_>, to: SocketAddr, answer: Answer<Stream>) {
+        let from = SocketAddr::new(address_of(self.me), self.free_port());
+        if self.is_own(to.ip()) {
+            let _ = answer.send(self.connect_within(from, to));
+        } else if let Some(peer) = self.network.machines.get(&to.ip()) {
+            let link = world.connect(*peer);
+            self.network.opening.borrow_mut().insert(link, [from, to]);
+            self.connecting.insert(link, answer);
+        } else {
+            let _ = answer.send(Err(ErrorKind::HostUnreachable.into()));
+        }
+    }
+
+    fn connect_within(&mut self, from: SocketAddr, to: SocketAddr) -> io::Result<Stream> {
+        let accept = self.listener(to).ok_or(ErrorKind::ConnectionRefused)?;
+        let _ = accept.send(self.add(Route::Loopback(2 * self.chosen), self.me, [to, from]));
+        Ok(self.add(Route::Loopback(2 * self.chosen + 1), self.me, [from, to]))
+    }
+
+    pub fn cancel_connects(&mut self, world: &mut ServerContext<'_>) {
+        self.connecting.retain(|link, answer| {
+            let is_wanted = !answer.is_closed();
+            if !is_wanted {
+                world.close(*link);
+            }
+            is_wanted
+        });
+    }
+
+    /// `call` is the client's call to which the bytes belong.
+    pub fn write(
+        &mut self,
+        world: &mut ServerContext<'_>,
+        route: Route,
+        bytes: Vec<u8>,
+        call: Option<MessageLabel>,
+    ) {
+        match (route, self.ends.get_mut(&route)) {
+            (_, None) => {}
+            (Route::Loopback(end), _) => {
+                self.ends.get(&Route::Loopback(end ^ 1)).map(|peer| peer.feed.send(Ok(bytes)));
+            }
+            (Route::Link(link), Some(end)) => {
+                let call = call.filter(|_| !bytes.is_empty());
+                let MessageLabel { ask, answer } =
+                    call.unwrap_or(MessageLabel { ask: end.answer, answer: DATA });
+                let (label, size) = (if bytes.is_empty() { "shutdown" } else { ask }, bytes.len());
+                end.sent += 1;
+                world.write_sized(link, label, Box::new(Segment { bytes, answer }), size);
+            }
+        }
+    }
+
+    pub fn close(&mut self, world: &mut ServerContext<'_>, route: Route) {
+        match (route, self.ends.remove(&route)) {
+            (_, None) => {}
+            (Route::Loopback(end), _) => drop(self.ends.remove(&Route::Loopback(end ^ 1))),
+            (Route::Link(link), Some(end)) => {
+                self.network.closed.borrow_mut().insert((link, self.me), end.sent);
+                world.close(link);
+            }
+        }
+    }
+
+    /// Closes all connections in order, as the kernel does for a process that was killed.
+    pub fn close_all(&mut self, world: &mut ServerContext<'_>) {
+        Vec::from_iter(self.ends.keys().copied()).into_iter().for_each(|route| self.close(world, route));
+    }
+
+    pub fn linked(&mut self, world: &mut ServerContext<'_>, link: LinkId, peer: ProcessId) {
+        let (addresses, route) = (self.network.opening.borrow().get(&link).copied(), Route::Link(link));
+        let accept = addresses.and_then(|[_, to]| self.listener(to));
+        match (self.connecting.remove(&link), addresses, accept) {
+            (None, Some([from, to]), Some(accept)) => {
+                return drop(accept.send(self.add(route, peer, [to, from])));
+            }
+            (Some(answer), Some(addresses), _) => drop(answer.send(Ok(self.add(route, peer, addresses)))),
+            (answer, ..) => {
+                answer.map(|answer| answer.send(Err(ErrorKind::ConnectionRefused.into())));
+                world.close(link);
+            }
+        }
+        self.network.opening.borrow_mut().remove(&link);
+    }
+
+    pub fn receive(&mut self, link: LinkId, Segment { bytes, answer }: Segment) {
+        if let Some(end) = self.ends.get_mut(&Route::Link(link)) {
+            end.received += 1;
+            if !bytes.is_empty() {
+                end.answer = answer;
+            }
+            let _ = end.feed.send(Ok(bytes));
+        }
+    }
+
+    pub fn unlinked(&mut self, link: LinkId) {
+        if let Some(answer) = self.connecting.remove(&link) {
+            let _ = answer.send(Err(ErrorKind::ConnectionRefused.into()));
+        } else if let Some(end) = self.ends.remove(&Route::Link(link))
+            && self.network.closed.borrow_mut().remove(&(link, end.peer)) != Some(end.received)
+        {
+            let _ = end.feed.send(Err(ErrorKind::ConnectionReset.into()));
+        }
+    }
+}

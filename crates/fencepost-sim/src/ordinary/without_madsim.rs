@@ -1,0 +1,33 @@
+//! Runs ordinary Rust in a build that cannot replace its clocks.
+
+use fencepost_model::{DrawKey, Mono, Wall};
+use std::cell::Cell;
+
+thread_local! {
+    /// Whether code under test has read a clock of `std`.
+    pub(super) static HAS_READ_CLOCK: Cell<bool> = const { Cell::new(false) };
+}
+
+const REAL_CLOCK: &str = "the lock read `SystemTime` or `Instant`, and this build cannot simulate those. Build it \
+                          with `--cfg madsim`, as `.cargo/config.toml` of a lock project does unless RUSTFLAGS is set";
+
+/// Watches the use of `std` during one run.
+pub(crate) struct StdLibrary;
+
+impl StdLibrary {
+    pub fn control<T>(_: DrawKey, _keeps_log: bool, work: impl FnOnce(StdLibrary) -> T) -> T {
+        HAS_READ_CLOCK.set(false);
+        work(StdLibrary)
+    }
+
+    pub const fn set_clocks(&self, _: Wall, _: Mono) {}
+
+    pub const fn take_log_lines(&self) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// The reason why the run says nothing about the lock; `None` if there is none.
+    pub fn take_doubt(&self) -> Option<&'static str> {
+        HAS_READ_CLOCK.take().then_some(REAL_CLOCK)
+    }
+}

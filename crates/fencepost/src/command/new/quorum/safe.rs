@@ -1,0 +1,10 @@
+//! Tests the lock under simulated faults. A failing test prints what happened in one failing run.
+
+use {{crate}}::system;
+
+/// Draws clients, work and faults, and fails if your lock breaks a promise. This is a tenth of the work of
+/// `cargo run --release -- verify`.
+#[test]
+fn it_keeps_its_promises() {
+    fencepost::verify("{{name}}", system()).effort(0.1).assert_held();
+}

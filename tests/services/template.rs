@@ -1,0 +1,94 @@
+//! Tests the project of `new lock --template quorum`, and the guide that is based on it.
+
+use super::Trial;
+use crate::support::{CommandOutput, ROOT, TempProject, command_in, succeed};
+use fencepost::sim::Service;
+use std::collections::BTreeSet;
+
+#[path = "../../crates/fencepost/src/command/new/quorum"]
+mod my_lock {
+    pub mod client;
+    pub mod protocol;
+    pub mod server;
+}
+
+mod real {
+    use super::my_lock;
+
+    include!("../../crates/fencepost/src/command/new/quorum/real.rs");
+
+    #[test]
+    fn the_same_source_runs_on_real_sockets_and_files() {
+        main().unwrap();
+    }
+}
+
+fn system() -> Service {
+    fencepost_io::service(3, my_lock::server::serve, my_lock::client::Client::new).with_tokens()
+}
+
+#[test]
+fn it_passes_its_own_test() {
+    let result = fencepost::verify("mine", system()).effort(0.1).run().unwrap();
+    assert_eq!(result.exit, fencepost::Exit::AsExpected, "{}", result.message);
+    assert!(
+        result.message.contains("exclusive-grant") && result.message.contains("fencing"),
+        "{}",
+        result.message
+    );
+}
+
+#[test]
+fn its_runs_repeat_on_any_thread() {
+    let faults = "[[fault]]\nevery = '700ms'\npower-cut = { who = 'minority', restart-after = '100ms' }\n\
+                  [[fault]]\nevery = '900ms'\ncancel = { who = 'client' }";
+    let trial = Trial::of(system(), &format!("length = '3s'\n[clients]\ncount = 3\n{faults}"));
+    let digests = |record| Vec::from_iter((0..5).map(|seed| trial.run(seed, record).digest));
+    let (first, second) = std::thread::scope(|scope| (scope.spawn(|| digests(true)).join(), digests(false)));
+    assert_eq!(first.unwrap(), second);
+    assert_eq!(BTreeSet::from_iter(second).len(), 5);
+}
+
+const GUIDE: &str = include_str!("../../docs/own-service.md");
+
+#[test]
+fn the_code_in_the_guide_is_compiled() {
+    let project = TempProject::new();
+    succeed(project.command("new lock mine --template quorum --checkout").arg(ROOT));
+    let words = |code: &str| code.split_whitespace().collect::<String>();
+    let files = ["lib", "server", "client"].map(|name| project.read(&format!("mine/src/{name}.rs")));
+    let compiled = words(&(files.concat() + include_str!("on_raft.rs") + include_str!("protocol_only.rs")));
+    let blocks =
+        Vec::from_iter(GUIDE.split("```rust").skip(1).map(|block| block.split("```").next().unwrap()));
+    assert!(blocks.len() > 2);
+    blocks.iter().for_each(|code| assert!(compiled.contains(&words(code)), "not compiled: {code}"));
+}
+
+/// Follows the guide: the template holds, its bug is found and kept, and the fix mends the regression.
+#[test]
+#[ignore = "needs --long"]
+fn long_sweep_the_guide_from_the_template_to_the_regression() {
+    let project = TempProject::new();
+    succeed(project.command("new lock mine --template quorum --checkout").arg(ROOT));
+    let cargo = |args: &str, flags: Option<&str>| {
+        let mut cargo = command_in(project.path("mine"), "cargo", args);
+        cargo
+            .env_remove("RUSTFLAGS")
+            .env_remove("CARGO_ENCODED_RUSTFLAGS")
+            .envs(flags.map(|it| ("RUSTFLAGS", it)));
+        CommandOutput::of(cargo.env("CARGO_TARGET_DIR", project.path("target")))
+    };
+    cargo("test --offline", None).expect(0, &["1 passed"]);
+    let sound = project.read("mine/src/server.rs");
+    project.write(
+        "mine/src/server.rs",
+        sound.replace("let until = Instant::now() + ttl;", "let until = Instant::now();"),
+    );
+    cargo("run --offline -- verify --first", None).expect(1, &["scenarios/regressions"]);
+    cargo("run --offline -- run regressions", None).expect(1, &[]);
+    project.write("mine/src/server.rs", sound);
+    cargo("run --offline -- run regressions", None).expect(0, &[]);
+    cargo("run --offline --example real --no-default-features", None)
+        .expect(0, &["the second client has the lock"]);
+    cargo("run --offline -- verify", Some("")).expect(2, &["tokio_unstable"]);
+}
