@@ -58,6 +58,7 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
     let page = project.read("reports/latest/index.html");
     let order = [
         "id=\"grid\"",
+        "<figure class=\"stepper\"",
         "<figure class=\"run\"",
         "id=\"edge\"",
         "id=\"latency\"",

@@ -144,7 +144,7 @@ fn story(advised: &AdviceResult, replayed: &Replayed, path: &str) -> Markup {
         @if let Some(row) = advised.worst() {
             p { "The shortest run that shows it, with a " strong { (headline::noun(row.hazard)) } "." }
         }
-        (first_screen(replayed).0)
+        (first_screen(replayed))
         ol.events { @for sentence in narrative_of(replayed) { li { (format::sentence(&sentence)) } } }
         pre { "fencepost replay " (quoted(path)) }
     }

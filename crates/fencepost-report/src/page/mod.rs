@@ -1,8 +1,8 @@
 //! The report on a stored run: a self-contained HTML page, a short summary, and a decision record.
 //!
 //! A page is built only from the stored run and the data sheets of its locks, so the same store
-//! gives the same bytes. It needs no script and loads nothing over the network. Names from outside
-//! (scenarios, variants, owners) are escaped.
+//! gives the same bytes. It loads nothing over the network, and only its steppers need a script. Names from
+//! outside (scenarios, variants, owners) are escaped.
 //!
 //! ```text
 //!  StoredSweep ──> LoadedRun ──> LockResults ──────> page, summary, decision
@@ -20,6 +20,7 @@ mod loaded_run;
 mod plot;
 mod recommendation;
 mod section;
+pub(crate) mod stepper;
 mod summary;
 #[cfg(test)]
 mod tests;
@@ -114,8 +115,9 @@ pub(crate) fn document(title: &str, body: &Markup) -> String {
                 // Without this line, browsers request a favicon.
                 link rel="icon" href="data:,";
                 style { (PreEscaped(include_str!("style.css"))) }
+                (stepper::style(body))
             }
-            body { (body) }
+            body { (body) (stepper::script(body)) }
         }
     };
     page.into_string()

@@ -12,19 +12,18 @@ use maud::{Markup, PreEscaped, html};
 /// The number of rows that fit on the first screen, below a headline.
 pub(super) const FIRST_SCREEN: usize = 14;
 
-/// Draws the worst violation and what led to it. Also returns how many rows and violations were left out.
-pub(crate) fn first_screen(replayed: &Replayed) -> (Markup, usize) {
+/// Draws the worst violation and what led to it.
+pub(crate) fn first_screen(replayed: &Replayed) -> Markup {
     first_screen_named(replayed, &PictureOptions::default().name)
 }
 
 /// Like [`first_screen`], for a page with several pictures. `name` has to be unique there.
-pub(super) fn first_screen_named(replayed: &Replayed, name: &str) -> (Markup, usize) {
+pub(super) fn first_screen_named(replayed: &Replayed, name: &str) -> Markup {
     let whole = RecordedRun::of(replayed);
     let judgement = about_the_worst(&whole);
     let run = RecordedRun { judgement: &judgement, ..whole };
     let options = PictureOptions::new(name, false, FIRST_SCREEN);
-    let (markup, left_out) = figure(run, titles(replayed), options);
-    (markup, left_out + whole.violations().count() - run.violations().count())
+    figure(run, titles(replayed), options)
 }
 
 /// Draws the worst violation of a run and what led to it, below a headline, for use as image files. The first
@@ -53,22 +52,16 @@ fn titles(replayed: &Replayed) -> (&str, &str) {
     (&replayed.plan.variant.lock, replayed.scenario.as_ref().map_or("", |scenario| &scenario.title))
 }
 
-pub(super) fn of_replay(replayed: &Replayed, options: PictureOptions) -> (Markup, usize) {
-    figure(RecordedRun::of(replayed), titles(replayed), options)
-}
-
-/// Draws both pictures, and returns how many rows the wide one leaves out. `titles` are the title and the
-/// subtitle for screen readers.
-pub(super) fn figure(run: RecordedRun<'_>, titles: (&str, &str), options: PictureOptions) -> (Markup, usize) {
+/// Draws both pictures. `titles` are the title and the subtitle for screen readers.
+pub(super) fn figure(run: RecordedRun<'_>, titles: (&str, &str), options: PictureOptions) -> Markup {
     let phone =
         PictureOptions { name: format!("{}-phone", options.name), form: PictureForm::Phone, ..options };
     let wide = draw(run, titles, &PictureOptions { form: PictureForm::Page, ..options });
     let narrow = draw(run, titles, &phone);
-    let markup = html! {
+    html! {
         figure.run {
             div.wide { (PreEscaped(wide.svg)) }
             div.narrow { (PreEscaped(narrow.svg)) }
         }
-    };
-    (markup, wide.left_out)
+    }
 }

@@ -42,6 +42,6 @@ impl HistoryDiagram<'_> {
     pub fn figure(&self, name: &str) -> String {
         let run = RecordedRun { imported: None, ..self.recorded() };
         let options = PictureOptions::new(name, true, figure::FIRST_SCREEN);
-        figure::figure(run, (self.title, self.subtitle), options).0.into_string()
+        figure::figure(run, (self.title, self.subtitle), options).into_string()
     }
 }

@@ -1,34 +1,26 @@
-//! A replay as a self-contained HTML page. The result and the picture that shows it come first.
+//! A replay as a self-contained HTML page. The result and the stepper come first.
 
-use super::svg::{PictureOptions, messages};
+use super::stepper::stepper;
+use super::steps::StepLimits;
 use super::{fault_text, figure, headline, narrative_of, recorded_run};
 use crate::page::{document, format};
 use crate::sentence;
 use fencepost_model::{Verdict, Violation, property_name};
 use fencepost_sweep::Replayed;
 use fencepost_sweep::store::quoted;
-use maud::{Markup, PreEscaped, html};
+use maud::{Markup, html};
 
-/// The maximum number of rows in the page's detailed diagram, unless every event is requested.
-const MAX_ROWS: usize = 80;
-
+/// `every_event` lifts the limit on the number of steps.
 pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
-    let (first, left_out) = figure::first_screen(replayed);
+    let limits = if every_event { StepLimits::NONE } else { StepLimits::PAGE };
     let body = html! {
         main.story {
             (head(replayed))
-            (first)
+            (stepper(&recorded_run::RecordedRun::of(replayed), limits, "Add `--all` to the command for every step."))
+            noscript { (figure::first_screen(replayed)) p.note { "With JavaScript, you can step through this run." } }
             section #account { h2 { "What happened" } (story(replayed)) }
             section #verdicts { h2 { "All results" } (verdicts(replayed)) }
-            @if left_out > 0 || every_event { section #steps { h2 { "Step by step" } (steps(replayed, every_event)) } }
             section #faults { h2 { "Injected faults" } (faults(replayed)) }
-            section #messages {
-                h2 { "Messages" }
-                details {
-                    summary { "Who sent what to whom, and when it arrived" }
-                    figure.lanes { (PreEscaped(messages(replayed, &PictureOptions::new("messages", every_event, MAX_ROWS)).svg)) }
-                }
-            }
             section #repeat { h2 { "Run it again" } pre { "fencepost replay " (quoted(&replayed.called)) } }
         }
     };
@@ -51,11 +43,6 @@ fn head(replayed: &Replayed) -> Markup {
             }
         }
     }
-}
-
-fn steps(replayed: &Replayed, every_event: bool) -> Markup {
-    let rows = if every_event { usize::MAX } else { MAX_ROWS };
-    figure::of_replay(replayed, PictureOptions::new("steps", every_event, rows)).0
 }
 
 fn story(replayed: &Replayed) -> Markup {

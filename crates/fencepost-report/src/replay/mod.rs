@@ -9,11 +9,14 @@ mod history_diagram;
 mod html;
 mod lane_state;
 mod lanes;
+mod machine_clock;
 mod mark;
 mod narrative;
 mod program_log;
 mod proof;
 pub(crate) mod recorded_run;
+mod stepper;
+mod steps;
 mod svg;
 mod total_loss;
 mod verdicts;
@@ -61,14 +64,15 @@ pub fn replay_story(replayed: &Replayed, options: &ReplayOptions) -> String {
     text + &format!("\n{}\n{}", diagram_and_account(replayed, options), verdicts::verdicts(replayed))
 }
 
-/// The picture of a run and its account in prose, for a page that may have many of them.
+/// The stepper of a run and its account in prose, for a page that may have many of them. A still picture for
+/// browsers without JavaScript comes last.
 pub(crate) fn story_in_a_page(replayed: &Replayed) -> String {
-    let (figure, _) =
-        figure::first_screen_named(replayed, &format!("run-{:08x}", replayed.result.digest >> 32));
-    let sentences = narrative_of(replayed);
+    let (run, more) =
+        (recorded_run::RecordedRun::of(replayed), "`fencepost replay` with `--html` shows the whole run.");
     let story = maud::html! {
-        (figure)
-        ol.events { @for sentence in &sentences { li { (crate::page::format::sentence(sentence)) } } }
+        (stepper::stepper(&run, steps::StepLimits::STORY, more))
+        ol.events { @for sentence in narrative_of(replayed) { li { (crate::page::format::sentence(&sentence)) } } }
+        noscript { (figure::first_screen_named(replayed, &format!("run-{:08x}", replayed.result.digest >> 32))) }
     };
     story.into_string()
 }

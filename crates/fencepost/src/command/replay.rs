@@ -44,7 +44,7 @@ pub(crate) struct ReplayArgs {
     /// Draw the messages between processes into an SVG file; `-` writes to standard output
     #[arg(long, value_name = "FILE", conflicts_with_all = ["plan", "format", "verbose"])]
     pub messages: Option<PathBuf>,
-    /// Write an HTML page with the story and both diagrams; `-` writes to standard output
+    /// Write an HTML page on which you can step through the run; `-` writes to standard output
     #[arg(long, value_name = "FILE", conflicts_with_all = ["plan", "format", "verbose"])]
     pub html: Option<PathBuf>,
 }
@@ -204,10 +204,10 @@ mod tests {
                 replay_html(&replayed.unwrap_or_else(|_| panic!("{case} runs")), false)
             };
             let first = page();
-            assert!(!first.contains("<script") && !first.contains("src="), "{case}");
+            assert!(!first.contains("<script>alert") && !first.contains("src="), "{case}");
             let elsewhere = first.replace("http://www.w3.org/2000/svg", "");
             assert!(!elsewhere.contains("http"), "{case} asks for something over the network");
-            assert!(first.matches("<svg").count() >= 3, "{case}: the run, for a phone as well, and messages");
+            assert!(first.contains("class=\"stepper\"") && first.contains("<noscript><figure"), "{case}");
             assert!(first == page(), "{case} is another page the second time");
         }
     }

@@ -7,9 +7,9 @@ use fencepost_explore::grid::{Cell, Column, Failure, GridLock};
 use fencepost_sweep::store::quoted;
 use maud::{Markup, PreEscaped, html};
 
-/// The limit on the bytes of all pictures in this section. A story beyond it has its sentences and its command.
+/// The limit on the bytes of all steppers and pictures in this section. A story beyond it has its sentences and its command.
 const MAX_PICTURE_BYTES: usize = 480_000;
-/// The part of that limit which each cell of the grid takes away, so that a large page has fewer pictures.
+/// The part of that limit which each cell of the grid takes away, so that a large page has fewer of them.
 const BYTES_PER_CELL: usize = 700;
 
 /// The id of the place on the page that has a cell's story.
@@ -17,10 +17,10 @@ pub fn anchor(cell: &Cell) -> String {
     format!("story-{}", cell.row)
 }
 
-/// Renders the worst failure with its picture; nothing if no lock failed.
+/// Renders the worst failure with its stepper, and its picture for browsers without JavaScript; nothing if no lock failed.
 pub fn opening(report: &ReportContext<'_>) -> Markup {
     let Some((lock, column, cell, _)) = first_failure(&report.tables) else { return html! {} };
-    html! { h2 { "One failure, step by step" } (story(report, (lock, column, cell), &mut { usize::MAX })) }
+    html! { h2 { "One failure, step by step" } (story(report, (lock, column, cell), |whole| whole)) }
 }
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
@@ -28,26 +28,35 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let cells = report.tables.iter().flat_map(|table| table.cells());
     let mut room = MAX_PICTURE_BYTES.saturating_sub(report.loaded.rows.len() * BYTES_PER_CELL);
     let others = cells.filter(|(.., cell)| !cell.failures.is_empty() && cell.row != first.row);
-    let stories: Vec<Markup> = others.map(|place| story(report, place, &mut room)).collect();
+    let stories: Vec<Markup> =
+        others.map(|place| story(report, place, |whole| fitted(whole, &mut room))).collect();
     (!stories.is_empty()).then(|| html! { @for story in stories { (story) } })
 }
 
-/// Tells a cell's worst failure and lists the others. `room` is the number of bytes that pictures may still take.
+/// Shortens a stored story: without its picture for browsers without JavaScript, or to its sentences if it exceeds `room`.
+fn fitted<'a>(whole: &'a str, room: &mut usize) -> &'a str {
+    let story = whole.split_once("<noscript>").map_or(whole, |(story, _)| story);
+    let Some(rest) = room.checked_sub(story.len()) else {
+        return story.split_once("</figure>").map_or("", |(_, sentences)| sentences);
+    };
+    *room = rest;
+    story
+}
+
+/// Tells a cell's worst failure and lists the others. `shorten` selects the part of the stored story to show.
 fn story(
     report: &ReportContext<'_>,
     (lock, column, cell): (&GridLock, &Column, &Cell),
-    room: &mut usize,
+    shorten: impl FnOnce(&str) -> &str,
 ) -> Markup {
     let worst = &cell.failures[0];
-    let picture = report.loaded.story(&column.scenario.id, &lock.head.variant, worst.seed);
-    let picture = picture.filter(|picture| picture.len() <= *room);
-    *room -= picture.as_ref().map_or(0, String::len);
+    let stored = report.loaded.story(&column.scenario.id, &lock.head.variant, worst.seed);
     let head = &report.loaded.rows[cell.row].head;
     html! {
         article.finding id=(anchor(cell)) {
             h3 { (lock.name) " · " (column.scenario.title) ": " span.bad { (head.describe(&worst.violation.property)) } }
             p { (capitalised(&worst.violation.sentence)) ". " span.aside { (capitalised(&worst.violation.excuse)) "." } }
-            @if let Some(picture) = picture { (PreEscaped(picture)) }
+            @if let Some(stored) = &stored { (PreEscaped(shorten(stored))) }
             dl.words { @for failure in &cell.failures { (command(cell, failure)) } }
         }
     }

@@ -1,10 +1,10 @@
 //! Reconstructs the clocks of machines that differ from true time.
 
 use crate::replay::focus::Focus;
+use crate::replay::machine_clock::ReplayedClock;
 use crate::replay::mark::Lane;
 use crate::replay::recorded_run::RecordedRun;
-use fencepost_model::{EventKind, Instant, MachineId, Span, WorldEvent};
-use fencepost_sim::{EPOCH, MachineClock};
+use fencepost_model::{Instant, MachineId, Span};
 
 /// Nanoseconds that a clock may differ from true time and still count as correct.
 const TOLERATED_ERROR: u64 = 20_000_000;
@@ -76,34 +76,17 @@ fn read(
     lanes: &[Lane],
     rows: &[(usize, Instant)],
 ) -> [LocalClock; 2] {
-    let entry = &run.roster.machines[machine.index()];
-    let mut clock = MachineClock::new(0, entry.wall_offset, entry.ppm);
+    let mut clock = ReplayedClock::new(run.roster, machine);
     let new =
         |name| LocalClock { machine, name, lanes: lanes.to_vec(), readings: Vec::new(), errors: Vec::new() };
     let (mut wall, mut mono) = (new("wall clock"), new("monotonic"));
-    let (mut next, mut has_power) = (0, true);
+    let mut next = 0;
     for (before, at) in rows {
         for event in run.history.iter().take(*before).skip(next) {
-            let EventKind::World(world) = &event.kind else { continue };
-            match world {
-                WorldEvent::Stepped { machine: of, by } if *of == machine => clock.step(*by),
-                WorldEvent::RateChanged { machine: of, ppm } if *of == machine => {
-                    clock.set_rate(event.at, *ppm)
-                }
-                WorldEvent::Suspended { machine: of } if *of == machine => clock.suspend(event.at),
-                WorldEvent::Woken { machine: of } if *of == machine => clock.wake(event.at),
-                WorldEvent::PowerLost { machine: of } if *of == machine => has_power = false,
-                WorldEvent::Started { process, .. }
-                    if !has_power && run.roster.machine_of(*process) == machine =>
-                {
-                    has_power = true;
-                    clock.reboot(event.at);
-                }
-                _ => {}
-            }
+            clock.apply(run.roster, event);
         }
         next = next.max(*before);
-        let readings = (clock.wall(*at).0 - EPOCH, i64::try_from(clock.mono(*at).0).unwrap_or(i64::MAX));
+        let readings = clock.readings(*at);
         let truth = i64::try_from(at.0).unwrap_or(i64::MAX);
         for (clock, reading) in [(&mut wall, readings.0), (&mut mono, readings.1)] {
             clock.readings.push(reading);

@@ -9,7 +9,7 @@ use fencepost_check::{BeliefPeriod, PromisePeriod};
 use fencepost_model::{EndReason, EventKind, MachineId, ProcessId, ShownAs, Struck, TenureId, WorldEvent};
 
 /// Whether the server lost the lock's data while the lease was still valid.
-pub(super) fn is_lost_early(promise: &PromisePeriod) -> bool {
+pub(in crate::replay) fn is_lost_early(promise: &PromisePeriod) -> bool {
     let Some((gone, reason)) = promise.gone else { return false };
     promise.ended.map_or(loses_data(reason), |ended| ended > gone)
 }

@@ -1,0 +1,32 @@
+//! The script and the style of the stepper. A page gets them once, however many runs it shows.
+
+use maud::{Markup, PreEscaped, html};
+
+/// The tag that opens a stepper.
+pub(crate) const FIGURE: &str = "<figure class=\"stepper\">";
+
+/// Each module follows those that it imports. They share one scope in the page, so their names have to differ.
+const MODULES: [&str; 7] = [
+    include_str!("dom.js"),
+    include_str!("run.js"),
+    include_str!("words.js"),
+    include_str!("timeline.js"),
+    include_str!("sequence.js"),
+    include_str!("controls.js"),
+    include_str!("stepper.js"),
+];
+
+/// The style for a page with this body; nothing if it has no stepper.
+pub(super) fn style(body: &Markup) -> Markup {
+    html! { @if body.0.contains(FIGURE) { style { (PreEscaped(include_str!("style.css"))) } } }
+}
+
+/// The modules as one script, without their imports and comments; nothing if the body has no stepper.
+pub(super) fn script(body: &Markup) -> Markup {
+    let is_code =
+        |line: &&str| !line.is_empty() && !["import ", "/*", "*", "//"].iter().any(|it| line.starts_with(it));
+    let lines = MODULES.iter().flat_map(|module| module.lines()).map(str::trim).filter(is_code);
+    html! {
+        @if body.0.contains(FIGURE) { script type="module" { @for line in lines { (PreEscaped(line)) "\n" } } }
+    }
+}
