@@ -1,5 +1,6 @@
 //! Tests stored runs, and the reports for people, CI and monitoring.
 
+mod browser;
 pub mod ci;
 mod figures;
 mod monitoring;

@@ -38,6 +38,8 @@ pub enum Measurement {
     Grid,
     /// Time, scaling and memory of `verify`, beside the grid
     Verify,
+    /// The time that Chromium takes to open the page of a long run, and to take a step
+    Page,
 }
 
 const PACKAGE: &str = "fencepost-catalogue";
@@ -66,6 +68,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Systems => (part, crate::bench_systems::run(root)),
         Measurement::Grid => (part, bench_grid::outcome(bench_grid::misses(root))),
         Measurement::Verify => (part, bench_grid::outcome(crate::bench_verify::misses(root))),
+        Measurement::Page => (part, crate::bench_page::run(root)),
         Measurement::Start => (part, crate::bench_start::run(root)),
         Measurement::Try => (part, crate::bench_try::run(root)),
     };

@@ -6,6 +6,7 @@
 mod arm;
 mod bench;
 mod bench_grid;
+mod bench_page;
 mod bench_size;
 mod bench_start;
 mod bench_systems;
@@ -63,7 +64,7 @@ enum Task {
         /// Prepare every project, not only those that tests use
         #[arg(long)]
         all: bool,
-        /// Only run the linters and type checkers of the example services and the plug-ins
+        /// Only run the linters and type checkers of the example services, the plug-ins and the stepper
         #[arg(long)]
         lint: bool,
     },

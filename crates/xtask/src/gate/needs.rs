@@ -11,7 +11,7 @@ use std::process::Command;
 
 /// The need of a test that only `--long` runs.
 const LONG: &str = "--long";
-/// The installed projects in `examples`, and the clients in `systems`.
+/// The installed projects in `examples`, the clients in `systems`, and the driver of the browser.
 pub const EXAMPLES: &str = "examples";
 
 /// The needs that have been looked at, each with its cure if it is not met.

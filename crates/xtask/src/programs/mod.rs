@@ -4,6 +4,7 @@
 //! It installs missing tools if it may, then the libraries of each project. Then it writes
 //! `target/programs.json` and `target/services.json`, which tell tests how to start them.
 
+pub mod browser;
 mod languages;
 mod plugins;
 mod project;
@@ -55,6 +56,7 @@ const SERVERS: &[&str] = &[
     "zookeeper",
     "postgres",
     "mariadbd",
+    "chromium",
 ];
 
 /// The projects to prepare.
@@ -142,6 +144,7 @@ fn prepare(root: &Path, selection: ProgramSelection) -> io::Result<Prepared> {
     prepared
         .problems
         .extend(tools.problem(systems::TOOLS).map_or_else(|| systems::install(root), |it| vec![it]));
+    prepared.problems.extend(browser::install(root, &tools).err());
     for (project, problem) in projects.iter().zip(install(&projects, &tools)) {
         prepared.problems.extend(problem.iter().map(|problem| format!("{}: {problem}", project.name)));
         if project.is_in(&root.join(services::FOLDER)) {
@@ -175,6 +178,7 @@ pub fn is_built(path: &str) -> bool {
     let inside = path.strip_prefix(FOLDER).or_else(|| path.strip_prefix(services::FOLDER));
     let inside = inside.and_then(|path| path.split_once('/'));
     systems::BUILT.contains(&path)
+        || path.strip_prefix(browser::FOLDER) == Some("/node_modules")
         || inside.is_some_and(|(_, folder)| Language::ALL.iter().any(|language| language.built == folder))
 }
 

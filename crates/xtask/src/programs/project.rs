@@ -32,7 +32,7 @@ impl ExampleProject {
         folders.map(|name| ExampleProject::open(folder.join(&name), name)).collect()
     }
 
-    fn open(folder: PathBuf, name: String) -> io::Result<ExampleProject> {
+    pub fn open(folder: PathBuf, name: String) -> io::Result<ExampleProject> {
         let language = Language::ALL.iter().find(|language| folder.join(language.manifest).is_file());
         let unknown = || {
             let manifests: Vec<_> = Language::ALL.iter().map(|language| language.manifest).collect();

@@ -70,6 +70,7 @@ pub const TOOLS: &[Tool] = &[
     tool("go", "go version", "golang-go", Conda("go-nocgo")),
     tool("javac", "javac -version", "default-jdk-headless", Conda("openjdk=17")),
     tool("mvn", "mvn --version", "maven", Conda("maven")),
+    tool("chromium", "chromium --version", "chromium", Impossible),
     tool("valgrind", "valgrind --version", "valgrind", Impossible),
     tool("cargo", "cargo --version", "cargo", Impossible),
 ];
