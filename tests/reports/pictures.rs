@@ -1,12 +1,15 @@
 //! Tests that the pictures and the story of a failure show every event that its evidence rests on.
 
 use crate::support::{CATALOGUE, INDEX};
-use fencepost::report::{Picture, PictureOptions, ReplayOptions, failure_pictures, picture, replay_story};
+use fencepost::report::{
+    Picture, PictureOptions, ReplayOptions, failure_pictures, picture, replay_html, replay_story,
+};
 use fencepost_explore::replay as replay_case;
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Access, Evidence};
 use fencepost_sim::Runtime;
 use fencepost_sweep::{Replayed, RunRequest, ScenarioIndex, Selection};
+use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// The room for a picture on a phone that is 375 pixels wide.
@@ -97,6 +100,20 @@ fn a_lost_update_shows_both_reads_and_both_writes() {
     }
 }
 
+/// Checks that the steps of a page are in the order of time, and that one of its evidence is a violation.
+fn assert_steps_lead_to_the_violation(replayed: &Replayed, case: &str) {
+    let page = replay_html(replayed, false);
+    let json = page.split("application/json\">").nth(1).and_then(|rest| rest.split('<').next()).expect(case);
+    let data: Value = serde_json::from_str(json).unwrap();
+    let (steps, proof) = (data["steps"].as_array().unwrap(), data["proof"].as_array().unwrap());
+    assert!(steps.iter().all(|step| step[0].is_u64()), "{case}: time runs backwards");
+    let index = |value: &Value| value.as_u64().unwrap() as usize;
+    let violations =
+        proof.iter().filter(|step| data["stepKinds"][index(&steps[index(step)][1])] == "violation");
+    let is_violated = replayed.result.judgement.properties.iter().any(|it| it.verdict.is_violated());
+    assert_eq!(violations.count(), usize::from(is_violated), "{case}");
+}
+
 /// The planted bugs give most kinds of evidence. Each picture has the holdings that its caption names.
 #[test]
 fn every_kind_of_failure_shows_the_holdings_that_its_sentence_names() {
@@ -105,6 +122,7 @@ fn every_kind_of_failure_shows_the_holdings_that_its_sentence_names() {
     for (scenario, variant) in selection.variants().filter(|(_, variant)| !variant.defects.is_empty()) {
         let case = format!("{}/{}@0", scenario.id, variant.name);
         let replayed = replay_case(&CATALOGUE, &INDEX, &case, Runtime::best()).unwrap();
+        assert_steps_lead_to_the_violation(&replayed, &case);
         for picture in failure_pictures(&replayed) {
             assert_legible(&picture, &case);
             let text = words(&picture);

@@ -26,6 +26,6 @@ impl TextRenderer for StoredTextRenderer {
     }
 
     fn story(&self, replayed: &Replayed) -> String {
-        crate::replay::story_in_a_page(replayed)
+        crate::replay::story_in_a_page(replayed, crate::replay::StepLimits::STORY)
     }
 }

@@ -9,6 +9,7 @@ mod history_diagram;
 mod html;
 mod lane_state;
 mod lanes;
+mod lost_grants;
 mod machine_clock;
 mod mark;
 mod narrative;
@@ -33,6 +34,7 @@ pub(crate) use figure::first_screen;
 pub use history_diagram::HistoryDiagram;
 pub use html::replay_html;
 pub use program_log::program_log;
+pub(crate) use steps::StepLimits;
 pub use svg::{Picture, PictureOptions, PlacedText, messages, picture};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,11 +68,11 @@ pub fn replay_story(replayed: &Replayed, options: &ReplayOptions) -> String {
 
 /// The stepper of a run and its account in prose, for a page that may have many of them. A still picture for
 /// browsers without JavaScript comes last.
-pub(crate) fn story_in_a_page(replayed: &Replayed) -> String {
-    let (run, more) =
-        (recorded_run::RecordedRun::of(replayed), "`fencepost replay` with `--html` shows the whole run.");
+pub(crate) fn story_in_a_page(replayed: &Replayed, limits: StepLimits) -> String {
+    let run = recorded_run::RecordedRun::of(replayed);
+    let more = "`fencepost replay` with `--html` shows more.";
     let story = maud::html! {
-        (stepper::stepper(&run, steps::StepLimits::STORY, more))
+        (stepper::stepper(&run, limits, more))
         ol.events { @for sentence in narrative_of(replayed) { li { (crate::page::format::sentence(&sentence)) } } }
         noscript { (figure::first_screen_named(replayed, &format!("run-{:08x}", replayed.result.digest >> 32))) }
     };

@@ -40,12 +40,12 @@ pub(super) fn stepper(run: &RecordedRun<'_>, limits: StepLimits, more: &str) -> 
     let json = serde_json::to_string(&RunData::of(run, &shown)).expect("numbers and texts are valid JSON");
     // Nothing in a text may end the element, or look like a command to a CI server.
     let json = json.replace('<', "\\u003c").replace("##", "#\\u0023");
-    let [kept, total] = [shown.total - shown.left_out, shown.total].map(|count| thousands(count as u64));
+    let [left_out, total] = [shown.left_out, shown.total].map(|count| thousands(count as u64));
     html! {
         (PreEscaped(FIGURE))
         script type="application/json" { (PreEscaped(json)) }
         @if shown.left_out > 0 {
-            figcaption { "These are " (kept) " of the run's " (total) " steps. " (format::sentence(more)) }
+            figcaption { (left_out) " of the run's " (total) " steps are left out. " (format::sentence(more)) }
         }
         (PreEscaped("</figure>"))
     }

@@ -2,7 +2,7 @@
 
 use crate::formatting::list;
 use crate::page::format::counted;
-use crate::replay::{ReplayOptions, described, diagram_and_account, story_in_a_page};
+use crate::replay::{ReplayOptions, StepLimits, described, diagram_and_account, story_in_a_page};
 use crate::{sentence, shrunk};
 use fencepost_model::property_name::plain_description;
 use fencepost_model::{Plan, Span};
@@ -48,7 +48,7 @@ impl PromiseReport {
             sentence: sentence::violation(property, violation, &run.result.roster),
             needs: needs(&run.plan),
             story: anstream::adapter::strip_str(&story).to_string(),
-            picture: if has_story { story_in_a_page(run) } else { String::new() },
+            picture: if has_story { story_in_a_page(run, StepLimits::PROMISE) } else { String::new() },
             regression: scenario.unwrap_or_else(|| serde_json::json!(run.plan).to_string()),
             kept: None,
             can_shrink: broken.shrunk.as_ref().is_some_and(|it| it.stopped),

@@ -36,11 +36,12 @@ const BUTTONS = [
 ];
 
 /**
- * Returns the action of a key; `undefined` if the key is meant for the browser or the filter.
+ * Returns the action of a key; `undefined` if the key is meant for the browser, the filter or the slider.
  * @param {KeyboardEvent} event
  */
 export function actionOf(event) {
   if (event.ctrlKey || event.metaKey || event.altKey || event.target instanceof HTMLSelectElement) return undefined;
+  if (event.target instanceof HTMLInputElement && ['ArrowUp', 'ArrowDown'].includes(event.key)) return undefined;
   const actions = KEYS[event.key];
   return (event.shiftKey && actions?.[1]) || actions?.[0];
 }

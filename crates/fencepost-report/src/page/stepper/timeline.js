@@ -30,10 +30,9 @@ export class Timeline {
     this.length = Math.max(run.steps[run.steps.length - 1].at - this.first, SHORTEST_VIEW);
     this.marks = run.steps.filter((step) => step.kind === 'access' || step.kind === 'violation');
     this.rows = run.lanes.map(machineRow);
-    this.axis = element('div', 'axis', element('span', 'unseen', 'true time'));
+    this.axis = withAttributes(element('div', 'axis'), { 'aria-hidden': 'true' });
     const headings = [element('div', 'name', 'machine'), this.axis, element('div', 'state', 'state at this step'), element('div', 'clock', 'its clock')];
     headings.forEach((it) => withAttributes(it, { role: 'columnheader' }));
-    this.axis.setAttribute('aria-hidden', 'true');
     const head = withAttributes(element('div', 'machine heading', ...headings), { role: 'row' });
     this.element = element('div', 'machines', head, ...this.rows.map((it) => it.row));
     withAttributes(this.element, { role: 'table', 'aria-label': 'The machines at this step' });

@@ -7,7 +7,7 @@ use crate::formatting::counted;
 const STEP_BYTES: usize = 24;
 
 #[derive(Clone, Copy)]
-pub(in crate::replay) struct StepLimits {
+pub(crate) struct StepLimits {
     /// The number of main steps around the violation. There are more if its proof spans more.
     pub main: usize,
     /// The room for messages, log lines and routine events.
@@ -18,7 +18,9 @@ impl StepLimits {
     pub const NONE: StepLimits = StepLimits { main: usize::MAX, minor_bytes: usize::MAX };
     /// For a page about one run.
     pub const PAGE: StepLimits = StepLimits { main: 50_000, minor_bytes: 250_000 * STEP_BYTES };
-    /// For one of many stories in a page.
+    /// For a broken promise. The page of `verify` has only a few.
+    pub const PROMISE: StepLimits = StepLimits { main: 500, minor_bytes: 3_000 * STEP_BYTES };
+    /// For one of many stories in a report.
     pub const STORY: StepLimits = StepLimits { main: 60, minor_bytes: 200 * STEP_BYTES };
     /// For a picture with a row for each step.
     pub const PICTURE: StepLimits = StepLimits { main: 30, minor_bytes: 90 * STEP_BYTES };
@@ -68,7 +70,9 @@ fn nearest(steps: &[Step], mut room: usize) -> Vec<bool> {
     let proof = Vec::from_iter((0..steps.len()).filter(|index| steps[*index].is_proof));
     // Causes come before their effects, so a step after a part of the proof counts as further away.
     let distance = |index: usize, part: usize| if index < part { part - index } else { 3 * (index - part) };
-    minor.sort_by_cached_key(|index| proof.iter().map(|part| distance(*index, *part)).min());
+    // A log line says more than a message.
+    let weight = |index: usize| if steps[index].kind == StepKind::Log { 1 } else { 8 };
+    minor.sort_by_cached_key(|index| proof.iter().map(|part| weight(*index) * distance(*index, *part)).min());
     let mut is_kept = Vec::from_iter(steps.iter().map(Step::is_main));
     for index in minor {
         let Some(rest) = room.checked_sub(bytes(&steps[index])) else { break };

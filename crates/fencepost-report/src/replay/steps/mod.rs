@@ -9,7 +9,7 @@ mod tests;
 mod words;
 
 pub(super) use bands::{Band, BandKind};
-pub(super) use excerpt::StepLimits;
+pub(crate) use excerpt::StepLimits;
 pub(super) use lanes::MachineLanes;
 
 use super::focus::Focus;
@@ -93,7 +93,7 @@ impl RunSteps {
             let step = Step { is_proof, ..violation_step(run, property, violation) };
             // The worst of the violations of one event comes first, directly after its cause.
             let place = all.partition_point(|it| {
-                it.event < step.event || it.event == step.event && !(is_proof && it.kind == step.kind)
+                (it.event, it.at, is_proof && it.kind == step.kind) <= (step.event, step.at, false)
             });
             all.insert(place, step);
         }

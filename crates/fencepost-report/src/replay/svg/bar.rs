@@ -3,9 +3,10 @@
 
 use super::columns::BAR;
 use super::diagram_layout::DiagramLayout;
-use super::intervals::{Outage, is_lost_early};
+use super::intervals::Outage;
 use super::svg_writer::{Hatching, SvgWriter};
 use crate::replay::event_words::with_token;
+use crate::replay::lost_grants::is_lost_early;
 use crate::replay::mark::Lane;
 use fencepost_check::{BeliefPeriod, PromisePeriod};
 

@@ -3,11 +3,12 @@
 use super::columns::{BAR, MARGIN};
 use super::diagram_layout::DiagramLayout;
 use super::events::tear;
-use super::intervals::{Intervals, is_lost_early};
+use super::intervals::Intervals;
 use super::operation;
 use super::svg_writer::{Anchor, Hatching, SvgWriter, TextStyle};
 use super::violation_marks::period;
 use crate::formatting::counted;
+use crate::replay::lost_grants::is_lost_early;
 use crate::sentence;
 use fencepost_model::{Access, EventKind, Evidence, ResourceEvent, Verdict, WorldEvent, property_name};
 use std::collections::BTreeMap;

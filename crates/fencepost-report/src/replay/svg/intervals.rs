@@ -3,29 +3,11 @@
 use super::svg_writer::Hatching;
 use crate::replay::fault_text;
 use crate::replay::focus::Focus;
+use crate::replay::lost_grants::is_lost_early;
 use crate::replay::mark::Lane;
 use crate::replay::recorded_run::RecordedRun;
 use fencepost_check::{BeliefPeriod, PromisePeriod};
-use fencepost_model::{EndReason, EventKind, MachineId, ProcessId, ShownAs, Struck, TenureId, WorldEvent};
-
-/// Whether the server lost the lock's data while the lease was still valid.
-pub(in crate::replay) fn is_lost_early(promise: &PromisePeriod) -> bool {
-    let Some((gone, reason)) = promise.gone else { return false };
-    promise.ended.map_or(loses_data(reason), |ended| ended > gone)
-}
-
-/// Whether a lock that is gone for this reason was neither released nor expired.
-pub(super) fn loses_data(reason: EndReason) -> bool {
-    matches!(
-        reason,
-        EndReason::Evicted
-            | EndReason::LostInRestart
-            | EndReason::LostInFailover
-            | EndReason::RolledBack
-            | EndReason::RemovedByOther
-            | EndReason::Overwritten
-    )
-}
+use fencepost_model::{EventKind, MachineId, ProcessId, ShownAs, Struck, TenureId, WorldEvent};
 
 /// The stopped process or the fault behind an outage. It is used to match the outage's end to its start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -22,7 +22,6 @@ mod tests;
 mod text;
 mod violation_marks;
 
-pub(super) use intervals::is_lost_early;
 pub use messages::messages;
 pub use svg_writer::PlacedText;
 

@@ -1,9 +1,9 @@
 //! Selects and labels the rows of a picture, one for each event.
 
 use super::PictureOptions;
-use super::intervals::loses_data;
 use crate::formatting::short_name;
 use crate::replay::focus::Focus;
+use crate::replay::lost_grants::loses_data;
 use crate::replay::mark::{LONG_DELAY, Lane, Mark, Marker};
 use crate::replay::recorded_run::{RecordedRun, violations_by_event};
 use fencepost_model::{
