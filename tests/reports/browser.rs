@@ -24,8 +24,7 @@ fn page_with_markup() -> String {
     }
     let last = history.last().unwrap().clone();
     let line = TraceEvent::Printed { process: ProcessId(0), line: marked("line\x1b").into() };
-    let panic =
-        ClientEvent::Misbehaved { owner: None, finding: Finding::ServerPanicked(marked("panic").into()) };
+    let panic = ClientEvent::Misbehaved { owner: None, finding: Finding::ServerPanicked(marked("panic")) };
     history.extend(
         [EventKind::Trace(line), EventKind::Client(panic)].map(|kind| Event { kind, ..last.clone() }),
     );

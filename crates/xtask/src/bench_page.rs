@@ -15,7 +15,7 @@ const NEEDED: [&str; 3] = ["chromium", "node", "npm"];
 const MIN_EVENTS: usize = 100_000;
 const MAX_SECONDS: f64 = 2.0;
 /// The lengths of the runs. The second one exceeds the limit on the steps of a page.
-const LENGTHS: [&str; 2] = ["100s", "500s"];
+const LENGTHS: [&str; 2] = ["65s", "300s"];
 
 pub fn run(root: &Path) -> TaskOutcome {
     let tools = Tools::find_or_install(NEEDED.iter());

@@ -31,6 +31,7 @@ export class Timeline {
     this.marks = run.steps.filter((step) => step.kind === 'access' || step.kind === 'violation');
     this.rows = run.lanes.map(machineRow);
     this.axis = withAttributes(element('div', 'axis'), { 'aria-hidden': 'true' });
+    this.cursors = [...this.rows, this.axis].map(() => element('div', 'cursor'));
     const headings = [element('div', 'name', 'machine'), this.axis, element('div', 'state', 'state at this step'), element('div', 'clock', 'its clock')];
     headings.forEach((it) => withAttributes(it, { role: 'columnheader' }));
     const head = withAttributes(element('div', 'machine heading', ...headings), { role: 'row' });
@@ -91,9 +92,13 @@ export class Timeline {
   view(start, span) {
     this.span = Math.min(span, this.length);
     this.start = Math.min(Math.max(start, this.first), this.first + this.length - this.span);
-    this.axis.replaceChildren(...this.ticks());
-    this.rows.forEach(({ lane, track }, index) => track.replaceChildren(...this.bands(lane), ...this.marksOn(index)));
-    this.element.style.setProperty('--cursor', percent(this.share(this.now)));
+    this.axis.replaceChildren(...this.ticks(), this.cursors[this.rows.length]);
+    this.rows.forEach(({ lane, track }, index) => track.replaceChildren(...this.bands(lane), ...this.marksOn(index), this.cursors[index]));
+    this.placeCursors();
+  }
+
+  placeCursors() {
+    for (const cursor of this.cursors) cursor.style.left = percent(this.share(this.now));
   }
 
   ticks() {
@@ -152,7 +157,7 @@ export class Timeline {
     this.now = step.at;
     const share = this.share(step.at);
     if (share < 0 || share > 1) this.view(step.at - this.span / 2, this.span);
-    this.element.style.setProperty('--cursor', percent(this.share(step.at)));
+    this.placeCursors();
     for (const { lane, state, clock, log } of this.rows) {
       state.replaceChildren(...describeStates(bandsAt(lane, step)).flatMap(({ kind, text }) => [element('span', `is-${kind}`, text), ' ']));
       const clocks = clocksAt(lane, step);

@@ -17,7 +17,7 @@ pub(crate) struct StepLimits {
 impl StepLimits {
     pub const NONE: StepLimits = StepLimits { main: usize::MAX, minor_bytes: usize::MAX };
     /// For a page about one run.
-    pub const PAGE: StepLimits = StepLimits { main: 50_000, minor_bytes: 250_000 * STEP_BYTES };
+    pub const PAGE: StepLimits = StepLimits { main: 30_000, minor_bytes: 150_000 * STEP_BYTES };
     /// For a broken promise. The page of `verify` has only a few.
     pub const PROMISE: StepLimits = StepLimits { main: 500, minor_bytes: 3_000 * STEP_BYTES };
     /// For one of many stories in a report.
