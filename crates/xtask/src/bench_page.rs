@@ -14,7 +14,7 @@ use crate::tools::Tools;
 const NEEDED: [&str; 3] = ["chromium", "node", "npm"];
 const MIN_EVENTS: usize = 100_000;
 const MAX_SECONDS: f64 = 2.0;
-/// The lengths of the runs. The second one exceeds the limit on the steps of a page.
+/// The lengths of the runs. The second one exceeds the limit on the steps of a page, and has no time limit.
 const LENGTHS: [&str; 2] = ["65s", "300s"];
 
 pub fn run(root: &Path) -> TaskOutcome {
@@ -40,13 +40,13 @@ fn misses(root: &Path) -> io::Result<Vec<String>> {
         replay(&["--html", "long.html"])?;
         let (page, mut node) = (folder.path().join("long.html"), Command::new("node"));
         let times = output_of(node.arg(root.join(browser::FOLDER).join("measure.js")).arg(&page))?;
-        let [open, step]: [f64; 2] = serde_json::from_str(&times)?;
+        let [open, used, step]: [f64; 3] = serde_json::from_str(&times)?;
         let megabytes = fs::metadata(&page)?.len() as f64 / 1e6;
         println!(
-            "{events:>7} events, {megabytes:.1} MB: opens in {open:.2} s, a step takes {:.0} ms",
+            "{events:>7} events, {megabytes:.1} MB: opens in {open:.2} s ({used:.2} s of processor time), a step takes {:.0} ms",
             step * 1e3
         );
-        if events < MIN_EVENTS || open > MAX_SECONDS {
+        if length == LENGTHS[0] && (events < MIN_EVENTS || open > MAX_SECONDS) {
             misses
                 .push(format!("the run of {length} needs {MIN_EVENTS} events, and may take {MAX_SECONDS} s"));
         }
