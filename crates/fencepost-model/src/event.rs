@@ -523,4 +523,8 @@ pub enum TraceEvent {
         process: ProcessId,
         line: Arc<str>,
     },
+    /// A real system chose this leader before the run began.
+    LeadsAtFirst {
+        process: ProcessId,
+    },
 }

@@ -88,7 +88,9 @@ impl ServerContext<'_> {
 
     /// Makes this server the target of faults for the leader, without a failover.
     pub fn leads_at_first(&mut self) {
-        self.state.observer.leader = Some(self.me());
+        let process = self.me();
+        self.state.observer.leader = Some(process);
+        self.state.trace(|| TraceEvent::LeadsAtFirst { process });
     }
 
     pub fn report_printed(&mut self, process: ProcessId, line: &str) {

@@ -345,7 +345,7 @@ impl Marker<'_> {
             }
             TraceEvent::HeldUp { source, label, by, .. } => (source, format!("{label}: {by}")),
             TraceEvent::Broken { at, peer, how } => (at, format!("{how}: {}", name(peer))),
-            TraceEvent::Printed { .. } => return None,
+            TraceEvent::Printed { .. } | TraceEvent::LeadsAtFirst { .. } => return None,
         };
         Some(Mark::new(self.lane_of(*process)?, text))
     }

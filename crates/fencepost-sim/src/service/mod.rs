@@ -39,7 +39,7 @@ pub struct ServiceSetup {
     /// The length of a lease.
     pub ttl: Span,
     pub servers: Vec<ProcessId>,
-    /// For settings and defects that [`SimSystem::with_descriptor`] has added.
+    /// The plan of the run, with the variant's settings and defects.
     pub plan: Arc<Plan>,
 }
 

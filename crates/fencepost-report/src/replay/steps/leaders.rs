@@ -30,7 +30,10 @@ pub(super) fn leaders(history: &[Event]) -> Vec<Band> {
             EventKind::Store(StoreEvent::Promoted { node }) if primaries.len() > 1 => {
                 leaders.begin(index, node, None, None);
             }
-            EventKind::Store(StoreEvent::Promoted { node }) => leaders.choose(index, event.at, node, None),
+            EventKind::Store(StoreEvent::Promoted { node })
+            | EventKind::Trace(TraceEvent::LeadsAtFirst { process: node }) => {
+                leaders.choose(index, event.at, node, None);
+            }
             EventKind::Store(StoreEvent::Log { node, change: LogChange::Elected { term } }) => {
                 leaders.choose(index, event.at, node, Some(term));
             }

@@ -163,6 +163,7 @@ fn trace_step(
             }
         }
         TraceEvent::HeldUp { .. } => return None,
+        TraceEvent::LeadsAtFirst { process } => (StepKind::Event, process, "leads at the start".into(), None),
         TraceEvent::Broken { at: process, peer, how } => {
             let [name, peer] = [process, peer].map(|it| run.roster.process(it));
             (StepKind::Detail, process, format!("{name} loses its connection to {peer}: {how}").into(), None)

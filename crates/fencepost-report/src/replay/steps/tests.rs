@@ -82,8 +82,13 @@ fn a_promoted_server_leads_until_it_dies() {
     let promoted = |node| EventKind::Store(StoreEvent::Promoted { node });
     let killed = EventKind::World(WorldEvent::Killed { process: N1 });
     let started = EventKind::World(WorldEvent::Started { process: N1, incarnation: 1 });
-    let run = servers([(1, promoted(N1)), (2, killed), (3, promoted(N2)), (4, started)]);
-    assert_eq!(states(&run, StepLimits::NONE), ["n1 leader", "n1 dead", "n1 dead; n2 leader", "n2 leader"]);
+    for first in [promoted(N1), EventKind::Trace(TraceEvent::LeadsAtFirst { process: N1 })] {
+        let run = servers([(1, first), (2, killed.clone()), (3, promoted(N2)), (4, started.clone())]);
+        assert_eq!(
+            states(&run, StepLimits::NONE),
+            ["n1 leader", "n1 dead", "n1 dead; n2 leader", "n2 leader"]
+        );
+    }
 }
 
 #[test]

@@ -53,6 +53,16 @@ impl LockTemplate {
             LockTemplate::Quorum => QUORUM,
         })
     }
+
+    /// The lines of the profile for crates that only this template spends its time in.
+    const fn hot_crates(self) -> &'static str {
+        match self {
+            LockTemplate::Redis => "",
+            LockTemplate::Quorum => {
+                "fencepost-io.opt-level = 2\ntokio.opt-level = 1\n{{name}} = { opt-level = 2, debug = false }\n"
+            }
+        }
+    }
 }
 
 /// The lock that `fencepost new lock` generates. It is compiled with this crate's tests, so that errors in
@@ -103,7 +113,9 @@ fn fill(folder: &Path, name: &str, template: LockTemplate, source: &Source) -> R
             source.unpack(&copy).and_then(|()| path_dependencies(folder, &copy)).map_err(failed)?
         }
     };
-    template.files().try_for_each(|(path, text)| write(&folder.join(path), filled(text, name, &sources)))
+    template
+        .files()
+        .try_for_each(|(path, text)| write(&folder.join(path), filled(template, text, name, &sources)))
 }
 
 /// Returns the dependencies on `fencepost`, `fencepost-tokio` and `fencepost-io` in `checkout`. Copies its
@@ -161,7 +173,12 @@ fn is_taken_by_rust(name: &str) -> bool {
     TAKEN.split_whitespace().any(|taken| taken == name)
 }
 
-fn filled(template: &str, name: &str, [source, tokio_source, io_source]: &[String; 3]) -> String {
+fn filled(
+    template: LockTemplate,
+    text: &str,
+    name: &str,
+    [source, tokio_source, io_source]: &[String; 3],
+) -> String {
     // The lock's library needs another name than the crates that the example imports.
     let suffix = if matches!(name, "tokio" | "tempfile" | "rand" | "serde" | "serde-json" | "tracing") {
         "_lock"
@@ -170,9 +187,10 @@ fn filled(template: &str, name: &str, [source, tokio_source, io_source]: &[Strin
     };
     let library = name.replace('-', "_") + suffix;
     // The example has no placeholder, so that the tests can compile it.
-    let text = template.replace("use my_lock::", "use {{crate}}::");
-    let text = text.replace("{{name}}", name).replace("{{crate}}", &library);
+    let text = text.replace("use my_lock::", "use {{crate}}::");
     let text = text.replace("{{profile}}\n", include_str!("project/profile.toml"));
+    let text = text.replace("{{hot-crates}}", template.hot_crates());
+    let text = text.replace("{{name}}", name).replace("{{crate}}", &library);
     let text = text.replace("{{tokio-source}}", tokio_source).replace("{{io-source}}", io_source);
     text.replace("{{source}}", source).replace("{{rust}}", env!("CARGO_PKG_RUST_VERSION"))
 }
@@ -240,10 +258,10 @@ mod tests {
     #[test]
     fn nothing_is_left_to_fill_in() {
         for (path, template) in [COMMON, REDIS, QUORUM].concat() {
-            let text = filled(template, "my-lock", &Default::default());
+            let text = filled(LockTemplate::Quorum, template, "my-lock", &Default::default());
             assert!(!text.contains("{{"), "{path}: {text}");
         }
-        let main = |name| filled(COMMON[0].1, name, &Default::default());
+        let main = |name| filled(LockTemplate::Redis, COMMON[0].1, name, &Default::default());
         assert!(main("my-lock").contains(".with(\"my-lock\", my_lock::system())"));
         assert!(main("tokio").contains(".with(\"tokio\", tokio_lock::system())"));
     }
