@@ -20,6 +20,8 @@ pub struct Twist {
     pub waits_after_restart: bool,
     pub checks_owner: bool,
     pub reports: bool,
+    /// Whether the report of a release is left out, as if a crash had come before it.
+    pub hides_releases: bool,
 }
 
 pub const SOUND: Twist = Twist {
@@ -29,6 +31,7 @@ pub const SOUND: Twist = Twist {
     waits_after_restart: true,
     checks_owner: true,
     reports: false,
+    hides_releases: false,
 };
 
 pub fn lease(twist: Twist) -> Service {
@@ -64,7 +67,7 @@ impl Server for LeaseServer {
             "release" if !self.twist.checks_owner => holder.is_some(),
             _ => holder == Some(id),
         };
-        if agrees && self.twist.reports {
+        if agrees && self.twist.reports && !(verb == "release" && self.twist.hides_releases) {
             world.report_holder(&lock, (verb != "release").then_some(id));
         }
         if agrees {
@@ -154,6 +157,12 @@ fn reported_grants_are_checked_where_no_client_notices() {
     assert_eq!(trial(false, true).violations("exclusive-belief", 5), 0);
     assert_eq!(trial(true, true).violations("exclusive-grant", 5), 0);
     assert_eq!(trial(false, false).run(0, false).judgement.of("exclusive-grant"), Some(&Verdict::NotOffered));
+}
+
+#[test]
+fn a_release_counts_even_if_its_report_is_lost() {
+    let forgetful = lease(Twist { reports: true, hides_releases: true, ..SOUND });
+    assert_eq!(Trial::of(forgetful, "length = '2s'").violations("exclusive-grant", 5), 0);
 }
 
 #[test]

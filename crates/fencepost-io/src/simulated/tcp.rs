@@ -21,6 +21,10 @@ pub(super) fn address_of(process: ProcessId) -> IpAddr {
     Ipv4Addr::from_bits(Ipv4Addr::new(10, 0, 0, 1).to_bits() + process.0).into()
 }
 
+fn refuse(answer: Answer<Stream>) {
+    let _ = answer.send(Err(ErrorKind::ConnectionRefused.into()));
+}
+
 /// The contents of TCP's headers, which a link does not carry. All machines of a run share them.
 pub(super) struct Network {
     machines: BTreeMap<IpAddr, ProcessId>,
@@ -183,7 +187,7 @@ impl Sockets {
             }
             (Some(answer), Some(addresses), _) => drop(answer.send(Ok(self.add(route, peer, addresses)))),
             (answer, ..) => {
-                answer.map(|answer| answer.send(Err(ErrorKind::ConnectionRefused.into())));
+                answer.into_iter().for_each(refuse);
                 world.close(link);
             }
         }
@@ -202,7 +206,7 @@ impl Sockets {
 
     pub fn unlinked(&mut self, link: LinkId) {
         if let Some(answer) = self.connecting.remove(&link) {
-            let _ = answer.send(Err(ErrorKind::ConnectionRefused.into()));
+            refuse(answer);
         } else if let Some(end) = self.ends.remove(&Route::Link(link))
             && self.network.closed.borrow_mut().remove(&(link, end.peer)) != Some(end.received)
         {

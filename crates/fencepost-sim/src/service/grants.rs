@@ -3,8 +3,10 @@
 use crate::world::WorldState;
 use crate::{ServerContext, TenureChange};
 use fencepost_check::Rules;
-use fencepost_model::{EndReason, LockId, Mode, OpTag, Plan, ProcessId, Slot, Span, Token};
-use std::collections::BTreeMap;
+use fencepost_model::{
+    BeliefEnd, EndReason, Instant, LockId, Mode, OpTag, Plan, ProcessId, Slot, Span, TenureId, Token,
+};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The state of a run that only a service has.
 pub(crate) struct ServiceState {
@@ -14,6 +16,8 @@ pub(crate) struct ServiceState {
     counts_votes: bool,
     /// The last report for each lock and voter.
     holders: BTreeMap<(LockId, Option<ProcessId>), Holder>,
+    /// The tenures that owners have got, and have not given up. Those of dead owners stay.
+    relied_on: BTreeSet<TenureId>,
 }
 
 #[derive(Clone, Copy)]
@@ -22,6 +26,8 @@ struct Holder {
     entry: u64,
     node: ProcessId,
     acquire: OpTag,
+    /// The end of the lease. It only decides how the end of the grant is worded.
+    until: Instant,
 }
 
 impl ServiceState {
@@ -31,8 +37,15 @@ impl ServiceState {
             has_tokens: rules.features.tokens,
             counts_votes: rules.quorum > 1,
             holders: BTreeMap::new(),
+            relied_on: BTreeSet::new(),
         };
         rules.is_service.then(|| Box::new(state()))
+    }
+
+    pub fn belief_ended(&mut self, tenure: TenureId, why: BeliefEnd) {
+        if why != BeliefEnd::Died {
+            self.relied_on.remove(&tenure);
+        }
     }
 }
 
@@ -63,23 +76,27 @@ impl WorldState {
         let lock = self.roster.locks.iter().position(|lock| *lock.name == *name);
         let lock = LockId(lock.ok_or("`report_holder` needs the name that `acquire` was given")? as u16);
         let (place, promised) = ((lock, service.counts_votes.then_some(node)), Some(service.ttl));
-        let old = service.holders.get(&place).copied();
-        if let Some(Holder { entry, node, acquire }) = old.filter(|old| Some(old.entry) == entry) {
-            self.report_change(TenureChange::Extended { node, created_by: acquire, promised }, entry);
+        let until = self.now + service.ttl;
+        if let Some(kept) = service.holders.get_mut(&place).filter(|old| Some(old.entry) == entry) {
+            kept.until = until;
+            let (extended, entry) =
+                (TenureChange::Extended { node: kept.node, created_by: kept.acquire, promised }, kept.entry);
+            self.report_change(extended, entry);
             return Ok(());
         }
-        let new = entry.map(|entry| caller.map(|tag| Holder { entry, node, acquire: tag.of_attempt() }));
+        let new =
+            entry.map(|entry| caller.map(|tag| Holder { entry, node, acquire: tag.of_attempt(), until }));
         let new = new.map(|new| new.ok_or(UNKNOWN_CALLER)).transpose()?;
-        match new {
+        let old = match new {
             Some(new) => service.holders.insert(place, new),
             None => service.holders.remove(&place),
         };
         if let Some(old) = old {
-            let reason = if self.has_given_up(old, new) { EndReason::Released } else { EndReason::Expired };
+            let reason = self.end_of(old, new.is_some());
             let gone = TenureChange::Gone { node: old.node, created_by: old.acquire, reason };
             self.report_change(gone, old.entry);
         }
-        if let Some(Holder { entry, node, acquire: created_by }) = new {
+        if let Some(Holder { entry, node, acquire: created_by, .. }) = new {
             let (slot, mode) = (Slot(0), Mode::Exclusive);
             let granted = TenureChange::Granted { node, created_by, lock, slot, mode, promised, token: None };
             self.report_change(granted, entry);
@@ -87,24 +104,33 @@ impl WorldState {
         Ok(())
     }
 
-    /// Whether the old holder's owner no longer relies on its grant. If it may, the grant counts to the end of its
-    /// lease.
-    fn has_given_up(&mut self, old: Holder, new: Option<Holder>) -> bool {
+    /// The reason why a grant is gone. Unless it was released, it counts to the end of its lease.
+    ///
+    /// A crash can come between a release and its report. So what the owner has done decides, and not the reports.
+    fn end_of(&mut self, old: Holder, is_replaced: bool) -> EndReason {
         let tenure = self.observer.tenures.tenure_stored(old.acquire, old.node, Some(old.entry));
-        self.observer.tenures.belief(tenure).is_none()
-            && new.is_none_or(|new| new.acquire.owner == old.acquire.owner)
+        let is_relied_on = self.service.as_ref().is_some_and(|it| it.relied_on.contains(&tenure));
+        match is_replaced {
+            _ if self.now >= old.until => EndReason::Expired,
+            true if is_relied_on => EndReason::Overwritten,
+            // A server may free the lock of a holder that it knows to be dead.
+            false if self.observer.tenures.belief(tenure).is_some() => EndReason::Deleted,
+            _ => EndReason::Released,
+        }
     }
 
     fn report_change(&mut self, change: TenureChange, entry: u64) {
         self.observe(|observer, moment| observer.tenure_changed(moment, change, Some(entry)));
     }
 
-    /// Makes the run unclear if tokens would go unchecked, or if one is missing.
+    /// Notes that an owner has got a grant. Makes the run unclear if its token would go unchecked, or is missing.
     #[inline]
-    pub fn check_token(&mut self, token: Option<Token>) {
-        match (self.service.as_ref().map(|service| service.has_tokens), token) {
-            (Some(false), Some(_)) => self.doubt("a grant has a token, so the service needs `with_tokens()`"),
-            (Some(true), None) => self.doubt("the service says `with_tokens()`, but a grant has no token"),
+    pub fn note_grant(&mut self, tenure: TenureId, token: Option<Token>) {
+        let Some(service) = &mut self.service else { return };
+        service.relied_on.insert(tenure);
+        match (service.has_tokens, token) {
+            (false, Some(_)) => self.doubt("a grant has a token, so the service needs `with_tokens()`"),
+            (true, None) => self.doubt("the service says `with_tokens()`, but a grant has no token"),
             _ => {}
         }
     }

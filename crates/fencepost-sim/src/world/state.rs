@@ -211,8 +211,8 @@ impl WorldState {
         self.emit(EventKind::Client(ClientEvent::Returned { tag, call, lock, outcome }));
         match outcome {
             Outcome::Granted { deadline, token } => {
-                self.check_token(token);
                 let tenure = self.observer.tenures.tenure_won(tag.of_attempt());
+                self.note_grant(tenure, token);
                 let started =
                     ClientEvent::BeliefStarted { tenure, tag, lock, slot: Slot(0), mode, deadline, token };
                 self.observe(|observer, moment| {
@@ -236,6 +236,7 @@ impl WorldState {
     }
 
     pub fn end_belief(&mut self, tenure: TenureId, why: BeliefEnd) {
+        self.service.iter_mut().for_each(|service| service.belief_ended(tenure, why));
         self.observe(|observer, moment| observer.end_belief(moment, tenure, why));
     }
 

@@ -57,7 +57,9 @@ impl LockTemplate {
     /// The lines of the profile for crates that only this template spends its time in.
     const fn hot_crates(self) -> &'static str {
         match self {
-            LockTemplate::Redis => "",
+            LockTemplate::Redis => {
+                "fencepost-check.opt-level = 1\nfencepost-lock.opt-level = 1\nfencepost-resp.opt-level = 1\n"
+            }
             LockTemplate::Quorum => {
                 "fencepost-io.opt-level = 2\ntokio.opt-level = 1\n{{name}} = { opt-level = 2, debug = false }\n"
             }
