@@ -58,13 +58,6 @@ fn long_sweep_a_run_is_judged_the_same_when_it_is_read_from_a_file() {
             let report = judge_history(&export(&result.roster, &rules, &result.history));
             for property in COMPARED_PROPERTIES {
                 let (run, file) = (result.judgement.of(property), report.of(property));
-                // A history does not say which gate made a late write harmless.
-                if property == property_name::EXCLUSIVE_EFFECT
-                    && plan.variant.gate.checks_versions()
-                    && run == Some(&Verdict::Holds)
-                {
-                    continue;
-                }
                 let Some(is_same) = agree(run.expect("every property is judged"), file) else { continue };
                 if !is_same {
                     differences.push(format!("{}, {property}: {run:?}, from the file: {file:?}", plan.case));

@@ -2,4 +2,5 @@
 
 mod exported;
 mod histories;
+mod jepsen;
 mod plain_logs;

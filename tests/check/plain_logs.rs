@@ -168,3 +168,36 @@ fn a_pattern_reads_what_no_word_explains() {
     check(&text, "--pattern (?<acquired>went)").expect(254, &["matches no line"]);
     check(&text, "--pattern (?<acquired>went").expect(254, &["unclosed group"]);
 }
+
+#[test]
+fn a_release_that_is_announced_for_later_counts_from_then() {
+    // The clock of the log is an hour ahead of UTC.
+    let task = |zone: &str, start: u32, least: u32| {
+        let line = |text: String| {
+            format!("2026-03-10T13:00:{start:02}.100{zone} DEBUG 1 --- [main] n.j.s.Executor : {text}\n")
+        };
+        line("Locked 'mail', lock will be held at most until 2026-03-10T12:09:00Z".to_owned())
+            + &line(format!(
+                "Task finished, lock 'mail' will be released at 2026-03-10T12:00:{:02}Z",
+                start + least
+            ))
+    };
+    for zone in ["+01:00", ""] {
+        let first = task(zone, 0, 20) + &task(zone, 45, 9);
+        let with = |start| check_files(&[&first, &task(zone, start, 10)], "");
+        with(5).expect(1, &["overlap"]);
+        with(25).expect(0, &["holds"]);
+    }
+    let own =
+        r"--pattern (?<who>\w)\s(?<acquired>in) --pattern (?<who>\w)\s(?<released>out)\sat\s(?<until>\S+)";
+    for (end, code) in [("02", 0), ("30", 1)] {
+        let lines = [
+            ("00", "a in"),
+            ("01", "a out at 2026-03-10T12:00:ENDZ"),
+            ("09", "b in"),
+            ("40", "b out at 2026-03-10T12:00:41Z"),
+        ];
+        let text = lines.map(|(at, text)| format!("2026-03-10T12:00:{at}Z {text}\n")).concat();
+        check(&text.replace("END", end), own).expect(code, &[]);
+    }
+}

@@ -86,6 +86,7 @@ pub struct HistoryEvent {
     /// The fencing token. Some services write 0 for no token; that is `None` here.
     pub token: Option<u64>,
     pub tenure: Option<u64>,
+    /// For a write under the lock, the version that the resource has compared with its own.
     pub value: CallValue,
 }
 

@@ -41,7 +41,8 @@ fn value(roster: &Roster, line: &Line) -> String {
     let tenure = line.tenure.map(|tenure| format!(", :tenure {tenure}"));
     let mode = (line.shared && line.what == GRANTED).then(|| ", :mode :shared".to_owned());
     let refused = line.is_refused.then(|| ", :accepted false".to_owned());
-    value.extend([fence, tenure, mode, refused].into_iter().flatten());
+    let version = line.if_version.map(|version| format!(", :if-version {version}"));
+    value.extend([fence, tenure, version, mode, refused].into_iter().flatten());
     value.push('}');
     match roster.locks.len() {
         0 | 1 => value,

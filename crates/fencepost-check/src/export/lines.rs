@@ -4,11 +4,12 @@ use super::{ACQUIRE, GRANTED, Line, LineContent, name};
 use fencepost_model::Roster;
 use serde_json::json;
 
-/// The header declares a single clock, because the simulator records all events in their true order.
-const HEADER: &str = r#"{"history": "fencepost", "version": 1, "clocks": "one"}"#;
-
+/// The header declares a single clock, because the simulator records all events in their true order. It names the
+/// oldest version that has all fields.
 pub(super) fn write(roster: &Roster, lines: &[Line]) -> String {
-    format!("{HEADER}\n") + &String::from_iter(lines.iter().map(|line| record(roster, line)))
+    let version = if lines.iter().any(|line| line.if_version.is_some()) { 2 } else { 1 };
+    format!("{{\"history\": \"fencepost\", \"version\": {version}, \"clocks\": \"one\"}}\n")
+        + &String::from_iter(lines.iter().map(|line| record(roster, line)))
 }
 
 fn record(roster: &Roster, line: &Line) -> String {
@@ -27,7 +28,8 @@ fn record(roster: &Roster, line: &Line) -> String {
     let has_mode = matches!(line.what, LineContent::Asks(ACQUIRE) | LineContent::Done(ACQUIRE) | GRANTED);
     let mode = (line.shared && has_mode).then(|| ", \"mode\": \"shared\"".to_owned());
     let refused = line.is_refused.then(|| ", \"accepted\": false".to_owned());
-    text.extend([token, tenure, mode, refused].into_iter().flatten());
+    let version = line.if_version.map(|version| format!(", \"if_version\": {version}"));
+    text.extend([token, tenure, version, mode, refused].into_iter().flatten());
     text + "}\n"
 }
 

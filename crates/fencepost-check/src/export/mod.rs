@@ -46,6 +46,8 @@ struct Line {
     token: Option<u64>,
     /// The tenure's position in the order of grants.
     tenure: Option<u32>,
+    /// The version that a gate has checked before a write.
+    if_version: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -117,7 +119,13 @@ fn lines_of(roster: &Arc<Roster>, rules: &Arc<Rules>, events: &[Event]) -> Vec<L
                     // Do not export commits: they only make visible the writes that were already exported.
                     Access::Commit { .. } => None,
                 };
-                lines.extend(what.and_then(|what| known.observed(event, *tenure, what)));
+                let if_version = match *access {
+                    _ if !rules.checks_versions.contains(&access.site()) => None,
+                    Access::Stage { parent, .. } => Some(parent),
+                    _ => access.completed_from(),
+                };
+                let line = what.and_then(|what| known.observed(event, *tenure, what));
+                lines.extend(line.map(|line| Line { if_version, ..line }));
             }
             _ => {}
         }
@@ -200,6 +208,7 @@ impl TenureFacts {
             is_refused: false,
             token: self.tokens.get(&tag).copied().filter(|_| is_grant),
             tenure: tenure.filter(|_| is_grant).and_then(|tenure| tenure.rank),
+            if_version: None,
         }
     }
 
@@ -226,6 +235,7 @@ impl TenureFacts {
             is_refused,
             token,
             tenure: tenure.rank,
+            if_version: None,
         })
     }
 }

@@ -20,6 +20,8 @@ const LONGEST_SAMPLE: i128 = 3_650 * DAY as i128;
 /// The years from 2001 to 2100 in a spreadsheet's days, and its day for 1 January 1970.
 const SHEET_DATES: Range<i128> = 36_892 * SCALE..73_051 * SCALE;
 const SHEET_EPOCH: i128 = 25_569 * SCALE;
+/// All time zones differ by multiples of this many nanoseconds.
+const ZONE_STEP: i128 = 15 * 60 * SECOND as i128;
 const UNIT_HELP: &str = "say which with --time-unit s, ms, us, ns or days";
 
 /// A time as a line gives it.
@@ -244,6 +246,36 @@ impl Clock {
             }
         }
         Ok(at)
+    }
+
+    /// The nanoseconds from the last line, which has the time `now`, to a time that it names; 0 if that has passed.
+    pub fn wait_until(
+        &self,
+        line: u64,
+        now: Option<i64>,
+        until: RawTime,
+        notes: &mut Notes,
+    ) -> Result<i64, ReadError> {
+        let Some((now, (own_kind, _))) = now.zip(self.last).filter(|it| it.1.0 != TimeKind::Counter) else {
+            let message = "it announces a release for a time of day, but has no time of day itself";
+            notes.doubt(ReadError::new(line, message, "give each line its date and time"));
+            return Ok(0);
+        };
+        let (at, kind) = match until {
+            RawTime::Calendar(time) => self.calendar(line, time)?,
+            RawTime::Number(number, _) => {
+                (date_unit(number).map_or(0, |it| nanos(number, it)), TimeKind::Instant)
+            }
+        };
+        let (mut wait, second) = (at - i128::from(now), i128::from(SECOND));
+        if kind != own_kind {
+            notes.add(
+                None,
+                "the zone is unknown, so an announced release is taken to be within 15 minutes (--time-zone)",
+            );
+            wait = (wait + second).rem_euclid(ZONE_STEP) - second;
+        }
+        Ok(i64::try_from(wait.max(0)).unwrap_or(i64::MAX))
     }
 
     fn calendar(&self, line: u64, time: CalendarTime) -> Result<(i128, TimeKind), ReadError> {

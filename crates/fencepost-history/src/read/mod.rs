@@ -233,14 +233,17 @@ impl<'a> Reader<'a> {
         Ok(self.own().is_some_and(OwnReader::is_plain_log))
     }
 
-    /// Whether two owners of a log with messages have held the same lock so far.
+    /// Whether two owners of a log with messages have held the same lock so far. A Jepsen test is taken to show it.
     pub fn changes_hands(&self) -> bool {
-        self.own().is_some_and(OwnReader::changes_hands)
+        self.own().is_none_or(OwnReader::changes_hands)
     }
 
     /// The other ways to read the history that could change its verdict, which `is_broken` or else holds.
     pub fn other_guesses(&self, is_broken: bool) -> Vec<OtherGuess> {
-        self.own().map(|own| own.other_guesses(is_broken)).unwrap_or_default()
+        match &self.inner {
+            FormatReader::Own(own) => own.other_guesses(is_broken),
+            FormatReader::Jepsen(jepsen) => Vec::from_iter(jepsen.milder_guess().filter(|_| is_broken)),
+        }
     }
 
     /// Reads the history only for the times in these lines. The reader must be new, and must not sort. Jepsen's

@@ -168,7 +168,9 @@ impl FromStr for FieldName {
                 names: theirs.split('+').map(str::to_owned).collect(),
             })
         });
-        parsed.ok_or("give FIELD=NAME, where FIELD is t, who, lock, op, token, mode, accepted or tenure")
+        parsed.ok_or(
+            "give FIELD=NAME, where FIELD is t, who, lock, op, token, mode, accepted, tenure or if_version",
+        )
     }
 }
 

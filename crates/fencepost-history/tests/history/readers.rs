@@ -354,13 +354,23 @@ fn models_are_guessed_only_where_that_is_safe() {
 }
 
 #[test]
+fn a_late_write_is_harmless_only_if_it_is_the_first_for_the_version_that_was_checked() {
+    let effect = |first: &str, late: &str| {
+        let text = format!("who=b op=write tenure=2 {first}\nwho=a op=write tenure=1 {late}\n");
+        judged(&text, strict("fenced")).of("exclusive-effect") == Some(&HistoryVerdict::Holds)
+    };
+    assert!(effect("if_version=4", "if_version=5") && effect("if_version=e1", "ifVersion=e2"));
+    assert!(!effect("if_version=4", "if_version=4") && !effect("if_version=4", "") && !effect("", ""));
+}
+
+#[test]
 fn a_refusal_names_the_line_and_what_to_do() {
     for (text, line, part) in [
         ("{\"who\": \"a\", \"op\": \"acquired\"}\n{\"who\": \"a\" \"op\"}", 2, "column"),
         ("{\"who\": \"a\", \"op\": \"grabbed\"}", 1, "grabbed"),
         ("who=b op=acquiring\nwho=a op=refused", 2, "never made"),
         ("{\"op\": \"acquired\"}", 1, "who"),
-        ("{\"history\": \"fencepost\", \"version\": 2}", 1, "newer than this fencepost"),
+        ("{\"history\": \"fencepost\", \"version\": 3}", 1, "newer than this fencepost"),
         ("{:process 0 :type :invoke :f :txn}", 1, "txn"),
         ("\n{:process 0 :type :ok :f :read}", 2, "no call in flight"),
         ("{:process 0 :type :invoke :f :read}\n{:process 0 :type :invoke :f :read}", 2, "in flight already"),

@@ -6,6 +6,8 @@
 //! the nemesis, and an `:info` without an invocation is a note. If the value of the first
 //! invocation is a `[key value]` tuple, the file holds one history for each key.
 //!
+//! A call of a lock that ends with `:ok` and a result such as `false` has failed. [`locks`] finds the names of locks.
+//!
 //! **Owners.** If a successful call names its client (`{:client "n1", :fence 3, :uid "..."}`), that
 //! client is the owner. Other calls of the same process, or with the same uid, belong to it too.
 //! Otherwise the process is the owner. A bare number as the value of an acquire is not a token:
@@ -18,6 +20,8 @@
 //! Outcomes are taken at face value. If a harness logs a timed-out acquire as `:fail`, its client is assumed
 //! not to have used the lock.
 
+mod calls;
+mod locks;
 mod records;
 
 use super::clock::{Clock, RawTime, Sample, no_time};
@@ -26,13 +30,16 @@ use super::limits::{KEYS, OWNERS, WORDS};
 use super::notes::{Notes, shortened, too_many};
 use super::options::{EventOrder, ReadOptions};
 use super::sorting::time_goes_back;
-use super::{File, Format, ReadError, number};
+use super::{File, Format, LOOKAHEAD_EVENTS, OtherGuess, ReadError, number};
 use crate::{Action, Atom, CallValue, HistoryEvent, HistoryOwnerId, NameTable, ObjectId, Phase, Stamp};
+use locks::LockNames;
 use records::{Found, Records};
 use std::collections::{BTreeMap, VecDeque};
 
-/// The number of records that show the unit of time. Few are kept, because one may be large.
+/// The number of records that show the unit of time. More are read in advance only while they are small.
 const SAMPLE_RECORDS: usize = 16;
+/// The most bytes in the text of a small record.
+const SMALL_RECORD: usize = 4096;
 
 /// The names of pseudo-processes whose records are observations instead of client calls.
 const OBSERVERS: [&str; 4] = ["service", "owner", "resource", "provider"];
@@ -42,8 +49,15 @@ pub(super) struct JepsenReader<'a> {
     clock: Clock,
     /// The last time of each process; `None` unless the events are to be sorted.
     last_times: Option<BTreeMap<i64, i64>>,
-    /// The first records, which were read in advance to infer the unit of time; `None` before that.
+    /// The first records, which were read in advance to infer the unit of time and the locks; `None` before that.
     ahead: Option<VecDeque<Found>>,
+    /// The reason why no more records could be read in advance.
+    error_ahead: Option<ReadError>,
+    locks: LockNames,
+    /// The lock that each process has acquired last, if calls name their locks.
+    last_locks: BTreeMap<i64, ObjectId>,
+    /// The lock of each result that an acquire has returned, until it is released.
+    granted: BTreeMap<String, ObjectId>,
     pub owners: NameTable,
     pub keys: NameTable,
     words: NameTable,
@@ -62,8 +76,8 @@ pub(super) struct JepsenReader<'a> {
 struct Open {
     stamp: Stamp,
     action: Action,
-    /// Whether the call is a try-lock. If so, the value of its `:ok` says whether the lock was acquired.
-    is_try: bool,
+    /// Whether its own value looks like a refusal, so that its `:ok` may only repeat it.
+    quotes_refusal: bool,
     key: ObjectId,
     who: HistoryOwnerId,
     value: CallValue,
@@ -76,6 +90,10 @@ impl<'a> JepsenReader<'a> {
             clock: Clock::new(options),
             last_times: (options.sort && options.order != Some(EventOrder::Times)).then(BTreeMap::new),
             ahead: None,
+            error_ahead: None,
+            locks: LockNames::default(),
+            last_locks: BTreeMap::new(),
+            granted: BTreeMap::new(),
             owners: NameTable::new(OWNERS),
             keys: NameTable::new(KEYS),
             words: NameTable::new(WORDS),
@@ -104,16 +122,45 @@ impl<'a> JepsenReader<'a> {
         Ok(None)
     }
 
+    /// The other way to read a history that is broken.
+    pub fn milder_guess(&self) -> Option<OtherGuess> {
+        self.locks.milder()
+    }
+
     fn next_record(&mut self) -> Result<Option<Found>, ReadError> {
         if self.ahead.is_none() {
-            let records = std::iter::from_fn(|| self.records.next(&mut self.notes).transpose());
-            let ahead = self.ahead.insert(records.take(SAMPLE_RECORDS).collect::<Result<_, _>>()?);
-            self.clock.calibrate(&sample(ahead), &mut self.notes);
+            self.read_ahead()?;
         }
         match self.ahead.as_mut().and_then(VecDeque::pop_front) {
             Some(record) => Ok(Some(record)),
-            None => self.records.next(&mut self.notes),
+            None => self.error_ahead.take().map_or_else(|| self.records.next(&mut self.notes), Err),
         }
+    }
+
+    fn read_ahead(&mut self) -> Result<(), ReadError> {
+        let records = std::iter::from_fn(|| self.records.next(&mut self.notes).transpose());
+        let ahead = self.ahead.insert(records.take(SAMPLE_RECORDS).collect::<Result<_, _>>()?);
+        self.clock.calibrate(&sample(ahead), &mut self.notes);
+        while ahead.len() < LOOKAHEAD_EVENTS
+            && ahead.back().is_some_and(|it| to_text(&it.1).len() <= SMALL_RECORD)
+        {
+            match self.records.next(&mut self.notes) {
+                Ok(Some(record)) => ahead.push_back(record),
+                end => {
+                    self.error_ahead = end.err();
+                    break;
+                }
+            }
+        }
+        self.locks = LockNames::learn(ahead, &self.records.options);
+        if let Some(source) = &self.locks.source {
+            let source = shortened(source);
+            self.notes.add(
+                None,
+                format!("the `{source}` of a call is read as its lock (--field lock=none ignores it)"),
+            );
+        }
+        Ok(())
     }
 
     /// Converts a Jepsen record to an event. Returns `None` for records that belong to no call, such as those
@@ -126,12 +173,13 @@ impl<'a> JepsenReader<'a> {
     ) -> Result<Option<HistoryEvent>, ReadError> {
         let stamp = Stamp { n: self.events, line, at };
         let process = match record.get("process") {
+            _ if calls::is_skipped(record, &self.records.options) => return Ok(None),
             Some(Form::Int(process)) => *process,
             Some(Form::Word(reporter) | Form::Text(reporter)) if OBSERVERS.contains(&reporter.as_str()) => {
                 return self.observation(stamp, reporter, record);
             }
             Some(Form::Word(name)) if name == "nemesis" => return Ok(None),
-            Some(Form::Word(_)) | None if !is_call(record) => return Ok(None),
+            Some(Form::Word(_)) | None if !is_call(record, &self.records.options) => return Ok(None),
             None => return Err(refuse(line, "it looks like an event, but has no `process`")),
             Some(Form::Text(name)) if name == "nemesis" => return Ok(None),
             Some(_) => return Err(refuse(line, "`process` is neither a number nor `nemesis`")),
@@ -161,13 +209,15 @@ impl<'a> JepsenReader<'a> {
         process: &str,
         record: &Form,
     ) -> Result<Option<HistoryEvent>, ReadError> {
-        let word = record.get("f").and_then(Form::name).unwrap_or_default();
         let value = record.get("value").unwrap_or(&Form::Nil);
         let keyed = self.keyed == Some(true) && matches!(value, Form::List(_));
-        let (key, value) = self.key(stamp.line, keyed, value)?;
+        let (key, value) = match self.locks.of(record).filter(|_| !keyed && client(value).is_some()) {
+            Some(name) => (self.lock(stamp.line, &name)?, value),
+            None => self.key(stamp.line, keyed, value)?,
+        };
         let Some(client) = client(value) else { return Ok(None) };
         let is = |key: &str, word: &str| value.get(key).and_then(Form::name) == Some(word);
-        let action = match (process, word) {
+        let action = match (process, calls::name(record)) {
             ("service", "granted") if is("mode", "shared") => Action::GrantedShared,
             ("service", "granted") => Action::Granted,
             ("service", "ended") => Action::Ended,
@@ -179,7 +229,9 @@ impl<'a> JepsenReader<'a> {
         };
         let phase = if is("accepted", "false") { Phase::Fail } else { Phase::Ok };
         let (who, token, tenure) = (self.name(stamp.line, &client)?, fence(value), tenure(value));
-        let (invoked, value) = (None, CallValue::None);
+        let version = value.get("if-version").filter(|it| **it != Form::Nil && action != Action::GuardedRead);
+        let version = version.map(|it| self.atom(stamp.line, it)).transpose()?;
+        let (invoked, value) = (None, version.map_or(CallValue::None, CallValue::One));
         Ok(Some(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value }))
     }
 
@@ -187,18 +239,22 @@ impl<'a> JepsenReader<'a> {
         if self.open.contains_key(&process) {
             return Err(refuse(stamp.line, format!("process {process} has a call in flight already")));
         }
-        let call = record.get("f").and_then(Form::name).unwrap_or_default();
-        let Some(action) = action(call) else {
-            let message = format!("`{}` is not a call of a lock, a register or a set", shortened(call));
-            return Err(refuse(stamp.line, message));
+        let Some(action) = calls::action(record, &self.records.options) else {
+            let call = shortened(calls::name(record));
+            let message = format!("`{call}` is not a call of a lock, a register or a set");
+            let help = "say what it is with --op OP=WORD, where OP is acquired, extended, released or skip";
+            return Err(ReadError::new(stamp.line, message, help));
         };
         let value = record.get("value").unwrap_or(&Form::Nil);
         let keyed = *self.keyed.get_or_insert_with(|| is_tuple(action, value));
-        let (key, value) = self.key(stamp.line, keyed, value)?;
+        let (key, value) = match self.locks.source.is_some() && !keyed {
+            true => (self.called_lock(stamp.line, process, action, record)?, value),
+            false => self.key(stamp.line, keyed, value)?,
+        };
         let who = self.owner(stamp.line, process, value)?;
+        let quotes_refusal = calls::is_refusal(action, value, self.locks.returns_tokens);
         let value = self.value(stamp.line, action, value)?;
-        let is_try = call.to_ascii_lowercase().starts_with("try");
-        self.open.insert(process, Open { stamp, action, is_try, key, who, value: value.clone() });
+        self.open.insert(process, Open { stamp, action, quotes_refusal, key, who, value: value.clone() });
         let (phase, invoked, token, tenure) = (Phase::Invoke, None, None, None);
         Ok(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value })
     }
@@ -210,21 +266,35 @@ impl<'a> JepsenReader<'a> {
         record: &Form,
         phase: Phase,
     ) -> Result<HistoryEvent, ReadError> {
-        let Some(Open { stamp: invoked, action, is_try, key, mut who, mut value }) =
+        let Some(Open { stamp: invoked, action, quotes_refusal, key, mut who, mut value }) =
             self.open.remove(&process)
         else {
             return Err(refuse(stamp.line, format!("process {process} has no call in flight")));
         };
         let (mut token, mut holding) = (None, None);
         let found = record.get("value").unwrap_or(&Form::Nil);
-        let phase = if phase == Phase::Ok && is_try && is_false(found) { Phase::Fail } else { phase };
+        let result = match found {
+            Form::List(pair) if self.keyed == Some(true) => pair.last().unwrap_or(found),
+            found => found,
+        };
+        let may_refuse = phase == Phase::Ok
+            && calls::is_of_lock(action)
+            && (!quotes_refusal || calls::name(record).starts_with("try"));
+        let is_refused = may_refuse && calls::is_refusal(action, result, self.locks.returns_tokens);
+        let phase = if is_refused { Phase::Fail } else { phase };
         if phase == Phase::Ok {
             let (completed_key, found) = match (self.keyed, found) {
                 (Some(true), Form::Nil) => (key, found),
-                (keyed, found) => self.key(stamp.line, keyed == Some(true), found)?,
+                (Some(true), found) => self.key(stamp.line, true, found)?,
+                (_, found) => (key, found),
             };
             if completed_key != key {
                 return Err(refuse(stamp.line, "it completes a call of another key"));
+            }
+            if action.is_acquire() && self.locks.source.is_some() {
+                self.last_locks.insert(process, key);
+                let result = locks::bare(found).filter(|it| it != "true" && self.granted.len() < WORDS);
+                self.granted.extend(result.map(|result| (result, key)));
             }
             who = self.named(stamp.line, process, found)?.unwrap_or(who);
             (token, holding) = (fence(found), tenure(found));
@@ -233,6 +303,7 @@ impl<'a> JepsenReader<'a> {
         if phase == Phase::Info {
             // Forget the process, because Jepsen never reuses its number after an `:info`.
             self.clients.remove(&process);
+            self.last_locks.remove(&process);
         }
         let (invoked, tenure) = (Some(invoked), holding);
         Ok(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value })
@@ -251,8 +322,38 @@ impl<'a> JepsenReader<'a> {
                 return Err(refuse(line, "here a tuple of key and value was expected, as in the first call"));
             }
         };
-        let key = self.keys.number(&name).ok_or_else(|| too_many(line, "keys", KEYS))?;
-        Ok((ObjectId(key), value))
+        Ok((self.lock(line, &name)?, value))
+    }
+
+    fn lock(&mut self, line: u64, name: &str) -> Result<ObjectId, ReadError> {
+        self.keys.number(name).map(ObjectId).ok_or_else(|| too_many(line, "keys", KEYS))
+    }
+
+    /// The lock of an invocation, if calls name their locks. Any call but an acquire may give the result of its acquire
+    /// instead, or nothing.
+    fn called_lock(
+        &mut self,
+        line: u64,
+        process: i64,
+        action: Action,
+        record: &Form,
+    ) -> Result<ObjectId, ReadError> {
+        let name = self.locks.of(record).filter(|_| calls::is_of_lock(action));
+        if let Some(name) = name.as_ref().filter(|name| action.is_acquire() || self.keys.contains(name)) {
+            return self.lock(line, name);
+        }
+        if action.is_acquire() {
+            let help = "name the lock in each acquire; --field lock=none ignores the names";
+            return Err(ReadError::new(line, "some calls name their lock, and this one does not", help));
+        }
+        let by_result = record.get("value").and_then(locks::bare).and_then(|result| match action {
+            Action::Release => self.granted.remove(&result),
+            _ => self.granted.get(&result).copied(),
+        });
+        match by_result.or(self.last_locks.get(&process).copied().filter(|_| name.is_none())) {
+            Some(key) => Ok(key),
+            None => self.lock(line, name.as_deref().unwrap_or("lock")),
+        }
     }
 
     fn owner(&mut self, line: u64, process: i64, value: &Form) -> Result<HistoryOwnerId, ReadError> {
@@ -344,9 +445,9 @@ fn refuse(line: u64, message: impl Into<String>) -> ReadError {
 }
 
 /// Whether a record is a call that a model knows, or an event in our own format.
-fn is_call(record: &Form) -> bool {
+fn is_call(record: &Form, options: &ReadOptions) -> bool {
     let name = |key| record.get(key).and_then(Form::name);
-    name("f").and_then(action).is_some() && matches!(name("type"), Some("invoke" | "ok"))
+    calls::action(record, options).is_some() && matches!(name("type"), Some("invoke" | "ok"))
         || name("op").is_some() && record.get("who").is_some()
 }
 
@@ -355,33 +456,6 @@ fn client(value: &Form) -> Option<String> {
         .get("client")
         .filter(|client| matches!(client, Form::Int(_) | Form::Word(_) | Form::Text(_)))
         .map(to_text)
-}
-
-/// The action of a call, whether it is spelled `try-acquire`, `try_acquire` or `tryAcquire`.
-fn action(call: &str) -> Option<Action> {
-    let letters: String =
-        call.chars().filter(char::is_ascii_alphanumeric).map(|it| it.to_ascii_lowercase()).collect();
-    Some(match letters.as_str() {
-        "acquire" | "lock" | "tryacquire" | "trylock" => Action::Acquire,
-        "acquireshared" | "acquireread" | "readlock" | "tryacquireshared" | "tryreadlock" => {
-            Action::AcquireShared
-        }
-        "release" | "unlock" => Action::Release,
-        "extend" | "renew" => Action::Extend,
-        "read" => Action::Read,
-        "write" => Action::Write,
-        "cas" => Action::Cas,
-        "add" => Action::Add,
-        _ => return None,
-    })
-}
-
-/// Whether a try-lock returned `false`, either bare or in a `[key value]` tuple.
-fn is_false(value: &Form) -> bool {
-    match value {
-        Form::List(items) => items.last().is_some_and(is_false),
-        value => value.name() == Some("false"),
-    }
 }
 
 /// Whether a call's value is a `[key value]` tuple, as opposed to the `[old new]` pair of a compare-and-set.

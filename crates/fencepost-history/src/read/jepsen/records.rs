@@ -20,7 +20,7 @@ enum Input<'a> {
 pub(super) struct Records<'a> {
     inputs: VecDeque<(u64, Input<'a>)>,
     syntax: Syntax,
-    options: ReadOptions,
+    pub options: ReadOptions,
     /// Whether the current file has had a record, and whether it has had another line.
     seen: (bool, bool),
 }

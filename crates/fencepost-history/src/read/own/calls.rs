@@ -3,7 +3,7 @@
 use super::Op;
 use super::record::{Numbers, Record, Style, Traits};
 use crate::read::ReadError;
-use crate::{Action, CallValue, HistoryEvent, HistoryOwnerId, ObjectId, Phase, Stamp};
+use crate::{Action, Atom, CallValue, HistoryEvent, HistoryOwnerId, ObjectId, Phase, Stamp};
 use std::collections::{BTreeMap, VecDeque};
 use std::num::NonZero;
 
@@ -74,8 +74,10 @@ impl Calls {
         invoked: Option<Stamp>,
     ) -> Stamp {
         let stamp = Stamp { n: self.count, line: record.line, at: record.time() };
-        let (Record { who, key, .. }, Numbers { token, tenure }) = (*record, numbers);
-        let (token, value) = (token.map(NonZero::get), CallValue::None);
+        let (Record { who, key, .. }, Numbers { token, tenure, if_version, .. }) = (*record, numbers);
+        let version = if_version.filter(|_| matches!(action, Action::GuardedWrite | Action::Charge));
+        let value = version.map_or(CallValue::None, |it| CallValue::One(Atom::Int(it.get().cast_signed())));
+        let token = token.map(NonZero::get);
         self.events.push_back(HistoryEvent { stamp, invoked, key, who, action, phase, token, tenure, value });
         self.count += 1;
         stamp

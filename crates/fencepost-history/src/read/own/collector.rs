@@ -14,6 +14,7 @@ use crate::read::options::{EventOrder, ReadOptions};
 use crate::read::{ReadError, number, place};
 use crate::{HistoryOwnerId, ObjectId};
 use std::collections::{BTreeSet, VecDeque};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::num::NonZero;
 use std::rc::Rc;
 
@@ -27,6 +28,8 @@ pub(super) struct Pending {
     pub time: Option<RawTime>,
     /// The time as its line has it, if that is wanted.
     pub written: Option<String>,
+    /// The later time at which a release takes effect, and its text.
+    pub until: Option<Box<(RawTime, String)>>,
 }
 
 pub(super) struct Collector {
@@ -129,8 +132,11 @@ impl Collector {
         self.guesses.take(&record, entry, fields, &self.options);
         let written =
             time.filter(|_| self.wanted.contains(&line)).map(|it| printable(it.written(&entry.time_text)));
-        let numbers = Numbers { token: entry.token.and_then(NonZero::new), tenure };
-        self.records.push_back(Pending { record, numbers, time, written });
+        let hash = |text| NonZero::new(BuildHasherDefault::<DefaultHasher>::new().hash_one(text));
+        let (token, if_version) = (entry.token.and_then(NonZero::new), entry.if_version.and_then(hash));
+        let numbers = Numbers { token, tenure, if_version, delay: 0 };
+        let until = entry.until.map(|(time, text)| Box::new((time, printable(text))));
+        self.records.push_back(Pending { record, numbers, time, written, until });
         self.events += 1;
         Ok(())
     }

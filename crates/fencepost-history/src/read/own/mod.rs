@@ -14,6 +14,7 @@ mod order;
 mod owners;
 mod parser;
 mod partial;
+mod postponed;
 mod record;
 mod sentence;
 mod spelling;
@@ -38,6 +39,7 @@ use collector::Pending;
 use holders::Holders;
 use order::Period;
 use parser::{Input, Parser};
+use postponed::Postponed;
 use record::{Numbers, Record, Style};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -55,6 +57,7 @@ pub(super) struct OwnReader<'a> {
     /// The style of each file that was begun.
     styles: Vec<Style>,
     sorted: Option<Sorted>,
+    postponed: Postponed,
     holders: Holders,
     calls: Calls,
     /// The latest time so far.
@@ -76,6 +79,7 @@ impl<'a> OwnReader<'a> {
             clock: Clock::new(options),
             styles: Vec::new(),
             sorted: None,
+            postponed: Postponed::default(),
             holders: Holders::default(),
             calls: Calls::default(),
             newest: None,
@@ -87,14 +91,7 @@ impl<'a> OwnReader<'a> {
 
     pub fn next_event(&mut self) -> Result<Option<HistoryEvent>, ReadError> {
         while self.calls.events.is_empty() {
-            let next = match &mut self.sorted {
-                Some(Sorted { records, numbers }) => records.next().map(|record| {
-                    let found = numbers.binary_search_by_key(&record.index, |(index, _)| *index);
-                    (record, found.map(|at| numbers[at].1).unwrap_or_default())
-                }),
-                None => self.next_record()?.map(|Pending { record, numbers, .. }| (record, numbers)),
-            };
-            let Some((record, numbers)) = next else {
+            let Some((record, numbers)) = self.next_in_turn()? else {
                 self.sorted = None;
                 return self.finish().map(|()| None);
             };
@@ -112,6 +109,27 @@ impl<'a> OwnReader<'a> {
             }
         }
         Ok(self.calls.events.pop_front())
+    }
+
+    /// The next record in the order in which they take effect.
+    fn next_in_turn(&mut self) -> Result<Option<(Record, Numbers)>, ReadError> {
+        while self.postponed.due.is_empty() {
+            let next = match &mut self.sorted {
+                Some(Sorted { records, numbers }) => records.next().map(|record| {
+                    let found = numbers.binary_search_by_key(&record.index, |(index, _)| *index);
+                    (record, found.map(|at| numbers[at].1).unwrap_or_default())
+                }),
+                None => self.next_record()?.map(|Pending { record, numbers, .. }| (record, numbers)),
+            };
+            let Some((record, numbers)) = next else {
+                self.postponed.release_until(i64::MAX);
+                break;
+            };
+            if let Some(next) = self.postponed.take(record, numbers) {
+                return Ok(Some(next));
+            }
+        }
+        Ok(self.postponed.due.pop_front())
     }
 
     /// Reports what shows only at the end of the history.
@@ -144,6 +162,11 @@ impl<'a> OwnReader<'a> {
                 if let Some(time) = pending.time {
                     pending.record.at =
                         self.clock.read(pending.record.line, time, &mut self.parser.found.notes)?;
+                }
+                if let Some((until, _)) = pending.until.as_deref() {
+                    let (record, notes) = (&pending.record, &mut self.parser.found.notes);
+                    pending.numbers.delay =
+                        self.clock.wait_until(record.line, record.time(), *until, notes)?;
                 }
                 return Ok(Some(pending));
             }
@@ -284,7 +307,15 @@ impl<'a> OwnReader<'a> {
     pub fn written_times(&mut self, lines: &[u64]) -> Result<Vec<WrittenTime>, ReadError> {
         (self.parser.found.wanted, self.parser.is_skimming) = (lines.iter().copied().collect(), true);
         let mut times = Vec::new();
-        while let Some(Pending { record: Record { line, at, .. }, written, .. }) = self.next_record()? {
+        while let Some(Pending { record: Record { line, at, .. }, written, numbers, until, .. }) =
+            self.next_record()?
+        {
+            let later = until.filter(|_| written.is_some() && numbers.delay > 0);
+            times.extend(later.map(|it| WrittenTime {
+                line,
+                at: at.saturating_add(numbers.delay),
+                text: it.1,
+            }));
             times.extend(written.map(|text| WrittenTime { line, at, text }));
         }
         Ok(times)
@@ -294,12 +325,13 @@ impl<'a> OwnReader<'a> {
         self.parser.is_one_clock
     }
 
-    /// The name of the syntax; `None` for JSON.
+    /// The name of the syntax; `None` for JSON in the first version of our format.
     pub fn syntax(&self) -> Option<&'static str> {
         match (self.parser.has_table, self.parser.has_json) {
             (true, false) => Some("CSV"),
             (true, true) => Some("CSV and JSON"),
             (false, false) if self.parser.found.events > 0 => Some("log lines"),
+            (false, _) if self.parser.version == 2 => Some("JSON Lines, version 2"),
             (false, _) => None,
         }
     }

@@ -13,6 +13,8 @@ pub(in crate::read) enum Role {
     Mode,
     Accepted,
     Tenure,
+    /// The version that the resource has compared with its own before a write.
+    IfVersion,
     /// The date, if the time of day has a field of its own.
     Date,
     /// Free text, which may be an op or hold a whole record.
@@ -41,7 +43,8 @@ pub(super) enum Match {
 }
 
 impl Role {
-    pub const NAMES: [&str; 8] = ["t", "who", "lock", "op", "token", "mode", "accepted", "tenure"];
+    pub const NAMES: [&str; 9] =
+        ["t", "who", "lock", "op", "token", "mode", "accepted", "tenure", "if_version"];
 
     pub fn named(name: &str) -> Option<Role> {
         Some(match name {
@@ -53,6 +56,7 @@ impl Role {
             "mode" => Role::Mode,
             "accepted" => Role::Accepted,
             "tenure" => Role::Tenure,
+            "if_version" => Role::IfVersion,
             _ => return None,
         })
     }
@@ -86,6 +90,7 @@ impl Role {
             }
             b"event" | b"action" | b"operation" => Role::Op,
             b"fence" | b"fencetoken" | b"fencingtoken" => Role::Token,
+            b"ifversion" => Role::IfVersion,
             b"date" => Role::Date,
             b"msg" | b"message" | b"log" | b"line" | b"text" | b"body" | b"textpayload" | b"content"
             | b"m" | b"mt" | b"messagetemplate" | b"renderedmessage" | b"shortmessage" => Role::Message,

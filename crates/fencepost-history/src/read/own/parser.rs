@@ -19,7 +19,8 @@ use crate::read::{ReadError, Source};
 use fencepost_model::format_number;
 use std::rc::Rc;
 
-const VERSION: u32 = 1;
+/// Version 2 has the field `if_version`, without which a history may get another verdict.
+const VERSION: u32 = 2;
 const SKIP_HELP: &str = "correct it, or leave out lines that contain some text with --skip TEXT";
 /// The number of times that a record may be wrapped in the message of another, as Docker does it.
 const MAX_WRAPPINGS: u32 = 3;
@@ -29,6 +30,8 @@ pub(super) struct Parser {
     pub found: Collector,
     pub unread: Unread,
     pub headers: u64,
+    /// The highest version that a header has named.
+    pub version: u32,
     pub is_one_clock: bool,
     pub has_table: bool,
     pub has_json: bool,
@@ -84,6 +87,7 @@ impl Parser {
             found: Collector::new(Rc::clone(&options)),
             unread: Unread::default(),
             headers: 0,
+            version: 1,
             is_one_clock: false,
             has_table: false,
             has_json: false,
@@ -264,7 +268,11 @@ impl Parser {
         let Scanned { fields, prefix, damage, .. } = &scanned;
         let (options, damage) = (Rc::clone(&self.options), *damage);
         let mut roles = Roles::of(piece.line, fields, &options);
-        if damage.is_none() && !roles.has(Role::Op) && is_header(piece.line, fields)? {
+        if damage.is_none()
+            && !roles.has(Role::Op)
+            && let Some(version) = header_version(piece.line, fields)?
+        {
+            self.version = self.version.max(version);
             let is_one = fields.iter().any(|field| field.name == "clocks" && field.value == "one");
             self.is_one_clock |= is_one && self.found.events == 0;
             self.headers += 1;
@@ -398,19 +406,19 @@ fn has_list(text: &str) -> bool {
     !scan(text).elements.is_empty()
 }
 
-/// Whether the fields are the header of our format. Fails if it is of another version.
-fn is_header(line: u64, fields: &[Field<'_>]) -> Result<bool, ReadError> {
+/// The version in the header of our format; `None` if the fields are no header. Fails if the version is unknown.
+fn header_version(line: u64, fields: &[Field<'_>]) -> Result<Option<u32>, ReadError> {
     let value = |name: &str| fields.iter().find(|field| field.name == name).map(|field| &*field.value);
-    match (value("history"), value("version")) {
-        (Some("fencepost"), Some(version)) if version.parse() == Ok(VERSION) => Ok(true),
-        (Some("fencepost"), version) => {
-            let number = version.and_then(|version| version.parse().ok());
-            if let Some(message) = number.and_then(|it| format_number::newer("the history", it, VERSION)) {
-                return Err(ReadError::new(line, message, format_number::UPGRADE_HELP));
-            }
-            let message = format!("the header names version {}", shortened(version.unwrap_or("none")));
-            Err(ReadError::new(line, message, r#"this reads {"history": "fencepost", "version": 1}"#))
-        }
-        _ => Ok(false),
+    if value("history") != Some("fencepost") {
+        return Ok(None);
     }
+    let number = value("version").and_then(|version| version.parse().ok());
+    if let Some(1..=VERSION) = number {
+        return Ok(number);
+    }
+    if let Some(message) = number.and_then(|it| format_number::newer("the history", it.into(), VERSION)) {
+        return Err(ReadError::new(line, message, format_number::UPGRADE_HELP));
+    }
+    let message = format!("the header names version {}", shortened(value("version").unwrap_or("none")));
+    Err(ReadError::new(line, message, r#"this reads {"history": "fencepost", "version": 1}"#))
 }

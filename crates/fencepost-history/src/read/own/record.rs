@@ -57,6 +57,10 @@ impl Record {
 pub(super) struct Numbers {
     pub token: Option<NonZero<u64>>,
     pub tenure: Option<u64>,
+    /// A hash of the version that a write was checked against.
+    pub if_version: Option<NonZero<u64>>,
+    /// The nanoseconds after its line at which a release takes effect.
+    pub delay: i64,
 }
 
 /// What a file logs, as its first events show.

@@ -30,6 +30,9 @@ pub(super) struct Entry<'a> {
     pub other_time: Option<&'a str>,
     pub token: Option<u64>,
     pub tenure: Option<u64>,
+    pub if_version: Option<&'a str>,
+    /// The later time at which a release takes effect, and its text.
+    pub until: Option<(RawTime, &'a str)>,
     pub traits: Traits,
     /// The name of the field that says that the call failed.
     pub failure: Option<&'a str>,
@@ -196,6 +199,8 @@ impl<'a> Roles<'a> {
             other_time: time.rival,
             token: token.filter(|token| *token > 0),
             tenure: self.natural(Role::Tenure, self.field(Role::Tenure)?.map(|it| &*it.value))?,
+            if_version: self.field(Role::IfVersion)?.map(|it| &*it.value).filter(|it| !it.is_empty()),
+            until: self.until(&said)?,
             traits,
             failure,
             sources: [time.source, name(who_field.map(|it| it.1)), name(lock_field), None, name(token_field)],

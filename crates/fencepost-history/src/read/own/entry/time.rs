@@ -4,7 +4,7 @@ use super::{Prefixes, Roles};
 use crate::read::ReadError;
 use crate::read::clock::{RawTime, no_time};
 use crate::read::own::fields::Field;
-use crate::read::own::names::{Role, unit_in_name};
+use crate::read::own::names::{Op, Role, unit_in_name};
 use crate::read::own::sentence::Said;
 use std::borrow::Cow;
 
@@ -17,6 +17,12 @@ pub(super) struct FoundTime<'a> {
 }
 
 impl<'a> Roles<'a> {
+    pub(super) fn until(&self, said: &Said<'a>) -> Result<Option<(RawTime, &'a str)>, ReadError> {
+        let parsed =
+            |text| RawTime::date(text).map(|time| (time, text)).ok_or_else(|| no_time(self.line, text));
+        said.until.filter(|_| said.op == Op::Released).map(parsed).transpose()
+    }
+
     pub(super) fn time(&self, said: &Said<'a>, [_, outer]: Prefixes<'a>) -> Result<FoundTime<'a>, ReadError> {
         let found = |time, text, source| FoundTime { time, text, source, rival: None };
         if let Some(text) = said.time {

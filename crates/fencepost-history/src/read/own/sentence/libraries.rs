@@ -18,8 +18,12 @@ const MESSAGES: [(&str, &str, &str); 19] = [
         "LeaderElection",
         r#"(?:Event\(.*|"Event occurred.*|[^ \t]+) (?:(?<acquired>became leader)|(?<released>stopped leading))"#,
     ),
-    // ShedLock, DefaultLockingTaskExecutor: the work is over, and only the row stays.
-    ("will be released at", "", r"Task finished, lock '(?<lock>[^']+)' (?<released>will be released)"),
+    // ShedLock, DefaultLockingTaskExecutor: the lock outlasts a short task by `lockAtLeastFor`.
+    (
+        "will be released at",
+        "",
+        r"Task finished, lock '(?<lock>[^']+)' (?<released>will be released) at (?<until>[0-9][-0-9T:.+]+Z?)?",
+    ),
     ("It's locked", "", r"Not executing '(?<lock>[^']+)'\. It's (?<refused>locked)"),
     // Quartz, DBSemaphore and SimpleSemaphore.
     ("Lock '", "", r"Lock '(?<lock>[^']+)' (?:(?<acquired>given to)|(?<released>retur?ned by)): (?<who>.+)"),

@@ -53,6 +53,8 @@ pub(super) struct Said<'a> {
     pub time: Option<&'a str>,
     pub token: Option<&'a str>,
     pub thread: Option<&'a str>,
+    /// The later time at which a release takes effect.
+    pub until: Option<&'a str>,
     pub is_lock_certain: bool,
     /// Whether a pattern of the user has found it.
     pub is_given: bool,
@@ -64,7 +66,7 @@ pub(super) struct Said<'a> {
 
 impl<'a> Said<'a> {
     pub fn new(op: Op, header: &'a str) -> Said<'a> {
-        let [who, lock, time, token, thread] = [None; 5];
+        let [who, lock, time, token, thread, until] = [None; 6];
         let [is_lock_certain, is_given, has_failed, is_shared, is_leadership] = [false; 5];
         Said {
             op,
@@ -74,6 +76,7 @@ impl<'a> Said<'a> {
             time,
             token,
             thread,
+            until,
             is_lock_certain,
             is_given,
             has_failed,

@@ -10,12 +10,13 @@ use std::str::FromStr;
 
 /// The most bytes of a compiled pattern. Matching takes time in proportion to this size and to the line's length.
 const COMPILED_BYTES: usize = 1 << 20;
-const FIELDS: [&str; 7] = ["t", "who", "lock", "op", "token", "thread", "skip"];
+const FIELDS: [&str; 8] = ["t", "who", "lock", "op", "token", "thread", "until", "skip"];
 
 /// A pattern for lines, such as `(?<who>\S+) (?<acquired>entered) (?<lock>\S+)`.
 ///
 /// A group that is named after an op says which op the line is, and one named `skip` that it is none. The text of
-/// a group `op` is read as a word of the log. `t`, `who`, `lock`, `token` and `thread` give these fields.
+/// a group `op` is read as a word of the log. `t`, `who`, `lock`, `token` and `thread` give these fields, and
+/// `until` gives the later time at which a release takes effect.
 #[derive(Clone, Debug)]
 pub struct LinePattern(Regex);
 
@@ -73,9 +74,18 @@ impl LinePattern {
             },
             (None, None) => return Some(Reading::Unreadable),
         };
-        let [who, lock, time, token, thread] = ["who", "lock", "t", "token", "thread"].map(group);
-        let said =
-            |op| Said { who, lock, time, token, thread, is_lock_certain: true, ..Said::new(op, header) };
+        let [who, lock, time, token, thread, until] =
+            ["who", "lock", "t", "token", "thread", "until"].map(group);
+        let said = |op| Said {
+            who,
+            lock,
+            time,
+            token,
+            thread,
+            until,
+            is_lock_certain: true,
+            ..Said::new(op, header)
+        };
         Some(op.map_or(Reading::NoEvent, |op| Reading::Event(said(op))))
     }
 
