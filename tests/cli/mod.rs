@@ -1,5 +1,6 @@
 //! Tests the command line, its input, and the workflows that it writes.
 
+mod advice_workflow;
 mod bad_input;
 mod commands;
 mod inputs;

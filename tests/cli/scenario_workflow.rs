@@ -23,20 +23,20 @@ settings = { ttl = "2s", fencing = true }
 gate = "token"
 "#;
 
-fn git(project: &TempProject, args: &str) -> String {
+pub fn git(project: &TempProject, args: &str) -> String {
     let args = format!("-c user.name=test -c user.email=test@example.org -c commit.gpgsign=false {args}");
     succeed(&mut command_in(&project.folder, "git", &args)).trim().to_owned()
 }
 
 /// Commits all files, and returns the commit.
-fn commit(project: &TempProject) -> String {
+pub fn commit(project: &TempProject) -> String {
     git(project, "add --all");
     git(project, "commit --quiet --allow-empty --message change");
     git(project, "rev-parse HEAD")
 }
 
 /// Commits all files as the main branch of the remote repository, and returns the commit.
-fn commit_to_main(project: &TempProject) -> String {
+pub fn commit_to_main(project: &TempProject) -> String {
     let commit = commit(project);
     git(project, "update-ref refs/remotes/origin/main HEAD");
     commit
@@ -133,10 +133,13 @@ fn a_lock_project_is_compared_with_its_own_code_on_the_main_branch() {
         "while test \"$1\" != --; do shift; done; shift; MINE=$(cat version) exec '{program}' \"$@\""
     );
     write_script(&project, "bin/cargo", &script);
-    project.write(WORKFLOW, project.read(WORKFLOW).replace("cargo run", "bin/cargo run"));
+    project.write(
+        WORKFLOW,
+        project.read(WORKFLOW).replace("cargo run", "bin/cargo run").replace("cargo build", "echo"),
+    );
     project.write("version", "good");
     commit_to_main(&project);
     project.write("version", "worse");
     commit(&project);
-    check(&project, PULL_REQUEST).expect(1, &["WORSE", "ownership"]);
+    check(&project, PULL_REQUEST).expect(1, &["WORSE", "ownership", "The cache is saved."]);
 }

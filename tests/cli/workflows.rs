@@ -1,7 +1,9 @@
 //! Tests that the files for CI servers and schedulers work as `fencepost new` writes them: in a new
 //! folder, their steps are executed in order.
 
-use crate::support::{BINARY, CommandOutput, ROOT, TempProject, command_in, run_workflow, succeed};
+use crate::support::{
+    BINARY, CommandOutput, GitHubEvent, ROOT, TempProject, command_in, run_workflow, run_workflow_on, succeed,
+};
 use fencepost::store::StoredSweep;
 use std::process::Command;
 use yaml_rust2::YamlLoader;
@@ -37,6 +39,10 @@ fn a_workflow_checks_settings() {
     project.write(workflow, project.read(workflow).replace("cargo install", "bin/cargo install"));
     let output = run_workflow(project.folder.path(), workflow);
     assert!(output.contains("fencepost-sim v") && output.contains("CI check passed"), "{output}");
+    project.write("lock.toml", "ttl = ");
+    run_workflow_on(GitHubEvent::FIRST_PUSH, project.folder.path(), workflow)
+        .0
+        .expect(254, &["The cache is saved."]);
 }
 
 /// The shell command for cargo, with the `HOME` in which it has its crates.
@@ -77,6 +83,19 @@ fn a_workflow_pins_its_runner_and_python_and_can_install_a_wheel() {
 }
 
 #[test]
+fn a_workflow_in_a_subfolder_of_a_repository_gets_a_warning() {
+    let project = TempProject::new();
+    project.write(".git/HEAD", "");
+    project.write("services/shop/.keep", "");
+    for kind in ["workflow advice", "sweep github"] {
+        let args = format!("new {kind} --binary https://example.org/f.tar.gz");
+        CommandOutput::of(&mut command_in(project.path("services/shop"), BINARY, &args))
+            .expect(0, &["GitHub will not run", "services/shop"]);
+        assert!(!project.run(&args).expect(0, &[]).contains("GitHub will not run"));
+    }
+}
+
+#[test]
 fn a_workflow_installs_the_servers_of_the_project_and_of_its_try_file() {
     let project = TempProject::new();
     project.write("requirements.txt", "psycopg");
@@ -105,7 +124,7 @@ fn an_installed_program_writes_projects_from_its_own_source() {
         CommandOutput::of(shell.arg(script).env_remove("CARGO_MANIFEST_DIR"))
     };
     new("lock mine").expect(254, &["needs the source of fencepost"]);
-    new("workflow --out bare.yml").expect(0, &["FENCEPOST_URL"]);
+    new("workflow --out bare.yml").expect(0, &["FENCEPOST_URL", "fork"]);
 
     project
         .write(".crates.toml", "[v1]\n'fencepost 0.1.0 (git+https://example.org/f.git#abc)' = ['fencepost']");
@@ -148,13 +167,13 @@ fn a_workflow_tests_a_lock_in_rust() {
     CommandOutput::of(&mut command_in(&repository, BINARY, "new workflow lock"))
         .expect(0, &["Next   cargo test"]);
     let script = format!(
-        "case \"$*\" in test | 'run --release -- verify '*) ;; *) exit 1 ;; esac && {} tree --offline",
+        "case \"$*\" in test | 'test --no-run' | 'build --release' | 'run --release -- verify '*) ;; *) exit 1 ;; esac && {} tree --offline",
         real_cargo()
     );
     write_script(&project, "bin/cargo", &script);
     let workflow = "repository/.github/workflows/fencepost-lock.yml";
-    let stub = format!("run: {}", project.path("bin/cargo").display());
-    project.write(workflow, project.read(workflow).replace("run: cargo", &stub));
+    let stub = format!(" {} ", project.path("bin/cargo").display());
+    project.write(workflow, project.read(workflow).replace(" cargo ", &stub));
     let output = run_workflow(&repository, ".github/workflows/fencepost-lock.yml");
     assert!(output.contains("fencepost-sim v"), "{output}");
 }

@@ -88,7 +88,8 @@ impl Runner<'_> {
         match action.split('@').next().unwrap_or_default() {
             "" => Some(self.expand(step["run"].as_str().expect("a step runs or uses something"))),
             // Nothing to do: the repository is already copied, and there is no cache.
-            "actions/checkout" | "actions/cache" => None,
+            "actions/checkout" | "actions/cache/restore" => None,
+            "actions/cache/save" => Some("echo The cache is saved.".to_owned()),
             // This machine has the languages already.
             setup if setup.starts_with("actions/setup-") => None,
             "actions/upload-artifact" => {

@@ -1,4 +1,4 @@
-//! Installs fencepost on a GitHub Actions runner.
+//! Installs and builds programs on a GitHub Actions runner.
 
 use super::source::Source;
 use super::{CreatedFiles, unwritable};
@@ -38,13 +38,14 @@ pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> 
         None => {
             created.note(
                 "This program came without its source. Set the repository's variable FENCEPOST_URL to the address \
-                 of a release archive, or use `--binary URL`."
+                 of a release archive, or use `--binary URL`. A pull request from a fork gets no variables, and needs \
+                 `--binary`."
                     .to_owned(),
             );
             let variable = "        env:\n          FENCEPOST_URL: ${{ vars.FENCEPOST_URL }}\n";
             return Ok(download(
                 variable,
-                "\"${FENCEPOST_URL:?set it to the address of a release archive}\"",
+                "\"${FENCEPOST_URL:?set it to the address of a release archive; a fork gets no variables, so write the address here}\"",
             ));
         }
     };
@@ -52,19 +53,60 @@ pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> 
         "The runner builds fencepost once, and caches it. With `--binary URL`, it downloads a release archive instead."
             .to_owned(),
     );
-    Ok(format!(
-        "      - uses: actions/cache@v6
-        with:
-          path: ~/fencepost
-          key: fencepost-program-${{{{ runner.arch }}}}-{key}
-      - name: Install fencepost
+    let step = format!(
+        "      - name: Install fencepost
         run: |
           if ! test -x ~/fencepost/bin/fencepost; then
             {build} --locked --root ~/fencepost
           fi
           echo ~/fencepost/bin >> \"$GITHUB_PATH\"
 "
-    ))
+    );
+    Ok(cached(&step, "~/fencepost", &format!("fencepost-program-${{{{ runner.arch }}}}-{key}")))
+}
+
+/// The steps that build the user's Cargo project with this script, and cache the build under this name.
+pub(super) fn cargo_build(name: &str, script: &str) -> String {
+    cached(
+        &format!("      - name: Build the project\n        run: |\n          {script}\n"),
+        "|\n            ~/.cargo/registry\n            target",
+        &format!("{name}-${{{{ runner.os }}}}-${{{{ hashFiles('Cargo.lock') }}}}"),
+    )
+}
+
+/// Puts a step between those that restore and save what it builds.
+fn cached(step: &str, path: &str, key: &str) -> String {
+    format!(
+        "      - uses: actions/cache/restore@v6
+        id: cache
+        with:
+          path: {path}
+          key: {key}
+{step}      # The build is saved at once, so that it is kept even if a check fails.
+      - uses: actions/cache/save@v6
+        if: steps.cache.outputs.cache-hit != 'true'
+        with:
+          path: {path}
+          key: ${{{{ steps.cache.outputs.cache-primary-key }}}}
+"
+    )
+}
+
+/// Warns if a workflow was written into a `.github` that is not in the root of its repository.
+pub(super) fn note_subfolder(workflow: &Path, created: &mut CreatedFiles) {
+    let Ok(path) = workflow.canonicalize() else { return };
+    let folder = path.ancestors().find(|it| it.ends_with(".github")).and_then(Path::parent);
+    let root = folder.and_then(|folder| folder.ancestors().find(|it| it.join(".git").exists()));
+    if let Some(inner) = folder.zip(root).and_then(|(folder, root)| folder.strip_prefix(root).ok())
+        && inner != Path::new("")
+    {
+        let inner = quoted(&inner.to_string_lossy());
+        created.note(format!(
+            "GitHub will not run this workflow: it looks only in the root of the repository, and this is its folder \
+             {inner}. Type the command in the root. Or move the workflow to `.github/workflows` there, set \
+             `defaults.run.working-directory` to {inner}, and put that folder before the paths that its actions get."
+        ));
+    }
 }
 
 /// The step that downloads a release archive. `url` is a word for the shell.

@@ -1,6 +1,6 @@
 //! `fencepost new sweep`: writes a file that splits a run between the machines of a scheduler.
 
-use super::github_runner::{install_step, job_word};
+use super::github_runner::{install_step, job_word, note_subfolder};
 use super::{CreatedFiles, check_free};
 use crate::cli::Cli;
 use crate::command::Command;
@@ -73,6 +73,7 @@ pub(super) fn new(
         .replace("{{parts}}", &parts.to_string())
         .replace("{{numbers}}", &numbers);
     created.write(&path, &text)?;
+    note_subfolder(&path, &mut created);
     Ok(created.describe(&next.replace(file, &quoted_path(&path))))
 }
 

@@ -18,12 +18,6 @@ jobs:
     steps:
       - uses: actions/checkout@v7
 {{fencepost}}
-      - uses: actions/cache@v6
-        with:
-          path: |
-            ~/.cargo/registry
-            target
-          key: fencepost-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
       - name: Test the lock
         run: cargo test
       - name: Verify the lock

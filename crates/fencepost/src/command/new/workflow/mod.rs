@@ -5,12 +5,24 @@ mod fencepost_checkout;
 mod program_check;
 mod scenario_suite;
 
-use super::github_runner::install_step;
+use super::github_runner::{cargo_build, install_step, note_subfolder};
 use super::{CreatedFiles, advice, check_free};
 use fencepost_sweep::Refused;
 use std::path::{Path, PathBuf};
 
 const KINDS: [&str; 4] = ["scenarios", "advice", "try", "lock"];
+
+/// The start of a step whose script needs `$base`, the commit to compare with. That is empty if there is none.
+const BASELINE: &str = r#"        # The baseline is the branch that a pull request goes into, or this branch before the push.
+        env:
+          BEFORE_PUSH: ${{ github.event.before }}
+        run: |
+          if test -n "$GITHUB_BASE_REF"; then
+            base=$(git merge-base HEAD "origin/$GITHUB_BASE_REF")
+          else
+            base=$(git rev-parse --quiet --verify "$BEFORE_PUSH^{commit}" || git rev-parse --quiet --verify HEAD^1 || true)
+          fi
+"#;
 
 /// Writes a GitHub Actions workflow and returns the message for the user. `kind` is one of [`KINDS`];
 /// by default `lock` in a lock project, and `advice` elsewhere.
@@ -35,8 +47,9 @@ pub(super) fn new(
     let next = match kind {
         "scenarios" => scenario_suite::write(&path, binary, &mut created)?,
         "advice" => {
-            let text =
-                include_str!("advice.yml").replace("{{install}}\n", &install_step(binary, &mut created)?);
+            let text = include_str!("advice.yml")
+                .replace("{{baseline}}\n", BASELINE)
+                .replace("{{install}}\n", &install_step(binary, &mut created)?);
             created.write(&path, &text)?;
             created.write_if_missing(Path::new(advice::FILE), advice::TEMPLATE)?;
             "put your own settings and figures into lock.toml, then:\n       fencepost advise lock.toml --gate"
@@ -49,7 +62,8 @@ pub(super) fn new(
         #[cfg(not(feature = "full"))]
         "try" => return Err(crate::left_out::refusal("new workflow try")),
         "lock" => {
-            let step = fencepost_checkout::step(&mut created)?;
+            let build = "cargo test --no-run\n          cargo build --release";
+            let step = fencepost_checkout::step(&mut created)? + &cargo_build("fencepost", build);
             created.write(&path, include_str!("lock.yml").replace("{{fencepost}}\n", &step))?;
             "cargo test"
         }
@@ -59,5 +73,6 @@ pub(super) fn new(
             return Err(Refused::no_such("workflow", other, KINDS, help));
         }
     };
+    note_subfolder(&path, &mut created);
     Ok(created.describe(next))
 }

@@ -1,22 +1,13 @@
 //! `fencepost new workflow scenarios`: writes a workflow that compares the scenarios with the main branch.
 
-use super::super::github_runner::install_step;
+use super::super::github_runner::{cargo_build, install_step};
 use super::super::{CreatedFiles, scenario};
-use super::fencepost_checkout;
+use super::{BASELINE, fencepost_checkout};
 use fencepost_sweep::{Catalogue, Refused, SCENARIO_FOLDER, ScenarioIndex};
 use std::path::Path;
 
 /// The scenario that is written if the project has none.
 const FIRST_SCENARIO: &str = "locks.toml";
-
-/// The step that caches the build of a lock project.
-const CARGO_CACHE: &str = "      - uses: actions/cache@v6
-        with:
-          path: |
-            ~/.cargo/registry
-            target
-          key: fencepost-scenarios-${{ runner.os }}-${{ hashFiles('Cargo.lock') }}
-";
 
 /// Writes the workflow, and returns the command that runs the scenarios here.
 pub(super) fn write(
@@ -35,12 +26,14 @@ pub(super) fn write(
         if !has_scenarios {
             created.note(format!("Put the name of your lock into {SCENARIO_FOLDER}/{FIRST_SCENARIO}."));
         }
-        let install = fencepost_checkout::step(created)? + CARGO_CACHE;
+        let install =
+            fencepost_checkout::step(created)? + &cargo_build("fencepost-scenarios", "cargo build --quiet");
         (install, "cargo run --quiet --", "cargo run -- run scenarios")
     } else {
         (install_step(binary, created)?, "fencepost", "fencepost run scenarios")
     };
-    let text = include_str!("scenarios.yml").replace("{{fencepost}}", program);
+    let text =
+        include_str!("scenarios.yml").replace("{{baseline}}\n", BASELINE).replace("{{fencepost}}", program);
     created.write(path, text.replace("{{install}}\n", &install))?;
     if !has_scenarios {
         let first = folder.join(FIRST_SCENARIO);

@@ -22,16 +22,8 @@ jobs:
           # With the history, to find the baseline.
           fetch-depth: 0
 {{install}}
-      # The baseline is the branch that a pull request goes into, or this branch before the push.
       - name: Run the baseline
-        env:
-          BEFORE_PUSH: ${{ github.event.before }}
-        run: |
-          if test -n "$GITHUB_BASE_REF"; then
-            base=$(git merge-base HEAD "origin/$GITHUB_BASE_REF")
-          else
-            base=$(git rev-parse --quiet --verify "$BEFORE_PUSH^{commit}" || git rev-parse --quiet --verify HEAD^1 || true)
-          fi
+{{baseline}}
           if test -z "$base" || test -z "$(git ls-tree "$base" scenarios)"; then
             echo "::notice::There is no baseline yet, so only the expectations of the scenarios are checked."
             exit 0
