@@ -156,7 +156,8 @@ sql("update total set n = n + 1"); sql("select pg_advisory_unlock(1)")"#
 #[test]
 fn each_cause_has_a_test() {
     let source = |name| std::fs::read_to_string(format!("{ROOT}/tests/try_program/{name}.rs")).unwrap();
-    let sources = ["cures", "errors", "locks", "workers", "applications/deployment"].map(source).concat();
+    let sources =
+        ["cures", "errors", "locks", "promises", "workers", "applications/deployment"].map(source).concat();
     let in_redis = Situation { store: Store::Redis, ..Situation::default() };
     let is_tested = |cause: Cause, name: &str| {
         let cures = [in_redis, Situation { has_workers: true, ..in_redis }].map(|it| cause.cure(&it));

@@ -17,7 +17,7 @@ ask() {
 pub const ADD: &str = r#"n=$(ask "GET n"); sleep 0.01; ask "SET n $((n + 1))""#;
 pub const LOCK: &str = r#"until [ "$(ask "SET lock $RANDOM NX EX 10")" = +OK ]; do sleep 1; done"#;
 
-/// A service whose handler for any POST is the Python code in `handler.py`.
+/// A service whose handler for any request is the Python code in `handler.py`.
 const SERVICE: &str = r#"
 import http.server, json, socket, urllib.request
 
@@ -35,9 +35,14 @@ seen = []
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         self.status, self.body = 200, self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
+        self.reply, self.location = "", None
         exec(open("handler.py").read())
         self.send_response(self.status)
+        if self.location: self.send_header("Location", self.location)
         self.end_headers()
+        if self.reply: self.wfile.write(self.reply.encode())
+
+    do_GET = do_POST
 
 http.server.HTTPServer(("", 80), Handler).serve_forever()
 "#;

@@ -12,6 +12,8 @@ mod limits;
 mod locks;
 mod new_try;
 mod parts;
+mod promises;
+mod recordings;
 mod saved_tests;
 mod seal;
 mod secrets;

@@ -69,6 +69,8 @@ fencepost_model::named! {
         JobBeforeCommit = "job-before-commit",
         /// A read or a check fails, and the copy goes on as if it had got an answer.
         ErrorIgnored = "error-ignored",
+        /// A request marks its work as taken, and fails before it is done. Nothing takes that mark back, so each retry is refused.
+        StuckClaim = "stuck-claim",
     }
 }
 
@@ -96,5 +98,9 @@ fencepost_model::named! {
         SkippedTick = "skipped-tick",
         /// a fault ended a copy's work between two of its writes or calls
         LeftHalfDone = "left-half-done",
+        /// after a fault, a mail, a message or a call without an idempotency key may be missing, and a retry does not send it
+        AtMostOnce = "at-most-once",
+        /// more equal requests succeed than without overlap, but the further ones change nothing and are given no value
+        ExtraSuccess = "extra-success",
     }
 }

@@ -127,6 +127,12 @@ impl Cause {
                 Cause::LateCopy | Cause::TwoLeaders | Cause::JobAborted | Cause::JobLost | Cause::NoLeader,
                 ..,
             ) => "",
+            (Cause::HalfDone, ..) if it.damaged.is_some_and(ItemKind::is_sent) => {
+                "Make the call first, with an idempotency key that is the same in each attempt, and mark the work as done once it has succeeded. If at most once is meant, or another program sends it later, accept this finding."
+            }
+            (Cause::StuckClaim, ..) => {
+                "Give the claim an expiry, after which a retry takes it over, or claim and work in one transaction. If it expires after more than an hour, say so with `--lease`. If a person or a sweeper clears it, accept this finding."
+            }
             (Cause::HalfDone, ..) => {
                 "Do both writes in one transaction or script, and roll it back after any error. Across two stores, make the second safe to repeat, and do it first. If only a single-use code is lost, and its user can ask for another, accept this finding."
             }
@@ -162,6 +168,7 @@ impl Cause {
             Cause::UnhandledConflict => "not handled",
             Cause::LostWakeup => "the waiter misses this",
             Cause::NoExpiry => "without an expiry",
+            Cause::StuckClaim => "never finished or taken back",
             Cause::HalfDone => "this counts as the whole work",
             _ => return None,
         })
@@ -185,7 +192,8 @@ fn without_lock(it: &Situation, named_lock: &str) -> String {
              has written and not committed yet."
         }
         Store::Redis if is_sent => {
-            "Claim the work with `SET … NX` before the call, and send an idempotency key that is the same in each attempt."
+            "Send an idempotency key that is the same in each attempt. If the call takes none, claim the work with `SET … NX` \
+             before it, and accept that a fault may lose it."
         }
         Store::Redis => {
             "Let Redis decide in one step: a command such as INCR, GETDEL or `SET … NX`, a script, or a transaction \
@@ -195,8 +203,8 @@ fn without_lock(it: &Situation, named_lock: &str) -> String {
             "Let the store decide in one step, with a condition in the write whose result you check."
         }
         _ if is_sent && it.has_stale_read => {
-            "Claim the work before the call, with an UPDATE whose condition only one copy meets, or keep the row locked \
-             FOR UPDATE until the call is made. Send an idempotency key that is the same in each attempt."
+            "Claim the work before the call, with an expiry and an UPDATE whose condition only one copy meets, or keep the \
+             row locked FOR UPDATE until the call is made. Send an idempotency key that is the same in each attempt."
         }
         _ if !it.has_stale_read => {
             return format!(

@@ -11,6 +11,10 @@ use fencepost_model::number_text::{counted, thousands};
 use fencepost_model::shell::quoted;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The cure for a request that is answered otherwise than in its recording.
+const SAME_STATE: &str = "the file has to have its cookies (in Chrome, export it \"with sensitive data\"), and \
+                          `--before COMMAND` has to prepare the same users and data";
+
 /// Everything that a session has shown so far.
 #[derive(Debug, Default)]
 pub struct SessionFacts {
@@ -73,6 +77,17 @@ pub enum Untested {
         then: u16,
         now: u16,
     },
+    /// The HAR file has a redirect to another page.
+    Redirected {
+        then: String,
+        now: String,
+    },
+    /// The request changed nothing, and the HAR file has another kind of answer with this status.
+    OtherAnswer(u16),
+    /// The recording lacks the body of the request, or a part of it.
+    NoBody,
+    /// The request opens a WebSocket or a stream of events, and was not sent.
+    Endless,
     /// The request got this status each time, and changed nothing.
     Refused(u16),
     /// The request, or one of the two, was refused from each state that was tried.
@@ -86,9 +101,20 @@ impl Untested {
     fn sentence(&self) -> String {
         match self {
             Untested::Fails(ending) => format!("it {} in the session, without any race", ending.words(true)),
-            Untested::Differs { then, now } => format!(
-                "it got {then} when it was recorded, and {now} now; `--before COMMAND` has to prepare the same users and data"
-            ),
+            Untested::Differs { then, now } => format!("it got {then} when it was recorded, and {now} now; {SAME_STATE}"),
+            Untested::Redirected { then, now } => {
+                let [then, now] = [then, now].map(|it| shorten(it, 60));
+                format!("it was sent on to {then} when it was recorded, and to {now} now; {SAME_STATE}")
+            }
+            Untested::OtherAnswer(status) => {
+                format!("it changed nothing, and got another {status} than when it was recorded; {SAME_STATE}")
+            }
+            Untested::NoBody => {
+                "the file lacks its body, or a part of it such as an upload; send it from a script with `--session COMMAND`, or leave it out with `--skip`".to_owned()
+            }
+            Untested::Endless => {
+                "it opens a WebSocket or a stream of events, which is not repeated; if that changes no data, leave it out with `--skip`".to_owned()
+            }
             Untested::Refused(status) => {
                 format!(
                     "it got {status} and changed nothing; let it succeed in the session, or leave it out with `--skip`"

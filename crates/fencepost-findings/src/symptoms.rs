@@ -42,7 +42,14 @@ impl Symptom {
                 format!("nobody can get {} any more", lock.as_deref().unwrap_or("the lock in the store"))
             }
             Symptom::NoExpiry(key) => format!("{key} always gets an expiry, and now stays for ever"),
-                        Symptom::Undone(name) => format!("the write to {name} is lost, and the client is answered as if it had been made"),
+            Symptom::Undone(name) => format!("the write to {name} is lost, and the client is answered as if it had been made"),
+            Symptom::Unsent(name) => format!("{name} is never sent, and the client is answered as if it had been"),
+            Symptom::Claimed(name, ending) => {
+                format!("the work stays claimed in {name} and unfinished: after every lease, a retry still {}", ending.words(true))
+            }
+            Symptom::RefusedWork(difference, ending) => {
+                format!("a request {}, but has left part of its work: {}", ending.words(true), difference.observation())
+            }
             Symptom::DroppedLock { copy, lock, line } => {
                 format!("{} loses {lock} by renewing it, and fails{}", copy_name(*copy), because(line))
             }
@@ -82,6 +89,12 @@ fn noted(note: Note, names: &str) -> String {
         }
         Note::NoAnswer => "a copy never answered after a fault".to_owned(),
         Note::LeftHalfDone => format!("a fault left the work half done, without its step for {names}"),
+        Note::AtMostOnce => format!(
+            "{names} is sent at most once: after a fault it may be missing, and a retry does not send it"
+        ),
+        Note::ExtraSuccess => format!(
+            "the answers are {names}, with more successes than without overlap; the further one changed nothing and was given no value"
+        ),
         Note::OtherAnswers | Note::StaleKey | Note::SkippedTick => note.meaning().to_owned(),
     }
 }

@@ -69,7 +69,7 @@ pub enum Move {
     EndLeases,
     /// Gives a copy that was turned away its work again, once the locks that were left behind have expired.
     ComeBack(usize),
-    /// Sends a service its request again, once every lease has ended.
+    /// Sends a service its request again, once every lease has ended, and once more if an expiring key refuses it.
     Retry(usize),
     /// Starts a worker after this time, and again whenever it ends.
     Supervise(usize, Span),

@@ -143,6 +143,9 @@ pub struct Attempt {
     /// Whether it went to the process of another copy.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub shares_process: bool,
+    /// Whether a header of its answer may hand the client a value, as a new cookie does.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_token: bool,
 }
 
 /// The way in which an attempt ended.

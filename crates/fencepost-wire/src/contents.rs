@@ -39,7 +39,7 @@ pub struct Definitions {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Change {
     /// The name of the table or the key, as in [`Statement::objects`](crate::Statement::objects). A table has a
-    /// prefix only where two would have the same name otherwise. A key never has one.
+    /// prefix only where two would have the same name otherwise. A key has no prefix.
     pub object: String,
     /// The index of the server. The caller of [`Contents::changes`] fills it in.
     #[serde(default)]

@@ -24,4 +24,4 @@ pub use contents::{Change, Contents, Definitions, Row, Transport};
 pub use fact::{Call, Fact, Failure, Statement, StatementKind, Verb};
 pub use protocol::{Peer, Protocol};
 pub use session::{Handling, Login, Output, Request, Session};
-pub use shape::shape;
+pub use shape::{in_database, shape};

@@ -1,7 +1,20 @@
 //! Removes the parts of a key or a path that differ from run to run.
 
+const DATABASE_MARK: &str = "@db";
+
+/// The name of a key that has to be told from one with the same name in another database, such as `stock@db1`.
+pub fn in_database(key: &str, database: u32) -> String {
+    format!("{key}{DATABASE_MARK}{database}")
+}
+
 /// Replaces numbers, UUIDs and hex, base32 and base64 tokens by `?`: `lock:order:17` gives `lock:order:?`.
+/// The ending of [`in_database`] stays.
 pub fn shape(text: &str) -> String {
+    if let Some((key, database)) =
+        text.rsplit_once(DATABASE_MARK).and_then(|it| Some((it.0, it.1.parse().ok()?)))
+    {
+        return in_database(&shape(key), database);
+    }
     // A slash belongs to the base64 alphabet, but in a path it always separates.
     let joiners = if text.starts_with('/') { "-_+=" } else { "-_+=/" };
     let mut shaped = String::new();
@@ -92,6 +105,7 @@ mod tests {
     fn varying_parts_are_replaced() {
         for (text, shaped) in [
             ("lock:order:17", "lock:order:?"),
+            ("order:17@db2", "order:?@db2"),
             ("celery-task-meta-123e4567-abcd-12d3-a456-426614174000", "celery-task-meta-?"),
             ("/v1/charges/ch_3MmlLrLkdIwHu7ix0snN0B15/refunds", "/v1/charges/ch_?/refunds"),
             ("job:01ARZ3NDEKTSV4RRFFQ69G5FAV:lock", "job:?:lock"),

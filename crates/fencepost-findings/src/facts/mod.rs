@@ -181,6 +181,12 @@ pub enum Symptom {
     NoExpiry(String),
     /// A fault has cut off the write to this table or key, and the request or its retry answers as usual.
     Undone(String),
+    /// The same for this call.
+    Unsent(String),
+    /// A fault has cut off the work after its write to this table or key, and each retry ends like this.
+    Claimed(String, Ending),
+    /// A request was refused with this ending, and has left something that it does not leave without overlap.
+    RefusedWork(Difference, Ending),
     /// A copy that works alone loses this lock by its own renewal, and fails with this line.
     DroppedLock {
         copy: usize,
@@ -209,6 +215,7 @@ impl Symptom {
         match self {
             Symptom::WrongData(difference)
             | Symptom::Doubled(difference)
+            | Symptom::RefusedWork(difference, _)
             | Symptom::ErrorIgnored(difference) => Some(difference),
             _ => None,
         }

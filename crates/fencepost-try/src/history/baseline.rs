@@ -2,13 +2,14 @@
 
 use super::History;
 use super::effects::Effect;
-use super::locks::{LockChange, LockKind};
+use super::locks::{self, LockChange, LockKind};
 use super::noise::Noise;
 use super::outcome::Outcome;
 use super::roles::Roles;
 use crate::record::{Attempt, Step};
 use crate::words::round_lease;
 use fencepost_model::Span;
+use fencepost_wire::shape;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Debug)]
@@ -75,6 +76,12 @@ impl<'a> Baseline<'a> {
         let written = steps
             .flat_map(|(at, step)| step.keys.iter().filter(|key| key.is_written).map(move |key| (at, key)));
         written.filter_map(|(at, key)| Some(round_lease(key.after.as_ref()?.expires?.since(at)))).collect()
+    }
+
+    /// The shapes of the keys that look like locks, but stay after the work to mark it as done.
+    pub fn marks(&self) -> BTreeSet<String> {
+        let left = self.usual.iter().flat_map(|run| locks::held(run.locks_of(0)));
+        left.filter(|it| it.kind == LockKind::Key).map(|it| shape(&it.lock)).collect()
     }
 
     /// The longest lease of a lock in Redis; `None` if no lock has one.

@@ -7,13 +7,15 @@ use std::collections::BTreeSet;
 
 /// The name of the item with the lines of `--effect`.
 pub const LINES: &str = "printed lines";
+/// The name of the item with all mails.
+pub const MAIL: &str = "mail";
 /// The name under which a database reports new and altered tables.
 pub const SCHEMA: &str = "schema";
 
 /// The item that a call belongs to, such as `POST api.example.com/charges/?`.
 pub fn call_item(call: &Call) -> Item {
     ItemKind::Calls.named(match call.method.as_str() {
-        "MAIL" => "mail".to_owned(),
+        "MAIL" => MAIL.to_owned(),
         method => {
             format!("{method} {}{}", call.host, shape(call.target.split('?').next().unwrap_or_default()))
         }

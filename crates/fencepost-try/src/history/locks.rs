@@ -1,10 +1,10 @@
 //! Follows who holds the locks of a program.
 
-use super::roles::Roles;
+use super::roles::{Roles, UNKNOWN_LEASE};
 use crate::record::{Condition, Happening, KeyUse, RunRecord};
 use fencepost_model::Instant;
-use fencepost_wire::{Fact, Failure};
-use std::collections::BTreeMap;
+use fencepost_wire::{Fact, Failure, shape};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The name of the lock that printed lines show.
 pub const SECTION: &str = "the critical section";
@@ -112,6 +112,11 @@ impl LockEvent {
             LockChange::Granted { expires } | LockChange::Renewed { expires } => expires,
             _ => None,
         }
+    }
+
+    /// Whether this is one of these marks, and lasts longer than any client waits with its retry.
+    pub fn is_lasting_mark(&self, marks: &BTreeSet<String>, now: Instant) -> bool {
+        self.expires().is_some_and(|end| end.since(now) > UNKNOWN_LEASE) && marks.contains(&shape(&self.lock))
     }
 
     /// Whether the program has asked a server for this lock, and not only locked a row or printed a line.

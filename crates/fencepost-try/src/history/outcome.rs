@@ -248,7 +248,8 @@ pub fn names(run: &History<'_>) -> Vec<String> {
     names
 }
 
-/// The added and removed rows of a change. Each element of a Redis list or set is a row.
+/// The added and removed rows of a change. Each element of a Redis list, set or stream is a row, and so is each group of
+/// a stream.
 fn changed_rows(change: &Change) -> impl Iterator<Item = (Value, i64)> {
     let signed = change.added.iter().map(|row| (row, 1)).chain(change.removed.iter().map(|row| (row, -1)));
     signed.flat_map(move |(row, count)| {
@@ -257,14 +258,18 @@ fn changed_rows(change: &Change) -> impl Iterator<Item = (Value, i64)> {
             return vec![(Value::Object(whole), count)];
         }
         whole.insert(KEY_COLUMN.to_owned(), change.object.clone().into());
-        let Some((column, Value::Array(elements))) = row.iter().find(|(_, value)| value.is_array()) else {
-            return vec![(Value::Object(whole), count)];
+        let lists =
+            Vec::from_iter(row.iter().filter_map(|(column, value)| Some((column, value.as_array()?))));
+        whole.retain(|_, value| !value.is_array());
+        let with = |column: &String, element: &Value| {
+            let mut row = whole.clone();
+            row.insert(column.clone(), element.clone());
+            (Value::Object(row), count)
         };
-        let with = |element: &Value| {
-            whole.insert(column.clone(), element.clone());
-            (Value::Object(whole.clone()), count)
-        };
-        elements.iter().map(with).collect()
+        match lists.is_empty() {
+            true => vec![(Value::Object(whole), count)],
+            false => lists.iter().flat_map(|(column, all)| all.iter().map(|it| with(column, it))).collect(),
+        }
     })
 }
 

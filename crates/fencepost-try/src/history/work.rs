@@ -4,17 +4,20 @@ use super::History;
 use super::baseline::Baseline;
 use super::effects::Effect;
 use super::locks::LockChange;
+use super::routine;
 use crate::record::Attempt;
 use std::collections::BTreeSet;
 
 /// The work of one attempt. One that was refused or fenced off has done less than its whole work, and one that began
 /// again has done more.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Progress<'a> {
     /// The effects of each try. No try is empty.
     pub tries: Vec<Vec<&'a Effect>>,
     /// The effects on a path that the copy never takes without overlap, as when it logs a refusal.
     pub strays: Vec<&'a Effect>,
+    /// The effects after a refusal that the copy also has when it works, such as the count of its requests.
+    pub routine: Vec<&'a Effect>,
     /// The fewest and the most effects of the copy in a usual run.
     pub fewest: usize,
     pub most: usize,
@@ -33,6 +36,8 @@ impl<'a> Progress<'a> {
             paths.iter().any(|path| path.len() >= effects.len() && is_prefix(path))
         };
         let (mut tries, mut strays) = (vec![Vec::new()], Vec::new());
+        let indices = routine::of(run, attempt, baseline);
+        let routine = Vec::from_iter(run.effects_of(attempt).filter(|it| indices.contains(&it.index)));
         for effect in run.effects_of(attempt) {
             let current: &mut Vec<&Effect> = tries.last_mut().expect("there is a first try");
             let may_stray = !run.attempts[attempt].is_success()
@@ -52,7 +57,17 @@ impl<'a> Progress<'a> {
             |path: &Vec<&Effect>| path.iter().flat_map(|it| &it.statements).all(|name| sent.contains(name));
         let has_sent_all =
             claims_its_work && most > 0 && paths.iter().any(|path| path.len() == most && is_sent(path));
-        Progress { tries, strays, fewest, most, claims_its_work, has_sent_all }
+        Progress { tries, strays, routine, fewest, most, claims_its_work, has_sent_all }
+    }
+
+    /// The same progress, with the routine effects as strays.
+    pub fn without_routine(&self) -> Progress<'a> {
+        let is_routine = |effect: &&Effect| self.routine.iter().any(|it| it.index == effect.index);
+        let mut rest = self.clone();
+        rest.strays.extend(self.tries.iter().flatten().copied().filter(is_routine));
+        rest.tries.iter_mut().for_each(|effects| effects.retain(|it| !is_routine(it)));
+        rest.tries.retain(|effects| !effects.is_empty());
+        rest
     }
 
     /// The number of effects in the last try.
@@ -64,23 +79,6 @@ impl<'a> Progress<'a> {
     pub fn is_short(&self) -> bool {
         self.done() < self.fewest
     }
-}
-
-/// A usual effect, and the effect of an attempt that stands for it; `None` if it is missing.
-pub type Pair<'a> = (&'a Effect, Option<&'a Effect>);
-
-/// Pairs each effect of a usual path with one of these that has its statements, or some of them. One whose statements
-/// are new, as after a rollback to a savepoint, is paired by its items.
-pub fn paired<'a>(path: &[&'a Effect], done: &[&'a Effect]) -> Vec<Pair<'a>> {
-    let mut left = done.to_vec();
-    let pair = |usual: &&'a Effect| {
-        let is_new = |own: &Effect| path.iter().all(|it| !own.statements.is_subset(&it.statements));
-        let own = left.iter().position(|own| {
-            own.statements.is_subset(&usual.statements) || is_new(own) && own.items.is_subset(&usual.items)
-        });
-        (*usual, own.map(|index| left.remove(index)))
-    };
-    path.iter().map(pair).collect()
 }
 
 /// An exit code claims nothing if another copy does the same work, because the attempt may have left it to that one.

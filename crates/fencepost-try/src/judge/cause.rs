@@ -86,6 +86,7 @@ pub fn explain(run: &History<'_>, symptom: &Symptom, baseline: &Baseline<'_>) ->
     let needs_reader = !matches!(
         found.cause,
         Cause::StuckLock
+            | Cause::StuckClaim
             | Cause::NoExpiry
             | Cause::HalfDone
             | Cause::ErrorIgnored
@@ -183,7 +184,16 @@ impl Case<'_> {
                 self.failure(Failure::Injected).or(run.strike().map(|it| it.index)),
             ),
             Symptom::Stuck(_) => blame(Cause::StuckLock, None),
-            Symptom::Undone(_) => blame(Cause::HalfDone, run.effects_of(0).last().map(|it| it.index)),
+            Symptom::Undone(_) | Symptom::Unsent(_) => {
+                let before =
+                    run.effects_of(0).rfind(|it| run.strike().is_some_and(|strike| it.index < strike.index));
+                let mark = run.locks_of(0).rfind(|it| it.is_grant()).map(|it| it.index);
+                blame(Cause::HalfDone, before.or(run.effects_of(0).last()).map(|it| it.index).or(mark))
+            }
+            Symptom::Claimed(name, _) => {
+                let claim = run.effects_of(0).find(|it| it.items.iter().any(|item| item.name == *name));
+                blame(Cause::StuckClaim, claim.map(|it| it.index))
+            }
             Symptom::NoExpiry(name) => {
                 let writes = run
                     .all_steps()
@@ -434,7 +444,10 @@ impl Case<'_> {
         Situation {
             store: store.or(any_store).unwrap_or_default(),
             lock: lock.and_then(|it| run.store(it.index)).or(stores::is_used(run).then_some(Store::Other)),
-            damaged: self.damaged.map(|item| item.kind),
+            damaged: self
+                .damaged
+                .map(|item| item.kind)
+                .or(matches!(self.symptom, Symptom::Unsent(_)).then_some(ItemKind::Calls)),
             is_cache: self.symptom.difference().is_some_and(|it| it.expires)
                 && read.is_some_and(|it| it != Store::Redis),
             is_quorum: lock.is_some_and(|own| {

@@ -233,7 +233,9 @@ pub(super) fn without_grant(run: &History<'_>, refusal: &LockEvent, write: usize
         run.strike().filter(|it| matches!(it.fault, InjectedFault::Pause(_)) && it.index < refusal.index);
     let margin = pause.map(|pause| {
         let held = run.at(pause.index).since(granted.map_or(Instant::START, |it| run.at(it.index)));
-        run.at(work).since(run.at(refusal.index)).saturating_sub(held + LAST_MESSAGES)
+        // A server may wait for the lock before it refuses.
+        let asked = run.events[refusal.index].step().map_or(run.at(refusal.index), |step| step.sent);
+        run.at(work).since(asked.max(run.at(pause.index))).saturating_sub(held + LAST_MESSAGES)
     });
     Explanation { margin, ..blame(Cause::ResultIgnored, Some(last.index)) }
 }

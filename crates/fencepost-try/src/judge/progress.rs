@@ -3,11 +3,11 @@
 use super::verdict::Verdict;
 use crate::fault::InjectedFault;
 use crate::history::baseline::Baseline;
-use crate::history::interrupted::Interrupted;
+use crate::history::interrupted::{Interrupted, Loss};
 use crate::history::items::changed_item;
 use crate::history::locks::{self, LockChange, LockEvent, LockKind};
 use crate::history::{History, stores};
-use crate::record::{Answer, Attempt, Step};
+use crate::record::{Answer, Step};
 use fencepost_findings::causes::Note;
 use fencepost_findings::facts::{Role, Symptom};
 use fencepost_model::Span;
@@ -23,14 +23,20 @@ pub(super) fn judge(run: &History<'_>, baseline: &Baseline<'_>, verdict: &mut Ve
     verdict.add(stuck.map(Symptom::Stuck).or_else(|| hang(run)));
     let without_expiry = run.changes.iter().find(|change| lacks_expiry(change, baseline));
     verdict.add(without_expiry.map(|change| Symptom::NoExpiry(change.object.clone())));
-    // A retry that answers as a request does without a fault tells its client that nothing is left to do.
-    let is_retried = |last: &Attempt| {
-        last.copy == run.attempts[0].copy
-            && baseline.usual.iter().any(|it| it.endings().contains(&last.ending()))
-    };
-    let is_retried = has_come_back(run) && run.attempts.last().is_some_and(is_retried);
-    let lost = Interrupted::of(run, baseline).and_then(|it| it.torn().or(it.undone().filter(|_| is_retried)));
-    verdict.add(lost.map(|item| Symptom::Undone(item.name.clone())));
+    verdict.add(Interrupted::of(run, baseline).and_then(|work| unfinished(run, &work)));
+}
+
+/// Judges the work of an interrupted request by what its client was told, at once or after it has asked again.
+fn unfinished(run: &History<'_>, work: &Interrupted<'_>) -> Option<Symptom> {
+    let last = run.attempts.len() - 1;
+    let is_retried = has_come_back(run) && run.attempts[last].copy == run.attempts[0].copy;
+    let loss = work.torn().map(Loss::Undone).or_else(|| work.loss(is_retried.then_some(last)?))?;
+    Some(match loss {
+        Loss::Undone(item) if item.kind.is_sent() => Symptom::Unsent(item.name.clone()),
+        Loss::Undone(item) => Symptom::Undone(item.name.clone()),
+        Loss::Claimed(item, ending) => Symptom::Claimed(item.name.clone(), ending),
+        Loss::AtMostOnce(item) => Symptom::Noted(Note::AtMostOnce, vec![item.name.clone()]),
+    })
 }
 
 /// Whether the last attempt is a copy's second one, which begins only after every lease has ended.
@@ -54,7 +60,7 @@ fn is_stuck(run: &History<'_>, left: &LockEvent, baseline: &Baseline<'_>) -> boo
         LockKind::Named if matches!(answer, Answer::Http { .. }) && run.fault().is_none() => {
             refusal.is_some_and(|it| run.at(it.index) > *answered)
         }
-        // A table that the usual runs leave changed records progress, and a claim in it is meant to last.
+        // A table that the usual runs leave changed records progress. A retry shows whether a claim in it is stuck.
         LockKind::Table if !baseline.roles.is_only_lock(&left.lock) => false,
         LockKind::Table | LockKind::Named => {
             refusal.is_some() && (has_come_back(run) || run.attempts[last].answer.is_none())

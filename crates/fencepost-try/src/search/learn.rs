@@ -76,6 +76,9 @@ pub(super) fn learn(
     if let Some(obstacle) = never_accepted(deeds, &first) {
         return Ok(Err(obstacle.into()));
     }
+    if subject.key_names.learn(&first) {
+        first = run(orders.clone(), true, limit)?;
+    }
     let alone = References::new(hints.clone(), first.clone());
     if alone.baseline().usual.iter().any(|run| fails_by_renewal(run).is_some()) {
         return Ok(Ok(Learned { references: alone, is_cold: false }));
@@ -180,7 +183,11 @@ pub(super) fn learn_job(
         let tasks = schedules.map(|schedule| Task { schedule, is_cold: true, is_optional: false });
         pool.run(tasks.collect(), pool.size(), &Arc::default()).flatten().collect()
     };
-    let mut references = References::new(hints.clone(), run(&[Cast::Together, Cast::Alone])?);
+    let mut surveys = run(&[Cast::Together, Cast::Alone])?;
+    if subject.key_names.learn(&surveys) {
+        surveys = run(&[Cast::Together, Cast::Alone])?;
+    }
+    let mut references = References::new(hints.clone(), surveys);
     if references
         .job
         .as_ref()

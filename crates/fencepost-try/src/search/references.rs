@@ -166,76 +166,15 @@ impl References {
         run: &History<'_>,
         baseline: &Baseline<'_>,
     ) -> Vec<(Serial, Likeness)> {
-        let mut attempts: Vec<_> = run.attempts.iter().enumerate().collect();
-        attempts.sort_by_key(|(_, attempt)| attempt.answer.as_ref().map(|(at, _)| *at));
-        let whole = |left_out: Option<usize>| {
-            Serial::whole(attempts.iter().filter(|it| Some(it.0) != left_out).map(|it| it.1.copy)).turns
-        };
         let progress: Vec<Progress<'_>> =
             (0..run.attempts.len()).map(|it| Progress::of(run, it, baseline)).collect();
-        // Each try is a turn, in the order of their ends. `instead` replaces the tries of one attempt.
-        let turns = |all_tries: bool, instead: Option<(usize, Extent)>| {
-            let mut turns = Vec::new();
-            for (attempt, own) in progress.iter().enumerate() {
-                let copy = run.attempts[attempt].copy;
-                if let Some((_, extent)) = instead.clone().filter(|it| it.0 == attempt) {
-                    turns.push((0, Turn { copy, extent }));
-                    continue;
-                }
-                // The fault of a server also hits the others, which may then do nothing but log their failure.
-                let is_hit = instead.is_some()
-                    && run.fault().is_some_and(|it| it.affects_server())
-                    && !run.attempts[attempt].is_success();
-                if own.has_sent_all && own.tries.len() < 2
-                    || is_hit && own.tries.is_empty() && !own.strays.is_empty()
-                {
-                    let last = run.steps(attempt).last().map_or(0, |(index, _)| index);
-                    turns.push((last, Turn { copy, extent: Extent::Whole }));
-                    continue;
-                }
-                for effects in
-                    own.tries.iter().skip(if all_tries { 0 } else { own.tries.len().saturating_sub(1) })
-                {
-                    let extent = if effects.len() >= own.most {
-                        Extent::Whole
-                    } else {
-                        Extent::Effects(effects.len())
-                    };
-                    turns.extend(effects.last().map(|last| (last.index, Turn { copy, extent })));
-                }
-            }
-            turns.sort();
-            turns.into_iter().map(|(_, turn)| turn).collect::<Vec<_>>()
-        };
-        let retried =
-            if progress.iter().any(|it| it.tries.len() > 1) { Likeness::Retried } else { Likeness::Partial };
-        let mut works = vec![
-            (whole(None), Likeness::Whole),
-            (turns(false, None), Likeness::Partial),
-            (turns(true, None), retried),
-        ];
-        match run
-            .strike()
-            .zip(record.schedule.overlap().map(|it| it.place.clone()).or_else(|| struck_place(run)))
-        {
-            // A waiter may write, as to a counter, but it has not begun its work.
-            Some((strike, _)) if run.has_killed_waiter() => {
-                works.push((whole(Some(strike.attempt)), Likeness::Partial))
-            }
-            Some((strike, place)) if strike.fault.is_failure() => {
-                // A server that loses a claim would do so without overlap too, and that is no excuse.
-                let fault = if let InjectedFault::Restart { .. } = strike.fault {
-                    InjectedFault::Restart { keeps_data: true }
-                } else {
-                    strike.fault
-                };
-                works.push((turns(true, Some((strike.attempt, Extent::Fault(place, fault)))), retried));
-            }
-            _ => {}
-        }
-        for (attempt, own) in progress.iter().enumerate() {
-            let refused = refusal(run, attempt, own).map(|extent| turns(true, Some((attempt, extent))));
-            works.extend(refused.map(|turns| (turns, retried)));
+        let mut works = works(record, run, &progress);
+        if progress.iter().any(|it| !it.routine.is_empty()) {
+            works.extend(self::works(
+                record,
+                run,
+                &Vec::from_iter(progress.iter().map(Progress::without_routine)),
+            ));
         }
         let (gap, mut wanted, mut seen) = (self.gap(run, baseline), Vec::new(), BTreeSet::new());
         // A copy that was paused does the rest of its work at a later time of day.
@@ -306,6 +245,75 @@ fn struck_place(run: &History<'_>) -> Option<Place> {
         .filter(|(index, step)| *index < strike.index && step.statement.name == statement.name);
     let count = earlier.count() as u32 + u32::from(moment == Moment::Before);
     Some(Place { copy: run.attempts[strike.attempt].copy, name: statement.name.clone(), count, moment })
+}
+
+/// The turns that may stand for the attempts of a run, in one of their orders.
+fn works(record: &RunRecord, run: &History<'_>, progress: &[Progress<'_>]) -> Vec<(Vec<Turn>, Likeness)> {
+    let mut attempts: Vec<_> = run.attempts.iter().enumerate().collect();
+    attempts.sort_by_key(|(_, attempt)| attempt.answer.as_ref().map(|(at, _)| *at));
+    let whole = |left_out: Option<usize>| {
+        Serial::whole(attempts.iter().filter(|it| Some(it.0) != left_out).map(|it| it.1.copy)).turns
+    };
+    // Each try is a turn, in the order of their ends. `instead` replaces the tries of one attempt.
+    let turns = |all_tries: bool, instead: Option<(usize, Extent)>| {
+        let mut turns = Vec::new();
+        for (attempt, own) in progress.iter().enumerate() {
+            let copy = run.attempts[attempt].copy;
+            if let Some((_, extent)) = instead.clone().filter(|it| it.0 == attempt) {
+                turns.push((0, Turn { copy, extent }));
+                continue;
+            }
+            // The fault of a server also hits the others, which may then do nothing but log their failure.
+            let is_hit = instead.is_some()
+                && run.fault().is_some_and(|it| it.affects_server())
+                && !run.attempts[attempt].is_success();
+            if own.has_sent_all && own.tries.len() < 2
+                || is_hit && own.tries.is_empty() && !own.strays.is_empty()
+            {
+                let last = run.steps(attempt).last().map_or(0, |(index, _)| index);
+                turns.push((last, Turn { copy, extent: Extent::Whole }));
+                continue;
+            }
+            for effects in
+                own.tries.iter().skip(if all_tries { 0 } else { own.tries.len().saturating_sub(1) })
+            {
+                let extent =
+                    if effects.len() >= own.most { Extent::Whole } else { Extent::Effects(effects.len()) };
+                turns.extend(effects.last().map(|last| (last.index, Turn { copy, extent })));
+            }
+        }
+        turns.sort();
+        turns.into_iter().map(|(_, turn)| turn).collect::<Vec<_>>()
+    };
+    let retried =
+        if progress.iter().any(|it| it.tries.len() > 1) { Likeness::Retried } else { Likeness::Partial };
+    let mut works = vec![
+        (whole(None), Likeness::Whole),
+        (turns(false, None), Likeness::Partial),
+        (turns(true, None), retried),
+    ];
+    match run.strike().zip(record.schedule.overlap().map(|it| it.place.clone()).or_else(|| struck_place(run)))
+    {
+        // A waiter may write, as to a counter, but it has not begun its work.
+        Some((strike, _)) if run.has_killed_waiter() => {
+            works.push((whole(Some(strike.attempt)), Likeness::Partial))
+        }
+        Some((strike, place)) if strike.fault.is_failure() => {
+            // A server that loses a claim would do so without overlap too, and that is no excuse.
+            let fault = if let InjectedFault::Restart { .. } = strike.fault {
+                InjectedFault::Restart { keeps_data: true }
+            } else {
+                strike.fault
+            };
+            works.push((turns(true, Some((strike.attempt, Extent::Fault(place, fault)))), retried));
+        }
+        _ => {}
+    }
+    for (attempt, own) in progress.iter().enumerate() {
+        let refused = refusal(run, attempt, own).map(|extent| turns(true, Some((attempt, extent))));
+        works.extend(refused.map(|turns| (turns, retried)));
+    }
+    works
 }
 
 /// The turn that stands for an attempt which was refused and then wrote something else, such as a line of a log: the

@@ -13,6 +13,8 @@ pub struct Deed {
     pub status: u16,
     /// Empty if it was refused. Then any success that writes will do.
     pub written: BTreeSet<Item>,
+    /// Whether it succeeded, and its writes changed nothing. Then its status will do.
+    pub is_idle: bool,
     /// Whether the race starts from the state in which it was sent. If not, it may also have to go second.
     pub is_at_home: bool,
 }
@@ -27,8 +29,8 @@ impl Deed {
     fn is_repeated(&self, run: &RunRecord, attempt: usize) -> bool {
         let (own, items) = (&run.attempts[attempt], written(run, attempt));
         match self.written.is_empty() {
-            true => own.is_success() && !items.is_empty(),
-            false => own.ending() == Ending::Status(self.status) && self.written.is_subset(&items),
+            true if !self.is_idle => own.is_success() && !items.is_empty(),
+            _ => own.ending() == Ending::Status(self.status) && self.written.is_subset(&items),
         }
     }
 }

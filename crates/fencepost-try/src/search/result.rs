@@ -193,10 +193,11 @@ fn subject_of(symptom: &Symptom) -> (Option<Note>, String) {
         Symptom::Job { .. } | Symptom::SkippedTicks(..) => {
             unreachable!("workers name their findings by the fault")
         }
-        Symptom::WrongData(difference) | Symptom::Doubled(difference) | Symptom::ErrorIgnored(difference) => {
-            (None, difference.item.name.clone())
-        }
-        Symptom::Undone(name) => (None, name.clone()),
+        Symptom::WrongData(difference)
+        | Symptom::Doubled(difference)
+        | Symptom::ErrorIgnored(difference)
+        | Symptom::RefusedWork(difference, _) => (None, difference.item.name.clone()),
+        Symptom::Undone(name) | Symptom::Unsent(name) | Symptom::Claimed(name, _) => (None, name.clone()),
         Symptom::RepeatedJob(_) => (None, LINES.to_owned()),
         Symptom::MoreSuccesses { .. } => (None, "successes".to_owned()),
         Symptom::Failed { .. } => (None, "failure".to_owned()),

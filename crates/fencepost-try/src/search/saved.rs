@@ -7,8 +7,9 @@ use fencepost_model::{Instant, Span};
 use fencepost_wire::Statement;
 use serde::{Deserialize, Serialize};
 
-/// Version 1 has no verbs, and knows neither the servers of a run nor its time of day.
-pub(crate) const VERSION: u32 = 2;
+/// Version 1 has no verbs, and knows neither the servers of a run nor its time of day. Version 2 knows nothing about
+/// the headers of answers.
+pub(crate) const VERSION: u32 = 3;
 
 /// The content of the file that `--log` writes.
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -1,6 +1,7 @@
 //! Races the requests of a session: each that writes with itself, and with the others that use the same data.
 
 mod lanes;
+mod likeness;
 mod races;
 mod record;
 mod runner;

@@ -36,20 +36,19 @@ pub(super) struct Start {
 /// All races, the likeliest first, and the number of pairs that share no data.
 pub(super) fn races(recording: &Recording) -> (Vec<Race>, usize) {
     let (kinds, mut races, mut unrelated) = (&recording.kinds, Vec::new(), 0);
-    for (index, kind) in kinds.iter().enumerate() {
-        let is_routine =
-            |kind: &Kind| kind.is_safe && kind.can_race() && recording.own_writes(kind).is_empty();
-        if is_routine(kind)
-            && kinds[..index].iter().any(|it| is_routine(it) && it.statements == kind.statements)
-        {
-            continue;
-        }
+    let is_routine = |kind: &Kind| kind.is_safe && kind.can_race() && recording.own_writes(kind).is_empty();
+    let is_repeat = |index: usize| {
+        let is_like =
+            |it: &Kind| (&it.statements, &it.in_vain) == (&kinds[index].statements, &kinds[index].in_vain);
+        is_routine(&kinds[index]) && kinds[..index].iter().any(|it| is_routine(it) && is_like(it))
+    };
+    for (index, kind) in kinds.iter().enumerate().filter(|(index, _)| !is_repeat(*index)) {
         races.push(recording.with_itself(index));
         races.extend(kind.variant.filter(|_| kind.can_race()).map(|it| recording.with_variant(index, it)));
         for other in (0..index).filter(|other| kind.can_race() && kinds[*other].can_race()) {
             let [first, second] =
                 if kinds[other].request < kind.request { [other, index] } else { [index, other] };
-            match recording.with_other(first, second) {
+            match recording.with_other(first, second).filter(|_| !is_repeat(other)) {
                 Some(race) => races.push(race),
                 None => unrelated += 1,
             }
@@ -61,7 +60,12 @@ pub(super) fn races(recording: &Recording) -> (Vec<Race>, usize) {
 
 impl Kind {
     fn can_race(&self) -> bool {
-        self.obstacle.is_none() && (!self.written.is_empty() || self.status >= 400)
+        self.obstacle.is_none() && (self.may_write() || self.status >= 400)
+    }
+
+    /// The items that its statements have changed, or may change in another state.
+    fn targets(&self) -> BTreeSet<Item> {
+        self.in_vain.values().flatten().chain(&self.written).cloned().collect()
     }
 
     /// Whether it reads something that the other writes.
@@ -70,7 +74,12 @@ impl Kind {
     }
 
     fn deed(&self, is_at_home: bool) -> Deed {
-        Deed { status: self.status, written: self.written.clone(), is_at_home }
+        Deed {
+            status: self.status,
+            written: self.written.clone(),
+            is_idle: self.written.is_empty() && self.may_write(),
+            is_at_home,
+        }
     }
 }
 
@@ -117,7 +126,7 @@ impl Recording {
 
     fn request(&self, index: usize) -> Exchange {
         let Exchange { request, host, .. } = &self.exchanges[index];
-        Exchange { request: request.clone(), host: host.clone(), response: None }
+        Exchange { request: request.clone(), host: host.clone(), ..Exchange::default() }
     }
 
     fn with_itself(&self, index: usize) -> Race {
@@ -125,7 +134,9 @@ impl Recording {
         let mut race = self.race(kind, Partner::Itself, if self.rewrites(kind) { 5 } else { 2 }, Vec::new());
         match &kind.obstacle {
             Some(obstacle) => race.row.outcome = RaceOutcome::Untested(obstacle.clone()),
-            None if !kind.can_race() => race.row.outcome = RaceOutcome::NoWrites(kind.status),
+            None if kind.written.is_empty() && kind.status < 400 => {
+                race.row.outcome = RaceOutcome::NoWrites(kind.status)
+            }
             None if !kind.written.is_empty() => {
                 race.starts.push(self.start(index, (kind, kind.request), false))
             }
@@ -166,10 +177,15 @@ impl Recording {
     fn with_other(&self, first: usize, second: usize) -> Option<Race> {
         let (earlier, later) = (&self.kinds[first], &self.kinds[second]);
         let [early, late] = [earlier, later].map(|kind| self.own_writes(kind));
+        // Any write may undo the other's own, even one that is routine or has changed nothing in the session.
+        let shared = &(&earlier.targets() & &late) | &(&early & &later.targets());
         // The order of two additions to a log does not matter, as long as neither request reads it.
-        let shared = &(&early & &late) - &(&earlier.appended & &later.appended);
+        let shared = &shared - &(&earlier.appended & &later.appended);
         let links = [!earlier.read.is_disjoint(&late), !later.read.is_disjoint(&early), !shared.is_empty()];
-        if [(earlier, &early), (later, &late)].iter().any(|(kind, own)| kind.is_safe && own.is_empty()) {
+        let only_reads = |kind: &Kind, own: &BTreeSet<Item>| {
+            own.is_empty() && (kind.is_safe || kind.written.is_empty() && kind.may_write())
+        };
+        if shared.is_empty() && (only_reads(earlier, &early) || only_reads(later, &late)) {
             return None;
         }
         let has_one_form = earlier.form == later.form;
@@ -180,8 +196,7 @@ impl Recording {
             [(second, earlier, true), (first, later, true), (second, earlier, false)]
         {
             let start = self.start(home, (guest, guest.request), is_aimed);
-            starts
-                .extend((!self.kinds[home].written.is_empty() && !starts.contains(&start)).then_some(start));
+            starts.extend((self.kinds[home].may_write() && !starts.contains(&start)).then_some(start));
         }
         Some(Race {
             has_one_form,

@@ -1,5 +1,6 @@
 //! Runs a session once, and keeps each kind of request with the state before it and with the data that it has used.
 
+use super::likeness;
 use crate::history::conflicts::is_read;
 use crate::history::items::named_items;
 use crate::record::RunRecord;
@@ -12,8 +13,8 @@ use fencepost_findings::obstacles::Failure;
 use fencepost_findings::races::Untested;
 use fencepost_machine::files::TreeCopier;
 use fencepost_machine::host::ProgramCommand;
-use fencepost_wire::http::{Exchange, ServiceRequest};
-use fencepost_wire::{Verb, shape};
+use fencepost_wire::http::{Exchange, ServiceRequest, WholeResponse};
+use fencepost_wire::{StatementKind, Verb, shape};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
@@ -42,6 +43,8 @@ pub(super) struct Kind {
     pub form: String,
     /// The names of the writing statements, each with the items that it names.
     pub statements: BTreeMap<String, BTreeSet<Item>>,
+    /// The same for the statements that may write, and have changed nothing this time.
+    pub in_vain: BTreeMap<String, BTreeSet<Item>>,
     /// Whether its method promises that it changes nothing.
     pub is_safe: bool,
     /// The index of the request that stands for all, and of a later one with other values.
@@ -102,7 +105,11 @@ pub(super) fn record(subject: &Subject, prepared: &PreparedData, source: &Source
     match source {
         Source::Listed(listed) => {
             for sent in listed.iter() {
-                it.serve(sent, true)?;
+                if sent.request.is_safe() && sent.response.as_ref().is_some_and(WholeResponse::is_endless) {
+                    it.leave_out(sent);
+                } else {
+                    it.serve(sent, true)?;
+                }
             }
         }
         Source::Command(command) => {
@@ -132,25 +139,31 @@ impl Recorder {
             if is_listed { self.testbed.serve_again(sent) } else { self.testbed.serve(sent.clone()) }?;
         let mut kind =
             Kind { form, state: self.state.clone(), ..Kind::of(&served, self.recording.exchanges.len()) };
-        kind.obstacle = match (kind.status, sent.response.as_ref().map(|it| it.status)) {
+        let is_in_vain = kind.written.is_empty() && !kind.is_safe;
+        let responses = sent.response.as_ref().zip(served.exchange.response.as_ref());
+        kind.obstacle = match (
+            kind.status,
+            responses.and_then(|(then, now)| likeness::difference(then, now, is_in_vain)),
+        ) {
+            _ if sent.lacks_body => Some(Untested::NoBody),
             (0 | 500.., _) => Some(Untested::Fails(served.record.attempts[0].ending())),
-            // A browser may have had a page in its cache.
-            (now, Some(then)) if now / 100 != then / 100 && then != 304 => {
-                Some(Untested::Differs { then, now })
-            }
+            (_, difference @ Some(_)) => difference,
             (now @ 300.., None)
-                if is_listed && kind.written.is_empty() && (now >= 400 || !sent.request.is_safe()) =>
+                if is_listed
+                    && responses.is_none()
+                    && kind.written.is_empty()
+                    && (now >= 400 || is_in_vain) =>
             {
                 Some(Untested::Refused(now))
             }
-            _ => (kind.state.is_none() && !kind.written.is_empty()).then_some(Untested::NoState),
+            _ => (kind.state.is_none() && kind.may_write()).then_some(Untested::NoState),
         };
         let exchange = &served.exchange;
         self.bytes += exchange.request.body.len() + exchange.response.as_ref().map_or(0, |it| it.body.len());
         self.recording.exchanges.push(exchange.clone());
         self.recording.writing += usize::from(!kind.written.is_empty());
-        let is_static = kind.read.is_empty() && kind.status < 500 && kind.status != 401 && kind.status != 403;
-        if !kind.written.is_empty() || !sent.request.is_safe() || kind.obstacle.is_some() && !is_static {
+        let is_static = kind.read.is_empty() && !matches!(kind.status, 300..=399 | 401 | 403 | 500..);
+        if kind.may_write() || !sent.request.is_safe() || kind.obstacle.is_some() && !is_static {
             self.add(kind);
         }
         let Recording { exchanges, kinds, .. } = &self.recording;
@@ -160,6 +173,15 @@ impl Recorder {
             );
         }
         Ok(served)
+    }
+
+    /// Lists a request whose response never ends, without sending it.
+    fn leave_out(&mut self, sent: &Exchange) {
+        let (name, form) = (name(&sent.request), form(&sent.request));
+        let (request, obstacle) = (self.recording.exchanges.len().saturating_sub(1), Some(Untested::Endless));
+        if self.recording.kinds.iter().all(|it| it.form != form || it.obstacle != obstacle) {
+            self.add(Kind { name, form, request, obstacle, is_safe: true, ..Kind::default() });
+        }
     }
 
     fn add(&mut self, mut new: Kind) {
@@ -172,7 +194,10 @@ impl Recorder {
                 && (known.statements == new.statements || is_stand_in(known) || new.written.is_empty())
         };
         match kinds.iter_mut().find(|known| is_like(known)) {
-            Some(known) if (known.defines || known.written.is_empty()) && !new.written.is_empty() => {
+            Some(known)
+                if (known.defines || known.written.is_empty()) && !new.written.is_empty()
+                    || !known.may_write() && new.may_write() =>
+            {
                 *known = Kind { name: known.name.clone(), ..new }
             }
             Some(known) => {
@@ -190,6 +215,11 @@ impl Recorder {
 }
 
 impl Kind {
+    /// Whether it has written, or has succeeded with a write that changed nothing.
+    pub fn may_write(&self) -> bool {
+        !self.written.is_empty() || self.status < 400 && !self.in_vain.is_empty()
+    }
+
     fn of(Served { exchange, record, .. }: &Served, request: usize) -> Kind {
         let steps = || record.steps(0).map(|(_, step)| step);
         let items = |verbs: &[Verb]| -> BTreeSet<Item> {
@@ -203,6 +233,11 @@ impl Kind {
             statements: steps()
                 .filter(|it| !is_read(it))
                 .map(|it| (it.statement.name.clone(), named_items(it)))
+                .collect(),
+            in_vain: steps()
+                .filter(|it| is_read(it) && it.statement.kind == StatementKind::Write && it.server.is_some())
+                .map(|it| (it.statement.name.clone(), named_items(it)))
+                .filter(|(_, items)| !items.is_empty())
                 .collect(),
             is_safe: exchange.request.is_safe(),
             request,

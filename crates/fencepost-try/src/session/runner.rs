@@ -172,7 +172,7 @@ impl Runner<'_> {
         let deeds = start.deeds.iter().cloned().cycle().take(copies.len()).collect();
         let mut subject = whole.subject.with(copies, work);
         subject.prelude = has_prelude.then(|| self.recording.exchanges[..home.request].into());
-        subject.keeps_set_up = Arc::default();
+        (subject.keeps_set_up, subject.key_names) = Default::default();
         let mut kinds = whole.kinds.clone();
         kinds.retain(|kind| {
             !has_prelude && (race.row.partner == Partner::Itself || PAIR_FAULTS.contains(kind))

@@ -151,7 +151,7 @@ impl Testbed {
             })
         };
         KeyUse {
-            name: before.key.text(),
+            name: self.subject.key_names.of(before.key.text(), before.key.database),
             database: before.key.database,
             before: value(&before.after),
             after: value(&after.unwrap_or(before).after),
@@ -163,9 +163,10 @@ impl Testbed {
 
     /// Deletes the Redis keys with these names, as if their leases had ended.
     pub fn expire_keys(&mut self, names: &[String]) -> io::Result<()> {
+        let key_names = self.subject.key_names.clone();
         for server in 0..self.servers.len() {
             if self.servers[server].kind == ServerKind::Redis {
-                let is_named = |key: &StoreKey| names.contains(&key.text());
+                let is_named = |key: &StoreKey| names.contains(&key_names.of(key.text(), key.database));
                 self.with_keys(server, |reader| reader.delete_known(is_named))?;
                 self.changed_objects(server)?;
             }

@@ -7,6 +7,7 @@ mod command;
 mod connection;
 mod copy;
 mod faults;
+mod key_names;
 mod keys;
 mod leap;
 mod lock_servers;
@@ -33,6 +34,7 @@ mod turns;
 mod work;
 
 pub use copy::Gate;
+pub use key_names::KeyNames;
 pub use servers::PreparedData;
 pub use session::Served;
 pub use subject::{Certificates, Logins, Subject, Work};

@@ -295,7 +295,12 @@ impl Testbed {
         for server in 0..self.servers.len() {
             // A server whose data cannot be read is judged by its messages, like a store of the user.
             let changes = self.ask(server, |contents, transport| contents.changes(transport))?;
-            all.extend(changes.into_iter().flatten().map(|change| Change { server, ..change }));
+            for mut change in changes.into_iter().flatten() {
+                if let Some(database) = change.database.parse().ok().filter(|_| change.is_key) {
+                    change.object = self.subject.key_names.of(change.object, database);
+                }
+                all.push(Change { server, ..change });
+            }
             for missing in self.servers[server].process.missing_features() {
                 self.trouble(Role::Copy(0), Problem::UnknownCommand(missing));
             }

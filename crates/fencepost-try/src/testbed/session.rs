@@ -59,7 +59,7 @@ impl Testbed {
     /// earlier session, which are replaced, and the response of that session, if it is known.
     pub fn serve_again(&mut self, sent: &Exchange) -> io::Result<Served> {
         let request = self.session_state.tokens.replace(&sent.request);
-        let served = self.serve(Exchange { request, host: sent.host.clone(), response: None })?;
+        let served = self.serve(Exchange { request, host: sent.host.clone(), ..Exchange::default() })?;
         self.session_state.tokens.learn(sent.response.as_ref(), served.exchange.response.as_ref());
         Ok(served)
     }

@@ -1,5 +1,6 @@
 //! The programs under test, their work, and the outside world that they see.
 
+use super::KeyNames;
 use crate::scratch;
 use crate::setup::Setup;
 use fencepost_findings::obstacles::Failure;
@@ -36,6 +37,7 @@ pub struct Subject {
     pub prelude: Option<Arc<[Exchange]>>,
     /// Whether the runs start with the tables that the first request creates. This is turned on once that is seen.
     pub keeps_set_up: Arc<AtomicBool>,
+    pub key_names: KeyNames,
 }
 
 /// The way in which a copy is given its work.
@@ -115,6 +117,7 @@ impl Subject {
             is_cold: self.is_cold,
             prelude: self.prelude.clone(),
             keeps_set_up: self.keeps_set_up.clone(),
+            key_names: self.key_names.clone(),
         }
     }
 

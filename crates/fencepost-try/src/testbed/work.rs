@@ -51,6 +51,7 @@ impl Testbed {
             last_line: None,
             statuses,
             shares_process,
+            has_token: false,
         });
         self.programs.get_mut(&process).into_iter().for_each(|program| program.last_line = None);
         match work {
@@ -114,7 +115,7 @@ impl Testbed {
         }
         let exit = self.programs.get(&role).and_then(|program| self.host.exit_of(program.id));
         let response = self.copies[copy].request.as_ref().and_then(|request| request.response().cloned());
-        let response = response.map(|HttpResponse { status, body }| Answer::Http { status, body });
+        let response = response.map(|HttpResponse { status, body, .. }| Answer::Http { status, body });
         let answer = match (&self.subject.work[copy], role) {
             (Work::Run, _) => exit.map(Answer::Exit),
             (Work::Request { .. } | Work::Session, _) => response.or(is_closed.then_some(Answer::Dropped)),
@@ -135,6 +136,7 @@ impl Testbed {
         self.record.attempts[attempt].answer = Some((self.now(), answer));
         self.copies[copy].active_at = self.now();
         let responses = self.copies[copy].request.take().unwrap_or_default().responses;
+        self.record.attempts[attempt].has_token = responses.iter().any(|(_, it)| it.has_token);
         let statuses =
             Vec::from_iter(responses.iter().filter(|(may_write, _)| *may_write).map(|(_, it)| it.status));
         self.record.attempts[attempt].statuses = if statuses.len() > 1 { statuses } else { Vec::new() };

@@ -48,6 +48,7 @@ impl Test {
             offers_tls: Arc::default(),
             prelude: None,
             keeps_set_up: Arc::default(),
+            key_names: Default::default(),
             logins: Default::default(),
             is_cold: false,
         })

@@ -217,3 +217,24 @@ fn a_story_shows_the_damaged_key_of_a_read_and_the_write_that_was_refused() {
         "{story:?}"
     );
 }
+
+#[test]
+fn zz_debug() {
+    for name in std::env::var("RECORDS").unwrap_or_default().split_whitespace() {
+        let log = read(name);
+        let saved = SavedRuns::from_json(&log.to_string()).unwrap();
+        let references =
+            References::new(serde_json::from_value(log["hints"].clone()).unwrap(), saved.without_overlap);
+        for (index, run) in saved.runs.iter().enumerate() {
+            let (verdict, missing) = references.judge(run);
+            if verdict.has_damage() {
+                println!(
+                    "{name} {index} {} missing={} {:?}",
+                    run.schedule,
+                    missing.len(),
+                    Vec::from_iter(verdict.signs.iter().map(|it| it.symptom.sentence()))
+                );
+            }
+        }
+    }
+}

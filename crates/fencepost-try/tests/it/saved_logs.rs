@@ -63,7 +63,7 @@ fn a_story_is_short_and_marks_the_cause() {
 
 #[test]
 fn a_log_of_a_newer_version_is_refused() {
-    let newer = text("go-redsync-incr").replacen(r#""version":1"#, r#""version":3"#, 1);
+    let newer = text("go-redsync-incr").replacen(r#""version":1"#, r#""version":4"#, 1);
     assert!(SavedRuns::from_json(&newer).unwrap_err().contains("newer fencepost"));
 }
 

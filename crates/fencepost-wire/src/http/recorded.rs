@@ -12,6 +12,8 @@ pub struct Exchange {
     pub host: Option<String>,
     /// `None` if it is not known.
     pub response: Option<WholeResponse>,
+    /// Whether the client has sent more of a body than `request` has.
+    pub lacks_body: bool,
 }
 
 /// A response with its headers. The names of the headers are in lower case, and the body is decompressed.
@@ -25,6 +27,17 @@ pub struct WholeResponse {
 impl WholeResponse {
     /// The most bytes of a body that are searched for tokens, and so the most that are worth keeping.
     pub const MAX_BODY: usize = 512 << 10;
+
+    /// The value of the header with this name in lower case; empty if there is none.
+    pub fn header(&self, name: &str) -> &str {
+        self.headers.iter().find(|(found, _)| found == name).map_or("", |(_, value)| value)
+    }
+
+    /// Whether the response begins a WebSocket or a stream of events.
+    pub fn is_endless(&self) -> bool {
+        self.status == 101
+            || self.header("content-type").to_ascii_lowercase().starts_with("text/event-stream")
+    }
 
     /// Reads the final response in these bytes, whose body may be cut short; `None` if there is none.
     pub fn parse(bytes: &[u8]) -> Option<WholeResponse> {

@@ -59,6 +59,30 @@ pub struct HttpResponse {
     pub status: u16,
     /// Parsed JSON, text of at most 4 KB, or the length and the digest of binary data.
     pub body: Value,
+    /// Whether a header may hand the client a value, as a new cookie does.
+    pub has_token: bool,
+}
+
+/// Whether a header is a cookie that is not being removed, an address with an id or a query, or called a credential.
+fn may_be_token((name, value): &(String, String)) -> bool {
+    match name.as_str() {
+        "set-cookie" => {
+            let value = value.to_ascii_lowercase();
+            let content = value.split(';').next().and_then(|it| it.split_once('=')).map_or("", |it| it.1);
+            let is_removed = ["max-age=0", "max-age=-", "1970"]
+                .iter()
+                .any(|it| value.split(';').skip(1).any(|part| part.contains(it)));
+            !content.trim_matches(['"', ' ']).is_empty() && !is_removed
+        }
+        "location" => {
+            let path =
+                value.split_once("//").map_or(value.as_str(), |it| it.1.trim_start_matches(|c| c != '/'));
+            crate::shape(path).contains(['?', '#'])
+        }
+        name => {
+            ["token", "authorization", "key", "secret", "session", "jwt"].iter().any(|it| name.contains(it))
+        }
+    }
 }
 
 /// Reads the responses on one connection.
@@ -96,6 +120,10 @@ impl ResponseReader {
             (0..=MAX_TEXT).rev().find_map(|end| text.get(..end.min(text.len()))).unwrap_or_default().into()
         });
         let status = head.status;
-        (status >= 200).then_some(HttpResponse { status, body })
+        (status >= 200).then_some(HttpResponse {
+            status,
+            body,
+            has_token: head.headers.iter().any(may_be_token),
+        })
     }
 }

@@ -26,6 +26,7 @@ impl RequestReader {
                 request: ServiceRequest { method, target, headers: headers.cloned().collect(), body },
                 host: Some(head.header("host").to_owned()).filter(|host| !host.is_empty()),
                 response: None,
+                lacks_body: false,
             });
         }
         self.reader.raw.clear();

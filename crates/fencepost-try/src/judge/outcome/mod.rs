@@ -1,22 +1,25 @@
 //! Compares the outcome of a run with its references. One of them has to explain all of it.
 
+mod answers;
+mod bookkeeping;
 mod failures;
 
 use super::verdict::{Likeness, Reference, Verdict};
 use crate::history::History;
 use crate::history::baseline::Baseline;
-use crate::history::conflicts;
+use crate::history::conflicts::{self, Conflict};
 use crate::history::locks::{self, LockChange};
 use crate::history::noise::new_values;
 use crate::history::outcome::{Outcome, difference, differing, part, relinked};
-use crate::history::work::{Progress, paired};
-use crate::record::{Attempt, Step};
+use crate::history::pairs::paired;
+use crate::history::work::Progress;
 use fencepost_findings::causes::Note;
 use fencepost_findings::facts::{
     Difference, Doubt, Ending, Evidence, Item, ItemKind, MASKED, Role, Symptom, Wrong,
 };
 use fencepost_wire::Fact;
-use std::collections::BTreeSet;
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
 
 type Known<'a> = (&'a Reference<'a>, Outcome);
 
@@ -26,6 +29,9 @@ struct Comparison<'a> {
     found: Outcome,
     known: Vec<Known<'a>>,
     progress: Vec<Progress<'a>>,
+    conflicts: OnceCell<Vec<Conflict>>,
+    /// The items that refused requests write too, each with the columns that they set; `None` for all of them.
+    routine: BTreeMap<Item, Option<BTreeSet<String>>>,
 }
 
 pub(super) fn judge(
@@ -34,13 +40,16 @@ pub(super) fn judge(
     references: &[Reference<'_>],
     verdict: &mut Verdict,
 ) {
-    let it = Comparison {
+    let mut it = Comparison {
         run,
         baseline,
         found: baseline.outcome(run),
         known: references.iter().map(|reference| (reference, baseline.outcome(&reference.history))).collect(),
         progress: (0..run.attempts.len()).map(|attempt| Progress::of(run, attempt, baseline)).collect(),
+        conflicts: OnceCell::new(),
+        routine: BTreeMap::new(),
     };
+    it.routine = it.routine_items();
     let explaining: Vec<Likeness> =
         it.known.iter().filter(|known| it.wrong(known).is_empty()).map(|it| it.0.likeness).collect();
     let damage_before = verdict.signs.len();
@@ -63,15 +72,17 @@ pub(super) fn judge(
         it.repeated_calls(verdict);
         it.repeated_writes(verdict);
         it.short_work(verdict);
+        it.refused_work(verdict);
     }
     if is_right(verdict) {
         it.answers(verdict);
+        it.note_routine(verdict);
     }
 }
 
 impl Comparison<'_> {
     /// The data in which the run differs from a reference.
-    fn wrong(&self, (_, expected): &Known<'_>) -> BTreeSet<Item> {
+    fn wrong(&self, (reference, expected): &Known<'_>) -> BTreeSet<Item> {
         let is_data = |item: &Item| {
             // A value that has expired may count the polls of a waiter, so it matters only after a stale read.
             let [own, usual] = [&self.found, expected].map(|it| part(it, item));
@@ -80,6 +91,8 @@ impl Comparison<'_> {
                 && self.is_comparable(item, expected)
                 && (!is_over || self.is_stale(&[item.clone()].into()))
                 && self.baseline.roles.of(item).0 == Role::Data
+                && !self.differs_by_routine(item, expected)
+                && !self.differs_by_time(item, &reference.history, expected)
         };
         differing(&self.found, expected).into_iter().filter(is_data).collect()
     }
@@ -125,7 +138,12 @@ impl Comparison<'_> {
 
     /// Whether somebody changed one of these items because of a stale read.
     fn is_stale(&self, items: &BTreeSet<Item>) -> bool {
-        conflicts::of(self.run).iter().any(|it| it.is_cycle && it.is_plain && it.reaches(self.run, items))
+        self.stale_reads().any(|it| it.reaches(self.run, items))
+    }
+
+    /// The reads that another copy has overtaken, so that no order of the two explains both.
+    fn stale_reads(&self) -> impl Iterator<Item = &Conflict> {
+        self.conflicts.get_or_init(|| conflicts::of(self.run)).iter().filter(|it| it.is_cycle && it.is_plain)
     }
 
     /// Judges a run that no single reference explains. It is harmless only if steps have passed each other, or a copy
@@ -316,50 +334,6 @@ impl Comparison<'_> {
         let mut steps = (0..run.attempts.len()).filter(is_idle).flat_map(|attempt| run.steps(attempt));
         let opaque = steps.find(|(_, step)| step.facts.contains(&Fact::Opaque));
         verdict.doubts.extend(opaque.map(|(_, step)| Doubt::Opaque(step.statement.name.clone())));
-    }
-
-    /// Compares the answers of a run whose data are right. More successes than any reference has are damage.
-    fn answers(&self, verdict: &mut Verdict) {
-        let run = self.run;
-        let usual_endings: BTreeSet<Ending> = self.baseline.usual.iter().flat_map(History::endings).collect();
-        let successes = |run: &History<'_>| {
-            let count = |it: &Attempt| match it.statuses.iter().filter(|status| **status < 400).count() {
-                _ if it.statuses.is_empty() => {
-                    usize::from(it.is_success() && usual_endings.contains(&it.ending()))
-                }
-                count => count,
-            };
-            run.attempts.iter().map(count).sum::<usize>()
-        };
-        let mut whole = self.with(Likeness::Whole).map(|it| it.0.history.endings());
-        let usual = whole.clone().find(|it| *it == run.endings()).or(whole.next()).unwrap_or_default();
-        let found = run.endings();
-        // After a stale read, the reference that explains the data has to explain the successes too.
-        let has_same_data = |known: &&Known<'_>| self.wrong(known).is_empty();
-        let is_strict = run.fault().is_none()
-            && self.with(Likeness::Whole).any(|it| has_same_data(&it))
-            && conflicts::of(run).iter().any(|it| it.is_cycle && it.is_plain);
-        let mut fitting = self.known.iter().filter(|it| !is_strict || has_same_data(it));
-        if fitting.all(|it| successes(&it.0.history) < successes(run)) {
-            let name = former(Note::OtherAnswers, &sorted_labels(&found));
-            return verdict.suspect(Symptom::MoreSuccesses { found, usual }, Some(name));
-        }
-        // A copy that finds the lock taken, or loses against another, has a reason to answer otherwise.
-        let has_lost = |(_, step): (usize, &Step)| {
-            step.facts.iter().any(|fact| matches!(fact, Fact::Unmatched { .. } | Fact::Failed { .. }))
-        };
-        let has_reason = run.locks.iter().any(|it| it.change == LockChange::Refused)
-            || (0..found.len()).any(|it| !run.attempts[it].is_success() && run.steps(it).any(has_lost));
-        let answers = ItemKind::Answers.named("answers");
-        let sorted = |run: &History<'_>| sorted_labels(&run.endings());
-        let is_usual = |it: &Known<'_>| {
-            sorted(&it.0.history) == sorted(run)
-                && (self.baseline.noise.unstable.contains(&answers)
-                    || part(&it.1, &answers).rows == part(&self.found, &answers).rows)
-        };
-        let is_other =
-            run.fault().is_none() && !has_reason && !usual.is_empty() && !self.known.iter().any(is_usual);
-        verdict.add(is_other.then_some(Symptom::OtherAnswers { found, usual }));
     }
 }
 

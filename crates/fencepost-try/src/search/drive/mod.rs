@@ -16,10 +16,11 @@ use crate::history::roles::UNKNOWN_LEASE;
 use crate::history::sections;
 use crate::judge::lock::RETRIES;
 use crate::plan::{HORIZON, Move, REACTION, SLACK, Timing, Until};
-use crate::record::{Happening, MAX_EVENTS, Origin, RunRecord};
+use crate::record::{Answer, Condition, Happening, MAX_EVENTS, Origin, RunRecord};
 use crate::schedule::{Place, Schedule};
 use crate::testbed::{Gate, Subject, Testbed};
 use fencepost_model::{Instant, Span};
+use fencepost_wire::Verb;
 use profile::PATIENCE;
 use std::collections::BTreeSet;
 use std::io;
@@ -114,9 +115,7 @@ impl Driver<'_> {
             Move::ShiftClocks(time) => self.testbed.shift_clocks(time),
             // A job has no client, and an hour later its work may be due again.
             Move::Retry(_) if !self.subject.is_service() => {}
-            Move::Retry(copy) => {
-                self.work_again(copy, self.time_to_expiry(&self.left_locks()).max(self.profile.table_lease))?
-            }
+            Move::Retry(copy) => self.retry(copy)?,
         }
         Ok(true)
     }
@@ -275,6 +274,31 @@ impl Driver<'_> {
         }
         let unseen = if is_short { self.profile.table_lease } else { Span::ZERO };
         self.work_again(copy, self.time_to_expiry(&left).max(unseen))
+    }
+
+    /// Sends a request again once the leases have ended. If it is refused, it is also sent after the expiry of the keys
+    /// that may be the reason.
+    fn retry(&mut self, copy: usize) -> io::Result<()> {
+        let mut leases = self.left_locks();
+        leases.retain(|it| !it.is_lasting_mark(&self.profile.marks, self.testbed.now()));
+        self.work_again(copy, self.time_to_expiry(&leases).max(self.profile.table_lease))?;
+        let (record, now) = (&self.testbed.record, self.testbed.now());
+        let last = record.attempts.len() - 1;
+        if record.attempts[last].answer().is_none_or(Answer::is_success) {
+            return Ok(());
+        }
+        let own = record.steps(0).flat_map(|(_, step)| &step.keys);
+        let created =
+            BTreeSet::from_iter(own.filter(|it| it.before.is_none() && it.is_written).map(|it| &it.name));
+        let checked = record.steps(last).flat_map(|(_, step)| {
+            let is_counted = step.statement.verb == Verb::Add;
+            step.keys.iter().filter(move |it| !it.is_written || it.condition != Condition::None || is_counted)
+        });
+        let old = checked.filter(|it| it.before.is_some() && created.contains(&it.name));
+        match old.filter_map(|it| it.after.as_ref()?.expires).max() {
+            Some(end) => self.work_again(copy, end.since(now) + SLACK),
+            None => Ok(()),
+        }
     }
 
     fn work_again(&mut self, copy: usize, wait: Span) -> io::Result<()> {

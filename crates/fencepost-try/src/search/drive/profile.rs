@@ -29,6 +29,8 @@ pub struct Profile {
     /// The fewest different statements that an attempt sends.
     pub fewest_names: usize,
     pub table_lease: Span,
+    /// The shapes of the expiring keys that mark the work as done.
+    pub marks: BTreeSet<String>,
     /// The longest lease of a lock in Redis.
     pub lease: Span,
     /// The time after which an attempt hangs.
@@ -64,6 +66,7 @@ impl Profile {
             linger: Some(Span::ZERO),
             fewest_names: names.min().unwrap_or(0),
             table_lease,
+            marks: baseline.marks(),
             answers: baseline.led_by(0).next().map(|run| run.endings()).unwrap_or_default(),
             ..Profile::default()
         };

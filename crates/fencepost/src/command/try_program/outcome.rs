@@ -149,6 +149,7 @@ pub(crate) fn prepare(test: &TestSetup) -> Result<TryOptions, Refused> {
         },
         prelude: None,
         keeps_set_up: Arc::default(),
+        key_names: Default::default(),
         stubs: stubs.collect::<Result<_, _>>()?,
         mock: options.mock.as_deref().map(shell),
         certificates: Certificates::new().map_err(|error| test.explain_io_error(&error))?,

@@ -2,7 +2,6 @@
 
 use super::body::{self, Part};
 use super::curl::add_cookie;
-use super::hosts::may_write;
 use super::message::{self, Headers, Url, header, media_type};
 use super::session::Budget;
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine};
@@ -178,6 +177,8 @@ struct Request {
     headers: Option<Vec<Field>>,
     cookies: Option<Vec<Field>>,
     post_data: Option<Content<Text>>,
+    /// The bytes that were sent; negative or missing if that is not known.
+    body_size: Option<f64>,
 }
 
 #[derive(Default, Deserialize)]
@@ -212,36 +213,33 @@ struct Content<T: Default> {
 }
 
 impl Entry {
-    /// `None` if the request did not reach a server, or cannot be repeated because its response never ends.
-    fn exchange(self, folder: &Path) -> Result<Option<Exchange>, String> {
+    /// `None` if the request did not reach a server. One without a response is kept: a page that is left cancels its
+    /// requests, but the server may have done the work.
+    fn exchange(mut self, folder: &Path) -> Result<Option<Exchange>, String> {
         let is_cached =
             self.from_cache.is_string() || self.from_cache == true || self.fetch_type.0.ends_with(b"Cache");
-        if is_cached || Url::is_foreign(&self.request.url) {
+        let mut response = self.response.and_then(|response| response.whole(folder));
+        if let Some(("ws" | "wss", _)) = self.request.url.split_once("://") {
+            self.request.url.replace_range(..2, "http");
+            response = Some(WholeResponse { status: 101, ..WholeResponse::default() });
+        }
+        // Chrome records its own redirect to HTTPS as a response with this header.
+        let is_internal =
+            response.as_ref().is_some_and(|it| header(&it.headers, "non-authoritative-reason").is_some());
+        if is_cached || is_internal || Url::is_foreign(&self.request.url) {
             return Ok(None);
         }
-        let response = self.response.and_then(|response| response.whole(folder));
-        let exchange = Exchange { response, ..self.request.exchange(folder)? };
-        let is_kept = match &exchange.response {
-            // A page that is left cancels its requests, but the server may have done the work.
-            None => may_write(&exchange),
-            // Chrome records its own redirect to HTTPS as a response with this header.
-            Some(response) if header(&response.headers, "non-authoritative-reason").is_some() => false,
-            Some(response) => {
-                may_write(&exchange)
-                    || response.status != 101 && media_type(&response.headers) != "text/event-stream"
-            }
-        };
-        Ok(is_kept.then_some(exchange))
+        Ok(Some(Exchange { response, ..self.request.exchange(folder)? }))
     }
 }
 
 impl Request {
     fn exchange(self, folder: &Path) -> Result<Exchange, String> {
-        let mut headers = Headers::new();
+        let (mut headers, mut is_chunked) = (Headers::new(), false);
         for (name, value) in lines(self.headers) {
             match name.to_ascii_lowercase().as_str() {
                 "cookie" => add_cookie(&mut headers, &value),
-                "transfer-encoding" => {}
+                "transfer-encoding" => is_chunked = true,
                 _ => headers.push((name, value)),
             }
         }
@@ -254,10 +252,17 @@ impl Request {
             message::set(&mut headers, "Content-Type", &content.mime_type.string());
         }
         let (fields, mut body) = (content.params.take().unwrap_or_default(), content.bytes(folder)?);
+        let mut is_short = self.body_size > Some(body.len() as f64) || is_chunked && body.is_empty();
         if body.is_empty() && !fields.is_empty() {
+            // The new body has another encoding, so its length says nothing.
+            is_short = fields
+                .iter()
+                .any(|it| it.value.0.is_empty() && it.file_name.as_ref().is_some_and(|it| !it.is_empty()));
+            message::remove(&mut headers, "content-length");
             body = form(fields, &mut headers);
         }
-        Url::read(&self.url)?.exchange(&self.method, headers, body)
+        let exchange = Url::read(&self.url)?.exchange(&self.method, headers, body)?;
+        Ok(Exchange { lacks_body: exchange.lacks_body || is_short, ..exchange })
     }
 }
 

@@ -78,6 +78,8 @@ impl Url {
         if method.is_empty() || !method.bytes().all(|byte| byte.is_ascii_graphic()) {
             return Err(format!("`{}` is not a method", method.escape_debug()));
         }
+        let lacks_body =
+            header(&headers, "content-length").and_then(|it| it.trim().parse().ok()) > Some(body.len());
         headers.retain(|(name, _)| {
             !name.starts_with(':') && !CONNECTION_HEADERS.iter().any(|it| name.eq_ignore_ascii_case(it))
         });
@@ -92,7 +94,7 @@ impl Url {
         }
         let request =
             ServiceRequest { method: method.to_ascii_uppercase(), target: self.target, headers, body };
-        Ok(Exchange { request, host: self.host, response: None })
+        Ok(Exchange { request, host: self.host, response: None, lacks_body })
     }
 }
 
