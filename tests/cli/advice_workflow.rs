@@ -6,8 +6,8 @@ use crate::support::{CommandOutput, GitHubEvent, TempProject, run_workflow_on};
 
 const WORKFLOW: &str = ".github/workflows/fencepost-advice.yml";
 const SETTINGS: &str = r#"lock = "redis"
-settings = { ttl = "30s" }
-environment.pause = { max = "12s" }
+settings = { ttl = "30s", persistence = "none" }
+environment = { pause = { max = "12s" }, holds = { max = "100ms" } }
 floor.pause = "2s"
 "#;
 
@@ -27,7 +27,7 @@ fn check(old: &str, new: &str) -> [CommandOutput; 2] {
 
 #[test]
 #[ignore = "needs shell, git"]
-fn headroom_that_an_earlier_commit_of_a_change_uses_up_is_missed() {
+fn a_change_fails_if_any_of_its_commits_uses_up_the_headroom() {
     for (ttl, code, words) in [("10s", 1, "::error file=lock.toml"), ("40s", 0, "CI check passed")] {
         for output in check(SETTINGS, &SETTINGS.replace("30s", ttl)) {
             output.expect(code, &[words]);

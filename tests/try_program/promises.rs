@@ -23,7 +23,7 @@ fn a_refused_request_may_count_itself_but_not_keep_a_part_of_its_work() {
             format!("{before}\nn = ask('GET stock')\nif ask({swap}) == '-1': self.status = 409\n{after}");
         try_service(&handler, "stock 5 credit 9", "--faults none")
     };
-    buy("", "ask('INCR requests')").expect(0, &["side-write:requests"]);
+    buy("", "ask('INCR requests')").expect(0, &[]);
     buy("", "ask(f'RPUSH audit {self.status}')").expect(0, &[]);
     buy("", "ask(f\"SET requests {int(ask('GET requests')) + 1}\")").expect(1, &["no-lock:requests"]);
     buy("ask('DECR credit')", "").expect(1, &["has left part of its work", "credit"]);

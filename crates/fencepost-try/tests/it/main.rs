@@ -4,6 +4,7 @@
 
 mod evidence;
 mod faults;
+mod harmless;
 mod harness;
 mod obstacles;
 mod printed_lines;

@@ -11,15 +11,13 @@ use fencepost_try::schedule::Schedule;
 use fencepost_try::search::patterns::drop_equivalent;
 use fencepost_try::search::references::References;
 use fencepost_wire::shape;
-use rand::seq::IndexedRandom;
-use rand::{SeedableRng, rngs::StdRng};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/records");
 
 /// Each record with its name and its expected damage.
-fn records() -> Vec<(String, Value, String)> {
+pub fn records() -> Vec<(String, Value, String)> {
     let expected = std::fs::read_to_string(format!("{FOLDER}/expected.txt")).unwrap();
     assert_eq!(expected.lines().count() + 1, std::fs::read_dir(FOLDER).unwrap().count());
     let lines = expected.lines().map(|line| line.split_once(' ').unwrap());
@@ -35,25 +33,19 @@ fn judge(log: &Value) -> Searched {
     SavedRuns::from_json(&log.to_string()).unwrap().judge().unwrap()
 }
 
-fn damage(log: &Value) -> String {
+pub fn damage(log: &Value) -> String {
     let names = judge(log).found.into_iter().filter(|it| it.fails).flat_map(|it| it.names);
     let names = Vec::from_iter(names.collect::<BTreeSet<_>>());
     if names.is_empty() { "ok".to_owned() } else { names.join(", ") }
 }
 
-fn visit(value: &mut Value, change: &mut impl FnMut(&mut Value)) {
+pub fn visit(value: &mut Value, change: &mut impl FnMut(&mut Value)) {
     match value {
         Value::Array(all) => all.iter_mut().for_each(|it| visit(it, change)),
         Value::Object(all) => all.values_mut().for_each(|it| visit(it, change)),
         _ => {}
     }
     change(value);
-}
-
-fn changed_objects(log: &mut Value) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    visit(log, &mut |it| names.extend(it.get("added").and(it["object"].as_str()).map(str::to_owned)));
-    names
 }
 
 /// Asserts that each broken record that this disguise accepts stays broken.
@@ -76,22 +68,6 @@ fn each_record_keeps_its_verdict() {
 }
 
 #[test]
-fn other_names_hide_no_damage() {
-    let seed = std::env::var("FENCEPOST_SEED").map_or(7, |seed| seed.parse().unwrap());
-    let mut random = StdRng::seed_from_u64(seed);
-    stays_broken(|log, _| {
-        let word = ["lock", "cache", "tmp", "log", "queue", "session", "pg"].choose(&mut random).unwrap();
-        let names = changed_objects(log);
-        visit(log, &mut |it| {
-            if let Some(name) = it.as_str().filter(|name| names.contains(*name)) {
-                *it = format!("{word}_{name}").into();
-            }
-        });
-        true
-    });
-}
-
-#[test]
 fn an_expiry_hides_no_damage() {
     stays_broken(|log, expected| {
         let is_worker = log.get("worker_runs").is_some();
@@ -107,40 +83,6 @@ fn an_expiry_hides_no_damage() {
         });
         // An expiry is the cure for these. The last is a claim by `SETNX`, which would become a lease.
         !["no-expiry", "stuck-lock", "half-done:transcode"].iter().any(|it| expected.contains(it))
-    });
-}
-
-#[test]
-fn an_unrelated_write_hides_no_damage() {
-    let count = |run: &mut Value| {
-        let (mut events, mut hits) = (Vec::new(), 0);
-        for event in run["events"].as_array().unwrap() {
-            if event["what"] == "Answered" {
-                let [before, after] = [hits, hits + 1].map(|it| json!({"text": it.to_string()}));
-                let step = json!({
-                    "statement": {"name": "INCR hits", "text": "INCR hits", "kind": "Write", "objects": ["hits"], "verb": "Add"},
-                    "count": 1, "sent": event["at"], "connection": 99, "server": 9, "facts": [], "can_hold_commit": false,
-                    "keys": [{"name": "hits", "before": before, "after": after, "is_written": true, "condition": "None"}],
-                });
-                events.push(json!({"at": event["at"], "attempt": event["attempt"], "what": {"Step": step}}));
-                hits += 1;
-            }
-            events.push(event.clone());
-        }
-        run["events"] = events.into();
-        run["changes"].as_array_mut().unwrap().push(json!({
-            "object": "hits", "server": 9, "database": "0", "is_key": true, "expires": false,
-            "added": [{"value": hits.to_string()}], "removed": [{"value": "0"}], "generated": [],
-        }));
-    };
-    stays_broken(|log, _| {
-        let is_worker = log.get("worker_runs").is_some();
-        visit(log, &mut |it| {
-            if it.get("attempts").is_some() {
-                count(it);
-            }
-        });
-        !is_worker
     });
 }
 
@@ -216,25 +158,4 @@ fn a_story_shows_the_damaged_key_of_a_read_and_the_write_that_was_refused() {
         story.iter().any(|line| matches!(line.deed, Deed::Statement(_, facts::Result::Unmatched))),
         "{story:?}"
     );
-}
-
-#[test]
-fn zz_debug() {
-    for name in std::env::var("RECORDS").unwrap_or_default().split_whitespace() {
-        let log = read(name);
-        let saved = SavedRuns::from_json(&log.to_string()).unwrap();
-        let references =
-            References::new(serde_json::from_value(log["hints"].clone()).unwrap(), saved.without_overlap);
-        for (index, run) in saved.runs.iter().enumerate() {
-            let (verdict, missing) = references.judge(run);
-            if verdict.has_damage() {
-                println!(
-                    "{name} {index} {} missing={} {:?}",
-                    run.schedule,
-                    missing.len(),
-                    Vec::from_iter(verdict.signs.iter().map(|it| it.symptom.sentence()))
-                );
-            }
-        }
-    }
 }
