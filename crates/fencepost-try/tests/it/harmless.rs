@@ -30,6 +30,9 @@ fn other_names_change_no_verdict() {
                 *it = format!("{word}_{name}").into();
             }
         });
+        if let Some(Value::Object(roles)) = log.pointer_mut("/hints/roles") {
+            *roles = roles.iter().map(|(name, role)| (format!("{word}_{name}"), role.clone())).collect();
+        }
         let found = damage(&log);
         changed
             .extend(((found == "ok") != (expected == "ok")).then(|| format!("{name} with {word}: {found}")));
