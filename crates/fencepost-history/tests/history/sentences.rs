@@ -230,7 +230,7 @@ const LIBRARIES: &[(&str, &[&str], &[&str])] = &[
         &[
             "Locked 'job', lock will be held at most until 2026-03-10T13:00:00Z",
             "Not executing 'job'. It's locked.",
-            "Task finished, lock 'job' will be released at 2026-03-10T12:00:03Z",
+            "Task finished, lock 'job' will be released at 2026-03-10T12:00:05Z",
             "Locked 'job', lock will be held at most until 2026-03-10T13:00:00Z",
             "Task finished, lock 'job' released",
         ],

@@ -94,7 +94,7 @@ fn entries_are_sorted_and_those_that_reached_no_server_are_left_out() {
     let get = |path: &str, value: Value| {
         let mut entry = with(path, value);
         entry["request"]["method"] = "GET".into();
-        entry
+        at("10:00:04Z", entry)
     };
     let all = har(&[
         at("10:00:02.5Z", entry("GET", "http://localhost/second")),
@@ -108,12 +108,16 @@ fn entries_are_sorted_and_those_that_reached_no_server_are_left_out() {
         get("_fetchType", json!("Memory Cache")),
         with("response.headers", fields(&[("Non-Authoritative-Reason", "HSTS")])),
         entry("GET", "data:text/plain,a"),
-        entry("GET", "wss://localhost/live"),
+        at("10:00:05Z", entry("GET", "wss://localhost/live")),
         at("10:00:00Z", entry("POST", "https://ads.test/")),
     ]);
     let all = read("recording", format!("\u{feff}{all}")).unwrap().unwrap();
-    assert_eq!(lines(&all), ["GET /first", "GET /second", "POST /"]);
-    assert_eq!(all[2].response, None);
+    assert_eq!(
+        lines(&all),
+        ["GET /first", "GET /second", "POST /", "GET /", "GET /", "GET /", "GET /", "GET /live"]
+    );
+    assert!(all[2..5].iter().all(|it| it.response.is_none()));
+    assert!(all[5..].iter().all(|it| it.response.as_ref().is_some_and(WholeResponse::is_endless)));
     let untimed =
         har(&[at("10:00:02Z", entry("GET", "/a")), entry("GET", "/b"), at("10:00:01Z", entry("GET", "/c"))]);
     assert_eq!(lines(&read("a.har", untimed).unwrap().unwrap()), ["GET /a", "GET /b", "GET /c"]);
