@@ -17,17 +17,23 @@ fn try_service(handler: &str, seed: &str, options: &str) -> CommandOutput {
 #[test]
 #[ignore = "needs tracing, redis-server, python3"]
 fn a_refused_request_may_count_itself_but_not_keep_a_part_of_its_work() {
-    let buy = |before: &str, after: &str| {
+    let buy = |after: &str| {
         let swap = r#"f"EVAL \"if redis.call('get', KEYS[1]) == '{n}' then return redis.call('decr', KEYS[1]) end return -1\" 1 stock""#;
-        let handler =
-            format!("{before}\nn = ask('GET stock')\nif ask({swap}) == '-1': self.status = 409\n{after}");
-        try_service(&handler, "stock 5 credit 9", "--faults none")
+        let handler = format!("n = ask('GET stock')\nif ask({swap}) == '-1': self.status = 409\n{after}");
+        try_service(&handler, "stock 5", "--faults none")
     };
-    buy("", "ask('INCR requests')").expect(0, &[]);
-    buy("", "ask(f'RPUSH audit {self.status}')").expect(0, &[]);
-    buy("", "ask(f\"SET requests {int(ask('GET requests')) + 1}\")").expect(1, &["no-lock:requests"]);
-    buy("ask('DECR credit')", "").expect(1, &["has left part of its work", "credit"]);
-    buy("ask('DECR credit')", "if self.status == 409: ask('INCR credit')").expect(0, &[]);
+    buy("ask('INCR requests')").expect(0, &[]);
+    buy("ask(f'RPUSH audit {self.status}')").expect(0, &[]);
+    buy("ask(f\"SET requests {int(ask('GET requests')) + 1}\")").expect(1, &["no-lock:requests"]);
+    let sell_last = |refund: &str| {
+        let handler = format!(
+            "if ask('GET sold') != '0': self.status = 409\nelse:\n    ask('DECR credit')\n    \
+             if ask('SET sold 1 NX') != 'OK': self.status = 409{refund}"
+        );
+        try_service(&handler, "credit 9", "--faults none")
+    };
+    sell_last("").expect(1, &["has left part of its work", "credit"]);
+    sell_last("; ask('INCR credit')").expect(0, &[]);
 }
 
 #[test]
