@@ -48,7 +48,7 @@ fn assert_reported(locks: &[(&str, &str)]) {
 #[test]
 fn misbehaviour_within_a_run_is_reported() {
     assert_reported(&[
-        ("panics", "panicked: planted"),
+        ("panics", "panicked: tests/cli/planted.rs:"),
         ("spins", "without letting time pass"),
         ("floods", "used up the run's budget"),
         ("never-returns", "never returned from acquire"),
