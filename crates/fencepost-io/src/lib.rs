@@ -18,6 +18,7 @@ macro_rules! either {
     };
 }
 
+mod cluster;
 #[cfg(feature = "simulator")]
 pub mod fs;
 #[cfg(feature = "simulator")]
@@ -25,6 +26,7 @@ pub mod net;
 #[cfg(feature = "simulator")]
 mod simulated;
 
+pub use cluster::Cluster;
 pub use fencepost_lock::{AcquireRequest, Acquired, Extended, Grant, Lease, Lock, Released};
 pub use fencepost_model::{Mode, Mono, Refusal, Token};
 #[cfg(feature = "simulator")]
@@ -33,18 +35,9 @@ pub use simulated::service;
 pub use tokio::{fs, net};
 
 use std::hash::{BuildHasher, RandomState};
-use std::net::SocketAddr;
 use std::sync::LazyLock;
 use std::time::Duration;
 use tokio::time::Instant;
-
-/// The configuration that each server and client gets. In production, it comes from your own settings.
-#[derive(Clone, Debug)]
-pub struct Cluster {
-    pub servers: Vec<SocketAddr>,
-    /// The length of a lease.
-    pub ttl: Duration,
-}
 
 /// Converts a time of tokio or `std` for a [`Grant`] or an [`AcquireRequest`].
 pub fn mono(at: impl Into<Instant>) -> Mono {

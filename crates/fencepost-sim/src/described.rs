@@ -1,7 +1,8 @@
 //! Wrappers that replace a system's data sheet, or the way its store events are interpreted as grants. They
 //! let users run their own locks on the built-in servers.
 
-use crate::{ClientContext, NotStarted, Projection, RealRun, Server, SimSystem};
+use crate::system::StartedPrograms;
+use crate::{ClientContext, Projection, Server, SimSystem};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
 use fencepost_model::{Descriptor, Plan, Roster, UnusedSettings};
@@ -37,7 +38,7 @@ impl<S: SimSystem> SimSystem for WithDescriptor<S> {
         self.system.properties()
     }
 
-    fn start_programs(&self, plan: &Plan, roster: &Roster) -> Result<Option<Box<dyn RealRun>>, NotStarted> {
+    fn start_programs(&self, plan: &Plan, roster: &Roster) -> StartedPrograms {
         self.system.start_programs(plan, roster)
     }
 
@@ -67,7 +68,7 @@ impl<S: SimSystem> SimSystem for WithProjection<S> {
         self.system.properties()
     }
 
-    fn start_programs(&self, plan: &Plan, roster: &Roster) -> Result<Option<Box<dyn RealRun>>, NotStarted> {
+    fn start_programs(&self, plan: &Plan, roster: &Roster) -> StartedPrograms {
         self.system.start_programs(plan, roster)
     }
 

@@ -23,6 +23,8 @@ mod draws;
 mod exchange;
 mod fault;
 mod heartbeat;
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+mod libc_hooks;
 mod machine;
 mod memory;
 mod network;
@@ -30,6 +32,8 @@ mod observer;
 mod ordinary;
 mod panics;
 mod real;
+#[cfg(all(madsim, target_os = "linux"))]
+mod real_sleep;
 mod run;
 mod runtime;
 mod server;

@@ -5,14 +5,13 @@ use crate::client::Spinning;
 use crate::machine::TimerAction;
 use crate::server::Requester;
 use crate::world::{ScheduledStep, WorldState};
-use crate::{ClientContext, FaultOutcome, LinkId, RunResult, Server, ServerContext, SimEnv, Topology};
+use crate::{ClientContext, FaultOutcome, RunResult, Server, ServerContext, SimEnv, Topology};
 use fencepost_check::Judge;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
     EndOfRun, Event, EventKind, Finding, Instant, Judgement, OpTag, Plan, ProcessId, ProgramFailure,
     TraceEvent, TriggerEvent, UnclearReason, Verdict,
 };
-use std::any::Any;
 use std::rc::Rc;
 
 /// The programs of a real system, or of a service on tokio, during one run.
@@ -100,11 +99,6 @@ impl ServerContext<'_> {
     /// Whether this process still lives. A fault may have killed it during the handler.
     pub fn is_alive(&self) -> bool {
         self.state.machines[self.me()].alive
-    }
-
-    /// Like [`write`](ServerContext::write), for a body of this size.
-    pub fn write_sized(&mut self, link: LinkId, label: &'static str, body: Box<dyn Any>, bytes: usize) {
-        self.state.write_link(self.me(), link, label, body, bytes as u32);
     }
 
     /// Sets off the faults that wait for the first request of this acquire.

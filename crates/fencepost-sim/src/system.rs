@@ -11,6 +11,8 @@ use fencepost_model::{
 use std::rc::Rc;
 use std::sync::Arc;
 
+pub(crate) type StartedPrograms = Result<Option<Box<dyn RealRun>>, NotStarted>;
+
 /// A lock together with the servers it needs, as it runs in the simulated world.
 pub trait SimSystem: Send + Sync {
     fn descriptor(&self) -> Descriptor;
@@ -52,7 +54,7 @@ pub trait SimSystem: Send + Sync {
     /// Starts the programs of a real system or of a service on tokio, which then replace
     /// [`server`](SimSystem::server) and [`lock`](SimSystem::lock). `None` for a model.
     #[doc(hidden)]
-    fn start_programs(&self, _plan: &Plan, _roster: &Roster) -> Result<Option<Box<dyn RealRun>>, NotStarted> {
+    fn start_programs(&self, _plan: &Plan, _roster: &Roster) -> StartedPrograms {
         Ok(None)
     }
 

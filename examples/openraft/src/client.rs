@@ -1,9 +1,9 @@
 //! The client: it finds the leader, and counts its lease from before it asked.
 
-use crate::Bug;
+use crate::bug::Bug;
 use crate::rpc::{Answer, Peer, Request};
 use crate::server::LONGEST_WAIT;
-use crate::table::{Command, Verb};
+use crate::types::{Command, Verb};
 use fencepost_io::{
     AcquireRequest, Acquired, Cluster, Extended, Grant, Lease, Lock, Mono, Refusal, Released, Token,
     attempt_id, instant, mono,

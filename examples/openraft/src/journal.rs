@@ -1,7 +1,8 @@
 //! openraft's log and vote, in one file that only grows. A power cut may tear its end.
 
+use crate::bug::Bug;
 use crate::rpc::{receive, send};
-use crate::{Bug, Stored, Types};
+use crate::types::{Stored, Types};
 use fencepost_io::fs::File;
 use openraft::storage::{LogFlushed, RaftLogStorage};
 use openraft::{Entry, LogId, LogState, RaftLogReader, StorageIOError, Vote};

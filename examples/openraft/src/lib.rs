@@ -1,27 +1,16 @@
 //! A lock service on three nodes of the unchanged crate openraft, with three bugs that can be switched on.
 
+mod bug;
 mod client;
 mod journal;
 mod rpc;
 mod server;
 mod table;
+mod types;
+
+pub use bug::Bug;
 
 use fencepost::sim::Service;
-use std::io::Cursor;
-
-openraft::declare_raft_types!(Types: D = table::Command, R = Option<u64>, Node = openraft::BasicNode);
-
-type Stored<T> = Result<T, openraft::StorageError<u64>>;
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Bug {
-    /// The log acknowledges entries without a sync.
-    NoSync,
-    /// An extension does not restart the servers' timers.
-    KeepsOldTimer,
-    /// The client counts its lease from the answer, and not from the request.
-    CountsFromAnswer,
-}
 
 /// Each lock of this example with its name.
 pub const LOCKS: [(&str, Option<Bug>); 4] = [

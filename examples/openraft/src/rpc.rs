@@ -1,7 +1,6 @@
 //! Calls over TCP, for openraft and for clients. A message is its length, followed by postcard's encoding.
 
-use crate::Types;
-use crate::table::Command;
+use crate::types::{Command, Types};
 use fencepost_io::net::TcpStream;
 use openraft::error::{Infallible, InstallSnapshotError, RPCError, RaftError, Unreachable};
 use openraft::network::RPCOption;

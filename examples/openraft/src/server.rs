@@ -1,9 +1,10 @@
 //! A node: it answers its peers and clients, and ends leases while it leads.
 
+use crate::bug::Bug;
 use crate::journal::Journal;
 use crate::rpc::{Answer, Network, Request, receive, send};
-use crate::table::{Command, Leases, Table, Verb};
-use crate::{Bug, Types};
+use crate::table::{Leases, Table};
+use crate::types::{Command, Types, Verb};
 use fencepost_io::net::{TcpListener, TcpStream};
 use fencepost_io::{Cluster, report_leader};
 use openraft::{BasicNode, Config, Raft, SnapshotPolicy};

@@ -1,32 +1,15 @@
 //! The state machine: one lease for each lock. It is only in memory, and a restart replays the log.
 
-use crate::{Bug, Stored, Types};
+use crate::bug::Bug;
+use crate::types::{Command, Stored, Types, Verb};
 use openraft::storage::RaftStateMachine;
 use openraft::{
     BasicNode, Entry, EntryPayload, LogId, RaftSnapshotBuilder, Snapshot, SnapshotMeta, StoredMembership,
 };
-use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::io::Cursor;
 use tokio::sync::watch;
 use tokio::time::Instant;
-
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Command {
-    pub lock: String,
-    /// A random number that identifies one acquire.
-    pub holder: u64,
-    pub verb: Verb,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Verb {
-    Take,
-    Extend,
-    Release,
-    /// Ends the lease, unless it was extended after this index.
-    Expire(u64),
-}
 
 #[derive(Clone, Copy)]
 pub struct Lease {

@@ -5,7 +5,7 @@ use std::cell::Cell;
 
 thread_local! {
     /// Whether code under test has read a clock of `std`.
-    pub(super) static HAS_READ_CLOCK: Cell<bool> = const { Cell::new(false) };
+    pub(crate) static HAS_READ_CLOCK: Cell<bool> = const { Cell::new(false) };
 }
 
 const REAL_CLOCK: &str = "the lock read `SystemTime` or `Instant`, and this build cannot simulate those. Build it \

@@ -275,6 +275,12 @@ impl<'a> ServerContext<'a> {
         self.state.write_link(self.process, link, label, Box::new(body), size_of::<T>() as u32);
     }
 
+    /// Like [`write`](ServerContext::write), for a body of this size.
+    #[doc(hidden)]
+    pub fn write_sized(&mut self, link: LinkId, label: &'static str, body: Box<dyn Any>, bytes: usize) {
+        self.state.write_link(self.process, link, label, body, bytes as u32);
+    }
+
     /// Closes a link, after everything that was written before. The other end is told. This server
     /// is told nothing more about the link.
     pub fn close(&mut self, link: LinkId) {

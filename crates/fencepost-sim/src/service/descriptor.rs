@@ -1,10 +1,9 @@
 //! The data sheet of a service. It consists of plain functions, so there is one for each value that it may return.
 
+use crate::world::TTL;
 use fencepost_model::{
     Descriptor, EndReason, Features, MachineSpec, SettingKind, SettingSpec, SettingValue, Settings, Span,
 };
-
-pub(super) const TTL: &str = "ttl";
 
 const SETTINGS: &[SettingSpec] = &[SettingSpec {
     name: TTL,

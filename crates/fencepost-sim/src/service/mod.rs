@@ -1,11 +1,9 @@
 //! A lock with its own servers, of which only the protocol is given.
 
 mod descriptor;
-mod grants;
 mod process;
 
-pub(crate) use grants::ServiceState;
-
+use crate::world::TTL;
 use crate::{ClientContext, NoProjection, NotStarted, Projection, RealRun, Server, SimEnv, SimSystem};
 use descriptor::Shape;
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
@@ -99,7 +97,7 @@ impl Service {
 
     fn setup(&self, plan: Arc<Plan>) -> ServiceSetup {
         let servers = (0..self.shape.servers as u32).map(ProcessId).collect();
-        ServiceSetup { ttl: plan.variant.settings.span(descriptor::TTL), servers, plan }
+        ServiceSetup { ttl: plan.variant.settings.span(TTL), servers, plan }
     }
 }
 

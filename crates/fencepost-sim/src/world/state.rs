@@ -1,6 +1,7 @@
 //! The state of the simulated world. Servers and tasks are kept outside, so that they can be given
 //! access to it.
 
+use super::service_grants::ServiceState;
 use super::{Queue, ScheduledStep};
 use crate::buffers::WorldBuffers;
 use crate::client::Clients;
@@ -11,7 +12,6 @@ use crate::network::{Message, Network};
 use crate::observer::{EventLog, Moment, Observer};
 use crate::ordinary::StdLibrary;
 use crate::server::DeathCause;
-use crate::service::ServiceState;
 use crate::system::Projection;
 use crate::topology::Topology;
 use fencepost_model::{

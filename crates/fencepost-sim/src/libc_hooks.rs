@@ -43,7 +43,7 @@ unsafe extern "C" fn clock_gettime(clock: libc::clockid_t, time: *mut libc::time
     type Read = unsafe extern "C" fn(libc::clockid_t, *mut libc::timespec) -> libc::c_int;
     static ORIGINAL: AtomicPtr<c_void> = AtomicPtr::new(std::ptr::null_mut());
     if crate::panics::is_under_test() {
-        super::without_madsim::HAS_READ_CLOCK.set(true);
+        crate::ordinary::HAS_READ_CLOCK.set(true);
     }
     // SAFETY: the arguments are those of the caller.
     unsafe { transmute::<*mut c_void, Read>(original(c"clock_gettime", &ORIGINAL))(clock, time) }

@@ -1,12 +1,15 @@
 //! The grants of a service: those that its servers report, and the tokens that its clients get.
 
-use crate::world::WorldState;
+use super::WorldState;
 use crate::{ServerContext, TenureChange};
 use fencepost_check::Rules;
 use fencepost_model::{
     BeliefEnd, EndReason, Instant, LockId, Mode, OpTag, Plan, ProcessId, Slot, Span, TenureId, Token,
 };
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The setting of a service that holds the length of its leases.
+pub(crate) const TTL: &str = "ttl";
 
 /// The state of a run that only a service has.
 pub(crate) struct ServiceState {
@@ -33,7 +36,7 @@ struct Holder {
 impl ServiceState {
     pub fn of(rules: &Rules, plan: &Plan) -> Option<Box<ServiceState>> {
         let state = || ServiceState {
-            ttl: plan.variant.settings.span(super::descriptor::TTL),
+            ttl: plan.variant.settings.span(TTL),
             has_tokens: rules.features.tokens,
             counts_votes: rules.quorum > 1,
             holders: BTreeMap::new(),
