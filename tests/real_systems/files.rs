@@ -26,7 +26,7 @@ fn a_system_joins_any_scenario_and_is_found_again_by_its_name() {
 fn a_mistake_in_the_file_is_named_before_anything_runs() {
     let project = toy("none", "");
     for (old, new, message) in [
-        ("format = 1", "format = 2", "newer than this fencepost"),
+        ("format = 1", "format = 3", "newer than this fencepost"),
         ("tokens", "token", "unknown field `token`"),
         ("servers = 1", "servers = 0", "0 servers are not possible"),
         ("servers = 1", "servers = 99999999999", "at most 32"),
@@ -35,6 +35,11 @@ fn a_mistake_in_the_file_is_named_before_anything_runs() {
         ("tokens = true", "settle = 'soon'", "this is no time"),
         ("tokens = true", "files.'../outside' = ''", "not in the server's folder"),
         ("tokens = true", "others.client = { servers = 1, server = 'true' }", "already names a target"),
+        ("tokens = true", "promises = []", "this promises nothing"),
+        ("tokens = true", "promises = ['fencing']", "`fencing` needs tokens"),
+        ("tokens = true", "promises = ['fair']", "choose from `exclusive-belief`"),
+        ("tokens = true", "tolerates = ['evict']", "cannot tolerate this"),
+        ("tokens = true", "prepare = 'touch {nowhere}'", "`{nowhere}` is no placeholder"),
     ] {
         project.write("systems/toy.toml", system_file("none").replace(old, new));
         project.run("run pause --lock systems/toy.toml").expect(254, &[message, "systems/toy.toml"]);
@@ -53,6 +58,12 @@ fn a_system_that_does_not_start_is_unclear() {
             "build = 'echo broken; false'",
             "`build` failed (exit status: 1). Last lines: `broken`",
         ),
+        (
+            "tokens = true",
+            "prepare = 'echo no room; false'",
+            "the command `prepare` on node-1 ended with code 1. Last lines: `no room`",
+        ),
+        ("tokens = true", "prepare = 'sleep 1000'", "the command `prepare` on node-1 did not end"),
         ("'ready at'", "'leads'", "no server printed `leads`"),
         ("tokens = true", "", "lacks `tokens = true`"),
         ("python3 -S toy.py client", "sleep 1000 #", "the client did not answer"),
@@ -73,4 +84,32 @@ fn the_log_has_the_warm_up_also_if_that_fails() {
     project.run("replay case/toy@0 --log").expect(0, &["(warm-up) ready at", "\"lock\":\"warm-up\""]);
     project.write("systems/toy.toml", system_file("none").replace("'ready at'", "'leads'"));
     project.run("replay case/toy@0 --log").expect(2, &["(warm-up) ready at"]);
+}
+
+#[test]
+fn a_missing_program_gets_the_command_that_installs_it() {
+    let project = toy("none", "");
+    let needs = "needs.'/bin/s[h]' = 'never'\nneeds.'nowhere sh' = 'never'\nneeds.'toyd /opt/*/toyd' = 'get toyd'";
+    project.write("systems/toy.toml", format!("{}{needs}", system_file("none")));
+    for command in ["run case", "verify case"] {
+        let text = unwrapped(&project.run(command).expect(2, &[]));
+        assert!(text.contains("`toyd` is missing; install it with `get toyd`"), "{text}");
+    }
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn all_runs_begin_with_the_same_prepared_folder() {
+    let project = toy("none", "settings.keeps-data = false\n[[fault]]\nat = '1s'\nrestart = { who = 'node-1' }");
+    let prepare = "files.own = '{host}'\nprepare = 'cd {folder}; mkdir -m 700 data; od -An -N8 /dev/urandom > data/id'";
+    let show = "(cd {folder}; echo has $(cat own data/id; stat -c %a data); rm -r data); python3";
+    let file = system_file("none").replace("server = 'python3", &format!("server = '{show}"));
+    project.write("systems/toy.toml", file + prepare);
+    let shown = |seed| {
+        let log = project.run(&format!("replay case/toy@{seed} --log")).stdout;
+        Vec::from_iter(log.lines().filter_map(|line| Some(line.split_once("has 10.")?.1.to_owned())))
+    };
+    let first = shown(0);
+    assert!(first.len() >= 2 && first[0].ends_with(" 700") && first[0].len() > 30, "{first:?}");
+    assert!(first.iter().chain(&shown(1)).all(|it| *it == first[0]), "{first:?}");
 }

@@ -8,6 +8,8 @@ import time
 
 role, host, folder, bug = sys.argv[1:]
 clock = time.time if bug == "wall-clock" else time.monotonic
+# The warm-up uses a token for each client. This one comes later.
+BAD_TOKEN = 8
 
 
 def serve():
@@ -19,9 +21,9 @@ def serve():
     while True:
         with listener.accept()[0] as connection:
             op, number = json.loads(connection.makefile().readline() or '["none", 0]')
-            if token == 3 and bug == "server-crashes":
+            if token == BAD_TOKEN and bug == "server-crashes":
                 sys.exit("the server gives up")
-            if token == 3 and bug == "server-hangs":
+            if token == BAD_TOKEN and bug == "server-hangs":
                 print("the server waits for ever", flush=True)
                 time.sleep(1e6)
             is_done = clock() >= until if op == "acquire" else op == "release" and number == token
@@ -79,7 +81,7 @@ def answer_requests():
         except (OSError, ValueError) as error:
             answer, has_failed = {"error": type(error).__name__}, True
         answer["id"] = request["id"]
-        if answer.get("token") == 3:
+        if answer.get("token") == BAD_TOKEN:
             misbehave(answer)
         if bug == "grants-too-late" and request["op"] == "acquire" and not answer.get("ok"):
             answer = {"id": request["id"], "ok": True, "token": 1, "valid_ms": -5}

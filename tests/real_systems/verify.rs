@@ -52,3 +52,18 @@ fn a_client_that_goes_back_to_a_replaced_leader_is_a_finding() {
     verify("keeps-address").expect(1, &["exclusive-belief", "node-1"]);
     verify("none").expect(0, &["HELD"]);
 }
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_system_is_blamed_only_for_the_faults_that_its_file_tolerates() {
+    let verify = |bug: &str, faults: &str| {
+        let project = toy(bug, "");
+        let promises = format!("promises = ['exclusive-belief', 'fencing']\ntolerates = [{faults}]");
+        project.write("systems/toy.toml", super::system_file(bug) + &promises);
+        project.run("verify case --first --effort 0.5")
+    };
+    verify("no-sync", "'power-cut'").expect(1, &["power"]);
+    verify("no-sync", "'kill', 'partition'").expect(0, &["HELD", "promises of its file"]);
+    verify("none", "'power-cut', 'jump'").expect(0, &["HELD"]);
+    verify("wall-clock", "'jump'").expect(1, &["exclusive-belief"]);
+}

@@ -35,6 +35,15 @@ pub enum UnclearReason {
     NotPossible(String),
     /// The code under test used something that the run does not control. The text names it and the cure.
     NotSimulated(String),
+    /// A real system needs this program, which this command installs.
+    NotInstalled {
+        program: String,
+        command: String,
+    },
+    /// No client of a real system asked for a lock that another held, so the run did not test exclusion.
+    NoContention,
+    /// No lock of a real system passed from one client to another.
+    NoHandOver,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

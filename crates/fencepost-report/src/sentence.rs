@@ -307,6 +307,14 @@ pub fn why(why: &UnclearReason) -> String {
         UnclearReason::ProgramFailed(failure) => program_failure(failure),
         UnclearReason::NotPossible(what) => format!("a real system cannot be given {}", one_line(what)),
         UnclearReason::NotSimulated(reason) => reason.clone(),
+        UnclearReason::NotInstalled { program, command } => {
+            format!("`{}` is missing; install it with `{}`", one_line(program), one_line(command))
+        }
+        UnclearReason::NoContention => {
+            "no running client asked for the lock while another held it; use more clients or longer work"
+                .to_owned()
+        }
+        UnclearReason::NoHandOver => "the lock never passed from one client to another".to_owned(),
     }
 }
 

@@ -58,5 +58,7 @@ pub use run::{PROBE, RESOURCE, RunOptions, RunResult, run, run_on};
 pub use runtime::Runtime;
 pub use server::{DeathCause, Pid, Server, ServerContext, StartKind};
 pub use service::{Service, ServiceSetup};
-pub use system::{ClientContext, NoProjection, Projection, SimSystem, TenureChange, WallClocks};
+pub use system::{
+    ClientContext, NoProjection, Projection, SimSystem, StatedPromises, TenureChange, WallClocks,
+};
 pub use topology::{Topology, roster_of};

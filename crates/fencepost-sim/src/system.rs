@@ -5,13 +5,22 @@ use crate::{NotStarted, RealRun, Server, SimEnv, WithDescriptor, WithProjection}
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
-    Descriptor, EndReason, LockId, Mode, NodeId, OpTag, Plan, ProcessId, Roster, Slot, Span, StoreEvent,
-    Token, UnusedSettings, Wall,
+    Descriptor, EndReason, FaultKind, LockId, Mode, NodeId, OpTag, Plan, ProcessId, Roster, Slot, Span,
+    StoreEvent, Token, UnusedSettings, Wall,
 };
 use std::rc::Rc;
 use std::sync::Arc;
 
 pub(crate) type StartedPrograms = Result<Option<Box<dyn RealRun>>, NotStarted>;
+
+/// The promises in the file of a real system. Where it is silent, the usual ones apply.
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct StatedPromises {
+    pub properties: Option<Vec<&'static str>>,
+    /// The faults under which the properties have to hold.
+    pub faults: Option<Vec<FaultKind>>,
+}
 
 /// A lock together with the servers it needs, as it runs in the simulated world.
 pub trait SimSystem: Send + Sync {
@@ -56,6 +65,12 @@ pub trait SimSystem: Send + Sync {
     #[doc(hidden)]
     fn start_programs(&self, _plan: &Plan, _roster: &Roster) -> StartedPrograms {
         Ok(None)
+    }
+
+    /// What the file of a real system says about its promises.
+    #[doc(hidden)]
+    fn stated_promises(&self) -> StatedPromises {
+        StatedPromises::default()
     }
 
     /// Returns the same system with a changed descriptor. `change` may replace the description, the

@@ -2,7 +2,7 @@
 
 use crate::protocol::{self, Answer, Said};
 use fencepost_lock::{Receiver, Sender, channel};
-use fencepost_model::{Mono, Span, Token};
+use fencepost_model::{Mono, ProcessId, Span, Token};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
@@ -25,6 +25,9 @@ struct Request {
     wait_until: Option<Mono>,
     reply: Sender<Reply>,
 }
+
+/// The conversations with the clients that are running.
+pub(crate) type Conversations = BTreeMap<ProcessId, Conversation>;
 
 pub(crate) struct Conversation {
     ttl: Span,
@@ -56,6 +59,16 @@ impl Conversation {
 
     pub fn holds(&self, lock: &str) -> bool {
         self.held.contains_key(lock)
+    }
+
+    pub fn held(&self) -> impl Iterator<Item = &Arc<str>> {
+        self.held.keys()
+    }
+
+    /// The lock that the client is trying to get. `None` before its first answer, because it may still be starting.
+    pub fn wanted(&self) -> Option<&str> {
+        let acquire = self.open.as_ref().filter(|open| open.wait_until.is_some() && self.last_id > 1);
+        acquire.map(|open| &*open.lock)
     }
 
     /// The next line for the client, and how long it may wait for the lock. `None` while a request is open.

@@ -9,6 +9,7 @@ use fencepost_model::{
     Claim, ClaimContext, Descriptor, Features, Gate, MachineSpec, SettingKind, SettingSpec, SettingValue,
     Span,
 };
+use fencepost_sim::StatedPromises;
 use std::sync::OnceLock;
 
 pub(crate) const TTL: &str = "ttl";
@@ -41,7 +42,7 @@ macro_rules! functions {
 }
 
 /// `None` if all slots are taken.
-pub(crate) fn descriptor(name: &str, file: &SystemFile) -> Option<Descriptor> {
+pub(crate) fn descriptor(name: &str, file: &SystemFile, stated: &StatedPromises) -> Option<Descriptor> {
     let leak = |text: &str| &*Box::leak(Box::<str>::from(text));
     let (mut roles, mut specs) = (Vec::new(), Vec::new());
     for (prefix, group) in file.groups() {
@@ -62,9 +63,11 @@ pub(crate) fn descriptor(name: &str, file: &SystemFile) -> Option<Descriptor> {
         machines: functions[slot],
         ..Descriptor::REAL
     };
-    Some(match file.tokens {
-        true => Descriptor { features: |_| Features { tokens: true, ..features() }, claims, ..plain },
-        false => plain,
+    let with_tokens = Descriptor { features: |_| Features { tokens: true, ..features() }, ..plain };
+    Some(match (file.tokens, stated.properties.iter().flatten().any(|it| *it == FENCING)) {
+        (false, _) => plain,
+        (true, true) => with_tokens,
+        (true, false) => Descriptor { claims, ..with_tokens },
     })
 }
 
@@ -73,7 +76,7 @@ fn features() -> Features {
     Features { deadline: true, loss_notice: true, ..Features::default() }
 }
 
-/// A system with tokens promises that they increase as long as its data are kept.
+/// Unless its file limits the promise, a system with tokens promises that they increase as long as its data are kept.
 fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let claimed: &[&str] = match (context.settings.flag(KEEPS_DATA), context.gate) {
         (false, _) => &[],

@@ -9,7 +9,7 @@ use std::path::{Component, Path};
 use toml::Spanned;
 
 /// The newest format of system files.
-pub const SYSTEM_FORMAT: u32 = 1;
+pub const SYSTEM_FORMAT: u32 = 2;
 
 const MAX_SERVERS: u64 = 32;
 const MAX_SETTLE: Span = Span::from_secs(600);
@@ -19,7 +19,7 @@ pub(crate) const NODE: &str = "node";
 const TAKEN: [&str; 9] =
     [NODE, "store", "server", "leader", "holder", "client", "resource", "provider", "probe"];
 
-type Text = Spanned<String>;
+pub(crate) type Text = Spanned<String>;
 
 /// A system file without its key `format`. docs/systems.md explains the keys.
 #[derive(Debug, Deserialize)]
@@ -30,11 +30,17 @@ pub struct SystemFile {
     pub(crate) tokens: bool,
     servers: Spanned<u64>,
     server: Text,
+    prepare: Option<Text>,
     #[serde(default)]
     files: BTreeMap<Text, Text>,
     pub(crate) leader: Option<Text>,
     settle: Option<Text>,
+    /// The programs that have to be installed, each with the command that installs it.
+    #[serde(default)]
+    pub(crate) needs: BTreeMap<Text, Text>,
     pub(crate) build: Option<String>,
+    pub(crate) promises: Option<Spanned<Vec<Text>>>,
+    pub(crate) tolerates: Option<Vec<Text>>,
     pub(crate) client: Text,
     #[serde(default)]
     others: BTreeMap<Text, ServerGroup>,
@@ -46,6 +52,7 @@ pub struct SystemFile {
 pub(crate) struct ServerGroup {
     pub servers: Spanned<u64>,
     pub server: Text,
+    pub prepare: Option<Text>,
     #[serde(default)]
     pub files: BTreeMap<Text, Text>,
 }
@@ -71,8 +78,9 @@ impl SystemFile {
     /// The groups of servers with their names, beginning with [`NODE`].
     pub(crate) fn groups(&self) -> Vec<(String, ServerGroup)> {
         let (servers, server, files) = (self.servers.clone(), self.server.clone(), self.files.clone());
+        let nodes = ServerGroup { servers, server, prepare: self.prepare.clone(), files };
         let others = self.others.iter().map(|(name, group)| (name.get_ref().clone(), group.clone()));
-        std::iter::once((NODE.to_owned(), ServerGroup { servers, server, files })).chain(others).collect()
+        std::iter::once((NODE.to_owned(), nodes)).chain(others).collect()
     }
 
     /// The time for which the servers run alone once they have a leader.
@@ -96,8 +104,12 @@ impl SystemFile {
                 ));
             }
         }
-        let commands = groups.iter().map(|(_, group)| &group.server).chain([&self.client]);
-        if let Some(empty) = commands.clone().chain(&self.leader).find(|it| it.get_ref().trim().is_empty()) {
+        let commands = groups.iter().flat_map(|(_, group)| group.prepare.iter().chain([&group.server]));
+        let commands = commands.chain([&self.client]);
+        let needs = self.needs.iter().flat_map(|(program, command)| [program, command]);
+        if let Some(empty) =
+            commands.clone().chain(&self.leader).chain(needs).find(|it| it.get_ref().trim().is_empty())
+        {
             return Err(mistake(empty, "this text is empty", "docs/systems.md has an example"));
         }
         let files = || groups.iter().flat_map(|(_, group)| &group.files);

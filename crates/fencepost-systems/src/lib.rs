@@ -5,23 +5,29 @@
 //!
 //! | file | contents |
 //! | --- | --- |
-//! | `file.rs`, `placeholders.rs` | the system file |
+//! | `file.rs`, `placeholders.rs`, `promises.rs` | the system file |
 //! | `descriptor.rs`, `system.rs` | the system as the catalogue sees it |
-//! | `run.rs` | the state of one run, and what it cannot vouch for |
+//! | `install.rs`, `prepare.rs` | the work that is done once for all runs |
+//! | `run.rs`, `contest.rs` | the state of one run, and what it cannot vouch for |
 //! | `programs.rs`, `streams.rs` | the processes, and the connections between them |
-//! | `warm_up.rs` | the time before the run, in which the servers find each other |
+//! | `warm_up.rs`, `calm.rs` | the time before the run, in which servers and clients get ready |
 //! | `machine.rs` | passes the simulator's events to a program, and its output back |
 //! | `protocol.rs`, `conversation.rs`, `lock.rs` | the client's lines of JSON, as a lock for the workload |
 
 #![cfg(unix)]
 
+mod calm;
+mod contest;
 mod conversation;
 mod descriptor;
 mod file;
+mod install;
 mod lock;
 mod machine;
 mod placeholders;
+mod prepare;
 mod programs;
+mod promises;
 mod protocol;
 mod run;
 mod streams;

@@ -1,8 +1,8 @@
 //! Passes the simulator's events for one machine to its program, and what the program does back to the simulator.
 
+use crate::calm::SHORTEST_SLEEP;
 use crate::programs::{Output, Stop};
 use crate::run::{Run, SharedRun};
-use crate::warm_up::SHORTEST_SLEEP;
 use fencepost_machine::{ClockReading, MachineInput, StreamId};
 use fencepost_model::{Instant, Mono, ProcessId};
 use fencepost_sim::{DeathCause, LinkId, ReplyTo, Server, ServerContext, StartKind};
@@ -142,6 +142,7 @@ impl Server for Machine {
                 run.cannot_give("a `power-cut` while it writes to files that are mapped into memory");
             }
             run.programs.kill(machine.process)?;
+            run.forget_conversation(machine.process);
             if death == DeathCause::PowerLost {
                 machine.mono_shift = 0;
                 run.programs.lose_unsynced(machine.process)?;
@@ -164,7 +165,7 @@ impl Turn<'_, '_> {
         let process = self.machine.process;
         if boot == StartKind::First {
             self.machine.mono_shift = self.run.warmed_up.length.0.wrapping_sub(self.world.mono().0);
-            if !self.run.is_client(process) {
+            if self.run.warmed_up.running.contains(&process) {
                 return self.take_over();
             }
         }
@@ -173,7 +174,7 @@ impl Turn<'_, '_> {
         self.take(outputs)
     }
 
-    /// Goes on with a server that has run since the warm-up.
+    /// Goes on with a program that has run since the warm-up.
     fn take_over(&mut self) -> Result<(), Stop> {
         let process = self.machine.process;
         self.run
@@ -227,10 +228,12 @@ impl Turn<'_, '_> {
                     self.world.report_printed(process, &format!("← {line}"));
                     let heard = self.run.conversation(process).hear(&line, self.world.mono());
                     heard.map_err(|what| self.run.programs.failed(process, &what))?;
+                    self.run.note_contest(process);
                 }
                 Output::Sent(stream, input) => self.send(stream, input),
                 Output::Datagram(to, input) => self.world.send(to, DATA, input),
                 Output::Sync => self.world.sync(0),
+                Output::Prepared => unreachable!("folders are prepared before the run"),
             }
         }
         Ok(())
@@ -270,6 +273,7 @@ impl Turn<'_, '_> {
         while let Some((line, wait)) = self.run.conversation(process).next_line(self.world.mono()) {
             self.machine.answer_due = Some(calm_from.max(now) + wait + patience);
             self.world.report_printed(process, &format!("→ {line}"));
+            self.run.note_contest(process);
             self.step(MachineInput::Line(line))?;
         }
         let (conversation, machine) = (self.run.conversation(process), &mut *self.machine);

@@ -2,15 +2,18 @@
 
 use crate::descriptor::TTL;
 use crate::placeholders::{self, OWN, fill};
+use crate::prepare::{self, Folders};
 use crate::streams::Streams;
 use crate::system::RealSystem;
-use fencepost_machine::host::{ProgramCommand, UncontrolledAction, host_and_port};
+use fencepost_machine::host::{ProgramCommand, ProgramExit, UncontrolledAction, host_and_port};
 use fencepost_machine::{ClockReading, Cluster, MachineId, MachineInput, MachineOutput, StreamId};
 use fencepost_model::{
     Cause, Digest, DrawPurpose, Origin, Plan, ProcessId, ProcessRole, ProgramFailure, Roster, Span, StopFlag,
+    UnclearReason,
 };
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::{fs, io};
 
@@ -27,11 +30,20 @@ const WRITE_BACK_SECONDS: u64 = 30;
 const MAX_LEAD: Span = Span::from_micros(10);
 
 /// The reason why a run cannot go on.
+#[derive(Clone)]
 pub(crate) enum Stop {
     /// A program has misbehaved.
     Failed(Box<ProgramFailure>),
     /// The program cannot be run or observed here.
     Unobserved(Box<ProgramFailure>),
+}
+
+impl Stop {
+    pub fn before_the_run(self) -> UnclearReason {
+        let (Stop::Failed(mut failure) | Stop::Unobserved(mut failure)) = self;
+        failure.what.insert_str(0, "the system did not start: ");
+        UnclearReason::ProgramFailed(failure)
+    }
 }
 
 impl From<io::Error> for Stop {
@@ -56,14 +68,28 @@ pub(crate) enum Output {
     Sent(StreamId, MachineInput),
     Datagram(ProcessId, MachineInput),
     Sync,
+    /// The command `prepare` has ended with success.
+    Prepared,
+}
+
+/// The work for which the machines are set up.
+#[derive(Clone, Copy)]
+pub(crate) enum Purpose<'a> {
+    /// The servers run their commands `prepare`, alike for all seeds.
+    Prepare,
+    /// A run, whose servers begin with these folders.
+    Run(&'a Folders),
 }
 
 struct Program {
     name: Arc<str>,
     is_server: bool,
     machine: MachineId,
-    command: ProgramCommand,
+    /// `None` if it has nothing to prepare.
+    command: Option<ProgramCommand>,
     files: Vec<(String, String)>,
+    /// The archive of its prepared folder, which has the files too.
+    prepared: Option<Arc<[u8]>>,
     last_lines: VecDeque<String>,
     /// The nanoseconds by which its clocks are ahead.
     lead: u64,
@@ -81,13 +107,21 @@ pub(crate) struct Programs {
     cluster: Cluster,
     all: BTreeMap<ProcessId, Program>,
     leader_text: Option<String>,
+    is_preparing: bool,
     pub streams: Streams,
 }
 
 impl Programs {
     /// Sets up a machine for each server, each client and the probe.
-    pub fn new(system: &RealSystem, plan: &Plan, roster: &Roster) -> io::Result<Programs> {
-        let mut cluster = Cluster::new(plan.key.0 ^ plan.key.1, StopFlag::new())?;
+    pub fn new(
+        system: &RealSystem,
+        plan: &Plan,
+        roster: &Roster,
+        purpose: Purpose<'_>,
+    ) -> io::Result<Programs> {
+        let is_preparing = matches!(purpose, Purpose::Prepare);
+        let mut cluster =
+            Cluster::new(if is_preparing { 0 } else { plan.key.0 ^ plan.key.1 }, StopFlag::new())?;
         let (mut machines, mut values) = (Vec::new(), BTreeMap::new());
         for (index, entry) in (0..).zip(&roster.processes).filter(|(_, it)| it.role != ProcessRole::Resource)
         {
@@ -115,21 +149,29 @@ impl Programs {
             ];
             values.extend(OWN.map(str::to_owned).into_iter().zip(own));
             let group = servers.get(&*name);
-            let text = fill(group.map_or(&system.file.client, |group| &group.server).get_ref(), &values);
-            let mut command = ProgramCommand::new(&["sh", "-c", &text]);
-            command.folder = Some(system.folder.clone());
+            let (text, prepared, lead) = match purpose {
+                Purpose::Prepare => (group.and_then(|group| group.prepare.as_ref()), None, 0),
+                Purpose::Run(folders) => (
+                    Some(group.map_or(&system.file.client, |group| &group.server)),
+                    folders.get(&process).cloned(),
+                    draw(plan, &name, MAX_LEAD).0,
+                ),
+            };
+            let command = text.map(|text| ProgramCommand {
+                folder: Some(system.folder.clone()),
+                ..ProgramCommand::new(&["sh", "-c", &fill(text.get_ref(), &values)])
+            });
             let files = group.iter().flat_map(|group| &group.files);
             let files =
                 files.map(|(name, text)| (name.get_ref().clone(), fill(text.get_ref(), &values))).collect();
-            let (is_server, last_lines, lead) =
-                (group.is_some(), VecDeque::new(), draw(plan, &name, MAX_LEAD).0);
+            let (is_server, last_lines, steps) = (group.is_some(), VecDeque::new(), (0, 0));
             all.insert(
                 process,
-                Program { name, is_server, machine, command, files, last_lines, lead, steps: (0, 0) },
+                Program { name, is_server, machine, command, files, prepared, last_lines, lead, steps },
             );
         }
         let leader_text = system.file.leader.as_ref().map(|text| text.get_ref().clone());
-        let mut programs = Programs { cluster, all, leader_text, streams: Streams::default() };
+        let mut programs = Programs { cluster, all, leader_text, is_preparing, streams: Streams::default() };
         programs.servers().into_iter().try_for_each(|server| programs.write_files(server))?;
         Ok(programs)
     }
@@ -138,14 +180,30 @@ impl Programs {
         self.all.iter().filter(|(_, program)| program.is_server).map(|(process, _)| *process).collect()
     }
 
+    /// The machines that have something to run.
+    pub fn with_command(&self) -> Vec<ProcessId> {
+        self.all
+            .iter()
+            .filter(|(_, program)| program.command.is_some())
+            .map(|(process, _)| *process)
+            .collect()
+    }
+
+    pub fn real_folder(&self, process: ProcessId) -> PathBuf {
+        self.cluster.real_folder(self.all[&process].machine)
+    }
+
     pub fn name(&self, process: ProcessId) -> &str {
         &self.all[&process].name
     }
 
     fn write_files(&mut self, process: ProcessId) -> io::Result<()> {
-        let Program { machine, files, .. } = &self.all[&process];
+        let (Program { files, prepared, .. }, folder) = (&self.all[&process], self.real_folder(process));
+        if let Some(archive) = prepared {
+            return prepare::unpack(archive, &folder);
+        }
         for (name, text) in files {
-            let path = self.cluster.real_folder(*machine).join(name);
+            let path = folder.join(name);
             path.parent().map_or(Ok(()), fs::create_dir_all)?;
             fs::write(path, text)?;
         }
@@ -154,7 +212,8 @@ impl Programs {
 
     pub fn start(&mut self, process: ProcessId, now: ClockReading) -> Result<Vec<Output>, Stop> {
         let program = &self.all[&process];
-        let outputs = self.cluster.start(program.machine, &program.command, program.clocks(now))?;
+        let command = program.command.as_ref().expect("only machines with a command are started");
+        let outputs = self.cluster.start(program.machine, command, program.clocks(now))?;
         self.sort(process, outputs)
     }
 
@@ -236,6 +295,7 @@ impl Programs {
                     MachineInput::Datagram { from, from_port, port, bytes },
                 ),
                 MachineOutput::Sync => Output::Sync,
+                MachineOutput::Ended(ProgramExit::Code(0)) if self.is_preparing => Output::Prepared,
                 MachineOutput::Ended(exit) => return Err(self.failed(process, &exit.to_string())),
                 MachineOutput::Busy => return Err(self.failed(process, "kept running without ever waiting")),
                 MachineOutput::Uncontrolled(action) => {
@@ -269,7 +329,11 @@ impl Programs {
 
     fn failure(&self, process: ProcessId, what: &str) -> Box<ProgramFailure> {
         let Program { name, is_server, last_lines, .. } = &self.all[&process];
-        let kind = if *is_server { "server" } else { "client" };
+        let kind = match (self.is_preparing, is_server) {
+            (true, _) => "command `prepare`",
+            (false, true) => "server",
+            (false, false) => "client",
+        };
         ProgramFailure::new(format!("the {kind} on {name} {what}"), last_lines.iter().cloned().collect())
     }
 

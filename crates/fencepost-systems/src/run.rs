@@ -1,19 +1,20 @@
 //! The state that the machines of a run share, and the reasons why a run cannot vouch for anything.
 
-use crate::conversation::Conversation;
+use crate::calm::CalmLog;
+use crate::contest::Contest;
+use crate::conversation::{Conversation, Conversations};
 use crate::descriptor::{KEEPS_DATA, TTL};
 use crate::lock::ClientLock;
 use crate::machine::Machine;
-use crate::programs::{Programs, Stop};
+use crate::programs::{Programs, Purpose, Stop};
 use crate::system::RealSystem;
-use crate::warm_up::{WarmUpLog, WarmedUp, warm_up};
+use crate::warm_up::{WarmedUp, warm_up};
 use fencepost_lock::{AnyLock, ErasedLock};
 use fencepost_model::{
     Fault, Instant, Placement, Plan, PlannedFault, ProcessId, Roster, Span, TriggerEvent, UnclearReason,
 };
 use fencepost_sim::{ClientContext, FaultOutcome, NotStarted, RealRun, Server, ServerContext};
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 pub(crate) type SharedRun = Rc<RefCell<Run>>;
@@ -21,7 +22,8 @@ pub(crate) type SharedRun = Rc<RefCell<Run>>;
 pub(crate) struct Run {
     pub programs: Programs,
     pub warmed_up: WarmedUp,
-    conversations: BTreeMap<ProcessId, Conversation>,
+    conversations: Conversations,
+    contest: Contest,
     pub keeps_data: bool,
     /// When all faults end.
     pub calm_from: Instant,
@@ -37,43 +39,33 @@ pub(crate) struct Run {
 }
 
 impl Run {
-    /// Starts the servers, and waits until they grant a lock.
+    /// Starts the servers and the clients, and waits until each client has had a lock.
     pub fn start(system: &RealSystem, plan: &Plan, roster: &Roster) -> Result<Box<dyn RealRun>, NotStarted> {
-        let mut log = WarmUpLog::new();
-        let reason = if plan.clients.iter().any(|client| client.owners.len() > 1) {
-            UnclearReason::NotPossible("several owners in one client".to_owned())
-        } else {
-            match Run::warmed_up(system, plan, roster, &mut log) {
-                Ok(run) => {
-                    let (ttl, has_tokens) = (plan.variant.settings.span(TTL), system.file.tokens);
-                    return Ok(Box::new(Started {
-                        run: Rc::new(RefCell::new(run)),
-                        faults: plan.faults.clone(),
-                        ttl,
-                        has_tokens,
-                    }));
-                }
-                Err(Stop::Failed(mut failure) | Stop::Unobserved(mut failure)) => {
-                    failure.what.insert_str(0, "the system did not start: ");
-                    UnclearReason::ProgramFailed(failure)
-                }
-            }
+        let mut log = CalmLog::new();
+        let ready = match plan.clients.iter().any(|client| client.owners.len() > 1) {
+            true => Err(UnclearReason::NotPossible("several owners in one client".to_owned())),
+            false => system.install(),
         };
-        Err(NotStarted::new(reason, log.into()))
+        let run =
+            ready.and_then(|()| Run::warmed_up(system, plan, roster, &mut log).map_err(Stop::before_the_run));
+        Ok(Box::new(Started {
+            run: Rc::new(RefCell::new(run.map_err(|reason| NotStarted::new(reason, log.into()))?)),
+            faults: plan.faults.clone(),
+            ttl: plan.variant.settings.span(TTL),
+            has_tokens: system.file.tokens,
+        }))
     }
 
-    fn warmed_up(
-        system: &RealSystem,
-        plan: &Plan,
-        roster: &Roster,
-        log: &mut WarmUpLog,
-    ) -> Result<Run, Stop> {
-        system.build().map_err(Stop::Failed)?;
-        let (mut programs, settings) = (Programs::new(system, plan, roster)?, &plan.variant.settings);
+    fn warmed_up(system: &RealSystem, plan: &Plan, roster: &Roster, log: &mut CalmLog) -> Result<Run, Stop> {
+        let folders = system.prepared.get(system, plan, roster)?;
+        let mut programs = Programs::new(system, plan, roster, Purpose::Run(&folders))?;
+        let (warmed_up, conversations) = warm_up(&mut programs, system, plan, roster, log)?;
+        let settings = &plan.variant.settings;
         Ok(Run {
-            warmed_up: warm_up(&mut programs, system, plan, roster, log)?,
+            warmed_up,
             programs,
-            conversations: BTreeMap::new(),
+            conversations,
+            contest: Contest::default(),
             keeps_data: settings.flag(KEEPS_DATA),
             calm_from: Instant::START + plan.length,
             patience: plan.progress_bound + settings.span(TTL),
@@ -90,6 +82,15 @@ impl Run {
 
     pub fn conversation(&mut self, client: ProcessId) -> &mut Conversation {
         self.conversations.get_mut(&client).expect("a client's lock is made before it starts")
+    }
+
+    pub fn forget_conversation(&mut self, dead: ProcessId) {
+        self.conversations.remove(&dead);
+    }
+
+    /// Call this after each line to or from a client.
+    pub fn note_contest(&mut self, client: ProcessId) {
+        self.contest.note(client, &self.conversations);
     }
 
     pub fn cannot_give(&mut self, what: &str) {
@@ -120,7 +121,8 @@ impl RealRun for Started {
         self.run
             .borrow_mut()
             .conversations
-            .insert(env.process(), Conversation::new(self.ttl, self.has_tokens));
+            .entry(env.process())
+            .or_insert_with(|| Conversation::new(self.ttl, self.has_tokens));
         ErasedLock::boxed(ClientLock {
             env,
             run: self.run.clone(),
@@ -135,7 +137,7 @@ impl RealRun for Started {
         let lacks_renewal = run.needs_renewal && !run.has_renewed;
         let unrenewed = lacks_renewal
             .then(|| "a workload that extends its locks, unless a client says `renewed`".to_owned());
-        run.doubt.clone().or(left_out.or(unrenewed).map(UnclearReason::NotPossible))
+        run.doubt.clone().or(left_out.or(unrenewed).map(UnclearReason::NotPossible)).or(run.contest.doubt())
     }
 }
 

@@ -26,6 +26,8 @@ pub(super) struct Attempts<'a> {
     /// Control runs that each remove a suspected cause, with their verdicts in the smallest scenario so far.
     pub twins: Vec<(Twin, Verdicts)>,
     is_real: bool,
+    /// With one client, a real system would never pass the scenario, also after it is mended.
+    least_clients: usize,
     /// The steps of the simulator that attempts may still use; `None` for no limit.
     pub steps_left: Option<u64>,
     /// A further condition on each smaller run. It gets the history only for a real system.
@@ -41,12 +43,13 @@ impl<'a> Attempts<'a> {
         runtime: Runtime,
         stop: &'a StopFlag,
     ) -> Attempts<'a> {
-        let vocabulary = catalogue.vocabulary();
+        let (vocabulary, is_real) = (catalogue.vocabulary(), catalogue.is_real(&plan.variant.lock));
         Attempts {
             catalogue,
             vocabulary,
             case: &plan.case,
-            is_real: catalogue.is_real(&plan.variant.lock),
+            is_real,
+            least_clients: if is_real { plan.clients.len().min(2) } else { 0 },
             steps_left: None,
             accepts: &|_| true,
             kept: Vec::new(),
@@ -145,7 +148,7 @@ impl<'a> Attempts<'a> {
     /// unclear that was clear in the `last` run, and no control run (twin) gets worse. Runs nothing once shrinking is
     /// stopped or out of attempts.
     pub fn attempt(&mut self, draft: &ScenarioDraft, last: &RunResult) -> Option<RunResult> {
-        if self.must_stop() {
+        if self.must_stop() || draft.clients.len() < self.least_clients {
             return None;
         }
         self.tried += 1;

@@ -1,0 +1,43 @@
+//! A real system passes only if its clients were running, and really competed.
+
+use super::{toy, unwrapped};
+use crate::support::TempProject;
+
+/// Gives the project a client that grants every request, after it has run these two pieces of Python.
+fn without_a_lock(rest: &str, at_start: &str, at_request: &str) -> TempProject {
+    let project = toy("none", rest);
+    project.write(
+        "systems/client.py",
+        format!(
+            "import json, sys, time\nnumber = int(sys.argv[1])\n{at_start}\nfor line in sys.stdin:\n    \
+             id = json.loads(line)['id']\n    {at_request}\n    print(json.dumps({{'id': id, 'ok': True}}), flush=True)\n"
+        ),
+    );
+    project.write("systems/toy.toml", "servers = 1\nserver = 'sleep 9999'\nclient = 'python3 -S client.py {number}'");
+    project
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn slow_clients_do_not_hide_that_there_is_no_lock() {
+    for (at_start, at_request) in [("time.sleep(7 * number)", ""), ("", "time.sleep(7 * number * (id == 1))")] {
+        without_a_lock("", at_start, at_request).run("run case").expect(1, &["exclusive-belief"]);
+    }
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_client_that_is_still_restarting_does_not_contend() {
+    let restart = "[[fault]]\nat = '0s'\nrestart = { who = 'c2' }";
+    let text = unwrapped(&without_a_lock(restart, "time.sleep(7 * number)", "").run("run case").expect(2, &[]));
+    assert!(text.contains("no running client asked for the lock while another held it"), "{text}");
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_run_needs_contention_and_a_hand_over() {
+    let project = toy("none", "");
+    project.run("run case").expect(0, &[]);
+    project.write("scenarios/case.toml", project.read("scenarios/case.toml").replace("count = 2", "count = 1"));
+    project.run("run case").expect(2, &["UNCLEAR", "no running client asked"]);
+}
