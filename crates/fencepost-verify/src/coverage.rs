@@ -16,6 +16,12 @@ pub struct Coverage {
     pub simulated_millis: u64,
     /// The number of runs in which each kind of fault took effect, without those of the systematic search.
     pub faults: BTreeMap<String, u64>,
+    /// The number of faults that took effect.
+    #[serde(default)]
+    pub strikes: u64,
+    /// The kinds of fault that took effect in a judged run of a tame world.
+    #[serde(default)]
+    pub survived: BTreeSet<String>,
     /// The promised properties that some run has judged.
     pub promises: BTreeSet<String>,
     /// The required situations that some run has reached.
@@ -40,6 +46,8 @@ impl Coverage {
         self.cut_short += other.cut_short;
         self.simulated_millis += other.simulated_millis;
         other.faults.into_iter().for_each(|(kind, runs)| *self.faults.entry(kind).or_default() += runs);
+        self.strikes += other.strikes;
+        self.survived.extend(other.survived);
         self.promises.extend(other.promises);
         self.reached.extend(other.reached);
         other.outside.into_values().for_each(|excess| self.add_excess(excess));

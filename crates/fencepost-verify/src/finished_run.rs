@@ -6,6 +6,7 @@ use crate::subject::Subject;
 use crate::tally::{Example, Tally};
 use crate::world::World;
 use fencepost_explore::ViolationSignature;
+use fencepost_model::property_name::EXCLUSIVE_BELIEF;
 use fencepost_model::{
     Claim, EndOfRun, Evidence, Finding, Instant, Plan, Standing, UnclearReason, Verdict, Violation,
 };
@@ -28,6 +29,12 @@ impl FinishedRun<'_> {
     /// Fails if a checker has panicked.
     pub fn add_to(&self, tally: &mut Tally) -> Result<(), String> {
         self.fault_kinds().into_iter().for_each(|kind| *tally.coverage.faults.entry(kind).or_default() += 1);
+        tally.coverage.strikes += fired(self.plan, self.result).count() as u64;
+        let is_judged =
+            self.result.judgement.of(EXCLUSIVE_BELIEF).is_some_and(|it| !matches!(it, Verdict::Unclear(_)));
+        if self.subject.tolerates.is_some() && is_judged && self.world.is_tame(self.result) {
+            tally.coverage.survived.extend(self.fault_kinds());
+        }
         tally.coverage.runs += 1;
         tally.coverage.cut_short += u64::from(self.is_cut_short);
         tally.coverage.simulated_millis += self.result.ended_at.since(Instant::START).as_millis();
@@ -52,6 +59,8 @@ impl FinishedRun<'_> {
             }
             Verdict::Unclear(UnclearReason::TailCutShort)
                 if self.result.end == EndOfRun::OutOfBudget || !self.is_promised(property) => {}
+            // Such a run proves nothing, so its situations do not count. Other runs have to reach them.
+            Verdict::Unclear(UnclearReason::NoContention | UnclearReason::NoHandOver) => {}
             Verdict::Unclear(reason) => {
                 tally.is_final |= self.result.events == 0 || matches!(reason, UnclearReason::NotSimulated(_));
                 tally.unjudged.get_or_insert_with(|| (self.plan.case.to_string(), reason.clone()));

@@ -24,5 +24,5 @@ pub use search::{Effort, SearchLimits};
 pub use situation::Situation;
 pub use subject::Subject;
 pub use tally::Tally;
-pub use usual::{SERVICE_ASSUMPTIONS, USUAL_ASSUMPTIONS};
+pub use usual::{CLIENT_ASSUMPTIONS, SERVICE_ASSUMPTIONS, USUAL_ASSUMPTIONS};
 pub use verifier::Verifier;

@@ -1,9 +1,11 @@
 //! The situations that some run has to reach before a lock passes.
 
 use crate::subject::Subject;
+use fencepost_model::UnclearReason::{NoContention, NoHandOver};
 use fencepost_model::{
     BeliefEnd, Call, ClientEvent, EndReason, EventKind, Fault, LockId, LogChange, OpTag, Outcome,
-    PacketFault, Plan, ProcessId, ProcessRole, StoreEvent, TenureEvent, TenureId, WorldEvent,
+    PacketFault, Plan, ProcessId, ProcessRole, PropertyReport, StoreEvent, TenureEvent, TenureId, Verdict,
+    WorldEvent,
 };
 use fencepost_sim::{FaultOutcome, RunResult};
 use serde::{Deserialize, Serialize};
@@ -80,6 +82,11 @@ impl Situation {
     /// The situations in a run.
     pub(crate) fn reached_in(plan: &Plan, run: &RunResult) -> BTreeSet<Situation> {
         let mut watch = Watch::default();
+        let is_empty =
+            |it: &PropertyReport| matches!(it.verdict, Verdict::Unclear(NoContention | NoHandOver));
+        if run.judgement.properties.iter().any(is_empty) {
+            return watch.reached;
+        }
         watch.reached.extend(run.judgement.seen.iter().filter_map(|word| Situation::of(word)));
         watch.reached.extend(fired(plan, run).filter_map(lost_answer));
         for event in &run.history {

@@ -3,9 +3,11 @@
 use crate::usual;
 use fencepost_explore::ScenarioDraft;
 use fencepost_model::{
-    Claim, ClaimContext, Features, MachineSpec, Quantity, SettingValue, Span, Standing, WorkloadPlan,
+    Claim, ClaimContext, FaultKind, Features, MachineSpec, Quantity, SettingValue, Span, Standing,
+    WorkloadPlan,
 };
 use fencepost_scenario::{ExternalLock, Scenario, Variant, parse};
+use fencepost_sim::SimSystem;
 use fencepost_sweep::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection};
 
 /// A lock with its settings and its gate.
@@ -16,6 +18,11 @@ pub struct Subject {
     pub table: String,
     /// Whether the data sheet promises no exclusion, so that the lock is held to the usual promises.
     pub has_usual_promises: bool,
+    /// The properties that count in tame worlds, if the lock has the usual promises.
+    pub promises: Vec<&'static str>,
+    /// The faults of tame worlds, if the file of a real system lists them. They replace the usual assumptions about
+    /// servers and clocks.
+    pub tolerates: Option<Vec<FaultKind>>,
     pub(crate) features: Features,
     pub(crate) servers: Vec<MachineSpec>,
     claims: Vec<Claim>,
@@ -23,7 +30,7 @@ pub struct Subject {
 
 impl Subject {
     /// Takes a variant out of its scenario. Workload, network and faults stay behind.
-    pub fn of(scenario: &Scenario, variant: &Variant) -> Subject {
+    pub fn of(catalogue: &Catalogue, scenario: &Scenario, variant: &Variant) -> Subject {
         let context = ClaimContext {
             settings: &variant.settings,
             gate: variant.gate,
@@ -35,8 +42,13 @@ impl Subject {
         if servers.first().map(|it| it.role) != variant.descriptor.roles.first().map(|(role, _)| *role) {
             servers.clear();
         }
+        let stated =
+            catalogue.system(variant.descriptor.name).map(SimSystem::stated_promises).unwrap_or_default();
+        let loses_data = variant.settings.get("keeps-data") == Some(&SettingValue::Flag(false));
         Subject {
             variant: variant.clone(),
+            promises: stated.properties.unwrap_or_else(|| usual::PROMISES.into()),
+            tolerates: stated.faults.filter(|_| !loses_data),
             table: ScenarioDraft::table_of(scenario, &variant.name),
             has_usual_promises: usual::applies(variant, &claims),
             features: variant.features(),
@@ -60,9 +72,10 @@ impl Subject {
             let is_word =
                 !what.contains(['/', '\\', '.']) && index.sources().iter().all(|source| source.id != what);
             return match Selection::resolve(catalogue, index, &RunRequest::of(&[what])) {
-                Ok(all) => {
-                    Ok(all.variants().map(|(scenario, variant)| Subject::of(scenario, variant)).collect())
-                }
+                Ok(all) => Ok(all
+                    .variants()
+                    .map(|(scenario, variant)| Subject::of(catalogue, scenario, variant))
+                    .collect()),
                 Err(Refused::Bad { .. }) if is_word => {
                     let names = catalogue.descriptors().map(|lock| lock.name).chain(presets());
                     Err(Refused::no_such(
@@ -76,7 +89,7 @@ impl Subject {
             };
         };
         let scenario = scenario_with(catalogue, what, &lock)?;
-        Ok(vec![Subject::of(&scenario, &scenario.variants[0])])
+        Ok(vec![Subject::of(catalogue, &scenario, &scenario.variants[0])])
     }
 
     /// Configures a user's own lock. Fails if it has no such setting or gate.
@@ -84,7 +97,7 @@ impl Subject {
         let mut scenario = scenario_with(catalogue, &external.name, &format!("{:?}", external.lock))?;
         scenario.variants[0].name.clear();
         let scenario = scenario.with_external_lock(external, &catalogue.vocabulary())?;
-        Ok(Subject::of(&scenario, &scenario.variants[1]))
+        Ok(Subject::of(catalogue, &scenario, &scenario.variants[1]))
     }
 
     pub(crate) fn is_real(&self) -> bool {
@@ -119,7 +132,12 @@ impl Subject {
 
     /// Whether the lock is held to this property only in worlds that keep the usual assumptions.
     pub(crate) fn usually_promises(&self, property: &str) -> bool {
-        self.has_usual_promises && usual::PROMISES.contains(&property)
+        self.has_usual_promises && self.promises.contains(&property)
+    }
+
+    /// Whether a tame world may have this fault. The usual assumptions are kept by reducing faults instead.
+    pub(crate) fn is_tolerated(&self, kind: FaultKind) -> bool {
+        self.tolerates.as_ref().is_none_or(|all| all.contains(&kind))
     }
 
     /// Whether a violation is a broken promise. `is_tame` says that the world was reduced to the assumptions.

@@ -3,6 +3,7 @@
 //! The checkers cannot measure assumptions in real servers. So these promises count only in worlds whose faults
 //! cannot exceed the usual assumptions.
 
+use crate::subject::Subject;
 use fencepost_model::Assumption::{
     BoundedDrift, BoundedPause, ClientClocksAgree, DurableNodes, MonotonicCountsSuspension, NoEviction,
     NoWallStep, SynchronousReplication,
@@ -23,6 +24,9 @@ pub const USUAL_ASSUMPTIONS: &str = "clocks are right, clients are not paused an
 pub const SERVICE_ASSUMPTIONS: &str =
     "clocks are right, clients are not paused and obey their deadlines, and disks keep what was synced";
 
+/// The same for a real system whose file lists the faults that it tolerates.
+pub const CLIENT_ASSUMPTIONS: &str = "clients are not paused and obey their deadlines";
+
 /// Whether the claims say nothing about exclusion, although the lock is meant to exclude.
 pub(crate) fn applies(variant: &Variant, claims: &[Claim]) -> bool {
     let is_exclusion =
@@ -30,10 +34,11 @@ pub(crate) fn applies(variant: &Variant, claims: &[Claim]) -> bool {
     !variant.features().optimistic && !claims.iter().any(is_exclusion)
 }
 
-/// The variant with the usual claims in place of its own.
-pub(crate) fn assumed_of(variant: &Variant) -> Variant {
+/// The lock with the usual claims in place of its own.
+pub(crate) fn assumed_of(Subject { variant, tolerates, .. }: &Subject) -> Variant {
     let has_replicas = variant.descriptor.roles.iter().any(|(role, _)| *role == "replica");
     let claims: fn(&ClaimContext<'_>) -> _ = match (variant.descriptor.is_service(), has_replicas) {
+        _ if tolerates.is_some() => |_| claims_within(Vec::new()),
         (true, _) => |_| claims(&[]),
         (false, false) => |_| claims(&[DurableNodes]),
         (false, true) => |_| claims(&[DurableNodes, SynchronousReplication]),
@@ -41,13 +46,17 @@ pub(crate) fn assumed_of(variant: &Variant) -> Variant {
     Variant { descriptor: Descriptor { claims, ..variant.descriptor }, ..variant.clone() }
 }
 
-/// The usual claims, which also make these assumptions about the servers.
+/// The usual claims, which assume right clocks, and this about the servers.
 fn claims(of_servers: &[Assumption]) -> Vec<Claim> {
-    let no_time = [BoundedPause, MonotonicCountsSuspension, ClientClocksAgree]
-        .map(|it| (it, Quantity::Span(Span::ZERO)));
     let never = [NoWallStep, NoEviction].into_iter().chain(of_servers.iter().copied());
-    let all =
-        never.map(|it| (it, Quantity::Times(0))).chain(no_time).chain([(BoundedDrift, Quantity::Ppm(0))]);
+    let clocks = [(ClientClocksAgree, Quantity::Span(Span::ZERO)), (BoundedDrift, Quantity::Ppm(0))];
+    claims_within(never.map(|it| (it, Quantity::Times(0))).chain(clocks).collect())
+}
+
+/// The claims for clients that are never stopped, within these further limits.
+fn claims_within(limits: Vec<(Assumption, Quantity)>) -> Vec<Claim> {
+    let running = [BoundedPause, MonotonicCountsSuspension].map(|it| (it, Quantity::Span(Span::ZERO)));
+    let all = limits.into_iter().chain(running);
     let bounds: Vec<Bound> = all.map(|(assumption, limit)| Bound { assumption, limit }).collect();
     PROMISES.map(|property| Claim { property, alternatives: vec![bounds.clone()] }).into()
 }

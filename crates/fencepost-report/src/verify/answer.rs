@@ -23,6 +23,9 @@ pub struct LockAnswer {
     /// Whether those promises also count when servers crash.
     #[serde(default)]
     pub counts_crashes: bool,
+    /// The faults under which the file of a real system makes its promises; `None` if it lists none.
+    #[serde(default)]
+    pub tolerates: Option<BTreeSet<String>>,
     /// `None` if all worlds were run.
     pub partition: Option<Partition>,
     pub broken: Vec<PromiseReport>,
@@ -49,6 +52,10 @@ impl LockAnswer {
             variant: subject.table.trim().to_owned(),
             usual_promises: subject.has_usual_promises,
             counts_crashes: subject.is_service(),
+            tolerates: subject
+                .tolerates
+                .as_ref()
+                .map(|all| all.iter().map(|it| it.word().to_owned()).collect()),
             partition: None,
             broken: broken.iter().map(PromiseReport::of).collect(),
             coverage: tally.coverage.clone(),
@@ -76,7 +83,9 @@ impl LockAnswer {
 
     /// The reasons why the lock has not earned a pass. A part leaves the situations to the whole.
     pub fn unclear(&self) -> Vec<String> {
-        let missing = Vec::from_iter(self.required.difference(&self.coverage.reached).map(|it| it.meaning()));
+        let untried = self.tolerates.iter().flat_map(|all| all.difference(&self.coverage.survived));
+        let missing = self.required.difference(&self.coverage.reached).map(|it| it.meaning().to_owned());
+        let missing = Vec::from_iter(missing.chain(untried.map(|fault| format!("a tolerated `{fault}`"))));
         let own = [
             (!self.repeats)
                 .then(|| "a run did not repeat: the lock depends on something outside its plan".to_owned()),

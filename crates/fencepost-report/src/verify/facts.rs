@@ -7,7 +7,7 @@ use crate::page::format::counted;
 use fencepost_explore::harm_rank;
 use fencepost_model::Span;
 use fencepost_model::property_name::plain_description;
-use fencepost_verify::{Excess, SERVICE_ASSUMPTIONS, USUAL_ASSUMPTIONS};
+use fencepost_verify::{CLIENT_ASSUMPTIONS, Excess, SERVICE_ASSUMPTIONS, USUAL_ASSUMPTIONS};
 
 /// A list of statements about a lock.
 pub(super) struct Facts {
@@ -44,18 +44,31 @@ impl LockAnswer {
         )
     }
 
+    /// Says when the promises count that no data sheet describes: a lead, and the conditions.
+    fn assumptions(&self) -> (&'static str, String) {
+        let (stated, usual) = (
+            "it is held to the promises of its file, as long as",
+            "no data sheet says when this lock excludes, so it is held to the usual promises of a lease lock, as long as",
+        );
+        match &self.tolerates {
+            Some(faults) if faults.is_empty() => {
+                (stated, format!("{CLIENT_ASSUMPTIONS}, and there is no fault"))
+            }
+            Some(faults) => {
+                (stated, format!("{CLIENT_ASSUMPTIONS}, and the only faults are {}", list(faults)))
+            }
+            None if self.counts_crashes => (usual, SERVICE_ASSUMPTIONS.to_owned()),
+            None => (usual, USUAL_ASSUMPTIONS.to_owned()),
+        }
+    }
+
     /// The lists that are not empty. A broken lock has no account of its limits, because its bug distorts that.
     pub(super) fn facts(&self) -> Vec<Facts> {
         let coverage = &self.coverage;
         let facts = |label, lead, items| Facts { label, lead, items };
         let line = |text: String| Vec::from_iter((!text.is_empty()).then_some(text));
-        let assumed = if self.counts_crashes { SERVICE_ASSUMPTIONS } else { USUAL_ASSUMPTIONS };
-        let usual = Vec::from_iter(self.usual_promises.then(|| assumed.to_owned()));
-        let mut all = vec![facts(
-            "Assumed",
-            "no data sheet says when this lock excludes, so it is held to the usual promises of a lease lock, as long as",
-            usual,
-        )];
+        let (lead, assumed) = self.assumptions();
+        let mut all = vec![facts("Assumed", lead, Vec::from_iter(self.usual_promises.then_some(assumed)))];
         if self.broken.is_empty() {
             let mut outside = Vec::from_iter(coverage.outside.values().map(excess));
             outside.sort_by_key(|(rank, _)| *rank);

@@ -18,18 +18,36 @@ const EVERYBODY: &str = r#"["clients", "servers"]"#;
 pub(super) fn draw(frame: &Frame<'_>) -> String {
     let incidents = match frame.kind {
         WorldKind::Comeback => return super::comeback::fault(frame),
+        _ if frame.is_tame && frame.subject.tolerates.as_ref().is_some_and(Vec::is_empty) => 0,
+        WorldKind::Series => return series(frame),
         WorldKind::Tiny => 0,
         WorldKind::Crowd => frame.dice.between(0, 1),
         WorldKind::Lasting | WorldKind::Slow => frame.dice.between(1, 2),
         WorldKind::Storm => frame.dice.between(2, 4),
         WorldKind::Harsh | WorldKind::Tame => frame.dice.pick(&[0, 1, 1, 1, 2, 2, 2, 2, 3, 3, 4, 6]),
     };
-    let incident = |_| Incident {
-        frame,
-        client: format!("c{}", frame.dice.between(1, frame.clients)),
-        size: frame.size(),
-    };
-    (0..incidents).map(incident).map(|it| it.tables()).collect()
+    (0..incidents).map(|_| Incident::draw(frame).tables()).collect()
+}
+
+/// Fills the world with incidents of one or two faults. Most get time to heal before the next.
+fn series(frame: &Frame<'_>) -> String {
+    let (Frame { dice, lease, length, .. }, mut text) = (frame, String::new());
+    let mut at = dice.percent_of(*lease, 5, 50);
+    while at < *length {
+        let incident = Incident::draw(frame);
+        let size = incident.size.min(length.saturating_sub(at)).min(percent(*lease, 200));
+        let incident = Incident { size, ..incident };
+        for kind in (0..dice.pick(&[1, 1, 2])).map(|_| incident.kind()) {
+            let moment = if kind == Skew { String::new() } else { format!("at = \"{at}\"") };
+            text += &table(&moment, &incident.fault(kind, false));
+        }
+        at = at + size + dice.percent_of(*lease, 5, 50);
+    }
+    text
+}
+
+fn table(moment: &str, fault: &str) -> String {
+    format!("[[fault]]\n{moment}\n{fault}\n")
 }
 
 /// One fault that recurs, or several that strike together.
@@ -41,10 +59,13 @@ struct Incident<'a> {
     size: Span,
 }
 
-impl Incident<'_> {
+impl<'a> Incident<'a> {
+    fn draw(frame: &'a Frame<'a>) -> Incident<'a> {
+        Incident { frame, client: format!("c{}", frame.dice.between(1, frame.clients)), size: frame.size() }
+    }
+
     fn tables(&self) -> String {
         let Frame { dice, kind: world, length, pace, .. } = self.frame;
-        let table = |moment: &str, fault: &str| format!("[[fault]]\n{moment}\n{fault}\n");
         let kind = self.kind();
         let moment = match (kind, world) {
             (Skew, _) => String::new(),
@@ -79,14 +100,17 @@ impl Incident<'_> {
     }
 
     fn kind(&self) -> FaultKind {
-        let Frame { dice, subject, kind: world, has_datagrams, .. } = self.frame;
+        let Frame { dice, subject, kind: world, has_datagrams, is_tame, .. } = self.frame;
         let weight = |kind| match kind {
+            _ if *is_tame && !subject.is_tolerated(kind) => 0,
             Evict | Cancel | Message if subject.is_real() => 0,
             Evict | Stall if subject.servers.is_empty() => 0,
             Loss | Duplicate | Reorder if !has_datagrams && !subject.features.datagrams => 0,
+            // The usual assumptions would remove these again.
+            Skew | Jump | Drift if *is_tame && subject.is_real() && subject.tolerates.is_none() => 0,
             Partition => 6,
             PowerCut if *world == WorldKind::Storm => 8,
-            Stall | Pause if *world == WorldKind::Slow => 4,
+            Stall | Pause if matches!(world, WorldKind::Slow | WorldKind::Series) => 4,
             Kill | PowerCut | Pause | Delay | Stall | Loss => 2,
             Flap => 1,
             _ if matches!(world, WorldKind::Lasting | WorldKind::Slow) => 0,
@@ -152,8 +176,8 @@ impl Incident<'_> {
             FaultScope::DatagramUser => subject.features.datagrams && !self.frame.has_datagrams,
             FaultScope::Anybody if dice.one_in(25) => return "resource",
             _ => {
-                !subject.servers.is_empty()
-                    && (dice.one_in(2) || *world == WorldKind::Storm && !dice.one_in(4))
+                let prefers_servers = matches!(world, WorldKind::Storm | WorldKind::Series);
+                !subject.servers.is_empty() && (dice.one_in(2) || prefers_servers && !dice.one_in(4))
             }
         };
         match dice.between(1, 8) {
@@ -162,6 +186,7 @@ impl Incident<'_> {
             8 if !hits_servers && *world != WorldKind::Lasting => "clients",
             _ if !hits_servers => "client",
             _ if subject.servers.len() == 1 => "server",
+            1..=3 if *world == WorldKind::Series && subject.has_leader() && kind != Skew => "leader",
             1..=4 if subject.has_leader() && kind != Skew => {
                 dice.pick(&["leader", "leader", "leader", "leader-side", "follower"])
             }
@@ -184,7 +209,9 @@ impl Incident<'_> {
         let rest = match kind {
             Message => return self.message(),
             Restart | Evict | Cancel => String::new(),
-            Kill | PowerCut if is_lasting || dice.one_in(10) => String::new(),
+            Kill | PowerCut if is_lasting || frame.kind != WorldKind::Series && dice.one_in(10) => {
+                String::new()
+            }
             Kill | PowerCut => time("restart-after", percent(self.size, dice.pick(&[1, 10, 100]))),
             Stall if dice.one_in(3) => time("slower", frame.size()) + &hold,
             Pause | Suspend | Stall => hold,

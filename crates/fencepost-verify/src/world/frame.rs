@@ -3,7 +3,7 @@
 use super::comeback::NEWS_SPREADS;
 use super::dice::{Dice, percent};
 use crate::subject::Subject;
-use fencepost_model::{Quantity, SettingValue, Span};
+use fencepost_model::{FaultKind, Quantity, SettingValue, Span};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WorldKind {
@@ -23,6 +23,8 @@ pub(crate) enum WorldKind {
     Tiny,
     /// A real leader that crashes, is replaced and comes back, and clients that are often idle.
     Comeback,
+    /// One fault after another, under a lock that is always held and wanted. They share one start of real servers.
+    Series,
 }
 
 pub(super) struct Frame<'a> {
@@ -53,6 +55,8 @@ pub(super) struct Frame<'a> {
     times: Vec<Span>,
 }
 
+/// The length of a series.
+const SERIES_LEASES: u64 = 12;
 const MILLISECOND: Span = Span::from_millis(1);
 
 impl<'a> Frame<'a> {
@@ -60,8 +64,12 @@ impl<'a> Frame<'a> {
         let (dice, is_model) = (Dice::new(number), !subject.is_real());
         let kind = draw_kind(subject, &dice);
         // The usual promises count only in tame worlds, and a service can afford those of every kind.
-        let is_tame = matches!(kind, WorldKind::Tame | WorldKind::Comeback)
-            || subject.is_service() && subject.has_usual_promises && !dice.one_in(4);
+        let is_tame = match kind {
+            WorldKind::Tame => true,
+            WorldKind::Comeback => subject.is_tolerated(FaultKind::Kill),
+            WorldKind::Series => !dice.one_in(4),
+            _ => subject.is_service() && subject.has_usual_promises && !dice.one_in(4),
+        };
         let lease = subject.lease().unwrap_or(Span::from_secs(1)).max(MILLISECOND);
         let times = times_of(subject, lease);
         let is_brisk = is_model && (kind == WorldKind::Storm || kind != WorldKind::Slow && dice.one_in(3));
@@ -70,6 +78,7 @@ impl<'a> Frame<'a> {
             if kind == WorldKind::Comeback { dice.percent_of(NEWS_SPREADS, 150, 800) } else { Span::ZERO };
         let length = match kind {
             WorldKind::Comeback => downtime + percent(lease, 300),
+            WorldKind::Series => percent(lease, SERIES_LEASES * 100),
             _ if !is_model => dice.percent_of(pace, 300, 500),
             WorldKind::Crowd | WorldKind::Tiny => dice.percent_of(pace, 20, 400),
             WorldKind::Storm => dice.percent_of(pace, 1_000, 6_000).min(percent(lease, 1_000)),
@@ -84,6 +93,7 @@ impl<'a> Frame<'a> {
             WorldKind::Crowd => dice.spread(6, 16),
             WorldKind::Tiny | WorldKind::Slow => 2,
             WorldKind::Comeback => dice.between(4, 6),
+            WorldKind::Series => dice.between(3, 4),
             _ => dice.pick(&[1, 2, 2, 2, 2, 3, 3, 3, 4, 5]),
         };
         let owners =
@@ -100,6 +110,7 @@ impl<'a> Frame<'a> {
         let (hold, think) = match kind {
             WorldKind::Crowd => (dice.percent_of(latency, 100, 2_000), Span::ZERO),
             WorldKind::Comeback => (dice.percent_of(lease, 30, 90), dice.percent_of(downtime, 120, 250)),
+            WorldKind::Series => (dice.percent_of(lease, 20, 200), dice.percent_of(lease, 1, 20)),
             _ => (dice.percent_of(pace, 1, 30), dice.percent_of(pace, 1, 200)),
         };
         let (extends, asks_status) =
@@ -123,7 +134,8 @@ impl<'a> Frame<'a> {
             has_datagrams,
             times,
         };
-        let works_long = !matches!(kind, WorldKind::Crowd | WorldKind::Comeback) && !frame.dice.one_in(3);
+        let works_long = !matches!(kind, WorldKind::Crowd | WorldKind::Comeback | WorldKind::Series)
+            && !frame.dice.one_in(3);
         Frame { hold: if works_long { frame.size() } else { hold }, ..frame }
     }
 
@@ -164,8 +176,9 @@ pub(super) fn range(min: Span, max: Span) -> String {
 fn draw_kind(subject: &Subject, dice: &Dice) -> WorldKind {
     match dice.between(1, 32) {
         27.. if subject.is_real() && subject.has_leader() => WorldKind::Comeback,
+        9.. if subject.is_real() => WorldKind::Series,
         _ if subject.has_usual_promises && !subject.is_service() && dice.one_in(2) => WorldKind::Tame,
-        1..=3 => WorldKind::Tame,
+        1..=3 if !subject.is_real() => WorldKind::Tame,
         4..=6 => WorldKind::Lasting,
         _ if subject.is_real() => WorldKind::Harsh,
         7..=12 if !subject.servers.is_empty() => WorldKind::Storm,

@@ -28,6 +28,8 @@ pub(crate) struct World {
     pub number: u64,
     pub kind: WorldKind,
     is_meant_tame: bool,
+    /// Whether it is tame only if the failover in it is orderly.
+    needs_order: bool,
     pub scenario: Scenario,
 }
 
@@ -49,12 +51,13 @@ impl World {
         );
         let id = format!("world-{number}");
         let scenario = parse(&id, &id, &text, vocabulary).map_err(|mistakes| mistakes.render(false))?;
-        Ok(World { number, kind, is_meant_tame: is_tame, scenario })
+        let needs_order = kind == WorldKind::Comeback && subject.tolerates.is_none();
+        Ok(World { number, kind, is_meant_tame: is_tame, needs_order, scenario })
     }
 
     /// Whether this run of the world is known to keep what the lock assumes.
     pub fn is_tame(&self, run: &RunResult) -> bool {
-        self.is_meant_tame && (self.kind != WorldKind::Comeback || comeback::is_orderly(run))
+        self.is_meant_tame && (!self.needs_order || comeback::is_orderly(run))
     }
 
     pub fn plan(&self, subject: &Subject, seed: u64) -> Plan {
@@ -62,7 +65,7 @@ impl World {
         let by_lease = subject.lease().unwrap_or_default().as_millis().saturating_mul(STEPS_PER_MILLISECOND);
         plan.budget.steps = by_lease.clamp(LEAST_BUDGET, plan.budget.steps);
         if self.is_meant_tame && self.kind != WorldKind::Comeback {
-            let usual = subject.has_usual_promises.then(|| usual::assumed_of(&subject.variant));
+            let usual = subject.has_usual_promises.then(|| usual::assumed_of(subject));
             ClaimLimits::of(usual.as_ref().unwrap_or(&subject.variant), &plan.workload).apply_to(&mut plan);
         }
         plan

@@ -142,12 +142,12 @@ impl DefectTest<'_> {
             Verifier::new(self.catalogue, subject, self.runtime).search(limits, &is_done)
         };
         let watch = Stopwatch::start();
-        let found = search(&Subject::of(scenario, variant), u64::MAX)?;
+        let found = search(&Subject::of(self.catalogue, scenario, variant), u64::MAX)?;
         let (runs, time) = (found.coverage.runs, watch.elapsed());
         let mut correct = scenario.clone();
         correct.variants = vec![Variant { defects: Vec::new(), ..variant.clone() }];
         let twin = search(
-            &Subject::of(&correct, &correct.variants[0]),
+            &Subject::of(self.catalogue, &correct, &correct.variants[0]),
             self.args.twin_runs.max(found.first.map_or(0, |(_, run)| run)),
         )?;
         let alarms = Vec::from_iter(twin.first.map(|(property, run)| ("its twin".to_owned(), property, run)));
