@@ -13,14 +13,18 @@ fn without_a_lock(rest: &str, at_start: &str, at_request: &str) -> TempProject {
              id = json.loads(line)['id']\n    {at_request}\n    print(json.dumps({{'id': id, 'ok': True}}), flush=True)\n"
         ),
     );
-    project.write("systems/toy.toml", "servers = 1\nserver = 'sleep 9999'\nclient = 'python3 -S client.py {number}'");
+    project.write(
+        "systems/toy.toml",
+        "servers = 1\nserver = 'sleep 9999'\nclient = 'python3 -S client.py {number}'",
+    );
     project
 }
 
 #[test]
 #[ignore = "needs tracing, python3"]
 fn slow_clients_do_not_hide_that_there_is_no_lock() {
-    for (at_start, at_request) in [("time.sleep(7 * number)", ""), ("", "time.sleep(7 * number * (id == 1))")] {
+    for (at_start, at_request) in [("time.sleep(7 * number)", ""), ("", "time.sleep(7 * number * (id == 1))")]
+    {
         without_a_lock("", at_start, at_request).run("run case").expect(1, &["exclusive-belief"]);
     }
 }
@@ -29,7 +33,8 @@ fn slow_clients_do_not_hide_that_there_is_no_lock() {
 #[ignore = "needs tracing, python3"]
 fn a_client_that_is_still_restarting_does_not_contend() {
     let restart = "[[fault]]\nat = '0s'\nrestart = { who = 'c2' }";
-    let text = unwrapped(&without_a_lock(restart, "time.sleep(7 * number)", "").run("run case").expect(2, &[]));
+    let text =
+        unwrapped(&without_a_lock(restart, "time.sleep(7 * number)", "").run("run case").expect(2, &[]));
     assert!(text.contains("no running client asked for the lock while another held it"), "{text}");
 }
 
@@ -38,6 +43,7 @@ fn a_client_that_is_still_restarting_does_not_contend() {
 fn a_run_needs_contention_and_a_hand_over() {
     let project = toy("none", "");
     project.run("run case").expect(0, &[]);
-    project.write("scenarios/case.toml", project.read("scenarios/case.toml").replace("count = 2", "count = 1"));
+    project
+        .write("scenarios/case.toml", project.read("scenarios/case.toml").replace("count = 2", "count = 1"));
     project.run("run case").expect(2, &["UNCLEAR", "no running client asked"]);
 }

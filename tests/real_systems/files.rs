@@ -87,9 +87,11 @@ fn the_log_has_the_warm_up_also_if_that_fails() {
 }
 
 #[test]
+#[ignore = "needs shell"]
 fn a_missing_program_gets_the_command_that_installs_it() {
     let project = toy("none", "");
-    let needs = "needs.'/bin/s[h]' = 'never'\nneeds.'nowhere sh' = 'never'\nneeds.'toyd /opt/*/toyd' = 'get toyd'";
+    let needs =
+        "needs.'/bin/s[h]' = 'never'\nneeds.'nowhere sh' = 'never'\nneeds.'toyd /opt/*/toyd' = 'get toyd'";
     project.write("systems/toy.toml", format!("{}{needs}", system_file("none")));
     for command in ["run case", "verify case"] {
         let text = unwrapped(&project.run(command).expect(2, &[]));
@@ -100,8 +102,10 @@ fn a_missing_program_gets_the_command_that_installs_it() {
 #[test]
 #[ignore = "needs tracing, python3"]
 fn all_runs_begin_with_the_same_prepared_folder() {
-    let project = toy("none", "settings.keeps-data = false\n[[fault]]\nat = '1s'\nrestart = { who = 'node-1' }");
-    let prepare = "files.own = '{host}'\nprepare = 'cd {folder}; mkdir -m 700 data; od -An -N8 /dev/urandom > data/id'";
+    let project =
+        toy("none", "settings.keeps-data = false\n[[fault]]\nat = '1s'\nrestart = { who = 'node-1' }");
+    let prepare =
+        "files.own = '{host}'\nprepare = 'cd {folder}; mkdir -m 700 data; od -An -N8 /dev/urandom > data/id'";
     let show = "(cd {folder}; echo has $(cat own data/id; stat -c %a data); rm -r data); python3";
     let file = system_file("none").replace("server = 'python3", &format!("server = '{show}"));
     project.write("systems/toy.toml", file + prepare);

@@ -32,6 +32,8 @@ pub enum Measurement {
     Tokio,
     /// Speed and memory of three real etcd members
     Systems,
+    /// Faults a minute in searches of real systems, beside a start for each fault
+    Searches,
     /// The start of a service under the tracer, beside a native start
     Start,
     /// Time and memory of the grid with its margins, and of `margin`, beside the random runs alone
@@ -66,6 +68,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Size => (part, crate::bench_size::run(root)),
         Measurement::Tokio => (part, tokio(root)),
         Measurement::Systems => (part, crate::bench_systems::run(root)),
+        Measurement::Searches => (part, bench_grid::outcome(crate::bench_searches::misses(root))),
         Measurement::Grid => (part, bench_grid::outcome(bench_grid::misses(root))),
         Measurement::Verify => (part, bench_grid::outcome(crate::bench_verify::misses(root))),
         Measurement::Page => (part, crate::bench_page::run(root)),
