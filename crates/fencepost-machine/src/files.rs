@@ -1,5 +1,6 @@
 //! The files that the programs of a run see.
 
+pub use crate::machine_files::{MOUNT_POINT, MachineFiles};
 pub use crate::tree_copier::TreeCopier;
 
 use crate::seal::{Overlay, Overlays};
@@ -23,8 +24,8 @@ pub enum Files {
     Private(Arc<Overlay>),
     /// The same, but some folders come from another layer.
     Split(Arc<SplitFiles>),
-    /// The real files, read-only, with this folder at [`MOUNT_POINT`]. A machine of a cluster has these.
-    Mounted(PathBuf),
+    /// The files of a machine in a cluster.
+    Mounted(Arc<MachineFiles>),
 }
 
 #[derive(Debug)]
@@ -33,9 +34,6 @@ pub struct SplitFiles {
     own: Arc<Overlay>,
     folders: Vec<CString>,
 }
-
-/// The place of a machine's own files. Every Linux has this folder, and it rarely holds files of the user.
-pub const MOUNT_POINT: &str = "/var/tmp";
 
 /// Gives each run its files.
 #[derive(Clone, Debug)]
@@ -99,18 +97,16 @@ impl Files {
                     split.folders.iter().any(|it| path.starts_with(OsStr::from_bytes(it.as_bytes())));
                 below(&if is_own { &split.own } else { &split.shared }.root(), &path)
             }
-            (Files::Mounted(folder), Ok(path)) => {
-                path.strip_prefix(MOUNT_POINT).map_or_else(|_| path.clone(), |rest| folder.join(rest))
-            }
+            (Files::Mounted(files), Ok(path)) => files.own(&path).unwrap_or(path),
             _ => path.to_owned(),
         }
     }
 
     /// Whether programs cannot create this file, although fencepost could create it in their [`Files::view`].
     pub fn is_read_only(&self, path: &Path) -> bool {
-        let Files::Mounted(folder) = self else { return false };
+        let Files::Mounted(files) = self else { return false };
         let parent = self.view(path).parent().and_then(|it| it.canonicalize().ok());
-        parent.zip(folder.canonicalize().ok()).is_none_or(|(parent, folder)| !parent.starts_with(folder))
+        parent.zip(files.root.canonicalize().ok()).is_none_or(|(parent, folder)| !parent.starts_with(folder))
     }
 
     /// Prepares the way of a new process into these files and into its working directory. A server keeps its

@@ -6,6 +6,7 @@
 mod cluster;
 pub mod files;
 pub mod host;
+mod machine_files;
 pub mod probe;
 pub mod real_time;
 pub mod runtimes;
@@ -15,7 +16,7 @@ pub mod seal;
 pub mod tracer;
 mod tree_copier;
 
-pub use cluster::{ClockReading, Cluster, MachineId, MachineInput, MachineOutput, StreamId};
+pub use cluster::{ClockReading, Cluster, MachineId, MachineInput, MachineOutput, RoundTrips, StreamId};
 
 use host::Host;
 use std::io;

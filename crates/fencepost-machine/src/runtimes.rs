@@ -40,6 +40,6 @@ pub fn environment(own: &[(OsString, OsString)], files: &Files) -> BTreeMap<OsSt
 
 /// Whether a machine of a cluster inherits this variable. It gets only those that say where software is, because
 /// any change of the environment moves a program's data, and with it the order of its hash tables.
-fn reaches_machines(name: &str) -> bool {
+pub(crate) fn reaches_machines(name: &str) -> bool {
     ["PATH", "HOME", "ROOT"].iter().any(|end| name.ends_with(end)) || matches!(name, "LANG" | "USER")
 }

@@ -5,11 +5,11 @@ use crate::client::Spinning;
 use crate::machine::TimerAction;
 use crate::server::Requester;
 use crate::world::{ScheduledStep, WorldState};
-use crate::{ClientContext, FaultOutcome, RunResult, Server, ServerContext, SimEnv, Topology};
+use crate::{ClientContext, FaultOutcome, LinkId, RunResult, Server, ServerContext, SimEnv, Topology};
 use fencepost_check::Judge;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
-    EndOfRun, Event, EventKind, Finding, Instant, Judgement, OpTag, Plan, ProcessId, ProgramFailure,
+    EndOfRun, Event, EventKind, Finding, Instant, Judgement, OpTag, Plan, ProcessId, ProgramFailure, Span,
     TraceEvent, TriggerEvent, UnclearReason, Verdict,
 };
 use std::rc::Rc;
@@ -94,6 +94,23 @@ impl ServerContext<'_> {
 
     pub fn report_printed(&mut self, process: ProcessId, line: &str) {
         self.state.trace(|| TraceEvent::Printed { process, line: line.into() });
+    }
+
+    /// The time that faults add until the peer's kernel acknowledges a packet; `None` if it cannot.
+    pub fn added_round_trip(&self, peer: ProcessId) -> Option<Span> {
+        let (me, faults) = (self.me(), &self.state.network.disturbances);
+        let is_asleep = self.state.machines.clock_of(peer).is_suspended();
+        let is_silent = is_asleep || faults.blocks(me, peer) || faults.blocks(peer, me);
+        (!is_silent).then(|| faults.delay(me, peer) + faults.delay(peer, me))
+    }
+
+    /// Closes a link as TCP does after a time-out. A peer behind a partition is not told, and gets no more messages.
+    pub fn abort(&mut self, link: LinkId, peer: ProcessId) {
+        let me = self.me();
+        match self.state.network.disturbances.blocks(me, peer) {
+            true => self.state.network.abort_link(me, link.0.slot()),
+            false => self.close(link),
+        }
     }
 
     /// Whether this process still lives. A fault may have killed it during the handler.

@@ -129,6 +129,7 @@ impl<'a> Calm<'a> {
                         .extend(self.programs.streams.get(stream).map(|end| (arrival, end.peer, input)));
                 }
                 Output::Datagram(to, input) => self.under_way.push_back((arrival, to, input)),
+                Output::TimedOut(stream) => drop(self.programs.streams.remove(stream)),
                 Output::Sync => self.under_way.push_back((arrival, process, MachineInput::Synced)),
                 Output::Prepared => self.end(process)?,
             }

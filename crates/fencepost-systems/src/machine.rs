@@ -3,6 +3,7 @@
 use crate::calm::SHORTEST_SLEEP;
 use crate::programs::{Output, Stop};
 use crate::run::{Run, SharedRun};
+use crate::streams::End;
 use fencepost_machine::{ClockReading, MachineInput, StreamId};
 use fencepost_model::{Instant, Mono, ProcessId};
 use fencepost_sim::{DeathCause, LinkId, ReplyTo, Server, ServerContext, StartKind};
@@ -120,10 +121,7 @@ impl Server for Machine {
         self.handle(world, |turn| {
             let streams = &mut turn.run.programs.streams;
             let Some(stream) = streams.on_link(turn.machine.process, link) else { return Ok(()) };
-            let end = streams.remove(stream).expect("the stream was just found");
-            if streams.get(end.peer_stream).is_some_and(|peer| !peer.is_known && peer.waiting.is_some()) {
-                streams.remove(end.peer_stream);
-            }
+            let end = streams.remove_broken(stream).expect("the stream was just found");
             if end.is_known { turn.step(MachineInput::Close { stream, reset: true }) } else { Ok(()) }
         });
     }
@@ -210,6 +208,7 @@ impl Turn<'_, '_> {
 
     fn step(&mut self, input: MachineInput) -> Result<(), Stop> {
         let now = self.clocks();
+        self.run.programs.set_round_trips(self.machine.process, |peer| self.world.added_round_trip(peer));
         let outputs = self.run.programs.step(self.machine.process, now, input)?;
         self.take(outputs)
     }
@@ -232,6 +231,13 @@ impl Turn<'_, '_> {
                 }
                 Output::Sent(stream, input) => self.send(stream, input),
                 Output::Datagram(to, input) => self.world.send(to, DATA, input),
+                Output::TimedOut(stream) => {
+                    if let Some(End { link: Some(link), peer, .. }) =
+                        self.run.programs.streams.remove_broken(stream)
+                    {
+                        self.world.abort(link, peer);
+                    }
+                }
                 Output::Sync => self.world.sync(0),
                 Output::Prepared => unreachable!("folders are prepared before the run"),
             }

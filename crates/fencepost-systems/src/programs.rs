@@ -67,6 +67,8 @@ pub(crate) enum Output {
     /// An event for the other end of this stream. The first one of a stream is `Connect`.
     Sent(StreamId, MachineInput),
     Datagram(ProcessId, MachineInput),
+    /// TCP has given up this end of a connection.
+    TimedOut(StreamId),
     Sync,
     /// The command `prepare` has ended with success.
     Prepared,
@@ -241,6 +243,17 @@ impl Programs {
         self.sort(process, outputs)
     }
 
+    /// Tells a machine how long each other one takes to acknowledge a packet; `None` if it cannot.
+    pub fn set_round_trips(&mut self, process: ProcessId, time_to: impl Fn(ProcessId) -> Option<Span>) {
+        let all = self.all.iter().map(|(peer, program)| (program.machine, time_to(*peer)));
+        let disturbed = all.filter(|(_, time)| *time != Some(Span::ZERO));
+        self.cluster.set_round_trips(self.all[&process].machine, disturbed.collect());
+    }
+
+    pub fn keep_user_and_tmp(&mut self) {
+        self.cluster.keep_user_and_tmp();
+    }
+
     /// The reading of its monotonic clock at which a program has to wake up.
     pub fn next_deadline(&self, process: ProcessId) -> Option<u64> {
         let program = &self.all[&process];
@@ -294,6 +307,7 @@ impl Programs {
                     self.process_on(to),
                     MachineInput::Datagram { from, from_port, port, bytes },
                 ),
+                MachineOutput::TimedOut { stream } => Output::TimedOut(stream),
                 MachineOutput::Sync => Output::Sync,
                 MachineOutput::Ended(ProgramExit::Code(0)) if self.is_preparing => Output::Prepared,
                 MachineOutput::Ended(exit) => return Err(self.failed(process, &exit.to_string())),

@@ -58,8 +58,16 @@ impl Run {
 
     fn warmed_up(system: &RealSystem, plan: &Plan, roster: &Roster, log: &mut CalmLog) -> Result<Run, Stop> {
         let folders = system.prepared.get(system, plan, roster)?;
-        let mut programs = Programs::new(system, plan, roster, Purpose::Run(&folders))?;
-        let (warmed_up, conversations) = warm_up(&mut programs, system, plan, roster, log)?;
+        let start = |keeps_user_and_tmp: bool, log: &mut CalmLog| {
+            let mut programs = Programs::new(system, plan, roster, Purpose::Run(&folders))?;
+            if keeps_user_and_tmp {
+                programs.keep_user_and_tmp();
+            }
+            warm_up(&mut programs, system, plan, roster, log).map(|warm| (programs, warm))
+        };
+        // A system may need root, as for `su`, or files in the real `/tmp` that its commands do not name.
+        let (programs, (warmed_up, conversations)) =
+            start(false, log).or_else(|stop| start(true, &mut CalmLog::new()).map_err(|_| stop))?;
         let settings = &plan.variant.settings;
         Ok(Run {
             warmed_up,

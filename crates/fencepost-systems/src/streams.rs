@@ -58,6 +58,15 @@ impl Streams {
         self.0.remove(&stream)
     }
 
+    /// Removes an end whose link has broken, and the other end if the call has never reached it.
+    pub fn remove_broken(&mut self, stream: StreamId) -> Option<End> {
+        let end = self.remove(stream)?;
+        if self.get(end.peer_stream).is_some_and(|peer| !peer.is_known && peer.waiting.is_some()) {
+            self.remove(end.peer_stream);
+        }
+        Some(end)
+    }
+
     pub fn of(&self, process: ProcessId) -> impl Iterator<Item = (StreamId, &End)> {
         self.0.iter().filter(move |(_, end)| end.process == process).map(|(stream, end)| (*stream, end))
     }

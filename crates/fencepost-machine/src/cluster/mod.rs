@@ -9,6 +9,11 @@ pub use crate::tracer::cluster::Cluster;
 pub use unsupported::Cluster;
 
 use crate::host::{ProgramExit, UncontrolledAction};
+use fencepost_model::Span;
+use std::collections::BTreeMap;
+
+/// The time in which each other machine acknowledges a packet; `None` if it cannot. One that is left out does so at once.
+pub type RoundTrips = BTreeMap<MachineId, Option<Span>>;
 
 /// Identifies a machine by the order in which it was added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -83,6 +88,10 @@ pub enum MachineOutput {
     Closed {
         stream: StreamId,
         reset: bool,
+    },
+    /// TCP has given up, because the peer did not answer. Bytes that a partition holds back are never sent.
+    TimedOut {
+        stream: StreamId,
     },
     /// A UDP datagram for another machine.
     Datagram {

@@ -1,6 +1,6 @@
 //! Stands in for the cluster on systems without the tracer.
 
-use super::{ClockReading, MachineId, MachineInput, MachineOutput, StreamId};
+use super::{ClockReading, MachineId, MachineInput, MachineOutput, RoundTrips, StreamId};
 use crate::host::ProgramCommand;
 use fencepost_model::StopFlag;
 use std::io;
@@ -41,6 +41,14 @@ impl Cluster {
     }
 
     pub fn step(&mut self, _: MachineId, _: ClockReading, _: MachineInput) -> io::Result<Vec<MachineOutput>> {
+        match *self {}
+    }
+
+    pub fn keep_user_and_tmp(&mut self) {
+        match *self {}
+    }
+
+    pub fn set_round_trips(&mut self, _: MachineId, _: RoundTrips) {
         match *self {}
     }
 

@@ -5,7 +5,7 @@ use super::registers::Registers;
 use super::sys::{self, Change};
 use libc::pid_t;
 use nix::errno::Errno;
-use nix::sys::socket::{AddressFamily, SockFlag, SockType, UnixAddr, bind, getsockname, socket};
+use nix::sys::socket::{UnixAddr, bind, getsockname};
 use std::os::fd::{AsRawFd, OwnedFd};
 
 const PAGE: u64 = 4096;
@@ -16,9 +16,14 @@ struct Stopped<'a> {
     call: &'a Registers,
 }
 
-/// Copies a descriptor of a thread that is stopped before `call`. The thread sends it over a Unix socket.
-pub(super) fn copy_descriptor(thread: pid_t, call: &Registers, descriptor: i32) -> nix::Result<OwnedFd> {
-    let receiver = socket(AddressFamily::Unix, SockType::Datagram, SockFlag::SOCK_CLOEXEC, None)?;
+/// Copies a descriptor of a thread that is stopped before `call`. The thread sends it to `receiver`, a new Unix
+/// datagram socket in its network.
+pub(super) fn copy_descriptor(
+    thread: pid_t,
+    call: &Registers,
+    descriptor: i32,
+    receiver: OwnedFd,
+) -> nix::Result<OwnedFd> {
     bind(receiver.as_raw_fd(), &UnixAddr::new_unnamed())?;
     let address: UnixAddr = getsockname(receiver.as_raw_fd())?;
     let mask = sys::swap_signal_mask(thread, !0)?;

@@ -31,6 +31,7 @@ mod program;
 mod readings;
 mod registers;
 mod send;
+mod socket_source;
 mod socket_timeouts;
 mod start;
 mod stub;

@@ -85,6 +85,10 @@ impl MachineClock {
         self.frozen = Some(self.mono(now).0);
     }
 
+    pub(crate) fn is_suspended(&self) -> bool {
+        self.frozen.is_some()
+    }
+
     /// Starts the machine after a power cut. The monotonic clock counts from zero.
     pub fn reboot(&mut self, now: Instant) {
         self.frozen = None;

@@ -166,6 +166,14 @@ impl Network {
             .then(|| self.control(id, !to_server, PacketKind::GaveUp))
     }
 
+    /// Closes one end of a link without a notice, and abandons its messages that have not arrived.
+    pub fn abort_link(&mut self, process: ProcessId, id: usize) {
+        let to_server = self.connections[id].client == process;
+        let arrived = self.connections[id].arrived[direction_index(to_server)];
+        let end = self.end_of_link(id, to_server);
+        (end.state, end.given_up) = (ConnectionState::Closed, end.given_up.min(arrived));
+    }
+
     /// Removes the links of a machine that lost power. Nobody is told.
     pub fn forget_links_of(&mut self, process: ProcessId) {
         for index in 0..self.links.len() {

@@ -1,30 +1,33 @@
 //! Starts a machine: namespaces of its own, a first process that holds them, and the program.
-//!
-//! All files are read-only there, except for the machine's folder at [`MOUNT_POINT`] and a new `/dev/shm`.
 
 #![allow(unsafe_code, reason = "a new process may only make system calls until it executes a program")]
 
 use super::forks;
-use crate::files::{Files, MOUNT_POINT};
+use super::mounts::{Mounts, mount};
+use crate::files::Files;
 use crate::host::ProgramCommand;
 use crate::tracer::filter::FilterOptions;
 use crate::tracer::launch::Launch;
+use crate::tracer::socket_source::{self, SocketSource};
 use crate::tracer::sys::{self, Change};
 use libc::{c_long, pid_t};
 use nix::errno::Errno;
+use nix::sched::{CloneFlags, unshare};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, kill};
 use nix::sys::wait::{WaitStatus, waitpid};
 use nix::unistd::{Pid, getegid, geteuid};
-use std::ffi::{CStr, CString};
+use std::ffi::CStr;
 use std::io::{self, Read, Write};
 use std::os::fd::{AsRawFd, OwnedFd};
-use std::os::unix::ffi::OsStrExt;
-use std::os::unix::net::UnixStream;
-use std::ptr::null;
+use std::os::unix::net::{UnixDatagram, UnixStream};
 
 /// The descriptor on which the first process and the tracer wait for each other.
 const CONTROL: i32 = 3;
+/// The descriptor over which it hands out sockets.
+const SOCKETS: i32 = 4;
+/// The user and the group that take the place of root, whom many servers refuse.
+const NOBODY: u32 = 65_534;
 /// The limit for each process. Some size their tables by it, so it should not depend on the real machine.
 const MAX_DESCRIPTORS: u64 = 4_096;
 
@@ -32,45 +35,49 @@ const MAX_DESCRIPTORS: u64 = 4_096;
 struct Setup {
     launch: Launch,
     control: UnixStream,
-    name: String,
-    root: CString,
-    mount_point: CString,
+    sockets: UnixDatagram,
+    host: Host,
     last_id: String,
-    /// Files, each with the one that it covers.
-    covers: Vec<[CString; 2]>,
     descriptor_limit: u64,
-    /// The maps of a user namespace, for users and for groups; `None` for root, who needs none.
-    id_maps: Option<[String; 2]>,
+    is_root: bool,
+    /// The maps of a user namespace, for users and for groups.
+    id_maps: [String; 2],
 }
 
-/// Returns the first process and that of the program. The program's first stop is still to be collected.
+/// The traits of the machine that a program sees.
+pub(super) struct Host {
+    pub name: String,
+    pub first_id: u32,
+    pub mounts: Mounts,
+    /// Whether root stays root.
+    pub keeps_user: bool,
+}
+
+/// Returns the first process, that of the program, and the way into their network. The program's first stop is still to
+/// be collected.
 pub(super) fn start(
     command: &ProgramCommand,
     [input, output, errors]: [OwnedFd; 3],
     files: &Files,
-    name: &str,
-    first_id: u32,
-    covers: Vec<[CString; 2]>,
-) -> io::Result<(pid_t, pid_t)> {
+    host: Host,
+) -> io::Result<(pid_t, pid_t, SocketSource)> {
     let mut launch = Launch::new(command, (output, errors), FilterOptions::Machine, files)?;
     launch.input = input;
-    let (mut control, theirs) = UnixStream::pair()?;
-    let ids = [geteuid().as_raw(), getegid().as_raw()];
+    let ((mut control, theirs), (descriptors, sockets)) = (UnixStream::pair()?, UnixDatagram::pair()?);
+    let (ids, is_root) = ([geteuid().as_raw(), getegid().as_raw()], geteuid().is_root());
     let setup = Setup {
         launch,
         control: theirs,
-        name: name.to_owned(),
-        root: CString::new(files.view(MOUNT_POINT.as_ref()).as_os_str().as_bytes())?,
-        mount_point: CString::new(MOUNT_POINT)?,
-        last_id: (first_id - 1).to_string(),
-        covers,
+        sockets,
+        last_id: (host.first_id - 1).to_string(),
+        host,
         descriptor_limit: getrlimit(Resource::RLIMIT_NOFILE)?.1.min(MAX_DESCRIPTORS),
-        id_maps: (!geteuid().is_root()).then(|| ids.map(|id| format!("{id} {id} 1"))),
+        is_root,
+        id_maps: ids.map(|id| format!("{} {id} 1", if is_root { NOBODY } else { id })),
     };
     let namespaces = libc::CLONE_NEWPID | libc::CLONE_NEWNS | libc::CLONE_NEWUTS | libc::CLONE_NEWIPC;
     let forking = forks::begin();
-    let init =
-        fork(namespaces | if setup.id_maps.is_some() { libc::CLONE_NEWUSER } else { 0 }).map_err(refusal)?;
+    let init = fork(namespaces | if is_root { 0 } else { libc::CLONE_NEWUSER }).map_err(refusal)?;
     if init == 0 {
         setup.run_as_init();
     }
@@ -82,7 +89,8 @@ pub(super) fn start(
         control.write_all(&[0])?;
         Ok(await_program(init)?)
     });
-    root.map(|root| (init, root)).map_err(|error| {
+    let source = SocketSource { requests: control, descriptors: descriptors.into() };
+    root.map(|root| (init, root, source)).map_err(|error| {
         // It may have ended by itself, with an error number as its code.
         let _ = kill(Pid::from_raw(init), Signal::SIGKILL);
         loop {
@@ -95,7 +103,7 @@ pub(super) fn start(
     })
 }
 
-fn refusal(error: Errno) -> io::Error {
+pub(super) fn refusal(error: Errno) -> io::Error {
     let advice = "real systems need Linux 5.12 or newer, and root with `CAP_SYS_ADMIN` or user namespaces";
     io::Error::new(io::ErrorKind::Unsupported, format!("cannot create a machine ({error}); {advice}"))
 }
@@ -125,15 +133,16 @@ impl Setup {
         unsafe {
             libc::prctl(libc::PR_SET_PDEATHSIG, libc::SIGKILL);
             self.launch.redirect();
+            let sockets = libc::fcntl(self.sockets.as_raw_fd(), libc::F_DUPFD, SOCKETS);
             libc::dup2(self.control.as_raw_fd(), CONTROL);
-            libc::syscall(libc::SYS_close_range, CONTROL + 1, u32::MAX, 0);
+            libc::dup2(sockets, SOCKETS);
+            libc::syscall(libc::SYS_close_range, SOCKETS + 1, u32::MAX, 0);
             let mut byte = 0_u8;
             libc::write(CONTROL, (&raw const byte).cast(), 1);
             // This also fails if fencepost has died.
             if libc::read(CONTROL, (&raw mut byte).cast(), 1) != 1 {
                 libc::_exit(libc::EPIPE);
             }
-            libc::close(CONTROL);
             // Ctrl-C must reach only fencepost.
             libc::setsid();
             match self.isolate().and_then(|()| fork(0)) {
@@ -146,54 +155,43 @@ impl Setup {
             // The pipes stay open here, so their end never depends on the order in which processes die.
             let mut all = std::mem::zeroed();
             libc::sigfillset(&raw mut all);
-            loop {
-                libc::sigsuspend(&raw const all);
-            }
+            libc::sigprocmask(libc::SIG_SETMASK, &raw const all, std::ptr::null_mut());
+            socket_source::serve(CONTROL, SOCKETS);
+            libc::_exit(0)
         }
     }
 
     fn isolate(&self) -> nix::Result<()> {
-        if let Some([users, groups]) = &self.id_maps {
-            write(c"/proc/self/setgroups", "deny")?;
-            write(c"/proc/self/uid_map", users)?;
-            write(c"/proc/self/gid_map", groups)?;
+        if !self.is_root {
+            self.map_ids()?;
         }
-        nix::unistd::sethostname(&self.name)?;
+        nix::unistd::sethostname(&self.host.name)?;
         mount(c"none", c"/", libc::MS_REC | libc::MS_PRIVATE)?;
         // A container may forbid both. `/proc/self` works in the old `/proc` too.
-        let _ = mount(c"proc", c"/proc", libc::MS_NOSUID | libc::MS_NODEV | libc::MS_NOEXEC);
+        let plain = libc::MS_NOSUID | libc::MS_NODEV | libc::MS_NOEXEC;
+        let _ = mount(c"proc", c"/proc", plain);
         let _ = write(c"/proc/sys/kernel/ns_last_pid", &self.last_id);
         // When memory runs out, the kernel should kill a program and not fencepost.
         let _ = write(c"/proc/self/oom_score_adj", "1000");
         setrlimit(Resource::RLIMIT_NOFILE, self.descriptor_limit, self.descriptor_limit)?;
         setrlimit(Resource::RLIMIT_CORE, 0, 0)?;
-        for [file, covered] in &self.covers {
-            let _ = mount(file, covered, libc::MS_BIND);
+        // Root does this late, because a container allows fewer mounts in a user namespace.
+        if self.is_root && !self.host.keeps_user {
+            unshare(CloneFlags::CLONE_NEWUSER | CloneFlags::CLONE_NEWNS)?;
+            self.map_ids()?;
         }
-        // The JVM reads its group's memory use there.
-        let _ = mount(c"tmpfs", c"/sys/fs/cgroup", 0);
-        let (here, flags) = (libc::AT_FDCWD, libc::OPEN_TREE_CLONE | libc::OPEN_TREE_CLOEXEC);
-        let read_only =
-            libc::mount_attr { attr_set: libc::MOUNT_ATTR_RDONLY, attr_clr: 0, propagation: 0, userns_fd: 0 };
-        let (size, point) = (size_of_val(&read_only), self.mount_point.as_ptr());
-        // SAFETY: all pointers outlive the calls.
-        unsafe {
-            let own = Errno::result(libc::syscall(libc::SYS_open_tree, here, self.root.as_ptr(), flags))?;
-            let (all, change) = (libc::AT_RECURSIVE, &raw const read_only);
-            Errno::result(libc::syscall(libc::SYS_mount_setattr, here, c"/".as_ptr(), all, change, size))?;
-            let flags = libc::MOVE_MOUNT_F_EMPTY_PATH | libc::MOVE_MOUNT_T_SYMLINKS;
-            Errno::result(libc::syscall(libc::SYS_move_mount, own, c"".as_ptr(), here, point, flags))?;
-        }
-        // Not every machine has this folder.
-        let _ = mount(c"tmpfs", c"/dev/shm", libc::MS_NOSUID | libc::MS_NODEV);
-        Ok(())
+        unshare(CloneFlags::CLONE_NEWNET)?;
+        // The kernel may have no IPv6, and a container may forbid a new list of interfaces.
+        let _ = write(c"/proc/sys/net/ipv6/conf/all/disable_ipv6", "1");
+        let _ = mount(c"sysfs", c"/sys", plain | libc::MS_RDONLY);
+        self.host.mounts.apply()
     }
-}
 
-fn mount(kind: &CStr, point: &CStr, flags: libc::c_ulong) -> nix::Result<()> {
-    // SAFETY: the texts outlive the call.
-    Errno::result(unsafe { libc::mount(kind.as_ptr(), point.as_ptr(), kind.as_ptr(), flags, null()) })
-        .map(drop)
+    fn map_ids(&self) -> nix::Result<()> {
+        write(c"/proc/self/setgroups", "deny")?;
+        write(c"/proc/self/uid_map", &self.id_maps[0])?;
+        write(c"/proc/self/gid_map", &self.id_maps[1])
+    }
 }
 
 fn write(path: &CStr, text: &str) -> nix::Result<()> {

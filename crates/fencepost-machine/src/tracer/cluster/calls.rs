@@ -4,7 +4,8 @@ use super::constants;
 use super::disk::SyncRequest;
 use super::forks::Handle;
 use super::schedule::Turn;
-use super::waits::Awaited;
+use super::spin::Effort;
+use super::waits::{Awaited, ready};
 use super::{Step, machine_at};
 use crate::cluster::MachineOutput;
 use crate::tracer::clocks::Clock;
@@ -53,6 +54,17 @@ impl Step<'_> {
 
     fn dispatch(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
         match name_of(call.number) {
+            _ if self.pause_if_spinning(id, Some(call), Effort::Call) => Ok(false),
+            "wait4"
+                if call.int(2) & libc::WNOHANG != 0
+                    && self.pause_if_spinning(id, Some(call), Effort::Poll) =>
+            {
+                Ok(false)
+            }
+            "signalfd" | "signalfd4" => {
+                self.life.schedule.has_signalfd = true;
+                pass(id)
+            }
             "futex" => self.handle_futex(id, call),
             "sched_yield" => self.yield_with(id, call, 0),
             "read" | "readv" | "preadv2" | "recvfrom" | "recvmsg" | "recvmmsg" | "accept" | "accept4" => {
@@ -106,7 +118,11 @@ impl Step<'_> {
             _ => match class_of(call.number) {
                 Class::Wait => self.handle_wait(id, call),
                 Class::Clock
-                    if self.pause_if_spinning(id, Some(call), self.tracer.batch_of(id, call).count) =>
+                    if self.pause_if_spinning(
+                        id,
+                        Some(call),
+                        Effort::Readings(self.tracer.batch_of(id, call).count),
+                    ) =>
                 {
                     Ok(false)
                 }
@@ -147,11 +163,6 @@ impl Step<'_> {
         let resized = match name_of(call.number) {
             "socket" => return self.finish_socket(id, call, result),
             _ if result < 0 => return Ok(()),
-            "read" | "recvfrom" | "recvmsg"
-                if status(call.int(0)).is_ok_and(|it| self.life.sockets.netlink.contains(&it.ino())) =>
-            {
-                return self.rewrite_interfaces(id, call, result as u64);
-            }
             "accept" | "accept4" => return self.finish_accept(id, call, result as i32),
             "recvfrom" | "recvmsg" | "recvmmsg" => {
                 return self
@@ -201,17 +212,17 @@ impl Step<'_> {
         if file.is(libc::S_IFREG) {
             return pass(id);
         }
-        if file.is(libc::S_IFSOCK) && self.life.sockets.netlink.contains(&file.status.st_ino) {
-            drop(file);
-            return self.pass_until_return(id, call);
-        }
+        self.take_time_out(&file, true)?;
         let flags = match name {
             "recvfrom" | "recvmmsg" => call.int(3),
             "recvmsg" => call.int(2),
             _ => 0,
         };
         if flags & libc::MSG_DONTWAIT != 0 || file.flags()?.contains(OFlag::O_NONBLOCK) {
-            drop(file);
+            let is_in_vain = ready([(file.copy, PollFlags::POLLIN)].iter())? == [false];
+            if is_in_vain && self.pause_if_spinning(id, Some(call), Effort::Poll) {
+                return Ok(false);
+            }
             return self.execute_receive(id, call);
         }
         let timeout = self.program().socket_timeouts.of_call(id, call);
@@ -230,6 +241,7 @@ impl Step<'_> {
 
     fn handle_write(&mut self, id: pid_t, call: &Registers, descriptor: i32) -> nix::Result<bool> {
         let file = self.open(id, call, descriptor)?;
+        self.take_time_out(&file, false)?;
         let flags = file.flags()?;
         if file.is(libc::S_IFREG) {
             let is_synced = flags.contains(OFlag::O_DSYNC)

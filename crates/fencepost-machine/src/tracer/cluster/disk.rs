@@ -4,6 +4,7 @@
 //! writing are kept.
 
 use super::calls::OpenFile;
+use crate::files::below;
 use crate::tracer::memory::{self, Message};
 use crate::tracer::registers::Registers;
 use crate::tracer::table::name_of;
@@ -28,7 +29,7 @@ type FileId = (u64, u64);
 
 #[derive(Debug, Default)]
 pub(super) struct Disk {
-    /// The machine's temporary folder, which contains `folder`.
+    /// The real folder with all files of the machine, which contains `folder`.
     pub root: PathBuf,
     pub folder: PathBuf,
     unsynced: BTreeMap<FileId, Vec<Write>>,
@@ -64,7 +65,7 @@ pub(super) struct SyncRequest {
 
 impl Disk {
     pub fn new(root: PathBuf, folder: &Path) -> io::Result<Disk> {
-        let folder = root.join(folder);
+        let folder = below(&root, folder);
         fs::create_dir_all(&folder)?;
         Ok(Disk { device: folder.metadata()?.dev(), root, folder, ..Disk::default() })
     }

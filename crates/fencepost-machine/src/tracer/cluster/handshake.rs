@@ -21,7 +21,7 @@ use std::os::fd::{AsRawFd, OwnedFd};
 pub(super) enum Handshake {
     Pending(StreamId),
     Accepted,
-    Refused,
+    Failed(Errno),
 }
 
 /// Makes a connected Unix socket unwritable, and returns the number of bytes that this took.
@@ -43,7 +43,7 @@ impl Step<'_> {
         let tcp = self.life.sockets.get(file.status.st_ino);
         let stream = match tcp.handshake {
             Some(Handshake::Pending(stream)) => stream,
-            Some(Handshake::Refused) => return Err(Errno::ECONNREFUSED),
+            Some(Handshake::Failed(error)) => return Err(error),
             Some(Handshake::Accepted) | None => {
                 tcp.handshake = None;
                 drop(file);
@@ -63,7 +63,7 @@ impl Step<'_> {
         let Some(inode) = self.life.sockets.dialling.remove(&stream) else { return };
         self.life.sockets.get(inode).handshake = Some(result);
         match result {
-            Handshake::Refused => self.life.wires.remove(stream),
+            Handshake::Failed(_) => self.life.wires.remove(stream),
             _ => self.life.wires.establish(stream),
         }
         let is_waiting = |it: &Parked| matches!(it.awaited, Awaited::Handshake(own) if own == stream);

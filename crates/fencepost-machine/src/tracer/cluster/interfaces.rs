@@ -1,99 +1,68 @@
-//! Shows a machine its own network interfaces, by rewriting the lists that it gets through netlink.
+//! Sets up the interfaces and routes in a machine's network namespace.
 //!
-//! Servers tell their clients the addresses in these lists. Those of the real machine lead nowhere.
+//! They only answer a program's questions. `eth0` is a bridge without ports, and all traffic goes through the tracer.
 
-use super::{Step, address_of};
-use crate::tracer::memory;
-use crate::tracer::registers::Registers;
-use crate::tracer::table::name_of;
-use libc::pid_t;
+use crate::tracer::socket_source::SocketSource;
+use nix::errno::Errno;
+use nix::sys::socket::{AddressFamily, SockType};
 use std::net::Ipv4Addr;
+use std::os::fd::OwnedFd;
 
-/// The size of `struct nlmsghdr`.
-const HEADER: usize = 16;
-/// The index of `lo`, which begins each list of the kernel.
+/// The router and name server of all machines.
+pub(super) const ROUTER: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 254);
+const HEADER: usize = size_of::<libc::nlmsghdr>();
+/// The indices of `lo` and `eth0`. Some kernels give the next few to tunnels.
 const LOOPBACK: u32 = 1;
+const ETHERNET: u32 = 20;
 
-impl Step<'_> {
-    /// Rewrites the bytes that a call has received from a netlink socket.
-    pub(super) fn rewrite_interfaces(&self, id: pid_t, call: &Registers, length: u64) -> nix::Result<()> {
-        let first_of = |vector| Ok((memory::word(id, vector)?, memory::word(id, vector + 8)?));
-        let (buffer, room) = match name_of(call.number) {
-            "read" | "recvfrom" => (call.arguments[1], call.arguments[2]),
-            "recvmsg" => memory::word(id, call.arguments[1] + 16).and_then(first_of)?,
-            _ => return Ok(()),
-        };
-        // The program only asks for the size.
-        if length > room {
-            return Ok(());
-        }
-        let mut real = vec![0; length as usize];
-        memory::read_into(id, buffer, &mut real)?;
-        let Some(shown) = rewrite(&real, address_of(self.machine)) else { return Ok(()) };
-        let shown = &shown[..shown.len().min(room as usize)];
-        memory::write(id, buffer, shown)?;
-        call.finish_call(id, shown.len() as i64)
-    }
+pub(super) fn configure(source: &SocketSource, own: Ipv4Addr) -> nix::Result<()> {
+    let kernel = source.socket(AddressFamily::Netlink, SockType::Raw)?;
+    let link_up = |index| [0, index, libc::IFF_UP as u32, libc::IFF_UP as u32].map(u32::to_ne_bytes).concat();
+    request(&kernel, libc::RTM_NEWLINK, &[link_up(LOOPBACK)])?;
+    let bridge = [
+        link_up(ETHERNET),
+        attribute(libc::IFLA_IFNAME, b"eth0\0"),
+        attribute(libc::IFLA_ADDRESS, &[&[2, 0][..], &own.octets()].concat()),
+        attribute(libc::IFLA_LINKINFO, &attribute(libc::IFLA_INFO_KIND, b"bridge\0")),
+    ];
+    let index = match request(&kernel, libc::RTM_NEWLINK, &bridge) {
+        // The kernel has no bridges.
+        Err(Errno::EOPNOTSUPP) => LOOPBACK,
+        created => created.map(|()| ETHERNET)?,
+    };
+    let (inet, everywhere) = (libc::AF_INET as u8, libc::RT_SCOPE_UNIVERSE);
+    let address = [
+        [[inet, 24, 0, everywhere], index.to_ne_bytes()].concat(),
+        attribute(libc::IFA_LOCAL, &own.octets()),
+        attribute(libc::IFA_BROADCAST, &(own.to_bits() | 0xff).to_be_bytes()),
+    ];
+    request(&kernel, libc::RTM_NEWADDR, &address)?;
+    let route = [
+        [[inet, 0, 0, 0], [libc::RT_TABLE_MAIN, libc::RTPROT_BOOT, everywhere, libc::RTN_UNICAST], [0; 4]]
+            .concat(),
+        attribute(libc::RTA_GATEWAY, &ROUTER.octets()),
+    ];
+    request(&kernel, libc::RTM_NEWROUTE, &route)
 }
 
-/// Replaces the links and addresses in a part of a list; `None` if the messages are malformed.
-fn rewrite(mut real: &[u8], own: Ipv4Addr) -> Option<Vec<u8>> {
-    let (mut shown, mut has_listed) = (Vec::new(), false);
-    let first = *real.first_chunk::<HEADER>()?;
-    while let Some(header) = real.first_chunk::<HEADER>() {
-        let length = u32::from_ne_bytes(*header.first_chunk()?) as usize;
-        let (whole, rest) = real.split_at_checked(length.max(HEADER).next_multiple_of(4).min(real.len()))?;
-        real = rest;
-        let [kind, flags] = [4, 6].map(|at| u16::from_ne_bytes([header[at], header[at + 1]]));
-        if !matches!(kind, libc::RTM_NEWLINK | libc::RTM_NEWADDR) || flags & libc::NLM_F_MULTI as u16 == 0 {
-            shown.extend(whole);
-            continue;
-        }
-        // Both kinds have the family first, and the index in their second word.
-        let body = whole.get(HEADER..HEADER + 8)?;
-        let is_loopback = body[4..] == LOOPBACK.to_ne_bytes() && i32::from(body[0]) != libc::AF_INET6;
-        if is_loopback && !std::mem::replace(&mut has_listed, true) {
-            for (index, name, address) in [(LOOPBACK, "lo\0", Ipv4Addr::LOCALHOST), (2, "eth0\0", own)] {
-                let body =
-                    if kind == libc::RTM_NEWLINK { link(index, name) } else { entry(index, name, address) };
-                shown.extend(message(header, kind, &body));
-            }
-        }
+/// Sends a structure with its attributes, as rtnetlink(7) describes. The kernel answers before the call returns.
+fn request(kernel: &OwnedFd, kind: u16, parts: &[Vec<u8>]) -> nix::Result<()> {
+    let (body, flags) = (parts.concat(), (libc::NLM_F_REQUEST | libc::NLM_F_ACK | libc::NLM_F_CREATE) as u16);
+    let length = ((HEADER + body.len()) as u32).to_ne_bytes();
+    nix::unistd::write(
+        kernel,
+        &[&length[..], &kind.to_ne_bytes(), &flags.to_ne_bytes(), &[0; 8], &body].concat(),
+    )?;
+    let mut answer = [0; HEADER + 4];
+    nix::unistd::read(kernel, &mut answer)?;
+    match i32::from_ne_bytes(*answer.last_chunk().expect("the error follows the header")) {
+        0 => Ok(()),
+        error => Err(Errno::from_raw(-error)),
     }
-    // Programs take an empty message for an error.
-    Some(if shown.is_empty() { message(&first, libc::NLMSG_NOOP as u16, &[]) } else { shown })
-}
-
-/// A message with the flags, the sequence number and the receiver of `header`.
-fn message(header: &[u8; HEADER], kind: u16, body: &[u8]) -> Vec<u8> {
-    [&((HEADER + body.len()) as u32).to_ne_bytes()[..], &kind.to_ne_bytes(), &header[6..], body].concat()
 }
 
 fn attribute(kind: u16, value: &[u8]) -> Vec<u8> {
     let mut bytes = [&(4 + value.len() as u16).to_ne_bytes(), &kind.to_ne_bytes(), value].concat();
     bytes.resize(bytes.len().next_multiple_of(4), 0);
     bytes
-}
-
-/// A `struct ifinfomsg` with its attributes.
-fn link(index: u32, name: &str) -> Vec<u8> {
-    let (hardware, flag) = match index {
-        LOOPBACK => (libc::ARPHRD_LOOPBACK, libc::IFF_LOOPBACK),
-        _ => (libc::ARPHRD_ETHER, libc::IFF_BROADCAST),
-    };
-    let flags = (libc::IFF_UP | libc::IFF_RUNNING | flag) as u32;
-    let fields = [index, flags, 0].map(u32::to_ne_bytes);
-    let attributes =
-        [attribute(libc::IFLA_IFNAME, name.as_bytes()), attribute(libc::IFLA_MTU, &1500_u32.to_ne_bytes())];
-    [&[0, 0], &hardware.to_ne_bytes(), fields.as_flattened(), &attributes.concat()].concat()
-}
-
-/// A `struct ifaddrmsg` with its attributes.
-fn entry(index: u32, name: &str, address: Ipv4Addr) -> Vec<u8> {
-    let (prefix, scope) =
-        if index == LOOPBACK { (8, libc::RT_SCOPE_HOST) } else { (24, libc::RT_SCOPE_UNIVERSE) };
-    let addresses =
-        [libc::IFA_ADDRESS, libc::IFA_LOCAL].map(|kind| attribute(kind, &address.octets())).concat();
-    let label = attribute(libc::IFA_LABEL, name.as_bytes());
-    [&[libc::AF_INET as u8, prefix, 0, scope][..], &index.to_ne_bytes(), &addresses, &label].concat()
 }

@@ -12,18 +12,21 @@ mod handshake;
 mod interfaces;
 mod keep_alive;
 mod kernel;
+mod mounts;
 mod schedule;
+mod spin;
+mod start;
 mod tcp;
+mod tcp_timers;
 mod waits;
 mod wires;
 
 use super::Tracer;
-use super::network::{Network, Reach};
 use super::program::Program;
 use super::sys::{self, Change};
-use crate::cluster::{ClockReading, MachineId, MachineInput, MachineOutput, StreamId};
-use crate::files::{Files, MOUNT_POINT};
-use crate::host::{Host, ProgramCommand, ProgramId, UncontrolledAction};
+use crate::cluster::{ClockReading, MachineId, MachineInput, MachineOutput, RoundTrips, StreamId};
+use crate::files::MOUNT_POINT;
+use crate::host::{Host, ProgramId, UncontrolledAction};
 use disk::Disk;
 use fencepost_model::{Instant, StopFlag};
 use handshake::Handshake;
@@ -32,11 +35,11 @@ use nix::errno::Errno;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use schedule::{Halt, Schedule, Turn};
+use schedule::{Halt, Schedule};
 use std::collections::BTreeSet;
 use std::io;
 use std::net::Ipv4Addr;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use tcp::Sockets;
 use wires::Wires;
 
@@ -59,6 +62,7 @@ pub struct Cluster {
     streams: u64,
     folder: PathBuf,
     strays: Strays,
+    keeps_user_and_tmp: bool,
 }
 
 /// The changes of threads that came while another machine ran, as when the kernel kills a process.
@@ -69,6 +73,7 @@ struct Machine {
     name: String,
     starts: u64,
     disk: Disk,
+    round_trips: RoundTrips,
     /// `None` while no program runs.
     life: Option<Life>,
 }
@@ -92,6 +97,7 @@ struct Step<'a> {
     tracer: &'a mut Tracer,
     life: &'a mut Life,
     disk: &'a mut Disk,
+    round_trips: &'a RoundTrips,
     machine: MachineId,
     machines: usize,
     streams: &'a mut u64,
@@ -117,7 +123,20 @@ impl Cluster {
         (tracer.stop, tracer.reaps_all) = (stop, false);
         tracer.tick.stay_slow()?;
         let folder = nix::unistd::mkdtemp(&std::env::temp_dir().join("fencepost-cluster-XXXXXX"))?;
-        Ok(Cluster { tracer, seed, machines: Vec::new(), streams: 0, folder, strays: Vec::new() })
+        Ok(Cluster {
+            tracer,
+            seed,
+            machines: Vec::new(),
+            streams: 0,
+            folder,
+            strays: Vec::new(),
+            keeps_user_and_tmp: false,
+        })
+    }
+
+    /// From now on, root stays root in a new program, and `/tmp` is the real one, read-only.
+    pub fn keep_user_and_tmp(&mut self) {
+        self.keeps_user_and_tmp = true;
     }
 
     /// Adds a machine with an empty folder. `name` is its host name, and resolves to its address on all machines.
@@ -135,8 +154,14 @@ impl Cluster {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         let id = MachineId(self.machines.len());
-        let disk = Disk::new(self.folder.join(name), &Path::new(DISKS).join(name))?;
-        self.machines.push(Machine { name: name.to_owned(), starts: 0, disk, life: None });
+        let disk = Disk::new(self.folder.join(name), &PathBuf::from_iter([MOUNT_POINT, DISKS, name]))?;
+        self.machines.push(Machine {
+            name: name.to_owned(),
+            starts: 0,
+            disk,
+            round_trips: RoundTrips::new(),
+            life: None,
+        });
         for network in self.tracer.programs.iter_mut().filter_map(|it| it.network.as_mut()) {
             network.names.add(name, address_of(id));
         }
@@ -157,58 +182,9 @@ impl Cluster {
         self.machines[machine.0].disk.folder.clone()
     }
 
-    /// Starts a program with a pipe as standard input, and runs it until all threads wait. Without a folder in the
-    /// command, it starts in that of the machine. An earlier program of the machine is killed.
-    pub fn start(
-        &mut self,
-        machine: MachineId,
-        command: &ProgramCommand,
-        now: ClockReading,
-    ) -> io::Result<Vec<MachineOutput>> {
-        self.kill(machine)?;
-        let folder = command.folder.clone().or_else(|| Some(self.folder(machine)));
-        let command = ProgramCommand { folder, ..command.clone() };
-        let mut network = Network::new(Reach::Machine)?;
-        for (index, it) in self.machines.iter().enumerate() {
-            network.names.add(&it.name, address_of(MachineId(index)));
-        }
-        let own = &mut self.machines[machine.0];
-        network.names.own = Some(own.name.clone());
-        own.starts += 1;
-        let files = Files::Mounted(own.disk.root.clone());
-        let mut program = Program::new(0, 0, network, files);
-        for part in [self.seed, machine.0 as u64, own.starts] {
-            program.mix_into_seed(part);
-        }
-        // Programs seed random numbers with their process id, so machines must differ in it.
-        let first_id = 100 + u32::from(program.random_bytes(1)[0]) * 16;
-        let (wires, pipes) = Wires::new()?;
-        let sockets = Sockets::new()?;
-        let (init, root) = boot::start(
-            &command,
-            pipes,
-            &program.files,
-            &own.name,
-            first_id,
-            constants::write(&self.folder)?,
-        )?;
-        program.root = root;
-        program.processes = Default::default();
-        program.processes.insert(root);
-        let number = self.tracer.add_program(program);
-        let mut schedule = Schedule::default();
-        schedule.ready.push_back((root, Turn::Collect));
-        own.life = Some(Life {
-            program: number,
-            init,
-            now: Instant(now.mono),
-            next_deadline: None,
-            schedule,
-            sockets,
-            wires,
-            reported: BTreeSet::new(),
-        });
-        self.step(machine, now, MachineInput::Time)
+    /// Tells the timers of TCP in the machine's next steps about partitions and delays.
+    pub fn set_round_trips(&mut self, machine: MachineId, round_trips: RoundTrips) {
+        self.machines[machine.0].round_trips = round_trips;
     }
 
     /// Sets the machine's clocks, applies the input, and runs only this machine until all its threads wait.
@@ -220,7 +196,7 @@ impl Cluster {
         input: MachineInput,
     ) -> io::Result<Vec<MachineOutput>> {
         let machines = self.machines.len();
-        let Machine { life: Some(life), disk, .. } = &mut self.machines[machine.0] else {
+        let Machine { life: Some(life), disk, round_trips, .. } = &mut self.machines[machine.0] else {
             let MachineInput::Connect { stream, .. } = input else { return Ok(Vec::new()) };
             return Ok(vec![MachineOutput::Closed { stream, reset: true }]);
         };
@@ -232,6 +208,7 @@ impl Cluster {
             tracer: &mut self.tracer,
             life,
             disk,
+            round_trips,
             machine,
             machines,
             streams: &mut self.streams,
@@ -266,19 +243,22 @@ impl Cluster {
     /// Kills all processes of the machine. Its streams vanish without any output, and its files stay.
     pub fn kill(&mut self, machine: MachineId) -> io::Result<()> {
         let Some(life) = self.machines[machine.0].life.take() else { return Ok(()) };
-        kill(Pid::from_raw(life.init), Signal::SIGKILL)?;
-        // The end of `init` is reported after that of all others.
-        loop {
-            match sys::next_change(true) {
-                Ok(Some((id, Change::Ended(_)))) if id == life.init => break,
-                Ok(change) => self.strays.extend(change),
-                Err(Errno::ECHILD) => break,
-                Err(error) => return Err(error.into()),
-            }
-        }
+        self.end_processes(life.init)?;
         self.tracer.threads.retain(|_, thread| thread.program != life.program);
         self.strays.retain(|(id, _)| self.tracer.threads.contains_key(id));
         self.tracer.forget(ProgramId(life.program))
+    }
+
+    fn end_processes(&mut self, init: pid_t) -> nix::Result<()> {
+        kill(Pid::from_raw(init), Signal::SIGKILL)?;
+        // The end of `init` is reported after that of all others.
+        loop {
+            match sys::next_change(true) {
+                Ok(Some((id, Change::Ended(_)))) if id == init => return Ok(()),
+                Err(Errno::ECHILD) => return Ok(()),
+                change => self.strays.extend(change?),
+            }
+        }
     }
 
     /// Kills the machine, and undoes the writes that it has not synced, as a power cut may.
@@ -317,9 +297,14 @@ impl Drop for Cluster {
 
 impl Step<'_> {
     fn apply(&mut self, input: MachineInput) -> nix::Result<()> {
+        if input != MachineInput::Time {
+            self.end_pauses();
+        }
         match input {
             MachineInput::Data { stream, .. } => self.end_handshake(stream, Handshake::Accepted),
-            MachineInput::Close { stream, .. } => self.end_handshake(stream, Handshake::Refused),
+            MachineInput::Close { stream, .. } => {
+                self.end_handshake(stream, Handshake::Failed(Errno::ECONNREFUSED))
+            }
             _ => {}
         }
         match input {
@@ -339,7 +324,7 @@ impl Step<'_> {
                 self.life.wires.emit(MachineOutput::Closed { stream, reset: true })
             }
             MachineInput::Data { stream, bytes } => {
-                self.life.wires.restart_silence(stream, self.life.now);
+                self.life.wires.hear(stream, self.life.now);
                 self.life.wires.send(stream, bytes);
                 Ok(())
             }

@@ -2,7 +2,8 @@
 
 use super::Step;
 use super::calls::pass;
-use super::waits::{Awaited, Parked, Spin};
+use super::spin::Spin;
+use super::waits::{Awaited, Parked};
 use crate::host::{Host, ProgramExit, ProgramId};
 use crate::tracer::BUSY_LIMIT;
 use crate::tracer::registers::Registers;
@@ -41,6 +42,7 @@ pub(super) struct Schedule {
     /// Whether a parked thread may have got a signal, or have been killed.
     pub may_have_signals: bool,
     pub has_had_signals: bool,
+    pub has_signalfd: bool,
     ticks: u32,
     /// How often a thread has blocked in the kernel in this step.
     blocks: u32,
@@ -92,10 +94,11 @@ impl Step<'_> {
             }
             match self.life.schedule.ready.pop_front() {
                 Some((id, turn)) => self.take_turn(id, turn)?,
+                None if self.fire_tcp_timers()? => {}
                 None => break,
             }
         }
-        let probe = self.send_probes()?;
+        let probe = self.next_tcp_timer();
         let parked = self.life.schedule.parked.iter().filter_map(|it| it.deadline);
         self.life.next_deadline = parked.chain(self.tracer_deadline()).chain(probe).min();
         Ok(Halt::Idle)
@@ -120,7 +123,10 @@ impl Step<'_> {
             if self.life.schedule.may_have_signals {
                 self.life.schedule.may_have_signals = self.wake_by_signal();
             }
-            self.wake_by_files()?;
+            // All threads with a signal go first, because only they may look at their `signalfd`.
+            if !(self.life.schedule.may_have_signals && self.life.schedule.has_signalfd) {
+                self.wake_by_files()?;
+            }
             if !self.life.schedule.ready.is_empty() || self.wake_by_deadline() {
                 return Ok(());
             }
@@ -187,7 +193,11 @@ impl Step<'_> {
             #[cfg(target_arch = "x86_64")]
             Change::Signal(libc::SIGSEGV) if crate::tracer::Tracer::reads_counter(id) == Ok(true) => {
                 // After a pause, the thread executes the instruction again.
-                if self.pause_if_spinning(id, None, 1) { Ok(false) } else { self.tracer.answer_counter(id) }
+                if self.pause_if_spinning(id, None, super::spin::Effort::Readings(1)) {
+                    Ok(false)
+                } else {
+                    self.tracer.answer_counter(id)
+                }
             }
             Change::Signal(signal) => self.tracer.handle_signal(id, signal),
         }
@@ -262,6 +272,7 @@ impl Step<'_> {
                 }
                 None if self.is_blocked(id) => {
                     self.life.schedule.in_kernel.push(id);
+                    self.life.schedule.spins.remove(&id);
                     self.life.schedule.blocks += 1;
                     // A thread that ends its process kills the others.
                     self.life.schedule.may_have_signals |=

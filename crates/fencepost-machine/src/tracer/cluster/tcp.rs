@@ -5,10 +5,12 @@
 use super::calls::{OpenFile, pass};
 use super::forks::Handle;
 use super::handshake::{self, Handshake};
+use super::tcp_timers::TimerOptions;
+use super::wires::Peer;
 use super::{Step, address_of, machine_at};
 use crate::cluster::{MachineId, MachineOutput, StreamId};
 use crate::host::{Socket, UncontrolledAction};
-use crate::tracer::descriptor::inode;
+use crate::tracer::descriptor::{Processes, inode};
 use crate::tracer::memory;
 use crate::tracer::network::socket::{self, Address};
 use crate::tracer::registers::Registers;
@@ -26,6 +28,13 @@ use std::os::fd::{AsRawFd, FromRawFd, OwnedFd};
 /// The ports for sockets that ask for none. The callers from other machines have those of the second range.
 const OWN_PORTS: std::ops::Range<u16> = 32_768..46_000;
 const CALLER_PORTS: std::ops::Range<u16> = 46_000..61_000;
+/// The options for the timers, each with Linux's default and the values that it accepts.
+const TIMER_OPTIONS: [(i32, i32, std::ops::RangeInclusive<i32>); 4] = [
+    (libc::TCP_KEEPIDLE, 7_200, 1..=32_767),
+    (libc::TCP_KEEPINTVL, 75, 1..=32_767),
+    (libc::TCP_KEEPCNT, 9, 1..=127),
+    (libc::TCP_USER_TIMEOUT, 0, 0..=i32::MAX),
+];
 const FLAGS: SockFlag = SockFlag::SOCK_NONBLOCK.union(SockFlag::SOCK_CLOEXEC);
 
 #[derive(Debug)]
@@ -38,8 +47,8 @@ pub(super) struct Sockets {
     gateway: OwnedFd,
     gateway_name: UnixAddr,
     ports: usize,
-    /// The inodes of the netlink sockets.
-    pub netlink: BTreeSet<u64>,
+    /// The inodes of the sockets that have timed out, until the program has got that error.
+    pub timed_out: BTreeSet<u64>,
     /// The inodes of the sockets whose handshake is pending.
     pub dialling: BTreeMap<StreamId, u64>,
 }
@@ -51,8 +60,9 @@ pub(super) struct Tcp {
     pub handshake: Option<Handshake>,
     /// The connections that a listener has not accepted yet; `None` for other sockets.
     backlog: Option<VecDeque<Connection>>,
-    /// The options of TCP and IP that the program has set. Only those for keep-alive have an effect.
+    /// The options of TCP and IP that the program has set. Only those for the timers have an effect.
     options: BTreeMap<(i32, i32), i32>,
+    timers: TimerOptions,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -61,10 +71,6 @@ struct Connection {
     to: SocketAddrV4,
     /// `None` for a connection within the machine.
     stream: Option<StreamId>,
-}
-
-fn unix_socket() -> nix::Result<OwnedFd> {
-    nix::sys::socket::socket(AddressFamily::Unix, SockType::Stream, FLAGS, None)
 }
 
 /// The real name of the listener with this inode.
@@ -79,8 +85,8 @@ fn listen_under_name(socket: &OwnedFd) -> nix::Result<UnixAddr> {
 }
 
 impl Sockets {
-    pub fn new() -> nix::Result<Sockets> {
-        let gateway = unix_socket()?;
+    pub fn new(processes: &Processes) -> nix::Result<Sockets> {
+        let gateway = processes.socket(AddressFamily::Unix, SockType::Stream)?;
         let gateway_name = listen_under_name(&gateway)?;
         Ok(Sockets {
             all: BTreeMap::new(),
@@ -88,7 +94,7 @@ impl Sockets {
             gateway,
             gateway_name,
             ports: 0,
-            netlink: BTreeSet::new(),
+            timed_out: BTreeSet::new(),
             dialling: BTreeMap::new(),
         })
     }
@@ -101,13 +107,8 @@ impl Sockets {
         self.all.entry(inode).or_default()
     }
 
-    /// The silence after which a socket sends a probe; `None` if it sends none.
-    pub fn keep_alive(&self, inode: u64) -> Option<Span> {
-        const DEFAULT_SECONDS: i32 = 7_200;
-        let options = &self.all.get(&inode)?.options;
-        options.get(&(libc::SOL_SOCKET, libc::SO_KEEPALIVE)).filter(|it| **it != 0)?;
-        let seconds = options.get(&(libc::IPPROTO_TCP, libc::TCP_KEEPIDLE)).unwrap_or(&DEFAULT_SECONDS);
-        Some(Span::from_secs(*seconds.max(&1) as u64))
+    pub fn timer_options(&self, inode: u64) -> TimerOptions {
+        self.all.get(&inode).map(|it| it.timers).unwrap_or_default()
     }
 
     fn next_port(&mut self, range: std::ops::Range<u16>) -> u16 {
@@ -153,30 +154,28 @@ impl Step<'_> {
                 unix.replace_call(id)?;
                 self.pass_until_return(id, call)
             }
-            (libc::AF_NETLINK, _) => self.pass_until_return(id, call),
             _ => pass(id),
         }
     }
 
     pub(super) fn finish_socket(&mut self, id: pid_t, call: &Registers, result: i64) -> nix::Result<()> {
-        let (sockets, new) = (&mut self.life.sockets, inode(id, result as i32));
-        match call.int(0) {
-            libc::AF_NETLINK => sockets.netlink.extend(new),
-            _ => sockets.all.extend(new.map(|inode| (inode, Tcp::default()))),
-        }
+        self.life.sockets.all.extend(inode(id, result as i32).map(|inode| (inode, Tcp::default())));
         call.finish_call(id, result)
     }
 
     pub(super) fn finish_accept(&mut self, id: pid_t, call: &Registers, accepted: i32) -> nix::Result<()> {
         self.program().socket_timeouts.inherit_from_listener(id, call, accepted.into());
         let sockets = &mut self.life.sockets.all;
-        let listener = inode(id, call.int(0)).and_then(|it| sockets.get_mut(&it));
+        let Some(listener) = inode(id, call.int(0)).and_then(|it| sockets.get_mut(&it)) else {
+            return Ok(());
+        };
         let Some(Connection { from: peer, to: own, stream }) =
-            listener.and_then(|it| it.backlog.as_mut()?.pop_front())
+            listener.backlog.as_mut().and_then(VecDeque::pop_front)
         else {
             return Ok(());
         };
-        let new = Tcp { own: Some(own), peer: Some(peer), ..Tcp::default() };
+        let (options, timers) = (listener.options.clone(), listener.timers);
+        let new = Tcp { own: Some(own), peer: Some(peer), options, timers, ..Tcp::default() };
         let Some(inode) = inode(id, accepted) else { return Ok(()) };
         sockets.insert(inode, new);
         if let Some(stream) = stream {
@@ -190,10 +189,13 @@ impl Step<'_> {
     pub(super) fn handle_socket_call(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
         let file = self.open(id, call, call.int(0))?;
         let (name, inode) = (name_of(call.number), file.status.st_ino);
-        let is_refused =
-            self.life.sockets.all.get(&inode).is_some_and(|it| it.handshake == Some(Handshake::Refused));
+        let error = match self.life.sockets.all.get(&inode).and_then(|it| it.handshake) {
+            _ if (name, call.int(1), call.int(2)) != ("getsockopt", libc::SOL_SOCKET, libc::SO_ERROR) => None,
+            Some(Handshake::Failed(error)) => Some(error),
+            _ => self.take_time_out(&file, false).err(),
+        };
         let is_for_kernel = name.ends_with("sockopt")
-            && !(is_refused && call.int(2) == libc::SO_ERROR)
+            && error.is_none()
             && call.int(1) == libc::SOL_SOCKET
             && !matches!(
                 call.int(2),
@@ -229,9 +231,9 @@ impl Step<'_> {
             "getpeername" => show(id, call, tcp.peer.ok_or(Errno::ENOTCONN)?, room()?)?,
             "setsockopt" => {
                 let value = memory::read(id, call.arguments[3]).map_or(0, i32::from_ne_bytes);
-                tcp.options.insert((call.int(1), call.int(2)), value);
+                tcp.set_option((call.int(1), call.int(2)), value)?;
             }
-            _ => tcp.show_option(id, call)?,
+            _ => tcp.show_option(id, call, error)?,
         }
         drop(file);
         call.skip_call(id, 0).map(|()| true)
@@ -292,7 +294,12 @@ impl Step<'_> {
             *self.streams += 1;
             let stream = StreamId(*self.streams);
             self.life.wires.emit(MachineOutput::Connect { stream, to: machine, port: to.port() })?;
-            self.life.wires.add(stream, end, handshake::fill(&file.copy)?)?;
+            self.life.wires.add(
+                stream,
+                end,
+                handshake::fill(&file.copy)?,
+                Peer::new(machine, self.life.now),
+            )?;
             self.life.sockets.dialling.insert(stream, origin.inode);
             self.life.sockets.get(origin.inode).handshake = Some(Handshake::Pending(stream));
             self.life.wires.set_their_end(stream, origin);
@@ -311,14 +318,15 @@ impl Step<'_> {
     }
 
     pub(super) fn connect_from(&mut self, stream: StreamId, from: MachineId, port: u16) -> nix::Result<()> {
-        let (sockets, end) = (&mut self.life.sockets, Handle::from(unix_socket()?));
+        let end = Handle::from(self.program().processes.socket(AddressFamily::Unix, SockType::Stream)?);
+        let (sockets, peer) = (&mut self.life.sockets, Peer::new(from, self.life.now));
         let from = SocketAddrV4::new(address_of(from), sockets.next_port(CALLER_PORTS));
         let to = SocketAddrV4::new(address_of(self.machine), port);
         match sockets.connect_to_listener(&end, Connection { from, to, stream: Some(stream) }) {
             Ok(()) => {
                 self.life.wires.emit(MachineOutput::Data { stream, bytes: Vec::new() })?;
-                self.life.wires.add(stream, end, 0)?;
-                self.life.wires.restart_silence(stream, self.life.now);
+                self.life.wires.add(stream, end, 0, peer)?;
+                self.life.wires.hear(stream, self.life.now);
                 Ok(())
             }
             Err(_) => self.life.wires.emit(MachineOutput::Closed { stream, reset: true }),
@@ -327,15 +335,37 @@ impl Step<'_> {
 }
 
 impl Tcp {
-    /// Answers `getsockopt`, with `SO_ERROR` only for a refused socket. A structure, such as that of `TCP_INFO`, is all zeros.
-    fn show_option(&self, id: pid_t, call: &Registers) -> nix::Result<()> {
+    fn option(&self, option: (i32, i32)) -> i32 {
+        let default =
+            TIMER_OPTIONS.iter().find(|it| option == (libc::IPPROTO_TCP, it.0)).map_or(0, |it| it.1);
+        self.options.get(&option).copied().unwrap_or(default)
+    }
+
+    fn set_option(&mut self, option: (i32, i32), value: i32) -> nix::Result<()> {
+        if TIMER_OPTIONS.iter().any(|it| option == (libc::IPPROTO_TCP, it.0) && !it.2.contains(&value)) {
+            return Err(Errno::EINVAL);
+        }
+        self.options.insert(option, value);
+        let [idle, interval, probes, limit] =
+            TIMER_OPTIONS.map(|it| self.option((libc::IPPROTO_TCP, it.0)) as u64);
+        self.timers = TimerOptions {
+            idle: (self.option((libc::SOL_SOCKET, libc::SO_KEEPALIVE)) != 0).then_some(Span::from_secs(idle)),
+            interval: Span::from_secs(interval),
+            probes: probes as u32,
+            user_timeout: (limit > 0).then_some(Span::from_millis(limit)),
+        };
+        Ok(())
+    }
+
+    /// Answers `getsockopt`. A structure, such as that of `TCP_INFO`, is all zeros.
+    fn show_option(&self, id: pid_t, call: &Registers, error: Option<Errno>) -> nix::Result<()> {
         const MAX_BYTES: u32 = 256;
         let value = match (call.int(1), call.int(2)) {
-            (libc::SOL_SOCKET, libc::SO_ERROR) => libc::ECONNREFUSED,
+            (libc::SOL_SOCKET, libc::SO_ERROR) => error.map_or(0, |it| it as i32),
             (libc::SOL_SOCKET, libc::SO_DOMAIN) => libc::AF_INET,
             (libc::SOL_SOCKET, libc::SO_PROTOCOL) => libc::IPPROTO_TCP,
             (libc::IPPROTO_IP, libc::IP_OPTIONS) => return memory::write(id, call.arguments[4], &[0; 4]),
-            option => self.options.get(&option).copied().unwrap_or(0),
+            option => self.option(option),
         };
         let length = u32::from_ne_bytes(memory::read(id, call.arguments[4])?).min(MAX_BYTES);
         let mut bytes = value.to_ne_bytes().to_vec();

@@ -4,24 +4,19 @@ use super::Step;
 use super::disk::SyncRequest;
 use super::forks::Handle;
 use super::schedule::Turn;
+use super::spin::{Effort, Spin};
 use crate::cluster::StreamId;
 use crate::tracer::registers::Registers;
 use crate::tracer::table::{FUTEX_OPERATION, name_of};
 use crate::tracer::thread::signal_sets;
 use crate::tracer::wait::Wait;
 use crate::tracer::{memory, sys};
-use fencepost_model::{Instant, Span};
+use fencepost_model::Instant;
 use libc::pid_t;
 use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use std::os::fd::AsFd;
 
-/// A thread pauses after this many clock readings without a wait. A yield counts as [`YIELD`] readings.
-const READINGS_PER_PAUSE: u32 = 1_024;
-const YIELD: u32 = 64;
-/// A pause lasts `1 / GROWTH` of the time since the thread last waited, within these bounds.
-const GROWTH: u64 = 20;
-const PAUSES: (Span, Span) = (Span::from_micros(1), Span::from_millis(10));
 /// The most descriptors of a `poll` or `select` that the tracer watches itself.
 const MAX_WATCHED: usize = 64;
 
@@ -56,13 +51,6 @@ pub(super) struct Futex {
     value: u32,
     bits: u32,
     is_shared: bool,
-}
-
-/// What a thread has done since it last waited.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Spin {
-    since: Instant,
-    readings: u32,
 }
 
 impl Parked {
@@ -103,24 +91,17 @@ impl Step<'_> {
         schedule.ready.len() - before
     }
 
-    /// Counts clock readings, and parks the thread if it has made many. Time would otherwise never pass for a
-    /// loop that waits for it. Returns whether the thread is parked.
-    pub(super) fn pause_if_spinning(&mut self, id: pid_t, call: Option<&Registers>, readings: u32) -> bool {
-        let now = self.life.now;
-        let spin = self.life.schedule.spins.entry(id).or_insert(Spin { since: now, readings: 0 });
-        spin.readings += readings;
-        if spin.readings <= READINGS_PER_PAUSE {
-            return false;
-        }
-        spin.readings = 0;
-        let until = now + Span(now.since(spin.since).0 / GROWTH).clamp(PAUSES.0, PAUSES.1);
+    /// Parks the thread if it has polled too often. Returns whether it is parked.
+    pub(super) fn pause_if_spinning(&mut self, id: pid_t, call: Option<&Registers>, effort: Effort) -> bool {
+        let spin = self.life.schedule.spins.entry(id).or_insert(Spin::new(self.life.now));
+        let Some(until) = spin.spend(effort, self.life.now) else { return false };
         self.park(id, None, Some(until), Awaited::Pause(call.copied().map(Box::new)));
         true
     }
 
     /// Ends a call that only lets other threads run.
     pub(super) fn yield_with(&mut self, id: pid_t, call: &Registers, result: i64) -> nix::Result<bool> {
-        if !self.pause_if_spinning(id, Some(call), YIELD) {
+        if !self.pause_if_spinning(id, Some(call), Effort::Poll) {
             self.give_way(id, Turn::Return(Box::new(*call), result))?;
         }
         Ok(false)
@@ -130,7 +111,7 @@ impl Step<'_> {
     pub(super) fn handle_wait(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
         let program = &self.tracer.programs[self.life.program];
         let Some(wait) = Wait::of(id, call, None, &program.clocks, self.life.now)? else {
-            return match self.pause_if_spinning(id, Some(call), YIELD) {
+            return match self.pause_if_spinning(id, Some(call), Effort::Poll) {
                 true => Ok(false),
                 false => sys::resume(id, 0).map(|()| true),
             };
@@ -162,6 +143,10 @@ impl Step<'_> {
         let thread = self.tracer.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
         wait.deadline = thread.polling.stretch(wait.deadline, now);
         wait.keep_deadline(thread.interrupted.take().as_deref(), now);
+        // A `signalfd` is ready only for its own process. A look by the tracer would take its event out of an epoll set.
+        let has_signal =
+            || self.life.schedule.has_signalfd && signal_sets(id, ["SigPnd:", "ShdPnd:"]) != [0, 0];
+        let awaited = awaited.filter(|it| !(matches!(it, Awaited::Files(_)) && has_signal()));
         if matches!(&awaited, Some(Awaited::Files(files)) if ready(files.iter())?.contains(&true)) {
             drop(awaited);
             return self.execute_ready(id, wait);
@@ -282,6 +267,13 @@ impl Step<'_> {
             self.tracer.threads.entry(id).and_modify(|thread| thread.interrupted = Some(wait));
         }
         Ok(())
+    }
+
+    /// Makes the pauses of busy loops due, so that they see an input at once.
+    pub(super) fn end_pauses(&mut self) {
+        let paused =
+            self.life.schedule.parked.iter_mut().filter(|it| matches!(it.awaited, Awaited::Pause(_)));
+        paused.for_each(|it| it.deadline = Some(self.life.now));
     }
 
     /// Wakes the thread whose deadline is the earliest, if it is due. Returns whether there is one.

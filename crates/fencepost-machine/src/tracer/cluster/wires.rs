@@ -1,7 +1,8 @@
 //! The tracer's ends of a machine's pipes and connections, and the outputs that come from them.
 
 use super::forks::Handle;
-use crate::cluster::{MachineOutput, StreamId};
+use super::tcp_timers::TcpTimers;
+use crate::cluster::{MachineId, MachineOutput, StreamId};
 use crate::host::{Socket, output_pipe};
 use crate::tracer::descriptor::Processes;
 use crate::tracer::sys;
@@ -59,10 +60,24 @@ struct Stream {
     unsent: VecDeque<u8>,
     /// The bytes at the start that are not the program's. They stay unread while the handshake is pending.
     filler: usize,
-    /// When the peer was last heard or probed; `None` during the handshake.
-    silent_since: Option<Instant>,
+    peer: Peer,
     has_peer_closed: bool,
     has_program_closed: bool,
+}
+
+/// The other end of a connection, as the timers of TCP know it.
+#[derive(Debug)]
+pub(super) struct Peer {
+    pub machine: MachineId,
+    pub timers: TcpTimers,
+    /// Whether the program has sent bytes that the timers have not counted yet.
+    pub has_new_bytes: bool,
+}
+
+impl Peer {
+    pub fn new(machine: MachineId, now: Instant) -> Peer {
+        Peer { machine, timers: TcpTimers::new(now), has_new_bytes: false }
+    }
 }
 
 impl Wires {
@@ -89,14 +104,14 @@ impl Wires {
         Ok((wires, [their_input.into(), their_output, their_errors]))
     }
 
-    pub fn add(&mut self, stream: StreamId, end: Handle, filler: usize) -> nix::Result<()> {
+    pub fn add(&mut self, stream: StreamId, end: Handle, filler: usize, peer: Peer) -> nix::Result<()> {
         self.readable.add(&*end, EpollEvent::new(EpollFlags::EPOLLIN | EpollFlags::EPOLLET, stream.0))?;
         let new = Stream {
             end,
             theirs: None,
             unsent: VecDeque::new(),
             filler,
-            silent_since: None,
+            peer,
             has_peer_closed: false,
             has_program_closed: false,
         };
@@ -120,14 +135,14 @@ impl Wires {
         self.streams.entry(stream).and_modify(|it| it.theirs = Some(socket));
     }
 
-    pub fn restart_silence(&mut self, stream: StreamId, now: Instant) {
-        self.streams.entry(stream).and_modify(|it| it.silent_since = Some(now));
+    pub fn hear(&mut self, stream: StreamId, now: Instant) {
+        self.streams.entry(stream).and_modify(|it| it.peer.timers.hear(now));
     }
 
-    /// The open streams, each with the inode of the program's end and the start of its silence.
-    pub fn silences(&self) -> impl Iterator<Item = (StreamId, u64, Instant)> {
-        let open = self.streams.iter().filter(|(_, it)| !it.has_program_closed);
-        open.filter_map(|(id, it)| Some((*id, it.theirs?.inode, it.silent_since?)))
+    /// The streams that the program has, each with the inode of its end.
+    pub fn peers(&mut self) -> impl Iterator<Item = (StreamId, u64, &mut Peer)> {
+        let open = self.streams.iter_mut().filter(|(_, it)| !it.has_program_closed);
+        open.filter_map(|(id, it)| Some((*id, it.theirs?.inode, &mut it.peer)))
     }
 
     pub fn send_line(&mut self, line: String) {
@@ -256,6 +271,7 @@ impl Wires {
                 Err(Errno::EINTR) => {}
                 Ok(length @ 1..) => {
                     self.amounts.sent += length;
+                    stream.peer.has_new_bytes = true;
                     let new = &self.buffer[..length];
                     match self.outputs.last_mut() {
                         Some(MachineOutput::Data { stream, bytes }) if *stream == id => bytes.extend(new),

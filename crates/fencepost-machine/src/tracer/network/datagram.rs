@@ -8,9 +8,10 @@ use crate::tracer::memory::{self, Message};
 use crate::tracer::registers::Registers;
 use libc::pid_t;
 use nix::errno::Errno;
-use nix::sys::socket::{MsgFlags, sendto};
+use nix::sys::socket::{AddressFamily, MsgFlags, SockType, SockaddrStorage, bind, sendto};
 use std::collections::btree_map::Entry;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, UdpSocket};
+use std::os::fd::AsRawFd;
 
 const MAX_DATAGRAM_BYTES: u64 = 1 << 18;
 const MAX_UDP_BYTES: usize = 65_507;
@@ -38,7 +39,10 @@ impl Network {
         processes: &Processes,
     ) -> nix::Result<()> {
         let Some(port) = self.real_datagram_port(to, processes) else { return Ok(()) };
-        self.stand_in(from, false)?.send_to(bytes, (Ipv4Addr::LOCALHOST, port)).map(drop).map_err(errno)
+        self.stand_in(from, false, processes)?
+            .send_to(bytes, (Ipv4Addr::LOCALHOST, port))
+            .map(drop)
+            .map_err(errno)
     }
 
     pub(super) fn send_datagrams(&mut self, call: &mut Call) -> nix::Result<Action> {
@@ -92,10 +96,11 @@ impl Network {
                     }
                     // One socket is really on `::1` and the other on 127.0.0.1, so the tracer relays the datagram.
                     let port = self.bound.get(&socket.inode).map_or(from, |sender| sender.asked.port());
-                    let relay = self.stand_in(SocketAddr::new(to.ip(), port), own.is_on_ipv6)?;
+                    let relay =
+                        self.stand_in(SocketAddr::new(to.ip(), port), own.is_on_ipv6, call.processes)?;
                     relay.send_to(&bytes, (loopback(own.is_on_ipv6), own.real_port)).map_err(errno)?;
                 } else if let Some(reply) = self.names.answer(&bytes) {
-                    self.stand_in(to, is_on_ipv6)?
+                    self.stand_in(to, is_on_ipv6, call.processes)?
                         .send_to(&reply, (loopback(is_on_ipv6), from))
                         .map_err(errno)?;
                 } else {
@@ -114,10 +119,20 @@ impl Network {
     }
 
     /// The socket that stands in for this address. It sends the replies to DNS queries.
-    pub(super) fn stand_in(&mut self, address: SocketAddr, is_on_ipv6: bool) -> nix::Result<&UdpSocket> {
+    pub(super) fn stand_in(
+        &mut self,
+        address: SocketAddr,
+        is_on_ipv6: bool,
+        processes: &Processes,
+    ) -> nix::Result<&UdpSocket> {
         Ok(match self.stand_ins.entry((address, is_on_ipv6)) {
             Entry::Occupied(known) => known.into_mut(),
-            Entry::Vacant(new) => new.insert(UdpSocket::bind((loopback(is_on_ipv6), 0)).map_err(errno)?),
+            Entry::Vacant(new) => {
+                let family = if is_on_ipv6 { AddressFamily::Inet6 } else { AddressFamily::Inet };
+                let socket = processes.socket(family, SockType::Datagram)?;
+                bind(socket.as_raw_fd(), &SockaddrStorage::from(SocketAddr::new(loopback(is_on_ipv6), 0)))?;
+                new.insert(socket.into())
+            }
         })
     }
 

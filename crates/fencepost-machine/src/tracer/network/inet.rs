@@ -251,7 +251,7 @@ impl Network {
         let is_on_ipv6 = self.is_on_ipv6(&call.socket);
         let port = match own.filter(|own| own.is_on_ipv6 == is_on_ipv6) {
             Some(own) => own.real_port,
-            None => self.stand_in(to, is_on_ipv6)?.local_addr().map_err(errno)?.port(),
+            None => self.stand_in(to, is_on_ipv6, call.processes)?.local_addr().map_err(errno)?.port(),
         };
         connect(call.socket.raw(), &call.socket.loopback_of(is_on_ipv6, port))?;
         self.dialled.insert(call.socket.inode, Dialled { address: to, goes_to_caller: false });

@@ -95,3 +95,21 @@ fn a_power_cut_keeps_what_was_written_back() {
     world.cluster.lose_unsynced(machine).unwrap();
     assert_eq!(std::fs::read(world.cluster.real_folder(machine).join("f")).unwrap(), b"old");
 }
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn tmp_is_private_except_for_what_the_command_names() {
+    let [project, other] = [(); 2].map(|()| tempfile::tempdir_in("/tmp").unwrap());
+    std::fs::write(project.path().join("file"), "real\n").unwrap();
+    let (path, name) = (project.path().display(), other.path().file_name().unwrap().display());
+    let script = format!(
+        "cat {path}/file; touch {path}/new 2>&- || echo read-only; cd /tmp; echo own >> {name}; cat {name}"
+    );
+    let mut world = World::new(1, &["one", "two"]);
+    for machine in [0, 1, 0] {
+        world.start(machine, &crate::bash(&script));
+    }
+    assert_eq!(world.printed(0), "real\nread-only\nown\nreal\nread-only\nown\nown\n");
+    assert_eq!(world.printed(1), "real\nread-only\nown\n");
+    assert_eq!([project, other].map(|it| it.path().read_dir().unwrap().count()), [1, 0]);
+}

@@ -3,7 +3,7 @@
 use super::world::{SECOND, World};
 use crate::{bash, python};
 use fencepost_machine::host::{ProgramCommand, ProgramExit, UncontrolledAction, short_sleep};
-use fencepost_machine::{ClockReading, Cluster, MachineOutput};
+use fencepost_machine::{ClockReading, Cluster, MachineInput, MachineOutput};
 use fencepost_model::StopFlag;
 use std::io::ErrorKind;
 
@@ -99,4 +99,30 @@ while True: pass";
     assert_eq!(error.unwrap_err().kind(), ErrorKind::Interrupted);
     drop(cluster);
     assert!(!is_running(&word) && !folder.exists());
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_loop_that_polls_makes_few_turns_and_sees_an_input_at_once() {
+    for poll in [
+        "select.select([0], [], [], 0)[0]",
+        "events.poll(0)",
+        "files.poll(0)",
+        "sys.stdin.buffer.raw.read(1)",
+    ] {
+        let script = format!(
+            "
+import select
+events, files, turns = select.epoll(), select.poll(), 0
+events.register(0, select.EPOLLIN), files.register(0, select.POLLIN), os.set_blocking(0, False)
+while not {poll}: turns += 1
+print(turns)"
+        );
+        let mut world = World::new(1, &["solo"]);
+        world.start(0, &python(&script));
+        world.run_for(5 * SECOND);
+        world.step(0, MachineInput::Line("go".into()));
+        let turns: u32 = world.printed(0).trim().parse().expect(poll);
+        assert!((500..10_000).contains(&turns), "{poll}: {turns}");
+    }
 }

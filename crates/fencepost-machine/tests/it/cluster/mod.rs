@@ -1,6 +1,7 @@
 //! Runs small programs as the machines of a cluster.
 
 mod disk;
+mod like_linux;
 mod limits;
 mod network;
 mod repeats;

@@ -138,7 +138,7 @@ signal.signal(signal.SIGALRM, lambda *_: None), signal.alarm(1)
 create_connection(('silent', 80)).send(b'hi'), show('connected')";
     let (machine, clocks) = (world.machines[0], |mono| ClockReading { mono, wall: 0 });
     let mut outputs = world.cluster.start(machine, &python(script), clocks(0)).unwrap();
-    while let Some(at) = world.cluster.next_deadline(machine) {
+    while let Some(at) = world.cluster.next_deadline(machine).filter(|at| *at < 9 * SECOND) {
         outputs.extend(world.cluster.step(machine, clocks(at), MachineInput::Time).unwrap());
     }
     let Some(&MachineOutput::Connect { stream, .. }) = outputs.last() else { panic!("{outputs:?}") };
@@ -164,10 +164,10 @@ entry = POINTER(Entry)()
 CDLL(None).getifaddrs(byref(entry))
 while entry:
     address = entry[0].address
-    print(entry[0].name.decode(), *(address[4:8] if address else []))
+    if address and address[0] == AF_INET: print(entry[0].name.decode(), *address[4:8])
     entry = entry[0].next";
     world.start(1, &python(script));
-    assert_eq!(world.printed(1), "lo\neth0\nlo 127 0 0 1\neth0 10 77 0 2\n");
+    assert_eq!(world.printed(1), "lo 127 0 0 1\neth0 10 77 0 2\n");
 }
 
 #[test]
