@@ -16,6 +16,7 @@ mod narrative;
 mod program_log;
 mod proof;
 pub(crate) mod recorded_run;
+mod server_account;
 mod stepper;
 mod steps;
 mod svg;

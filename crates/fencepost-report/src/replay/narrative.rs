@@ -41,6 +41,7 @@ pub(super) fn sentences(run: &RecordedRun<'_>) -> Vec<String> {
         sentences.push(format!("{} more events are left out.", thousands(more as u64)));
     }
     sentences.extend(super::total_loss::total_loss(run));
+    sentences.extend(super::server_account::sentences(run));
     sentences
 }
 
