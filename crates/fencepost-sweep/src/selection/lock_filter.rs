@@ -36,7 +36,8 @@ pub(crate) fn keep<'a>(
 }
 
 /// Adds the locks to every scenario that the list names or that are the user's own, unless a scenario file has them. Each
-/// gets a second variant whose resource checks its tokens, if it has any. Only locks that `may_join` are added.
+/// gets a second variant whose resource checks its tokens, if it has any. Only locks that `may_join` are added. A real
+/// system joins each scenario that lacks it, whatever the others have.
 pub(crate) fn add_guests(
     catalogue: &Catalogue,
     selection: &mut Selection,
@@ -48,11 +49,21 @@ pub(crate) fn add_guests(
     let listed = list.into_iter().flat_map(entries).map(|entry| entry.strip_suffix(FENCED).unwrap_or(entry));
     let listed = listed.map(|lock| if catalogue.is_real(lock) { catalogue.lock_name(lock) } else { lock });
     let in_files = || selection.scenarios.iter().flat_map(|chosen| chosen.scenario.own_variants());
-    let guests = own
-        .chain(listed)
-        .filter(|lock| may_join(lock) && !in_files().any(|variant| selects(catalogue, lock, variant)));
-    let names: Vec<String> = guests.flat_map(|lock| [lock.to_owned(), format!("{lock}{FENCED}")]).collect();
+    let is_missing = |lock: &str| !in_files().any(|variant| selects(catalogue, lock, variant));
+    let guests =
+        own.chain(listed).filter(|lock| may_join(lock) && (catalogue.is_real(lock) || is_missing(lock)));
+    let guests: Vec<String> = guests.map(str::to_owned).collect();
     for chosen in &mut selection.scenarios {
+        let present = || {
+            chosen
+                .scenario
+                .own_variants()
+                .iter()
+                .chain(chosen.variants().filter(|it| it.descriptor.is_real()))
+        };
+        let lacking =
+            guests.iter().filter(|lock| !present().any(|variant| selects(catalogue, lock, variant)));
+        let names: Vec<String> = lacking.flat_map(|lock| [lock.clone(), format!("{lock}{FENCED}")]).collect();
         let known = chosen.scenario.variants.len();
         chosen.scenario = with_guests(catalogue, chosen.scenario.clone(), &names);
         chosen.variants.extend(known..chosen.scenario.variants.len());

@@ -77,8 +77,7 @@ impl Selection {
         request: &RunRequest,
     ) -> Result<Selection, Refused> {
         let mut selection = Selection::unfiltered(catalogue, index, request)?;
-        let selected: Vec<&str> = selection.variants().map(|(_, variant)| variant.descriptor.name).collect();
-        let may_join = |lock: &str| catalogue.is_real(lock) && !selected.contains(&lock);
+        let may_join = |lock: &str| catalogue.is_real(lock);
         lock_filter::add_guests(catalogue, &mut selection, request.lock.as_deref(), may_join);
         selection.filtered(catalogue, request)
     }
