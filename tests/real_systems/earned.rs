@@ -47,3 +47,36 @@ fn a_run_needs_contention_and_a_hand_over() {
         .write("scenarios/case.toml", project.read("scenarios/case.toml").replace("count = 2", "count = 1"));
     project.run("run case").expect(2, &["UNCLEAR", "no running client asked"]);
 }
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn keep_alive_frees_the_lock_of_a_silent_machine_and_not_of_a_paused_process() {
+    let replay = |fault: &str, hold: &str| {
+        let rest = format!(
+            "[workload]\nhold = '6s'\npatience = '20s'\n[[fault]]\nat = '100ms'\n{fault} = {{ who = 'holder', hold = '{hold}' }}"
+        );
+        let project = toy("none", &rest);
+        project.write("scenarios/case.toml", project.read("scenarios/case.toml").replace("'5s'", "'10s'"));
+        project.write("systems/session.py", include_str!("session.py"));
+        let file = "servers = 1\nleader = 'leading'\nserver = 'python3 -S session.py'\nclient = 'python3 -S session.py {hosts}'";
+        project.write("systems/toy.toml", file);
+        project.run("replay case/toy@0")
+    };
+    for fault in ["partition", "suspend"] {
+        let story = unwrapped(&replay(fault, "4s").expect(1, &["exclusive-belief"]));
+        assert!(
+            story.contains("node-1 was the leader") && story.contains("`a session has [31mended`"),
+            "{story}"
+        );
+    }
+    replay("partition", "1500ms").expect(0, &[]);
+    replay("pause", "4s").expect(0, &[]);
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_system_joins_each_scenario_that_lacks_it() {
+    toy("none", "")
+        .run("run case without-faults --seeds 1 --lock real-toy")
+        .expect(0, &["3 results as expected"]);
+}

@@ -117,3 +117,16 @@ fn all_runs_begin_with_the_same_prepared_folder() {
     assert!(first.len() >= 2 && first[0].ends_with(" 700") && first[0].len() > 30, "{first:?}");
     assert!(first.iter().chain(&shown(1)).all(|it| *it == first[0]), "{first:?}");
 }
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_system_that_needs_the_real_user_and_tmp_gets_them() {
+    let (project, other) = (toy("none", ""), tempfile::tempdir_in("/tmp").unwrap());
+    let user = std::os::unix::fs::MetadataExt::uid(&other.path().metadata().unwrap());
+    project.write(
+        "systems/check.sh",
+        format!("test $(id -u) = {user} -a -d {0} -a ! -w {0}", other.path().display()),
+    );
+    project.write("systems/toy.toml", system_file("none").replace("server = '", "server = 'sh check.sh && "));
+    project.run("run case").expect(0, &[]);
+}

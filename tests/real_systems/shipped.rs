@@ -28,6 +28,53 @@ fn etcd_and_zookeeper_lose_no_update_with_a_token() {
     run("fenced-mixed-faults", "real-etcd,real-zookeeper", &seeds(2, 100).to_string());
 }
 
+#[test]
+#[ignore = "needs tracing, examples, redis-server, postgres"]
+fn redis_cluster_and_postgres_grant_twice_in_a_split_brain() {
+    run("split-brain", "real-redis-cluster,real-postgres", "5");
+}
+
+#[test]
+#[ignore = "needs tracing, examples, redis-server"]
+fn a_held_lock_moves_with_its_slot() {
+    let args = "replay systems/scenarios/slot-moves.toml/real-redis-resharding@0 --log";
+    // redis-cli prints a dot for each key that it moves.
+    CommandOutput::of(&mut command_in(ROOT, BINARY, args))
+        .expect(0, &["10.77.0.1:6379: .", "10.77.0.2:6379: ."]);
+}
+
+#[test]
+#[ignore = "needs --long, tracing, examples, etcd, kube-apiserver"]
+fn a_paused_leader_of_kubernetes_goes_on_leading() {
+    run("holder-pauses", "real-kubernetes", "2");
+}
+
+#[test]
+#[ignore = "needs tracing, examples, etcd"]
+fn a_shipped_system_runs_in_an_empty_folder() {
+    let project = TempProject::new();
+    for lock in ["systems/etcd.toml", "real-etcd"] {
+        project
+            .run(&format!("run without-faults --seeds 1 --lock raft,{lock}"))
+            .expect(0, &["real-etcd-fenced"]);
+    }
+}
+
+#[test]
+fn each_system_of_the_clone_ships_unless_a_file_takes_its_name() {
+    let project = TempProject::new();
+    let listed = project.run("list locks").expect(0, &[]);
+    for entry in std::fs::read_dir(format!("{ROOT}/systems")).unwrap() {
+        let file = entry.unwrap().file_name().into_string().unwrap();
+        if let Some(name) = file.strip_suffix(".toml").filter(|it| !it.starts_with("tokio-")) {
+            assert!(listed.contains(&format!("real-{name} ")), "{name}: {listed}");
+        }
+    }
+    assert!(!project.path(".fencepost/shipped").exists());
+    project.write("systems/etcd.toml", "client = 'mine'");
+    project.run("run pause --lock real-etcd").expect(254, &["systems/etcd.toml"]);
+}
+
 fn starter_works(language: &str) {
     let project = TempProject::new();
     let text =

@@ -2,9 +2,10 @@
 
 use crate::file::SystemFile;
 use crate::programs::{LAST_LINES, Stop};
+use crate::shipped;
 use fencepost_model::{ProgramFailure, UnclearReason};
 use nix::fcntl::{Flock, FlockArg};
-use std::fs::File;
+use std::fs::{File, create_dir_all};
 use std::io::{self, Read};
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -18,7 +19,14 @@ const FIND: &str =
 
 pub(crate) type Installed = Result<(), UnclearReason>;
 
-pub(crate) fn install(file: &SystemFile, folder: &Path) -> Installed {
+pub(crate) fn install(file: &SystemFile, folder: &Path, is_shipped: bool) -> Installed {
+    if is_shipped {
+        let unpacked =
+            create_dir_all(folder).and_then(|()| take_turn(folder)).and_then(|_turn| shipped::unpack(folder));
+        unpacked.map_err(|error| {
+            failure(format!("`{}` cannot be written: {error}", folder.display()), Vec::new())
+        })?;
+    }
     let cannot_start = |error| Err(failure(format!("`sh` did not start: {error}"), Vec::new()));
     find_programs(file, folder).unwrap_or_else(cannot_start)?;
     file.build.as_ref().map_or(Ok(()), |command| build(command, folder).unwrap_or_else(cannot_start))
@@ -44,9 +52,13 @@ fn find_programs(file: &SystemFile, folder: &Path) -> io::Result<Installed> {
     Ok(Ok(()))
 }
 
+/// Locks a folder, because the systems in it may write the same files.
+fn take_turn(folder: &Path) -> io::Result<Flock<File>> {
+    Ok(Flock::lock(File::open(folder)?, FlockArg::LockExclusive).map_err(|(_, error)| error)?)
+}
+
 fn build(command: &str, folder: &Path) -> io::Result<Installed> {
-    // The systems in a folder may build the same files.
-    let _turn = Flock::lock(File::open(folder)?, FlockArg::LockExclusive).map_err(|(_, error)| error)?;
+    let _turn = take_turn(folder)?;
     let mut child = shell(&format!("exec 2>&1\n{command}"), folder).stdout(Stdio::piped()).spawn()?;
     let (mut output, mut end) = (child.stdout.take().expect("the output is piped"), Vec::new());
     while output.by_ref().take(KEPT_BYTES as u64).read_to_end(&mut end)? > 0 {

@@ -30,9 +30,11 @@ mod programs;
 mod promises;
 mod protocol;
 mod run;
+mod shipped;
 mod streams;
 mod system;
 mod warm_up;
 
 pub use file::{FileMistake, SYSTEM_FORMAT, SystemFile};
+pub use shipped::SHIPPED_SYSTEMS;
 pub use system::RealSystem;

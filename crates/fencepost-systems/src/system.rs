@@ -6,6 +6,7 @@ use crate::install::{Installed, install};
 use crate::prepare::PreparedFolders;
 use crate::promises;
 use crate::run::Run;
+use crate::shipped;
 use fencepost_lock::AnyLock;
 use fencepost_model::{Descriptor, Plan, Roster, Span};
 use fencepost_sim::{
@@ -20,6 +21,7 @@ pub struct RealSystem {
     pub(crate) file: SystemFile,
     /// The folder of the file, in which its commands run.
     pub(crate) folder: PathBuf,
+    is_shipped: bool,
     pub(crate) settle: Span,
     pub(crate) prepared: PreparedFolders,
     descriptor: Descriptor,
@@ -36,12 +38,18 @@ impl RealSystem {
         let (settle, stated) = (file.settle()?, promises::read(&file)?);
         let descriptor = descriptor(name, &file, &stated).ok_or_else(too_many)?;
         let (prepared, installed) = Default::default();
-        Ok(RealSystem { file, folder, settle, prepared, descriptor, stated, installed })
+        Ok(RealSystem { file, folder, is_shipped: false, settle, prepared, descriptor, stated, installed })
+    }
+
+    /// Marks a system as one of [`SHIPPED_SYSTEMS`](crate::SHIPPED_SYSTEMS). Its first run writes their files below its folder.
+    #[must_use]
+    pub fn shipped(self) -> RealSystem {
+        RealSystem { folder: shipped::folder_in(&self.folder), is_shipped: true, ..self }
     }
 
     /// At the first call, looks for the programs that the system needs, and runs the command `build`.
     pub(crate) fn install(&self) -> Installed {
-        self.installed.get_or_init(|| install(&self.file, &self.folder)).clone()
+        self.installed.get_or_init(|| install(&self.file, &self.folder, self.is_shipped)).clone()
     }
 }
 

@@ -1,4 +1,5 @@
-//! Adds real systems to the catalogue: the files in the folder `systems`, and those that `--lock` names by their path.
+//! Adds real systems to the catalogue: the files in the folder `systems`, those that `--lock` names by their path, and
+//! the shipped ones whose names are still free.
 
 use crate::command::Command;
 use crate::output::print_stderr;
@@ -6,7 +7,7 @@ use crate::toml_format;
 use fencepost_model::Descriptor;
 use fencepost_scenario::{Diagnostic, Diagnostics};
 use fencepost_sweep::{Catalogue, Refused, TextFile};
-use fencepost_systems::{FileMistake, RealSystem, SYSTEM_FORMAT};
+use fencepost_systems::{FileMistake, RealSystem, SHIPPED_SYSTEMS, SYSTEM_FORMAT};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -14,6 +15,8 @@ use std::path::{Path, PathBuf};
 pub(crate) const SYSTEM_FOLDER: &str = "systems";
 /// Holds a link to each file that was named elsewhere, so that `replay` and `shrink` find its system by name.
 const LINK_FOLDER: &str = ".fencepost/systems";
+/// Holds the clients of the shipped systems, once one of them has run.
+const SHIPPED_FOLDER: &str = ".fencepost/shipped";
 
 const HELP: &str = "`fencepost new system NAME` writes a system file to start from";
 
@@ -34,10 +37,14 @@ pub(crate) fn add_systems(mut catalogue: Catalogue, command: &Command) -> Result
     }
     let listed: Vec<&str> = listed.iter().flat_map(|list| list.split(',')).map(str::trim).collect();
     for typed in &listed {
-        if let Some(name) = Descriptor::name_of_system_file(typed) {
-            add_typed(&mut all, name, typed)?;
+        match Descriptor::name_of_system_file(typed) {
+            // The path outranks a link to another file of this name.
+            Some(name) if shipped_file(typed).is_some() => drop(all.remove(&name)),
+            Some(name) => add_typed(&mut all, name, typed)?,
+            None => {}
         }
     }
+    let taken = Vec::from_iter(all.keys().cloned());
     for (name, Found { path, typed }) in all {
         if catalogue.system(&name).is_some() && typed.is_empty() {
             continue;
@@ -59,7 +66,29 @@ pub(crate) fn add_systems(mut catalogue: Catalogue, command: &Command) -> Result
             }
         }
     }
-    Ok(catalogue)
+    Ok(add_shipped(catalogue, &taken, &listed))
+}
+
+fn add_shipped(mut catalogue: Catalogue, taken: &[String], listed: &[&str]) -> Catalogue {
+    let folder = std::env::current_dir().unwrap_or_default().join(SHIPPED_FOLDER);
+    for (file, text) in SHIPPED_SYSTEMS {
+        let is_free = |name: &String| !taken.contains(name) && catalogue.system(name).is_none();
+        // Parsing fails only if the user's own systems leave no room.
+        if let Some(name) = Descriptor::name_of_system_file(file).filter(is_free)
+            && let Ok(system) = parse(&name, file, text, folder.clone())
+        {
+            let typed = listed.iter().filter(|it| shipped_file(it) == Some(file)).map(|it| (*it).to_owned());
+            catalogue = catalogue.with_real_system(system.shipped(), &Vec::from_iter(typed));
+        }
+    }
+    catalogue
+}
+
+/// The shipped file that has this path in a clone; `None` if there is none, or if the path exists here.
+fn shipped_file(typed: &str) -> Option<&'static str> {
+    let path = Path::new(typed.trim_start_matches("./"));
+    let mut files = SHIPPED_SYSTEMS.iter().map(|(file, _)| *file);
+    files.find(|file| path == Path::new(SYSTEM_FOLDER).join(file) && path.symlink_metadata().is_err())
 }
 
 /// The locks on the command line; `None` for a command that has no use for real systems.
@@ -88,6 +117,7 @@ fn is_scenario_file(path: &str) -> bool {
         line.split('=').next().is_some_and(|key| key.trim().trim_matches(['"', '\'']) == "client")
     };
     path.ends_with(".toml")
+        && shipped_file(path).is_none()
         && !TextFile::SYSTEM.read(path).is_ok_and(|text| text.split(['\r', '\n']).any(is_client))
 }
 
@@ -136,11 +166,15 @@ fn read(catalogue: &Catalogue, name: &str, path: &Path) -> Result<RealSystem, Re
     let unreadable = |error| Refused::unreadable(path, error, HELP);
     // A carriage return would become part of a command that has several lines.
     let text = TextFile::SYSTEM.read(path).map_err(unreadable)?.replace("\r\n", "\n");
-    let text = &*toml_format::check(shown, &text, SYSTEM_FORMAT)?;
-    let file =
-        toml::from_str(text).map_err(|error| toml_format::mistake((shown, text), &error, "system", HELP))?;
     let mut folder = fs::canonicalize(path).map_err(unreadable)?;
     folder.pop();
+    parse(name, shown, &text, folder)
+}
+
+fn parse(name: &str, shown: &str, text: &str, folder: PathBuf) -> Result<RealSystem, Refused> {
+    let text = &*toml_format::check(shown, text, SYSTEM_FORMAT)?;
+    let file =
+        toml::from_str(text).map_err(|error| toml_format::mistake((shown, text), &error, "system", HELP))?;
     RealSystem::new(name, folder, file).map_err(|FileMistake { span, message, help, .. }| {
         let mistake = Diagnostic { code: "system", span, message, label: "here".to_owned(), help };
         Refused::Diagnostics(vec![Diagnostics::one(shown, text, mistake)])

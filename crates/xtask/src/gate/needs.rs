@@ -49,10 +49,12 @@ impl Needs {
         for (test, reason) in ignored.iter().cloned() {
             let needs = reason.strip_prefix("needs ").ok_or_else(|| format!("{test} is switched off"))?;
             let (long, needs): (Vec<&str>, Vec<&str>) = needs.split(", ").partition(|need| *need == LONG);
-            let unmet = self.unmet(root, &needs).map_err(|error| format!("{test}: {error}"))?;
-            if !long.is_empty() && !is_long {
+            if !long.is_empty() && !is_long && needs.iter().all(|need| is_known(need)) {
                 selection.long.push(test);
-            } else if unmet.is_empty() {
+                continue;
+            }
+            let unmet = self.unmet(root, &needs).map_err(|error| format!("{test}: {error}"))?;
+            if unmet.is_empty() {
                 selection.runnable.push(test);
             } else {
                 selection.not_run.push((test, unmet.join(", ")));
@@ -65,6 +67,10 @@ impl Needs {
     pub fn cures(&self) -> String {
         self.0.iter().filter_map(|(need, cure)| Some(format!("{need:<14} {}\n", cure.as_ref()?))).collect()
     }
+}
+
+fn is_known(need: &str) -> bool {
+    ["tracing", EXAMPLES].contains(&need) || tools::known(need).is_some()
 }
 
 fn problem(root: &Path, need: &str) -> Result<Option<String>, String> {

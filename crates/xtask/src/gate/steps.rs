@@ -75,7 +75,14 @@ pub const STEPS: &[(&str, StepAction)] = &[
     ("documentation", StepAction::Cargo(Madsim, &["doc", "--workspace", "--no-deps"])),
 ];
 
-pub const SCRIPTS: [&str; 3] = [".ci/run", "crates/xtask/src/tools/unpack.sh", "systems/rust/install.sh"];
+pub const SCRIPTS: [&str; 6] = [
+    ".ci/run",
+    "systems/go/build.sh",
+    "systems/servers/postgres.sh",
+    "systems/servers/redis-cluster.sh",
+    "crates/xtask/src/tools/unpack.sh",
+    "systems/rust/install.sh",
+];
 
 /// Subcommands of cargo that need a component of the toolchain, each with its name for `rustup component add`.
 pub const COMPONENTS: [(&str, &str); 2] = [("fmt", "rustfmt"), ("clippy", "clippy")];

@@ -11,7 +11,7 @@ pub const TOOLS: &[&str] = &["shell", "python3", "go", "node", "npm", "javac"];
 /// The folders that the installation, or the first run of a system, creates.
 pub const BUILT: [&str; 3] = ["systems/python/.venv", "systems/go/bin", "systems/rust/bin"];
 
-const INSTALL: [&str; 2] = ["sh systems/python/install.sh", "go -C systems/go build -o bin/ ./cmd/..."];
+const INSTALL: [&str; 2] = ["sh systems/python/install.sh", "sh systems/go/build.sh ..."];
 
 /// Begins each check. The linters are those of the example services.
 const PRELUDE: &str = "PATH=\"$PWD/examples/services/django/.venv/bin:$PWD/examples/services/express/node_modules/.bin:$PATH\"

@@ -6,7 +6,7 @@ pub struct Tool {
     pub name: &'static str,
     /// A shell command that prints the tool's version or location, and fails unless the tool is fully installed.
     pub probe: &'static str,
-    /// The Debian packages that contain the tool, separated by spaces.
+    /// The Debian packages that contain the tool, separated by spaces; empty if Debian has none.
     pub packages: &'static str,
     pub private: Private,
 }
@@ -38,6 +38,7 @@ pub const TOOLS: &[Tool] = &[
     tool("redis-server", "redis-server --version", "redis-server", Debian),
     tool("promtool", "promtool --version", "prometheus", Debian),
     tool("etcd", "etcd --version", "etcd-server", Debian),
+    tool("kube-apiserver", "kube-apiserver --version", "", Conda("kubernetes-server")),
     // Debian installs ZooKeeper, PostgreSQL and MariaDB outside a user's `PATH`.
     tool("zookeeper", "test -f /usr/share/java/zookeeper.jar && command -v java", "zookeeper", Impossible),
     tool(

@@ -37,7 +37,7 @@ impl Tools {
                 |tool| if let Private::Conda(package) = tool.private { Some(package) } else { None },
                 private::install_conda,
             ),
-            (|tool| Some(tool.packages), system::install),
+            (|tool| Some(tool.packages).filter(|it| !it.is_empty()), system::install),
         ];
         if process::is_ci() {
             sources.rotate_right(1);
@@ -57,9 +57,11 @@ impl Tools {
     pub fn problem(&self, names: &[&str]) -> Option<String> {
         let missing: Vec<&str> = names.iter().copied().filter(|name| self.version(name).is_none()).collect();
         let packages: Vec<&str> = missing.iter().map(|name| tool(name).packages).collect();
-        (!missing.is_empty()).then(|| {
-            format!("needs {} (on Debian: apt-get install {})", missing.join(" and "), packages.join(" "))
-        })
+        let cure = match packages.contains(&"") {
+            true => "from conda-forge, so install micromamba".to_owned(),
+            false => format!("on Debian: apt-get install {}", packages.join(" ")),
+        };
+        (!missing.is_empty()).then(|| format!("needs {} ({cure})", missing.join(" and ")))
     }
 
     /// The version of a tool; `None` if it is missing.
