@@ -14,7 +14,7 @@ prepare_primary() {
         "jit = off" "wal_keep_size = 8MB" "wal_receiver_timeout = 1s" "wal_retrieve_retry_interval = 1s" \
         "recovery_init_sync_method = syncfs" >> "$PGDATA/postgresql.conf"
     # The standby takes its copy meanwhile.
-    pg_ctl start && sleep 20 && pg_ctl stop
+    pg_ctl start -l "$PGDATA/../prepare.log" && sleep 3 && pg_ctl stop
 }
 
 prepare_standby() {

@@ -9,16 +9,16 @@ serve() {
 
 # Leaves a `nodes.conf` with the whole cluster. The arguments are this server's host and those of the three primaries.
 prepare() {
-    serve &
+    serve --loglevel warning &
     sleep 1
     case $1 in
         "$2") redis-cli --cluster create "$2:6379" "$3:6379" "$4:6379" --cluster-yes ;;
         "$3" | "$4") ;;
-        *) sleep 5 && redis-cli cluster meet "$2" 6379 && sleep 2 && redis-cli -e cluster replicate "$(id_of "$2")" ;;
+        *) sleep 3 && redis-cli cluster meet "$2" 6379 && sleep 1 && redis-cli -e cluster replicate "$(id_of "$2")" ;;
     esac > prepare.log 2>&1 &
-    sleep 15
+    sleep 6
     wait $! || { cat prepare.log; exit 1; }
-    redis-cli cluster saveconfig
+    redis-cli cluster saveconfig && redis-cli shutdown nosave && wait
 }
 
 # Moves slot 0 back and forth between two hosts, and completes a move that a fault has interrupted.

@@ -46,7 +46,7 @@ fn a_held_lock_moves_with_its_slot() {
 #[test]
 #[ignore = "needs --long, tracing, examples, etcd, kube-apiserver"]
 fn a_paused_leader_of_kubernetes_goes_on_leading() {
-    run("holder-pauses", "real-kubernetes", "2");
+    run("session-pauses", "real-kubernetes", "2");
 }
 
 #[test]
