@@ -5,7 +5,7 @@ use crate::client::Spinning;
 use crate::machine::TimerAction;
 use crate::server::Requester;
 use crate::world::{ScheduledStep, WorldState};
-use crate::{ClientContext, FaultOutcome, LinkId, RunResult, Server, ServerContext, SimEnv, Topology};
+use crate::{ClientContext, FaultOutcome, RunResult, Server, ServerContext, SimEnv, Topology};
 use fencepost_check::Judge;
 use fencepost_lock::AnyLock;
 use fencepost_model::{
@@ -102,15 +102,6 @@ impl ServerContext<'_> {
         let is_asleep = self.state.machines.clock_of(peer).is_suspended();
         let is_silent = is_asleep || faults.blocks(me, peer) || faults.blocks(peer, me);
         (!is_silent).then(|| faults.delay(me, peer) + faults.delay(peer, me))
-    }
-
-    /// Closes a link as TCP does after a time-out. A peer behind a partition is not told, and gets no more messages.
-    pub fn abort(&mut self, link: LinkId, peer: ProcessId) {
-        let me = self.me();
-        match self.state.network.disturbances.blocks(me, peer) {
-            true => self.state.network.abort_link(me, link.0.slot()),
-            false => self.close(link),
-        }
     }
 
     /// Whether this process still lives. A fault may have killed it during the handler.

@@ -5,7 +5,7 @@ use fencepost_model::Span;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::path::{Component, Path};
+use std::path::{Component, Path, PathBuf};
 use toml::Spanned;
 
 /// The newest format of system files.
@@ -44,6 +44,14 @@ pub struct SystemFile {
     pub(crate) client: Text,
     #[serde(default)]
     others: BTreeMap<Text, ServerGroup>,
+}
+
+/// A system file without mistakes, and its place.
+pub(crate) struct CheckedSystem {
+    pub file: SystemFile,
+    /// The folder of the file, in which its commands run.
+    pub folder: PathBuf,
+    pub settle: Span,
 }
 
 /// Servers that have one command.

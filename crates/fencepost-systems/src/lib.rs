@@ -21,6 +21,7 @@ mod contest;
 mod conversation;
 mod descriptor;
 mod file;
+mod folders;
 mod install;
 mod lock;
 mod machine;

@@ -1,10 +1,10 @@
 //! The processes of a run: starts them, hands them events, and sorts what they do.
 
 use crate::descriptor::TTL;
+use crate::file::CheckedSystem;
+use crate::folders::{self, Folders};
 use crate::placeholders::{self, OWN, fill};
-use crate::prepare::{self, Folders};
 use crate::streams::Streams;
-use crate::system::RealSystem;
 use fencepost_machine::host::{ProgramCommand, ProgramExit, UncontrolledAction, host_and_port};
 use fencepost_machine::{ClockReading, Cluster, MachineId, MachineInput, MachineOutput, StreamId};
 use fencepost_model::{
@@ -116,7 +116,7 @@ pub(crate) struct Programs {
 impl Programs {
     /// Sets up a machine for each server, each client and the probe.
     pub fn new(
-        system: &RealSystem,
+        system: &CheckedSystem,
         plan: &Plan,
         roster: &Roster,
         purpose: Purpose<'_>,
@@ -202,7 +202,7 @@ impl Programs {
     fn write_files(&mut self, process: ProcessId) -> io::Result<()> {
         let (Program { files, prepared, .. }, folder) = (&self.all[&process], self.real_folder(process));
         if let Some(archive) = prepared {
-            return prepare::unpack(archive, &folder);
+            return folders::unpack(archive, &folder);
         }
         for (name, text) in files {
             let path = folder.join(name);

@@ -4,10 +4,11 @@ use crate::calm::CalmLog;
 use crate::contest::Contest;
 use crate::conversation::{Conversation, Conversations};
 use crate::descriptor::{KEEPS_DATA, TTL};
+use crate::file::CheckedSystem;
 use crate::lock::ClientLock;
 use crate::machine::Machine;
+use crate::prepare::PreparedFolders;
 use crate::programs::{Programs, Purpose, Stop};
-use crate::system::RealSystem;
 use crate::warm_up::{WarmedUp, warm_up};
 use fencepost_lock::{AnyLock, ErasedLock};
 use fencepost_model::{
@@ -40,14 +41,17 @@ pub(crate) struct Run {
 
 impl Run {
     /// Starts the servers and the clients, and waits until each client has had a lock.
-    pub fn start(system: &RealSystem, plan: &Plan, roster: &Roster) -> Result<Box<dyn RealRun>, NotStarted> {
+    pub fn start(
+        system: &CheckedSystem,
+        prepared: &PreparedFolders,
+        plan: &Plan,
+        roster: &Roster,
+    ) -> Result<Box<dyn RealRun>, NotStarted> {
         let mut log = CalmLog::new();
-        let ready = match plan.clients.iter().any(|client| client.owners.len() > 1) {
+        let run = match plan.clients.iter().any(|client| client.owners.len() > 1) {
             true => Err(UnclearReason::NotPossible("several owners in one client".to_owned())),
-            false => system.install(),
+            false => Run::warmed_up(system, prepared, plan, roster, &mut log).map_err(Stop::before_the_run),
         };
-        let run =
-            ready.and_then(|()| Run::warmed_up(system, plan, roster, &mut log).map_err(Stop::before_the_run));
         Ok(Box::new(Started {
             run: Rc::new(RefCell::new(run.map_err(|reason| NotStarted::new(reason, log.into()))?)),
             faults: plan.faults.clone(),
@@ -56,8 +60,14 @@ impl Run {
         }))
     }
 
-    fn warmed_up(system: &RealSystem, plan: &Plan, roster: &Roster, log: &mut CalmLog) -> Result<Run, Stop> {
-        let folders = system.prepared.get(system, plan, roster)?;
+    fn warmed_up(
+        system: &CheckedSystem,
+        prepared: &PreparedFolders,
+        plan: &Plan,
+        roster: &Roster,
+        log: &mut CalmLog,
+    ) -> Result<Run, Stop> {
+        let folders = prepared.get(system, plan, roster)?;
         let start = |keeps_user_and_tmp: bool, log: &mut CalmLog| {
             let mut programs = Programs::new(system, plan, roster, Purpose::Run(&folders))?;
             if keeps_user_and_tmp {

@@ -1,14 +1,14 @@
 //! A real system as a lock of the catalogue.
 
 use crate::descriptor::{MAX_SYSTEMS, descriptor};
-use crate::file::{FileMistake, SystemFile, mistake};
+use crate::file::{CheckedSystem, FileMistake, SystemFile, mistake};
 use crate::install::{Installed, install};
 use crate::prepare::PreparedFolders;
 use crate::promises;
 use crate::run::Run;
 use crate::shipped;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Descriptor, Plan, Roster, Span};
+use fencepost_model::{Descriptor, Plan, Roster};
 use fencepost_sim::{
     ClientContext, NoProjection, NotStarted, Projection, RealRun, Server, SimSystem, StatedPromises,
 };
@@ -18,12 +18,9 @@ use std::sync::OnceLock;
 
 /// The programs that a system file names.
 pub struct RealSystem {
-    pub(crate) file: SystemFile,
-    /// The folder of the file, in which its commands run.
-    pub(crate) folder: PathBuf,
+    checked: CheckedSystem,
     is_shipped: bool,
-    pub(crate) settle: Span,
-    pub(crate) prepared: PreparedFolders,
+    prepared: PreparedFolders,
     descriptor: Descriptor,
     stated: StatedPromises,
     installed: OnceLock<Installed>,
@@ -38,18 +35,28 @@ impl RealSystem {
         let (settle, stated) = (file.settle()?, promises::read(&file)?);
         let descriptor = descriptor(name, &file, &stated).ok_or_else(too_many)?;
         let (prepared, installed) = Default::default();
-        Ok(RealSystem { file, folder, is_shipped: false, settle, prepared, descriptor, stated, installed })
+        Ok(RealSystem {
+            checked: CheckedSystem { file, folder, settle },
+            is_shipped: false,
+            prepared,
+            descriptor,
+            stated,
+            installed,
+        })
     }
 
     /// Marks a system as one of [`SHIPPED_SYSTEMS`](crate::SHIPPED_SYSTEMS). Its first run writes their files below its folder.
     #[must_use]
-    pub fn shipped(self) -> RealSystem {
-        RealSystem { folder: shipped::folder_in(&self.folder), is_shipped: true, ..self }
+    pub fn shipped(mut self) -> RealSystem {
+        self.checked.folder = shipped::folder_in(&self.checked.folder);
+        RealSystem { is_shipped: true, ..self }
     }
 
     /// At the first call, looks for the programs that the system needs, and runs the command `build`.
-    pub(crate) fn install(&self) -> Installed {
-        self.installed.get_or_init(|| install(&self.file, &self.folder, self.is_shipped)).clone()
+    fn install(&self) -> Installed {
+        self.installed
+            .get_or_init(|| install(&self.checked.file, &self.checked.folder, self.is_shipped))
+            .clone()
     }
 }
 
@@ -75,6 +82,7 @@ impl SimSystem for RealSystem {
     }
 
     fn start_programs(&self, plan: &Plan, roster: &Roster) -> Result<Option<Box<dyn RealRun>>, NotStarted> {
-        Run::start(self, plan, roster).map(Some)
+        self.install().map_err(|reason| NotStarted::new(reason, Vec::new()))?;
+        Run::start(&self.checked, &self.prepared, plan, roster).map(Some)
     }
 }

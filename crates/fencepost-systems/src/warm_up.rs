@@ -6,8 +6,8 @@
 use crate::calm::{Calm, CalmLog, LATENCY, UnderWay};
 use crate::conversation::{Conversation, Conversations};
 use crate::descriptor::TTL;
+use crate::file::CheckedSystem;
 use crate::programs::{Programs, Stop, draw};
-use crate::system::RealSystem;
 use fencepost_machine::MachineInput;
 use fencepost_model::{Mono, Plan, ProcessId, ProcessRole, Roster, Span};
 use fencepost_sim::EPOCH;
@@ -42,7 +42,7 @@ struct WarmUp<'a> {
 
 pub(crate) fn warm_up(
     programs: &mut Programs,
-    system: &RealSystem,
+    system: &CheckedSystem,
     plan: &Plan,
     roster: &Roster,
     log: &mut CalmLog,

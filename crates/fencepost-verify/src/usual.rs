@@ -3,7 +3,6 @@
 //! The checkers cannot measure assumptions in real servers. So these promises count only in worlds whose faults
 //! cannot exceed the usual assumptions.
 
-use crate::subject::Subject;
 use fencepost_model::Assumption::{
     BoundedDrift, BoundedPause, ClientClocksAgree, DurableNodes, MonotonicCountsSuspension, NoEviction,
     NoWallStep, SynchronousReplication,
@@ -35,10 +34,10 @@ pub(crate) fn applies(variant: &Variant, claims: &[Claim]) -> bool {
 }
 
 /// The lock with the usual claims in place of its own.
-pub(crate) fn assumed_of(Subject { variant, tolerates, .. }: &Subject) -> Variant {
+pub(crate) fn assumed_of(variant: &Variant, lists_its_faults: bool) -> Variant {
     let has_replicas = variant.descriptor.roles.iter().any(|(role, _)| *role == "replica");
     let claims: fn(&ClaimContext<'_>) -> _ = match (variant.descriptor.is_service(), has_replicas) {
-        _ if tolerates.is_some() => |_| claims_within(Vec::new()),
+        _ if lists_its_faults => |_| claims_within(Vec::new()),
         (true, _) => |_| claims(&[]),
         (false, false) => |_| claims(&[DurableNodes]),
         (false, true) => |_| claims(&[DurableNodes, SynchronousReplication]),

@@ -286,4 +286,14 @@ impl<'a> ServerContext<'a> {
     pub fn close(&mut self, link: LinkId) {
         self.state.close_link(self.process, link);
     }
+
+    /// Closes a link as TCP does after a time-out. A peer behind a partition is not told, and gets no more messages.
+    #[doc(hidden)]
+    pub fn abort(&mut self, link: LinkId, peer: ProcessId) {
+        let me = self.me();
+        match self.state.network.disturbances.blocks(me, peer) {
+            true => self.state.network.abort_link(me, link.0.slot()),
+            false => self.close(link),
+        }
+    }
 }

@@ -65,7 +65,9 @@ impl World {
         let by_lease = subject.lease().unwrap_or_default().as_millis().saturating_mul(STEPS_PER_MILLISECOND);
         plan.budget.steps = by_lease.clamp(LEAST_BUDGET, plan.budget.steps);
         if self.is_meant_tame && self.kind != WorldKind::Comeback {
-            let usual = subject.has_usual_promises.then(|| usual::assumed_of(subject));
+            let usual = subject
+                .has_usual_promises
+                .then(|| usual::assumed_of(&subject.variant, subject.tolerates.is_some()));
             ClaimLimits::of(usual.as_ref().unwrap_or(&subject.variant), &plan.workload).apply_to(&mut plan);
         }
         plan
