@@ -171,6 +171,12 @@ pub(super) fn resume_until_return(thread: pid_t) -> nix::Result<()> {
     resume_with(libc::PTRACE_SYSCALL, thread, 0)
 }
 
+/// Lets a stopped thread execute one instruction. It then stops with SIGTRAP.
+#[cfg(target_arch = "x86_64")]
+pub(super) fn single_step(thread: pid_t) -> nix::Result<()> {
+    resume_with(libc::PTRACE_SINGLESTEP, thread, 0)
+}
+
 /// Lets a thread wait for SIGCONT after [`Change::Stopped`].
 pub(super) fn listen(thread: pid_t) -> nix::Result<()> {
     resume_with(libc::PTRACE_LISTEN, thread, 0)

@@ -13,6 +13,9 @@ mod interfaces;
 mod keep_alive;
 mod kernel;
 mod mounts;
+// Single steps would keep the atomic instructions of aarch64 from ever succeeding.
+#[cfg(target_arch = "x86_64")]
+mod preemption;
 mod schedule;
 mod spin;
 mod start;

@@ -39,6 +39,8 @@ pub(super) struct Schedule {
     /// The changes of threads that came before their turn.
     pub early: BTreeMap<pid_t, Change>,
     pub spins: BTreeMap<pid_t, Spin>,
+    /// How often each thread has been preempted since its last stop.
+    pub preemptions: BTreeMap<pid_t, u32>,
     /// Whether a parked thread may have got a signal, or have been killed.
     pub may_have_signals: bool,
     pub has_had_signals: bool,
@@ -179,6 +181,7 @@ impl Step<'_> {
 
     /// Handles a change of the running thread, and returns whether it still runs.
     fn handle_change(&mut self, id: pid_t, change: Change) -> nix::Result<bool> {
+        self.life.schedule.preemptions.remove(&id);
         match change {
             Change::CallEntered => self.handle_call(id, &Registers::read(id)?),
             Change::CallReturned => self.handle_return(id),
@@ -252,6 +255,8 @@ impl Step<'_> {
         if let Some(change) = self.life.schedule.early.remove(&id) {
             return Ok(Some(change));
         }
+        #[cfg(target_arch = "x86_64")]
+        let mut watch = super::preemption::Watch::default();
         loop {
             let change = match sys::next_change_of(id, true) {
                 // The thread may be waiting until others have been collected.
@@ -280,6 +285,10 @@ impl Step<'_> {
                     return Ok(None);
                 }
                 None => {}
+            }
+            #[cfg(target_arch = "x86_64")]
+            if let Some(change) = self.preempt_if_stuck(id, &mut watch)?.break_value() {
+                return Ok(change);
             }
         }
     }

@@ -8,6 +8,8 @@ use fencepost_model::{Instant, Span};
 /// The allowance between two pauses, in clock readings.
 const ALLOWANCE: u32 = 1_024;
 const POLL: u32 = 64;
+/// The cost of a wait that ends at once, as for a timer that is always due.
+const WAIT: u32 = 8;
 /// After this long without a wait, a thread is surely in a loop, and each reading or call costs [`IN_A_LOOP`].
 const SURELY_A_LOOP: Span = Span::from_secs(2);
 const IN_A_LOOP: u32 = 8;
@@ -23,20 +25,28 @@ pub(super) enum Effort {
     Call,
 }
 
-/// What a thread has done since it last waited.
+/// What a thread has done since its last wait that took any time.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Spin {
     since: Instant,
     spent: u32,
+    waiting_since: Option<Instant>,
 }
 
 impl Spin {
     pub fn new(now: Instant) -> Spin {
-        Spin { since: now, spent: 0 }
+        Spin { since: now, spent: 0, waiting_since: None }
+    }
+
+    pub fn begin_wait(&mut self, now: Instant) {
+        (self.spent, self.waiting_since) = (self.spent + WAIT, Some(now));
     }
 
     /// Returns the end of the thread's pause; `None` if it may go on.
     pub fn spend(&mut self, effort: Effort, now: Instant) -> Option<Instant> {
+        if self.waiting_since.take().is_some_and(|began| began < now) {
+            *self = Spin::new(now);
+        }
         let length = now.since(self.since);
         self.spent += match (effort, length >= SURELY_A_LOOP) {
             (Effort::Poll, _) => POLL,

@@ -40,6 +40,9 @@ pub(super) enum Awaited {
     Sync(Box<Registers>, SyncRequest),
     /// The child of a `vfork` executes a program or ends.
     Exec(pid_t),
+    /// The next turn of a thread that was preempted.
+    #[cfg(target_arch = "x86_64")]
+    Processor,
     /// The end of a pause in a busy loop. Holds the call; `None` for a reading of the time-stamp counter.
     Pause(Option<Box<Registers>>),
 }
@@ -157,7 +160,7 @@ impl Step<'_> {
         }
         // The call may unblock a signal that is pending.
         self.life.schedule.may_have_signals |= wait.has_signal_mask() && self.life.schedule.has_had_signals;
-        self.life.schedule.spins.remove(&id);
+        self.life.schedule.spins.entry(id).and_modify(|spin| spin.begin_wait(now));
         self.park(id, Some(wait), wait.deadline, awaited);
         Ok(false)
     }
@@ -282,6 +285,8 @@ impl Step<'_> {
         let first =
             self.life.schedule.parked.iter().filter_map(|it| it.deadline).min().filter(|it| *it <= now);
         let turn = |parked: Parked| match parked.awaited {
+            #[cfg(target_arch = "x86_64")]
+            Awaited::Processor => Turn::Resume,
             Awaited::Pause(call) => call.map_or(Turn::Resume, Turn::Call),
             _ => {
                 let (id, wait) = (parked.id, parked.wait());

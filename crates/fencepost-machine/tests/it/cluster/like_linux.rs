@@ -136,3 +136,32 @@ def cut():
         assert_eq!(Vec::from_iter(ends.map(|it| it.0 / SECOND)), [1, 3, 5, 7][..expected.lines().count()]);
     }
 }
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn time_passes_for_a_loop_around_a_timer_that_is_always_due() {
+    let script = "
+import ctypes, struct
+c, end = ctypes.CDLL(None), time.monotonic() + 0.01
+timer = c.timerfd_create(1, 0)
+while time.monotonic() < end: c.timerfd_settime(timer, 1, struct.pack('4q', 0, 0, 0, 1), None), os.read(timer, 8)
+print('over')";
+    both_print(script, "over\n");
+}
+
+#[test]
+#[cfg(target_arch = "x86_64")]
+#[ignore = "needs tracing, python3"]
+fn a_spin_on_a_variable_is_preempted_and_a_computation_is_not() {
+    let script = "
+import ctypes, threading
+c, lock = ctypes.CDLL(None), ctypes.byref(ctypes.c_int())
+c.pthread_spin_init(lock, 0), c.pthread_spin_lock(lock)
+threading.Timer(0.005, c.pthread_spin_unlock, [lock]).start()
+print(c.pthread_spin_lock(lock))";
+    both_print(script, "0\n");
+    assert_eq!(
+        output_of("began = time.monotonic(); sum(range(10**8)); print(time.monotonic() - began)"),
+        "0.0\n"
+    );
+}
