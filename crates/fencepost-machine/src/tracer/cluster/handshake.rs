@@ -40,18 +40,26 @@ impl Step<'_> {
         file: OpenFile,
         is_first_call: bool,
     ) -> nix::Result<bool> {
+        let never_blocks = file.flags()?.contains(OFlag::O_NONBLOCK);
+        // Linux says this even on loopback, where it knows the result at once.
+        if never_blocks && is_first_call {
+            return Err(Errno::EINPROGRESS);
+        }
         let tcp = self.life.sockets.get(file.status.st_ino);
         let stream = match tcp.handshake {
             Some(Handshake::Pending(stream)) => stream,
-            Some(Handshake::Failed(error)) => return Err(error),
+            Some(Handshake::Failed(error)) => {
+                tcp.allow_another_connect(&file.copy);
+                return Err(error);
+            }
             Some(Handshake::Accepted) | None => {
                 tcp.handshake = None;
                 drop(file);
                 return call.skip_call(id, 0).map(|()| true);
             }
         };
-        if file.flags()?.contains(OFlag::O_NONBLOCK) {
-            return Err(if is_first_call { Errno::EINPROGRESS } else { Errno::EALREADY });
+        if never_blocks {
+            return Err(Errno::EALREADY);
         }
         let timeout = self.program().socket_timeouts.of_call(id, call);
         let wait = Wait::for_descriptor(call, timeout, self.life.now);

@@ -19,7 +19,7 @@ use fencepost_model::Span;
 use libc::pid_t;
 use nix::errno::Errno;
 use nix::sys::socket::{
-    AddressFamily, Backlog, SockFlag, SockType, UnixAddr, accept4, bind, connect, listen,
+    AddressFamily, Backlog, SockFlag, SockType, UnixAddr, accept4, bind, connect, getpeername, listen,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
@@ -288,7 +288,9 @@ impl Step<'_> {
         let own = SocketAddrV4::new(host, port);
         let machine = machine_at(*to.ip());
         if is_own {
-            sockets.connect_to_listener(&file.copy, Connection { from: own, to, stream: None })?;
+            let result = sockets.connect_to_listener(&file.copy, Connection { from: own, to, stream: None });
+            sockets.get(origin.inode).handshake =
+                Some(result.map_or_else(Handshake::Failed, |()| Handshake::Accepted));
         } else if machine.0 < self.machines {
             let end = sockets.connect_to_gateway(&file.copy)?;
             *self.streams += 1;
@@ -335,6 +337,13 @@ impl Step<'_> {
 }
 
 impl Tcp {
+    /// Forgets a failed `connect`, unless it has used up the Unix socket.
+    pub fn allow_another_connect(&mut self, socket: &OwnedFd) {
+        if getpeername::<UnixAddr>(socket.as_raw_fd()).is_err() {
+            (self.handshake, self.peer) = (None, None);
+        }
+    }
+
     fn option(&self, option: (i32, i32)) -> i32 {
         let default =
             TIMER_OPTIONS.iter().find(|it| option == (libc::IPPROTO_TCP, it.0)).map_or(0, |it| it.1);

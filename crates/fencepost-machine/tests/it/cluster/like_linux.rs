@@ -165,3 +165,17 @@ print(c.pthread_spin_lock(lock))";
         "0.0\n"
     );
 }
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_connect_on_loopback_gives_its_result_later() {
+    let script = "
+import select
+server, blocking = socket(), socket()
+server.bind(('127.0.0.1', 0))
+for _ in range(2):
+    own = socket(type=SOCK_STREAM | SOCK_NONBLOCK)
+    print(own.connect_ex(server.getsockname()), len(select.select([], [own], [], 20)[1]), own.getsockopt(SOL_SOCKET, SO_ERROR))
+    print(blocking.connect_ex(server.getsockname())), server.listen()";
+    both_print(script, "115 1 111\n111\n115 1 0\n0\n");
+}
