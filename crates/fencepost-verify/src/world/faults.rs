@@ -201,8 +201,12 @@ impl<'a> Incident<'a> {
         let (frame, dice) = (self.frame, &self.frame.dice);
         let is_lasting = frame.kind == WorldKind::Lasting;
         let time = |key: &str, most: Span| format!(", {key} = {}", frame.up_to(most));
-        let hold =
-            if is_lasting { format!(", hold = \"{}\"", frame.length) } else { time("hold", self.size) };
+        let hold = match frame.kind {
+            WorldKind::Lasting => format!(", hold = \"{}\"", frame.length),
+            // Real servers are too costly to leave idle for the rest of an incident.
+            WorldKind::Series => format!(", hold = \"{}\"", self.size),
+            _ => time("hold", self.size),
+        };
         let direction = dice.pick(&["", "", "", ", direction = \"to\"", ", direction = \"from\""]);
         let (who, sign) = (self.target(kind, is_triggered), dice.pick(&["", "-"]));
         let sees_tasks = !frame.subject.is_real() && !frame.subject.variant.descriptor.is_on_tokio();

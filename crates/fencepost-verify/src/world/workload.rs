@@ -25,6 +25,8 @@ pub(super) fn draw(frame: &Frame<'_>, vocabulary: &Vocabulary) -> String {
     set("think", frame.up_to(frame.think));
     let patience = match dice.between(1, 8) {
         1 => frame.size(),
+        // The lock stays wanted through the longest fault and the queue after it.
+        3.. if *kind == WorldKind::Series => percent(frame.lease, 600),
         2 | 3 => dice.percent_of(*pace, 20, 100),
         _ => dice.percent_of(frame.lease, 100, 600).max(frame.size().saturating_mul(2)),
     };
