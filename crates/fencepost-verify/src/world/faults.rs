@@ -29,7 +29,7 @@ pub(super) fn draw(frame: &Frame<'_>) -> String {
     (0..incidents).map(|_| Incident::draw(frame).tables()).collect()
 }
 
-/// Fills the world with incidents of one or two faults. Most get time to heal before the next.
+/// Fills the world with incidents of one or two faults. A pause follows each, because damage often shows at the healing.
 fn series(frame: &Frame<'_>) -> String {
     let (Frame { dice, lease, length, .. }, mut text) = (frame, String::new());
     let mut at = dice.percent_of(*lease, 5, 50);
@@ -37,11 +37,11 @@ fn series(frame: &Frame<'_>) -> String {
         let incident = Incident::draw(frame);
         let size = incident.size.min(length.saturating_sub(at)).min(percent(*lease, 200));
         let incident = Incident { size, ..incident };
-        for kind in (0..dice.pick(&[1, 1, 2])).map(|_| incident.kind()) {
+        for kind in (0..dice.pick(&[1, 1, 1, 1, 1, 2])).map(|_| incident.kind()) {
             let moment = if kind == Skew { String::new() } else { format!("at = \"{at}\"") };
             text += &table(&moment, &incident.fault(kind, false));
         }
-        at = at + size + dice.percent_of(*lease, 5, 50);
+        at = at + size + dice.percent_of(*lease, 20, 50);
     }
     text
 }
@@ -186,7 +186,7 @@ impl<'a> Incident<'a> {
             8 if !hits_servers && *world != WorldKind::Lasting => "clients",
             _ if !hits_servers => "client",
             _ if subject.servers.len() == 1 => "server",
-            1..=3 if *world == WorldKind::Series && subject.has_leader() && kind != Skew => "leader",
+            1..=6 if *world == WorldKind::Series && subject.has_leader() && kind != Skew => "leader",
             1..=4 if subject.has_leader() && kind != Skew => {
                 dice.pick(&["leader", "leader", "leader", "leader-side", "follower"])
             }

@@ -67,7 +67,7 @@ impl<'a> Frame<'a> {
         let is_tame = match kind {
             WorldKind::Tame => true,
             WorldKind::Comeback => subject.is_tolerated(FaultKind::Kill),
-            WorldKind::Series => !dice.one_in(4),
+            WorldKind::Series => !dice.one_in(if subject.tolerates.is_some() { 8 } else { 4 }),
             _ => subject.is_service() && subject.has_usual_promises && !dice.one_in(4),
         };
         let lease = subject.lease().unwrap_or(Span::from_secs(1)).max(MILLISECOND);
@@ -175,6 +175,8 @@ pub(super) fn range(min: Span, max: Span) -> String {
 
 fn draw_kind(subject: &Subject, dice: &Dice) -> WorldKind {
     match dice.between(1, 32) {
+        // A system that lists its faults is blamed for any failover, so it needs fewer orderly ones.
+        27..=30 if subject.tolerates.is_some() => WorldKind::Series,
         27.. if subject.is_real() && subject.has_leader() => WorldKind::Comeback,
         9.. if subject.is_real() => WorldKind::Series,
         _ if subject.has_usual_promises && !subject.is_service() && dice.one_in(2) => WorldKind::Tame,
