@@ -122,7 +122,12 @@ func (s *session) acquire(ctx context.Context, name string) (*protocol.Grant, er
 func main() {
 	number, _ := strconv.ParseInt(os.Args[2], 10, 64)
 	member.Store(number)
-	client, err := etcd.New(etcd.Config{Endpoints: []string{nextMember()}})
+	// After a failed wait, Lock deletes its key without a deadline. Only pings end that call if the member loses power.
+	client, err := etcd.New(etcd.Config{
+		Endpoints:            []string{nextMember()},
+		DialKeepAliveTime:    30 * time.Second,
+		DialKeepAliveTimeout: 10 * time.Second,
+	})
 	if err != nil {
 		panic(err)
 	}
