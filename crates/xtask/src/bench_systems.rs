@@ -68,14 +68,14 @@ pub fn time_and_memory(command: &mut Command) -> io::Result<(f64, u64)> {
             Some(status) => return Err(io::Error::other(format!("the run ended with {status}"))),
             None => peak = peak.max(kibibytes(&child.id().to_string())),
         }
-        thread::sleep(Duration::from_millis(100));
+        thread::sleep(Duration::from_millis(250));
     }
 }
 
-/// The resident memory of a process and its descendants. Shared pages count for each of them.
+/// The resident memory of a process and its descendants. A shared page counts once.
 fn kibibytes(pid: &str) -> u64 {
-    let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
-    let own = status.split_once("VmRSS:").and_then(|(_, rest)| rest.split_whitespace().next()?.parse().ok());
+    let status = fs::read_to_string(format!("/proc/{pid}/smaps_rollup")).unwrap_or_default();
+    let own = status.split_once("\nPss:").and_then(|(_, rest)| rest.split_whitespace().next()?.parse().ok());
     let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
     let children: String =
         threads.filter_map(|it| fs::read_to_string(it.path().join("children")).ok()).collect();
