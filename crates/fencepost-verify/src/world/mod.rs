@@ -21,6 +21,8 @@ use frame::Frame;
 /// The budget of a run in steps. It grows with the lease, because waiting for a longer one takes more retries.
 const LEAST_BUDGET: u64 = 300_000;
 const STEPS_PER_MILLISECOND: u64 = 5;
+/// Each timer and each packet of a real program is a step.
+const LEAST_REAL_BUDGET: u64 = 1_000_000;
 /// The longest sync of a disk that is not slow.
 const EASY_SYNC: Span = Span::from_millis(10);
 
@@ -63,7 +65,8 @@ impl World {
     pub fn plan(&self, subject: &Subject, seed: u64) -> Plan {
         let mut plan = self.scenario.plan(&subject.variant.name, seed);
         let by_lease = subject.lease().unwrap_or_default().as_millis().saturating_mul(STEPS_PER_MILLISECOND);
-        plan.budget.steps = by_lease.clamp(LEAST_BUDGET, plan.budget.steps);
+        let least = if subject.is_real() { LEAST_REAL_BUDGET } else { LEAST_BUDGET };
+        plan.budget.steps = by_lease.clamp(least, plan.budget.steps);
         if self.is_meant_tame && self.kind != WorldKind::Comeback {
             let usual = subject
                 .has_usual_promises
