@@ -27,6 +27,8 @@ def serve():
                 print("the server waits for ever", flush=True)
                 time.sleep(1e6)
             is_done = clock() >= until if op == "acquire" else op == "release" and number == token
+            # A grant shows only after 5 ms, as if it had to be replicated first.
+            is_done |= bug == "checks-too-early" and op == "acquire" and clock() < until - ttl + 0.005
             if is_done:
                 token, ttl = (token + 1, number) if op == "acquire" else (token, 0)
                 os.pwrite(file, json.dumps([token, ttl]).ljust(64).encode(), 0)

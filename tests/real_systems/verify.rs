@@ -5,6 +5,12 @@ use crate::support::{ROOT, TempProject, seeds};
 
 #[test]
 #[ignore = "needs tracing, python3"]
+fn a_race_between_simultaneous_acquires_is_a_finding() {
+    toy("checks-too-early", "").run("verify case --first").expect(1, &["exclusive-belief"]);
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
 fn a_sound_service_passes_only_after_enough_runs() {
     let project = toy("none", "");
     project.run("verify systems/toy.toml --effort 0.025").expect(2, &["no run reached"]);

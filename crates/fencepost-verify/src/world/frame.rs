@@ -66,6 +66,7 @@ impl<'a> Frame<'a> {
         // The usual promises count only in tame worlds, and a service can afford those of every kind.
         let is_tame = match kind {
             WorldKind::Tame => true,
+            WorldKind::Crowd if !is_model => true,
             WorldKind::Comeback => subject.is_tolerated(FaultKind::Kill),
             WorldKind::Series => !dice.one_in(if subject.tolerates.is_some() { 8 } else { 4 }),
             _ => subject.is_service() && subject.has_usual_promises && !dice.one_in(4),
@@ -79,6 +80,7 @@ impl<'a> Frame<'a> {
         let length = match kind {
             WorldKind::Comeback => downtime + percent(lease, 300),
             WorldKind::Series => percent(lease, SERIES_LEASES * 100),
+            WorldKind::Crowd if !is_model => lease,
             _ if !is_model => dice.percent_of(pace, 300, 500),
             WorldKind::Crowd | WorldKind::Tiny => dice.percent_of(pace, 20, 400),
             WorldKind::Storm => dice.percent_of(pace, 1_000, 6_000).min(percent(lease, 1_000)),
@@ -90,6 +92,7 @@ impl<'a> Frame<'a> {
             false => dice.percent_of(ordinary_latency(subject), 2, 100),
         };
         let clients = match kind {
+            WorldKind::Crowd if !is_model => 6,
             WorldKind::Crowd => dice.spread(6, 16),
             WorldKind::Tiny | WorldKind::Slow => 2,
             WorldKind::Comeback => dice.between(4, 6),
@@ -179,6 +182,7 @@ fn draw_kind(subject: &Subject, dice: &Dice) -> WorldKind {
         27..=30 if subject.tolerates.is_some() => WorldKind::Series,
         27.. if subject.is_real() && subject.has_leader() => WorldKind::Comeback,
         9.. if subject.is_real() => WorldKind::Series,
+        roll if roll > 5 && subject.is_real() => WorldKind::Crowd,
         _ if subject.has_usual_promises && !subject.is_service() && dice.one_in(2) => WorldKind::Tame,
         1..=3 if !subject.is_real() => WorldKind::Tame,
         4..=6 => WorldKind::Lasting,
