@@ -53,7 +53,7 @@ fn a_run_needs_contention_and_a_hand_over() {
 fn keep_alive_frees_the_lock_of_a_silent_machine_and_not_of_a_paused_process() {
     let replay = |fault: &str, hold: &str| {
         let rest = format!(
-            "[workload]\nhold = '6s'\npatience = '20s'\n[[fault]]\nat = '100ms'\n{fault} = {{ who = 'holder', hold = '{hold}' }}"
+            "[workload]\nhold = '6s'\npatience = '20s'\n[[fault]]\nat = '1s'\n{fault} = {{ who = 'holder', hold = '{hold}' }}"
         );
         let project = toy("none", &rest);
         project.write("scenarios/case.toml", project.read("scenarios/case.toml").replace("'5s'", "'10s'"));
