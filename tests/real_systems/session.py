@@ -7,7 +7,7 @@ import sys
 import threading
 
 
-def session(connection, lock):
+def session(connection: socket.socket, lock: threading.Lock) -> None:
     with contextlib.suppress(OSError):
         while connection.recv(1):
             with lock:
