@@ -157,8 +157,10 @@ fn shrink_keeping(
     let mut draft = passes::smallest(draft, first, &mut attempts);
     (draft.title, draft.about) = (title::title(&draft.faults, signature.property), String::new());
     let (smallest_plan, smallest) = attempts.record_final_run(&draft).map_err(ReplayError::Internal)?;
-    let violation =
-        signature.violation(&smallest).expect("shrinking keeps only runs that show the violation").clone();
+    let Some(violation) = signature.violation(&smallest).cloned() else {
+        let message = format!("`{what}` does not repeat, so it cannot be made smaller");
+        return Err(Refused::bad(message, "it depends on something outside its plan").into());
+    };
     let verdicts = Verdicts::of(&smallest);
     let run = SmallestRun { scenario, variant, kept: &kept, verdicts: &verdicts, twins: &attempts.twins };
     Ok(Shrunk {
