@@ -36,6 +36,10 @@ const PARSE_ONLY: &[(&str, &str)] = &[
         "report --detection history.jsonl",
         "crates/fencepost-report reads stored results, and the gallery has them",
     ),
+    (
+        "verify real-etcd --first --for 15m --partition 1/3",
+        "tests/real_systems/verify.rs verifies real systems",
+    ),
     ("new advice", "`sandbox` in this file runs it"),
     ("new lock mine --out ../mine", "tests/locks/own_locks.rs, which also builds and runs it"),
 ];
