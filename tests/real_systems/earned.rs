@@ -69,7 +69,8 @@ fn keep_alive_frees_the_lock_of_a_silent_machine_and_not_of_a_paused_process() {
             "{story}"
         );
     }
-    replay("partition", "1500ms").expect(0, &[]);
+    // This cut loses only the first of the two probes.
+    replay("partition", "600ms").expect(0, &[]);
     replay("pause", "4s").expect(0, &[]);
 }
 
