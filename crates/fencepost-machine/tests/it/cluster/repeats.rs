@@ -80,6 +80,14 @@ fn a_write_that_exceeds_the_buffer_of_its_socket_ends_in_one_step() {
 #[test]
 #[ignore = "needs tracing, etcd, python3"]
 fn etcd_repeats_its_elections() {
+    // Tests without a cluster fork too, and their children would keep this one's closed sockets open for a moment.
+    const ALONE: [&str; 3] = ["--ignored", "--exact", "cluster::repeats::etcd_repeats_its_elections"];
+    if !std::env::args().skip(1).eq(ALONE) {
+        let alone = std::process::Command::new(std::env::current_exe().unwrap()).args(ALONE).output();
+        let report = String::from_utf8(alone.unwrap().stdout).unwrap();
+        assert!(report.contains("ok. 1 passed"), "{report}");
+        return;
+    }
     let printed = repeated(1, &["m1", "m2", "m3"], |world| {
         (0..3).for_each(|member| world.start(member, &world::etcd(member)));
         world.run_for(3 * SECOND);
