@@ -67,7 +67,7 @@ pub trait SimSystem: Send + Sync {
         Ok(None)
     }
 
-    /// What the file of a real system says about its promises.
+    /// The promises that the file of a real system states.
     #[doc(hidden)]
     fn stated_promises(&self) -> StatedPromises {
         StatedPromises::default()

@@ -20,7 +20,7 @@ const RETRY: Span = Span::from_millis(100);
 const MAX_START_GAP: Span = Span::from_millis(50);
 const LOCK: &str = "warm-up";
 
-/// How long the probe waits for a leader before it starts all the same. Some services elect one only for their first
+/// The longest wait for a leader before the probe starts anyway. Some services elect one only for their first
 /// client.
 const USUAL_ELECTION: Span = Span::from_secs(15);
 

@@ -59,7 +59,7 @@ impl FinishedRun<'_> {
             }
             Verdict::Unclear(UnclearReason::TailCutShort)
                 if self.result.end == EndOfRun::OutOfBudget || !self.is_promised(property) => {}
-            // Such a run proves nothing, so its situations do not count. Other runs have to reach them.
+            // Ignore a run in which clients did not compete. Other runs have to reach its situations.
             Verdict::Unclear(UnclearReason::NoContention | UnclearReason::NoHandOver) => {}
             Verdict::Unclear(reason) => {
                 tally.is_final |= self.result.events == 0 || matches!(reason, UnclearReason::NotSimulated(_));

@@ -39,7 +39,7 @@ pub(super) struct Schedule {
     /// The changes of threads that came before their turn.
     pub early: BTreeMap<pid_t, Change>,
     pub spins: BTreeMap<pid_t, Spin>,
-    /// How often each thread has been preempted since its last stop.
+    /// The number of preemptions of each thread since its last stop.
     pub preemptions: BTreeMap<pid_t, u32>,
     /// Whether a parked thread may have got a signal, or have been killed.
     pub may_have_signals: bool,

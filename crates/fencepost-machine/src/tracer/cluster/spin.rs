@@ -25,7 +25,7 @@ pub(super) enum Effort {
     Call,
 }
 
-/// What a thread has done since its last wait that took any time.
+/// The polling of a thread since its last wait that took any time.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Spin {
     since: Instant,
