@@ -12,6 +12,14 @@ mod stub;
 
 use fencepost_machine::host::{Host, ProgramCommand, ProgramExit, StartedProgram};
 use std::io::Read;
+use std::process::Command;
+use std::sync::LazyLock;
+
+/// The interpreter itself. `python3` may be a script of a version manager, whose children take virtual time.
+static PYTHON: LazyLock<String> = LazyLock::new(|| {
+    let asked = Command::new("python3").args(["-c", "import sys; print(sys.executable, end='')"]).output();
+    String::from_utf8(asked.unwrap().stdout).unwrap()
+});
 
 fn tracer() -> Box<dyn Host> {
     fencepost_machine::in_virtual_time().unwrap()
@@ -19,7 +27,7 @@ fn tracer() -> Box<dyn Host> {
 
 fn python(script: &str) -> ProgramCommand {
     let script = format!("import os, signal, sys, time\nfrom socket import *\n{script}");
-    ProgramCommand::new(&["python3", "-S", "-c", &script])
+    ProgramCommand::new(&[PYTHON.as_str(), "-S", "-c", &script])
 }
 
 fn bash(script: &str) -> ProgramCommand {

@@ -129,3 +129,12 @@ fn the_end_of_the_first_process_ends_the_machine_and_it_starts_again() {
     world.start(0, &bash("ls | wc -l"));
     assert_eq!(world.printed(0), "kept\n0\n");
 }
+
+#[test]
+#[ignore = "needs tracing"]
+fn a_wrapper_with_many_children_starts_its_program_within_a_millisecond() {
+    let mut world = World::new(1, &["solo"]);
+    world.start(0, &bash("for n in {1..40}; do last=$(echo $n); done; exec echo $last"));
+    world.run_for(SECOND / 1_000);
+    assert_eq!(world.printed(0), "40\n");
+}
