@@ -1,11 +1,14 @@
 //! Tests that a shrunk scenario is small, and still violates the same property.
 
 use crate::support::{CATALOGUE, INDEX, plan_of_case, run_plan};
+use fencepost::model::Span;
+use fencepost::redis::{self, RedisLock, RedisSettings};
 use fencepost::report::shrunk;
 use fencepost::{
     Exit, ReplayError, RunRequest, ScenarioIndex, Selection, Shrunk, StopFlag, SweepOptions, shrink, sweep,
 };
 use fencepost_sim::Runtime;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// The variants to shrink, each with the property that must stay violated and the maximum number of remaining
 /// faults.
@@ -101,4 +104,29 @@ fn the_cause_stays_and_gives_the_title() {
         smaller.text
     );
     assert_eq!(smaller.holds[..2], ["without faults", "with the variant `fenced`"]);
+}
+
+#[test]
+fn a_violation_that_vanishes_while_it_is_shrunk_is_refused() {
+    const SCENARIO: &str = "title = 'Fickle'\nlock = 'mine'\nlength = '1s'\nclients.count = 2\n\
+                            workload = { hold = '500ms', obeys-deadline = false }\n[variant.mine]\n";
+    let shrink_until = |mended_at: u64| {
+        let starts = AtomicU64::new(0);
+        let fickle = redis::system(move |env, store, mut settings: RedisSettings| {
+            if starts.fetch_add(1, Ordering::Relaxed) < mended_at {
+                settings.ttl = Span::from_millis(100);
+            }
+            RedisLock::new(env, store, settings)
+        });
+        let own = fencepost::catalogue().with("mine", fickle).with_scenario("own/fickle.toml", SCENARIO);
+        let index = ScenarioIndex::built_in(&own);
+        shrink(&own, &index, "fickle/mine@0", None, Runtime::best(), &StopFlag::new())
+    };
+    shrink_until(u64::MAX).unwrap();
+    let refusals = (0..16).map(|mended_at| match shrink_until(mended_at) {
+        Err(ReplayError::Refused(refused)) => refused.to_string(),
+        other => panic!("after {mended_at} starts: {:?}", other.err()),
+    });
+    let refusals = Vec::from_iter(refusals);
+    assert!(refusals.last().unwrap().contains("does not repeat"), "{refusals:#?}");
 }
