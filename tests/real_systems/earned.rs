@@ -48,19 +48,49 @@ fn a_run_needs_contention_and_a_hand_over() {
     project.run("run case").expect(2, &["UNCLEAR", "no running client asked"]);
 }
 
+/// A project whose lock lasts as long as a connection, and is held for 6 s.
+fn with_sessions(length: &str, rest: &str) -> TempProject {
+    let project = toy("none", &format!("[workload]\nhold = '6s'\npatience = '20s'\n{rest}"));
+    project.write("scenarios/case.toml", project.read("scenarios/case.toml").replacen("5s", length, 1));
+    project.write("systems/session.py", include_str!("session.py"));
+    let file = "servers = 1\nleader = 'leading'\nserver = 'python3 -S session.py'\nclient = 'python3 -S session.py {hosts}'";
+    project.write("systems/toy.toml", file);
+    project
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn keep_alive_frees_a_lock_if_the_network_is_slower_than_its_probes() {
+    let replay = |latency| {
+        with_sessions("30s", &format!("resource-timeout = '5s'\n[network]\nlatency = '{latency}'"))
+            .run("replay case/toy@0")
+    };
+    replay("1100ms").expect(1, &["both thought that they held"]);
+    replay("600ms").expect(0, &[]);
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_connection_that_timed_out_delivers_nothing_after_the_partition() {
+    let run = |user_timeout: u32| {
+        let project = toy("none", "[[fault]]\nat = '500ms'\npartition = { who = 'side-2', hold = '2500ms' }");
+        let side = format!(
+            "[others.side]\nservers = 2\nserver = 'python3 -S late.py {{number}} {{side-1}} {user_timeout}'"
+        );
+        project.write("systems/late.py", include_str!("late.py"));
+        project.write("systems/toy.toml", super::system_file("none") + &side);
+        project.run("replay case/toy@0")
+    };
+    run(0).expect(1, &["a late message"]);
+    run(500).expect(0, &[]);
+}
+
 #[test]
 #[ignore = "needs tracing, python3"]
 fn keep_alive_frees_the_lock_of_a_silent_machine_and_not_of_a_paused_process() {
     let replay = |fault: &str, hold: &str| {
-        let rest = format!(
-            "[workload]\nhold = '6s'\npatience = '20s'\n[[fault]]\nat = '1s'\n{fault} = {{ who = 'holder', hold = '{hold}' }}"
-        );
-        let project = toy("none", &rest);
-        project.write("scenarios/case.toml", project.read("scenarios/case.toml").replace("'5s'", "'10s'"));
-        project.write("systems/session.py", include_str!("session.py"));
-        let file = "servers = 1\nleader = 'leading'\nserver = 'python3 -S session.py'\nclient = 'python3 -S session.py {hosts}'";
-        project.write("systems/toy.toml", file);
-        project.run("replay case/toy@0")
+        let fault = format!("[[fault]]\nat = '1s'\n{fault} = {{ who = 'holder', hold = '{hold}' }}");
+        with_sessions("10s", &fault).run("replay case/toy@0")
     };
     for fault in ["partition", "suspend"] {
         let story = unwrapped(&replay(fault, "4s").expect(1, &["exclusive-belief"]));

@@ -6,7 +6,9 @@ use crate::folders::{self, Folders};
 use crate::placeholders::{self, OWN, fill};
 use crate::streams::Streams;
 use fencepost_machine::host::{ProgramCommand, ProgramExit, UncontrolledAction, host_and_port};
-use fencepost_machine::{ClockReading, Cluster, MachineId, MachineInput, MachineOutput, StreamId};
+use fencepost_machine::{
+    ClockReading, Cluster, MachineId, MachineInput, MachineOutput, RoundTrips, StreamId,
+};
 use fencepost_model::{
     Cause, Digest, DrawPurpose, Origin, Plan, ProcessId, ProcessRole, ProgramFailure, Roster, Span, StopFlag,
     UnclearReason,
@@ -110,6 +112,8 @@ pub(crate) struct Programs {
     all: BTreeMap<ProcessId, Program>,
     leader_text: Option<String>,
     is_preparing: bool,
+    /// Twice the median latency of the scenario.
+    usual_round_trip: Span,
     pub streams: Streams,
 }
 
@@ -173,7 +177,15 @@ impl Programs {
             );
         }
         let leader_text = system.file.leader.as_ref().map(|text| text.get_ref().clone());
-        let mut programs = Programs { cluster, all, leader_text, is_preparing, streams: Streams::default() };
+        let usual_round_trip = plan.network.latency.quantile(u64::MAX / 2).saturating_mul(2);
+        let mut programs = Programs {
+            cluster,
+            all,
+            leader_text,
+            is_preparing,
+            usual_round_trip,
+            streams: Streams::default(),
+        };
         programs.servers().into_iter().try_for_each(|server| programs.write_files(server))?;
         Ok(programs)
     }
@@ -246,8 +258,9 @@ impl Programs {
     /// Tells a machine how long each other one takes to acknowledge a packet; `None` if it cannot.
     pub fn set_round_trips(&mut self, process: ProcessId, time_to: impl Fn(ProcessId) -> Option<Span>) {
         let all = self.all.iter().map(|(peer, program)| (program.machine, time_to(*peer)));
-        let disturbed = all.filter(|(_, time)| *time != Some(Span::ZERO));
-        self.cluster.set_round_trips(self.all[&process].machine, disturbed.collect());
+        let added = all.filter(|(_, time)| *time != Some(Span::ZERO)).collect();
+        self.cluster
+            .set_round_trips(self.all[&process].machine, RoundTrips { usual: self.usual_round_trip, added });
     }
 
     pub fn keep_user_and_tmp(&mut self) {

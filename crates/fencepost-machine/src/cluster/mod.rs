@@ -12,8 +12,14 @@ use crate::host::{ProgramExit, UncontrolledAction};
 use fencepost_model::Span;
 use std::collections::BTreeMap;
 
-/// The time in which each other machine acknowledges a packet; `None` if it cannot. One that is left out does so at once.
-pub type RoundTrips = BTreeMap<MachineId, Option<Span>>;
+/// The times in which the other machines acknowledge a packet.
+#[derive(Clone, Debug, Default)]
+pub struct RoundTrips {
+    /// The time without faults, to which TCP has adapted its retransmissions.
+    pub usual: Span,
+    /// The time that faults add for a machine; `None` if it cannot answer.
+    pub added: BTreeMap<MachineId, Option<Span>>,
+}
 
 /// Identifies a machine by the order in which it was added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -19,7 +19,9 @@ impl Step<'_> {
     pub(super) fn fire_tcp_timers(&mut self) -> nix::Result<bool> {
         let (now, mut probed, mut ended) = (self.life.now, Vec::new(), Vec::new());
         for (stream, inode, peer) in self.life.wires.peers() {
-            let round_trip = self.round_trips.get(&peer.machine).copied().unwrap_or(Some(Span::ZERO));
+            let added = self.round_trips.added.get(&peer.machine).copied().unwrap_or(Some(Span::ZERO));
+            let round_trip = added.map(|added| self.round_trips.usual + added);
+            peer.timers.adapt_to(self.round_trips.usual);
             if std::mem::take(&mut peer.has_new_bytes) {
                 peer.timers.send(now, round_trip);
             }

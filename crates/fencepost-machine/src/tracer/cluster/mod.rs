@@ -162,7 +162,7 @@ impl Cluster {
             name: name.to_owned(),
             starts: 0,
             disk,
-            round_trips: RoundTrips::new(),
+            round_trips: RoundTrips::default(),
             life: None,
         });
         for network in self.tracer.programs.iter_mut().filter_map(|it| it.network.as_mut()) {
@@ -185,7 +185,7 @@ impl Cluster {
         self.machines[machine.0].disk.folder.clone()
     }
 
-    /// Tells the timers of TCP in the machine's next steps about partitions and delays.
+    /// Tells the timers of TCP in the machine's next steps about latency, partitions and delays.
     pub fn set_round_trips(&mut self, machine: MachineId, round_trips: RoundTrips) {
         self.machines[machine.0].round_trips = round_trips;
     }

@@ -1,6 +1,7 @@
 //! The timers by which TCP gives up a silent peer: keep-alive and the user time-out, as tcp(7) describes them.
 
 use fencepost_model::{Instant, Span};
+use std::collections::BTreeSet;
 
 /// The bounds of the time between two retransmissions, which doubles.
 const RETRANSMISSION: (Span, Span) = (Span::from_millis(200), Span::from_secs(120));
@@ -23,17 +24,22 @@ pub(super) enum Alarm {
     Retransmit,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct TcpTimers {
     is_established: bool,
     /// When the peer was last heard, or else dialled.
     heard: Instant,
     /// The number of probes since then, and the time of the last.
     probed: Option<(u32, Instant)>,
-    /// When the oldest bytes without an acknowledgement were first and last sent.
+    /// The time until the first retransmission.
+    first_retry: Span,
+    /// The number of the program's sends, and of those that are acknowledged.
+    sent: u64,
+    acknowledged: u64,
+    /// When the wait for an acknowledgement began, and when the bytes were last sent again.
     unacknowledged: Option<(Instant, Instant)>,
-    /// The arrival of an acknowledgement that is on its way.
-    acknowledgement: Option<Instant>,
+    /// The acknowledgements on their way: their arrival, and the number of sends that they cover.
+    under_way: BTreeSet<(Instant, u64)>,
 }
 
 impl TcpTimers {
@@ -42,9 +48,17 @@ impl TcpTimers {
             is_established: false,
             heard: now,
             probed: None,
+            first_retry: RETRANSMISSION.0,
+            sent: 0,
+            acknowledged: 0,
             unacknowledged: None,
-            acknowledgement: None,
+            under_way: BTreeSet::new(),
         }
+    }
+
+    /// Linux waits longer on a slow network, so a steady latency causes no retransmission and no user time-out.
+    pub fn adapt_to(&mut self, usual_round_trip: Span) {
+        self.first_retry = usual_round_trip + RETRANSMISSION.0;
     }
 
     pub fn hear(&mut self, at: Instant) {
@@ -54,6 +68,7 @@ impl TcpTimers {
     /// Records that the program has sent bytes. `round_trip` is `None` if the peer cannot answer.
     pub fn send(&mut self, now: Instant, round_trip: Option<Span>) {
         self.advance(now, None);
+        self.sent += 1;
         self.unacknowledged.get_or_insert((now, now));
         self.advance(now, round_trip);
     }
@@ -72,16 +87,24 @@ impl TcpTimers {
 
     /// When [`TcpTimers::fire`] has to be called next; `None` if no timer runs.
     pub fn deadline(&self, options: TimerOptions) -> Option<Instant> {
-        let (at, _) = self.next_alarm(options)?;
-        Some(at.min(self.acknowledgement.unwrap_or(at)))
+        let (mut at, mut later) = (self.next_alarm(options)?.0, self.clone());
+        while let Some(&(arrival, _)) = later.under_way.first().filter(|(arrival, _)| *arrival <= at) {
+            later.advance(arrival, None);
+            at = later.next_alarm(options)?.0;
+        }
+        Some(at)
     }
 
-    /// Expects an acknowledgement after `round_trip`, and takes one that has arrived.
+    /// Expects an acknowledgement after `round_trip`, and takes those that have arrived.
     fn advance(&mut self, now: Instant, round_trip: Option<Span>) {
-        self.acknowledgement = self.acknowledgement.into_iter().chain(round_trip.map(|it| now + it)).min();
-        if let Some(at) = self.acknowledgement.take_if(|at| *at <= now) {
-            self.unacknowledged = None;
+        self.under_way.extend(round_trip.map(|it| (now + it, self.sent)));
+        while let Some(&(at, covered)) = self.under_way.first().filter(|(at, _)| *at <= now) {
+            self.under_way.pop_first();
             self.hear(at);
+            if covered > self.acknowledged {
+                (self.acknowledged, self.unacknowledged) =
+                    (covered, (covered < self.sent).then_some((at, at)));
+            }
         }
     }
 
@@ -93,8 +116,8 @@ impl TcpTimers {
         idle.or(user_timeout)?;
         // Linux sends no probes while it retransmits.
         if let Some((first, last)) = self.unacknowledged {
-            let next = last + (last.since(first) + RETRANSMISSION.0).min(RETRANSMISSION.1);
-            let end = user_timeout.map(|it| first + RETRANSMISSION.0 + it).filter(|end| *end <= next);
+            let next = last + (last.since(first) + self.first_retry).min(RETRANSMISSION.1);
+            let end = user_timeout.map(|it| first + self.first_retry + it).filter(|end| *end <= next);
             return Some(end.map_or((next, Alarm::Retransmit), |end| (end, Alarm::GiveUp)));
         }
         let first_probe = self.heard + idle?;
@@ -102,5 +125,43 @@ impl TcpTimers {
         let next = last + interval;
         let is_over = user_timeout.map_or(count >= probes, |limit| next.since(self.heard) >= limit);
         Some((next, if is_over { Alarm::GiveUp } else { Alarm::Probe }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(millis: u64) -> Instant {
+        Instant::START + Span::from_millis(millis)
+    }
+
+    /// When a connection with a user time-out of 300 ms ends. Each send has its time and round trip, in milliseconds.
+    fn end(usual: u64, sends: &[(u64, Option<u64>)]) -> Option<Instant> {
+        let options = TimerOptions { user_timeout: Some(Span::from_millis(300)), ..TimerOptions::default() };
+        let mut timers = TcpTimers::new(at(0));
+        timers.hear(at(0));
+        timers.adapt_to(Span::from_millis(usual));
+        for (time, round_trip) in sends {
+            timers.send(at(*time), round_trip.map(Span::from_millis));
+        }
+        loop {
+            let now = timers.deadline(options)?;
+            if timers.fire(now, options, None).unwrap() == Alarm::GiveUp {
+                return Some(now);
+            }
+        }
+    }
+
+    #[test]
+    fn a_user_time_out_fires_for_a_sudden_delay_and_not_for_a_steady_one() {
+        assert_eq!(end(0, &[(0, Some(800))]), Some(at(500)));
+        assert_eq!(end(800, &[(0, Some(800))]), None);
+    }
+
+    #[test]
+    fn an_acknowledgement_does_not_cover_later_bytes() {
+        assert_eq!(end(0, &[(0, Some(100)), (50, None)]), Some(at(600)));
+        assert_eq!(end(0, &[(0, Some(100)), (50, Some(100))]), None);
     }
 }

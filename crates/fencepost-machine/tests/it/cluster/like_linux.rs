@@ -3,7 +3,7 @@
 use super::output_of;
 use super::world::{SECOND, World};
 use crate::python;
-use fencepost_machine::MachineInput;
+use fencepost_machine::{MachineInput, RoundTrips};
 use std::process::Command;
 
 fn native_output_of(script: &str) -> String {
@@ -125,7 +125,8 @@ def cut():
         world.start(0, &python("listener = create_server(('', 80)); input()"));
         world.start(1, &python(&format!("address, cut = ('server', 80), input{SILENT_PEER}")));
         world.run_for(SECOND / 10);
-        world.cluster.set_round_trips(world.machines[1], [(world.machines[0], round_trip)].into());
+        let added = [(world.machines[0], round_trip)].into();
+        world.cluster.set_round_trips(world.machines[1], RoundTrips { added, ..RoundTrips::default() });
         world.step(1, MachineInput::Line(String::new()));
         world.run_for(20 * SECOND);
         assert_eq!(world.printed(1), expected);
