@@ -202,7 +202,7 @@ const TABLE: &[(Class, When, &str)] = &[
 /// sync files, show the processor time, or may be all that a busy loop does.
 pub(super) const MACHINE_CALLS: &str = "futex kill tkill tgkill rt_sigqueueinfo rt_tgsigqueueinfo pidfd_send_signal
     wait4 waitid pause rt_sigsuspend flock semop msgsnd msgrcv getsockopt setsockopt sync syncfs sync_file_range msync
-    getrusage signalfd signalfd4 poll epoll_wait epoll_pwait";
+    getrusage signalfd signalfd4 poll epoll_wait epoll_pwait statfs fstatfs";
 
 /// The row of every number that the table does not have.
 pub(super) const UNKNOWN: (Class, When) = (ABSENT, When::Always);

@@ -3,6 +3,7 @@
 use super::constants;
 use super::disk::SyncRequest;
 use super::forks::Handle;
+use super::process_files;
 use super::schedule::Turn;
 use super::spin::Effort;
 use super::waits::{Awaited, ready};
@@ -171,6 +172,7 @@ impl Step<'_> {
                     .as_ref()
                     .map_or(Ok(()), |it| it.rewrite_sources(id, call, result));
             }
+            "statfs" | "fstatfs" => return constants::replace_disk_space(id, call.arguments[1]),
             "open" | "openat" | "creat" => {
                 if let Some(file) = status(result as i32).ok().filter(|file| file.len() == 0) {
                     self.disk.record_creation((file.dev(), file.ino()));
@@ -204,8 +206,14 @@ impl Step<'_> {
 
     fn handle_receive(&mut self, id: pid_t, call: &Registers) -> nix::Result<bool> {
         let (file, name) = (self.open(id, call, call.int(0))?, name_of(call.number));
-        if file.is(libc::S_IFCHR) && RANDOM_DEVICES.contains(&file.status.st_rdev) && name == "read" {
-            let bytes = self.program().random_bytes(call.arguments[2].min(MAX_RANDOM_BYTES) as usize);
+        let replaced = match name {
+            "read" if file.is(libc::S_IFCHR) && RANDOM_DEVICES.contains(&file.status.st_rdev) => {
+                Some(self.program().random_bytes(call.arguments[2].min(MAX_RANDOM_BYTES) as usize))
+            }
+            "read" if file.is(libc::S_IFREG) => process_files::read(&file, call.arguments[2] as usize),
+            _ => None,
+        };
+        if let Some(bytes) = replaced {
             memory::write(id, call.arguments[1], &bytes)?;
             return call.skip_call(id, bytes.len() as i64).map(|()| true);
         }

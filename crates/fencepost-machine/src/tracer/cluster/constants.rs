@@ -1,6 +1,8 @@
-//! The files in which a machine finds its names, its load and its memory. The real ones would keep runs from repeating.
+//! The names, load, memory and disk space that a machine finds. The real ones would keep runs from repeating.
 
 use super::interfaces::ROUTER;
+use crate::tracer::memory;
+use std::mem::offset_of;
 use std::net::Ipv4Addr;
 
 const FILES: [(&str, &str); 3] = [
@@ -35,4 +37,20 @@ pub(super) fn files<'a>(
 pub(super) fn sysinfo(uptime: i64) -> Vec<u8> {
     let (total, free, processes, unit) = (8 << 30, 4 << 30, 100, 1);
     [uptime, 0, 0, 0, total, free, 0, 0, 0, 0, processes, 0, 0, unit].map(i64::to_ne_bytes).concat()
+}
+
+/// Makes the `struct statfs` at this address show 64 GiB and their inodes, half of them free.
+pub(super) fn replace_disk_space(thread: libc::pid_t, address: u64) -> nix::Result<()> {
+    let counts = address + offset_of!(libc::statfs, f_blocks) as u64;
+    // A file system such as `/proc` has no size.
+    if memory::word(thread, counts)? == 0 {
+        return Ok(());
+    }
+    let block = memory::word(thread, address + offset_of!(libc::statfs, f_frsize) as u64)?;
+    let (blocks, inodes) = ((64 << 30) / block.max(1), 4 << 20);
+    memory::write(
+        thread,
+        counts,
+        &[blocks, blocks / 2, blocks / 2, inodes, inodes / 2].map(u64::to_ne_bytes).concat(),
+    )
 }

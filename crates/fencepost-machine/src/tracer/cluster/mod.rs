@@ -16,6 +16,7 @@ mod mounts;
 // Single steps would keep the atomic instructions of aarch64 from ever succeeding.
 #[cfg(target_arch = "x86_64")]
 mod preemption;
+mod process_files;
 mod schedule;
 mod spin;
 mod start;
@@ -46,6 +47,7 @@ use std::path::PathBuf;
 use tcp::Sockets;
 use wires::Wires;
 
+const FOLDER_PREFIX: &str = "fencepost-cluster-";
 /// The machines have the addresses after this one.
 const NETWORK: Ipv4Addr = Ipv4Addr::new(10, 77, 0, 0);
 const MAX_MACHINES: usize = 250;
@@ -125,7 +127,7 @@ impl Cluster {
         let mut tracer = Tracer::new()?;
         (tracer.stop, tracer.reaps_all) = (stop, false);
         tracer.tick.stay_slow()?;
-        let folder = nix::unistd::mkdtemp(&std::env::temp_dir().join("fencepost-cluster-XXXXXX"))?;
+        let folder = nix::unistd::mkdtemp(&std::env::temp_dir().join(format!("{FOLDER_PREFIX}XXXXXX")))?;
         Ok(Cluster {
             tracer,
             seed,

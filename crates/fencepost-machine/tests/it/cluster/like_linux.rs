@@ -180,3 +180,17 @@ for _ in range(2):
     print(blocking.connect_ex(server.getsockname())), server.listen()";
     both_print(script, "115 1 111\n111\n115 1 0\n0\n");
 }
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn the_status_of_a_process_can_be_read_until_it_is_gone() {
+    let script = "
+child = os.fork() or time.sleep(50)
+early, late = (open(f'/proc/{child}/stat') for _ in range(2))
+fields = early.read().split()
+print(int(fields[0]) == child, int(fields[3]) == os.getpid(), len(fields))
+os.kill(child, 9), os.wait()
+try: late.read()
+except OSError as error: print(error.strerror)";
+    both_print(script, "True True 52\nNo such process\n");
+}

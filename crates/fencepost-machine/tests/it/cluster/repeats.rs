@@ -44,6 +44,23 @@ fn the_load_and_the_environment_of_the_real_machine_are_hidden() {
 
 #[test]
 #[ignore = "needs tracing, python3"]
+fn mounts_memory_use_and_disk_space_repeat() {
+    let script = "
+import shutil
+for name in 'self/mountinfo', 'self/mounts', 'self/stat', 'thread-self/stat', 'self/statm', 'self/status':
+    print(*(line for line in open('/proc/' + name) if not line.startswith('Cpus_allowed')))
+file = open('/proc/self/mountinfo', 'rb', 0)
+pieces = b''.join(iter(lambda: file.read(7), b''))
+print(file.seek(0), file.read() == pieces, b' /var/tmp rw' in pieces, shutil.disk_usage('.').free >> 30)";
+    let printed = repeated(1, &["solo"], |world| {
+        world.start(0, &python(script));
+        world.run_for(SECOND);
+    });
+    assert!(printed.ends_with("0 True True 32\n"), "{printed}");
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
 fn threads_that_wake_together_run_in_one_order() {
     let script = "
 import threading
