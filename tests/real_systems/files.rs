@@ -11,7 +11,8 @@ fn a_system_joins_any_scenario_and_is_found_again_by_its_name() {
     project
         .run(&format!("{run} --out whole --html page.html"))
         .expect(0, &["raft", "real-toy", "real-toy-fenced"]);
-    assert!(project.read("page.html").contains("real-toy"));
+    let page = project.read("page.html");
+    assert!(page.contains("real-toy") && !page.contains("he servers are "));
     project.run("replay without-faults/real-toy-fenced@1").expect(0, &["repeats exactly"]);
     project.run("run without-faults/real-toy --seeds 1 --lock real-toy").expect(0, &["1 result as expected"]);
     for part in 1..=2 {

@@ -68,6 +68,10 @@ impl<'a> ReportContext<'a> {
         ReportContext { loaded, sheets, tables, contest, records, against }
     }
 
+    pub fn has_real_systems(&self) -> bool {
+        self.loaded.rows.iter().any(|row| self.sheets.lock(&row.head.lock).is_some_and(|it| it.is_real()))
+    }
+
     /// The table whose locks one can choose from; `None` unless several locks met faults.
     fn compared(&self) -> Option<&'a GridTable> {
         let has_faults = |table: &&GridTable| table.columns.iter().any(|column| !column.faults.is_empty());

@@ -41,7 +41,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         h3 { "Assumptions" }
         dl.words { @for assumption in mentioned_assumptions(report) { dt { (assumption.word()) } dd { (assumption.meaning()) } } }
         h3 #left-out { "What the models leave out" }
-        p { "The servers are models of real ones. They leave out:" }
+        @if !report.has_real_systems() { p { "The servers are models of real ones. They leave out:" } }
         dl.words { @for lock in locks { @if let Some(sheet) = report.sheets.lock(lock) {
             dt { (lock) }
             dd { @if sheet.not_modelled.is_empty() { "nothing: it has no server" } @else { (sentence(sheet.not_modelled)) } }

@@ -32,7 +32,8 @@ pub fn header(report: &ReportContext<'_>) -> Markup {
             (grid::grid(report))
             p.note {
                 "The counts are of stress runs, in which faults are placed to do harm. They are not probabilities in "
-                "production, and the servers are " a href="#left-out" { "models" } "."
+                "production"
+                @if !report.has_real_systems() { ", and the servers are " a href="#left-out" { "models" } } "."
             }
             (stories::opening(report))
         }
