@@ -255,7 +255,7 @@ impl Programs {
         self.sort(process, outputs)
     }
 
-    /// Tells a machine how long each other one takes to acknowledge a packet; `None` if it cannot.
+    /// Tells a machine its round trips. `time_to` gives what faults add for a peer; `None` if it cannot answer.
     pub fn set_round_trips(&mut self, process: ProcessId, time_to: impl Fn(ProcessId) -> Option<Span>) {
         let all = self.all.iter().map(|(peer, program)| (program.machine, time_to(*peer)));
         let added = all.filter(|(_, time)| *time != Some(Span::ZERO)).collect();

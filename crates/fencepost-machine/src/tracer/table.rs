@@ -199,7 +199,7 @@ const TABLE: &[(Class, When, &str)] = &[
 ];
 
 /// The calls at which a machine of a cluster always stops. They wake a thread, block in the kernel, concern a socket,
-/// sync files, show the processor time, or may be all that a busy loop does.
+/// sync files, show the processor time or the disk space, or may be all that a busy loop does.
 pub(super) const MACHINE_CALLS: &str = "futex kill tkill tgkill rt_sigqueueinfo rt_tgsigqueueinfo pidfd_send_signal
     wait4 waitid pause rt_sigsuspend flock semop msgsnd msgrcv getsockopt setsockopt sync syncfs sync_file_range msync
     getrusage signalfd signalfd4 poll epoll_wait epoll_pwait statfs fstatfs";
