@@ -2,6 +2,7 @@
 //! `support` has the helpers.
 
 mod advice;
+mod audit;
 mod check;
 mod cli;
 #[path = "../sims/benches/support/heap_loop.rs"]

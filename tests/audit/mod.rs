@@ -1,0 +1,74 @@
+//! Holds the grid's answers for drawn settings against answers that do not come from its search.
+//!
+//! `AUDIT_SEED` draws other settings, and `AUDIT_FROM` and `AUDIT_TO` select some by their numbers. `AUDIT_PROGRAM` names
+//! another build of fencepost to ask.
+
+mod agreement;
+mod answer;
+mod arithmetic;
+mod locks;
+mod plain_runs;
+mod setting;
+
+use crate::support::env_number;
+use answer::{Answer, Flaw};
+use fencepost_sweep::{each_in_parallel, threads};
+use proptest::strategy::{Strategy, ValueTree};
+use proptest::test_runner::{Config, RngSeed, TestRunner};
+use setting::{Setting, settings};
+use std::collections::{BTreeMap, BTreeSet};
+
+fn drawn(seed: u64, number: u64) -> Setting {
+    let config = Config { rng_seed: RngSeed::Fixed(seed << 32 | number), ..Config::default() };
+    settings().new_tree(&mut TestRunner::new(config)).unwrap().current()
+}
+
+fn flaws(setting: &Setting) -> Vec<(Flaw, String)> {
+    let answer = Answer::of("drawn", &setting.text());
+    if let Some(why) = &answer.unclear {
+        return vec![(Flaw::Unclear, why.clone())];
+    }
+    let checks = [arithmetic::check, plain_runs::check, agreement::check];
+    let flaws = checks.iter().flat_map(|check| check(setting, &answer));
+    flaws.map(|(flaw, why)| (flaw, format!("{why}; the grid says {answer:?}"))).collect()
+}
+
+fn audit(seed: u64, count: u64) {
+    let seed = env_number("AUDIT_SEED").unwrap_or(seed);
+    let numbers =
+        Vec::from_iter(env_number("AUDIT_FROM").unwrap_or(0)..env_number("AUDIT_TO").unwrap_or(count));
+    let all = each_in_parallel(&numbers, threads(None), |number| {
+        let setting = drawn(seed, *number);
+        let flaws = flaws(&setting);
+        if !flaws.is_empty() {
+            let lines = flaws.iter().map(|(flaw, why)| format!("# {seed}/{number} {flaw:?}: {why}\n"));
+            println!("{}{}", String::from_iter(lines), setting.text());
+        }
+        BTreeSet::from_iter(flaws.into_iter().map(|(flaw, _)| flaw))
+    });
+    let mut counts: BTreeMap<Flaw, usize> = BTreeMap::new();
+    all.iter().flatten().for_each(|flaw| *counts.entry(*flaw).or_default() += 1);
+    let right = all.iter().filter(|flaws| flaws.is_empty()).count();
+    println!("seed {seed}: {right} of {} settings are right; {counts:?}", all.len());
+    let unclear = counts.remove(&Flaw::Unclear).unwrap_or(0);
+    assert!(counts.is_empty() && unclear * 50 <= all.len(), "{counts:?}, and {unclear} unclear");
+}
+
+#[test]
+fn the_grid_is_right_for_a_sample_of_drawn_settings() {
+    audit(1, 24);
+}
+
+#[test]
+#[ignore = "needs --long"]
+fn the_grid_is_right_for_a_thousand_drawn_settings() {
+    audit(2, 1_000);
+}
+
+#[test]
+fn every_preset_and_every_row_of_the_grid_can_be_drawn() {
+    let presets = crate::support::CATALOGUE.presets().iter().map(|preset| preset.name);
+    assert_eq!(BTreeSet::from_iter(presets), locks::PRESETS.iter().map(|(name, _)| *name).collect());
+    let rows = crate::support::shipped("crash-holder").variants;
+    assert_eq!(Vec::from_iter(rows.iter().map(|row| &*row.name)), locks::ROWS);
+}
