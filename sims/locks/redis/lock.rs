@@ -6,7 +6,7 @@ use super::retry::RetryOutcome;
 use super::watchdog::Watchdog;
 use super::{RedisDefect, RedisSettings};
 use crate::stores::Purpose;
-use crate::stores::kv::{Answer, CleanUp, Command, Entry, KeyValue, Pace, PubSub};
+use crate::stores::kv::{Answer, CleanUp, Command, Entry, KeyValue, Pace, PubSub, Silence};
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
 };
@@ -32,6 +32,7 @@ pub struct RedisLock<E, P> {
     pub(super) rewrite: Option<Rc<dyn Fn(Command) -> Command>>,
     /// `None` unless a defect needs this state.
     pub(super) leftovers: Option<Rc<Leftovers>>,
+    pub(super) silence: Rc<Silence>,
 }
 
 /// The data that a client needs to extend and release a tenure.
@@ -119,7 +120,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         let leftovers = (settings.has(RedisDefect::LateReplyMisread)
             || settings.has(RedisDefect::StaleWatchdogEntry))
         .then(Rc::default);
-        RedisLock { env, store, settings: Rc::new(settings), rewrite, leftovers }
+        RedisLock { env, store, settings: Rc::new(settings), rewrite, leftovers, silence: Rc::default() }
     }
 
     /// Sends a command once and waits for its answer for up to `command_timeout`.
@@ -152,6 +153,11 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// that the next one sets. Returns an error if somebody else has the lock, the store cannot be reached,
     /// or the answer came too late or not at all.
     pub(super) async fn try_acquire(&self, key: &Arc<str>) -> Result<Grant<RedisProof<E>>, Denied> {
+        if self.silence.is_long(self.settings.ttl)
+            && Silence::goes_on(&self.store, key, self.env.mono() + self.settings.command_timeout).await
+        {
+            return Err(Refusal::Unreachable.into());
+        }
         let entry = Entry { key: key.clone(), value: self.fresh_value() };
         let sent_at = self.env.mono();
         let mut clean_up =
@@ -170,6 +176,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             let outcome = self.send_with_retry(Purpose::Acquire, retries, command, sent_again).await;
             (outcome.reply, outcome.last_unanswered)
         };
+        self.silence.note(self.settings.clean_up && matches!(reply, Reply::Unknown));
         match reply {
             Reply::Done(Answer::Nil | Answer::TimeToLive(_)) if last_unanswered.is_some() => {
                 Err(Refusal::TimedOut.into())

@@ -4,7 +4,7 @@ use super::broadcast::ask_all;
 use super::votes::{Vote, VoteCount};
 use super::{RedlockDefect, RedlockSettings};
 use crate::stores::Purpose;
-use crate::stores::kv::{CleanUp, Command, Entry, KeyValue};
+use crate::stores::kv::{CleanUp, Command, Entry, KeyValue, Silence};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Notify, Released};
 use fencepost_model::{Mono, Refusal, StoreValue};
 use std::cell::{Cell, RefCell};
@@ -21,6 +21,7 @@ use std::sync::Arc;
 pub struct RedlockLock<E, P> {
     env: E,
     nodes: Rc<[P]>,
+    silences: Rc<[Silence]>,
     settings: Rc<RedlockSettings>,
 }
 
@@ -61,7 +62,8 @@ struct NodeOutcome<E: Env, P: KeyValue> {
 impl<E: Env, P: KeyValue> RedlockLock<E, P> {
     /// Creates the lock's code for one client process, with a port for each node.
     pub fn new(env: E, nodes: Vec<P>, settings: RedlockSettings) -> RedlockLock<E, P> {
-        RedlockLock { env, nodes: nodes.into(), settings: Rc::new(settings) }
+        let silences = nodes.iter().map(|_| Silence::default()).collect();
+        RedlockLock { env, nodes: nodes.into(), silences, settings: Rc::new(settings) }
     }
 
     /// Sends a command to one node and waits for its vote for up to `node_timeout`.
@@ -76,10 +78,16 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         CleanUp::of(&self.env, node, entry.remove(), sent_at, self.settings.pace())
     }
 
-    async fn cast_vote(&self, node: &P, entry: &Entry) -> NodeOutcome<E, P> {
+    async fn cast_vote(&self, node: &P, silence: &Silence, entry: &Entry) -> NodeOutcome<E, P> {
+        let is_silent = silence.is_long(self.settings.ttl)
+            && Silence::goes_on(node, &entry.key, self.env.mono() + self.settings.node_timeout).await;
         let sent_at = self.env.mono();
         let mut clean_up = self.clean_up(node, entry, sent_at).only_if_sent(node.commands_sent());
-        let vote = self.vote(node, Purpose::Acquire, entry.set(Some(self.settings.ttl))).await;
+        let vote = match is_silent {
+            true => Vote::NotSent,
+            false => self.vote(node, Purpose::Acquire, entry.set(Some(self.settings.ttl))).await,
+        };
+        silence.note(is_silent || vote == Vote::Silent);
         match vote {
             Vote::Yes | Vote::No => clean_up.answered(),
             Vote::Silent => {}
@@ -103,7 +111,11 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
             value: StoreValue::Opaque(reused.unwrap_or_else(|| self.env.random())),
         };
         let began = self.env.mono();
-        let requests = self.nodes.iter().map(|node| self.cast_vote(node, &entry));
+        let requests = self
+            .nodes
+            .iter()
+            .zip(&*self.silences)
+            .map(|(node, silence)| self.cast_vote(node, silence, &entry));
         let outcomes = ask_all(self.settings.asks, requests).await;
         let count = VoteCount::of(outcomes.iter().map(|outcome| outcome.vote));
         if count.wins(&self.settings)

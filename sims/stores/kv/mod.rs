@@ -12,6 +12,7 @@ mod entry;
 mod failover_client;
 mod port;
 mod script_texts;
+mod silence;
 
 pub use clean_up::{CleanUp, Pace};
 pub use command::{Answer, Command, KeyLimit, Script};
@@ -22,6 +23,7 @@ pub use failover_client::{FailoverClient, FailoverGroup};
 pub use port::{KeyValue, PubSub, SubscriptionConnection, SubscriptionRequest};
 #[doc(hidden)]
 pub use script_texts::{LuaArgument, LuaCall, text_of, value_of};
+pub(crate) use silence::Silence;
 
 #[cfg(feature = "simulator")]
 pub mod failover;
