@@ -5,10 +5,11 @@
 //!
 //! This crate prints nothing and reads no clock.
 
+mod axis;
 mod compat;
 pub mod detection;
+pub mod fault_search;
 pub mod grid;
-pub mod halving;
 mod lock_comparison;
 pub mod margin;
 pub mod necessary;

@@ -1,6 +1,7 @@
 //! Lists the kinds of faults in a scenario, and keeps edited plans inside the claims.
 
 use crate::limits::Limits;
+use crate::world::DrawnAs;
 use crate::{Scenario, Variant, reduce};
 use fencepost_model::{Descriptor, FaultKind, Plan, WorkloadPlan};
 
@@ -26,6 +27,14 @@ impl ClaimLimits {
 }
 
 impl Scenario {
+    /// The same scenario with the random values of one that has this name.
+    #[doc(hidden)]
+    pub fn drawn_as(&self, name: &str) -> Scenario {
+        let mut scenario = self.clone();
+        scenario.draft.drawn_as = Some(DrawnAs { scenario: name.to_owned(), seed: 0 });
+        scenario
+    }
+
     /// The kind of each fault in the file.
     pub fn fault_kinds(&self) -> Vec<FaultKind> {
         self.draft.faults.iter().map(|fault| fault.what.kind()).collect()

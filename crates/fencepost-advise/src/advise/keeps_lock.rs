@@ -7,11 +7,10 @@ use super::candidates::bisect;
 use super::hazard::{axes, largest_amount, user_amount};
 use super::headroom::headroom;
 use super::missing::{MissingFigure, is_renewed, is_set_to, lease_can_end_mid_work};
-use super::sample::thin_out;
-use super::search::first_holder;
 use super::study::Study;
 use super::{Agreement, HazardResult, Headroom, MeasuredTolerance, amount};
 use fencepost_check::Timeline;
+use fencepost_explore::fault_search::{first_holder, thin_out};
 use fencepost_explore::margin::Axis;
 use fencepost_explore::search::SearchTarget;
 use fencepost_model::{

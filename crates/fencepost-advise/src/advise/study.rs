@@ -10,6 +10,7 @@ use super::search::HazardSearch;
 use super::simplified::{LONGEST_REPLICATED, on_one_member, with_rare_heartbeats, without_replicas};
 use super::takeover::{TakeOver, take_over};
 use super::{AdviseOptions, Agreement, HazardResult, Headroom, LongWork, MeasuredTolerance, amount};
+use fencepost_explore::fault_search::FaultSearch;
 use fencepost_explore::margin::Axis;
 use fencepost_explore::search::SearchTarget;
 use fencepost_model::{
@@ -244,9 +245,9 @@ impl<'a> Study<'a> {
                 }
                 _ => found,
             };
-            runs += search.runs;
-            is_partial |= search.is_partial;
-            row.placements += search.placements;
+            runs += search.faults.runs();
+            is_partial |= search.faults.is_partial();
+            row.placements += search.faults.placements();
             if row.measured == MeasuredTolerance::NotTried || measured.safe() < row.measured.safe() {
                 (row.measured, row.failing_run) = (measured, failing_run);
             }
@@ -303,7 +304,11 @@ impl<'a> Study<'a> {
     /// often.
     fn search(&self, axis: Axis) -> Result<HazardSearch<'_>, String> {
         let AdviseOptions { jobs, places, .. } = self.options;
-        HazardSearch::new(self.contended_target(axis)?, axis, threads(jobs), places, self.stop)
+        let target = self.contended_target(axis)?;
+        Ok(HazardSearch {
+            faults: FaultSearch::in_duel(&target, axis, places, threads(jobs), self.stop),
+            target,
+        })
     }
 
     /// Whether this amount of a hazard is harmless. A hazard may be simulated by several kinds of faults, and
@@ -341,7 +346,7 @@ impl<'a> Study<'a> {
             let failures = search.failures(&amounts)?;
             let is_blamed = |property: &&str| blamed.contains(property);
             outcome.failing_runs += failures.iter().filter(|run| run.iter().any(is_blamed)).count();
-            outcome.placements += search.placements;
+            outcome.placements += search.faults.placements();
             outcome.broken.extend(failures.into_iter().flatten().filter(is_blamed));
         }
         let is_promised = match limit {

@@ -1,8 +1,8 @@
 //! Measures how long a lock stays unavailable after its holder dies.
 
 use super::PlaceSample;
-use super::search::first_holder;
 use fencepost_check::Timeline;
+use fencepost_explore::fault_search::first_holder;
 use fencepost_explore::margin::{FailingRun, numbered};
 use fencepost_explore::search::{NamedPlaces, SearchTarget};
 use fencepost_model::{

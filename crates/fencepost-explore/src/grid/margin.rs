@@ -1,121 +1,87 @@
 //! Finds the size of the scenario's fault from which a cell breaks, to two significant digits.
 
-use super::aim::{ATTEMPTS, Aim, Round, extent};
 use super::search::{RowSearch, trimmed};
-use crate::halving::{Edge, Halving, SizedPlans};
+use super::severity;
+use crate::fault_search::{DRAWN_AS, Edge, FaultSearch, Hit, sizes_in};
 use crate::search::{FoundViolation, SearchTarget};
-use fencepost_model::{FaultKind, Plan, PlannedFault, Span};
+use fencepost_model::{FaultKind, Plan, PlannedFault, Span, Standing};
 use fencepost_sweep::store::StoredMargin;
-use fencepost_sweep::{Seeds, StopFlag};
+use fencepost_sweep::{Seeds, StandingKind};
 use std::sync::Arc;
 
-/// The plans of the grid's search, followed by some whole runs, with one size for all faults of one kind.
-pub(crate) struct GridPlans<'a> {
-    target: &'a SearchTarget<'a>,
-    kind: FaultKind,
-    aim: Aim,
-    backgrounds: [Option<(usize, Vec<Span>)>; Round::ALL.len()],
-    whole_runs: Vec<Plan>,
-}
-
-impl<'a> GridPlans<'a> {
-    const AIMED: usize = Round::ALL.len() * ATTEMPTS;
-
-    pub fn of(target: &'a SearchTarget<'a>, kind: FaultKind, whole_runs: Vec<Plan>) -> GridPlans<'a> {
-        let (aim, mut search) = (Aim::of(target), RowSearch::default());
-        let backgrounds =
-            Round::ALL.map(|round| aim.can_move().then(|| search.background(target, &aim, round))?);
-        GridPlans { target, kind, aim, backgrounds, whole_runs }
-    }
-}
-
-impl SizedPlans for GridPlans<'_> {
-    fn resize(&mut self, size: u64) -> Result<usize, String> {
-        self.aim.size = Some((self.kind, size));
-        Ok(Self::AIMED + self.whole_runs.len())
-    }
-
-    fn plan(&self, index: usize) -> Plan {
-        let Some(whole) = index.checked_sub(Self::AIMED) else {
-            let round = index / ATTEMPTS;
-            return self.aim.plan(Round::ALL[round], index % ATTEMPTS, self.backgrounds[round].as_ref());
-        };
-        let mut plan = self.whole_runs[whole].clone();
-        self.aim.resize(&mut plan);
-        plan
-    }
-
-    fn target(&self) -> &SearchTarget<'_> {
-        self.target
-    }
-}
-
 /// The margin of a cell, and the run that fails just beyond it. `seeds` are tried if the search has found nothing.
-/// `None` if nothing breaks, or if no single size tells failing runs from others.
+/// `None` if nothing breaks, or if the search cannot vouch for the safe size.
 pub(super) fn cell_margin(
     target: &SearchTarget<'_>,
-    search: &RowSearch,
+    search: &mut FaultSearch<'_>,
+    written: &RowSearch,
     seeds: Seeds,
-    stop: &StopFlag,
 ) -> Option<(StoredMargin, Arc<Plan>)> {
-    let found = failure(target, search, seeds, stop).filter(|_| !search.findings.has_fatal_run())?;
-    let mut margin = StoredMargin::default();
-    let Some((kind, size, longest)) = varied(target, &found.plan) else {
-        margin.fault = found.plan.faults.first().map(|fault| fault.what.word().to_owned());
-        margin.property = found.property.to_owned();
-        return Some((margin, found.plan));
-    };
-    let mut whole_runs: Vec<Plan> =
-        (0..target.scenario.seeds.min(ATTEMPTS as u64)).map(|seed| target.plan(seed)).collect();
-    whole_runs.push((*found.plan).clone());
-    let mut halving = Halving::new(GridPlans::of(target, kind, whole_runs), None, stop);
-    let unit = if kind == FaultKind::Drift { 1 } else { Span::from_millis(1).0 };
-    let mut towards = |limit| halving.edge((size, limit), None, |low, high| between(low, high, unit)).ok()?;
-    let mut edge = towards(0)?;
-    if edge.safe.is_none() && kind.facts().size.is_none() {
-        // A crash may do harm only if its victim is back soon.
-        edge = towards(longest.max(2 * target.lease().0))?;
+    if written.findings.has_fatal_run() || written.findings.first_crash.is_some() {
+        return None;
     }
-    let Edge { safe, breaks, broken } = edge;
-    let found = worst_of(target, Arc::unwrap_or_clone(broken.into_values().next()?.plan))?;
-    margin.times = found.plan.faults.iter().filter(|fault| fault.what.kind() == kind).count() as u64;
-    (margin.fault, margin.property) = (Some(kind.word().to_owned()), found.property.to_owned());
-    (margin.safe, margin.breaks, margin.runs) = (safe, Some(breaks), halving.runs());
-    safe.is_none_or(|safe| !halving.is_unclear(safe, None)).then_some((margin, found.plan))
+    let hit =
+        written.hit.clone().or_else(|| (seeds.from..seeds.to).find_map(|seed| search.seed(seed).ok()?))?;
+    let (mut found, mut margin, runs) = (worst_of(target, &hit)?, StoredMargin::default(), search.runs());
+    margin.fault = found.plan.faults.first().map(|fault| fault.what.word().to_owned());
+    if let Some((kind, size, longest)) = varied(target, &found.plan) {
+        search.vary(kind);
+        let mut edge = towards(search, kind, Edge { safe: 0, breaks: size, hit }).ok()?;
+        if edge.safe == edge.breaks && kind.facts().size.is_none() {
+            // A crash may do harm only if its victim is back soon.
+            let limit = longest.min(target.plan(0).length.0).max(2 * target.lease().0).max(size);
+            edge = towards(search, kind, Edge { safe: limit, ..edge }).ok()?;
+        }
+        found = worst_of(target, &edge.hit)?;
+        margin.times = sizes_in(&found.plan.faults, kind).count() as u64;
+        margin.fault = (!found.plan.faults.is_empty()).then(|| kind.word().to_owned());
+        margin.breaks = margin.fault.as_ref().map(|_| edge.breaks);
+        margin.safe = Some(edge.safe).filter(|safe| *safe != edge.breaks && margin.times > 0);
+    }
+    (margin.property, margin.runs) = (found.property.to_owned(), search.runs() - runs);
+    margin
+        .safe
+        .is_none_or(|safe| search.doubt(Some(safe), &|_| true).is_none())
+        .then_some((margin, found.plan))
 }
 
-/// A violation in a run that has only the faults which it needs.
-fn failure(
-    target: &SearchTarget<'_>,
-    search: &RowSearch,
-    seeds: Seeds,
-    stop: &StopFlag,
-) -> Option<FoundViolation> {
-    let mut seeds =
-        (seeds.from..seeds.to).take_while(|_| !stop.is_raised() && search.findings.first_crash.is_none());
-    let searched = search.sorted().first().map(|found| trimmed(target, found));
-    searched.or_else(|| seeds.find_map(|seed| worst_of(target, target.plan(seed))))
+/// Narrows an edge whose safe end is only the limit of the search. Both ends of the result are equal if that breaks too.
+fn towards(search: &mut FaultSearch<'_>, kind: FaultKind, edge: Edge) -> Result<Edge, String> {
+    let (limit, unit) = (edge.safe, if kind == FaultKind::Drift { 1 } else { Span::from_millis(1).0 });
+    let at_limit = |hit| Edge { safe: limit, breaks: limit, hit };
+    if let Some(hit) = search.again(&edge.hit, limit, &|_| true)? {
+        return Ok(at_limit(hit));
+    }
+    let edge = search.narrow(edge, &|_| true, |low, high| between(low, high, unit))?;
+    let is_open = edge.safe == limit && edge.breaks != limit;
+    Ok(if is_open { search.at(limit, &|_| true)?.map_or(edge, at_limit) } else { edge })
 }
 
-fn worst_of(target: &SearchTarget<'_>, plan: Plan) -> Option<FoundViolation> {
-    let mut alone = RowSearch::default();
-    alone.count(target, plan);
-    alone.sorted().first().map(|found| trimmed(target, found))
+/// The worst violation of a hit, in a run that has only the faults which it needs.
+fn worst_of(target: &SearchTarget<'_>, hit: &Hit) -> Option<FoundViolation> {
+    let worst = hit
+        .broken
+        .iter()
+        .min_by_key(|(name, run)| severity(name, run.violation.standing == Standing::Inside));
+    let (property, run) = worst.map(|(name, run)| (*name, run.clone()))?;
+    let (standing, plan, roster) = (StandingKind::of(&run.violation.standing), run.plan, run.roster);
+    Some(trimmed(
+        target,
+        &FoundViolation { property, standing, runs: 1, run: 1, plan, violation: run.violation, roster },
+    ))
 }
 
 /// The kind of fault to vary, with its size in the failing plan and its largest in the scenario. Kinds for which the
 /// file gives a range come first, then those that the failure needs, and then those that are not crashes.
 fn varied(target: &SearchTarget<'_>, failing: &Plan) -> Option<(FaultKind, u64, u64)> {
-    let size = |fault: &PlannedFault| extent(&mut fault.what.clone())?.amount();
-    let largest = |faults: &[PlannedFault], kind| {
-        faults.iter().filter(|it| it.what.kind() == kind).filter_map(size).max()
-    };
-    let [least, most] = target.scenario.plans(&target.variant.name).extreme_faults(failing.case.seed);
+    let largest = |faults: &[PlannedFault], kind| sizes_in(faults, kind).max();
+    let has_size = failing.faults.iter().any(|fault| largest(&failing.faults, fault.what.kind()).is_some());
+    let [least, most] =
+        target.scenario.drawn_as(DRAWN_AS).plans(&target.variant.name).extreme_faults(failing.case.seed);
     let candidate = |fault: &PlannedFault| {
         let kind = fault.what.kind();
         let [needed, least, most] = [&failing.faults, &least, &most].map(|faults| largest(faults, kind));
-        let size =
-            needed.or(most.filter(|_| least != most && failing.faults.iter().any(|it| size(it).is_some())))?;
+        let size = needed.or(most.filter(|_| least != most && has_size))?;
         Some((
             (least == most, needed.is_none(), kind.facts().size.is_none()),
             (kind, size, most.unwrap_or(size)),

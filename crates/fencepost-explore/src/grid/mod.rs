@@ -4,17 +4,14 @@
 //! It says *held* only if both find nothing. [`search_rows`] makes the search, and [`Grid`] counts a stored run.
 //! Every report takes its figures about failures from there.
 
-mod aim;
 mod cell;
 mod margin;
 mod rows;
 mod search;
 mod table;
 
-pub(crate) use aim::shorten;
 pub use cell::{Cell, CellVerdict, Doubt, Failure, RunHarms, SizedRun};
 pub use fencepost_sweep::{Harm, Story, severity};
-pub(crate) use margin::GridPlans;
 pub(crate) use rows::story_plan;
 pub use rows::{GridSearchOptions, search_rows};
 pub use table::{Column, Grid, GridLock, GridTable, LockTotal};

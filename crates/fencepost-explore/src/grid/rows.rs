@@ -3,21 +3,20 @@
 use super::margin::cell_margin;
 use super::search::{RowSearch, trimmed};
 use super::{Harm, Story};
+use crate::fault_search::{FaultSearch, SEEDS};
 use crate::search::{FoundViolation, SearchTarget};
 use fencepost_model::Plan;
 use fencepost_model::partition::row_digest;
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
-use fencepost_sweep::store::{Store, StoredRow, StoredSearch, StoredSweep};
+use fencepost_sweep::store::{Store, StoredRow, StoredRun, StoredSearch, StoredSweep};
 use fencepost_sweep::{
     Catalogue, Partition, PlanMonitor, Refused, Replayed, Seeds, SelectedScenario, Selection, StopFlag,
     each_in_parallel, status_of,
 };
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-
-/// The number of seeds in which `@margin` looks for a failure at least, because `--seeds` may have added some.
-const MARGIN_SEEDS: u64 = 200;
 
 /// The way in which [`search_rows`] runs.
 #[non_exhaustive]
@@ -54,18 +53,27 @@ pub fn search_rows(
             && !selection.fatal_runs.iter().any(|run| run.row == *row)
     };
     let rows: Vec<_> = all.enumerate().filter(is_wanted).collect();
-    let swept = store.map(|store| StoredSweep::open(&store.dir)?.count_runs()).transpose()?;
+    let mut passed: BTreeMap<usize, BTreeSet<u64>> = BTreeMap::new();
+    let mut note = |row: usize, run: &StoredRun| {
+        if run.seed < SEEDS && run.broken.is_empty() && run.unclear.is_empty() {
+            passed.entry(row).or_default().insert(run.seed);
+        }
+    };
+    let swept = store.map(|store| StoredSweep::open(&store.dir)?.count_runs_with(&mut note)).transpose()?;
     let threads = options.monitor.map_or(options.threads, |monitor| monitor.threads(options.threads));
     let done = AtomicU64::new(0);
     let searches = each_in_parallel(&rows, threads, |(row, (chosen, variant))| {
         let target = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, options.runtime)?;
         let target = target.watched_by(options.monitor);
-        let search = RowSearch::run(&target, stop);
+        let mut engine = FaultSearch::of_scenario(&target, stop);
+        engine.skip_seeds(passed.get(row).cloned().unwrap_or_default());
+        let search = RowSearch::run(&mut engine);
+        let is_whole = !stop.is_raised();
         let seeds =
             swept.as_ref().map_or(Seeds::first(chosen.scenario.seeds), |it| suspect_seeds(&it.rows[*row]));
-        let margin = search.as_ref().and_then(|search| cell_margin(&target, search, seeds, stop));
+        let margin = cell_margin(&target, &mut engine, &search, seeds);
         on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, rows.len() as u64);
-        let Some((search, store)) = search.zip(store) else { return Ok(None) };
+        let Some(store) = store.filter(|_| is_whole) else { return Ok(None) };
         let mut stored = stored(&search, &target, &chosen.called, store)?;
         stored.margin = margin.map(|(margin, _)| margin);
         Ok(Some(stored))
@@ -92,11 +100,14 @@ pub(crate) fn story_plan(
     story: Story,
 ) -> Result<Option<Plan>, Refused> {
     let target = SearchTarget::new(catalogue, scenario, variant, Runtime::best())?;
-    let mut search = RowSearch::run(&target, &StopFlag::new()).expect("nothing stops this search");
+    let stop = StopFlag::new();
+    let mut engine = FaultSearch::of_scenario(&target, &stop);
+    let mut search = RowSearch::run(&mut engine);
     let Story::Harm(harm) = story else {
-        let seeds = Seeds::first(scenario.seeds.max(MARGIN_SEEDS));
-        return Ok(cell_margin(&target, &search, seeds, &StopFlag::new())
-            .map(|(_, plan)| Arc::unwrap_or_clone(plan)));
+        let seeds = Seeds::first(scenario.seeds.max(SEEDS));
+        return Ok(
+            cell_margin(&target, &mut engine, &search, seeds).map(|(_, plan)| Arc::unwrap_or_clone(plan))
+        );
     };
     for seed in 0..scenario.seeds {
         if search.worst(harm).is_some() {
@@ -131,7 +142,7 @@ fn stored(
     }
     let mut stored = StoredSearch::default();
     (stored.scenario, stored.variant) = (target.scenario.id.clone(), target.variant.name.clone());
-    (stored.runs, stored.unclear) = (search.findings.runs, search.doubt());
+    (stored.runs, stored.unclear) = (search.findings.runs, search.doubt.clone());
     stored.found = found.iter().map(|it| store.violation(it.property, &it.violation, &it.roster)).collect();
     Ok(stored)
 }

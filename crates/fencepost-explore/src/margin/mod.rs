@@ -6,26 +6,21 @@
 //! changes, the threshold is bisected. The result is shown next to the lock's own claim. Running many seeds
 //! gives a failure rate rather than a margin.
 
-mod axis;
-mod plans;
 mod rate;
 mod threshold;
 
-pub use crate::halving::FailingRun;
-pub(crate) use crate::halving::broken_in;
-pub use axis::Axis;
+pub use crate::axis::Axis;
 #[doc(hidden)]
-pub use axis::numbered;
-pub(crate) use axis::{deaths, drift, server_machines};
+pub use crate::axis::numbered;
+pub(crate) use crate::axis::{deaths, drift, server_machines};
+pub use crate::fault_search::FailingRun;
+pub(crate) use crate::fault_search::broken_in;
 pub use rate::{Rate, rates};
 pub use threshold::{PropertyThreshold, ThresholdPattern};
 
-use crate::halving::Halving;
-use crate::halving::amount;
+use crate::fault_search::{FaultSearch, amount};
 use crate::search::SearchTarget;
 use fencepost_sweep::{StopFlag, threads};
-use plans::AxisPlans;
-
 use threshold::find_threshold;
 
 #[derive(Clone, Debug)]
@@ -95,30 +90,29 @@ pub fn margin(
     on_progress: &mut dyn FnMut(&MarginProgress),
 ) -> Result<Margin, String> {
     let values = grid(options);
-    let threads = Some(target.threads(threads(None)));
-    let mut halving = Halving::new(AxisPlans::of(target, axis, options), threads, stop);
+    let mut search = FaultSearch::along(target, (axis, options.against), threads(None), stop);
     let (mut grid, mut thresholds, of_grid) = (Vec::new(), Vec::new(), values.len());
     for value in values {
         let mut broken = Vec::new();
         for property in properties {
-            broken.extend(halving.search(value, Some(property))?.map(|_| *property));
+            broken.extend(search.at(value, &|it| it == *property)?.map(|_| *property));
         }
         broken.sort_unstable();
         grid.push((value, broken));
-        on_progress(&MarginProgress { value, measured: grid.len(), of_grid, runs: halving.runs() });
+        on_progress(&MarginProgress { value, measured: grid.len(), of_grid, runs: search.runs() });
     }
     for property in properties {
-        let (shape, failing_run) = find_threshold(&mut halving, &grid, property, options.resolution)?;
+        let (shape, failing_run) = find_threshold(&mut search, &grid, property, options.resolution)?;
         thresholds.push(PropertyThreshold {
             property,
             shape,
             failing_run,
             formula: formula(target, axis, property),
         });
-        let (value, measured) = (halving.plans.value(), of_grid + thresholds.len());
-        on_progress(&MarginProgress { value, measured, of_grid, runs: halving.runs() });
+        let (value, measured) = (options.to, of_grid + thresholds.len());
+        on_progress(&MarginProgress { value, measured, of_grid, runs: search.runs() });
     }
-    let (placements, runs) = (halving.plans.most, halving.runs());
+    let (placements, runs) = (search.placements(), search.runs());
     Ok(Margin {
         axis,
         options: options.clone(),

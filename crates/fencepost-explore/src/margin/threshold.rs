@@ -1,8 +1,7 @@
 //! Finds the values at which a lock changes from safe to broken.
 
-use super::plans::AxisPlans;
 use super::{ClaimedTolerance, FailingRun};
-use crate::halving::{Edge, Halving, between};
+use crate::fault_search::{Edge, FaultSearch, between};
 
 /// The values of a fault size or setting at which one property starts to break.
 #[derive(Clone, Debug)]
@@ -34,43 +33,44 @@ pub enum ThresholdPattern {
     },
     /// There is no single threshold: each pair of values encloses one change of the verdict.
     NotMonotone(Vec<(u64, u64)>),
-    /// No value is known to be safe: a run could not judge the property, or the search was stopped.
+    /// No value is known to be safe: a run could not judge the property, none had a waiting rival, or the search was stopped.
     Unclear,
 }
 
 /// Finds the thresholds of a property, by halving wherever the verdict changes along the grid. Also returns the run
 /// that fails next to the first of them.
 pub(super) fn find_threshold(
-    halving: &mut Halving<'_, AxisPlans<'_>>,
+    search: &mut FaultSearch<'_>,
     grid: &[(u64, Vec<&'static str>)],
     property: &'static str,
     resolution: u64,
 ) -> Result<(ThresholdPattern, Option<FailingRun>), String> {
-    let middle =
-        |low: u64, high: u64| (high - low > resolution.max(1)).then(|| between(low, high, resolution));
+    let wanted = &|it: &str| it == property;
     let (mut changes, mut failing) = (Vec::new(), None);
     for ((low, below), (high, above)) in grid.iter().zip(&grid[1..]) {
-        let way = match (below.contains(&property), above.contains(&property)) {
+        let (breaks, safe) = match (below.contains(&property), above.contains(&property)) {
             (true, false) => (*low, *high),
             (false, true) => (*high, *low),
             _ => continue,
         };
-        if let Some(Edge { safe: Some(safe), breaks, broken }) = halving.edge(way, Some(property), middle)? {
-            changes.push((safe, breaks));
-            failing.get_or_insert(broken);
+        if let Some(hit) = search.at(breaks, wanted)? {
+            let edge = search
+                .narrow(Edge { safe, breaks, hit }, wanted, |low, high| between(low, high, resolution))?;
+            changes.push((edge.safe, edge.breaks));
+            failing.get_or_insert(edge.hit);
         }
     }
     let pattern = match changes[..] {
         [] if grid.iter().all(|(_, broken)| broken.contains(&property)) => {
-            failing = halving.search(grid[0].0, Some(property))?;
+            failing = search.at(grid[0].0, wanted)?;
             ThresholdPattern::Broken
         }
-        [] if grid.iter().any(|(value, _)| halving.is_unclear(*value, Some(property))) => {
+        [] if search.placements() == 0 => ThresholdPattern::Untried,
+        [] if grid.iter().any(|(value, _)| search.doubt(Some(*value), wanted).is_some()) => {
             ThresholdPattern::Unclear
         }
-        [] if halving.plans.most == 0 => ThresholdPattern::Untried,
         [] => ThresholdPattern::Safe,
-        _ if changes.iter().any(|(safe, _)| halving.is_unclear(*safe, Some(property))) => {
+        _ if changes.iter().any(|(safe, _)| search.doubt(Some(*safe), wanted).is_some()) => {
             ThresholdPattern::Unclear
         }
         [(safe, breaks)] if safe < breaks => ThresholdPattern::Below { safe, breaks },
@@ -79,5 +79,5 @@ pub(super) fn find_threshold(
             changes.iter().map(|&(one, other)| (one.min(other), one.max(other))).collect(),
         ),
     };
-    Ok((pattern, failing.and_then(|mut broken| broken.remove(property))))
+    Ok((pattern, failing.and_then(|mut hit| hit.broken.remove(property))))
 }

@@ -2,7 +2,7 @@
 
 use fencepost_check::Rules;
 use fencepost_lock::Workload;
-use fencepost_model::{Claim, Distribution, Plan, Settings, Span, WorkloadPlan};
+use fencepost_model::{Claim, Plan, Settings, Span, WorkloadPlan};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::{
     Branch, BranchResult, FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime, SimEnv, SimSystem,
@@ -25,8 +25,8 @@ pub struct SearchTarget<'a> {
     system: &'a dyn SimSystem,
     workload: &'a dyn Workload<SimEnv>,
     rules: Arc<Rules>,
-    /// The latency for which `rules` were made.
-    latency: Distribution,
+    /// The plan for which `rules` were made.
+    ruled: Arc<Plan>,
     monitor: Option<&'a PlanMonitor>,
     /// Whether the lock is built in. A user's lock may keep state outside the simulation, so each of its
     /// plans must be run from the start.
@@ -60,10 +60,10 @@ impl<'a> SearchTarget<'a> {
             system,
             workload,
             rules,
-            latency: plan.network.latency.clone(),
             monitor: catalogue.plan_monitor(),
             is_shipped_scenario: catalogue.is_shipped_scenario(scenario),
             is_shipped: catalogue.is_shipped(&plan.variant.lock),
+            ruled: Arc::new(plan),
         })
     }
 
@@ -89,21 +89,30 @@ impl<'a> SearchTarget<'a> {
         self.reconfigured(self.variant.clone(), Some(workload))
     }
 
+    pub(crate) fn copy(&self) -> SearchTarget<'a> {
+        self.reconfigured(self.variant.clone(), self.workload_plan.clone())
+    }
+
     fn reconfigured(&self, variant: Variant, workload_plan: Option<WorkloadPlan>) -> SearchTarget<'a> {
         let mut target = SearchTarget {
             variant,
             workload_plan,
             rules: self.rules.clone(),
-            latency: self.latency.clone(),
+            ruled: self.ruled.clone(),
             ..*self
         };
-        target.rules = Arc::new(Rules::of(&self.system.descriptor(), &target.plan(0)));
+        target.ruled = Arc::new(target.plan(0));
+        target.rules = Arc::new(Rules::of(&self.system.descriptor(), &target.ruled));
         target
     }
 
     /// The plan for this seed, with this target's settings and workload.
     pub fn plan(&self, seed: u64) -> Plan {
-        let mut plan = self.scenario.plan(&self.variant.name, seed);
+        self.fitted(self.scenario.plan(&self.variant.name, seed))
+    }
+
+    /// Gives a drawn plan this target's settings and workload.
+    pub(crate) fn fitted(&self, mut plan: Plan) -> Plan {
         plan.variant.settings = self.variant.settings.clone();
         if let Some(workload) = &self.workload_plan {
             plan.workload = workload.clone();
@@ -153,7 +162,8 @@ impl<'a> SearchTarget<'a> {
     /// Builds the machines, processes and owners of a plan. Plans that differ only in their faults can share
     /// them.
     pub fn topology(&self, plan: &Arc<Plan>) -> Topology {
-        let rules = match plan.network.latency == self.latency {
+        let Plan { network, disk, workload, .. } = &*self.ruled;
+        let rules = match (network, disk, workload) == (&plan.network, &plan.disk, &plan.workload) {
             true => self.rules.clone(),
             false => Arc::new(Rules::of(&self.system.descriptor(), plan)),
         };
@@ -163,6 +173,14 @@ impl<'a> SearchTarget<'a> {
     /// Runs a plan. `record` keeps its history and injection points. Fails if fencepost itself panics.
     pub fn run(&self, plan: &Arc<Plan>, record: bool) -> Result<RunResult, String> {
         let options = self.options(record);
+        self.monitored(plan, || {
+            self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options)
+        })
+    }
+
+    /// Runs a plan whose workload may have been edited, and measures who got the lock when.
+    pub(crate) fn measured(&self, plan: &Arc<Plan>, early_tail: bool) -> Result<RunResult, String> {
+        let options = RunOptions { measure: true, compare: false, early_tail, ..self.options(false) };
         self.monitored(plan, || {
             self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options)
         })

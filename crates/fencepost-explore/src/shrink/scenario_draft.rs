@@ -1,6 +1,7 @@
 //! An editable scenario that reproduces one run. Shrinking removes parts of it and writes it as a file.
 
 use super::regression::Regression;
+use crate::fault_search::DRAWN_AS;
 use fencepost_model::{CaseId, Commit, Distribution, Gate, Plan, PlannedFault, SettingValue, Settings, Span};
 use fencepost_scenario::{Scenario, Variant, parse, write_fault};
 use fencepost_sweep::Catalogue;
@@ -59,7 +60,11 @@ impl ScenarioDraft {
     pub(super) fn of(plan: &Plan, scenario: &Scenario) -> ScenarioDraft {
         let mut file: Table = scenario.text().parse().expect("the scenario was parsed from this text");
         merge_workload(&mut file, &plan.case.variant);
-        note_edited_ranges(&mut file, plan, &scenario.plan(&plan.case.variant, plan.case.seed));
+        let drawn = scenario.plan(&plan.case.variant, plan.case.seed);
+        note_edited_ranges(&mut file, plan, &drawn);
+        if plan.key == scenario.drawn_as(DRAWN_AS).plan(&plan.case.variant, plan.case.seed).key {
+            file.insert("drawn-as".to_owned(), format!("{DRAWN_AS}@0").into());
+        }
         let table = |name: &'static str| Some((name, file.get(name)?.as_table()?.clone()));
         let variant = scenario.variant(&plan.case.variant).expect("the plan was drawn from this scenario");
         let defaults = Settings::defaults(variant.descriptor.settings);
@@ -214,6 +219,13 @@ fn note_edited_ranges(file: &mut Table, plan: &Plan, drawn: &Plan) {
     let (latency, work) = (&plan.network.latency, &plan.workload);
     for (table, key, value) in [
         ("network", "latency", (*latency != drawn.network.latency).then(|| range(latency))),
+        ("disk", "sync", (plan.disk != drawn.disk).then(|| range(&plan.disk.sync))),
+        ("workload", "locks", (work.locks != drawn.workload.locks).then(|| work.locks.clone().into())),
+        (
+            "workload",
+            "patience",
+            (work.patience != drawn.workload.patience).then(|| work.patience.to_string().into()),
+        ),
         ("budget", "steps", (plan.budget != drawn.budget).then(|| Value::from(plan.budget.steps as i64))),
         ("workload", "think", (work.think != drawn.workload.think).then(|| range(&work.think))),
         ("workload", "hold", (work.hold != drawn.workload.hold).then(|| range(&work.hold))),

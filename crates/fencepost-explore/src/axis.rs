@@ -84,7 +84,7 @@ impl Axis {
 
     /// Returns the search target with this axis's setting at `value`; unchanged if the axis is a kind of
     /// fault.
-    pub(super) fn with_setting_at<'a>(self, target: &SearchTarget<'a>, value: u64) -> SearchTarget<'a> {
+    pub(crate) fn with_setting_at<'a>(self, target: &SearchTarget<'a>, value: u64) -> SearchTarget<'a> {
         let mut settings = target.variant.settings.clone();
         if let Some(name) = self.setting() {
             settings.set(name, SettingValue::Span(Span(value)));
@@ -153,6 +153,39 @@ impl Axis {
                 deliveries.flat_map(|place| primaries().map(move |it| die(place.placement(), it))).collect()
             }
             Axis::Ttl | Axis::Renew => Vec::new(),
+        }
+    }
+
+    /// The faults of this axis that a search can aim at the moments of any holder. Each has the size 1.
+    pub(crate) fn aimed_faults(self, plan: &Plan) -> Vec<Fault> {
+        let (who, hold) = (Target::Holder, Span(1));
+        let servers =
+            Target::Group(server_machines(plan).map(|name| Target::Named(name.to_owned())).collect());
+        let with_data = plan.data_servers().map(|index| plan.machines[index].name.as_str());
+        match self {
+            Axis::PauseHold => vec![Fault::Pause { who, hold }],
+            Axis::SuspendHold => vec![Fault::Suspend { who, hold }],
+            Axis::DelayBy => {
+                vec![Fault::Message {
+                    kind: "write".to_owned(),
+                    nth: 1,
+                    client: None,
+                    effect: PacketFault::Delay(hold),
+                }]
+            }
+            _ if servers.members().is_empty() => Vec::new(),
+            Axis::CutHold => vec![Fault::Partition {
+                who,
+                split: Split::Between(servers),
+                direction: Direction::Both,
+                hold,
+            }],
+            Axis::RefusedHold => vec![Fault::Kill { who: servers, restart_after: Some(hold) }],
+            Axis::DownHold => {
+                with_data.flat_map(|name| [down(name, 1, false), down(name, 1, true)]).collect()
+            }
+            Axis::JumpBy => with_data.map(|name| jump(name, 1)).collect(),
+            Axis::DriftPpm | Axis::LossCount | Axis::ReplicationLag | Axis::Ttl | Axis::Renew => Vec::new(),
         }
     }
 

@@ -1,0 +1,123 @@
+//! Describes one attempt of the search, apart from the size of its faults, so that it can be repeated at any size.
+
+use fencepost_model::TriggerEvent;
+
+/// The denominator of every share in an attempt.
+pub(super) const SHARES: u64 = 1 << 16;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Attempt {
+    Aimed(Shot),
+    /// The fault of an axis at one step of a recorded run.
+    Step(usize),
+    /// One of the scenario's own runs.
+    Seed(u64),
+}
+
+/// Faults at chosen moments of a run, and the corner of the scenario's ranges in which that run lies.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Shot {
+    pub cast: Cast,
+    /// Each movable fault by its index, with its moment.
+    pub strikes: Vec<(usize, Moment)>,
+    /// The tenure that the moments belong to, from 1.
+    pub tenure: u32,
+    pub size: Size,
+    pub work: Work,
+    pub speed: Speed,
+    /// Whether clients rest as little as they can, so that they ask at once and split the votes of servers.
+    pub races: bool,
+    pub seed: u64,
+}
+
+/// The clients of a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Cast {
+    /// As few as contention needs. Each waits until it gets the lock, and then leaves.
+    Duel,
+    /// Those of the scenario, with its patience, until a lease after the faults.
+    Crowd,
+    /// Those of the scenario for its whole length, with the faults at their drawn times.
+    Whole,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Moment {
+    /// A step of a tenure, by its index.
+    Step(usize),
+    /// After this share of the work.
+    InWork(u64),
+    /// So early that this share of the fault is over when the work ends.
+    AcrossEnd(u64),
+    /// This share of a few round trips after the event with this index in [`EXCHANGES`].
+    InExchange(usize, u64),
+}
+
+/// The events after which servers talk to each other.
+pub(super) const EXCHANGES: [TriggerEvent; 4] =
+    [TriggerEvent::AcquireSent, TriggerEvent::Granted, TriggerEvent::Acquired, TriggerEvent::Released];
+
+/// The size of a fault within its range.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Size {
+    Harshest,
+    Mildest,
+    Share(u64),
+    /// Just past one of the time-outs that lie in the range, counting from the shortest.
+    PastTimeout(usize),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Work {
+    Longest,
+    /// It ends this many messages before the renewal or deadline with this index, where the least of the lease is left.
+    BeforeTimer(usize, u64),
+    Drawn,
+    Shortest,
+}
+
+/// The times of messages and syncs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Speed {
+    Drawn,
+    /// Slow ones are as frequent as fast ones.
+    Uneven,
+    Slowest,
+    Fastest,
+}
+
+/// The range of the varied faults.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Sizes {
+    /// Each fault has the range that the scenario gives it.
+    Written,
+    Between {
+        mild: u64,
+        harsh: u64,
+    },
+}
+
+impl Sizes {
+    pub fn exactly(size: u64) -> Sizes {
+        Sizes::Between { mild: size, harsh: size }
+    }
+
+    pub fn harshest(self) -> Option<u64> {
+        match self {
+            Sizes::Written => None,
+            Sizes::Between { harsh, .. } => Some(harsh),
+        }
+    }
+
+    /// Whether these sizes end within a tenth of `safe`, on the side of `breaks`.
+    pub fn is_just_beyond(self, safe: Sizes, breaks: u64) -> bool {
+        let ends = self.harshest().zip(safe.harshest());
+        ends.is_some_and(|(own, safe)| own.cmp(&safe) == breaks.cmp(&safe) && own.abs_diff(safe) <= safe / 10)
+    }
+}
+
+pub(super) fn share_of(whole: u64, share: u64) -> u64 {
+    let exact = (u128::from(whole) * u128::from(share) / u128::from(SHARES)) as u64;
+    // Three digits are enough, and are easier to read in a story.
+    exact - exact % 10_u64.pow(exact.max(100).ilog10() - 2)
+}

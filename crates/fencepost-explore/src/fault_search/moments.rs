@@ -1,0 +1,125 @@
+//! Reads the moments that matter off one undisturbed tenure. They are events and messages, not times, so they hold for
+//! every seed and every length of the work.
+
+use super::attempt::{EXCHANGES, Moment, share_of};
+use fencepost_model::{
+    ClientEvent, EventKind, Instant, Placement, Plan, Point, PointKind, Span, Trigger, TriggerEvent,
+};
+use fencepost_scenario::MESSAGE_KINDS;
+use fencepost_sim::{FaultPlaceKind, RunResult};
+
+/// The number of messages in the longest exchange between a client and the servers.
+pub(super) const MESSAGES: u64 = 12;
+
+pub(super) struct Moments {
+    /// The steps of the first tenure, each with the number of its kind in a tenure.
+    steps: Vec<(Placement, u32)>,
+    /// The first so many steps decide most: the write, the grant, and a renewal.
+    pub decisive: usize,
+    /// The times from the grant to the first renewals and the deadline, as far as the work can end there.
+    pub timers: Vec<Span>,
+}
+
+impl Moments {
+    /// `run` is that of one owner with the longest work.
+    pub fn of(run: &RunResult, written: &Plan) -> Moments {
+        let mut points: Vec<(PointKind, &str, Vec<Instant>)> = Vec::new();
+        for place in &run.places {
+            let FaultPlaceKind::Point { kind, message: Some(message), .. } = &place.what else { continue };
+            match points.iter_mut().find(|known| (known.0, known.1) == (*kind, message)) {
+                Some((.., times)) => times.push(place.at),
+                None if MESSAGE_KINDS.contains(&message.as_str()) => {
+                    points.push((*kind, message, vec![place.at]))
+                }
+                None => {}
+            }
+        }
+        let sent = |message| {
+            points.iter().find(|it| (it.0, it.1) == (PointKind::Send, message)).map_or(&[][..], |it| &it.2)
+        };
+        let (granted, exchange) = (first_grant(run), exchange(written));
+        let mut renewals: Vec<Span> = sent("extend").iter().map(|at| at.since(granted)).collect();
+        let send = |message, nth| (point(PointKind::Send, message, nth), sent(message).len().max(1) as u32);
+        let mut steps = vec![send("write", 1), (after(TriggerEvent::Acquired, Span::ZERO), 1)];
+        if let Some(index) = renewals.iter().position(|time| *time > Span::ZERO) {
+            steps.push(send("extend", index as u32 + 1));
+        } else {
+            // The messages of a real client have no names, so only the answer shows its renewal.
+            let answers = times_of(run, |event| matches!(event, ClientEvent::BeliefExtended { .. }));
+            renewals = answers.map(|at| at.since(granted).saturating_sub(Span(exchange.0 / 4))).collect();
+            steps.extend(renewals.first().map(|time| (after(TriggerEvent::Acquired, *time), 1)));
+        }
+        let decisive = steps.len();
+        let events = [
+            TriggerEvent::Granted,
+            TriggerEvent::WriteSent,
+            TriggerEvent::Released,
+            TriggerEvent::AcquireSent,
+        ];
+        steps.extend(events.map(|event| (after(event, Span::ZERO), 1)));
+        steps.push((Placement::At(Span::ZERO), 0));
+        for (kind, message, times) in &points {
+            for nth in [1, times.len() as u32] {
+                let step = (point(*kind, message, nth), times.len() as u32);
+                steps.extend((!steps.contains(&step)).then_some(step));
+            }
+        }
+        renewals
+            .dedup_by(|later, earlier| later.saturating_sub(*earlier) < exchange.min(Span(earlier.0 / 4)));
+        let deadline = times_of(run, |event| matches!(event, ClientEvent::DeadlineReached { .. })).next();
+        let can_end = |time: &Span| *time > written.workload.hold.min();
+        let deadline = deadline.map(|at| at.since(granted)).filter(can_end);
+        Moments {
+            steps,
+            decisive,
+            timers: renewals.into_iter().filter(can_end).take(2).chain(deadline).collect(),
+        }
+    }
+
+    pub fn count(&self) -> usize {
+        self.steps.len()
+    }
+
+    /// The place of a moment in a plan, for a fault that lasts this long.
+    pub fn place(&self, moment: Moment, tenure: u32, plan: &Plan, lasts: Span) -> Placement {
+        let work = plan.workload.hold.max();
+        let in_work = |time: u64| (after(TriggerEvent::Acquired, Span(time)), 1);
+        let (mut place, per_tenure) = match moment {
+            Moment::Step(index) => self.steps[index % self.steps.len()].clone(),
+            Moment::InWork(share) => in_work(share_of(work.0, share)),
+            Moment::AcrossEnd(share) => in_work(work.0 - share_of(lasts.min(work).0, share)),
+            Moment::InExchange(event, share) => {
+                (after(EXCHANGES[event], Span(share_of(exchange(plan).0 / 4, share))), 1)
+            }
+        };
+        if let Placement::On(Trigger { nth, .. }) | Placement::AtPoint(Point { nth, .. }) = &mut place {
+            *nth += per_tenure * (tenure - 1);
+        }
+        place
+    }
+}
+
+/// The longest time for the messages of one call.
+pub(super) fn exchange(plan: &Plan) -> Span {
+    plan.network.latency.max().saturating_mul(MESSAGES)
+}
+
+/// The time at which an owner first had the lock, or else the end of the run.
+pub(super) fn first_grant(run: &RunResult) -> Instant {
+    times_of(run, |event| matches!(event, ClientEvent::BeliefStarted { .. })).next().unwrap_or(run.ended_at)
+}
+
+fn times_of(run: &RunResult, is_it: fn(&ClientEvent) -> bool) -> impl Iterator<Item = Instant> {
+    run.history
+        .iter()
+        .filter(move |event| matches!(&event.kind, EventKind::Client(it) if is_it(it)))
+        .map(|event| event.at)
+}
+
+fn after(event: TriggerEvent, after: Span) -> Placement {
+    Placement::On(Trigger { event, owner: None, nth: 1, after })
+}
+
+fn point(kind: PointKind, message: &str, nth: u32) -> Placement {
+    Placement::AtPoint(Point { kind, message: Some(message.to_owned()), who: None, nth })
+}
