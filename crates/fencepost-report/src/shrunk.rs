@@ -30,7 +30,10 @@ pub fn to_text(shrunk: &Shrunk) -> String {
         ("faults", before.faults as u64, after.faults as u64),
         ("events", before.events, after.events),
     ];
-    counts.iter().for_each(|(what, before, after)| row(what, thousands(*before), thousands(*after)));
+    // An interrupted run has no history in which to count operations.
+    let known =
+        counts.iter().filter(|(what, _, after)| !(shrunk.stopped && *what == "operations" && *after == 0));
+    known.for_each(|(what, before, after)| row(what, thousands(*before), thousands(*after)));
     row("length", before.length.to_string(), after.length.to_string());
     let (successes, tried) = (thousands(shrunk.successes), counted(shrunk.attempts, "attempt"));
     let _ = write!(text, "\n{successes} of {tried} kept the violation; ");

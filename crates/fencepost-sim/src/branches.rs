@@ -152,7 +152,7 @@ fn run_trunk(
                 trunk.begin();
                 has_begun = true;
             }
-            if trunk.run_until(step - 1).is_some() {
+            if !matches!(trunk.run_unless_interrupted(step - 1), Ok(None)) {
                 return;
             }
         }
@@ -165,9 +165,7 @@ fn run_trunk(
             // restored afterwards.
             let result =
                 unsafe { run_branch(&mut *black_box(world), &mut *black_box(plan), branch, has_begun) };
-            if region.has_escaped() {
-                return;
-            }
+            let Some(result) = result.filter(|_| !region.has_escaped()) else { return };
             results.push(result);
             violated += usize::from(!result.all_hold);
             if results.len() > MIN_BRANCHES_TO_GIVE_UP && violated * 2 > results.len() {
@@ -178,14 +176,14 @@ fn run_trunk(
     }
 }
 
-/// Adds the branch's fault and runs to the end. The caller restores the world afterwards.
+/// Adds the branch's fault and runs to the end. The caller restores the world afterwards. `None` if it is interrupted.
 #[inline(never)]
 fn run_branch(
     world: &mut World<'_>,
     plan: &mut Option<Plan>,
     branch: &Branch,
     has_begun: bool,
-) -> BranchResult {
+) -> Option<BranchResult> {
     let mut plan = plan.take().expect("restoring the snapshot brings the plan back");
     let tail_begins = Instant::START + plan.length;
     plan.faults.push(branch.fault.clone());
@@ -194,10 +192,10 @@ fn run_branch(
     if !has_begun {
         world.begin();
     }
-    let end = world.run_until(u64::MAX).unwrap_or(EndOfRun::Complete);
+    let end = world.run_unless_interrupted(u64::MAX).ok()?.unwrap_or(EndOfRun::Complete);
     if end == EndOfRun::Complete {
         world.find_calls_that_never_returned(tail_begins);
     }
     let state = &mut *world.shared.state.borrow_mut();
-    state.observer.log.conclude_branch(end, state.now)
+    Some(state.observer.log.conclude_branch(end, state.now))
 }

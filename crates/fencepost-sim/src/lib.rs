@@ -23,6 +23,7 @@ mod draws;
 mod exchange;
 mod fault;
 mod heartbeat;
+mod interruption;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod libc_hooks;
 mod machine;
@@ -50,6 +51,7 @@ pub use described::{WithDescriptor, WithProjection};
 pub use exchange::{MessageLabel, ReplyTo};
 pub use fault::{FaultOutcome, FaultPlace, FaultPlaceKind, FaultPlaceListing};
 pub use heartbeat::Heartbeat;
+pub use interruption::{INTERRUPTED, Interruption};
 pub use machine::{Disk, EPOCH, MachineClock};
 pub use memory::RunAllocator;
 pub use network::{ConnectionId, LinkId};

@@ -3,6 +3,7 @@
 use crate::buffers::RunBuffers;
 use crate::client::{Shared, SimEnv, recover};
 use crate::fault::{FaultOutcome, FaultPlace, FaultPlaceListing};
+use crate::interruption::{INTERRUPTED, Interrupted};
 use crate::observer::EventLog;
 use crate::ordinary::StdLibrary;
 use crate::panics::message_of;
@@ -128,7 +129,7 @@ pub fn run_on(
             let inputs = RunInputs { topology, plan, system, workload, real: real.as_deref() };
             run_at(&inputs, buffers, options, std_library)
         }
-        Err(not_started) => not_started.into_result(topology, plan),
+        Err(not_started) => Ok(not_started.into_result(topology, plan)),
     };
     // Skip madsim for code that uses only the simulated environment, because starting it dominates a short
     // run. Recorded runs start it anyway, so that a replay exposes code that is wrongly declared
@@ -142,10 +143,12 @@ pub fn run_on(
             run(&mut RunBuffers::default(), Some(std_library))
         }),
     }));
-    result.unwrap_or_else(|payload| {
-        let text = format!("case {}: {}", plan.case, message_of(&*payload));
-        resume_unwind(Box::new(text))
-    })
+    let error = match result {
+        Ok(Ok(result)) => return result,
+        Ok(Err(Interrupted)) => INTERRUPTED.to_owned(),
+        Err(payload) => format!("case {}: {}", plan.case, message_of(&*payload)),
+    };
+    resume_unwind(Box::new(error))
 }
 
 /// Everything that a run needs to begin.
@@ -162,19 +165,23 @@ fn run_at(
     buffers: &mut RunBuffers,
     options: RunOptions,
     std_library: Option<StdLibrary>,
-) -> RunResult {
+) -> Result<RunResult, Interrupted> {
     let servers = inputs.servers();
     let start_client = |env: &SimEnv, role: ProcessRole| inputs.start_client(env, role, &servers);
     let mut world = inputs.world(buffers, options, &start_client, std_library);
     let shared = world.shared.clone();
     world.begin();
-    let end = world.run_until(u64::MAX).unwrap_or(EndOfRun::Complete);
-    if end == EndOfRun::Complete && !shared.state.borrow().is_abandoned {
+    let end = match inputs.topology.rules.is_real {
+        true => Ok(world.run_until(u64::MAX)),
+        false => world.run_unless_interrupted(u64::MAX),
+    };
+    let end = end.map(|end| end.unwrap_or(EndOfRun::Complete));
+    if matches!(end, Ok(EndOfRun::Complete)) && !shared.state.borrow().is_abandoned {
         let tail_began = shared.state.borrow().tail_began;
         world.find_calls_that_never_returned(tail_began);
     }
     let tasks = world.close();
-    let mut result = conclude(&mut shared.state.borrow_mut(), end);
+    let mut result = conclude(&mut shared.state.borrow_mut(), end?);
     let not_simulated = shared.state.borrow_mut().doubt.take().map(UnclearReason::NotSimulated);
     if let Some(reason) = not_simulated.or_else(|| inputs.real?.doubt(&result.fault_outcomes)) {
         make_unclear(&mut result.judgement, &reason);
@@ -183,7 +190,7 @@ fn run_at(
     if let Ok(shared) = Rc::try_unwrap(shared) {
         buffers.put(shared.state.into_inner().into_buffers(), tasks);
     }
-    result
+    Ok(result)
 }
 
 /// Schedules everything that is known before the run begins.

@@ -26,7 +26,7 @@ impl Exit {
         (Exit::Unclear, "nothing is unexpected, but something is unclear"),
         (Exit::Unexpected, "at least one verdict is unexpected"),
         (Exit::NotRepeated, "a run did not repeat exactly"),
-        (Exit::Stopped, "stopped by Ctrl-C: what was known is judged, the rest is deferred"),
+        (Exit::Stopped, "stopped by Ctrl-C or SIGTERM: what was known is judged, the rest is deferred"),
         (Exit::Usage, "wrong arguments, or a scenario with mistakes"),
         (Exit::Internal, "a mistake of fencepost itself"),
     ];

@@ -7,7 +7,7 @@ use crate::verifier::Verifier;
 use crate::world::{Dice, World, WorldKind};
 use fencepost_explore::search::{PlaceScope, SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
 use fencepost_model::{EndOfRun, Plan, Span, StopFlag};
-use fencepost_sim::RunResult;
+use fencepost_sim::{INTERRUPTED, RunResult};
 use fencepost_sweep::{StandingKind, run_guarded};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -33,8 +33,15 @@ pub(crate) struct Batch<'a> {
 }
 
 impl Batch<'_> {
-    /// Fails if fencepost itself does. For a real system, a batch is one run.
+    /// Fails if fencepost itself does. For a real system, a batch is one run. An interrupted batch keeps its finished runs.
     pub fn run(mut self, number: u64) -> Result<Tally, String> {
+        match self.run_worlds(number) {
+            Err(message) if message != INTERRUPTED => Err(message),
+            _ => Ok(self.tally),
+        }
+    }
+
+    fn run_worlds(&mut self, number: u64) -> Result<(), String> {
         let Verifier { catalogue, subject, runtime, .. } = *self.verifier;
         for number in number * (STEPS_PER_BATCH / STEPS_TO_DRAW).. {
             let (world, before) = (self.verifier.world(number)?, self.tally.steps);
@@ -45,7 +52,7 @@ impl Batch<'_> {
             for seed in 0..MAX_SEEDS {
                 let steps = self.run_plan(&world, &target, Arc::new(world.plan(subject, seed)))?;
                 if subject.is_real() || self.tally.is_final {
-                    return Ok(self.tally);
+                    return Ok(());
                 } else if self.tally.steps - before >= STEPS_PER_WORLD {
                     break;
                 } else if world.kind == WorldKind::Tiny {
@@ -57,7 +64,7 @@ impl Batch<'_> {
                 break;
             }
         }
-        Ok(self.tally)
+        Ok(())
     }
 
     /// Puts every kind of fault at a few neighbouring points of a run that takes `steps`.

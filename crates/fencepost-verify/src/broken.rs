@@ -5,6 +5,7 @@ use crate::verifier::Verifier;
 use fencepost_explore::{ScenarioDraft, Shrunk, harm_rank, shrink_only};
 use fencepost_model::{Budget, Plan, StopFlag, Violation};
 use fencepost_scenario::parse;
+use fencepost_sim::INTERRUPTED;
 use fencepost_sweep::{ReplayError, Replayed, RowStatus, StandingKind, run_guarded};
 
 /// A longer run is kept as it is, without a story, because its history would take too much memory.
@@ -43,7 +44,7 @@ impl Verifier<'_> {
         let (Example { plan, signature, .. }, name) = (example, &self.subject.variant.name);
         let (mut world, property) = (self.world(example.world)?, signature.property);
         // The small budget of a world stays only with a run that has used it up.
-        let budget = if example.steps > plan.budget.steps { plan.budget } else { Budget::default() };
+        let budget = if example.result.steps > plan.budget.steps { plan.budget } else { Budget::default() };
         let plan = &Plan { budget, ..(**plan).clone() };
         // A mended lock may still break anything outside its claims, because the world is harsh.
         let mut tolerated = self.catalogue.properties();
@@ -51,23 +52,25 @@ impl Verifier<'_> {
         let fails_by_itself = is_claimed && !self.subject.variant.is_planted();
         tolerated.retain(|other| fails_by_itself || *other != property);
         world.scenario.expect.may_break.insert(name.clone(), tolerated);
-        let is_recorded = example.steps <= MAX_STORY_STEPS;
+        let is_recorded = example.result.steps <= MAX_STORY_STEPS;
         let stays_tame = |run: &_| is_claimed || world.is_tame(run);
         let shrunk = match is_recorded.then(|| {
             shrink_only(self.catalogue, &world.scenario, plan, signature, &stays_tame, self.runtime, stop)
         }) {
-            Some(Err(ReplayError::Internal(message))) => return Err(message),
+            Some(Err(ReplayError::Internal(message))) if message != INTERRUPTED => return Err(message),
             result => result.and_then(Result::ok),
         };
-        let (plan, text) = match &shrunk {
-            Some(Shrunk { text, .. }) => {
-                let small =
-                    parse(&world.scenario.id, name, text, &self.vocabulary).map_err(|it| it.render(false))?;
-                (small.plan(name, 0), Some(text.clone()))
-            }
-            None => (plan.clone(), ScenarioDraft::written(self.catalogue, &world.scenario, plan, &[])),
+        let small = shrunk.as_ref().map(|it| parse(&world.scenario.id, name, &it.text, &self.vocabulary));
+        let small = small.transpose().map_err(|it| it.render(false))?;
+        let small = small.map_or_else(|| plan.clone(), |it| it.plan(name, 0));
+        let (plan, result, shrunk) = match run_guarded(self.catalogue, &small, self.runtime, is_recorded) {
+            Err(message) if message == INTERRUPTED => (plan.clone(), example.result.clone(), None),
+            result => (small, result?, shrunk),
         };
-        let result = run_guarded(self.catalogue, &plan, self.runtime, is_recorded)?;
+        let text = match &shrunk {
+            Some(shrunk) => Some(shrunk.text.clone()),
+            None => ScenarioDraft::unshrunk_regression(self.catalogue, &world.scenario, &plan),
+        };
         let run = Replayed {
             called: name.clone(),
             plan,

@@ -85,7 +85,7 @@ impl FinishedRun<'_> {
                 world: world.number,
                 plan: plan.clone(),
                 signature,
-                steps: result.steps,
+                result: result.clone(),
             });
             tally.is_final |= is_runaway(violation);
         } else if let Standing::Outside(all) = &violation.standing {

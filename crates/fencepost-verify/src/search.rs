@@ -4,6 +4,7 @@ use crate::batch::{Batch, STEPS_PER_BATCH};
 use crate::situation::Situation;
 use crate::tally::Tally;
 use crate::verifier::Verifier;
+use fencepost_sim::Interruption;
 use fencepost_sweep::{Partition, threads};
 use std::collections::BTreeMap;
 use std::num::NonZero;
@@ -78,7 +79,7 @@ impl Verifier<'_> {
     }
 
     /// Runs worlds. After each batch, `should_stop` gets the results so far and the number of batches in them.
-    /// Fails if fencepost itself does.
+    /// An interruption ends the search too. Fails if fencepost itself does.
     pub fn search(
         &self,
         limits: SearchLimits,
@@ -92,7 +93,7 @@ impl Verifier<'_> {
         let lock = || shared.lock().expect("no thread panics while it merges");
         let work = || {
             let mut queue = lock();
-            while queue.end.is_none() && queue.taken < batches {
+            while queue.end.is_none() && queue.taken < batches && !Interruption::is_active() {
                 let (index, missing) = (queue.taken, &required - &queue.tally.coverage.reached);
                 queue.taken += 1;
                 drop(queue);
@@ -101,7 +102,9 @@ impl Verifier<'_> {
                 queue = lock();
                 queue.waiting.insert(index, result);
                 queue.merge(|tally, done| {
-                    should_stop(tally, done) || tally.is_final || tally.steps > most_steps
+                    // After an interruption, the batches behind a long one still count.
+                    !Interruption::is_active()
+                        && (should_stop(tally, done) || tally.is_final || tally.steps > most_steps)
                 });
             }
         };

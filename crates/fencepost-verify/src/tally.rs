@@ -3,6 +3,7 @@
 use crate::coverage::Coverage;
 use fencepost_explore::ViolationSignature;
 use fencepost_model::{Plan, UnclearReason};
+use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -27,7 +28,8 @@ pub(crate) struct Example {
     pub world: u64,
     pub plan: Arc<Plan>,
     pub signature: ViolationSignature,
-    pub steps: u64,
+    /// The result, without a history unless the system is real.
+    pub result: RunResult,
 }
 
 impl Tally {
@@ -38,7 +40,7 @@ impl Tally {
     pub(crate) fn add_example(&mut self, example: Example) {
         let property = example.signature.property;
         self.first.get_or_insert((property, self.coverage.runs));
-        if self.examples.get(property).is_none_or(|known| example.steps < known.steps) {
+        if self.examples.get(property).is_none_or(|known| example.result.steps < known.result.steps) {
             self.examples.insert(property, example);
         }
     }

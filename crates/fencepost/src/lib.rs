@@ -75,6 +75,7 @@ mod supervisor;
 mod system_files;
 #[cfg(feature = "full")]
 mod text_source;
+mod time_limit;
 mod toml_format;
 mod trial;
 mod typed_command;

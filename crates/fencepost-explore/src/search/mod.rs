@@ -27,6 +27,7 @@ pub use strategy::Strategy;
 pub use systematic::{PlaceScope, SystematicOptions, SystematicStrategy};
 pub use target::SearchTarget;
 
+use fencepost_sim::Interruption;
 use fencepost_sweep::{StopFlag, threads};
 use std::collections::BTreeMap;
 use std::num::NonZero;
@@ -94,6 +95,10 @@ pub fn search(
                         return;
                     }
                     let Some(findings) = strategy.work(target, unit, finished) else { return };
+                    // A unit with an interrupted run is incomplete, so a later search has to repeat it.
+                    if findings.crashes > 0 && Interruption::is_active() {
+                        return;
+                    }
                     let is_last = findings.has_fatal_run();
                     // Sending fails only if the receiver panicked, and then that panic is reported.
                     let _ = sender.send((unit, findings));

@@ -6,7 +6,7 @@ use super::twin::Twin;
 use super::verdicts::Verdicts;
 use fencepost_model::{CaseId, Instant, Plan};
 use fencepost_scenario::{Vocabulary, parse};
-use fencepost_sim::{RunResult, Runtime};
+use fencepost_sim::{INTERRUPTED, RunResult, Runtime};
 use fencepost_sweep::{Catalogue, StopFlag, run_guarded};
 
 /// The maximum number of attempts, because a user is waiting for the result.
@@ -159,10 +159,17 @@ impl<'a> Attempts<'a> {
         Some(result)
     }
 
-    /// Runs the final draft once more, with recording. Fails if fencepost itself panics.
-    pub fn record_final_run(&self, draft: &ScenarioDraft) -> Result<(Plan, RunResult), String> {
+    /// Runs the final draft once more, with recording. If that is interrupted, its `last` run stands in.
+    /// Fails if fencepost itself panics.
+    pub fn record_final_run(
+        &self,
+        draft: &ScenarioDraft,
+        last: RunResult,
+    ) -> Result<(Plan, RunResult), String> {
         let plan = self.plan_of(draft).ok_or("the smallest draft is not a valid scenario")?;
-        let result = run_guarded(self.catalogue, &plan, self.runtime, true)?;
-        Ok((plan, result))
+        match run_guarded(self.catalogue, &plan, self.runtime, true) {
+            Err(message) if message == INTERRUPTED => Ok((plan, last)),
+            result => Ok((plan, result?)),
+        }
     }
 }

@@ -30,7 +30,7 @@ use crate::replay::case_of;
 use attempts::Attempts;
 use fencepost_model::{CaseId, Plan, Roster, Violation};
 use fencepost_scenario::Scenario;
-use fencepost_sim::{RunResult, Runtime};
+use fencepost_sim::{INTERRUPTED, Interruption, RunResult, Runtime};
 use fencepost_sweep::{Catalogue, Refused, ReplayError, ScenarioIndex, StopFlag, run_guarded};
 use regression::SmallestRun;
 pub use scenario_draft::ScenarioDraft;
@@ -148,15 +148,19 @@ fn shrink_keeping(
     }
     let variant = scenario.variant(&plan.case.variant).expect("the plan was drawn from this scenario");
     let draft = ScenarioDraft::of(plan, scenario);
-    let Some(first) = attempts.start(&kept, Twin::all(catalogue, scenario, variant, signature), &draft)
-    else {
+    let first = attempts.start(&kept, Twin::all(catalogue, scenario, variant, signature), &draft);
+    // Without all its control runs, the file could require what no fix achieves.
+    if Interruption::is_active() && !catalogue.is_real(&plan.variant.lock) {
+        return Err(ReplayError::Internal(INTERRUPTED.to_owned()));
+    }
+    let Some(first) = first else {
         let message = format!("`{what}` does not break {} any more as a file of its own", signature.property);
         let help = "a scenario `within = \"claims\"` keeps its faults in bounds: leave that key out";
         return Err(Refused::bad(message, help).into());
     };
-    let mut draft = passes::smallest(draft, first, &mut attempts);
+    let (mut draft, last) = passes::smallest(draft, first, &mut attempts);
     (draft.title, draft.about) = (title::title(&draft.faults, signature.property), String::new());
-    let (smallest_plan, smallest) = attempts.record_final_run(&draft).map_err(ReplayError::Internal)?;
+    let (smallest_plan, smallest) = attempts.record_final_run(&draft, last).map_err(ReplayError::Internal)?;
     let Some(violation) = signature.violation(&smallest).cloned() else {
         let message = format!("`{what}` does not repeat, so it cannot be made smaller");
         return Err(Refused::bad(message, "it depends on something outside its plan").into());

@@ -40,12 +40,12 @@ struct LastRun<'a> {
     plan: &'a Plan,
 }
 
-/// Shrinks a draft scenario until no pass can make it smaller.
+/// Shrinks a draft scenario until no pass can make it smaller. Returns it with its run.
 pub(super) fn smallest(
     mut draft: ScenarioDraft,
     mut run: RunResult,
     attempts: &mut Attempts<'_>,
-) -> ScenarioDraft {
+) -> (ScenarioDraft, RunResult) {
     for _ in 0..MAX_ROUNDS {
         let before = attempts.succeeded;
         for pass in PASSES {
@@ -55,7 +55,7 @@ pub(super) fn smallest(
             break;
         }
     }
-    draft
+    (draft, run)
 }
 
 /// Repeats one pass as long as it makes the scenario smaller.

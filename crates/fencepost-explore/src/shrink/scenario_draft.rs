@@ -1,6 +1,7 @@
 //! An editable scenario that reproduces one run. Shrinking removes parts of it and writes it as a file.
 
 use super::regression::Regression;
+use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_model::{CaseId, Commit, Distribution, Gate, Plan, PlannedFault, SettingValue, Settings, Span};
 use fencepost_scenario::{Scenario, Variant, parse, write_fault};
 use fencepost_sweep::Catalogue;
@@ -48,6 +49,20 @@ impl ScenarioDraft {
     ) -> Option<String> {
         let text = ScenarioDraft::of(plan, scenario).text(broken);
         parse(&plan.case.scenario, "draft.toml", &text, &catalogue.vocabulary()).ok().map(|_| text)
+    }
+
+    /// Like [`written`](ScenarioDraft::written), for a regression test. It tolerates what the scenario lists under
+    /// `may-break`.
+    #[doc(hidden)]
+    pub fn unshrunk_regression(catalogue: &Catalogue, scenario: &Scenario, plan: &Plan) -> Option<String> {
+        let variant = scenario.variant(&plan.case.variant)?;
+        let mut tolerated = scenario.expect.may_break.get(&variant.name).cloned().unwrap_or_default();
+        tolerated.retain(|property| variant.offers(property) && *property != WELL_BEHAVED);
+        let (draft, regression) =
+            (ScenarioDraft::of(plan, scenario), Regression { required: Vec::new(), tolerated });
+        let text = draft.regression_text(&regression);
+        parse(&plan.case.scenario, "draft.toml", &text, &catalogue.vocabulary()).ok()?;
+        Some(text)
     }
 
     /// The `[variant.NAME]` table that configures this variant in a file of its own, without a workload.

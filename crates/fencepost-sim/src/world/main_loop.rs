@@ -5,6 +5,7 @@ use super::servers::Servers;
 use super::tasks::{StartClient, Tasks};
 use super::{Notification, ScheduledStep};
 use crate::client::{Shared, SimEnv};
+use crate::interruption::{Interrupted, Interruption, STEPS_BETWEEN_CHECKS};
 use crate::panics::{catch_finding, quiet_panics};
 use crate::server::{Server, ServerContext, StartKind};
 use crate::waker;
@@ -36,6 +37,20 @@ impl<'a> World<'a> {
     /// Starts the processes that are waiting to start, without advancing time.
     pub fn begin(&mut self) {
         self.run_until_idle(&self.shared.clone());
+    }
+
+    /// Like [`run_until`](World::run_until), but fails during an [`Interruption`].
+    pub fn run_unless_interrupted(&mut self, steps: u64) -> Result<Option<EndOfRun>, Interrupted> {
+        loop {
+            let next = steps.min(self.shared.state.borrow().steps + STEPS_BETWEEN_CHECKS);
+            let end = self.run_until(next);
+            if end.is_some() || next == steps {
+                return Ok(end);
+            }
+            if Interruption::is_active() {
+                return Err(Interrupted);
+            }
+        }
     }
 
     /// Runs until the step count reaches `steps`. Returns how the run ended if it finishes or uses up its

@@ -15,7 +15,7 @@ use crate::{
     Selection, Started, StopFlag, Summary, threads,
 };
 use fencepost_model::UnusedValue;
-use fencepost_sim::{RunOptions, Runtime};
+use fencepost_sim::{INTERRUPTED, RunOptions, Runtime};
 use std::num::NonZero;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -92,11 +92,7 @@ pub fn sweep_and_store(
     let mut summary = Summary::default();
     let reporter = SweepReporter { work: &work, on_event, rows: &mut rows, summary: &mut summary };
     count_all(catalogue, &work, options, stop, store, reporter);
-    let (repeated, differing) = if stop.is_raised() {
-        (0, Vec::new())
-    } else {
-        repeat::check_determinism(catalogue, &work, &rows, options, store)
-    };
+    let (repeated, differing) = repeat::check_determinism(catalogue, &work, &rows, options, stop, store);
     summary.close(repeated, differing.len() as u64, stop.is_raised());
     for case in differing {
         on_event(&RunEvent::NotRepeated(case));
@@ -265,6 +261,7 @@ impl Worker<'_> {
                     }
                     tally.add(&plan, &result, self.worker, row_work.is_sample(seed));
                 }
+                Err(message) if message == INTERRUPTED => break,
                 Err(message) => {
                     if self.store.is_some() {
                         lines.extend(StoredRun::crashed(&row_work.case(seed), &message).line());

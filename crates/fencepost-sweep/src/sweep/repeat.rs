@@ -8,10 +8,11 @@ use crate::guarded_run::run_guarded;
 use crate::results::tally::Sample;
 use crate::store::Store;
 use crate::sweep::work::SweepWork;
-use crate::{Catalogue, NotRepeated, Replayed, Row, StandingTally, SweepOptions, status_of};
-use fencepost_sim::Runtime;
+use crate::{Catalogue, NotRepeated, Replayed, Row, StandingTally, StopFlag, SweepOptions, status_of};
+use fencepost_sim::{INTERRUPTED, Runtime};
 use std::collections::BTreeMap;
 use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 
 #[derive(Clone, Copy)]
@@ -30,16 +31,21 @@ pub(crate) fn check_determinism(
     work: &SweepWork<'_>,
     rows: &[Row],
     options: SweepOptions,
+    stop: &StopFlag,
     store: Option<&Store>,
 ) -> (u64, Vec<NotRepeated>) {
     let tasks: Vec<Task> = rows.iter().enumerate().flat_map(|(index, row)| tasks_of(index, row)).collect();
     let (differing, threads) = (Mutex::new(BTreeMap::new()), options.threads());
+    let repeated = AtomicU64::new(0);
     let repeat_on = |thread: usize| {
         if let Some(monitor) = options.watch {
             monitor.follow_this_thread(thread);
         }
         // Repeat each run on the next-numbered thread, to expose results that depend on the thread.
         for task in tasks.iter().filter(|task| (task.sample.worker + 1) % threads == thread) {
+            if stop.is_raised() {
+                return;
+            }
             if let Some(monitor) = options.watch {
                 monitor.announce_run(thread, task.row, task.sample.seed);
             }
@@ -47,6 +53,7 @@ pub(crate) fn check_determinism(
                 let mut differing = differing.lock().expect("no thread panics while it holds the mutex");
                 differing.insert((task.row, task.sample.seed), found);
             }
+            repeated.fetch_add(u64::from(!stop.is_raised()), Ordering::Relaxed);
         }
     };
     thread::scope(|scope| {
@@ -55,7 +62,7 @@ pub(crate) fn check_determinism(
         }
     });
     let differing = differing.into_inner().expect("no thread panics while it holds the mutex");
-    (tasks.len() as u64, differing.into_values().collect())
+    (repeated.into_inner(), differing.into_values().collect())
 }
 
 /// Lists the runs of one scenario variant to repeat, with each seed at most once.
@@ -84,7 +91,10 @@ fn repeat(
     let row_work = &work.rows[task.row];
     let Sample { seed, digest: first, .. } = task.sample;
     let plan = row_work.scenario.plan(&row_work.variant.name, seed);
-    let result = run_guarded(catalogue, &plan, runtime, task.is_first).ok();
+    let result = match run_guarded(catalogue, &plan, runtime, task.is_first) {
+        Err(message) if message == INTERRUPTED => return None,
+        result => result.ok(),
+    };
     let again = result.as_ref().map(|result| result.digest);
     let case = plan.case.clone();
     if let (Some(store), Some(result), true) = (store, result, task.is_first) {

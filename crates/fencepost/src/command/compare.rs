@@ -56,5 +56,5 @@ pub(crate) fn compare(
         comparison.find_needed_faults(catalogue, &index, runtime);
     }
     print(&lock_comparison::to_text(&locks, &comparison, args.verbose));
-    Ok(comparison.exit())
+    Ok(if stop.is_raised() { comparison.exit().worst(Exit::Stopped) } else { comparison.exit() })
 }

@@ -5,6 +5,7 @@ use super::{Outcome, index};
 use crate::output::{print, print_data, print_stderr};
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
+use crate::time_limit::TimeLimit;
 use clap::Args;
 use fencepost_explore::detection::{
     AttemptLimits, DetectionMethod, DetectionResult, PlantedDefect, false_alarms, planted, search_for_defect,
@@ -165,25 +166,17 @@ impl DefectTest<'_> {
     ) -> Result<StrategyResult, ReplayError> {
         let budget = AttemptLimits { runs: self.args.runs, jobs: self.args.jobs };
         let mut searches: Vec<(DetectionResult, Duration)> = Vec::new();
+        let limit = || TimeLimit::start(Some(self.args.budget), self.stop, false);
         for start in (0..self.args.starts).take_while(|_| !self.stop.is_raised()) {
-            let (watch, time_up) = (Stopwatch::start(), StopFlag::new());
-            let found = search_for_defect(target, method, start, budget, &time_up, &mut |_| {
-                self.stop_if_due(&watch, &time_up)
-            });
+            let watch = Stopwatch::start();
+            let found =
+                limit().search(|stop| search_for_defect(target, method, start, budget, stop, &mut |_| {}));
             searches.push((found, watch.elapsed()));
         }
-        let (watch, time_up) = (Stopwatch::start(), StopFlag::new());
         let twins = AttemptLimits { runs: self.args.twin_runs, ..budget };
-        let on_progress = &mut |_: &_| self.stop_if_due(&watch, &time_up);
-        let alarms =
-            false_alarms(self.catalogue, self.planted, method, twins, self.runtime, &time_up, on_progress);
+        let alarms = limit().search(|stop| {
+            false_alarms(self.catalogue, self.planted, method, twins, self.runtime, stop, &mut |_| {})
+        });
         Ok(StrategyResult::of(method, &searches, alarms.map_err(ReplayError::Internal)?))
-    }
-
-    /// Ends a search when its time is up or the user stops the command.
-    fn stop_if_due(&self, watch: &Stopwatch, time_up: &StopFlag) {
-        if self.stop.is_raised() || watch.elapsed() >= Duration::from_nanos(self.args.budget.0) {
-            time_up.raise();
-        }
     }
 }

@@ -7,18 +7,19 @@ use crate::progress::ProgressLine;
 use crate::scheduler::PartitionArg;
 use crate::stopwatch::{self, Stopwatch};
 use crate::supervisor::Supervision;
+use crate::time_limit::TimeLimit;
 use crate::typed_command::quoted_path;
 use clap::{Args, ValueEnum};
 use fencepost_explore::search::{
-    Deviation, FoundViolation, PartialStrategy, PlaceScope, RandomStrategy, SearchEnd, SearchOptions,
-    SearchProgress, SearchState, SearchTarget, StateError, Strategy, SystematicOptions, SystematicStrategy,
-    search,
+    Deviation, FoundViolation, PartialStrategy, PlaceScope, RandomStrategy, SearchEnd, SearchFindings,
+    SearchOptions, SearchProgress, SearchState, SearchTarget, StateError, Strategy, SystematicOptions,
+    SystematicStrategy, search,
 };
 use fencepost_explore::{ViolationSignature, shrink_found};
 use fencepost_model::Span;
 use fencepost_model::compat::{LOCKS, SCENARIOS};
 use fencepost_report::{search as report, shrunk};
-use fencepost_sim::Runtime;
+use fencepost_sim::{INTERRUPTED, Interruption, Runtime};
 use fencepost_sweep::{Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag};
 use std::fs;
 use std::num::NonZero;
@@ -141,6 +142,40 @@ struct VariantSearch<'a> {
 
 impl VariantSearch<'_> {
     fn explore(&self) -> Result<Exit, ReplayError> {
+        let is_endless = self.args.strategy == StrategyArg::Random && self.args.runs.is_none();
+        let budget = self.args.budget.or(is_endless.then_some(Span::from_secs(60)));
+        let limit = TimeLimit::start(budget, self.stop, self.target.variant.descriptor.is_real());
+        let findings = match limit.search(|stop| self.find(&limit, stop)) {
+            Err(ReplayError::Internal(message)) if message == INTERRUPTED => None,
+            findings => findings?,
+        };
+        let Some(findings) = findings else {
+            print_stderr(
+                "unclear: the search ended before its first result; give it more time with `--for`\n",
+            );
+            return Ok(Exit::Unclear);
+        };
+        let most_severe = findings.most_severe(self.target);
+        let is_shrunk = |found: &&FoundViolation| {
+            !self.args.no_shrink
+                && (self.args.shrink_all || most_severe.is_some_and(|it| std::ptr::eq(it, *found)))
+        };
+        limit.shrink(|stop| {
+            findings.breaks.iter().filter(is_shrunk).for_each(|found| self.shrink(found, stop))
+        });
+        Ok(if findings.crashes > 0 {
+            Exit::Internal
+        } else if findings.unexpected(self.target).next().is_some() {
+            Exit::Unexpected
+        } else if findings.unclear.is_some() {
+            Exit::Unclear
+        } else {
+            Exit::AsExpected
+        })
+    }
+
+    /// Searches, and prints the findings. `None` if the search is stopped before it has any result.
+    fn find(&self, limit: &TimeLimit<'_>, stop: &StopFlag) -> Result<Option<SearchFindings>, ReplayError> {
         let watch = Stopwatch::start();
         let strategy = self.strategy()?;
         let pretty = self.args.common.format == Format::Pretty;
@@ -149,7 +184,11 @@ impl VariantSearch<'_> {
         }
         let state = self.state_file(&*strategy);
         let mut progress = self.resume(&state, &*strategy)?;
-        let (end, seconds) = self.search(&*strategy, &mut progress, &state, &watch);
+        // The saved violations may not all have been run again, so leave their file as it is.
+        if Interruption::is_active() {
+            return Ok(None);
+        }
+        let (end, seconds) = self.search(&*strategy, &mut progress, &state, &watch, (limit, stop));
         match end {
             SearchEnd::Stopped | SearchEnd::RunsSpent => self.write(&state, &*strategy, &progress)?,
             // The search has finished, so delete the state that was saved for resuming it.
@@ -162,24 +201,9 @@ impl VariantSearch<'_> {
             print_data(&format!("{value}\n"));
         }
         print_stderr(&format!("{seconds}\n"));
-        let findings = &progress.findings;
-        let most_severe = findings.most_severe(self.target);
-        for found in findings.breaks.iter() {
-            let is_shown = self.args.shrink_all
-                || most_severe.is_some_and(|most_severe| std::ptr::eq(most_severe, found));
-            if is_shown && !self.args.no_shrink {
-                self.shrink(found, pretty);
-            }
-        }
-        Ok(if findings.crashes > 0 {
-            Exit::Internal
-        } else if findings.unexpected(self.target).next().is_some() {
-            Exit::Unexpected
-        } else if findings.unclear.is_some() {
-            Exit::Unclear
-        } else {
-            Exit::AsExpected
-        })
+        let has_result =
+            end != SearchEnd::Stopped || progress.unit > 0 || !progress.findings.breaks.is_empty();
+        Ok(has_result.then_some(progress.findings))
     }
 
     /// A file name suffix such as `.part-2-of-8`, so that machines that split a search can share one folder.
@@ -219,20 +243,18 @@ impl VariantSearch<'_> {
         progress: &mut SearchProgress,
         state: &Path,
         watch: &Stopwatch,
+        (limit, stop): (&TimeLimit<'_>, &StopFlag),
     ) -> (SearchEnd, String) {
         let is_unexpected: fn(&SearchTarget<'_>, &FoundViolation) -> bool =
             |target, found| found.is_unexpected(target);
         let until = self.args.first.then_some(is_unexpected);
-        let is_endless = self.args.strategy == StrategyArg::Random && self.args.runs.is_none();
-        let budget = self.args.budget.or(is_endless.then_some(Span::from_secs(60)));
         let options = SearchOptions { jobs: self.args.jobs, runs: self.args.runs, until };
-        let (search_stop, before) = (StopFlag::new(), progress.findings.runs);
+        let before = progress.findings.runs;
         let (mut written, mut first_break, status_line) = (Duration::ZERO, None, ProgressLine::new());
-        let end = search(self.target, strategy, options, progress, &search_stop, &mut |progress| {
+        let end = search(self.target, strategy, options, progress, stop, &mut |progress| {
             let spent = watch.elapsed();
-            let is_late = budget.is_some_and(|budget| spent >= Duration::from_nanos(budget.0));
-            if self.stop.is_raised() || is_late {
-                search_stop.raise();
+            if first_break.is_some() && !self.args.no_shrink && limit.is_time_to_shrink() {
+                stop.raise();
             }
             if first_break.is_none() && !progress.findings.breaks.is_empty() {
                 first_break = Some(spent);
@@ -287,7 +309,7 @@ impl VariantSearch<'_> {
                         "  the plans have changed: the findings are kept, and every plan is run again\n",
                     );
                 }
-                for property in &resumed.not_reproduced {
+                for property in resumed.not_reproduced.iter().filter(|_| !Interruption::is_active()) {
                     print_stderr(&format!("  a saved violation of `{property}` no longer occurs\n"));
                 }
                 Ok(resumed.progress)
@@ -310,7 +332,7 @@ impl VariantSearch<'_> {
     }
 
     /// Shrinks a violation and writes it to a file.
-    fn shrink(&self, found: &FoundViolation, pretty: bool) {
+    fn shrink(&self, found: &FoundViolation, stop: &StopFlag) {
         let watch = Stopwatch::start();
         let signature = ViolationSignature::of(found.property, &found.violation, &found.roster);
         let scenario = self.target.scenario;
@@ -318,12 +340,12 @@ impl VariantSearch<'_> {
         let (variant, part) = (&self.target.variant.name, self.part_name());
         let name = format!("{}-{variant}-{}-run-{}{part}", scenario.id, found.property, found.run);
         let smaller =
-            shrink_found(self.catalogue, scenario, &found.plan, &signature, self.runtime, self.stop).ok();
+            shrink_found(self.catalogue, scenario, &found.plan, &signature, self.runtime, stop).ok();
         if smaller.is_some() {
             print_stderr(&format!("shrunk {} in {watch}\n", found.property));
         }
         let path = save_run(&folder, &name, smaller.as_ref().map(shrunk::scenario_file), &found.plan);
-        if let Some(path) = path.filter(|_| pretty) {
+        if let Some(path) = path.filter(|_| self.args.common.format == Format::Pretty) {
             print(&format!("  Next  fencepost replay {}\n", quoted_path(&path)));
         }
     }

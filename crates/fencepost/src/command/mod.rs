@@ -168,6 +168,10 @@ fn report_refusal(refused: &Refused) -> Exit {
 pub(crate) fn report_error(error: &ReplayError) -> Exit {
     match error {
         ReplayError::Refused(refused) => report_refusal(refused),
+        ReplayError::Internal(message) if message.ends_with(fencepost_sim::INTERRUPTED) => {
+            print_stderr("stopped in the middle of a run\n");
+            Exit::Stopped
+        }
         ReplayError::Internal(message) => {
             print_stderr(&format!("error: a bug in fencepost; please report it\n  {message}\n"));
             Exit::Internal

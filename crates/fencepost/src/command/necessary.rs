@@ -35,6 +35,7 @@ pub(crate) fn necessary(catalogue: &Catalogue, args: &NecessaryArgs, supervision
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let watch = Stopwatch::start();
     if args.what.contains('@') {
+        supervision.quit_on_ctrl_c();
         let found = needed(catalogue, &index, &args.what, args.keep.as_deref(), runtime)?;
         print(&report::to_text(&args.what, &found));
         return Ok(Exit::AsExpected);

@@ -58,6 +58,7 @@ pub(crate) enum Export {
 }
 
 pub(crate) fn replay(catalogue: &Catalogue, args: &ReplayArgs, supervision: &Supervision) -> Outcome {
+    supervision.quit_on_ctrl_c();
     supervision.watch(1).follow_this_thread(0);
     if args.plan { show_plan(catalogue, args) } else { show_run(catalogue, args) }
 }

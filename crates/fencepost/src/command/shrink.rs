@@ -39,7 +39,10 @@ pub(crate) struct ShrinkArgs {
 pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);
     let stop = supervision.stop_on_ctrl_c();
-    let smaller = shrink_case(catalogue, &index, &args.case, args.keep.as_deref(), runtime, &stop)?;
+    let smaller = match shrink_case(catalogue, &index, &args.case, args.keep.as_deref(), runtime, &stop) {
+        Err(_) if stop.is_raised() => return Ok(Exit::Stopped),
+        smaller => smaller?,
+    };
     let text =
         if args.expect_broken { shrunk::example_file(&smaller) } else { shrunk::scenario_file(&smaller) };
     if args.out.as_deref().is_some_and(is_stdout) {

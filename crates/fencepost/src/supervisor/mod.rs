@@ -8,6 +8,7 @@
 
 pub(crate) mod fatal_plan;
 mod progress_file;
+mod signals;
 mod start_time;
 mod supervision;
 
@@ -17,7 +18,7 @@ pub(crate) use supervision::Supervision;
 use crate::output::{print_stderr, unwritable};
 use crate::typed_command;
 use fencepost_model::Finding;
-use fencepost_sweep::Exit;
+use fencepost_sweep::{Exit, StopFlag};
 use progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
 use std::io::{self, BufRead, BufReader, ErrorKind, IsTerminal, Read, Write};
 use std::path::PathBuf;
@@ -61,6 +62,9 @@ pub(crate) fn supervise(kind: WorkKind) -> io::Result<WorkOutcome> {
         if progress.is_done {
             return Ok(WorkOutcome::Done(exit_code(status, &instructions)));
         }
+        if supervisor.stop.is_raised() {
+            return Ok(WorkOutcome::Done(Exit::Stopped.code()));
+        }
         if let Some(how) = supervisor.lack_of_memory {
             return Ok(WorkOutcome::OutOfMemory(how));
         }
@@ -69,6 +73,9 @@ pub(crate) fn supervise(kind: WorkKind) -> io::Result<WorkOutcome> {
         }
         let first = finding(status, &progress);
         let found = supervisor.find_fatal_run(progress, &instructions)?;
+        if supervisor.stop.is_raised() {
+            return Ok(WorkOutcome::Done(Exit::Stopped.code()));
+        }
         if let Some(how) = supervisor.lack_of_memory {
             return Ok(WorkOutcome::OutOfMemory(how));
         }
@@ -99,6 +106,8 @@ struct Supervisor {
     /// The child's standard input. Writing a byte asks the child to stop; end of file tells it that the
     /// supervisor has died.
     child_input: Arc<Mutex<Option<ChildStdin>>>,
+    /// Raised at the first request to stop. No child is restarted after it.
+    stop: StopFlag,
     /// The sign that the last child had too little memory; `None` if there was none.
     lack_of_memory: Option<&'static str>,
 }
@@ -107,16 +116,19 @@ impl Supervisor {
     fn new(kind: WorkKind) -> Supervisor {
         let progress_file = std::env::temp_dir().join(format!("fencepost-{}.progress", std::process::id()));
         let child_input: Arc<Mutex<Option<ChildStdin>>> = Arc::default();
-        let input = child_input.clone();
-        // Forward Ctrl-C to the child. Ignore errors: a program that embeds fencepost may have installed its
+        let stop = StopFlag::new();
+        let (input, requested) = (child_input.clone(), stop.clone());
+        // Forward requests to stop to the child. Ignore errors: a program that embeds fencepost may have installed its
         // own handler.
-        let _ = ctrlc::set_handler(move || {
-            if let Some(child) = input.lock().ok().as_deref_mut().and_then(Option::as_mut) {
+        let _ = signals::on_stop_request(move || {
+            let mut input = input.lock().ok();
+            requested.raise();
+            if let Some(child) = input.as_deref_mut().and_then(Option::as_mut) {
                 // Ignore errors: the child process may already have exited.
                 let _ = child.write_all(b"s").and_then(|()| child.flush());
             }
         });
-        Supervisor { kind, progress_file, printed: 0, child_input, lack_of_memory: None }
+        Supervisor { kind, progress_file, printed: 0, child_input, stop, lack_of_memory: None }
     }
 
     fn run_child(&mut self, instructions: &Instructions) -> io::Result<(ExitStatus, WorkProgress)> {
@@ -134,10 +146,17 @@ impl Supervisor {
         let mut child = command.spawn()?;
         if let Ok(mut input) = self.child_input.lock() {
             *input = child.stdin.take();
+            if let Some(child) = input.as_mut().filter(|_| self.stop.is_raised()) {
+                // The request came before this child. Ignore errors: it may already have exited.
+                let _ = child.write_all(b"s");
+            }
         }
         let passed = child.stdout.take().map_or(Ok(()), |output| forward_output(output, &mut self.printed));
         let has_failed_allocation = child.stderr.take().is_some_and(reports_failed_allocation);
         let status = child.wait()?;
+        if signals::was_stopped(status) {
+            self.stop.raise();
+        }
         self.lack_of_memory = lack_of_memory(status, has_failed_allocation);
         passed?;
         Ok((status, ProgressFile::read(&self.progress_file)?))

@@ -2,9 +2,10 @@
 //! detects runs that hang.
 
 use super::progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
-use super::{CommandStart, PROGRESS_FILE};
+use super::{CommandStart, PROGRESS_FILE, signals};
 use crate::output::print_stderr;
 use fencepost_model::{Finding, Plan};
+use fencepost_sim::Interruption;
 use fencepost_sweep::{ActiveCall, ActivePlanCall, Exit, FatalRun, PlanMonitor, RunMonitor, Seeds, StopFlag};
 use std::io::Read;
 use std::path::Path;
@@ -16,6 +17,8 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// A call into the lock's code counts as hung after this many consecutive checks, or ten seconds. Counting
 /// checks instead of reading a clock avoids false alarms after the machine was suspended.
 const CHECKS_UNTIL_HUNG: u32 = 20;
+/// The time that the current runs of models get to finish after a request to stop.
+const GRACE: Duration = Duration::from_millis(800);
 
 /// The instructions from a supervising process. Empty if there is none.
 #[derive(Clone, Default)]
@@ -115,17 +118,33 @@ impl Supervision {
         std::process::exit(i32::from(Exit::Unexpected.code()))
     }
 
-    /// Listens for requests to stop, from the supervisor or else from the terminal. After the first
-    /// one no more runs are started; the second one ends the process at once.
+    /// Listens for Ctrl-C and SIGTERM. After the first request no more runs are started, and long ones are
+    /// interrupted. The second one ends the process at once.
+    #[expect(clippy::disallowed_methods, reason = "the user waits in wall time, outside simulated runs")]
     pub fn stop_on_ctrl_c(&self) -> StopFlag {
         let (stop, supervision) = (StopFlag::new(), self.clone());
         let flag = stop.clone();
-        let request_stop = move || {
+        self.listen(move || {
             if flag.raise() {
                 supervision.exit_stopped();
             }
-            print_stderr("\nstopping after the current runs; press Ctrl-C again to quit at once\n");
-        };
+            spawn("interruption", || {
+                std::thread::sleep(GRACE);
+                std::mem::forget(Interruption::begin());
+            });
+            print_stderr("\nstopping; press Ctrl-C again to quit at once\n");
+        });
+        stop
+    }
+
+    /// Ends the process at the first request to stop, for a command that has no partial results.
+    pub fn quit_on_ctrl_c(&self) {
+        let supervision = self.clone();
+        self.listen(move || supervision.exit_stopped());
+    }
+
+    /// Takes requests to stop from the supervisor, or else from signals.
+    fn listen(&self, request_stop: impl Fn() + Clone + Send + 'static) {
         let handler = if self.file.is_some() {
             let supervision = self.clone();
             spawn("stop requests", move || {
@@ -138,16 +157,15 @@ impl Supervision {
                 let _ = std::env::var_os(PROGRESS_FILE).map(std::fs::remove_file);
                 supervision.exit_stopped();
             });
-            ctrlc::set_handler(|| {})
+            signals::on_stop_request(|| {})
         } else {
-            ctrlc::set_handler(request_stop)
+            signals::on_stop_request(request_stop)
         };
         if let Err(error) = handler {
             // Only warn if the Ctrl-C handler cannot be installed: a program that embeds fencepost may
             // already have its own.
             print_stderr(&format!("note: Ctrl-C will not wait for the results: {error}\n"));
         }
-        stop
     }
 
     fn exit_stopped(&self) -> ! {

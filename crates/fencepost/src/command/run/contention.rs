@@ -66,7 +66,10 @@ pub(super) fn write_page(
             let done = all.len() * CROWDS.len() + points.len();
             progress.set_position(done as u64, (chosen.variants.len() * CROWDS.len()) as u64);
             let watch = Stopwatch::start();
-            points.push((count, measure_crowd(catalogue, &chosen.scenario, name, count, runtime)?));
+            match measure_crowd(catalogue, &chosen.scenario, name, count, runtime) {
+                Err(_) if stop.is_raised() => break,
+                measured => points.push((count, measured?)),
+            }
             seconds = [seconds[1], watch.elapsed().as_secs_f64()];
         }
         all.push(CrowdSeries { name, points });

@@ -11,6 +11,7 @@ use crate::progress::Progress;
 use crate::scheduler::PartitionArg;
 use crate::stopwatch::{Stopwatch, seconds};
 use crate::supervisor::Supervision;
+use crate::time_limit::TimeLimit;
 use clap::Args;
 use fencepost_model::Span;
 use fencepost_model::number_text::counted;
@@ -24,7 +25,7 @@ use std::path::PathBuf;
 pub(crate) struct VerifyArgs {
     /// Locks, library presets, system files, or scenarios whose variants to take [default: your own locks]
     pub what: Vec<String>,
-    /// Search each lock for this long, such as `10m`
+    /// Time for each lock, such as `10m`
     #[arg(long = "for", value_name = "TIME", conflicts_with = "effort")]
     pub time: Option<Span>,
     /// Amount of work, with the same result on any machine; 1 takes about 30 s on 2 cores
@@ -113,7 +114,8 @@ fn answer(
 ) -> Result<LockAnswer, String> {
     let (name, watch, progress) =
         (&verifier.subject.variant.name, Stopwatch::start(), Progress::with_message());
-    let tally = verifier.search(limits, &|tally, batches| {
+    let limit = TimeLimit::start(args.time, stop, verifier.subject.variant.descriptor.is_real());
+    let is_enough = |tally: &Tally, batches, end: &StopFlag| {
         let (done, all) = match args.time {
             Some(time) => (watch.elapsed().as_millis() as u64, time.as_millis()),
             None => (batches, verifier.batches(limits).unwrap_or(u64::MAX)),
@@ -125,11 +127,16 @@ fn answer(
             counted(tally.coverage.runs, "run"),
             counted(broken, "broken promise")
         ));
-        done >= all || stop.is_raised() || args.first && broken > 0
-    })?;
+        if broken > 0 && (args.first || limit.is_time_to_shrink()) {
+            end.raise();
+        }
+        args.first && broken > 0
+    };
+    let tally =
+        limit.search(|end| verifier.search(limits, &|tally, batches| is_enough(tally, batches, end)))?;
     let searched = watch.elapsed();
     progress.set_message(&format!("{name} · shrinking"));
-    let broken = verifier.broken_promises(&tally, stop)?;
+    let broken = limit.shrink(|end| verifier.broken_promises(&tally, end))?;
     let shrinking = format!(", shrunk in {}", seconds(progress.finish().saturating_sub(searched)));
     print_stderr(&format!(
         "{name}: searched in {}{}\n",
