@@ -1,11 +1,14 @@
 //! Describes what changed between two sweeps.
 
 use crate::formatting::{counted, thousands};
-use crate::paint::{BAD, GOOD, HEAD, MUTED, next_commands, paint};
+use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
+use fencepost_sweep::Harm;
 use fencepost_sweep::store::{BreakLevel, ChangeKind, Comparison, PropertyChange, is_safety, quoted};
 
 /// The maximum number of `fencepost replay` commands to suggest.
 const MAX_SUGGESTIONS: usize = 3;
+
+pub(crate) const NOTHING_IN_COMMON: &str = "nothing was compared, because the runs share no variant and seed";
 
 /// Lists the changes since an older run, for the terminal. `baseline` is the name of that run.
 pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
@@ -22,7 +25,9 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
         text += &paint(MUTED, format!("  {word}: {}\n", rows.join(", ")));
     }
     let worse = comparison.worse().count() as u64;
-    if comparison.changes.is_empty() {
+    if comparison.compared == 0 {
+        text += &format!("  {}\n", paint(UNCLEAR, format!("UNCLEAR: {NOTHING_IN_COMMON}")));
+    } else if comparison.changes.is_empty() {
         text += "  nothing got better or worse\n";
     } else if worse == 0 {
         text += "  no safety property got worse\n";
@@ -39,6 +44,8 @@ pub fn change_in_words(change: &PropertyChange) -> String {
     let [(was, of), (is, of_now)] = change.counts;
     let before = format!("{} of {}", thousands(was), counted(of, "run"));
     let counts = format!("{before} before, {} of {} now", thousands(is), thousands(of_now));
+    let is_searched = change.case.as_deref().and_then(Harm::of_case).is_some();
+    let counts = if is_searched { "found by the search".to_owned() } else { counts };
     match change.kind {
         ChangeKind::Worse(before, now) | ChangeKind::Better(before, now) => {
             format!("{}, {} ({counts})", level_text(before, "before"), level_text(now, "now"))

@@ -69,7 +69,10 @@ pub fn findings_and_totals(
     }
     let expects_nothing =
         |row: &StoredRow| row.head.expect.broken.is_empty() && row.head.expect.may_break.is_empty();
-    let is_unlisted = |row: &StoredRow| row.properties.iter().any(|it| it.opinion == PropertyResult::Broke);
+    let is_unlisted = |row: &StoredRow| {
+        row.properties.iter().any(|it| it.opinion == PropertyResult::Broke)
+            || row.unexpected_in_search().any(|it| !row.breaks_promise(it))
+    };
     if rows.iter().all(expects_nothing) && rows.iter().any(is_unlisted) {
         text += ASK_HINT;
     }

@@ -73,6 +73,12 @@ impl Expectations {
         self.lines.keys().any(|(_, named)| named == word)
     }
 
+    /// Whether the list `always` names the property.
+    #[doc(hidden)]
+    pub fn is_always(&self, property: &str) -> bool {
+        self.lines.contains_key(&(String::new(), property.to_owned()))
+    }
+
     /// Whether the variant must violate the property in at least one run.
     pub fn must_violate(&self, variant: &str, property: &str) -> bool {
         self.broken.get(variant).is_some_and(|properties| properties.contains(&property))
@@ -106,8 +112,7 @@ pub(crate) fn expect(
     let line = words::line_at(&errors.text, section.span.start);
     let expect = Expectations { line, ..Expectations::default() };
     let mut reader = Reader { vocabulary, variants, kinds, within_claims, expect, errors };
-    // The list `always` does not affect verdicts, because every property must hold unless `broken` or
-    // `may-break` lists it. So only validate its entries and record their line numbers.
+    // Every property must hold unless `broken` or `may-break` lists it. So `always` needs only its lines.
     for word in section.words("always", reader.errors).unwrap_or_default() {
         reader.property("", &word);
     }

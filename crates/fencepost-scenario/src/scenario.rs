@@ -145,6 +145,12 @@ impl Scenario {
         variant.workload(&self.draft.workload).use_case()
     }
 
+    /// Whether the file repeats one run of another scenario, as a regression does.
+    #[doc(hidden)]
+    pub fn repeats_one_run(&self) -> bool {
+        self.draft.drawn_as.is_some() && self.seeds == 1
+    }
+
     /// Whether one of the faults is aimed at servers.
     pub fn hits_servers(&self) -> bool {
         self.draft.faults.iter().filter_map(|fault| fault.what.target()).any(TargetSpec::has_server)

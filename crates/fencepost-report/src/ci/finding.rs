@@ -1,13 +1,15 @@
 //! Lists the results of a sweep that are not as expected.
 
+use crate::comparison::change_in_words;
 use crate::formatting::counted;
 use fencepost_explore::grid::Harm;
-use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
+use fencepost_sweep::store::{Comparison, PropertyChange, StoredProperty, StoredRow, quoted};
 use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 
 /// A result that is not as expected.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 pub struct CiFinding {
+    /// Empty if the finding is about the whole run. So are `variant`, `next` and `path` then.
     pub scenario: String,
     pub variant: String,
     /// The name of the property or expected event that this finding is about. It is `run` if a run crashed or
@@ -25,6 +27,14 @@ pub struct CiFinding {
     pub line: usize,
 }
 
+impl CiFinding {
+    /// The title, after the names of scenario and variant if there are any.
+    pub(crate) fn heading(&self) -> String {
+        let CiFinding { scenario, variant, title, .. } = self;
+        if scenario.is_empty() { title.clone() } else { format!("{scenario}/{variant}: {title}") }
+    }
+}
+
 /// Returns everything that is not as expected, most severe first, otherwise in the order of `rows`.
 pub fn findings(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> Vec<CiFinding> {
     let mut all: Vec<CiFinding> = rows.iter().flat_map(|row| of_row(row, not_repeated)).collect();
@@ -32,7 +42,27 @@ pub fn findings(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> Vec<CiFindi
     all
 }
 
-pub(super) fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFinding> {
+/// Returns a finding for each safety property that got worse.
+pub(super) fn worse(comparison: &Comparison, rows: &[StoredRow]) -> Vec<CiFinding> {
+    let of_change = |change: &PropertyChange| {
+        let row = rows
+            .iter()
+            .find(|row| row.head.scenario == change.scenario && row.head.variant == change.variant)?;
+        let (title, text) = (format!("{} got worse", change.property), change_in_words(change));
+        let next = format!("fencepost replay {}", quoted(change.case.as_deref().unwrap_or_default()));
+        Some(CiFinding { next, ..finding(row, &change.property, RowStatus::Unexpected, title, text, None) })
+    };
+    comparison.worse().filter_map(of_change).collect()
+}
+
+/// Returns a reason why the run as a whole is unclear.
+pub(super) fn of_whole_run(what: &str, title: &str, text: &str) -> CiFinding {
+    let [what, title, text] = [what, title, text].map(str::to_owned);
+    let (scenario, variant, next, path) = Default::default();
+    CiFinding { scenario, variant, what, status: RowStatus::Unclear, title, text, next, path, line: 1 }
+}
+
+fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFinding> {
     let mut all = Vec::new();
     if let Some(crash) = &row.first_crash {
         let title = "a mistake of fencepost itself".to_owned();
@@ -52,13 +82,25 @@ pub(super) fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFin
     all.extend(row.properties.iter().filter_map(|property| of_property(row, property)));
     all.extend(row.unexpected_in_search().map(|found| {
         let (name, plain) = (&found.property, row.head.describe(&found.property));
-        let title = format!("{name} ({plain}) breaks inside the claims of the lock");
+        let place = if row.breaks_promise(found) { " inside the claims of the lock" } else { "" };
+        let title = format!("{name} ({plain}) breaks{place}");
         let text = format!(
-            "{}\n{}\nno random run broke it inside the claims, but the search did",
+            "{}\n{}\nno random run broke it{place}, but the search did",
             found.sentence, found.excuse
         );
         let next = format!("fencepost replay {}", quoted(&row.story(Harm::of_property(name))));
         CiFinding { next, ..finding(row, name, RowStatus::Unexpected, title, text, None) }
+    }));
+    all.extend(row.unclear_in_search().map(|why| {
+        let found = finding(
+            row,
+            "search",
+            RowStatus::Unclear,
+            "the search is unclear".to_owned(),
+            why.to_owned(),
+            None,
+        );
+        CiFinding { next: format!("{} --grid", found.next), ..found }
     }));
     let unseen = row.sights.iter().filter(|(_, opinion)| *opinion == ConditionResult::NeverSeen);
     all.extend(unseen.map(|(sight, _)| {

@@ -4,12 +4,11 @@
 //! Syntax and escapes follow the workflow commands in GitHub's documentation, and `command.ts` in
 //! its `actions/toolkit`.
 
-use super::finding::CiFinding;
-use crate::change_in_words;
+use super::finding::{CiFinding, worse};
 use crate::inert::visible;
 use crate::stored::missing_runs;
 use fencepost_sweep::RowStatus;
-use fencepost_sweep::store::{Comparison, PropertyChange, StoredRow, quoted};
+use fencepost_sweep::store::{Comparison, StoredRow};
 
 /// The lengths at which GitHub cuts off the message and the title of an annotation.
 const MAX_MESSAGE: usize = 4096;
@@ -23,16 +22,9 @@ pub fn annotations(findings: &[CiFinding], file: &dyn Fn(&str) -> Option<String>
 
 fn annotation(finding: &CiFinding, file: &dyn Fn(&str) -> Option<String>) -> String {
     let level = if finding.status == RowStatus::Unclear { "warning" } else { "error" };
-    let CiFinding { scenario, variant, title, text, next, line, .. } = finding;
-    let title = format!("{scenario}/{variant}: {title}");
-    annotation_at(
-        level,
-        file(&finding.path).as_deref(),
-        *line,
-        &title,
-        &format!("{text}\n"),
-        &format!("Next  {next}"),
-    )
+    let CiFinding { text, next, line, path, .. } = finding;
+    let next = if next.is_empty() { String::new() } else { format!("Next  {next}") };
+    annotation_at(level, file(path).as_deref(), *line, &finding.heading(), &format!("{text}\n"), &next)
 }
 
 /// Formats an `error` or `warning`. `file` is relative to the root of the repository.
@@ -90,22 +82,7 @@ pub fn regression_annotations(
     rows: &[StoredRow],
     file: &dyn Fn(&str) -> Option<String>,
 ) -> String {
-    let finding = |change: &PropertyChange| {
-        let is_it =
-            |row: &&StoredRow| row.head.scenario == change.scenario && row.head.variant == change.variant;
-        let row = rows.iter().find(is_it)?;
-        let case = quoted(change.case.as_deref().unwrap_or_default());
-        let title = format!("{}/{}: {} got worse", change.scenario, change.variant, change.property);
-        Some(annotation_at(
-            "error",
-            file(&row.of.path).as_deref(),
-            row.line_of(&change.property),
-            &title,
-            &format!("{}\n", change_in_words(change)),
-            &format!("Next  fencepost replay {case}"),
-        ))
-    };
-    comparison.worse().filter_map(finding).collect()
+    annotations(&worse(comparison, rows), file)
 }
 
 /// Escapes the message of a workflow command.

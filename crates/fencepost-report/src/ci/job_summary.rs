@@ -1,6 +1,7 @@
 //! The summary of a job on GitHub, as Markdown. Unexpected results come first.
 
-use super::finding::{CiFinding, findings};
+use super::finding::CiFinding;
+use super::verdict::RunVerdict;
 use crate::formatting::{counted, escape_markdown, inline_code, passed, roughly, short_name, thousands};
 use crate::stored::missing_runs;
 use fencepost_sweep::store::StoredRow;
@@ -17,26 +18,33 @@ pub fn job_summary(
     summary: &Summary,
     command: &str,
 ) -> String {
-    let found = findings(rows, not_repeated);
-    let is_question = rows.iter().any(|row| row.head.expect.ask);
-    let mut text = format!("## fencepost: {}\n\n", verdict(summary, &found, is_question));
-    text += &format!(
-        "{} · {} simulated · {} of {} {} · {}\n",
-        counted(summary.runs, "run"),
-        roughly(summary.virtual_time),
-        thousands(summary.as_expected),
-        counted(rows.len() as u64, "row"),
-        passed(is_question),
-        inline_code(command)
-    );
-    text.extend(missing_runs(rows).map(|missing| format!("\n**{missing}.**\n")));
-    for finding in found.iter().take(MAX_FINDINGS) {
-        text += &describe(finding);
+    RunVerdict::of(rows, not_repeated, summary, None).job_summary(command)
+}
+
+impl RunVerdict<'_> {
+    /// Returns Markdown. `command` is the command that repeats the run.
+    pub fn job_summary(&self, command: &str) -> String {
+        let RunVerdict { rows, summary, findings: found, .. } = self;
+        let is_question = rows.iter().any(|row| row.head.expect.ask);
+        let mut text = format!("## fencepost: {}\n\n", verdict(summary, found, is_question));
+        text += &format!(
+            "{} · {} simulated · {} of {} {} · {}\n",
+            counted(summary.runs, "run"),
+            roughly(summary.virtual_time),
+            thousands(summary.as_expected),
+            counted(rows.len() as u64, "row"),
+            passed(is_question),
+            inline_code(command)
+        );
+        text.extend(missing_runs(rows).map(|missing| format!("\n**{missing}.**\n")));
+        for finding in found.iter().take(MAX_FINDINGS) {
+            text += &describe(finding);
+        }
+        if found.len() > MAX_FINDINGS {
+            text += &format!("\nand {} more\n", thousands((found.len() - MAX_FINDINGS) as u64));
+        }
+        text + &table(self)
     }
-    if found.len() > MAX_FINDINGS {
-        text += &format!("\nand {} more\n", thousands((found.len() - MAX_FINDINGS) as u64));
-    }
-    text + &table(rows)
 }
 
 fn verdict(summary: &Summary, found: &[CiFinding], is_question: bool) -> String {
@@ -55,28 +63,30 @@ fn verdict(summary: &Summary, found: &[CiFinding], is_question: bool) -> String 
 }
 
 fn describe(finding: &CiFinding) -> String {
-    let CiFinding { scenario, variant, title, text, next, path, line, .. } = finding;
+    let CiFinding { text, next, path, line, .. } = finding;
     let lines: Vec<String> = text.lines().map(escape_markdown).collect();
-    format!(
-        "\n### {}/{}: {}\n\n{}  \nat {} · {}\n",
-        escape_markdown(scenario),
-        escape_markdown(variant),
-        escape_markdown(title),
-        lines.join("  \n"),
-        inline_code(&format!("{path}:{line}")),
-        inline_code(next)
-    )
+    let place = match path.is_empty() {
+        true => String::new(),
+        false => format!("  \nat {} · {}", inline_code(&format!("{path}:{line}")), inline_code(next)),
+    };
+    format!("\n### {}\n\n{}{place}\n", escape_markdown(&finding.heading()), lines.join("  \n"))
 }
 
-fn table(rows: &[StoredRow]) -> String {
+fn table(verdict: &RunVerdict<'_>) -> String {
+    let rows = verdict.rows;
     let mut text = "\n| scenario | variant | lock | runs | verdict | broken runs |\n".to_owned();
     text += "| --- | --- | --- | ---: | --- | --- |\n";
     let mut sorted: Vec<&StoredRow> = rows.iter().collect();
-    sorted.sort_by_key(|row| std::cmp::Reverse(row.status));
+    sorted.sort_by_cached_key(|row| std::cmp::Reverse(verdict.status_of(row)));
     for row in sorted.iter().take(MAX_ROWS) {
         let names = [&row.head.scenario, &row.head.variant, &row.head.lock].map(|name| escape_markdown(name));
         let broken = escape_markdown(&broken(row));
-        text += &format!("| {} | {} | {} | {broken} |\n", names.join(" | "), row.runs, status_word(row));
+        text += &format!(
+            "| {} | {} | {} | {broken} |\n",
+            names.join(" | "),
+            row.runs,
+            status_word(row, verdict.status_of(row))
+        );
     }
     if rows.len() > MAX_ROWS {
         text += &format!("\nand {}\n", counted((rows.len() - MAX_ROWS) as u64, "more row"));
@@ -84,8 +94,8 @@ fn table(rows: &[StoredRow]) -> String {
     text + "\nCounts are of stress runs, not a probability.\n"
 }
 
-fn status_word(row: &StoredRow) -> &'static str {
-    match row.status {
+fn status_word(row: &StoredRow, status: RowStatus) -> &'static str {
+    match status {
         RowStatus::Ok if row.head.expect.ask => passed(true),
         RowStatus::Ok => "ok",
         RowStatus::Deferred => "deferred",

@@ -2,21 +2,35 @@
 //! messages, failures, errors and skips are used, which every reader of the format understands.
 //! There are no times, so the same results always give the same document.
 
-use super::finding::{CiFinding, of_row};
+use super::finding::CiFinding;
+use super::verdict::RunVerdict;
 use crate::formatting::counted;
 use crate::stored::missing_runs;
 use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
-use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
+use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus, Summary};
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
 pub fn junit(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> String {
-    let mut report = Report::new("fencepost run");
-    for rows in rows.chunk_by(|one, next| one.head.scenario == next.head.scenario) {
-        let mut suite = TestSuite::new(rows[0].head.scenario.as_str());
-        suite.add_test_cases(rows.iter().flat_map(|row| cases(row, not_repeated)));
-        report.add_test_suite(suite);
+    RunVerdict::of(rows, not_repeated, &Summary::default(), None).junit()
+}
+
+impl RunVerdict<'_> {
+    pub fn junit(&self) -> String {
+        let mut report = Report::new("fencepost run");
+        for rows in self.rows.chunk_by(|one, next| one.head.scenario == next.head.scenario) {
+            let mut suite = TestSuite::new(rows[0].head.scenario.as_str());
+            suite.add_test_cases(rows.iter().flat_map(|row| cases(row, self)));
+            report.add_test_suite(suite);
+        }
+        let mut whole = TestSuite::new("the whole run");
+        for finding in self.findings.iter().filter(|it| it.scenario.is_empty()) {
+            let mut case = TestCase::new(finding.what.as_str(), failed(finding));
+            case.set_classname("run");
+            whole.add_test_case(case);
+        }
+        report.add_test_suites(Some(whole).filter(|it| it.tests > 0));
+        xml(&report)
     }
-    xml(&report)
 }
 
 /// Writes a report without the total number of skipped tests. The schema of Jenkins' xUnit plugin
@@ -34,13 +48,10 @@ pub fn xml(report: &Report) -> String {
     text
 }
 
-fn cases(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<TestCase> {
-    let found = of_row(row, not_repeated);
-    let finding = |what: &str| found.iter().find(|finding| finding.what == what);
-    let mut cases = Vec::new();
-    if let Some(finding) = finding("run") {
-        cases.push(case(row, "run", failed(finding)));
-    }
+fn cases(row: &StoredRow, verdict: &RunVerdict<'_>) -> Vec<TestCase> {
+    let finding = |what: &str| verdict.findings_of(row).find(|finding| finding.what == what);
+    let general = ["run", "search"].into_iter().filter_map(finding);
+    let mut cases = Vec::from_iter(general.map(|finding| case(row, &finding.what, failed(finding))));
     if let Some(missing) = missing_runs(std::slice::from_ref(row)) {
         let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
         status.set_type("incomplete").set_message(missing);
@@ -62,6 +73,9 @@ fn cases(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<TestCase> {
                 skipped("only the grid's search broke it")
             }
             (None, PropertyResult::Held) if row.lacks_faults() => skipped("no fault took effect"),
+            (None, PropertyResult::Held) if row.search.as_ref().is_some_and(|it| it.unclear.is_some()) => {
+                skipped("the search is unclear")
+            }
             _ => TestCaseStatus::success(),
         };
         let mut case = case(row, &property.property, status);
@@ -107,7 +121,9 @@ fn failed(finding: &CiFinding) -> TestCaseStatus {
     let mut status = TestCaseStatus::non_success(kind);
     status.set_type(word).set_message(finding.title.clone());
     let CiFinding { text, next, path, line, .. } = finding;
-    status.set_description(format!("{text}\n\nNext  {next}\nSee   {path}:{line}\n"));
+    let place =
+        if path.is_empty() { String::new() } else { format!("\nNext  {next}\nSee   {path}:{line}\n") };
+    status.set_description(format!("{text}\n{place}"));
     status
 }
 

@@ -5,9 +5,11 @@ mod finding;
 mod github;
 mod job_summary;
 mod junit;
+mod verdict;
 
 pub use finding::{CiFinding, findings};
 pub(crate) use github::annotation_at;
 pub use github::{annotations, missing_runs_annotation, regression_annotations};
 pub use job_summary::job_summary;
 pub use junit::{junit, xml};
+pub use verdict::RunVerdict;

@@ -1,12 +1,13 @@
 //! A stored run, reduced to the data that a page needs.
 
+use crate::ci::RunVerdict;
 use crate::stored::missing_runs;
 use fencepost_check::measure::Measures;
 use fencepost_explore::grid::{Grid, RunHarms};
 use fencepost_sweep::store::{
     CaseHead, Comparison, Head, LANES_FILE, MissingRuns, STORY_FILE, StoredRow, StoredRun, StoredSweep,
 };
-use fencepost_sweep::{Refused, RowStatus};
+use fencepost_sweep::{Refused, RowStatus, Summary};
 use std::fs;
 use std::path::PathBuf;
 
@@ -109,6 +110,14 @@ impl LoadedRun {
     /// Compares these results with those of an earlier run.
     pub(super) fn since(&self, baseline: &LoadedRun) -> Comparison {
         Comparison::of_parts((&baseline.rows, baseline.head.partition), (&self.rows, self.head.partition))
+    }
+
+    /// Judges the run as the command that made it does. One that has not finished counts as stopped.
+    pub(super) fn verdict(&self, baseline: Option<&LoadedRun>) -> RunVerdict<'_> {
+        let mut swept = Summary { stopped: true, ..Summary::default() };
+        self.head.finished.iter().for_each(|end| swept.take_end(end));
+        let not_repeated = self.head.finished.as_ref().map_or(&[][..], |end| &end.not_repeated);
+        RunVerdict::of(&self.rows, not_repeated, &swept, baseline.map(|it| self.since(it)))
     }
 
     /// The number of runs that gave other events when they were repeated.

@@ -5,7 +5,7 @@ use super::recommendation::{
     EXTERNAL_WORK, IDEMPOTENCY_ADVICE, LockResults, Requirement, provider_failure, scope,
 };
 use super::{DataSheets, LoadedRun, ReportContext};
-use crate::comparison::change_in_words;
+use crate::comparison::{NOTHING_IN_COMMON, change_in_words};
 use crate::formatting::{either, escape_markdown, inline_code, short_name};
 use crate::grid::{self, safety::Answer};
 use fencepost_explore::grid::Harm;
@@ -61,8 +61,14 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
     if let Some(baseline) = against {
         let comparison = loaded.since(baseline);
         let (changed, worse) = (comparison.changes.len() as u64, comparison.worse().count());
-        let _ =
-            writeln!(text, "Against the baseline: {}, {worse} for the worse.\n", counted(changed, "change"));
+        let _ = match comparison.compared {
+            0 => writeln!(text, "**Against the baseline, {NOTHING_IN_COMMON}.**\n"),
+            _ => writeln!(
+                text,
+                "Against the baseline: {}, {worse} for the worse.\n",
+                counted(changed, "change")
+            ),
+        };
         text.extend(baseline.incomplete().map(|why| format!("**The baseline is incomplete: {why}.**\n\n")));
         for change in comparison.worse().take(ROWS) {
             let row = escape_markdown(&format!("{}/{}", change.scenario, change.variant));

@@ -58,6 +58,8 @@ pub struct Comparison {
     pub new: Vec<String>,
     /// Scenarios whose text has changed.
     pub edited: Vec<String>,
+    /// The number of scenario variants that both sweeps ran with the same seed, or both searched.
+    pub compared: u64,
 }
 
 impl Comparison {
@@ -78,6 +80,7 @@ impl Comparison {
                 comparison.new.push(name(row));
                 continue;
             };
+            comparison.compared += u64::from(have_common_run(older, row, parts));
             let id = &row.head.scenario;
             if older.of.digest != row.of.digest && !comparison.edited.contains(id) {
                 comparison.edited.push(id.clone());
@@ -118,6 +121,25 @@ fn same_variant<'a>(rows: &'a [StoredRow], row: &StoredRow) -> Option<&'a Stored
 
 fn has_runs(row: &StoredRow) -> bool {
     row.runs + row.crashes > 0 || row.lost.is_some()
+}
+
+fn have_common_run(
+    before: &StoredRow,
+    now: &StoredRow,
+    [old_part, new_part]: [Option<Partition>; 2],
+) -> bool {
+    let made = |row: &StoredRow, part: Option<Partition>| {
+        let digest = row_digest(&row.head.scenario, &row.head.variant);
+        let seeds = (row.head.seeds.from..row.head.seeds.to)
+            .filter(move |seed| part.is_none_or(|it| it.takes(digest, *seed)));
+        seeds.take((row.runs + row.crashes) as usize).chain(row.lost)
+    };
+    let mut older = made(before, old_part).peekable();
+    let is_common = |seed| {
+        while older.next_if(|old| *old < seed).is_some() {}
+        older.peek() == Some(&seed)
+    };
+    before.search.is_some() && now.search.is_some() || made(now, new_part).any(is_common)
 }
 
 /// Whether a sweep ran this seed. Seeds are run in order, so a sweep that ended early has the first ones.

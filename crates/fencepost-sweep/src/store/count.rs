@@ -220,23 +220,39 @@ impl StoredRow {
         let parts = self.properties.iter().map(|property| property.opinion.status());
         let parts = parts.chain(self.sights.iter().map(|(_, opinion)| opinion.status()));
         let parts = parts.chain(self.unexpected_in_search().map(|_| RowStatus::Unexpected));
+        let parts = parts.chain(self.unclear_in_search().map(|_| RowStatus::Unclear));
         let parts = parts.chain(RowStatus::of_unused(&self.head.unused));
         self.status = RowStatus::of(parts, self.crashes, ran_all);
     }
 
-    /// The violations inside the claims that only the search found. `[expect]` speaks of the scenario's own runs, so the
-    /// search's other findings fail nothing.
+    /// The violations that only the search found, and that break a promise of the lock or a requirement of the file.
+    /// Each property has at most one.
     pub fn unexpected_in_search(&self) -> impl Iterator<Item = &StoredViolation> {
-        let found =
-            self.search.iter().filter(|_| self.head.defects.is_empty()).flat_map(|search| &search.found);
-        found.filter(|found| {
-            let is_known = self
-                .property(&found.property)
-                .is_some_and(|it| it.opinion == PropertyResult::BrokeInsideClaims);
-            found.standing == Standing::Inside
-                && !is_known
-                && !self.head.expect.unasked.contains(&found.property)
+        let mut named = BTreeSet::new();
+        self.search.iter().flat_map(|search| &search.found).filter(move |found| {
+            let is_new = match self.property(&found.property).map(|it| it.opinion) {
+                Some(PropertyResult::BrokeInsideClaims) => false,
+                _ if self.breaks_promise(found) => true,
+                Some(PropertyResult::Broke) => false,
+                _ => self.head.expect.required_in_search.contains(&found.property),
+            };
+            is_new && named.insert(found.property.clone())
         })
+    }
+
+    /// Whether this violation fails the run, whatever `[expect]` allows.
+    pub fn breaks_promise(&self, found: &StoredViolation) -> bool {
+        found.standing == Standing::Inside
+            && self.head.defects.is_empty()
+            && !self.head.expect.unasked.contains(&found.property)
+    }
+
+    /// The reason why the search does not vouch for what the file requires. `None` if it does, if nothing is required,
+    /// or if the lock has no target for the faults.
+    pub fn unclear_in_search(&self) -> Option<&str> {
+        let has_no_target = self.lacks_faults() && self.faults.iter().all(|fault| fault.not_fired == 0);
+        let matters = !self.head.expect.required_in_search.is_empty() && !has_no_target;
+        self.search.as_ref()?.unclear.as_deref().filter(|_| matters)
     }
 
     /// Whether the scenario has faults, but none of them took effect.
@@ -255,6 +271,7 @@ impl StoredRow {
             let expect = &mut self.head.expect;
             expect.broken.retain(|property| *property != change.property);
             expect.may_break.retain(|property| *property != change.property);
+            expect.required_in_search.retain(|property| *property != change.property);
             match change.expected {
                 NewExpectation::Broken => expect.broken.push(change.property.clone()),
                 NewExpectation::MayBreak => expect.may_break.push(change.property.clone()),

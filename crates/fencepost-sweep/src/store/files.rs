@@ -26,7 +26,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The version of all files in a folder of the store. Format 1 has only one of the keys `ground` and
 /// `runtime`, and no `unasked`. Format 2 has no search, no sizes of faults, no `unused` and no `story.html`.
 /// Format 3 has no outages, no margins, and nothing about single faults of a scenario.
-pub const STORE_FORMAT: u32 = 4;
+/// Format 4 requires nothing of the search.
+pub const STORE_FORMAT: u32 = 5;
 
 /// The file `run.json`, which says what was run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -142,6 +143,9 @@ pub struct StoredExpect {
     /// Whether `--ask` allows every violation outside the claims. Such a violation is an answer, and no pass.
     #[serde(default, skip_serializing_if = "is_false")]
     pub ask: bool,
+    /// The properties that the grid's search must not break, even outside the lock's claims.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub required_in_search: Vec<String>,
     /// Conditions that must occur in at least one run.
     pub sometimes: Vec<String>,
     /// The 1-based line of the scenario file that names each property or `sometimes` condition.

@@ -5,7 +5,7 @@ use crate::results::event::planted_defects;
 use crate::{Catalogue, Partition, Seeds, SelectedScenario, Selection};
 use fencepost_model::UseCase;
 use fencepost_model::property_name::PROPERTIES;
-use fencepost_scenario::Variant;
+use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use std::collections::BTreeMap;
 
@@ -76,6 +76,10 @@ fn row_of(
         .chain(own.iter().map(|it| it.name()))
         .map(str::to_owned)
         .collect();
+    let is_required = |name: &&String| {
+        asked.grid && !asked.ask && is_required_in_search(catalogue, &chosen.scenario, variant, name)
+    };
+    let required_in_search = judged.iter().filter(is_required).cloned().collect();
     RowHead {
         scenario: chosen.scenario.id.clone(),
         variant: variant.name.clone(),
@@ -87,10 +91,25 @@ fn row_of(
         provider: variant.provider,
         use_case: chosen.scenario.use_case(variant).map(|it| it.word().to_owned()),
         seeds: Seeds::of(&chosen.scenario, asked.seeds),
-        expect: StoredExpect { ask: asked.ask, ..expected_of(chosen, variant, &judged) },
+        expect: StoredExpect { ask: asked.ask, required_in_search, ..expected_of(chosen, variant, &judged) },
         properties: judged,
         unused: variant.unused.iter().filter(|unused| unused.matters).cloned().collect(),
     }
+}
+
+/// A file requires of the search what it requires of its own runs. There are two exceptions: a regression is about
+/// one run, and a shipped scenario only records what its seeds show, apart from `always`.
+fn is_required_in_search(
+    catalogue: &Catalogue,
+    scenario: &Scenario,
+    variant: &Variant,
+    property: &str,
+) -> bool {
+    let expect = &scenario.expect;
+    !expect.may_violate(&variant.name, property)
+        && !expect.unasked().contains(&property)
+        && !scenario.repeats_one_run()
+        && (expect.is_always(property) || !catalogue.is_shipped_scenario(scenario))
 }
 
 fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) -> StoredExpect {
@@ -105,6 +124,7 @@ fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) 
         may_break: words(expect.may_break.get(name)),
         unasked: expect.unasked().iter().map(|word| (*word).to_owned()).collect(),
         ask: false,
+        required_in_search: Vec::new(),
         sometimes: expect.sometimes.clone(),
         lines: judged.iter().map(line).chain(expect.sometimes.iter().map(sight)).collect(),
     }

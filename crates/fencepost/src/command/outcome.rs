@@ -1,15 +1,16 @@
 //! Writes the optional reports on finished runs: JUnit, GitHub annotations, and a comparison with stored
 //! results.
 
-use crate::output::{print, print_data, print_stderr};
+use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save};
 use fencepost_explore::grid::Grid;
+use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::markdown;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::stored::missing_runs;
 use fencepost_report::{ci, comparison};
 use fencepost_sweep::store::{Comparison, StoredRow, StoredSweep, find};
-use fencepost_sweep::{Exit, NotRepeated, Partition, Refused, Summary};
+use fencepost_sweep::{Partition, Refused};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -31,18 +32,6 @@ struct Baseline {
     stored: StoredSweep,
 }
 
-/// The results of a sweep, as input for the JUnit, GitHub and comparison reports.
-pub(super) struct ResultsToReport<'a> {
-    pub rows: &'a [StoredRow],
-    pub partition: Option<Partition>,
-    pub not_repeated: &'a [NotRepeated],
-    pub summary: &'a Summary,
-    /// The command line with which a reader of the report can reproduce these results.
-    pub command: String,
-    /// The grid, if it was requested.
-    pub grid: Option<&'a Grid>,
-}
-
 impl RequestedReports {
     /// Prepares the reports. Fails early if the earlier run to compare with cannot be read, or the JUnit file
     /// cannot be written.
@@ -56,49 +45,44 @@ impl RequestedReports {
         Ok(RequestedReports { junit: junit.map(Path::to_owned), github, against })
     }
 
-    /// Whether any report was requested.
-    pub fn any(&self) -> bool {
-        self.junit.is_some() || self.github || self.against.is_some()
-    }
-
     /// Reads the earlier run for a page; `None` if there is none.
     pub fn baseline(&self) -> Result<Option<LoadedRun>, Refused> {
         self.against.as_ref().map(|baseline| LoadedRun::of(&baseline.stored)).transpose()
     }
 
-    /// Writes the reports. Returns [`Exit::Unexpected`] if a safety property got worse.
-    pub fn write(&self, results: &ResultsToReport<'_>) -> Result<Exit, Refused> {
-        let ResultsToReport { rows, partition, not_repeated, summary, command, grid } = results;
-        let mut exit = Exit::AsExpected;
-        if let Some(baseline) = &self.against {
-            let compared =
-                Comparison::of_parts((&baseline.rows, baseline.stored.head.partition), (rows, *partition));
-            print(&comparison(&compared, &baseline.name));
-            for (whose, rows) in [("that", &baseline.rows[..]), ("this", rows)] {
-                missing_runs(rows).iter().for_each(|missing| {
-                    print(&format!("Note     in {whose} run, {missing}; they are not compared\n"))
-                });
-            }
-            if compared.worse().next().is_some() {
-                exit = Exit::Unexpected;
-            }
-            if self.github {
-                print_data(&ci::regression_annotations(&compared, rows, &file_in_repository));
-                print_data(&ci::missing_runs_annotation(&baseline.rows, &baseline.name));
-            }
+    /// Compares rows with those of the earlier run; `None` if there is none.
+    pub fn compare(&self, rows: &[StoredRow], partition: Option<Partition>) -> Option<Comparison> {
+        let baseline = self.against.as_ref()?;
+        Some(Comparison::of_parts((&baseline.rows, baseline.stored.head.partition), (rows, partition)))
+    }
+
+    /// Describes the comparison for the terminal. Empty if there is none.
+    pub fn comparison_text(&self, verdict: &RunVerdict<'_>) -> String {
+        let Some((baseline, compared)) = self.against.as_ref().zip(verdict.comparison.as_ref()) else {
+            return String::new();
+        };
+        let mut text = comparison(compared, &baseline.name);
+        for (whose, rows) in [("that", &baseline.rows[..]), ("this", verdict.rows)] {
+            text.extend(
+                missing_runs(rows)
+                    .map(|it| format!("Note     in {whose} run, {it}; they are not compared\n")),
+            );
         }
+        text
+    }
+
+    /// Writes the reports for CI. `command` repeats the run, and `grid` is `None` unless it was requested.
+    pub fn write(&self, verdict: &RunVerdict<'_>, command: &str, grid: Option<&Grid>) -> Result<(), Refused> {
         if self.github {
-            print_data(&ci::annotations(&ci::findings(rows, not_repeated), &file_in_repository));
-            print_data(&ci::missing_runs_annotation(rows, "this run"));
+            print_data(&ci::annotations(&verdict.findings, &file_in_repository));
+            self.against.iter().for_each(|it| print_data(&ci::missing_runs_annotation(&it.rows, &it.name)));
+            print_data(&ci::missing_runs_annotation(verdict.rows, "this run"));
             grid.iter().for_each(|grid| {
                 append_to_job_summary(&format!("## fencepost: the grid\n\n{}\n", markdown(grid)))
             });
-            append_to_job_summary(&ci::job_summary(rows, not_repeated, summary, command));
+            append_to_job_summary(&verdict.job_summary(command));
         }
-        if let Some(path) = &self.junit {
-            save(path, &ci::junit(rows, not_repeated))?;
-        }
-        Ok(exit)
+        self.junit.iter().try_for_each(|path| save(path, &verdict.junit()))
     }
 }
 

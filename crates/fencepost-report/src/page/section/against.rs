@@ -1,21 +1,23 @@
 //! Report section: verdicts and costs that changed since an earlier run.
 
 use super::repeat::lock_heading;
-use crate::comparison::change_in_words;
+use crate::comparison::{NOTHING_IN_COMMON, change_in_words};
 use crate::page::ReportContext;
 use crate::page::contest::Contest;
 use crate::page::cost::GrantCost;
 use crate::page::format::{headings, rounded};
+use fencepost_sweep::store::Comparison;
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let baseline = report.against?;
-    let changes = report.loaded.since(baseline).changes;
+    let Comparison { changes, compared, .. } = report.loaded.since(baseline);
     let moves = cost_changes(&report.contest, &Contest::of(baseline));
     Some(html! {
         p { "Compared with the run of " (baseline.head.started) ", version " (baseline.head.version) "." }
         @if let Some(why) = baseline.incomplete() { p { strong.open { "That run is incomplete: " (why) "." } } }
-        @if changes.is_empty() { p { "No verdict changed." } }
+        @if compared == 0 { p { strong.open { "Unclear: " (NOTHING_IN_COMMON) "." } } }
+        @else if changes.is_empty() { p { "No verdict changed." } }
         @else {
             div.scroll { table.stack {
                 thead { tr { (headings(&["scenario", "property"])) th.words scope="col" { "what changed" } } }

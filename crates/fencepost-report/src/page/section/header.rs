@@ -44,7 +44,14 @@ pub fn header(report: &ReportContext<'_>) -> Markup {
 fn warnings(report: &ReportContext<'_>) -> Markup {
     let bad = report.loaded.unexpected().len() as u64;
     let missing = &report.loaded.missing;
+    let verdict = report.loaded.verdict(report.against);
     html! {
+        @if let Some(worst) = verdict.findings.first() {
+            p.verdict {
+                strong.bad { "This run does not pass (exit code " (verdict.summary.exit.code()) "): " } (worst.heading())
+                @if verdict.findings.len() > 1 { ", and " (counted(verdict.findings.len() as u64 - 1, "more finding")) } "."
+            }
+        }
         @if bad > 0 {
             p.verdict {
                 strong.bad { (counted(bad, "result")) " of " (thousands(report.loaded.rows.len() as u64)) " not as expected. " }

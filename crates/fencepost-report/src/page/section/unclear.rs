@@ -56,6 +56,7 @@ fn unclear_of(row: &StoredRow) -> Vec<Markup> {
         lines.push(html! { strong { (name) } ": " (text) " " code { (sight) } });
     }
     lines.extend(row.head.unused.iter().map(|unused| html! { strong { (name) } ": " (unused) }));
+    lines.extend(row.unclear_in_search().map(|why| html! { strong { (name) } ": " (why) }));
     lines
 }
 

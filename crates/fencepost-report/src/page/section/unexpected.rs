@@ -51,7 +51,8 @@ fn finding(row: &StoredRow) -> Markup {
             }
             @for found in row.unexpected_in_search() {
                 p { strong.bad { (head.describe(&found.property)) } ": the search violated " code { (found.property) }
-                    ", although everything that the lock assumes was true." }
+                    @if row.breaks_promise(found) { ", although everything that the lock assumes was true." }
+                    @else { ", which the scenario does not expect." } }
                 pre { "fencepost replay " (quoted(&row.story(Harm::of_property(&found.property)))) }
             }
             (crashed(row))

@@ -6,10 +6,11 @@ mod parts;
 mod try_parts;
 mod verify_parts;
 
-use super::outcome::{RequestedReports, ResultsToReport};
+use super::outcome::RequestedReports;
 use crate::output::{print, print_stderr, terminal_width};
 use crate::supervisor::CommandStart;
 use clap::{Args, ValueEnum};
+use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::terminal;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::stored;
@@ -75,14 +76,9 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     let grid = run.head.asked.grid.then(|| LoadedRun::of(&run)).transpose()?.map(|loaded| loaded.grid);
     grid.iter().for_each(|grid| print(&format!("{}\n", terminal(grid, terminal_width()))));
     print(&stored::merged(rows, not_repeated, &summary, parts.len() as u64));
-    let exit = reports.write(&ResultsToReport {
-        rows,
-        partition: None,
-        not_repeated,
-        summary: &summary,
-        command: run.head.asked.command(),
-        grid: grid.as_ref(),
-    })?;
+    let verdict = RunVerdict::of(rows, not_repeated, &summary, reports.compare(rows, None));
+    print(&reports.comparison_text(&verdict));
+    reports.write(&verdict, &run.head.asked.command(), grid.as_ref())?;
     print_stderr(&format!("Stored   {}\n", run.dir.display()));
-    Ok(summary.exit.worst(exit))
+    Ok(verdict.summary.exit)
 }

@@ -45,7 +45,14 @@ fn changes(row: &StoredRow, weaker: bool) -> Vec<ExpectationChange> {
 /// The new expectation for a property. `None` if it stays the same.
 fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<NewExpectation> {
     let (case, name) = (format!("{}/{}", row.of.called, row.head.variant), &property.property);
-    match property.opinion {
+    let opinion = match row.unexpected_in_search().find(|found| found.property == *name) {
+        Some(found) if row.breaks_promise(found) => PropertyResult::BrokeInsideClaims,
+        Some(_) => PropertyResult::Broke,
+        None => property.opinion,
+    };
+    let is_found = || row.search.iter().flat_map(|search| &search.found).any(|found| found.property == *name);
+    match opinion {
+        PropertyResult::NeverBroke if is_found() => Some(NewExpectation::MayBreak),
         PropertyResult::NeverBroke => Some(NewExpectation::Held),
         PropertyResult::BrokeInsideClaims => {
             print_stderr(&format!(
@@ -59,9 +66,9 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
             ));
             None
         }
-        // Mark the violation as allowed rather than required. It first occurs at a seed that the scenario
+        // Mark the violation as allowed rather than required. It needs the search, or a seed that the scenario
         // does not run by default, so a default run would miss it.
-        PropertyResult::Broke if property.first.is_some_and(|seed| seed >= row.of.seeds) => {
+        PropertyResult::Broke if property.first.is_none_or(|seed| seed >= row.of.seeds) => {
             Some(NewExpectation::MayBreak)
         }
         PropertyResult::Broke => Some(NewExpectation::Broken),

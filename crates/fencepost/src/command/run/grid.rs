@@ -1,18 +1,16 @@
 //! The work that `--grid` and `--html` add to a sweep: the search, and the outputs that are read from the stored run.
 
-use super::args::{RunArgs, RunFormat};
+use super::args::RunArgs;
 use crate::command::index;
-use crate::output::{print, print_data, terminal_width};
+use crate::output::{print, terminal_width};
 use crate::output_file::save_and_say;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;
 use fencepost_explore::grid::{GridSearchOptions, search_rows};
 use fencepost_report::page::{DataSheets, LoadedRun, page};
-use fencepost_report::{grid, json, stored};
+use fencepost_report::{grid, stored};
 use fencepost_sweep::store::Store;
-use fencepost_sweep::{
-    Catalogue, NotRepeated, Refused, RunEvent, Selection, StopFlag, Summary, SweepOptions,
-};
+use fencepost_sweep::{Catalogue, NotRepeated, Refused, Selection, StopFlag, Summary, SweepOptions};
 use std::path::Path;
 
 /// The number of unexpected results that are described below the grid.
@@ -38,10 +36,6 @@ pub(super) fn search(
 
 /// Prints the grid, the results that are not as expected, and the totals.
 pub(super) fn show(args: &RunArgs, loaded: &LoadedRun, not_repeated: &[NotRepeated], summary: &Summary) {
-    if args.format == Some(RunFormat::Json) {
-        let finished = json::line(&RunEvent::Finished(summary.clone())).unwrap_or_default();
-        return print_data(&(grid::json_line(&loaded.grid) + &finished));
-    }
     if args.quiet {
         return print(&stored::findings_and_totals(&loaded.rows, not_repeated, summary, usize::MAX));
     }

@@ -7,7 +7,7 @@ mod grid;
 mod storage;
 mod time_taken;
 
-use super::outcome::{RequestedReports, ResultsToReport};
+use super::outcome::RequestedReports;
 use super::shared_args::runtime;
 use super::{Outcome, select_with};
 use crate::config::with_profile;
@@ -19,6 +19,7 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use args::{RunArgs, RunFormat};
 use fencepost_model::UnusedValue;
+use fencepost_report::ci::RunVerdict;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::unused::notes as unused_notes;
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
@@ -87,15 +88,14 @@ impl PreparedRun {
         let store = storage.as_ref().map(|storage| &storage.store);
         let mut results = self.sweep(catalogue, &stop, store);
         self.search(catalogue, supervision, &stop, store)?;
-        let loaded =
-            storage.as_ref().map(|it| self.close(catalogue, it, &mut results, &stop)).transpose()?.flatten();
-        if self.args.grid && !self.args.quiet {
-            print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
-        }
+        let loaded = storage.as_ref().map(|it| self.close(it, &mut results, &stop)).transpose()?.flatten();
         if self.options.measure {
             self.args.monitoring.write(&contention::monitored(&self.selection, &results.rows))?;
         }
-        let exit = self.accept_and_report(catalogue, results, loaded)?;
+        let exit = self.report(catalogue, results, loaded, storage.as_ref())?;
+        if self.args.grid && !self.args.quiet {
+            print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
+        }
         // Skip the `--contention` page if a lock has hung or crashed the process, because the page's runs are
         // not supervised.
         let page = self.args.contention.as_ref().filter(|_| self.selection.fatal_runs.is_empty());
@@ -118,10 +118,9 @@ impl PreparedRun {
         grid::search(catalogue, (&self.selection, self.options), supervision, stop, store, &progress)
     }
 
-    /// Finishes the stored run, and writes the outputs that are read from it. Returns that run if there are any.
+    /// Finishes the stored run. Returns it if any output is read from it.
     fn close(
         &self,
-        catalogue: &Catalogue,
         storage: &Storage,
         SweepResults { summary, not_repeated, .. }: &mut SweepResults,
         stop: &StopFlag,
@@ -134,16 +133,7 @@ impl PreparedRun {
             summary.take_runs(&swept);
         }
         storage.store.finish(summary, not_repeated)?;
-        let loaded = self.args.reads_store().then(|| LoadedRun::of(&stored()?)).transpose()?;
-        loaded
-            .iter()
-            .filter(|_| self.args.grid)
-            .for_each(|it| grid::show(&self.args, it, not_repeated, summary));
-        storage.announce(&self.args);
-        if let Some((loaded, path)) = loaded.as_ref().zip(storage.page(&self.args)) {
-            grid::write_page(catalogue, loaded, self.reports.baseline()?.as_ref(), &path)?;
-        }
-        Ok(loaded)
+        self.args.reads_store().then(|| LoadedRun::of(&stored()?)).transpose()
     }
 
     fn sweep(&self, catalogue: &Catalogue, stop: &StopFlag, store: Option<&Store>) -> SweepResults {
@@ -160,17 +150,18 @@ impl PreparedRun {
                     taken.add(row, &self.selection);
                     notes.extend(self.unasked_notes(row));
                     unused.extend(self.without_effect(catalogue, row));
-                    if self.wants_rows() || self.options.measure {
-                        rows.push((**row).clone());
-                    }
+                    rows.push((**row).clone());
                 }
                 RunEvent::NotRepeated(case) => not_repeated.push(case.clone()),
                 _ => {}
             }
-            let is_data = self.args.format == Some(RunFormat::Json);
+            let is_data = self.is_json();
             let text = match event {
                 // The grid has the totals, and takes the place of the lines for rows unless details are wanted.
-                RunEvent::Finished(_) if self.args.grid => String::new(),
+                RunEvent::Finished(_) if self.args.grid || is_data => String::new(),
+                RunEvent::Row(_) | RunEvent::NotRepeated(_) if is_data && self.judges_rows_later() => {
+                    String::new()
+                }
                 _ if is_data => json::line(event).unwrap_or_default(),
                 _ if self.args.grid && !self.args.verbose => String::new(),
                 _ => table.handle_event(event),
@@ -219,46 +210,66 @@ impl PreparedRun {
         named.map(|it| (row.path.clone(), row.variant.clone(), it.clone())).collect()
     }
 
-    fn wants_rows(&self) -> bool {
-        self.reports.any() || self.accepts()
+    fn is_json(&self) -> bool {
+        self.args.format == Some(RunFormat::Json)
+    }
+
+    /// Whether the status of a row can still change after its runs.
+    fn judges_rows_later(&self) -> bool {
+        self.args.grid || self.accepts() || self.args.against.is_some()
     }
 
     fn accepts(&self) -> bool {
         self.args.accept || self.args.accept_weaker
     }
 
-    /// Updates expectations and writes reports, once all results are known.
-    fn accept_and_report(
+    /// Updates the expectations, judges the run, and writes every output that states its result.
+    fn report(
         &self,
         catalogue: &Catalogue,
         results: SweepResults,
-        loaded: Option<LoadedRun>,
+        mut loaded: Option<LoadedRun>,
+        storage: Option<&Storage>,
     ) -> Result<Exit, Refused> {
-        let SweepResults { rows, not_repeated, summary } = results;
-        if !self.wants_rows() {
-            return Ok(summary.exit);
-        }
         let of_sweep =
-            || rows.iter().map(|row| StoredRow::of(row, &self.head, &StoredTextRenderer)).collect();
+            || results.rows.iter().map(|row| StoredRow::of(row, &self.head, &StoredTextRenderer)).collect();
         let mut rows: Vec<StoredRow> = loaded.as_ref().map_or_else(of_sweep, |loaded| loaded.rows.clone());
-        let mut exit = summary.exit;
         if self.accepts() {
             expectations::accept_all(catalogue, &mut rows, self.args.accept_weaker)?;
-            let mut accepted = Summary::of_stored(&rows);
-            accepted.take_runs(&summary);
-            exit = accepted.exit;
+            loaded.iter_mut().for_each(|loaded| loaded.rows.clone_from(&rows));
         }
-        let command = self.head.asked.command();
-        let outcome = ResultsToReport {
-            rows: &rows,
-            partition: self.head.partition,
-            not_repeated: &not_repeated,
-            summary: &summary,
-            command,
-            grid: loaded.as_ref().filter(|_| self.args.grid).map(|loaded| &loaded.grid),
-        };
-        Ok(exit.worst(self.reports.write(&outcome)?))
+        let comparison = self.reports.compare(&rows, self.head.partition);
+        let verdict = RunVerdict::of(&rows, &results.not_repeated, &results.summary, comparison);
+        let with_grid = loaded.as_ref().filter(|_| self.args.grid);
+        if self.is_json() {
+            if self.judges_rows_later() {
+                print_judged_rows(results, &verdict);
+            }
+            with_grid.iter().for_each(|it| print_data(&fencepost_report::grid::json_line(&it.grid)));
+            print_data(&verdict.json_line());
+            print_stderr(&self.reports.comparison_text(&verdict));
+        } else {
+            with_grid
+                .iter()
+                .for_each(|it| grid::show(&self.args, it, &results.not_repeated, &verdict.summary));
+            print(&self.reports.comparison_text(&verdict));
+        }
+        self.reports.write(&verdict, &self.head.asked.command(), with_grid.map(|it| &it.grid))?;
+        storage.iter().for_each(|storage| storage.announce(&self.args));
+        if let Some((loaded, path)) = loaded.as_ref().zip(storage.and_then(|it| it.page(&self.args))) {
+            grid::write_page(catalogue, loaded, self.reports.baseline()?.as_ref(), &path)?;
+        }
+        Ok(verdict.summary.exit)
     }
+}
+
+/// Prints the events of JSON that have waited for the verdict.
+fn print_judged_rows(results: SweepResults, verdict: &RunVerdict<'_>) {
+    let rows = results.rows.into_iter().zip(verdict.rows);
+    let rows =
+        rows.map(|(row, judged)| RunEvent::Row(Box::new(Row { status: verdict.status_of(judged), ..row })));
+    let events = rows.chain(results.not_repeated.into_iter().map(RunEvent::NotRepeated));
+    events.filter_map(|event| json::line(&event)).for_each(|line| print_data(&line));
 }
 
 fn verbosity(args: &RunArgs) -> Verbosity {
