@@ -53,6 +53,22 @@ pub fn scenario_file(shrunk: &Shrunk) -> String {
     format!("{}#\n{}\n{}", description(shrunk), comment(HOW_TO_FIX), shrunk.text)
 }
 
+/// Explains how to use the file that [`regression_file`] writes.
+pub fn how_to_fix(shrunk: &Shrunk) -> &'static str {
+    match shrunk.text_following_origin {
+        Some(_) => {
+            "This is a regression test: it fails until the cause is fixed in the variant that it follows."
+        }
+        None => HOW_TO_FIX,
+    }
+}
+
+/// Like [`scenario_file`], but the file follows the variant that it came from, where it can.
+pub fn regression_file(shrunk: &Shrunk) -> String {
+    let text = shrunk.text_following_origin.as_ref().unwrap_or(&shrunk.text);
+    format!("{}#\n{}\n{text}", description(shrunk), comment(how_to_fix(shrunk)))
+}
+
 /// Returns the shrunk run as an example: a scenario file that passes as long as its violations occur.
 pub fn example_file(shrunk: &Shrunk) -> String {
     format!("{}\n{}", description(shrunk), shrunk.text_expecting_violations)

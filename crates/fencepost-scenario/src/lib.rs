@@ -38,6 +38,7 @@ mod fault_kind;
 mod fault_text;
 mod faults;
 mod fixed_values;
+mod follows;
 mod gc_log;
 pub mod keys;
 mod limits;
@@ -75,6 +76,7 @@ pub use draw::PlanSeries;
 pub use expect::Expectations;
 pub use external_lock::ExternalLock;
 pub use fault_text::write_fault;
+pub use follows::Follows;
 pub use gc_log::{GcLog, parse_gc_log};
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use preset::ChosenPreset;
@@ -89,7 +91,10 @@ use fencepost_model::{Descriptor, Preset, Settings, UnusedSettings, UnusedValue,
 use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
-pub const SCENARIO_FORMAT: u32 = 3;
+pub const SCENARIO_FORMAT: u32 = 4;
+/// The oldest format of a scenario file that requires every property. Format 4 only adds `follows`.
+#[doc(hidden)]
+pub const STRICT_FORMAT: u32 = 3;
 /// The newest value of the key `format` in an advice file.
 pub const ADVICE_FORMAT: u32 = 1;
 

@@ -7,8 +7,8 @@ use crate::section::Section;
 use crate::target::{TargetSpec, Targets};
 use crate::unused::{self, Document, RunKeyLines};
 use crate::{
-    Diagnostics, Expectations, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants, workload,
-    world,
+    Diagnostics, Expectations, Vocabulary, expect, faults, fixed_values, follows, keys, toml_text, variants,
+    workload, world,
 };
 use fencepost_model::property_name::{self, FENCING};
 use fencepost_model::{
@@ -40,6 +40,8 @@ pub struct Scenario {
     pub expect: Expectations,
     /// A digest of the text. Files with the same digest describe the same runs.
     pub digest: u64,
+    /// The value of the key `follows`; `None` if the file has none. The text has that variant written out.
+    pub follows: Option<String>,
     pub(crate) draft: Draft,
     /// The number of variants that the file names; the remaining ones are external locks.
     pub(crate) own_variant_count: usize,
@@ -175,6 +177,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let found = &mut errors;
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
     let format = top.count("format", found).unwrap_or(1);
+    follows::refuse(&top, found);
     let header = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
     let clients = Clients::read(top.section("clients", found), found);
@@ -212,6 +215,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
         within_claims: header.within.is_some(),
         expect,
         digest: digest_of(text),
+        follows: None,
         draft: Draft {
             clients,
             network,

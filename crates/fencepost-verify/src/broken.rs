@@ -52,6 +52,7 @@ impl Verifier<'_> {
         let fails_by_itself = is_claimed && !self.subject.variant.is_planted();
         tolerated.retain(|other| fails_by_itself || *other != property);
         world.scenario.expect.may_break.insert(name.clone(), tolerated);
+        world.scenario.follows.clone_from(&self.subject.origin);
         let is_recorded = example.result.steps <= MAX_STORY_STEPS;
         let stays_tame = |run: &_| is_claimed || world.is_tame(run);
         let shrunk = match is_recorded.then(|| {

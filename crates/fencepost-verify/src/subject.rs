@@ -8,6 +8,7 @@ use fencepost_model::{
 };
 use fencepost_scenario::{ExternalLock, Scenario, Variant, parse};
 use fencepost_sim::SimSystem;
+use fencepost_sweep::selection::origin::origin_of;
 use fencepost_sweep::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection};
 
 /// A lock with its settings and its gate.
@@ -23,6 +24,8 @@ pub struct Subject {
     /// The faults of tame worlds, if the file of a real system lists them. They replace the usual assumptions about
     /// servers and clocks.
     pub tolerates: Option<Vec<FaultKind>>,
+    /// The file and the name of the variant, which its regressions follow; `None` if they need a copy.
+    pub(crate) origin: Option<String>,
     pub(crate) features: Features,
     pub(crate) servers: Vec<MachineSpec>,
     claims: Vec<Claim>,
@@ -51,6 +54,7 @@ impl Subject {
             tolerates: stated.faults.filter(|_| !loses_data),
             table: ScenarioDraft::table_of(scenario, &variant.name),
             has_usual_promises: usual::applies(variant, &claims),
+            origin: origin_of(catalogue, scenario, &variant.name),
             features: variant.features(),
             servers,
             claims,

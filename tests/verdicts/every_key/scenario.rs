@@ -163,6 +163,8 @@ fn every_key_of_a_scenario_has_an_effect_or_is_named() {
                 Some(_) if prefix == "fault." && keys::fault_kinds().contains(&key.name) => {
                     [with(&file, "fault", ""), with(&file, "fault", &fault(key.name))]
                 }
+                // It needs a second file, and has tests of its own.
+                _ if key.name == "follows" => continue,
                 // The keys inside a table have their own turn.
                 Some(_) if prefix.is_empty() && key.name != "variant" => continue,
                 _ if matches!(key.name, "lose" | "duplicate") => {

@@ -31,6 +31,7 @@ use attempts::Attempts;
 use fencepost_model::{CaseId, Plan, Roster, Violation};
 use fencepost_scenario::Scenario;
 use fencepost_sim::{INTERRUPTED, Interruption, RunResult, Runtime};
+use fencepost_sweep::selection::origin::origin_of;
 use fencepost_sweep::{Catalogue, Refused, ReplayError, ScenarioIndex, StopFlag, run_guarded};
 use regression::SmallestRun;
 pub use scenario_draft::ScenarioDraft;
@@ -63,6 +64,8 @@ pub struct Shrunk {
     pub text: String,
     /// Like `text`, but the file expects the violations. It passes as long as they occur.
     pub text_expecting_violations: String,
+    /// Like `text`, but the file follows the variant that it came from. `None` if that is in no file of the project.
+    pub text_following_origin: Option<String>,
     pub case: CaseId,
     /// A name for the file, derived from the case.
     pub name: String,
@@ -167,6 +170,9 @@ fn shrink_keeping(
     };
     let verdicts = Verdicts::of(&smallest);
     let run = SmallestRun { scenario, variant, kept: &kept, verdicts: &verdicts, twins: &attempts.twins };
+    let regression = run.regression(&catalogue.properties());
+    let following =
+        |origin| ScenarioDraft { follows: Some(origin), ..draft.clone() }.regression_text(&regression);
     Ok(Shrunk {
         before: RunSize::of(plan, &result),
         after: RunSize::of(&smallest_plan, &smallest),
@@ -178,7 +184,8 @@ fn shrink_keeping(
         roster: smallest.roster.clone(),
         violation,
         also_broken: kept::properties_of(&kept[1..]),
-        text: draft.regression_text(&run.regression(&catalogue.properties())),
+        text: draft.regression_text(&regression),
+        text_following_origin: origin_of(catalogue, scenario, &variant.name).map(following),
         text_expecting_violations: draft.text(&verdicts.broken),
         case: plan.case.clone(),
         name: format!("{}-{}-{}", plan.case.scenario, plan.case.variant, plan.case.seed),

@@ -3,8 +3,9 @@
 use super::regression::Regression;
 use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_model::{CaseId, Commit, Distribution, Gate, Plan, PlannedFault, SettingValue, Settings, Span};
-use fencepost_scenario::{Scenario, Variant, parse, write_fault};
+use fencepost_scenario::{SCENARIO_FORMAT, STRICT_FORMAT, Scenario, Variant, parse, write_fault};
 use fencepost_sweep::Catalogue;
+use fencepost_sweep::selection::origin::origin_of;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 use toml::{Table, Value};
@@ -26,6 +27,8 @@ pub struct ScenarioDraft {
     /// The scenario's tables for network, disks, clocks, workload and budget.
     pub(super) tables: BTreeMap<&'static str, Table>,
     pub(super) variant: String,
+    /// The variant of another file that is named instead of a copy; `None` to write the copy.
+    pub(super) follows: Option<String>,
     pub(super) lock: String,
     /// The settings that differ from the lock's defaults.
     pub(super) settings: Vec<(String, SettingValue)>,
@@ -62,7 +65,8 @@ impl ScenarioDraft {
             (ScenarioDraft::of(plan, scenario), Regression { required: Vec::new(), tolerated });
         let text = draft.regression_text(&regression);
         parse(&plan.case.scenario, "draft.toml", &text, &catalogue.vocabulary()).ok()?;
-        Some(text)
+        let follows = origin_of(catalogue, scenario, &variant.name);
+        Some(ScenarioDraft { follows, ..draft }.regression_text(&regression))
     }
 
     /// The `[variant.NAME]` table that configures this variant in a file of its own, without a workload.
@@ -89,6 +93,7 @@ impl ScenarioDraft {
             owners: plan.clients.first().map_or(1, |client| client.owners.len()),
             tables: TABLES.into_iter().filter_map(table).collect(),
             variant: plan.case.variant.clone(),
+            follows: None,
             lock: plan.variant.lock.clone(),
             settings: settings.map(|(name, value)| (name.to_owned(), value.clone())).collect(),
             defects: plan.variant.defects.clone(),
@@ -146,11 +151,16 @@ impl ScenarioDraft {
     pub(super) fn text(&self, broken: &[&str]) -> String {
         let mut text = String::new();
         let quoted = |text: &str| Value::String(text.to_owned()).to_string();
-        let _ = writeln!(text, "format = {}", fencepost_scenario::SCENARIO_FORMAT);
+        let _ = writeln!(
+            text,
+            "format = {}",
+            if self.follows.is_some() { SCENARIO_FORMAT } else { STRICT_FORMAT }
+        );
         let _ = writeln!(text, "title = {}", quoted(&self.title));
         if !self.about.is_empty() {
             let _ = writeln!(text, "about = {}", quoted(&self.about));
         }
+        text.extend(self.follows.iter().map(|origin| format!("follows = {}\n", quoted(origin))));
         let _ = writeln!(text, "seeds = 1\ndrawn-as = {}", quoted(&self.drawn_as));
         let _ = writeln!(text, "length = \"{}\"", self.length);
         if self.progress_bound != Span::from_secs(60) {
@@ -164,7 +174,7 @@ impl ScenarioDraft {
                 let _ = writeln!(text, "{key} = {value}");
             }
         }
-        text += &self.variant_table();
+        text.extend(self.follows.is_none().then(|| self.variant_table()));
         for fault in &self.faults {
             let _ = write!(text, "\n[[fault]]\n{}", write_fault(fault));
         }

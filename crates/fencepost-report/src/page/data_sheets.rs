@@ -2,7 +2,7 @@
 
 use crate::detection::DetectionResults;
 use fencepost_model::{Claim, ClaimContext, Descriptor};
-use fencepost_scenario::{Scenario, parse};
+use fencepost_scenario::Scenario;
 use fencepost_sweep::store::{Head, RowHead};
 use fencepost_sweep::{Catalogue, ScenarioIndex};
 use std::collections::BTreeMap;
@@ -27,8 +27,7 @@ impl DataSheets {
         let vocabulary = catalogue.vocabulary();
         for wanted in &head.scenarios {
             let source = index.sources().iter().find(|source| source.id == wanted.id);
-            let text = source.and_then(|source| source.read().ok());
-            let scenario = text.and_then(|text| parse(&wanted.id, &wanted.path, &text, &vocabulary).ok());
+            let scenario = source.and_then(|source| source.parse(&vocabulary).ok());
             if let Some(scenario) = scenario.filter(|scenario| scenario.digest == wanted.digest) {
                 sheets.take_claims(&scenario);
             }

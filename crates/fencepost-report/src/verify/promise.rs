@@ -41,7 +41,7 @@ impl PromiseReport {
         let has_story = !run.result.history.is_empty();
         let story =
             if has_story { diagram_and_account(run, &ReplayOptions::default()) } else { String::new() };
-        let scenario = broken.shrunk.as_ref().map(shrunk::scenario_file).or(broken.text.clone());
+        let scenario = broken.shrunk.as_ref().map(shrunk::regression_file).or(broken.text.clone());
         PromiseReport {
             property: (*property).to_owned(),
             also: broken.also.iter().map(|it| (*it).to_owned()).collect(),

@@ -36,6 +36,7 @@ pub const TOP: TableSpec = TableSpec {
         key("locks", Words(WordKind::Lock), ABSENT, "one variant for each, named after the lock"),
         key("lock-list", Word(WordKind::LockList), ABSENT, "a list of locks that several scenarios share"),
         key("variant", TableByName(&VARIANT), ABSENT, "locks with their settings, defects and gate"),
+        key("follows", Text, ABSENT, "`FILE/VARIANT`: run that variant of another file, as it is there now"),
         key(
             "within",
             Word(WordKind::DrawLimit),

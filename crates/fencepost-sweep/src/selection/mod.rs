@@ -3,6 +3,8 @@
 pub mod compat;
 pub mod external_locks;
 mod lock_filter;
+#[doc(hidden)]
+pub mod origin;
 pub(crate) mod scenario_index;
 
 use crate::catalogue::{COMPARISON, PATTERNS};

@@ -1,8 +1,9 @@
 //! Finds scenario files, both on disk and built in.
 
+use super::origin::parse_file;
 use crate::refused::cannot_read;
 use crate::{Catalogue, Refused, TextFile};
-use fencepost_scenario::{Scenario, Vocabulary, parse};
+use fencepost_scenario::{Scenario, Vocabulary};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fs;
@@ -121,7 +122,7 @@ impl ScenarioSource {
 
     /// Reads and parses the file.
     pub fn parse(&self, vocabulary: &Vocabulary) -> Result<Scenario, Refused> {
-        Ok(parse(&self.id, &self.path, &self.read()?, vocabulary)?)
+        parse_file(&self.id, &self.path, &self.read()?, vocabulary)
     }
 
     /// Reads the file, in any encoding that [`TextFile`] knows.

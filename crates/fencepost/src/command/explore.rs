@@ -344,7 +344,7 @@ impl VariantSearch<'_> {
         if smaller.is_some() {
             print_stderr(&format!("shrunk {} in {watch}\n", found.property));
         }
-        let path = save_run(&folder, &name, smaller.as_ref().map(shrunk::scenario_file), &found.plan);
+        let path = save_run(&folder, &name, smaller.as_ref().map(shrunk::regression_file), &found.plan);
         if let Some(path) = path.filter(|_| self.args.common.format == Format::Pretty) {
             print(&format!("  Next  fencepost replay {}\n", quoted_path(&path)));
         }

@@ -44,7 +44,7 @@ pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Sup
         smaller => smaller?,
     };
     let text =
-        if args.expect_broken { shrunk::example_file(&smaller) } else { shrunk::scenario_file(&smaller) };
+        if args.expect_broken { shrunk::example_file(&smaller) } else { shrunk::regression_file(&smaller) };
     if args.out.as_deref().is_some_and(is_stdout) {
         print_data(&text);
     } else {
@@ -53,7 +53,7 @@ pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Sup
         print(&shrunk::to_text(&smaller));
         print(&format!("Wrote  {}\n", path.display()));
         if !args.expect_broken {
-            print(&wrapped("Note   ", "       ", shrunk::HOW_TO_FIX, TEXT));
+            print(&wrapped("Note   ", "       ", shrunk::how_to_fix(&smaller), TEXT));
         }
         print(&format!("Next   fencepost replay {}\n", quoted_path(&path)));
     }

@@ -5,7 +5,8 @@
 
 use crate::output::print_stderr;
 use crate::output_file::save;
-use fencepost_scenario::{ExpectationChange, NewExpectation, accept, parse};
+use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
+use fencepost_sweep::selection::origin::parse_file;
 use fencepost_sweep::store::{StoredProperty, StoredRow, is_safety};
 use fencepost_sweep::{Catalogue, PropertyResult, Refused, TextFile};
 use std::path::Path;
@@ -84,14 +85,15 @@ fn write(catalogue: &Catalogue, row: &StoredRow, changes: &[ExpectationChange]) 
         Refused::unreadable(path, error, help)
     })?;
     let vocabulary = catalogue.vocabulary();
-    let is_what_was_run = parse(id, path, &text, &vocabulary).is_ok_and(|scenario| scenario.digest == digest);
+    let is_what_was_run =
+        parse_file(id, path, &text, &vocabulary).is_ok_and(|scenario| scenario.digest == digest);
     if !is_what_was_run {
         return Err(Refused::bad(format!("`{path}` was changed during the run"), "run it again"));
     }
     let changed = accept(&text, changes);
     let changed =
         changed.map_err(|error| Refused::bad(format!("`{path}`: {error}"), "edit `[expect]` by hand"))?;
-    let expect = parse(id, path, &changed, &vocabulary)?.expect;
+    let expect = parse_file(id, path, &changed, &vocabulary)?.expect;
     let is_applied = |change: &ExpectationChange| {
         let property = change.property.as_str();
         expect.may_violate(&change.variant, property) == (change.expected != NewExpectation::Held)

@@ -192,7 +192,7 @@ impl PreparedRun {
                 "note: `{property}` broke, but it is newer than `{}` and does not fail it\n  \
                  help: add `format = {}` at the top of the file to require it\n",
                 row.path,
-                fencepost_scenario::SCENARIO_FORMAT
+                fencepost_scenario::STRICT_FORMAT
             )
         };
         let newer = broken.filter(|it| !fencepost_model::property_name::ON_REQUEST.contains(&it.property));

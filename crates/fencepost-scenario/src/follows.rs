@@ -1,0 +1,64 @@
+//! The key `follows`, by which a regression takes its variant from another scenario file.
+
+use crate::section::Section;
+use crate::{Diagnostic, Diagnostics, Variant, toml_text};
+use fencepost_model::Settings;
+use std::ops::Range;
+
+const KEY: &str = "follows";
+const HELP: &str = "name a variant of a scenario file in your project, such as \"locks.toml/ours\"";
+
+/// The entry `follows = "FILE/VARIANT"` in the text of a scenario.
+#[doc(hidden)]
+pub struct Follows<'a> {
+    /// The value of the key.
+    pub origin: String,
+    text: &'a str,
+    span: Range<usize>,
+}
+
+impl<'a> Follows<'a> {
+    /// `None` if the text has no such entry, or is not valid TOML.
+    pub fn find(text: &'a str) -> Option<Follows<'a>> {
+        let document =
+            text.contains(KEY).then(|| toml_text::document("", text, &toml_text::SCENARIO))?.ok()?;
+        let (key, value) = document.get_ref().get_key_value(KEY)?;
+        let (origin, span) = (value.get_ref().as_str()?.to_owned(), key.span().start..value.span().end);
+        Some(Follows { origin, text, span })
+    }
+
+    /// The text with the variant in the place of the entry. All other lines keep their numbers.
+    pub fn replaced_by(&self, variant: &Variant) -> String {
+        let Variant { name, descriptor, defects, gate, commit, provider, .. } = variant;
+        let defaults = Settings::defaults(descriptor.settings);
+        let settings = variant.settings.iter().filter(|(name, value)| defaults.get(name) != Some(value));
+        let settings = Vec::from_iter(settings.map(|(name, value)| format!("{name} = {}", value.to_toml())));
+        let mut keys = format!(
+            "lock = {:?}, settings = {{ {} }}, defects = {defects:?}",
+            descriptor.name,
+            settings.join(", ")
+        );
+        let gate = (*gate != Variant::with_defaults(name, descriptor).gate).then(|| gate.word());
+        for (key, word) in
+            [("gate", gate), ("commit", Some(commit.word())), ("provider", provider.map(|it| it.word()))]
+        {
+            keys.extend(word.map(|word| format!(", {key} = {word:?}")));
+        }
+        let (before, after) = (&self.text[..self.span.start], &self.text[self.span.end..]);
+        format!("{before}variant.{name:?} = {{ {keys} }}{after}")
+    }
+
+    /// An error that points at the entry in the file `path`.
+    pub fn error(&self, path: &str, message: String) -> Diagnostics {
+        let (span, label, help) = (self.span.clone(), "not found".to_owned(), HELP.to_owned());
+        Diagnostics::one(path, self.text, Diagnostic { code: KEY, span, message, label, help })
+    }
+}
+
+/// Reports an entry that is still in the text, because this crate cannot open the other file.
+pub(crate) fn refuse(top: &Section<'_>, errors: &mut Diagnostics) {
+    if let Some(word) = top.word(KEY, errors) {
+        let help = "it works in a file on disk that no other file follows";
+        errors.add(KEY, word.span, "`follows` cannot be used here", "not followed", help);
+    }
+}
