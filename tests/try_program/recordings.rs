@@ -75,3 +75,21 @@ fn a_save_that_changes_nothing_can_undo_a_logout() {
     run("").expect(1, &["BROKEN GET /profile with POST /logout"]);
     run("XX").expect(0, &["ok GET /profile with POST /logout"]);
 }
+
+#[test]
+#[ignore = "needs tracing, redis-server, python3"]
+fn a_write_does_not_prove_that_a_request_did_its_recorded_work() {
+    let run = |work: &str, answer: &str| {
+        let project = service(&format!("ask('INCR requests')\n{work}\nself.reply = '{answer}'"));
+        let vote = json!({
+            "startedDateTime": "2026-01-01T00:00:00Z",
+            "request": { "method": "POST", "url": "http://localhost/vote", "headers": [] },
+            "response": { "status": 200, "headers": [], "content": { "text": r#"{"data": 1}"# } },
+        });
+        project.write("poll.har", json!({ "log": { "entries": [vote] } }).to_string());
+        try_with(&project, &["--faults", "none", "--session", "poll.har"])
+    };
+    run("", r#"{"errors": []}"#).expect(2, &["another kind of body"]);
+    run("ask('INCR votes')", r#"{"data": 7}"#).expect(0, &[]);
+    run("ask(f\"SET votes {int(ask('GET votes')) + 1}\")", r#"{"new": 7}"#).expect(1, &["BROKEN POST /vote"]);
+}

@@ -43,6 +43,8 @@ pub struct Raced {
     pub request: String,
     pub partner: Partner,
     pub outcome: RaceOutcome,
+    /// The reason why a search without damage proves nothing; `None` if there is none.
+    pub doubt: Option<Untested>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -82,7 +84,7 @@ pub enum Untested {
         then: String,
         now: String,
     },
-    /// The request changed nothing, and the HAR file has another kind of answer with this status.
+    /// The HAR file has another kind of answer with this status.
     OtherAnswer(u16),
     /// The recording lacks the body of the request, or a part of it.
     NoBody,
@@ -107,7 +109,7 @@ impl Untested {
                 format!("it was sent on to {then} when it was recorded, and to {now} now; {SAME_STATE}")
             }
             Untested::OtherAnswer(status) => {
-                format!("it changed nothing, and got another {status} than when it was recorded; {SAME_STATE}")
+                format!("it got {status} with another kind of body than when it was recorded; {SAME_STATE}")
             }
             Untested::NoBody => {
                 "the file lacks its body, or a part of it such as an upload; send it from a script with `--session COMMAND`, or leave it out with `--skip`".to_owned()
@@ -171,6 +173,7 @@ impl Raced {
         if searched.done < searched.planned {
             report.unclear.remove(searched.doubts.len());
         }
+        report.unclear.extend(self.doubt.iter().map(Untested::sentence));
         Some(report)
     }
 

@@ -7,8 +7,8 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// The reason to think that a request has taken another path than when it was recorded; `None` if there is none.
-/// `is_in_vain` says that its method may write, and that it has changed nothing. Then smaller differences count too.
-pub(super) fn difference(then: &WholeResponse, now: &WholeResponse, is_in_vain: bool) -> Option<Untested> {
+/// With `is_strict`, the exact status and the kind of body count too.
+pub(super) fn difference(then: &WholeResponse, now: &WholeResponse, is_strict: bool) -> Option<Untested> {
     let statuses = Untested::Differs { then: then.status, now: now.status };
     let [earlier, later] = [then, now].map(|it| it.header("location"));
     match (then.status / 100, now.status / 100) {
@@ -20,7 +20,7 @@ pub(super) fn difference(then: &WholeResponse, now: &WholeResponse, is_in_vain: 
             let [then, now] = [earlier, later].map(page);
             Some(Untested::Redirected { then, now })
         }
-        _ if !is_in_vain => None,
+        _ if !is_strict => None,
         _ if then.status != now.status => Some(statuses),
         (3, _) => None,
         _ => (!then.body.is_empty() && !are_alike(&then.body, &now.body))
@@ -74,13 +74,13 @@ fn are_alike(one: &[u8], other: &[u8]) -> bool {
 mod tests {
     use super::*;
 
-    fn differs(then: (u16, &str), now: (u16, &str), is_in_vain: bool) -> bool {
+    fn differs(then: (u16, &str), now: (u16, &str), is_strict: bool) -> bool {
         let [then, now] = [then, now].map(|(status, text)| WholeResponse {
             status,
             headers: vec![("location".to_owned(), text.to_owned())],
             body: text.into(),
         });
-        difference(&then, &now, is_in_vain).is_some()
+        difference(&then, &now, is_strict).is_some()
     }
 
     #[test]
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_that_changed_nothing_has_to_get_the_same_kind_of_answer() {
+    fn a_strict_comparison_needs_the_same_kind_of_answer() {
         for (then, now) in [
             (r#"{"ok": true}"#, r#"{"ok": false}"#),
             (r#"{"data": {"id": 1}}"#, r#"{"data": null, "errors": []}"#),

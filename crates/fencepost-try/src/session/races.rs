@@ -85,7 +85,8 @@ impl Kind {
 
 impl Recording {
     fn race(&self, kind: &Kind, partner: Partner, likelihood: u8, starts: Vec<Start>) -> Race {
-        let row = Raced { request: kind.name.clone(), partner, outcome: RaceOutcome::Waiting };
+        let doubt = kind.doubt.clone().filter(|_| partner == Partner::Itself);
+        let row = Raced { request: kind.name.clone(), partner, outcome: RaceOutcome::Waiting, doubt };
         Race {
             row,
             starts,

@@ -62,6 +62,8 @@ pub(super) struct Kind {
     defines: bool,
     /// The reason why it cannot be raced; `None` if there is none.
     pub obstacle: Option<Untested>,
+    /// The reason to think that its writes are not the recorded work; `None` if there is none. It is raced all the same.
+    pub doubt: Option<Untested>,
 }
 
 #[derive(Debug, Default)]
@@ -158,6 +160,9 @@ impl Recorder {
             }
             _ => (kind.state.is_none() && kind.may_write()).then_some(Untested::NoState),
         };
+        // Only the answer shows that a request did its work, because a refused one may write a log or a counter too.
+        let compared = responses.filter(|_| !kind.is_safe && kind.obstacle.is_none());
+        kind.doubt = compared.and_then(|(then, now)| likeness::difference(then, now, true));
         let exchange = &served.exchange;
         self.bytes += exchange.request.body.len() + exchange.response.as_ref().map_or(0, |it| it.body.len());
         self.recording.exchanges.push(exchange.clone());
@@ -201,6 +206,7 @@ impl Recorder {
                 *known = Kind { name: known.name.clone(), ..new }
             }
             Some(known) => {
+                known.doubt = known.doubt.take().or(new.doubt);
                 let differs = exchanges[known.request].request != exchanges[new.request].request;
                 known.variant = known.variant.or((differs && !new.written.is_empty()).then_some(new.request));
             }
