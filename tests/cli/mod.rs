@@ -3,7 +3,9 @@
 mod advice_workflow;
 mod bad_input;
 mod commands;
+mod follows;
 mod inputs;
 mod output;
 mod scenario_workflow;
+pub mod stopping;
 mod workflows;

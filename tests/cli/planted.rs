@@ -12,6 +12,9 @@ use std::future::pending;
 use std::hint::{black_box, spin_loop};
 use std::process::ExitCode;
 use std::rc::Rc;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+static CALLS: AtomicU64 = AtomicU64::new(1);
 
 /// The bug planted in a test lock. It affects one acquire in four; the others succeed without contacting a
 /// server.
@@ -33,6 +36,10 @@ enum Planted {
     CallsTokio,
     StartsThread,
     Sleeps,
+    /// Waits for a time that depends on earlier runs.
+    Fickle,
+    /// Panics outside the code under test, as a bug in fencepost would.
+    LacksProjection,
 }
 
 impl SimSystem for Planted {
@@ -49,6 +56,7 @@ impl SimSystem for Planted {
     }
 
     fn projection(&self, _plan: &Plan, _roster: &Roster) -> Box<dyn Projection> {
+        assert!(*self != Planted::LacksProjection, "planted");
         Box::new(NoProjection)
     }
 }
@@ -71,7 +79,8 @@ impl Lock for PlantedLock {
         self.env.sleep(Span::from_millis(1)).await;
         if self.env.random().is_multiple_of(4) {
             match self.planted {
-                Planted::Nothing => {}
+                Planted::Nothing | Planted::LacksProjection => {}
+                Planted::Fickle => self.env.sleep(Span(CALLS.fetch_add(1, Ordering::Relaxed))).await,
                 Planted::Panics => panic!("planted"),
                 Planted::Spins => while self.env.mono() == self.env.mono() {},
                 Planted::Floods => loop {
@@ -128,6 +137,8 @@ fn main() -> ExitCode {
         ("calls-tokio", Planted::CallsTokio),
         ("starts-thread", Planted::StartsThread),
         ("sleeps", Planted::Sleeps),
+        ("fickle", Planted::Fickle),
+        ("no-projection", Planted::LacksProjection),
     ];
     let locks = planted
         .into_iter()

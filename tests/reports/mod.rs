@@ -4,5 +4,6 @@ mod browser;
 pub mod ci;
 mod figures;
 mod monitoring;
+mod one_result;
 mod pictures;
 mod store;
