@@ -304,3 +304,21 @@ fn a_project_stores_its_runs_and_prunes_old_ones() {
     );
     assert!(reports.join("latest/run.json").is_file());
 }
+
+/// Rivals that wait for a long lease make many steps, whose history would fill the memory.
+#[test]
+fn only_a_short_run_is_stored_with_its_history() {
+    for (lease, has_history) in [(2, true), (1_200, false)] {
+        let (project, pause) = (TempProject::new(), lease * 2);
+        let scenario = format!(
+            "title = 't'\nseeds = 1\nlength = '{pause}s'\nlock = 'redis'\nsettings.ttl = '{lease}s'\n\
+             workload = {{ hold = '{pause}s', patience = '{pause}s', obeys-deadline = false }}\n\
+             fault = [{{ at = '1s', pause = {{ who = 'holder', hold = '{pause}s' }} }}]"
+        );
+        project.write("s.toml", scenario);
+        project.run("run s.toml --out run --html page.html").expect(1, &["exclusive-belief"]);
+        assert!(project.path("run/cases/s.redis.0/plan.json").exists());
+        assert_eq!(project.path("run/cases/s.redis.0/history.jsonl").exists(), has_history);
+        assert!(project.read("page.html").contains("fencepost replay s.toml/redis@0"));
+    }
+}

@@ -30,9 +30,8 @@ pub fn to_text(shrunk: &Shrunk) -> String {
         ("faults", before.faults as u64, after.faults as u64),
         ("events", before.events, after.events),
     ];
-    // An interrupted run has no history in which to count operations.
-    let known =
-        counts.iter().filter(|(what, _, after)| !(shrunk.stopped && *what == "operations" && *after == 0));
+    // A very long or interrupted run has no history in which to count operations.
+    let known = counts.iter().filter(|(what, before, after)| *what != "operations" || *before.min(after) > 0);
     known.for_each(|(what, before, after)| row(what, thousands(*before), thousands(*after)));
     row("length", before.length.to_string(), after.length.to_string());
     let (successes, tried) = (thousands(shrunk.successes), counted(shrunk.attempts, "attempt"));

@@ -10,6 +10,10 @@ use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
+/// The most steps of a run whose history is kept without being asked for. That history takes about 70 MB.
+#[doc(hidden)]
+pub const MAX_RECORDED_STEPS: u64 = 200_000;
+
 /// Runs a plan. Fails with the panic message if fencepost itself panics.
 pub fn run_guarded(
     catalogue: &Catalogue,
@@ -19,7 +23,29 @@ pub fn run_guarded(
 ) -> Result<RunResult, String> {
     let (system, workload) = lock_and_workload(catalogue, plan)?;
     let options = RunOptions { runtime, record, ..RunOptions::default() };
-    let run = || catch_panic(|| run(plan, system, workload, options));
+    guarded(catalogue, plan, || run(plan, system, workload, options))
+}
+
+/// Like [`run_guarded`] with recording, in bounded memory. The history of a model is empty beyond [`MAX_RECORDED_STEPS`].
+#[doc(hidden)]
+pub fn record_if_short(catalogue: &Catalogue, plan: &Plan, runtime: Runtime) -> Result<RunResult, String> {
+    if catalogue.is_real(&plan.variant.lock) || plan.budget.steps <= MAX_RECORDED_STEPS {
+        return run_guarded(catalogue, plan, runtime, true);
+    }
+    let (system, workload) = lock_and_workload(catalogue, plan)?;
+    let run =
+        |plan, record| run(plan, system, workload, RunOptions { runtime, record, ..RunOptions::default() });
+    let mut short = plan.clone();
+    short.budget.steps = MAX_RECORDED_STEPS;
+    guarded(catalogue, plan, || {
+        Some(run(&short, true))
+            .filter(|it| it.steps <= MAX_RECORDED_STEPS)
+            .unwrap_or_else(|| run(plan, false))
+    })
+}
+
+fn guarded(catalogue: &Catalogue, plan: &Plan, run: impl FnOnce() -> RunResult) -> Result<RunResult, String> {
+    let run = || catch_panic(run);
     match catalogue.plan_monitor() {
         Some(monitor) => monitor.monitor_run(&Arc::new(plan.clone()), run),
         None => run(),

@@ -8,9 +8,9 @@ use crate::world::{Dice, World, WorldKind};
 use fencepost_explore::search::{PlaceScope, SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
 use fencepost_model::{EndOfRun, Plan, Span, StopFlag};
 use fencepost_sim::{INTERRUPTED, RunResult};
-use fencepost_sweep::{StandingKind, run_guarded};
+use fencepost_sweep::{MAX_RECORDED_STEPS, StandingKind, run_guarded};
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 pub(crate) const STEPS_PER_BATCH: u64 = 100_000;
 /// The steps that take about as long as drawing a world.
@@ -18,8 +18,9 @@ const STEPS_TO_DRAW: u64 = 500;
 /// A world gets further seeds until it has used this many steps, or has had [`MAX_SEEDS`].
 const STEPS_PER_WORLD: u64 = 3_000;
 const MAX_SEEDS: u64 = 4;
-/// Longer runs are not recorded, which bounds the memory.
-const MAX_RECORDED_STEPS: u64 = 200_000;
+/// Longer runs are recorded one at a time, so that threads do not multiply their memory.
+const SHORT_RUN: u64 = MAX_RECORDED_STEPS / 10;
+static LONG_RECORDING: Mutex<()> = Mutex::new(());
 /// A run that uses up its budget is the lock's fault only if its last steps are closer together than this. Otherwise
 /// the world was too long.
 const FLOOD_INTERVAL: Span = Span::from_micros(10);
@@ -114,7 +115,10 @@ impl Batch<'_> {
         let records = self.missing.iter().any(Situation::needs_history);
         // The first run of each batch is always repeated, to check that the lock is deterministic.
         let is_wanted = self.tally.coverage.runs == 1 || records;
-        if is_wanted && !subject.is_real() && !self.tally.is_final && run.steps <= MAX_RECORDED_STEPS {
+        let repeats =
+            is_wanted && !subject.is_real() && !self.tally.is_final && run.steps <= MAX_RECORDED_STEPS;
+        let _turn = (repeats && records && run.steps > SHORT_RUN).then(|| LONG_RECORDING.lock());
+        if repeats {
             let digest = run.digest;
             run = run_guarded(catalogue, &plan, runtime, records)?;
             if run.digest != digest {

@@ -6,10 +6,10 @@ use fencepost_explore::{ScenarioDraft, Shrunk, harm_rank, shrink_only};
 use fencepost_model::{Budget, Plan, StopFlag, Violation};
 use fencepost_scenario::parse;
 use fencepost_sim::INTERRUPTED;
-use fencepost_sweep::{ReplayError, Replayed, RowStatus, StandingKind, run_guarded};
+use fencepost_sweep::{ReplayError, Replayed, RowStatus, StandingKind, record_if_short};
 
-/// A longer run is kept as it is, without a story, because its history would take too much memory.
-const MAX_STORY_STEPS: u64 = 1_000_000;
+/// A longer run is kept as it is, because the steps for shrinking would last for one attempt.
+const MAX_SHRUNK_STEPS: u64 = 1_000_000;
 
 /// A broken promise, with the smallest run that shows it.
 pub struct BrokenPromise {
@@ -53,9 +53,9 @@ impl Verifier<'_> {
         tolerated.retain(|other| fails_by_itself || *other != property);
         world.scenario.expect.may_break.insert(name.clone(), tolerated);
         world.scenario.follows.clone_from(&self.subject.origin);
-        let is_recorded = example.result.steps <= MAX_STORY_STEPS;
+        let can_shrink = example.result.steps <= MAX_SHRUNK_STEPS;
         let stays_tame = |run: &_| is_claimed || world.is_tame(run);
-        let shrunk = match is_recorded.then(|| {
+        let shrunk = match can_shrink.then(|| {
             shrink_only(self.catalogue, &world.scenario, plan, signature, &stays_tame, self.runtime, stop)
         }) {
             Some(Err(ReplayError::Internal(message))) if message != INTERRUPTED => return Err(message),
@@ -64,7 +64,7 @@ impl Verifier<'_> {
         let small = shrunk.as_ref().map(|it| parse(&world.scenario.id, name, &it.text, &self.vocabulary));
         let small = small.transpose().map_err(|it| it.render(false))?;
         let small = small.map_or_else(|| plan.clone(), |it| it.plan(name, 0));
-        let (plan, result, shrunk) = match run_guarded(self.catalogue, &small, self.runtime, is_recorded) {
+        let (plan, result, shrunk) = match record_if_short(self.catalogue, &small, self.runtime) {
             Err(message) if message == INTERRUPTED => (plan.clone(), example.result.clone(), None),
             result => (small, result?, shrunk),
         };

@@ -7,7 +7,7 @@ use super::verdicts::Verdicts;
 use fencepost_model::{CaseId, Instant, Plan};
 use fencepost_scenario::{Vocabulary, parse};
 use fencepost_sim::{INTERRUPTED, RunResult, Runtime};
-use fencepost_sweep::{Catalogue, StopFlag, run_guarded};
+use fencepost_sweep::{Catalogue, StopFlag, record_if_short, run_guarded};
 
 /// The maximum number of attempts, because a user is waiting for the result.
 const MAX_ATTEMPTS: u64 = 20_000;
@@ -167,7 +167,7 @@ impl<'a> Attempts<'a> {
         last: RunResult,
     ) -> Result<(Plan, RunResult), String> {
         let plan = self.plan_of(draft).ok_or("the smallest draft is not a valid scenario")?;
-        match run_guarded(self.catalogue, &plan, self.runtime, true) {
+        match record_if_short(self.catalogue, &plan, self.runtime) {
             Err(message) if message == INTERRUPTED => Ok((plan, last)),
             result => Ok((plan, result?)),
         }

@@ -32,7 +32,9 @@ use fencepost_model::{CaseId, Plan, Roster, Violation};
 use fencepost_scenario::Scenario;
 use fencepost_sim::{INTERRUPTED, Interruption, RunResult, Runtime};
 use fencepost_sweep::selection::origin::origin_of;
-use fencepost_sweep::{Catalogue, Refused, ReplayError, ScenarioIndex, StopFlag, run_guarded};
+use fencepost_sweep::{
+    Catalogue, Refused, ReplayError, ScenarioIndex, StopFlag, record_if_short, run_guarded,
+};
 use regression::SmallestRun;
 pub use scenario_draft::ScenarioDraft;
 use std::sync::Arc;
@@ -140,7 +142,7 @@ fn shrink_keeping(
     choose: impl FnOnce(&RunResult) -> Vec<ViolationSignature>,
 ) -> Result<Shrunk, ReplayError> {
     let (what, catalogue) = (plan.case.to_string(), attempts.catalogue);
-    let result = run_guarded(catalogue, plan, attempts.runtime, true).map_err(ReplayError::Internal)?;
+    let result = record_if_short(catalogue, plan, attempts.runtime).map_err(ReplayError::Internal)?;
     let kept = choose(&result);
     let signature = &kept[0];
     if signature.violation(&result).is_some_and(Violation::ends_the_run) {

@@ -20,7 +20,7 @@ pub struct RunSize {
 }
 
 impl RunSize {
-    /// The size of a run, which must have been recorded.
+    /// The size of a run. Its operations count as 0 unless it was recorded.
     pub(crate) fn of(plan: &Plan, result: &RunResult) -> RunSize {
         let roster = &result.roster;
         let is_probe =

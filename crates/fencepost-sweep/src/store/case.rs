@@ -24,7 +24,7 @@ pub const LANES_FILE: &str = "lanes.svg";
 pub const STORY_FILE: &str = "story.html";
 
 impl Store {
-    /// Stores a run that was recorded. The folder appears only when it is complete.
+    /// Stores a run, with its history and story if it was recorded. The folder appears only when it is complete.
     pub(crate) fn store_case(&self, replayed: &Replayed, descriptor: &Descriptor) -> Result<(), Refused> {
         let case = &replayed.plan.case;
         let name = case_folder(&case.scenario, &case.variant, case.seed);
@@ -72,14 +72,19 @@ impl Store {
             path: scenario.path.clone(),
             shows,
         };
-        vec![
+        let mut files = vec![
             (PLAN_FILE, json(plan)),
             (SCENARIO_FILE, scenario.text().as_bytes().to_vec()),
-            (HISTORY_FILE, export::lines(&result.roster, &rules, &result.history).into_bytes()),
-            (LANES_FILE, self.renderer.lanes(replayed).into_bytes()),
-            (STORY_FILE, self.renderer.story(replayed).into_bytes()),
             (CASE_FILE, json(&head)),
-        ]
+        ];
+        if !result.history.is_empty() || result.events == 0 {
+            files.extend([
+                (HISTORY_FILE, export::lines(&result.roster, &rules, &result.history).into_bytes()),
+                (LANES_FILE, self.renderer.lanes(replayed).into_bytes()),
+                (STORY_FILE, self.renderer.story(replayed).into_bytes()),
+            ]);
+        }
+        files
     }
 }
 

@@ -257,6 +257,7 @@ pub struct StoredFault {
 
 /// The file `case.json`, which describes a stored case. Beside it are `plan.json` (everything that
 /// is needed to run the case), `scenario.toml`, `history.jsonl`, `lanes.svg` and `story.html`.
+/// A very long run lacks the last three.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct CaseHead {

@@ -4,7 +4,7 @@
 //! repeated and recorded. That also shows that recording changes nothing. One in a hundred of all
 //! other runs is repeated, chosen by a hash of scenario, variant and seed.
 
-use crate::guarded_run::run_guarded;
+use crate::guarded_run::{record_if_short, run_guarded};
 use crate::results::tally::Sample;
 use crate::store::Store;
 use crate::sweep::work::SweepWork;
@@ -91,7 +91,11 @@ fn repeat(
     let row_work = &work.rows[task.row];
     let Sample { seed, digest: first, .. } = task.sample;
     let plan = row_work.scenario.plan(&row_work.variant.name, seed);
-    let result = match run_guarded(catalogue, &plan, runtime, task.is_first) {
+    let result = match task.is_first {
+        true => record_if_short(catalogue, &plan, runtime),
+        false => run_guarded(catalogue, &plan, runtime, false),
+    };
+    let result = match result {
         Err(message) if message == INTERRUPTED => return None,
         result => result.ok(),
     };
