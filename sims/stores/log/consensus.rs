@@ -5,6 +5,7 @@
 //! the term.
 
 use super::LogSettings;
+use super::backlog::{Backlogs, unpack};
 use super::storage::LogStorage;
 use fencepost_model::Digest;
 use raft::eraftpb::Message;
@@ -16,6 +17,7 @@ pub(super) struct Consensus {
     election_ticks: usize,
     /// Whether the node is known to have no output. Most ticks cause none, and asking the node is slow.
     is_idle: bool,
+    backlogs: Backlogs,
 }
 
 impl Consensus {
@@ -34,7 +36,7 @@ impl Consensus {
         };
         let quiet = slog::Logger::root(slog::Discard, slog::o!());
         let node = RawNode::new(&config, storage, &quiet).expect("the Raft configuration and log are valid");
-        Consensus { node, seed, election_ticks, is_idle: false }
+        Consensus { node, seed, election_ticks, is_idle: false, backlogs: Backlogs::default() }
     }
 
     /// Sets the election time-out to between one and two times the configured one. The value depends only on
@@ -59,8 +61,11 @@ impl Consensus {
     }
 
     /// Handles a message from another member. Errors are ignored: such a message is out of date.
-    pub fn step(&mut self, message: Message) {
+    pub fn step(&mut self, mut message: Message) {
+        unpack(&mut message);
+        let queued = self.node.raft.msgs.len();
         let _ = self.wake().step(message);
+        self.node.raft.msgs[queued..].iter_mut().for_each(|message| self.backlogs.pack(message));
     }
 
     /// Appends an entry to the log. Returns its index and term, or `None` if this member may not

@@ -5,6 +5,7 @@
 //! messages arrive, and what a power cut leaves on disk.
 
 mod apply;
+mod backlog;
 mod client;
 mod consensus;
 mod deadlines;

@@ -90,7 +90,7 @@ impl LogStorage {
     }
 }
 
-fn entry_of(stored: StoredEntry) -> Entry {
+pub(super) fn entry_of(stored: StoredEntry) -> Entry {
     let StoredEntry { index, term, data } = stored;
     Entry { index, term, data: data.into(), ..Entry::default() }
 }
