@@ -150,9 +150,7 @@ impl VariantSearch<'_> {
             findings => findings?,
         };
         let Some(findings) = findings else {
-            print_stderr(
-                "unclear: the search ended before its first result; give it more time with `--for`\n",
-            );
+            print_stderr("unclear: the search ended before its first result\n");
             return Ok(Exit::Unclear);
         };
         let most_severe = findings.most_severe(self.target);
