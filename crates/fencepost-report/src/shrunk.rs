@@ -30,7 +30,9 @@ pub fn to_text(shrunk: &Shrunk) -> String {
         ("faults", before.faults as u64, after.faults as u64),
         ("events", before.events, after.events),
     ];
-    counts.iter().for_each(|(what, before, after)| row(what, thousands(*before), thousands(*after)));
+    // A very long or interrupted run has no history in which to count operations.
+    let known = counts.iter().filter(|(what, before, after)| *what != "operations" || *before.min(after) > 0);
+    known.for_each(|(what, before, after)| row(what, thousands(*before), thousands(*after)));
     row("length", before.length.to_string(), after.length.to_string());
     let (successes, tried) = (thousands(shrunk.successes), counted(shrunk.attempts, "attempt"));
     let _ = write!(text, "\n{successes} of {tried} kept the violation; ");
@@ -48,6 +50,22 @@ pub const HOW_TO_FIX: &str = "This is a regression test: it fails until the caus
 /// Returns the shrunk run as a regression test: a scenario file that fails until the cause is fixed.
 pub fn scenario_file(shrunk: &Shrunk) -> String {
     format!("{}#\n{}\n{}", description(shrunk), comment(HOW_TO_FIX), shrunk.text)
+}
+
+/// Explains how to use the file that [`regression_file`] writes.
+pub fn how_to_fix(shrunk: &Shrunk) -> &'static str {
+    match shrunk.text_following_origin {
+        Some(_) => {
+            "This is a regression test: it fails until the cause is fixed in the variant that it follows."
+        }
+        None => HOW_TO_FIX,
+    }
+}
+
+/// Like [`scenario_file`], but the file follows the variant that it came from, where it can.
+pub fn regression_file(shrunk: &Shrunk) -> String {
+    let text = shrunk.text_following_origin.as_ref().unwrap_or(&shrunk.text);
+    format!("{}#\n{}\n{text}", description(shrunk), comment(how_to_fix(shrunk)))
 }
 
 /// Returns the shrunk run as an example: a scenario file that passes as long as its violations occur.

@@ -30,8 +30,11 @@ use crate::replay::case_of;
 use attempts::Attempts;
 use fencepost_model::{CaseId, Plan, Roster, Violation};
 use fencepost_scenario::Scenario;
-use fencepost_sim::{RunResult, Runtime};
-use fencepost_sweep::{Catalogue, Refused, ReplayError, ScenarioIndex, StopFlag, run_guarded};
+use fencepost_sim::{INTERRUPTED, Interruption, RunResult, Runtime};
+use fencepost_sweep::selection::origin::origin_of;
+use fencepost_sweep::{
+    Catalogue, Refused, ReplayError, ScenarioIndex, StopFlag, record_if_short, run_guarded,
+};
 use regression::SmallestRun;
 pub use scenario_draft::ScenarioDraft;
 use std::sync::Arc;
@@ -63,6 +66,8 @@ pub struct Shrunk {
     pub text: String,
     /// Like `text`, but the file expects the violations. It passes as long as they occur.
     pub text_expecting_violations: String,
+    /// Like `text`, but the file follows the variant that it came from. `None` if that is in no file of the project.
+    pub text_following_origin: Option<String>,
     pub case: CaseId,
     /// A name for the file, derived from the case.
     pub name: String,
@@ -137,7 +142,7 @@ fn shrink_keeping(
     choose: impl FnOnce(&RunResult) -> Vec<ViolationSignature>,
 ) -> Result<Shrunk, ReplayError> {
     let (what, catalogue) = (plan.case.to_string(), attempts.catalogue);
-    let result = run_guarded(catalogue, plan, attempts.runtime, true).map_err(ReplayError::Internal)?;
+    let result = record_if_short(catalogue, plan, attempts.runtime).map_err(ReplayError::Internal)?;
     let kept = choose(&result);
     let signature = &kept[0];
     if signature.violation(&result).is_some_and(Violation::ends_the_run) {
@@ -148,21 +153,28 @@ fn shrink_keeping(
     }
     let variant = scenario.variant(&plan.case.variant).expect("the plan was drawn from this scenario");
     let draft = ScenarioDraft::of(plan, scenario);
-    let Some(first) = attempts.start(&kept, Twin::all(catalogue, scenario, variant, signature), &draft)
-    else {
+    let first = attempts.start(&kept, Twin::all(catalogue, scenario, variant, signature), &draft);
+    // Without all its control runs, the file could require what no fix achieves.
+    if Interruption::is_active() && !catalogue.is_real(&plan.variant.lock) {
+        return Err(ReplayError::Internal(INTERRUPTED.to_owned()));
+    }
+    let Some(first) = first else {
         let message = format!("`{what}` does not break {} any more as a file of its own", signature.property);
         let help = "a scenario `within = \"claims\"` keeps its faults in bounds: leave that key out";
         return Err(Refused::bad(message, help).into());
     };
-    let mut draft = passes::smallest(draft, first, &mut attempts);
+    let (mut draft, last) = passes::smallest(draft, first, &mut attempts);
     (draft.title, draft.about) = (title::title(&draft.faults, signature.property), String::new());
-    let (smallest_plan, smallest) = attempts.record_final_run(&draft).map_err(ReplayError::Internal)?;
+    let (smallest_plan, smallest) = attempts.record_final_run(&draft, last).map_err(ReplayError::Internal)?;
     let Some(violation) = signature.violation(&smallest).cloned() else {
         let message = format!("`{what}` does not repeat, so it cannot be made smaller");
         return Err(Refused::bad(message, "it depends on something outside its plan").into());
     };
     let verdicts = Verdicts::of(&smallest);
     let run = SmallestRun { scenario, variant, kept: &kept, verdicts: &verdicts, twins: &attempts.twins };
+    let regression = run.regression(&catalogue.properties());
+    let following =
+        |origin| ScenarioDraft { follows: Some(origin), ..draft.clone() }.regression_text(&regression);
     Ok(Shrunk {
         before: RunSize::of(plan, &result),
         after: RunSize::of(&smallest_plan, &smallest),
@@ -174,7 +186,8 @@ fn shrink_keeping(
         roster: smallest.roster.clone(),
         violation,
         also_broken: kept::properties_of(&kept[1..]),
-        text: draft.regression_text(&run.regression(&catalogue.properties())),
+        text: draft.regression_text(&regression),
+        text_following_origin: origin_of(catalogue, scenario, &variant.name).map(following),
         text_expecting_violations: draft.text(&verdicts.broken),
         case: plan.case.clone(),
         name: format!("{}-{}-{}", plan.case.scenario, plan.case.variant, plan.case.seed),

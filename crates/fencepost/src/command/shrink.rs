@@ -39,9 +39,12 @@ pub(crate) struct ShrinkArgs {
 pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (runtime(args.runtime)?, index(catalogue)?);
     let stop = supervision.stop_on_ctrl_c();
-    let smaller = shrink_case(catalogue, &index, &args.case, args.keep.as_deref(), runtime, &stop)?;
+    let smaller = match shrink_case(catalogue, &index, &args.case, args.keep.as_deref(), runtime, &stop) {
+        Err(_) if stop.is_raised() => return Ok(Exit::Stopped),
+        smaller => smaller?,
+    };
     let text =
-        if args.expect_broken { shrunk::example_file(&smaller) } else { shrunk::scenario_file(&smaller) };
+        if args.expect_broken { shrunk::example_file(&smaller) } else { shrunk::regression_file(&smaller) };
     if args.out.as_deref().is_some_and(is_stdout) {
         print_data(&text);
     } else {
@@ -50,7 +53,7 @@ pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Sup
         print(&shrunk::to_text(&smaller));
         print(&format!("Wrote  {}\n", path.display()));
         if !args.expect_broken {
-            print(&wrapped("Note   ", "       ", shrunk::HOW_TO_FIX, TEXT));
+            print(&wrapped("Note   ", "       ", shrunk::how_to_fix(&smaller), TEXT));
         }
         print(&format!("Next   fencepost replay {}\n", quoted_path(&path)));
     }

@@ -5,7 +5,8 @@
 
 use crate::output::print_stderr;
 use crate::output_file::save;
-use fencepost_scenario::{ExpectationChange, NewExpectation, accept, parse};
+use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
+use fencepost_sweep::selection::origin::parse_file;
 use fencepost_sweep::store::{StoredProperty, StoredRow, is_safety};
 use fencepost_sweep::{Catalogue, PropertyResult, Refused, TextFile};
 use std::path::Path;
@@ -45,7 +46,14 @@ fn changes(row: &StoredRow, weaker: bool) -> Vec<ExpectationChange> {
 /// The new expectation for a property. `None` if it stays the same.
 fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<NewExpectation> {
     let (case, name) = (format!("{}/{}", row.of.called, row.head.variant), &property.property);
-    match property.opinion {
+    let opinion = match row.unexpected_in_search().find(|found| found.property == *name) {
+        Some(found) if row.breaks_promise(found) => PropertyResult::BrokeInsideClaims,
+        Some(_) => PropertyResult::Broke,
+        None => property.opinion,
+    };
+    let is_found = || row.search.iter().flat_map(|search| &search.found).any(|found| found.property == *name);
+    match opinion {
+        PropertyResult::NeverBroke if is_found() => Some(NewExpectation::MayBreak),
         PropertyResult::NeverBroke => Some(NewExpectation::Held),
         PropertyResult::BrokeInsideClaims => {
             print_stderr(&format!(
@@ -59,9 +67,9 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
             ));
             None
         }
-        // Mark the violation as allowed rather than required. It first occurs at a seed that the scenario
+        // Mark the violation as allowed rather than required. It needs the search, or a seed that the scenario
         // does not run by default, so a default run would miss it.
-        PropertyResult::Broke if property.first.is_some_and(|seed| seed >= row.of.seeds) => {
+        PropertyResult::Broke if property.first.is_none_or(|seed| seed >= row.of.seeds) => {
             Some(NewExpectation::MayBreak)
         }
         PropertyResult::Broke => Some(NewExpectation::Broken),
@@ -77,14 +85,15 @@ fn write(catalogue: &Catalogue, row: &StoredRow, changes: &[ExpectationChange]) 
         Refused::unreadable(path, error, help)
     })?;
     let vocabulary = catalogue.vocabulary();
-    let is_what_was_run = parse(id, path, &text, &vocabulary).is_ok_and(|scenario| scenario.digest == digest);
+    let is_what_was_run =
+        parse_file(id, path, &text, &vocabulary).is_ok_and(|scenario| scenario.digest == digest);
     if !is_what_was_run {
         return Err(Refused::bad(format!("`{path}` was changed during the run"), "run it again"));
     }
     let changed = accept(&text, changes);
     let changed =
         changed.map_err(|error| Refused::bad(format!("`{path}`: {error}"), "edit `[expect]` by hand"))?;
-    let expect = parse(id, path, &changed, &vocabulary)?.expect;
+    let expect = parse_file(id, path, &changed, &vocabulary)?.expect;
     let is_applied = |change: &ExpectationChange| {
         let property = change.property.as_str();
         expect.may_violate(&change.variant, property) == (change.expected != NewExpectation::Held)
