@@ -12,7 +12,7 @@ use fencepost_sim::Runtime;
 use fencepost_sweep::store::{Store, StoredRow, StoredRun, StoredSearch, StoredSweep};
 use fencepost_sweep::{
     Catalogue, Partition, PlanMonitor, Refused, Replayed, Seeds, SelectedScenario, Selection, StopFlag,
-    each_in_parallel, status_of,
+    each_in_parallel, record_if_short, status_of,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -74,7 +74,7 @@ pub fn search_rows(
         let margin = cell_margin(&target, &mut engine, &search, seeds);
         on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, rows.len() as u64);
         let Some(store) = store.filter(|_| is_whole) else { return Ok(None) };
-        let mut stored = stored(&search, &target, &chosen.called, store)?;
+        let mut stored = stored(catalogue, &search, &target, &chosen.called, store)?;
         stored.margin = margin.map(|(margin, _)| margin);
         Ok(Some(stored))
     });
@@ -120,6 +120,7 @@ pub(crate) fn story_plan(
 
 /// Stores the story of the worst violation, and returns the search in its stored form.
 fn stored(
+    catalogue: &Catalogue,
     search: &RowSearch,
     target: &SearchTarget<'_>,
     called: &str,
@@ -132,7 +133,7 @@ fn stored(
         found.push(if has_story { one.clone() } else { trimmed(target, one) });
     }
     if let Some(worst) = found.first().filter(|worst| !worst.is_fatal())
-        && let Ok(result) = target.history(&worst.plan)
+        && let Ok(result) = record_if_short(catalogue, &worst.plan, Runtime::best())
     {
         let called = format!("{called}/{}@{}", target.variant.name, Harm::of_property(worst.property).word());
         let (plan, scenario) = ((*worst.plan).clone(), target.scenario.clone());

@@ -10,7 +10,7 @@ use crate::typed_command::quoted_path;
 use clap::Args;
 use fencepost_explore::ScenarioDraft;
 use fencepost_explore::margin::{
-    Axis, MarginOptions, MarginProgress, PropertyThreshold, margin as measure, rates,
+    Axis, MarginOptions, MarginProgress, PropertyThreshold, ThresholdPattern, margin as measure, rates,
 };
 use fencepost_explore::search::SearchTarget;
 use fencepost_model::{Span, property_name};
@@ -67,14 +67,16 @@ pub(crate) struct MarginArgs {
 pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Supervision) -> Outcome {
     let runtime = args.common.runtime()?;
     let request = RunRequest { what: vec![args.scenario.clone()], lock: args.lock.clone(), scenario: None };
-    let (selection, exit) = select(catalogue, &request)?;
+    let (selection, mut exit) = select(catalogue, &request)?;
     let axis = axis(&args.axis)?;
     let properties = properties(catalogue, args)?;
     let stop = supervision.stop_on_ctrl_c();
     for (scenario, variant) in selection.variants().take_while(|_| !stop.is_raised()) {
         let target = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
         let command = MarginCommand { catalogue, args, axis, properties: &properties, stop: &stop };
-        command.measure(&target)?;
+        if !command.measure(&target)? && exit == Exit::AsExpected {
+ exit = Exit::Unclear;
+}
     }
     Ok(if stop.is_raised() { Exit::Stopped } else { exit })
 }
@@ -88,7 +90,8 @@ struct MarginCommand<'a> {
 }
 
 impl MarginCommand<'_> {
-    fn measure(&self, target: &SearchTarget<'_>) -> Result<(), ReplayError> {
+    /// Returns whether every property has a clear result.
+    fn measure(&self, target: &SearchTarget<'_>) -> Result<bool, ReplayError> {
         let (watch, options) = (Stopwatch::start(), self.options(target)?);
         let name = format!("{}/{}", target.scenario.id, target.variant.name);
         let status_line = ProgressLine::new();
@@ -113,7 +116,7 @@ impl MarginCommand<'_> {
             print(&report::rates(&name, self.axis, &rates, self.properties));
         }
         print_stderr(&format!("{watch}\n"));
-        Ok(())
+        Ok(measured.thresholds.iter().all(|threshold| threshold.shape != ThresholdPattern::Unclear))
     }
 
     fn options(&self, target: &SearchTarget<'_>) -> Result<MarginOptions, Refused> {
