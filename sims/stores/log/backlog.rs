@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 /// Fewer entries stay in their message as they are.
 const LEAST_SHARED: usize = 16;
 
-/// The last packed message for each member.
+/// The last backlog that went to each member or came from it, both as `entries` and packed into `context`.
 #[derive(Default)]
 pub(super) struct Backlogs(BTreeMap<u64, Message>);
 
@@ -22,21 +22,25 @@ impl Backlogs {
         if message.entries.len() < LEAST_SHARED || message.get_msg_type() != MessageType::MsgAppend {
             return;
         }
-        let bytes = to_bytes(&Vec::from_iter(message.take_entries().iter().map(stored)));
-        let last = self.0.entry(message.to).or_default();
-        if last.context != bytes {
-            last.context = bytes.into();
+        let (last, entries) = (self.0.entry(message.to).or_default(), message.take_entries());
+        if last.entries != entries {
+            last.context = to_bytes(&Vec::from_iter(entries.iter().map(stored))).into();
+            last.entries = entries;
         }
         message.context = last.context.clone();
     }
-}
 
-/// Restores a message as it was before [`Backlogs::pack`].
-pub(super) fn unpack(message: &mut Message) {
-    if !message.context.is_empty() && message.get_msg_type() == MessageType::MsgAppend {
-        let entries: Vec<StoredEntry> =
-            postcard::from_bytes(&message.take_context()).expect("a member has packed them");
-        message.entries = entries.into_iter().map(entry_of).collect();
+    /// Restores a message as it was before [`pack`](Backlogs::pack).
+    pub fn unpack(&mut self, message: &mut Message) {
+        if message.context.is_empty() || message.get_msg_type() != MessageType::MsgAppend {
+            return;
+        }
+        let (last, bytes) = (self.0.entry(message.from).or_default(), message.take_context());
+        if last.context != bytes {
+            let entries: Vec<StoredEntry> = postcard::from_bytes(&bytes).expect("a member has packed them");
+            (last.entries, last.context) = (entries.into_iter().map(entry_of).collect(), bytes);
+        }
+        message.entries = last.entries.clone();
     }
 }
 
@@ -54,7 +58,7 @@ mod tests {
         let (mut backlogs, mut sent) = (Backlogs::default(), [1, 1, 2].map(append));
         sent.iter_mut().for_each(|message| backlogs.pack(message));
         assert!(sent[0].entries.is_empty() && sent[0].context.as_ptr() == sent[1].context.as_ptr());
-        sent.iter_mut().for_each(unpack);
+        sent.iter_mut().for_each(|message| backlogs.unpack(message));
         assert_eq!(sent, [1, 1, 2].map(append));
     }
 }

@@ -5,7 +5,7 @@
 //! the term.
 
 use super::LogSettings;
-use super::backlog::{Backlogs, unpack};
+use super::backlog::Backlogs;
 use super::storage::LogStorage;
 use fencepost_model::Digest;
 use raft::eraftpb::Message;
@@ -62,7 +62,10 @@ impl Consensus {
 
     /// Handles a message from another member. Errors are ignored: such a message is out of date.
     pub fn step(&mut self, mut message: Message) {
-        unpack(&mut message);
+        // Raft ignores the entries of an append that begins before its commit index.
+        if message.index >= self.node.raft.raft_log.committed {
+            self.backlogs.unpack(&mut message);
+        }
         let queued = self.node.raft.msgs.len();
         let _ = self.wake().step(message);
         self.node.raft.msgs[queued..].iter_mut().for_each(|message| self.backlogs.pack(message));
