@@ -84,7 +84,7 @@ fn a_write_does_not_prove_that_a_request_did_its_recorded_work() {
         let vote = json!({
             "startedDateTime": "2026-01-01T00:00:00Z",
             "request": { "method": "POST", "url": "http://localhost/vote", "headers": [] },
-            "response": { "status": 200, "headers": [], "content": { "text": r#"{"data": 1}"# } },
+            "response": { "status": 200, "headers": [], "content": { "mimeType": "application/json", "text": r#"{"data": 1}"# } },
         });
         project.write("poll.har", json!({ "log": { "entries": [vote] } }).to_string());
         try_with(&project, &["--faults", "none", "--session", "poll.har"])
