@@ -106,7 +106,7 @@ fn the_guide_works_from_top_to_bottom() {
             .expect(0, &[]);
     }
     project.run("run regressions").expect(1, &["no-lost-update"]);
-    let file = "scenarios/regressions/slow-gc-plain-data.toml";
+    let file = "scenarios/mine/slow-gc.toml";
     project.write(file, project.read(file).replace("[variant.plain]", "[variant.plain]\ngate = 'token'"));
     project.run("run regressions").expect(0, &[]);
 }

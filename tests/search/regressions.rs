@@ -75,14 +75,16 @@ fn lost_update(project: &TempProject) -> String {
     (0..20).map(|seed| format!("pause.toml/v1.2@{seed}")).find(breaks).expect("a seed loses an update")
 }
 
-/// Checks that a file fails with a lost update, and passes once `old` is replaced with `new`.
+/// Checks that a file fails with a lost update, and passes once `old` is replaced with `new` in its variant.
 #[track_caller]
 fn assert_fixed_by(project: &TempProject, file: &str, old: &str, new: &str) {
     project.run(&format!("run {file}")).expect(1, &["no-lost-update"]);
-    let text = project.read(file);
+    let with_variant = if project.read(file).contains("\nfollows = ") { "pause.toml" } else { file };
+    let text = project.read(with_variant);
     assert!(text.contains(old), "{text}");
-    project.write("fixed.toml", text.replace(old, new));
-    project.run("run fixed.toml").expect(0, &[]);
+    project.write(with_variant, text.replace(old, new));
+    project.run(&format!("run {file}")).expect(0, &[]);
+    project.write(with_variant, text);
 }
 
 #[test]
@@ -95,8 +97,8 @@ fn a_gate_or_a_setting_fixes_a_regression() {
         project
             .run(&format!("shrink {} --out {file}", lost_update(&project)))
             .expect(0, &["the gate `token`"]);
-        assert_fixed_by(&project, file, "lock = \"redis\"", "lock = \"redis\"\ngate = \"token\"");
-        assert_fixed_by(&project, file, "ttl = \"2s\"", "ttl = \"20s\"");
+        assert_fixed_by(&project, file, "lock = 'redis'", "lock = 'redis'\ngate = 'token'");
+        assert_fixed_by(&project, file, "ttl = '2s'", "ttl = '20s'");
     }
 }
 
@@ -105,8 +107,8 @@ fn redlock_keeps_its_nodes() {
     let project = TempProject::new();
     project.write("pause.toml", format!("{PAUSE}lock = 'redlock'\nsettings = {{ ttl = '2s', nodes = 7 }}"));
     project.run(&format!("shrink {} --out small.toml", lost_update(&project))).expect(0, &[]);
-    assert!(project.read("small.toml").contains("nodes = 7"), "{}", project.read("small.toml"));
-    assert_fixed_by(&project, "small.toml", "ttl = \"2s\"", "ttl = \"20s\"");
+    project.run("replay small.toml").expect(1, &["node-7"]);
+    assert_fixed_by(&project, "small.toml", "ttl = '2s'", "ttl = '20s'");
 }
 
 #[test]
@@ -164,6 +166,6 @@ fn new_code_fixes_a_regression_of_a_lock_without_a_model() {
     let shrinks = |seed: &u64| project.run(&format!("shrink planted.toml@{seed} --out small.toml")).code == 0;
     (0..40).find(shrinks).expect("a seed panics");
     project.run("run small.toml").expect(1, &["well-behaved"]);
-    project.write("small.toml", project.read("small.toml").replace("\"panics\"", "\"nothing\""));
+    project.write("planted.toml", "title = 'Mended'\nvariant.panics.lock = 'nothing'");
     project.run("run small.toml").expect(0, &[]);
 }
