@@ -79,6 +79,8 @@ impl<A: Clone> Sessions<A> {
         match session.answers.get(&name.sequence) {
             Some(Some(answer)) => CommandDecision::AlreadyApplied(answer.clone()),
             Some(None) => CommandDecision::Cancelled,
+            // Its answer may have been dropped for lack of room, so nobody knows whether it was applied.
+            None if name.sequence < settled && session.answers.len() >= ANSWERS => CommandDecision::NoSession,
             // A late duplicate of a command that the client has already completed or abandoned.
             None if name.sequence < settled => CommandDecision::Cancelled,
             None => CommandDecision::Apply,
@@ -139,6 +141,11 @@ mod tests {
             sessions.answered(CommandId { session: 1, sequence }, 0);
         }
         assert!(sessions.open[&1].answers.len() <= ANSWERS + 1);
+        assert_eq!(
+            sessions.decide(1001, &call(1, 0, None)),
+            CommandDecision::NoSession,
+            "it was not cancelled"
+        );
         (2000..2000 + SESSIONS as u64).for_each(|index| sessions.open(index));
         assert_eq!(sessions.open.len(), SESSIONS);
         assert_eq!(
