@@ -53,7 +53,9 @@ pub fn progress_line(axis: Axis, progress: &MarginProgress) -> String {
 fn pattern_text(axis: Axis, shape: &ThresholdPattern) -> String {
     match shape {
         ThresholdPattern::Untried => "not tried: this lock has no such thing".to_owned(),
-        ThresholdPattern::Unclear => "unclear: no rival waited, a run had no verdict, or it was stopped".to_owned(),
+        ThresholdPattern::Unclear => {
+            "unclear: no rival waited, a run had no verdict, or it was stopped".to_owned()
+        }
         ThresholdPattern::Safe => "safe at every value that was tried".to_owned(),
         ThresholdPattern::Broken => "breaks at every value that was tried".to_owned(),
         ThresholdPattern::Below { safe, breaks } => {

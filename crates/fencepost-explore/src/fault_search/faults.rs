@@ -3,7 +3,7 @@
 //! Kinds and targets are those that the scenario draws, and a run has no more of them than the scenario's runs. Only the
 //! times are free, and only of faults that `at` or `every` places: one that waits for an event or a message stays there.
 
-use super::attempt::{Size, share_of};
+use super::attempt::{SHARES, Size, share_of};
 use fencepost_model::{Fault, FaultKind, FaultParameter, Placement, PlannedFault, Span};
 use fencepost_scenario::PlanSeries;
 use fencepost_sweep::signed_size;
@@ -96,6 +96,7 @@ impl Size {
         let (least, most) = (mild.min(harsh), mild.max(harsh));
         match self {
             Size::Harshest => harsh,
+            Size::Mildest if mild == 0 => share_of(harsh, SHARES / 256),
             Size::Mildest => mild,
             Size::Share(share) => least + share_of(most - least, share),
             Size::PastTimeout(index) => {

@@ -26,15 +26,20 @@ use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};
 use attempt::{Attempt, Sizes};
 use fencepost_model::property_name::NO_LOST_UPDATE;
-use fencepost_model::{Gate, Verdict};
+use fencepost_model::{Gate, Span, Verdict};
 use fencepost_sweep::{Harm, StopFlag, each_in_parallel};
 use plans::Plans;
-use rounds::Round;
+use rounds::{AROUND_OUTAGE, Round, TOWARDS_DAMAGE};
 use std::collections::{BTreeMap, BTreeSet};
 use trial::Trial;
 
 /// The number of plans that run side by side. It does not depend on the threads, so that the counts do not.
 const BATCH: usize = 16;
+
+/// The number of failing attempts below which a failure is taken to need luck.
+const RARE_HITS: usize = 4;
+/// The time by which an outage has to exceed the lease to be near a violation.
+const LONG_OUTAGE: Span = Span::from_secs(4);
 
 /// Says whether a violation of this property is looked for.
 pub type Wanted<'a> = &'a (dyn Fn(&str) -> bool + Sync);
@@ -62,6 +67,8 @@ pub struct FaultSearch<'a> {
     contested: BTreeSet<String>,
     /// Whether some run has gone differently than one without faults would. Only then are further attempts worth their time.
     is_disturbed: bool,
+    /// The longest outage that was near a violation, with its attempt.
+    longest_outage: Option<(Span, Attempt)>,
     pub(crate) findings: SearchFindings,
 }
 
@@ -103,6 +110,7 @@ impl<'a> FaultSearch<'a> {
             unjudged,
             contested,
             is_disturbed: false,
+            longest_outage: None,
             findings,
         }
     }
@@ -140,16 +148,18 @@ impl<'a> FaultSearch<'a> {
 
     /// Makes every attempt with the sizes of the scenario, and returns those that break anything, the worst first.
     pub(crate) fn as_written(&mut self) -> Result<Vec<Hit>, String> {
-        // A run of real programs takes seconds, so the worst harm ends their search.
-        let is_real = self.plans.target.variant.descriptor.is_real();
-        self.first_hit(Sizes::Written, None, &|property| is_real && property == NO_LOST_UPDATE)?;
+        self.first_hit(Sizes::Written, None, &|_| false)?;
+        if let Some((_, lead)) = self.longest_outage.clone().filter(|_| self.findings.breaks.is_empty()) {
+            self.play(&self.plans.around(&[&lead], AROUND_OUTAGE), Sizes::Written, None, &|_| true)?;
+        }
         let hits = self.hits(Sizes::Written);
         let leads: Vec<&Attempt> =
             hits.iter().filter(|hit| self.is_near_damage(hit)).map(|hit| &hit.attempt).collect();
         if !hits.iter().any(|hit| hit.broken.contains_key(NO_LOST_UPDATE)) {
-            let round = self.plans.towards_damage(&leads);
+            let round = self.plans.around(&leads, TOWARDS_DAMAGE);
             self.play(&round, Sizes::Written, None, &|property| property == NO_LOST_UPDATE)?;
         }
+        self.plans.needs_luck = hits.len() < RARE_HITS;
         Ok(self.hits(Sizes::Written))
     }
 
@@ -212,7 +222,7 @@ impl<'a> FaultSearch<'a> {
         for round in self.plans.rounds(sizes, self.lead.as_ref(), breaks.is_some()) {
             let is_settled = sizes == Sizes::Written
                 && self.findings.breaks.iter().any(|it| it.property == NO_LOST_UPDATE);
-            let round = if self.is_disturbed && !is_settled { round } else { round.at_least() };
+            let round = if self.is_disturbed && !is_settled { round } else { round.shortened() };
             if let Some(hit) = self.play(&round, sizes, breaks, wanted)? {
                 return Ok(Some(hit));
             }
@@ -278,6 +288,10 @@ impl<'a> FaultSearch<'a> {
                 }
                 steps += result.steps;
                 self.is_disturbed |= !broken.is_empty() || trial::is_disturbed(&result);
+                let outage = result.judgement.longest_outage;
+                if outage > self.plans.target.lease() + LONG_OUTAGE {
+                    self.longest_outage = self.longest_outage.take().max(Some((outage, (*attempt).clone())));
+                }
                 // The scenario's own runs are not the search's, and are left out if their results are known.
                 if !matches!(attempt, Attempt::Seed(_)) {
                     self.findings.count(&plan, Ok(result), &self.plans.target);

@@ -4,11 +4,11 @@ use super::aim::Aim;
 use super::attempt::{Attempt, Cast, Shot, Size, Sizes, Speed, Work};
 use super::every_step::{EveryStep, PlaceSample};
 use super::faults::{Faults, RangedFault, origin, resize, sizes_in};
-use super::rounds::{self, AROUND_EDGE, Round, TOWARDS_DAMAGE};
+use super::rounds::{self, AROUND_EDGE, AROUND_LUCK, Effort, Round};
 use super::trial::{self, Trial};
 use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};
-use fencepost_model::{FaultKind, Instant, Placement, Plan, PlannedFault, Span};
+use fencepost_model::{FaultImpact, FaultKind, Instant, Placement, Plan, PlannedFault, Span};
 use fencepost_scenario::Scenario;
 use fencepost_sim::{FaultOutcome, RunResult};
 use std::collections::BTreeSet;
@@ -35,6 +35,8 @@ pub(super) struct Plans<'a> {
     pub varied: Option<FaultKind>,
     /// The seeds of the scenario that are known to break nothing.
     pub passed: BTreeSet<u64>,
+    /// Whether few attempts have failed, so that an edge needs more of them.
+    pub needs_luck: bool,
     aim: Option<Aim>,
     opening: Vec<Round>,
     every_step: Option<EveryStep>,
@@ -52,6 +54,7 @@ impl<'a> Plans<'a> {
             question: Question::Scenario,
             varied: None,
             passed: BTreeSet::new(),
+            needs_luck: false,
             aim: None,
             opening: Vec::new(),
             every_step: None,
@@ -131,12 +134,11 @@ impl<'a> Plans<'a> {
     pub fn rounds(&self, sizes: Sizes, lead: Option<&Attempt>, is_at_edge: bool) -> Vec<Round> {
         let mut all = vec![Round::all(Vec::from_iter(lead.cloned()))];
         if let Some((aim, lead)) = self.aim.as_ref().zip(lead).filter(|_| is_at_edge) {
-            if let (Attempt::Aimed(shot), Sizes::Between { mild, harsh }) = (lead, sizes) {
-                let inside = aim.timeouts.iter().filter(|time| (mild..harsh).contains(&time.0)).count();
-                let past = |index| Attempt::Aimed(Shot { size: Size::PastTimeout(index), ..shot.clone() });
-                all.push(Round::all((0..inside).map(past).collect()));
+            if self.varied.is_some_and(|kind| kind.facts().impact == FaultImpact::Silence) || self.needs_luck
+            {
+                all.push(rounds::smaller(aim, lead, sizes));
             }
-            all.push(rounds::around(aim, &self.target, &[lead], AROUND_EDGE));
+            all.push(self.around(&[lead], if self.needs_luck { AROUND_LUCK } else { AROUND_EDGE }));
         }
         all.extend_from_slice(&self.opening);
         all.push(Round::all((0..self.steps.len()).map(Attempt::Step).collect()));
@@ -152,8 +154,8 @@ impl<'a> Plans<'a> {
         all
     }
 
-    pub fn towards_damage(&self, leads: &[&Attempt]) -> Round {
-        let around = |aim| rounds::around(aim, &self.target, leads, TOWARDS_DAMAGE);
+    pub fn around(&self, leads: &[&Attempt], effort: Effort) -> Round {
+        let around = |aim| rounds::around(aim, &self.target, leads, effort);
         self.aim.as_ref().map_or(Round::all(Vec::new()), around)
     }
 

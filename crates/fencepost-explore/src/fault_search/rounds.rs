@@ -1,8 +1,8 @@
 //! Chooses the attempts of a search. Simple ones come first, so that the first failure has a short story.
 
 use super::aim::Aim;
-use super::attempt::{Attempt, Cast, EXCHANGES, Moment, SHARES, Shot, Size, Speed, Work};
-use super::moments::MESSAGES;
+use super::attempt::{Attempt, Cast, EXCHANGES, Moment, SHARES, Shot, Size, Sizes, Speed, Work};
+use super::moments::{MESSAGES, exchange};
 use crate::search::SearchTarget;
 use fencepost_model::{Cause, DrawKey, DrawPurpose, Origin};
 
@@ -13,6 +13,8 @@ pub(super) type Effort = (usize, usize, u64);
 const DUELS: Effort = (32, 128, 50_000);
 const CROWDS: Effort = (4, 32, 25_000);
 pub(super) const AROUND_EDGE: Effort = (12, 96, 20_000);
+pub(super) const AROUND_LUCK: Effort = (24, 192, 150_000);
+pub(super) const AROUND_OUTAGE: Effort = (0, 96, 150_000);
 pub(super) const TOWARDS_DAMAGE: Effort = (96, 512, 500_000);
 /// The cost of setting up a run, in steps.
 const SETUP_STEPS: u64 = 300;
@@ -27,26 +29,35 @@ pub(super) struct Round {
     pub attempts: Vec<Attempt>,
     pub least: usize,
     steps: u64,
+    /// The part of `steps` that may be saved.
+    spare: u64,
 }
 
 impl Round {
     pub fn all(attempts: Vec<Attempt>) -> Round {
-        Round { least: attempts.len(), attempts, steps: 0 }
+        Round { least: attempts.len(), attempts, steps: 0, spare: 0 }
     }
 
     /// A step of real programs takes far longer than one of a model, so they get only the least attempts.
     fn drawn(
+        aim: &Aim,
         target: &SearchTarget<'_>,
         (least, most, steps): Effort,
         shot: impl FnMut(usize) -> Shot,
     ) -> Round {
-        let count = if target.variant.descriptor.is_real() { least } else { most };
-        Round { attempts: (0..count).map(shot).map(Attempt::Aimed).collect(), least, steps }
+        let luck = luck(aim, target);
+        let count = if target.variant.descriptor.is_real() { least } else { most * luck.min(4) as usize };
+        Round {
+            attempts: (0..count).map(shot).map(Attempt::Aimed).collect(),
+            least,
+            steps: steps * luck,
+            spare: steps,
+        }
     }
 
-    /// The round without the attempts that it makes only if they are cheap.
-    pub fn at_least(self) -> Round {
-        Round { steps: 0, ..self }
+    /// The round without the cheap attempts that it adds for any scenario. Those for a scenario with much luck remain.
+    pub fn shortened(self) -> Round {
+        Round { steps: self.steps - self.spare, ..self }
     }
 
     pub fn is_over(&self, attempts: usize, steps: u64) -> bool {
@@ -54,13 +65,22 @@ impl Round {
     }
 }
 
+/// A factor for the weight of chance in a scenario. It grows with the number of rivals, and with the share of the lease
+/// that the messages of a call take.
+fn luck(aim: &Aim, target: &SearchTarget<'_>) -> u64 {
+    let written = &aim.stage.written;
+    let owners: u64 = written.clients.iter().map(|client| client.owners.len() as u64).sum();
+    owners.saturating_sub(2).clamp(1, 6)
+        * (exchange(written).0.saturating_mul(16) / target.lease().0.max(1)).clamp(1, 6)
+}
+
 /// The rounds that every search makes.
 pub(super) fn opening(aim: &Aim, target: &SearchTarget<'_>) -> Vec<Round> {
     let mut dice = Dice::new(aim, 0);
     let each =
         dice.each_moment().into_iter().map(|shot| Attempt::Aimed(aim.at_holder(target, shot))).collect();
-    let duels = Round::drawn(target, DUELS, |_| dice.shot(Cast::Duel));
-    let crowds = Round::drawn(target, CROWDS, |nth| {
+    let duels = Round::drawn(aim, target, DUELS, |_| dice.shot(Cast::Duel));
+    let crowds = Round::drawn(aim, target, CROWDS, |nth| {
         let shot =
             dice.shot(if nth % 2 == 0 && !aim.faults.written.is_empty() { Cast::Whole } else { Cast::Crowd });
         let works = [Work::Longest, Work::Drawn, Work::Shortest];
@@ -83,10 +103,26 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], e
     let shots: Vec<&Shot> = shots.collect();
     let Some(first) = shots.first() else { return Round::all(Vec::new()) };
     let mut dice = Dice::new(aim, first.seed + 1);
-    Round::drawn(target, effort, |_| {
+    Round::drawn(aim, target, effort, |_| {
         let lead = dice.one(&shots);
         dice.varied(lead)
     })
+}
+
+/// A failing attempt with the smallest fault, and with those that end just past each time-out.
+pub(super) fn smaller(aim: &Aim, lead: &Attempt, sizes: Sizes) -> Round {
+    let (Attempt::Aimed(lead), Sizes::Between { mild, harsh }) = (lead, sizes) else {
+        return Round::all(Vec::new());
+    };
+    let inside = aim.timeouts.iter().filter(|time| (mild..harsh).contains(&time.0)).count();
+    let sizes = std::iter::once(Size::Mildest).chain((0..inside).map(Size::PastTimeout));
+    let both = |(size, nth)| {
+        [
+            Shot { size, ..lead.clone() },
+            Shot { size, speed: Speed::Uneven, seed: lead.seed + nth, ..lead.clone() },
+        ]
+    };
+    Round::all(sizes.zip(1..).flat_map(both).map(Attempt::Aimed).collect())
 }
 
 /// Draws the parts of attempts.

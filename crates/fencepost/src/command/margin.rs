@@ -75,8 +75,8 @@ pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Sup
         let target = SearchTarget::new(catalogue, scenario, &variant.name, runtime)?;
         let command = MarginCommand { catalogue, args, axis, properties: &properties, stop: &stop };
         if !command.measure(&target)? && exit == Exit::AsExpected {
- exit = Exit::Unclear;
-}
+            exit = Exit::Unclear;
+        }
     }
     Ok(if stop.is_raised() { Exit::Stopped } else { exit })
 }
