@@ -3,13 +3,15 @@
 //! A whole search at every step would be slow. So the interval is halved with the one attempt that is known to fail, and
 //! only the size next to its smallest failure is searched. If another attempt fails there, it takes over.
 
-use super::attempt::Sizes;
+use super::attempt::{Attempt, Shot, Sizes};
 use super::rounds::Round;
 use super::{FaultSearch, Hit, Wanted, sizes_in};
 use fencepost_model::{FaultKind, Quantity};
 
 /// The number of attempts that may take over. After that, each step of the halving is a whole search.
 const TAKEOVERS: usize = 24;
+/// The number of seeds with which an attempt has to fail too, to count as free of luck.
+const OTHER_SEEDS: u64 = 3;
 
 /// A size at which an attempt fails, and the nearest one at which the search finds nothing.
 pub struct Edge {
@@ -54,6 +56,7 @@ impl FaultSearch<'_> {
             if edge.safe == limit {
                 break;
             }
+            self.plans.needs_luck = self.needs_luck(&edge, wanted)?;
             let mild = if self.plans.varied.is_some() { limit } else { edge.safe };
             self.lead = Some(edge.hit.attempt.clone());
             let sizes = Sizes::Between { mild, harsh: edge.safe };
@@ -61,6 +64,19 @@ impl FaultSearch<'_> {
             edge = Edge { breaks: self.size_of(&hit, edge.safe, limit), safe: limit, hit };
         }
         Ok(edge)
+    }
+
+    /// Whether the failing attempt of an edge passes with another seed, even with a fault that is a tenth harsher.
+    fn needs_luck(&mut self, edge: &Edge, wanted: Wanted<'_>) -> Result<bool, String> {
+        let Attempt::Aimed(lead) = &edge.hit.attempt else { return Ok(false) };
+        let size = edge.breaks / 10 * if edge.safe < edge.breaks { 11 } else { 9 };
+        for nth in 1..=OTHER_SEEDS {
+            let other = Attempt::Aimed(Shot { seed: lead.seed + nth, ..lead.clone() });
+            if self.play(&Round::all(vec![other]), Sizes::exactly(size), None, wanted)?.is_none() {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// The size of the harshest varied fault in a hit, which lies between `harsh` and `limit`.

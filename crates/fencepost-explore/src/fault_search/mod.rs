@@ -36,8 +36,6 @@ use trial::Trial;
 /// The number of plans that run side by side. It does not depend on the threads, so that the counts do not.
 const BATCH: usize = 16;
 
-/// The number of failing attempts below which a failure is taken to need luck.
-const RARE_HITS: usize = 4;
 /// The time by which an outage has to exceed the lease to be near a violation.
 const LONG_OUTAGE: Span = Span::from_secs(4);
 
@@ -159,7 +157,6 @@ impl<'a> FaultSearch<'a> {
             let round = self.plans.around(&leads, TOWARDS_DAMAGE);
             self.play(&round, Sizes::Written, None, &|property| property == NO_LOST_UPDATE)?;
         }
-        self.plans.needs_luck = hits.len() < RARE_HITS;
         Ok(self.hits(Sizes::Written))
     }
 

@@ -35,7 +35,7 @@ pub(super) struct Plans<'a> {
     pub varied: Option<FaultKind>,
     /// The seeds of the scenario that are known to break nothing.
     pub passed: BTreeSet<u64>,
-    /// Whether few attempts have failed, so that an edge needs more of them.
+    /// Whether the lead fails only with luck, so that an edge needs more attempts.
     pub needs_luck: bool,
     aim: Option<Aim>,
     opening: Vec<Round>,
@@ -134,6 +134,7 @@ impl<'a> Plans<'a> {
     pub fn rounds(&self, sizes: Sizes, lead: Option<&Attempt>, is_at_edge: bool) -> Vec<Round> {
         let mut all = vec![Round::all(Vec::from_iter(lead.cloned()))];
         if let Some((aim, lead)) = self.aim.as_ref().zip(lead).filter(|_| is_at_edge) {
+            all.push(rounds::repeated(aim, lead));
             if self.varied.is_some_and(|kind| kind.facts().impact == FaultImpact::Silence) || self.needs_luck
             {
                 all.push(rounds::smaller(aim, lead, sizes));

@@ -13,7 +13,7 @@ pub(super) type Effort = (usize, usize, u64);
 const DUELS: Effort = (32, 128, 50_000);
 const CROWDS: Effort = (4, 32, 25_000);
 pub(super) const AROUND_EDGE: Effort = (12, 96, 20_000);
-pub(super) const AROUND_LUCK: Effort = (24, 192, 150_000);
+pub(super) const AROUND_LUCK: Effort = (24, 160, 100_000);
 pub(super) const AROUND_OUTAGE: Effort = (0, 96, 150_000);
 pub(super) const TOWARDS_DAMAGE: Effort = (96, 512, 500_000);
 /// The cost of setting up a run, in steps.
@@ -107,6 +107,23 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], e
         let lead = dice.one(&shots);
         dice.varied(lead)
     })
+}
+
+/// A failing attempt with its faults as often as a run has them, so that their effects add up: at once, and at several steps.
+pub(super) fn repeated(aim: &Aim, lead: &Attempt) -> Round {
+    let (Attempt::Aimed(lead), 2..) = (lead, aim.faults.most()) else { return Round::all(Vec::new()) };
+    let each = |&(fault, moment): &(usize, Moment)| {
+        [
+            vec![(fault, moment); MAX_BURST],
+            (0..aim.moments.count().min(MAX_BURST)).map(|step| (fault, Moment::Step(step))).collect(),
+        ]
+    };
+    let shots = lead.strikes.iter().flat_map(each).map(|strikes| Shot {
+        strikes,
+        size: Size::Harshest,
+        ..lead.clone()
+    });
+    Round::all(shots.map(Attempt::Aimed).collect())
 }
 
 /// A failing attempt with the smallest fault, and with those that end just past each time-out.
