@@ -191,16 +191,24 @@ fn awaited_number(fault: &PlannedFault) -> Option<u32> {
     }
 }
 
+fn just_past(time: Span) -> Span {
+    time + Span(time.0 / 20)
+}
+
+/// The times from the sending of a message until just past each of its retransmissions.
+pub(super) fn retransmissions(plan: &Plan) -> impl Iterator<Item = Span> {
+    (1..16).map(|tries| just_past(plan.network.retransmit.saturating_mul((1 << tries) - 1)))
+}
+
 fn timeouts(stage: &Stage) -> Vec<Span> {
-    let Plan { variant, network, workload, .. } = &stage.written;
+    let Plan { variant, workload, .. } = &stage.written;
     let settings = variant.settings.iter().filter_map(|(_, value)| match value {
         SettingValue::Span(span) => Some(*span),
         _ => None,
     });
-    let retransmissions = (1..16).map(|tries| network.retransmit.saturating_mul((1 << tries) - 1));
-    let all = settings.chain(retransmissions).chain([workload.resource_timeout]);
-    let all = all.filter(|time| *time > Span::ZERO && *time <= stage.horizon);
-    let mut all: Vec<Span> = all.map(|time| time + Span(time.0 / 20)).collect();
+    let all =
+        settings.chain([workload.resource_timeout]).map(just_past).chain(retransmissions(&stage.written));
+    let mut all: Vec<Span> = all.filter(|time| *time > Span::ZERO && *time <= stage.horizon).collect();
     all.sort_unstable();
     all.dedup();
     all

@@ -1,6 +1,6 @@
 //! Describes one attempt of the search, apart from the size of its faults, so that it can be repeated at any size.
 
-use fencepost_model::TriggerEvent;
+use fencepost_model::{Span, TriggerEvent};
 
 /// The denominator of every share in an attempt.
 pub(super) const SHARES: u64 = 1 << 16;
@@ -49,6 +49,8 @@ pub(super) enum Moment {
     InWork(u64),
     /// So early that this share of the fault is over when the work ends.
     AcrossEnd(u64),
+    /// So early that the fault ends this long after the work.
+    Outlasting(Span),
     /// This share of a few round trips after the event with this index in [`EXCHANGES`].
     InExchange(usize, u64),
 }
@@ -63,6 +65,7 @@ pub(super) enum Size {
     Harshest,
     Mildest,
     Share(u64),
+    Near(Span),
     /// Just past one of the time-outs that lie in the range, counting from the shortest.
     PastTimeout(usize),
 }

@@ -99,6 +99,7 @@ impl Size {
             Size::Mildest if mild == 0 => share_of(harsh, SHARES / 256),
             Size::Mildest => mild,
             Size::Share(share) => least + share_of(most - least, share),
+            Size::Near(time) => time.0.clamp(least, most),
             Size::PastTimeout(index) => {
                 let inside = timeouts.iter().map(|it| it.0).filter(|it| (least..most).contains(it));
                 inside.cycle().nth(index).unwrap_or(harsh)

@@ -6,6 +6,7 @@
 
 mod aim;
 mod attempt;
+mod dice;
 mod every_step;
 mod faults;
 mod halving;

@@ -10,6 +10,12 @@ use fencepost_sim::{FaultPlaceKind, RunResult};
 
 /// The number of messages in the longest exchange between a client and the servers.
 pub(super) const MESSAGES: u64 = 12;
+/// The messages between a grant and the work: a new connection, and the read.
+pub(super) const BEFORE_WORK: u64 = 4;
+
+/// The indices of the first two steps.
+pub(super) const WRITE: usize = 0;
+pub(super) const GRANT: usize = 1;
 
 pub(super) struct Moments {
     /// The steps of the first tenure, each with the number of its kind in a tenure.
@@ -88,6 +94,11 @@ impl Moments {
             Moment::Step(index) => self.steps[index % self.steps.len()].clone(),
             Moment::InWork(share) => in_work(share_of(work.0, share)),
             Moment::AcrossEnd(share) => in_work(work.0 - share_of(lasts.min(work).0, share)),
+            Moment::Outlasting(time) if lasts <= time => self.steps[WRITE].clone(),
+            Moment::Outlasting(time) => {
+                let begins = plan.network.latency.max().saturating_mul(BEFORE_WORK) + Span(1_000);
+                in_work((begins + (work + time).saturating_sub(lasts)).0)
+            }
             Moment::InExchange(event, share) => {
                 (after(EXCHANGES[event], Span(share_of(exchange(plan).0 / 4, share))), 1)
             }
