@@ -1,6 +1,6 @@
 //! Turns an aimed attempt into a plan.
 
-use super::attempt::{Cast, Shot, Sizes, Speed, Work};
+use super::attempt::{Cast, Moment, Shot, Sizes, Speed, Work};
 use super::faults::{Faults, RangedFault, duration, is_movable, origin, resize};
 use super::moments::{Moments, first_grant};
 use super::stage::{Stage, keep_owners};
@@ -107,9 +107,11 @@ impl Aim {
                 plan.faults.push(fault);
             }
         }
-        let tenures = shot.tenure.max(awaited.unwrap_or(0).min(AWAITED_TENURES));
+        let hands_over = shot.strikes.iter().any(|(_, moment)| matches!(moment, Moment::InHandOver(_)));
+        let tenures =
+            shot.tenure.max(1 + u32::from(hands_over)).max(awaited.unwrap_or(0).min(AWAITED_TENURES));
         match shot.cast {
-            Cast::Duel => self.stage.duel(&mut plan, tenures),
+            Cast::Duel | Cast::GivingUp(_) => self.stage.duel(&mut plan, tenures),
             Cast::Crowd => self.stage.crowd(&mut plan, tenures),
             Cast::Whole => self.stage.thin_out(&mut plan),
         }

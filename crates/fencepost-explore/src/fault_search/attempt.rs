@@ -39,6 +39,8 @@ pub(super) enum Cast {
     Crowd,
     /// Those of the scenario for its whole length, with the faults at their drawn times.
     Whole,
+    /// Those of a duel, but the rival gives up this many messages before it would have got the lock, and asks again.
+    GivingUp(u64),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,6 +53,8 @@ pub(super) enum Moment {
     AcrossEnd(u64),
     /// So early that the fault ends this long after the work.
     Outlasting(Span),
+    /// This many messages after the first release, while the lock passes to a client that has waited.
+    InHandOver(u64),
     /// This share of a few round trips after the event with this index in [`EXCHANGES`].
     InExchange(usize, u64),
 }

@@ -108,6 +108,28 @@ impl<'a> Dice<'a> {
         all.into_iter().map(shot).collect()
     }
 
+    /// Runs without movable faults in which the rival's patience ends during the hand-over, if the work can outlast it.
+    pub fn giving_up(&mut self) -> Vec<Shot> {
+        let written = &self.aim.stage.written.workload;
+        let (size, work, speed) = (Size::Harshest, Work::Longest, Speed::Fastest);
+        let shot = |cast| Shot {
+            cast,
+            strikes: Vec::new(),
+            tenure: 1,
+            size,
+            work,
+            speed,
+            races: true,
+            seed: self.seed(),
+        };
+        [1, 3]
+            .into_iter()
+            .filter(|_| written.hold.max() > written.patience)
+            .map(Cast::GivingUp)
+            .map(shot)
+            .collect()
+    }
+
     pub fn shot(&mut self, cast: Cast) -> Shot {
         Shot {
             cast,
@@ -163,9 +185,24 @@ impl<'a> Dice<'a> {
         }
     }
 
+    /// The harshest fault in the longest work, at a moment at which the lease runs but the work has not begun.
+    pub fn late_start(&mut self) -> Shot {
+        let (mut shot, moment) = (self.shot(Cast::Duel), self.before_holding());
+        shot.strikes.iter_mut().for_each(|strike| strike.1 = moment);
+        Shot { size: self.one(&[Size::Harshest, shot.size]), work: Work::Longest, tenure: 1, ..shot }
+    }
+
+    fn before_holding(&mut self) -> Moment {
+        match self.below(3) {
+            0 => self.aim.moments.answer(),
+            _ => Moment::InHandOver(self.below(MESSAGES)),
+        }
+    }
+
     fn moment(&mut self) -> Moment {
-        match self.below(8) {
+        match self.below(10) {
             0..4 => Moment::Step(self.index(self.aim.moments.decisive)),
+            8 | 9 => self.before_holding(),
             4 => Moment::Step(self.index(self.aim.moments.count())),
             5 => Moment::InWork(self.below(SHARES)),
             6 => Moment::AcrossEnd(self.below(SHARES)),

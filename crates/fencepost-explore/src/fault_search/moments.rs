@@ -1,7 +1,7 @@
 //! Reads the moments that matter off one undisturbed tenure. They are events and messages, not times, so they hold for
 //! every seed and every length of the work.
 
-use super::attempt::{EXCHANGES, Moment, share_of};
+use super::attempt::{EXCHANGES, Moment, SHARES, share_of};
 use fencepost_model::{
     ClientEvent, EventKind, Instant, Placement, Plan, Point, PointKind, Span, Trigger, TriggerEvent,
 };
@@ -82,6 +82,11 @@ impl Moments {
         }
     }
 
+    /// The step at which a server has granted the lock, and its answer is still under way.
+    pub fn answer(&self) -> Moment {
+        Moment::Step(self.decisive)
+    }
+
     pub fn count(&self) -> usize {
         self.steps.len()
     }
@@ -98,6 +103,11 @@ impl Moments {
             Moment::Outlasting(time) => {
                 let begins = plan.network.latency.max().saturating_mul(BEFORE_WORK) + Span(1_000);
                 in_work((begins + (work + time).saturating_sub(lasts)).0)
+            }
+            Moment::InHandOver(messages) => {
+                let median = plan.network.latency.quantile(u64::MAX / 2)
+                    + Span(plan.disk.sync.quantile(u64::MAX / 2).0 / 4);
+                (after(TriggerEvent::Released, Span(share_of(median.0 * messages + median.0 / 2, SHARES))), 0)
             }
             Moment::InExchange(event, share) => {
                 (after(EXCHANGES[event], Span(share_of(exchange(plan).0 / 4, share))), 1)

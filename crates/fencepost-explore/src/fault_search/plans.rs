@@ -184,6 +184,7 @@ impl<'a> Plans<'a> {
                 let plan = aim.plan(target, shot, sizes, self.varied);
                 match shot.cast {
                     Cast::Duel => trial::duel(target, &aim.stage, plan, |name| aim.faults.can_move(name)),
+                    Cast::GivingUp(messages) => trial::giving_up(target, &aim.stage, plan, messages),
                     Cast::Crowd | Cast::Whole => trial::whole(target, &aim.stage, plan),
                 }
             }

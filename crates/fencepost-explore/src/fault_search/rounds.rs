@@ -5,16 +5,18 @@ use super::attempt::{Attempt, Cast, Moment, Shot, Size, Sizes, Speed, Work};
 use super::dice::{Dice, MAX_BURST};
 use super::moments::exchange;
 use crate::search::SearchTarget;
+use fencepost_model::{FaultEnd, Target};
 
 /// The least and the most attempts of a round, and the steps of the simulator after which it ends between the two. A short
 /// lease gets more attempts, because they are cheap, and because the luck of a few messages then decides its margin.
 pub(super) type Effort = (usize, usize, u64);
 
 const DUELS: Effort = (32, 128, 50_000);
+const LATE_STARTS: Effort = (32, 128, 200_000);
 const CROWDS: Effort = (4, 32, 25_000);
 pub(super) const AROUND_EDGE: Effort = (12, 96, 20_000);
 pub(super) const AROUND_LUCK: Effort = (24, 160, 100_000);
-pub(super) const AROUND_OUTAGE: Effort = (0, 96, 150_000);
+pub(super) const AROUND_OUTAGE: Effort = (8, 192, 500_000);
 pub(super) const TOWARDS_DAMAGE: Effort = (96, 512, 500_000);
 /// The steps after which a quarter of the least attempts is enough. Runs are that long only if the lease dwarfs all luck.
 const MOST_STEPS: u64 = 200_000;
@@ -78,7 +80,7 @@ fn luck(aim: &Aim, target: &SearchTarget<'_>) -> u64 {
 /// The rounds that every search makes.
 pub(super) fn opening(aim: &Aim, target: &SearchTarget<'_>) -> Vec<Round> {
     let mut dice = Dice::new(aim, 0);
-    let shots = [dice.each_moment(), dice.special_forms()].concat();
+    let shots = [dice.each_moment(), dice.special_forms(), dice.giving_up()].concat();
     let each = shots.into_iter().map(|shot| Attempt::Aimed(aim.at_holder(target, shot))).collect();
     let duels = Round::drawn(aim, target, DUELS, |_| dice.shot(Cast::Duel));
     let crowds = Round::drawn(aim, target, CROWDS, |nth| {
@@ -87,13 +89,21 @@ pub(super) fn opening(aim: &Aim, target: &SearchTarget<'_>) -> Vec<Round> {
         let works = [Work::Longest, Work::Drawn, Work::Shortest];
         works.get(nth).map_or(shot.clone(), |work| Shot { work: *work, size: Size::Harshest, ..shot })
     });
+    // An answer that a fault holds up leaves less of the lease for the work. A fault at the holder cannot do that.
+    let delays_answers = aim.faults.movable.iter().any(|fault| {
+        fault.harsh.what.target() != Some(&Target::Holder)
+            && fault.harsh.what.facts().ends != FaultEnd::AtOnce
+    });
+    let is_tight = delays_answers && aim.stage.written.workload.hold.max().saturating_mul(4) > target.lease();
+    let late =
+        Round::drawn(aim, target, if is_tight { LATE_STARTS } else { (0, 0, 0) }, |_| dice.late_start());
     let lacks_target = aim.faults.written.is_empty()
         && aim.faults.groups.is_empty()
         && !target.scenario.fault_kinds().is_empty();
     if lacks_target && !target.scenario.within_claims {
         vec![Round::all(each)]
     } else {
-        vec![Round::all(each), duels, crowds]
+        vec![Round::all(each), duels, late, crowds]
     }
 }
 

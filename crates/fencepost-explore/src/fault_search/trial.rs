@@ -90,6 +90,26 @@ pub(super) fn duel(
     Ok([(plan, run)].into_iter().chain(again.into_iter().flatten()).collect())
 }
 
+/// Runs a duel with a patience that ends this many messages before the rival would get the lock. It makes no run if the
+/// scenario's clients wait longer than that.
+pub(super) fn giving_up(
+    target: &SearchTarget<'_>,
+    stage: &Stage,
+    duel: Plan,
+    messages: u64,
+) -> Result<Trial, String> {
+    let mut plan = stage.as_written(&duel);
+    let waited =
+        target.measured(&Arc::new(duel), true)?.measures.and_then(|it| Some(it.grants.get(1)?.took_us));
+    let early = plan.network.latency.min().saturating_mul(messages);
+    let patience = Span::from_micros(waited.unwrap_or(0)).saturating_sub(early);
+    if patience < plan.workload.patience {
+        return Ok(Trial::new());
+    }
+    plan.workload.patience = patience;
+    whole(target, stage, plan)
+}
+
 /// Whether a rival was there after this instant: it got the lock, or it went on asking until a silent holder would have
 /// lost it. With `needs_holder`, somebody has to have got the lock before.
 pub(super) fn has_rival(

@@ -36,7 +36,11 @@ pub(super) fn cell_margin(
         margin.times = sizes_in(&found.plan.faults, kind).count() as u64;
         margin.fault = (!found.plan.faults.is_empty()).then(|| kind.word().to_owned());
         margin.breaks = margin.fault.as_ref().map(|_| edge.breaks);
-        margin.safe = Some(edge.safe).filter(|safe| ![0, edge.breaks].contains(safe) && margin.times > 0);
+        // Below one round trip, the luck of single messages decides, and not the size.
+        let noise = if kind == FaultKind::Drift { 0 } else { 2 * target.plan(0).network.latency.max().0 };
+        margin.safe = Some(edge.safe).filter(|safe| {
+            *safe != edge.breaks && (*safe > noise || *safe > edge.breaks) && margin.times > 0
+        });
     }
     (margin.property, margin.runs) = (found.property.to_owned(), search.runs() - runs);
     margin
