@@ -6,6 +6,25 @@ use serde_json::Value;
 
 const REFUSAL: &str = "has format 99, which is newer than this fencepost";
 
+#[test]
+fn stored_stories_keep_their_steps() {
+    let project = Release { name: "93d2a312" }.project();
+    for (command, code, page) in [
+        ("report grid --out page.html", 0, "page.html"),
+        ("merge verified --out merged", 1, "merged/index.html"),
+    ] {
+        project.run(command).expect(code, &[]);
+        assert!(project.read(page).contains(r#""lanes":[["redis","server"]"#), "{command}");
+    }
+}
+
+#[test]
+fn a_log_of_try_is_judged_again() {
+    let log = Release { name: "93d2a312" }.project().read("try-log.json");
+    let searched = fencepost_try::saved::SavedRuns::from_json(&log).unwrap().judge().unwrap();
+    assert!(searched.found.iter().any(|found| found.fails));
+}
+
 fn project() -> TempProject {
     let [.., release] = Release::all();
     let project = release.project();
@@ -20,6 +39,7 @@ fn newer_json_files_are_refused() {
         ("whole/run.json", "format", "report whole --summary"),
         ("whole/runs.jsonl", "format", "report whole --summary"),
         (&format!("{case}/case.json"), "format", &format!("replay {case}")),
+        ("verified/verify.json", "format", "merge verified --out merged"),
         ("plan.json", "format", "replay plan.json"),
         ("export.jsonl", "version", "check export.jsonl"),
         ("detection.json", "format", "report whole --detection detection.json --out page.html"),

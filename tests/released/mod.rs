@@ -18,6 +18,10 @@ mod release;
 mod api_00210ff7;
 #[rustfmt::skip]
 #[allow(deprecated, unused_imports, reason = "it only names things")]
+#[path = "93d2a312/api.rs"]
+mod api_93d2a312;
+#[rustfmt::skip]
+#[allow(deprecated, unused_imports, reason = "it only names things")]
 #[path = "a7ac828d/api.rs"]
 mod api_a7ac828d;
 #[rustfmt::skip]

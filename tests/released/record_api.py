@@ -58,7 +58,8 @@ def members(path, crate, number):
     ((kind, inner),) = item(crate, number)["inner"].items()
     if kind not in ("struct", "enum") or is_generic(inner):
         return
-    rest = "" if "--closed" in sys.argv and CLOSED.fullmatch(path) else ".."
+    is_closed = CLOSED.fullmatch(path) and "non_exhaustive" not in item(crate, number)["attrs"]
+    rest = "" if "--closed" in sys.argv and is_closed else ".."
     names = lambda numbers: [item(crate, one)["name"] for one in numbers]
     plain = inner["kind"]["plain"] if kind == "struct" and "plain" in inner["kind"] else None
     if plain and plain["fields"]:
@@ -76,14 +77,20 @@ def fill(words):
     return textwrap.fill(" ".join(words).replace(" )", ")"), 160, initial_indent="    ", subsequent_indent="    ")
 
 
-EXPORTS = dict(sorted(exports("fencepost", CRATES["fencepost"]["root"], "")))
-modules, types = {}, {}
-for path, found in EXPORTS.items():
-    module, _, name = path.rpartition("::")
-    modules.setdefault(module, []).append(name)
-    types.setdefault(found, path)
-print("//! The API of this release. Written by `record_api.py`; the macros are in `../api_macros.rs`.\n\nconst _: fn() = || {")
-for module, names in sorted(modules.items()):
-    print(fill([f"{{ use {'::'.join(filter(None, ['fencepost', module]))}::{{{', '.join(names)}}}; }}"]))
-print(fill(statement for found, path in types.items() for statement in members(path, *found)))
-print("};")
+print("//! The API of this release. Written by `record_api.py`; the macros are in `../api_macros.rs`.")
+seen = set()
+for crate in ["fencepost", "fencepost_io", "fencepost_tokio"]:
+    modules, types = {}, {}
+    for path, found in dict(sorted(exports(crate, CRATES[crate]["root"], ""))).items():
+        module, _, name = path.rpartition("::")
+        modules.setdefault(module, []).append(name)
+        if found not in seen:
+            seen.add(found)
+            types[found] = path
+    print("\nconst _: fn() = || {")
+    if crate != "fencepost":
+        print(f"    use {crate} as fencepost;")
+    for module, names in sorted(modules.items()):
+        print(fill([f"{{ use {'::'.join(filter(None, [crate, module]))}::{{{', '.join(names)}}}; }}"]))
+    print(fill(statement for found, path in types.items() for statement in members(path, *found)))
+    print("};")

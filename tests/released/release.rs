@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The commit of each release, oldest first.
-const RELEASES: [&str; 4] = ["db900f8", "a7ac828d", "00210ff7", "e31ba632"];
+const RELEASES: [&str; 5] = ["db900f8", "a7ac828d", "00210ff7", "e31ba632", "93d2a312"];
 
 pub struct Release {
     pub name: &'static str,
