@@ -56,6 +56,3 @@ const OWN_KEY: &str = "if the client retries an acquire whose first attempt succ
 /// A caveat shown to users: unlike the libraries, the model cleans up after an unanswered acquire.
 const AFTER_UNKNOWN: &str = "after an acquire without an answer, the library raises an error and the key stays \
                              until it expires; the model deletes it in the background";
-
-#[cfg(test)]
-mod tests;

@@ -7,6 +7,7 @@ pub mod crashing_locks;
 mod outside_provider;
 mod own_locks;
 mod patterns;
+mod presets;
 mod raft;
 mod redis;
 mod redis_failover;

@@ -1,12 +1,13 @@
-use super::ALL;
-use crate::catalogue;
+//! Tests that presets map their options to settings of a lock. As unit tests, they would compile the whole catalogue again.
+
+use crate::support::CATALOGUE;
+use fencepost_catalogue::presets::ALL;
 use fencepost_model::{Preset, SettingKind, SettingValue, Settings, Span};
 use proptest::prelude::*;
 use proptest::sample::Index;
 
 /// Checks that the preset maps these options to a known lock, with settings that this lock accepts.
 fn check_mapping(preset: &Preset, options: &Settings) -> Result<(), String> {
-    let catalogue = catalogue();
     let mapped = match (preset.convert)(options) {
         Ok(mapped) => mapped,
         Err(conflict) => {
@@ -14,7 +15,7 @@ fn check_mapping(preset: &Preset, options: &Settings) -> Result<(), String> {
             return if known { Ok(()) } else { Err(format!("`{}` is no option", conflict.option)) };
         }
     };
-    let lock = catalogue.descriptors().find(|lock| lock.name == mapped.lock);
+    let lock = CATALOGUE.descriptors().find(|lock| lock.name == mapped.lock);
     let lock = lock.ok_or_else(|| format!("`{}` is no lock", mapped.lock))?;
     for (name, value) in &mapped.settings {
         let spec = lock.settings.iter().find(|spec| spec.name == *name);
