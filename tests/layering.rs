@@ -1,8 +1,9 @@
 //! Tests that each crate depends only on crates that precede it in a fixed order. This includes dev, build
 //! and platform-specific dependencies.
 
-use crate::support::ROOT;
+use crate::support::{CommandOutput, ROOT, command_in};
 use cargo_metadata::MetadataCommand;
+use std::collections::BTreeSet;
 
 /// The crates from the lowest layer to the highest, as in docs/architecture.md.
 const LAYERS: [&str; 22] = [
@@ -66,6 +67,19 @@ fn crates_depend_only_on_lower_layers() {
     assert!(problems.is_empty(), "forbidden dependencies:\n{}", problems.join("\n"));
     let mut dependencies = metadata.packages.iter().flat_map(|package| &package.dependencies);
     assert!(dependencies.any(|it| it.name == "fencepost-model"), "no dependency was read");
+}
+
+/// One further feature in a library would make the gate compile most of the workspace again.
+#[test]
+fn the_workbench_has_the_features_of_the_whole_workspace() {
+    let crates = |selection: &str| -> BTreeSet<String> {
+        let args = format!("tree --prefix none --format {{p}}:{{f}} {selection}");
+        let output = CommandOutput::of(&mut command_in(ROOT, "cargo", &args));
+        output.expect(0, &["tokio"]);
+        output.stdout.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+    };
+    let changed = &crates("--color never") - &crates("--color never --workspace");
+    assert!(changed.is_empty(), "add the missing features to tests/Cargo.toml: {changed:?}");
 }
 
 /// The layering check detects every kind of forbidden dependency.

@@ -1,7 +1,7 @@
 //! Tests `fencepost verify` on real programs.
 
 use super::toy;
-use crate::support::{ROOT, TempProject, seeds};
+use crate::support::{ROOT, TempProject};
 
 #[test]
 #[ignore = "needs tracing, python3"]
@@ -26,10 +26,32 @@ fn a_server_that_crashes_is_a_finding() {
 #[test]
 #[ignore = "needs tracing, redis-server"]
 fn the_locks_on_tokio_keep_their_promises() {
-    let systems =
-        ["redis", "sentinel", "redlock"].map(|it| format!("{ROOT}/systems/tokio-{it}.toml")).join(" ");
-    let args = format!("verify {systems} --effort {} --format json", seeds(1, 50) as f64 / 10.0);
-    let output = TempProject::new().run(&args);
+    let project = TempProject::new();
+    for name in ON_TOKIO {
+        let file = std::fs::read_to_string(format!("{ROOT}/{name}")).unwrap();
+        project.write(name, file);
+    }
+    // The client is already built with the tests.
+    let copy = format!(
+        "test -d rust/bin || install -D '{}' rust/bin/system_client",
+        env!("CARGO_BIN_EXE_tokio-client")
+    );
+    project.write("systems/rust/install.sh", copy);
+    verify_on_tokio(&project, ".", 0.1);
+}
+
+#[test]
+#[ignore = "needs --long, tracing, redis-server"]
+fn long_sweep_of_the_locks_on_tokio_with_their_own_build() {
+    verify_on_tokio(&TempProject::new(), ROOT, 5.0);
+}
+
+const ON_TOKIO: [&str; 3] =
+    ["systems/tokio-redis.toml", "systems/tokio-sentinel.toml", "systems/tokio-redlock.toml"];
+
+fn verify_on_tokio(project: &TempProject, folder: &str, effort: f64) {
+    let systems = ON_TOKIO.map(|file| format!("{folder}/{file}")).join(" ");
+    let output = project.run(&format!("verify {systems} --effort {effort} --format json"));
     assert_eq!(output.stdout.lines().count(), 3, "{}", output.stderr);
     for line in output.stdout.lines() {
         let answer: serde_json::Value = serde_json::from_str(line).unwrap();
