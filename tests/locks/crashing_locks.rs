@@ -1,7 +1,7 @@
 //! Tests that code which hangs, overflows its stack or exits the process is reported with its case,
 //! and that the results of all other runs are not lost.
 
-use crate::support::{CommandOutput, TempProject};
+use crate::support::{CommandOutput, TempProject, is_long};
 
 const SCENARIO: &str = "
 title = 'Code that misbehaves'
@@ -15,7 +15,13 @@ expect.always = ['exclusive-effect']
 ";
 
 pub fn project_with(locks: &[&str]) -> TempProject {
-    TempProject::with_planted_locks("planted.toml", &format!("{SCENARIO}locks = {locks:?}"))
+    let mut project =
+        TempProject::with_planted_locks("planted.toml", &format!("{SCENARIO}locks = {locks:?}"));
+    // Only the long sweeps wait for the whole ten seconds.
+    if locks.contains(&"hangs") && !is_long() {
+        project.variables.push(("FENCEPOST_TEST_HANG_CHECK_MS", "50".into()));
+    }
+    project
 }
 
 /// Finds the `well-behaved` violation of `lock` in the command's output. Returns its seed and its

@@ -18,7 +18,7 @@ pub use cargo::{cargo_without_madsim, type_errors};
 pub use github::{GitHubEvent, run_workflow, run_workflow_on};
 pub use misbehaving::Misbehaviour;
 pub use project::{
-    BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, seeds, sleep_millis, succeed,
+    BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, is_long, seeds, sleep_millis, succeed,
 };
 pub use run::Run;
 pub use script::{ASK, ScriptedClient, acquire_once, wait_and_release};

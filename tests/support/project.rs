@@ -75,9 +75,14 @@ pub fn env_number(name: &str) -> Option<u64> {
         .map(|text| text.parse().unwrap_or_else(|_| panic!("{name} is no number: {text}")))
 }
 
+/// Whether `cargo xtask test --long` has started the tests.
+pub fn is_long() -> bool {
+    env_number("FENCEPOST_LONG").is_some()
+}
+
 /// The number of seeds of a sweep: few in the gate, and many with `cargo xtask test --long`.
 pub fn seeds(few: u64, many: u64) -> u64 {
-    if env_number("FENCEPOST_LONG").is_some() { many } else { few }
+    if is_long() { many } else { few }
 }
 
 #[expect(clippy::disallowed_methods, reason = "other processes run in real time")]
@@ -89,11 +94,17 @@ pub fn sleep_millis(millis: u64) {
 pub struct TempProject {
     pub folder: TempDir,
     binary: &'static str,
+    /// The environment variables that each command gets.
+    pub variables: Vec<(&'static str, String)>,
 }
 
 impl TempProject {
     pub fn new() -> TempProject {
-        TempProject { folder: tempfile::tempdir().expect("a temporary folder"), binary: BINARY }
+        TempProject {
+            folder: tempfile::tempdir().expect("a temporary folder"),
+            binary: BINARY,
+            variables: Vec::new(),
+        }
     }
 
     /// A project with one scenario file, and the locks of `cli/planted.rs`.
@@ -104,7 +115,9 @@ impl TempProject {
     }
 
     pub fn command(&self, args: &str) -> Command {
-        command_in(&self.folder, self.binary, args)
+        let mut command = command_in(&self.folder, self.binary, args);
+        command.envs(self.variables.clone());
+        command
     }
 
     pub fn run(&self, args: &str) -> CommandOutput {

@@ -13,6 +13,8 @@ use std::time::Duration;
 
 /// The interval between checks for runs that hang.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
+/// The variable with another interval in milliseconds, so that fencepost's own tests need not wait for a hang.
+const TEST_INTERVAL: &str = "FENCEPOST_TEST_HANG_CHECK_MS";
 /// A call into the lock's code counts as hung after this many consecutive checks, or ten seconds. Counting
 /// checks instead of reading a clock avoids false alarms after the machine was suspended.
 const CHECKS_UNTIL_HUNG: u32 = 20;
@@ -165,8 +167,9 @@ impl Supervision {
 #[expect(clippy::disallowed_methods, reason = "hangs are measured in wall time, outside simulated runs")]
 fn watch_for_hang<T>(calls: impl Fn() -> Vec<T>, is_same: fn(&T, &T) -> bool, hung: impl Fn(T)) {
     let mut seen: Vec<(T, u32)> = Vec::new();
+    let millis = std::env::var(TEST_INTERVAL).ok().and_then(|text| text.parse().ok());
     loop {
-        std::thread::sleep(CHECK_INTERVAL);
+        std::thread::sleep(millis.map_or(CHECK_INTERVAL, Duration::from_millis));
         let before = std::mem::take(&mut seen);
         for call in calls() {
             let same = before.iter().find(|(other, _)| is_same(&call, other));
