@@ -1,7 +1,7 @@
 //! Tests that every command in the documentation works. A command of a new kind fails until this
 //! file says how to test it.
 
-use crate::support::{CommandOutput, ROOT, TempProject};
+use crate::support::{CommandOutput, ROOT, TempProject, is_long};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -9,6 +9,7 @@ use std::path::Path;
 const PARSE_ONLY: &[(&str, &str)] = &[
     ("run classics", "tests/verdicts/detection.rs runs every scenario that ships"),
     ("run comparison --seeds 8 --store", "the same"),
+    ("run four-locks --grid", "tests/search/grid.rs compares its output with the README"),
     ("merge s3://bucket/sweep --out whole", "crates/fencepost-copy copies from a real S3 server"),
     ("run between-faults --seeds 5300", "tests/verdicts/detection.rs runs its first seeds"),
     ("new workflow", "tests/cli/workflows.rs writes all workflows and runs them"),
@@ -204,6 +205,15 @@ fn every_documented_command_works() {
             }
             Some(words) if !words.contains(' ') || PARSE_ONLY.iter().any(|(other, _)| *other == words) => {
                 check(&project, &format!("{words} --help"))
+            }
+            // tests/verdicts/detection.rs checks what shipped scenarios expect, so a part of their seeds is enough here.
+            Some(words)
+                if words.starts_with("run ")
+                    && !words.contains(" -")
+                    && !words.contains("no-such")
+                    && !is_long() =>
+            {
+                check(&project, &format!("{words} --partition 1/10"))
             }
             Some(words) => check(&project, &words),
         };

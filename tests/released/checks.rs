@@ -77,12 +77,16 @@ impl Check {
         if !head["format"].is_u64() && !head["version"].is_u64() {
             return vec![Break::new(&self.run, "the output does not begin with its format number")];
         }
+        let released = release.read(&format!("json/{file}"));
         // A search shows only the faults of the first runs that break something, so one output may lack a kind.
         for seed in (1..16).filter(|_| self.run.starts_with("explore ") && self.writes.is_none()) {
+            if fields::lost(&released, &json).is_empty() {
+                break;
+            }
             let later = ["--from".to_owned(), seed.to_string()];
             json += &CommandOutput::of(project.command("").args(self.arguments()).args(later)).stdout;
         }
-        let lost = fields::lost(&release.read(&format!("json/{file}")), &json);
+        let lost = fields::lost(&released, &json);
         lost.into_iter().map(|(path, message)| Break::new(format!("{file} {path}"), message)).collect()
     }
 }

@@ -90,10 +90,14 @@ fn released_terms_are_explained() {
     let index = TempProject::new().run("explain").expect(0, &[]);
     let listed: Vec<&str> = index.lines().filter(|line| line.starts_with("  ")).collect();
     let listed: BTreeSet<&str> = listed.iter().flat_map(|line| line.split(',')).map(str::trim).collect();
+    let mut seen = BTreeSet::new();
     guard(|release| {
         let terms = release.read("terms.txt");
         assert!(terms.lines().count() > 100, "{} has too few terms", release.name);
-        refused_lines(terms.lines().filter(|term| !listed.contains(term)), "explain {}")
+        refused_lines(
+            terms.lines().filter(|term| !listed.contains(term) && seen.insert(term.to_string())),
+            "explain {}",
+        )
     });
 }
 
@@ -125,12 +129,31 @@ fn released_scenarios_load() {
         release::unpack(&release.path("scenarios.tar.gz"), &project);
         let files = release::files_in(project.folder.path());
         assert!(files.len() > 100, "{} has only {} scenarios", release.name, files.len());
-        let refused = |file: &String| {
-            let output = project.run(&format!("run {file} --lock no-such-lock*"));
-            (output.code != 4).then(|| Break::new(file, output.stderr))
-        };
-        files.iter().filter(|file| seen.insert(project.read(file))).filter_map(refused).collect()
+        let new = Vec::from_iter(files.into_iter().filter(|file| seen.insert(project.read(file))));
+        new.chunks(20).flat_map(|files| refused_scenarios(&project, files)).collect()
     });
+}
+
+/// Loads the files together, and one by one only if that fails.
+fn refused_scenarios(project: &TempProject, files: &[String]) -> Vec<Break> {
+    let output = project.run(&format!("run {} --lock no-such-lock*", files.join(" ")));
+    match files {
+        _ if output.code == 4 => Vec::new(),
+        [file] => vec![Break::new(file, output.stderr)],
+        _ => files.chunks(1).flat_map(|file| refused_scenarios(project, file)).collect(),
+    }
+}
+
+#[test]
+fn a_scenario_that_does_not_load_is_noticed_among_others() {
+    let (project, files) = (TempProject::new(), ["a/one.toml", "b/one.toml", "b/two.toml"].map(String::from));
+    for (file, lock) in files.iter().zip(["redis", "gone", "raft"]) {
+        project.write(file, format!("title = 'A scenario'\nlocks = ['{lock}']"));
+    }
+    assert_eq!(
+        Vec::from_iter(refused_scenarios(&project, &files).into_iter().map(|it| it.what)),
+        ["b/one.toml"]
+    );
 }
 
 #[test]

@@ -137,11 +137,14 @@ fn list_terms(pages: &[Page]) -> String {
 mod tests {
     use super::*;
     use fencepost_sweep::ScenarioIndex;
+    use std::sync::LazyLock;
 
-    pub(super) fn pages() -> Vec<Page> {
-        let catalogue = crate::catalogue();
-        let index = ScenarioIndex::built_in(&catalogue);
-        words::pages(&catalogue, &index)
+    pub(super) fn pages() -> &'static [Page] {
+        static PAGES: LazyLock<Vec<Page>> = LazyLock::new(|| {
+            let catalogue = crate::catalogue();
+            words::pages(&catalogue, &ScenarioIndex::built_in(&catalogue))
+        });
+        &PAGES
     }
 
     #[test]
@@ -151,9 +154,9 @@ mod tests {
             let expected = !matches!(category, Category::Defect); // A build may have no lock with defects.
             assert!(!expected || pages.iter().any(|page| page.category == *category), "{category:?}");
         }
-        for page in &pages {
+        for page in pages {
             let text =
-                explain_term(&pages, &page.name).unwrap_or_else(|_| panic!("{} has no page", page.name));
+                explain_term(pages, &page.name).unwrap_or_else(|_| panic!("{} has no page", page.name));
             assert!(text.lines().count() > 2, "{text}");
         }
     }
@@ -184,7 +187,7 @@ mod tests {
             "pause.hold",
             "owned-mutex",
         ] {
-            assert!(explain_term(&pages(), word).is_ok(), "{word}");
+            assert!(explain_term(pages(), word).is_ok(), "{word}");
         }
     }
 
@@ -215,10 +218,10 @@ mod tests {
             ("held", "held (term in the grid)"),
         ] {
             let words: Vec<String> = typed.split(' ').map(str::to_owned).collect();
-            let text = explain_terms(&pages, &words).unwrap_or_else(|refused| refused.to_string());
+            let text = explain_terms(pages, &words).unwrap_or_else(|refused| refused.to_string());
             assert!(text.starts_with(first), "{typed}: {text}");
         }
-        let quorum = explain_term(&pages, "quorum").unwrap_or_default();
+        let quorum = explain_term(pages, "quorum").unwrap_or_default();
         assert!(quorum.contains("majority (term)") && quorum.contains(" (lock)"), "{quorum}");
         for (other, ours) in SYNONYMS {
             assert!(pages.iter().any(|page| page.name == *ours), "`{other}` leads nowhere");
@@ -227,14 +230,14 @@ mod tests {
 
     #[test]
     fn a_word_of_several_meanings_has_several_pages() {
-        let text = explain_term(&pages(), "duplicate").unwrap_or_default();
+        let text = explain_term(pages(), "duplicate").unwrap_or_default();
         assert!(text.starts_with("duplicate (fault)\n"), "{text}");
         assert!(text.contains("\nduplicate (key)\n"), "{text}");
     }
 
     #[test]
     fn a_preset_tells_what_each_option_is_here() {
-        let text = explain_term(&pages(), "redisson-rlock").unwrap_or_default();
+        let text = explain_term(pages(), "redisson-rlock").unwrap_or_default();
         assert!(text.starts_with("redisson-rlock (preset)\n"), "{text}");
         let words: Vec<&str> = text.split_whitespace().collect();
         assert!(words.join(" ").contains("renew = lockWatchdogTimeout / 3"), "{text}");
@@ -245,7 +248,7 @@ mod tests {
     #[test]
     fn a_check_at_the_resource_is_shown_in_sql() {
         for (gate, word, _) in fencepost_model::Gate::ALL {
-            let text = explain_term(&pages(), word).unwrap_or_default();
+            let text = explain_term(pages(), word).unwrap_or_default();
             let is_shown =
                 text.contains("UPDATE orders SET") || text.contains("ON CONFLICT (job) DO NOTHING");
             assert_eq!(is_shown, *word != "none" && !gate.is_flawed(), "{text}");
@@ -255,16 +258,16 @@ mod tests {
 
     #[test]
     fn an_unknown_word_gets_the_nearest() {
-        let text = explain_term(&pages(), "exclusive-believe").expect_err("no such word").render(false);
+        let text = explain_term(pages(), "exclusive-believe").expect_err("no such word").render(false);
         assert!(text.contains("did you mean `exclusive-belief`?"), "{text}");
-        let text = explain_term(&pages(), "quasiperiodic").expect_err("no such word").render(false);
+        let text = explain_term(pages(), "quasiperiodic").expect_err("no such word").render(false);
         assert!(text.contains("`fencepost explain` lists all terms"), "{text}");
     }
 
     #[test]
     fn several_terms_are_explained_at_once() {
         let explain =
-            |words: &str| explain_terms(&pages(), &words.split(' ').map(str::to_owned).collect::<Vec<_>>());
+            |words: &str| explain_terms(pages(), &words.split(' ').map(str::to_owned).collect::<Vec<_>>());
         let text = explain("bounded pause holder").unwrap_or_default();
         assert!(
             text.starts_with("bounded-pause (assumption)") && text.contains("\nholder (target)"),
@@ -277,7 +280,7 @@ mod tests {
     #[test]
     fn the_list_has_every_term() {
         let pages = pages();
-        let text = list_terms(&pages);
+        let text = list_terms(pages);
         assert!(pages.iter().all(|page| text.contains(&page.name)));
         assert!(text.lines().all(|line| line.chars().count() <= TEXT), "{text}");
     }
