@@ -14,7 +14,7 @@ use serde_json::Value;
 impl SavedRuns {
     /// Reads a file of this or an earlier version. The error is a sentence.
     pub fn from_json(text: &str) -> Result<SavedRuns, String> {
-        let value: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
+        let value = text.parse::<Value>().map_err(|error| error.to_string())?;
         if let Some(version) = value["version"].as_u64().filter(|version| *version > VERSION.into()) {
             return Err(format!("a newer fencepost wrote this log, in version {version}"));
         }

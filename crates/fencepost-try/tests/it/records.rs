@@ -26,7 +26,8 @@ pub fn records() -> Vec<(String, Value, String)> {
 
 pub fn read(name: &str) -> Value {
     let file = std::fs::File::open(format!("{FOLDER}/{name}.json.gz")).unwrap();
-    serde_json::from_str(&std::io::read_to_string(flate2::read::GzDecoder::new(file)).unwrap()).unwrap()
+    // `parse` is compiled in serde_json, with optimisation. `serde_json::from_str` would be compiled here, without.
+    std::io::read_to_string(flate2::read::GzDecoder::new(file)).unwrap().parse().unwrap()
 }
 
 fn judge(log: &Value) -> Searched {
