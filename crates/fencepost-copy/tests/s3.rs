@@ -56,7 +56,7 @@ fn install_moto() -> PathBuf {
         assert!(status.is_ok_and(|status| status.success()), "{} {args:?} failed", program.display());
     };
     run(Path::new("python3"), &["-m", "venv", folder.to_str().expect("the path is UTF-8")]);
-    run(&folder.join("bin/pip"), &["install", "--quiet", "moto[server]"]);
+    run(&folder.join("bin/pip"), &["install", "--quiet", "--no-compile", "moto[s3]", "flask", "flask-cors"]);
     folder.join("bin/moto_server")
 }
 
