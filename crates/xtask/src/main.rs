@@ -30,6 +30,7 @@ mod tools;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use crate::gate::partition::Partition;
 use crate::gate::tier::Tier;
 use crate::outcome::TaskOutcome;
 use crate::process::root;
@@ -57,6 +58,12 @@ enum Task {
         /// Also run the long sweeps: more lock libraries, and a lock project in a release build
         #[arg(long, conflicts_with_all = ["quick", "fast"])]
         long: bool,
+        /// Run only this part. Together, the parts run everything
+        #[arg(long, value_name = "K/N", default_value = "1/1")]
+        partition: Partition,
+        /// Take the result of `cargo test` from this log, which `.ci/run` writes
+        #[arg(long, value_name = "LOG", conflicts_with = "long", hide = true)]
+        after: Option<PathBuf>,
     },
     /// Check the project's own rules
     Tidy,
@@ -116,10 +123,11 @@ fn main() -> ExitCode {
     }
     let root = root();
     let outcome = match Cli::parse().task {
-        Task::Test { fast: true, .. } => gate::run(&root, Tier::Fast),
-        Task::Test { long: true, .. } => gate::run(&root, Tier::Long),
-        Task::Test { quick: true, .. } => gate::run(&root, Tier::Quick),
-        Task::Test { .. } => gate::run(&root, Tier::Whole),
+        Task::Test { quick, fast, long, partition, after } => {
+            let tiers = [(quick, Tier::Quick), (fast, Tier::Fast), (long, Tier::Long)];
+            let tier = tiers.into_iter().find_map(|(is_chosen, tier)| is_chosen.then_some(tier));
+            gate::run(&root, tier.unwrap_or(Tier::Whole), partition, after.as_deref())
+        }
         Task::Tidy => tidy::run(&root),
         Task::Programs { all, lint } => {
             let selection = if all { ProgramSelection::All } else { ProgramSelection::Tested };

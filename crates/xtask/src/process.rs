@@ -42,6 +42,12 @@ pub fn cargo(root: &Path, runtime: BuildRuntime, args: &[&str]) -> Command {
         // Use a separate target folder, so that builds with and without madsim do not invalidate each other.
         command.env("CARGO_TARGET_DIR", target(root).join("bare"));
     }
+    // `cargo xtask` sets these for its own package. The build script of ring watches them, and would run again.
+    for name in std::env::vars_os().filter_map(|(name, _)| name.into_string().ok()) {
+        if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
+            command.env_remove(name);
+        }
+    }
     if std::env::var_os("CI").is_some() {
         // No later build would use the data for incremental compilation.
         command.env("CARGO_INCREMENTAL", "0");

@@ -2,23 +2,20 @@
 //!
 //! The steps themselves then find the work done, and cargo shows them its warnings and errors again.
 
-use crate::gate::steps::{STEPS, StepAction};
-use crate::gate::tier::Tier;
+use crate::gate::steps::StepAction;
 use crate::process::{self, BuildRuntime};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// Runs the builds of this tier's steps for one runtime, quietly and with the lowest priority.
-pub fn compile(root: &Path, tier: Tier, runtime: BuildRuntime) {
-    for (_, step) in STEPS.iter().filter(|(_, step)| tier.skips(step).is_none()) {
+/// Runs the builds of these steps for one runtime, quietly and with the lowest priority.
+pub fn compile(root: &Path, steps: &[&StepAction], runtime: BuildRuntime) {
+    for step in steps {
         let args = match step {
             StepAction::Cargo(of, args @ ["test", ..]) if *of == runtime => {
                 [args, &["--no-run"][..]].concat()
             }
             StepAction::Cargo(of, args @ ["clippy" | "doc", ..]) if *of == runtime => args.to_vec(),
-            StepAction::Tests if runtime == BuildRuntime::Madsim => {
-                [&super::rings::TEST[..], &["--no-run"]].concat()
-            }
+            StepAction::OtherTests if runtime == BuildRuntime::Madsim => super::test_list::BUILD.to_vec(),
             _ => continue,
         };
         let cargo = process::cargo(root, runtime, &args);

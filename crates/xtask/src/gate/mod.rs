@@ -1,9 +1,12 @@
 //! `cargo xtask test` runs every step, shows its output live, and ends with a summary of all steps.
 
+mod cargo_test;
 mod head_start;
 mod needs;
-mod rings;
+pub mod partition;
+mod queue;
 mod steps;
+mod test_list;
 mod test_results;
 pub mod tier;
 
@@ -11,6 +14,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use crate::gate::needs::Needs;
+use crate::gate::partition::Partition;
 use crate::gate::steps::{COMPONENTS, STEPS, StepAction};
 use crate::gate::test_results::TestResults;
 use crate::gate::tier::Tier;
@@ -23,6 +27,9 @@ use crate::programs::{
 };
 use crate::tidy;
 
+/// The number of tests that the summary names with their times.
+const SLOWEST: usize = 15;
+
 struct StepResult {
     name: &'static str,
     outcome: TaskOutcome,
@@ -31,29 +38,39 @@ struct StepResult {
 }
 
 /// Runs the steps of this tier. After a failed step the others still run, unless the workspace does
-/// not compile.
-pub fn run(root: &Path, tier: Tier) -> TaskOutcome {
-    std::thread::scope(|scope| {
-        for runtime in [BuildRuntime::Madsim, BuildRuntime::Bare].into_iter().filter(|_| tier != Tier::Fast) {
-            scope.spawn(move || head_start::compile(root, tier, runtime));
-        }
-        run_steps(root, tier)
-    })
-}
-
+/// not compile. `log` has the output of the first step, if that has already run.
 #[expect(clippy::disallowed_types, reason = "tasks report wall time and simulate nothing")]
-fn run_steps(root: &Path, tier: Tier) -> TaskOutcome {
+pub fn run(root: &Path, tier: Tier, partition: Partition, log: Option<&Path>) -> TaskOutcome {
     let mut rows: Vec<StepResult> = Vec::new();
-    let mut gate = Gate { root, tier, needs: Needs::default(), ignored: Some(Vec::new()) };
-    for (number, (name, step)) in STEPS.iter().enumerate() {
-        let label = format!("[{}/{}] {name}", number + 1, STEPS.len());
-        println!("\n{label}: {}", step.title());
-        let (begun, mut tests) = (std::time::Instant::now(), TestResults::default());
-        let outcome = gate.run(step, &mut tests).unwrap_or_else(TaskOutcome::Failed);
-        let seconds = begun.elapsed().as_secs_f64();
-        println!("{label}: {} in {seconds:.1} s", outcome.word());
-        rows.push(StepResult { name, outcome, seconds, tests });
-    }
+    let mut gate = Gate { root, tier, partition, needs: Needs::default(), compiles: true };
+    let wanted = Vec::from_iter(STEPS.iter().map(|(_, step)| step).filter(|step| gate.skips(step).is_none()));
+    std::thread::scope(|scope| {
+        for (number, (name, step)) in STEPS.iter().enumerate() {
+            let label = format!("[{}/{}] {name}", number + 1, STEPS.len());
+            println!("\n{label}: {}", step.title());
+            let (begun, mut tests) = (std::time::Instant::now(), TestResults::default());
+            let is_workbench = matches!(step, StepAction::Workbench);
+            let (outcome, seconds) = match log.filter(|_| is_workbench).map(std::fs::read) {
+                Some(Ok(log)) => cargo_test::read_log(&String::from_utf8_lossy(&log), &mut tests),
+                Some(Err(error)) => (TaskOutcome::Failed(format!("the log cannot be read: {error}")), 0.0),
+                None => (
+                    gate.run(step, &mut tests).unwrap_or_else(TaskOutcome::Failed),
+                    begun.elapsed().as_secs_f64(),
+                ),
+            };
+            println!("{label}: {} in {seconds:.1} s", outcome.word());
+            if is_workbench {
+                gate.compiles = tests.binaries > 0 || gate.skips(step).is_some();
+                for runtime in
+                    [BuildRuntime::Madsim, BuildRuntime::Bare].into_iter().filter(|_| gate.compiles)
+                {
+                    let wanted = &wanted;
+                    scope.spawn(move || head_start::compile(root, wanted, runtime));
+                }
+            }
+            rows.push(StepResult { name, outcome, seconds, tests });
+        }
+    });
     print!("\n{}", summary(&rows, &gate.needs.cures()));
     ending(verdict(&rows), process::is_ci())
 }
@@ -71,20 +88,25 @@ fn ending(verdict: TaskOutcome, is_ci: bool) -> TaskOutcome {
 struct Gate<'a> {
     root: &'a Path,
     tier: Tier,
+    partition: Partition,
     needs: Needs,
-    /// The ignored tests with their reasons; `None` if the tests do not compile.
-    ignored: Option<Vec<(String, String)>>,
+    compiles: bool,
 }
 
 impl Gate<'_> {
+    /// The option that leaves this step out; `None` if the step runs.
+    fn skips(&self, step: &StepAction) -> Option<&'static str> {
+        self.tier.skips(step).or((!self.partition.has(step)).then_some("--partition"))
+    }
+
     fn run(&mut self, step: &StepAction, tests: &mut TestResults) -> Result<TaskOutcome, String> {
         let Gate { root, tier, .. } = *self;
-        if let Some(option) = tier.skips(step) {
+        if let Some(option) = self.skips(step) {
             return Ok(TaskOutcome::Skipped(option));
         }
-        let Some(ignored) = &self.ignored else {
+        if !self.compiles {
             return Ok(TaskOutcome::NotRun("the tests do not compile: mend that first".into()));
-        };
+        }
         let unmet = self.needs.unmet(root, step.needs())?;
         if !unmet.is_empty() {
             return Ok(TaskOutcome::NotRun(format!("needs {}", unmet.join(", "))));
@@ -99,15 +121,13 @@ impl Gate<'_> {
                     .insert(needs::EXAMPLES.into(), (outcome != TaskOutcome::Passed).then(|| outcome.note()));
                 outcome
             }
-            StepAction::Tests => {
-                let outcome = rings::only_rust(root, tier, tests);
-                self.ignored = (tests.binaries > 0).then(|| tests.reasons.clone());
-                tests.left_out = if tier == Tier::Fast { tests.reasons.len() } else { 0 };
-                outcome
+            StepAction::Workbench => cargo_test::workbench(root, tier, tests),
+            StepAction::OtherTests => {
+                let all = test_list::remaining(root).map_err(|error| error.to_string())?;
+                let selection = self.needs.select(root, self.partition.share(all), tier)?;
+                queue::run(selection, tier, tests).map_err(|error| error.to_string())?
             }
-            StepAction::RealPrograms => {
-                rings::real_programs(root, tier, self.needs.select(root, ignored, tier == Tier::Long)?, tests)
-            }
+            StepAction::OtherDocTests => cargo_test::other_doc_tests(root, tier, tests)?,
             StepAction::Cargo(runtime, args) => cargo(root, *runtime, tier, args, tests),
             StepAction::ShellLints => {
                 let mut command = std::process::Command::new("shellcheck");
@@ -137,7 +157,7 @@ fn cargo(
         return process::run(command).map_or(TaskOutcome::failed(), |()| TaskOutcome::Passed);
     }
     command.args(["--", "--include-ignored"]);
-    rings::run(command, tier, tests)
+    cargo_test::run(command, tier, tests)
 }
 
 /// Returns the overall result of `cargo xtask test`: the worst outcome of any step. Steps that were skipped
@@ -161,6 +181,12 @@ fn summary(rows: &[StepResult], cures: &str) -> String {
         all.add(tests);
     }
     text.push('\n');
+    all.times.sort_by(|first, second| second.0.total_cmp(&first.0));
+    if !all.times.is_empty() {
+        let slowest =
+            all.times.iter().take(SLOWEST).map(|(seconds, test)| format!("{seconds:>7.1}  {test}\n"));
+        let _ = writeln!(text, "seconds  slowest tests\n{}", String::from_iter(slowest));
+    }
     for failure in &all.failures {
         let _ = writeln!(text, "{failure}");
     }
@@ -242,6 +268,15 @@ gate: failed (FAILED: lints; NOT RUN: format; left out: bare build)
         tests.read("test result: ok. 7 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out");
         let rows = [StepResult { tests, ..row("tests", TaskOutcome::Passed) }];
         assert!(summary(&rows, "").contains("\ntest result: ok. 7 passed; 0 failed; 0 ignored;"));
+    }
+
+    #[test]
+    fn the_slowest_tests_come_first() {
+        let mut tests = TestResults::default();
+        tests.read("test short ... ok <9.000s>");
+        tests.read("test long ... FAILED <12.340s>");
+        let text = summary(&[StepResult { tests, ..row("tests", TaskOutcome::failed()) }], "");
+        assert!(text.contains("tests\n   12.3  long\n    9.0  short\n\ntest long ... FAILED\n"), "{text}");
     }
 
     #[test]

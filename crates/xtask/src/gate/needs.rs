@@ -3,6 +3,8 @@
 //! Such a test says what it needs, as in `#[ignore = "needs tracing, postgres"]`, so plain `cargo test` leaves it out.
 //! A need is `tracing`, `examples`, `--long`, or a name in `tools/list.rs`.
 
+use super::test_list::ListedTest;
+use super::tier::Tier;
 use crate::process;
 use crate::tools::{self, Tools};
 use std::collections::BTreeMap;
@@ -18,11 +20,12 @@ pub const EXAMPLES: &str = "examples";
 #[derive(Default)]
 pub struct Needs(pub BTreeMap<String, Option<String>>);
 
-/// The ignored tests, by what becomes of them.
+/// The tests, by what becomes of them.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Selection {
-    pub runnable: Vec<String>,
-    pub long: Vec<String>,
+    pub runnable: Vec<ListedTest>,
+    /// The number of tests that belong to a longer tier.
+    pub left_out: usize,
     /// Each test with the needs that are not met.
     pub not_run: Vec<(String, String)>,
 }
@@ -38,26 +41,26 @@ impl Needs {
         Ok(needs.iter().copied().filter(|need| self.0[*need].is_some()).collect())
     }
 
-    /// Sorts tests, each given with the text of its `ignore`. Fails if one is switched off for another reason than a need.
-    pub fn select(
-        &mut self,
-        root: &Path,
-        ignored: &[(String, String)],
-        is_long: bool,
-    ) -> Result<Selection, String> {
+    /// Sorts tests by their needs. Fails if one is switched off for another reason than a need.
+    pub fn select(&mut self, root: &Path, tests: Vec<ListedTest>, tier: Tier) -> Result<Selection, String> {
         let mut selection = Selection::default();
-        for (test, reason) in ignored.iter().cloned() {
-            let needs = reason.strip_prefix("needs ").ok_or_else(|| format!("{test} is switched off"))?;
+        for test in tests {
+            let ListedTest { name, reason: Some(reason), .. } = &test else {
+                selection.runnable.push(test);
+                continue;
+            };
+            let needs = reason.strip_prefix("needs ").ok_or_else(|| format!("{name} is switched off"))?;
             let (long, needs): (Vec<&str>, Vec<&str>) = needs.split(", ").partition(|need| *need == LONG);
-            if !long.is_empty() && !is_long && needs.iter().all(|need| is_known(need)) {
-                selection.long.push(test);
+            let is_left_out = tier == Tier::Fast || (!long.is_empty() && tier != Tier::Long);
+            if is_left_out && needs.iter().all(|need| is_known(need)) {
+                selection.left_out += 1;
                 continue;
             }
-            let unmet = self.unmet(root, &needs).map_err(|error| format!("{test}: {error}"))?;
+            let unmet = self.unmet(root, &needs).map_err(|error| format!("{name}: {error}"))?;
             if unmet.is_empty() {
                 selection.runnable.push(test);
             } else {
-                selection.not_run.push((test, unmet.join(", ")));
+                selection.not_run.push((name.clone(), unmet.join(", ")));
             }
         }
         Ok(selection)
@@ -98,29 +101,29 @@ fn tracing_problem(root: &Path) -> Option<String> {
 mod tests {
     use super::*;
 
-    fn select(reason: &str, is_long: bool) -> Result<Selection, String> {
+    /// The numbers of tests that run and that are left out, and the unmet needs.
+    fn select(reason: &str, tier: Tier) -> Result<(usize, usize, String), String> {
         let mut needs = Needs([("etcd".into(), Some("install it".into())), ("go".into(), None)].into());
-        needs.select(Path::new(""), &[("t".into(), reason.into())], is_long)
+        let test = ListedTest { reason: Some(reason.into()), ..ListedTest::default() };
+        let Selection { runnable, left_out, not_run } = needs.select(Path::new(""), vec![test], tier)?;
+        Ok((runnable.len(), left_out, not_run.into_iter().map(|(_, needs)| needs).collect()))
     }
 
     #[test]
     fn a_test_runs_only_if_all_its_needs_are_met() {
-        let runs = Ok(Selection { runnable: vec!["t".into()], ..Selection::default() });
-        let lacks = Ok(Selection { not_run: vec![("t".into(), "etcd".into())], ..Selection::default() });
-        assert_eq!(select("needs go", false), runs);
-        assert_eq!(select("needs go, etcd", false), lacks);
-        assert_eq!(select("needs --long, go", true), runs);
-        assert_eq!(select("needs --long, etcd", true), lacks);
-        assert_eq!(
-            select("needs --long, etcd", false),
-            Ok(Selection { long: vec!["t".into()], ..Selection::default() })
-        );
+        let [runs, left_out, lacks] = [(1, 0, "".into()), (0, 1, "".into()), (0, 0, "etcd".into())].map(Ok);
+        assert_eq!(select("needs go", Tier::Whole), runs);
+        assert_eq!(select("needs go", Tier::Fast), left_out);
+        assert_eq!(select("needs go, etcd", Tier::Whole), lacks);
+        assert_eq!(select("needs --long, go", Tier::Long), runs);
+        assert_eq!(select("needs --long, etcd", Tier::Long), lacks);
+        assert_eq!(select("needs --long, etcd", Tier::Whole), left_out);
     }
 
     #[test]
     fn a_test_that_is_switched_off_is_an_error() {
         for reason in ["", "flaky", "needs a fix", "needs --long, etdc"] {
-            assert!(select(reason, false).is_err(), "{reason}");
+            assert!(select(reason, Tier::Whole).is_err(), "{reason}");
         }
     }
 }

@@ -10,22 +10,32 @@ pub enum StepAction {
     /// Runs the linters and type checkers of the example services.
     ServiceLints,
     ShellLints,
-    /// Runs the tests that need only Rust.
-    Tests,
-    /// Runs the other tests, as far as this machine can.
-    RealPrograms,
+    /// Runs plain `cargo test`.
+    Workbench,
+    /// Runs the tests of the other crates and of real programs, as far as this machine can.
+    OtherTests,
+    OtherDocTests,
     /// Repeats a few runs on other people's packages, and compares them with the stored results.
     KnownBugs,
     /// Runs cargo with these arguments. `cargo test` fails if no test ran.
     Cargo(BuildRuntime, &'static [&'static str]),
 }
 
-/// Each step with its name in the summary.
+/// Each step with its name in the summary. Clippy comes late, so that its work fills the idle time of the steps before it.
 pub const STEPS: &[(&str, StepAction)] = &[
+    ("cargo test", StepAction::Workbench),
     ("programs", StepAction::Programs),
     ("service lints", StepAction::ServiceLints),
     ("shell lints", StepAction::ShellLints),
     ("format", StepAction::Cargo(Madsim, &["fmt", "--all", "--check"])),
+    ("tidy", StepAction::Tidy),
+    ("other tests", StepAction::OtherTests),
+    ("known bugs", StepAction::KnownBugs),
+    (
+        "object stores",
+        StepAction::Cargo(Bare, &["test", "--manifest-path", "crates/fencepost-copy/Cargo.toml"]),
+    ),
+    ("doc tests", StepAction::OtherDocTests),
     ("lints", StepAction::Cargo(Madsim, &["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"])),
     (
         "minimal lints",
@@ -64,19 +74,12 @@ pub const STEPS: &[(&str, StepAction)] = &[
             ],
         ),
     ),
-    ("tidy", StepAction::Tidy),
-    ("tests", StepAction::Tests),
-    ("real programs", StepAction::RealPrograms),
-    ("known bugs", StepAction::KnownBugs),
-    (
-        "object stores",
-        StepAction::Cargo(Bare, &["test", "--manifest-path", "crates/fencepost-copy/Cargo.toml"]),
-    ),
     ("documentation", StepAction::Cargo(Madsim, &["doc", "--workspace", "--no-deps"])),
 ];
 
-pub const SCRIPTS: [&str; 6] = [
+pub const SCRIPTS: [&str; 7] = [
     ".ci/run",
+    "crates/xtask/src/gate/only_rust.sh",
     "systems/go/build.sh",
     "systems/servers/postgres.sh",
     "systems/servers/redis-cluster.sh",
@@ -106,8 +109,9 @@ impl StepAction {
             StepAction::Programs => "cargo xtask programs".into(),
             StepAction::ServiceLints => "cargo xtask programs --lint".into(),
             StepAction::ShellLints => format!("shellcheck {}", SCRIPTS.join(" ")),
-            StepAction::Tests => "cargo test --workspace".into(),
-            StepAction::RealPrograms => "cargo test --workspace -- --ignored NAMES".into(),
+            StepAction::Workbench => "cargo test".into(),
+            StepAction::OtherTests => "cargo test --workspace --tests -- --include-ignored NAMES".into(),
+            StepAction::OtherDocTests => "cargo test --workspace --doc -- FOLDERS".into(),
             StepAction::KnownBugs => crate::packages::repeat_command(),
             StepAction::Cargo(Madsim, args) => format!("cargo {}", args.join(" ")),
             StepAction::Cargo(Bare, args) => format!("cargo {} (without madsim)", args.join(" ")),

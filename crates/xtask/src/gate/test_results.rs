@@ -2,7 +2,7 @@
 
 use crate::outcome::TaskOutcome;
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct TestResults {
     /// The number of test binaries that reported a result.
     pub binaries: u32,
@@ -18,10 +18,16 @@ pub struct TestResults {
     pub not_run: Vec<(String, String)>,
     /// The lines that name failed tests.
     pub failures: Vec<String>,
+    /// The seconds that each test took, with its name.
+    pub times: Vec<(f64, String)>,
 }
 
 impl TestResults {
     pub fn read(&mut self, line: &str) {
+        let (line, seconds) =
+            line.strip_suffix("s>").and_then(|it| it.rsplit_once(" <")).unwrap_or((line, ""));
+        let test = line.strip_prefix("test ").and_then(|it| it.split_once(" ... "));
+        self.times.extend(seconds.parse().ok().zip(test.map(|(name, _)| name.to_owned())));
         if let Some(result) = line.strip_prefix("test result: ") {
             self.binaries += 1;
             self.passed += count(result, "passed");
@@ -44,6 +50,7 @@ impl TestResults {
         self.left_out += other.left_out;
         self.not_run.extend_from_slice(&other.not_run);
         self.failures.extend_from_slice(&other.failures);
+        self.times.extend_from_slice(&other.times);
     }
 
     /// Decides from the test counts whether a step passed. `succeeded` says whether cargo exited
@@ -57,6 +64,8 @@ impl TestResults {
             TaskOutcome::failed()
         } else if self.ignored as usize != self.reasons.len() {
             TaskOutcome::Failed("the names of the ignored tests could not be read".into())
+        } else if let Some((test, _)) = self.reasons.iter().find(|(_, reason)| reason.is_empty()) {
+            TaskOutcome::Failed(format!("{test} is switched off"))
         } else if self.passed == 0 {
             TaskOutcome::Failed("selected no test".into())
         } else {

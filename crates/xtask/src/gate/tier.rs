@@ -25,7 +25,6 @@ impl Tier {
                 StepAction::Programs
                 | StepAction::ServiceLints
                 | StepAction::ShellLints
-                | StepAction::RealPrograms
                 | StepAction::KnownBugs
                 | StepAction::Cargo(Bare, _)
                 | StepAction::Cargo(Madsim, ["doc", ..] | ["clippy", "-p" | "--manifest-path", ..]),
@@ -34,12 +33,9 @@ impl Tier {
         }
     }
 
-    /// The environment of the tests. One thread more than there are processors fills the time in which a test waits.
-    pub fn variables(self) -> Vec<(&'static str, String)> {
-        let threads = std::thread::available_parallelism().map_or(1, usize::from) + 1;
-        let threads = std::env::var("RUST_TEST_THREADS").unwrap_or_else(|_| threads.to_string());
-        let long = (self == Tier::Long).then(|| ("FENCEPOST_LONG", "1".to_owned()));
-        long.into_iter().chain([("RUST_TEST_THREADS", threads)]).collect()
+    /// The environment variable that gives sweeps more seeds; `None` in the gate.
+    pub fn variable(self) -> Option<(&'static str, &'static str)> {
+        (self == Tier::Long).then_some(("FENCEPOST_LONG", "1"))
     }
 }
 
@@ -61,13 +57,12 @@ mod tests {
                 "programs",
                 "service lints",
                 "shell lints",
+                "known bugs",
+                "object stores",
                 "minimal lints",
                 "tokio lints",
                 "io lints",
                 "openraft lints",
-                "real programs",
-                "known bugs",
-                "object stores",
                 "documentation"
             ]
         );

@@ -11,7 +11,11 @@ pub const TOOLS: &[&str] = &["shell", "python3", "go", "node", "npm", "javac"];
 /// The folders that the installation, or the first run of a system, creates.
 pub const BUILT: [&str; 3] = ["systems/python/.venv", "systems/go/bin", "systems/rust/bin"];
 
-const INSTALL: [&str; 2] = ["sh systems/python/install.sh", "sh systems/go/build.sh ..."];
+/// The other Go clients are built by their system files, if a long sweep runs them.
+const INSTALL: [&str; 2] = [
+    "sh systems/python/install.sh",
+    "for it in etcd postgres redlock; do sh systems/go/build.sh $it || exit; done",
+];
 
 /// Begins each check. The linters are those of the example services.
 const PRELUDE: &str = "PATH=\"$PWD/examples/services/django/.venv/bin:$PWD/examples/services/express/node_modules/.bin:$PATH\"
@@ -26,7 +30,8 @@ const CHECKS: [&str; 8] = [
     "cd \"$1\" && tsc --noEmit --checkJs --strict --module nodenext --target es2022 --types node \
      --typeRoots \"$OLDPWD/$express/node_modules/@types\" \"$OLDPWD/$starters/client.mjs\"",
     "! gofmt -l systems/go $starters 2>&1 | grep .",
-    "go -C systems/go vet ./... && go vet $starters/client.go",
+    // Vet compiles every library, but needs only its types.
+    "go -C systems/go vet -gcflags 'k8s.io/...=-N -l -dwarf=false' ./... && go vet $starters/client.go",
     "javac -Xlint -Werror -d \"$1\" $starters/Client.java",
 ];
 
