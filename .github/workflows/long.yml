@@ -1,0 +1,41 @@
+name: long
+
+on:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  part:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4, 5, 6, 7, 8]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    # The same machine as that of the gate in ci.yml.
+    container:
+      image: rust:1.95-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: systems/go/go.mod
+          cache: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20
+      # Kubernetes' API server comes from conda-forge.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: rustup component add rustfmt clippy
+      - run: git config --system --add safe.directory "$PWD"
+      # Some tests build lock projects offline.
+      - run: cargo fetch --locked
+      - run: cargo xtask test --long --partition ${{ matrix.part }}/${{ strategy.job-total }}
