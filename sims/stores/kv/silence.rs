@@ -10,8 +10,10 @@ use fencepost_model::{Mono, Span};
 use std::cell::Cell;
 use std::sync::Arc;
 
-/// The sum of the leases of unanswered acquires in a row after which a server has to answer a read first.
-const MOST_LEASES: Span = Span::from_secs(400);
+/// The lease up to which clean-ups end soon enough by themselves.
+const SHORT_LEASE: Span = Span::from_secs(10);
+/// If the leases of unanswered acquires in a row exceed short ones by this sum, the server has to answer a read first.
+const MOST_LEASES: Span = Span::from_secs(160);
 /// The number of such acquires that are sent however long their leases are.
 const LEAST_ACQUIRES: u64 = 3;
 
@@ -26,7 +28,8 @@ impl Silence {
 
     #[inline]
     pub fn is_long(&self, lease: Span) -> bool {
-        self.0.get() >= LEAST_ACQUIRES && lease.saturating_mul(self.0.get()) >= MOST_LEASES
+        self.0.get() >= LEAST_ACQUIRES
+            && lease.saturating_sub(SHORT_LEASE).saturating_mul(self.0.get()) >= MOST_LEASES
     }
 
     /// Whether a read, which needs no clean-up, gets no answer either.
