@@ -25,7 +25,7 @@ fn project(variants: &str, fault: &str) -> TempProject {
 }
 
 /// Runs the grid, and returns each cell by variant: its verdict or else its harms, with `*` if only the search found one.
-fn cells(project: &TempProject, args: &str) -> BTreeMap<String, String> {
+pub(super) fn cells(project: &TempProject, args: &str) -> BTreeMap<String, String> {
     let output = project.run(&format!("run {args} --grid --ask --no-store --format json"));
     let line = output.stdout.lines().find(|line| line.contains("\"event\":\"grid\"")).expect(&output.stderr);
     let grid: Value = serde_json::from_str(line).unwrap();

@@ -3,6 +3,7 @@
 mod detection_cost;
 mod grid;
 mod margins;
+mod own_numbers;
 mod regressions;
 mod shrink;
 mod strategies;

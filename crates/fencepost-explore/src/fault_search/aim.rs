@@ -1,7 +1,7 @@
 //! Turns an aimed attempt into a plan.
 
 use super::attempt::{Cast, Moment, Shot, Sizes, Speed, Work};
-use super::faults::{Faults, RangedFault, duration, is_movable, origin, resize};
+use super::faults::{Faults, RangedFault, WrittenFault, duration, is_movable, origin, resize};
 use super::moments::{Moments, first_grant};
 use super::stage::{Stage, keep_owners};
 use crate::search::{SearchFindings, SearchTarget, names_any_client};
@@ -97,8 +97,15 @@ impl Aim {
         let awaited = plan.faults.iter().filter_map(awaited_number).max();
         for (index, moment) in shot.strikes.iter().filter(|_| shot.cast != Cast::Whole) {
             let mut fault = sized(&self.faults.movable[*index]);
-            let earlier = plan.faults.iter().filter(|other| origin(other) == origin(&fault)).count();
-            if earlier < self.faults.written.get(origin(&fault)).map_or(1, |(_, most)| *most) {
+            let same = || plan.faults.iter().filter(|other| origin(other) == origin(&fault));
+            let (earlier, on_target) =
+                (same().count(), same().filter(|it| it.what.target() == fault.what.target()).count());
+            let fits = |written: &WrittenFault| {
+                let is_apart = matches!(moment, Moment::Tenure(_))
+                    || written.gap.saturating_mul(on_target as u64) <= target.lease();
+                earlier < written.most && is_apart
+            };
+            if self.faults.written.get(origin(&fault)).map_or(earlier == 0, fits) {
                 fault.name = format!("{}.{}", origin(&fault), earlier + 1);
                 fault.place = match fault.what {
                     Fault::Message { .. } => Placement::WithMessage,
@@ -107,9 +114,8 @@ impl Aim {
                 plan.faults.push(fault);
             }
         }
-        let hands_over = shot.strikes.iter().any(|(_, moment)| matches!(moment, Moment::InHandOver(_)));
-        let tenures =
-            shot.tenure.max(1 + u32::from(hands_over)).max(awaited.unwrap_or(0).min(AWAITED_TENURES));
+        let tenures = shot.strikes.iter().map(|(_, moment)| moment.tenures()).fold(shot.tenure, u32::max);
+        let tenures = tenures.max(awaited.unwrap_or(0).min(AWAITED_TENURES));
         match shot.cast {
             Cast::Duel | Cast::GivingUp(_) => self.stage.duel(&mut plan, tenures),
             Cast::Crowd => self.stage.crowd(&mut plan, tenures),

@@ -47,6 +47,10 @@ pub(super) enum Cast {
 pub(super) enum Moment {
     /// A step of a tenure, by its index.
     Step(usize),
+    /// The beginning of the tenure with this number.
+    Tenure(u32),
+    /// Just before the slowest write would arrive.
+    WriteArrives,
     /// After this share of the work.
     InWork(u64),
     /// So early that this share of the fault is over when the work ends.
@@ -102,6 +106,17 @@ pub(super) enum Sizes {
         mild: u64,
         harsh: u64,
     },
+}
+
+impl Moment {
+    /// The number of tenures that have to begin for this moment to come.
+    pub fn tenures(self) -> u32 {
+        match self {
+            Moment::Tenure(number) => number,
+            Moment::InHandOver(_) => 2,
+            _ => 1,
+        }
+    }
 }
 
 impl Sizes {

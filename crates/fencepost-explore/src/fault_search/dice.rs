@@ -3,10 +3,12 @@
 use super::aim::{Aim, retransmissions};
 use super::attempt::{Cast, EXCHANGES, Moment, SHARES, Shot, Size, Speed, Work};
 use super::moments::{BEFORE_WORK, GRANT, MESSAGES, WRITE};
-use fencepost_model::{Cause, DrawKey, DrawPurpose, FaultImpact, Origin};
+use fencepost_model::{Cause, DrawKey, DrawPurpose, FaultImpact, Origin, Span};
 
 /// The maximum number of faults that strike together.
 pub(super) const MAX_BURST: usize = 5;
+/// The number of tenures in a row that a repeated fault strikes.
+const SERIES: u32 = 3;
 
 pub(super) struct Dice<'a> {
     aim: &'a Aim,
@@ -75,8 +77,9 @@ impl<'a> Dice<'a> {
         shots
     }
 
-    /// A burst on several targets at the grant, and a silence that ends just after each retransmission of the write.
-    pub fn special_forms(&mut self) -> Vec<Shot> {
+    /// A burst on several targets, a fault in each of several tenures, a pause after which the lease ends in the work,
+    /// and a silence that ends just after each retransmission of the write.
+    pub fn special_forms(&mut self, lease: Span) -> Vec<Shot> {
         let Aim { faults, stage, .. } = self.aim;
         let mut all = Vec::new();
         for group in &faults.groups {
@@ -86,8 +89,19 @@ impl<'a> Dice<'a> {
                     [Speed::Drawn, Speed::Uneven]
                         .map(|speed| (burst.clone().collect(), Size::Harshest, speed)),
                 );
+                let series =
+                    group.iter().cycle().zip(1..=SERIES).map(|(fault, nth)| (*fault, Moment::Tenure(nth)));
+                all.extend(
+                    [Size::Harshest, Size::Mildest]
+                        .map(|size| (series.clone().collect(), size, Speed::Drawn)),
+                );
             }
-            if faults.movable[group[0]].harsh.what.facts().impact == FaultImpact::Silence {
+            let impact = faults.movable[group[0]].harsh.what.facts().impact;
+            if impact == FaultImpact::Stop {
+                let before_deadline = lease.saturating_sub(Span(stage.written.workload.hold.max().0 / 4));
+                all.push((vec![(group[0], Moment::Step(GRANT))], Size::Near(before_deadline), Speed::Drawn));
+            }
+            if impact == FaultImpact::Silence {
                 let times = retransmissions(&stage.written).take_while(|time| *time < stage.takeover).skip(1);
                 all.extend(times.map(|time| {
                     (vec![(group[0], Moment::Outlasting(time))], Size::Near(time), Speed::Fastest)
@@ -110,7 +124,7 @@ impl<'a> Dice<'a> {
 
     /// Runs without movable faults in which the rival's patience ends during the hand-over, if the work can outlast it.
     pub fn giving_up(&mut self) -> Vec<Shot> {
-        let written = &self.aim.stage.written.workload;
+        let stage = &self.aim.stage;
         let (size, work, speed) = (Size::Harshest, Work::Longest, Speed::Fastest);
         let shot = |cast| Shot {
             cast,
@@ -124,7 +138,7 @@ impl<'a> Dice<'a> {
         };
         [1, 3]
             .into_iter()
-            .filter(|_| written.hold.max() > written.patience)
+            .filter(|_| stage.may_give_up(stage.written.workload.hold.max()))
             .map(Cast::GivingUp)
             .map(shot)
             .collect()

@@ -24,13 +24,21 @@ pub(super) struct RangedFault {
     pub range: (u64, u64),
 }
 
+pub(super) struct WrittenFault {
+    pub kind: FaultKind,
+    /// Its largest number in one run.
+    pub most: usize,
+    /// The shortest time between two of them. One target is struck only as often in a tenure as that fits into a lease.
+    pub gap: Span,
+}
+
 #[derive(Default)]
 pub(super) struct Faults {
     pub movable: Vec<RangedFault>,
     /// The indices of the movable faults that differ only in their targets.
     pub groups: Vec<Vec<usize>>,
-    /// For each `[[fault]]` that has a target in this lock: its kind, and its largest number in one run.
-    pub written: BTreeMap<String, (FaultKind, usize)>,
+    /// Each `[[fault]]` that has a target in this lock, by its number.
+    pub written: BTreeMap<String, WrittenFault>,
 }
 
 impl Faults {
@@ -39,10 +47,15 @@ impl Faults {
         for seed in 0..SEEDS {
             let extremes = series.extreme_faults(seed);
             for same in series.draw(seed).faults.chunk_by(|one, next| origin(one) == origin(next)) {
+                let gaps = same.windows(2).filter_map(|pair| match (&pair[0].place, &pair[1].place) {
+                    (Placement::At(one), Placement::At(next)) => Some(next.saturating_sub(*one)),
+                    _ => None,
+                });
+                let (most, gap) = (same.len(), gaps.min().unwrap_or(Span::LONGEST));
                 for fault in same.iter().filter(|fault| !fault.what.lacks_target()).take(TARGETS) {
-                    let (_, most) =
-                        faults.written.entry(origin(fault).to_owned()).or_insert((fault.what.kind(), 0));
-                    *most = same.len().max(*most);
+                    let new = WrittenFault { kind: fault.what.kind(), most, gap };
+                    let known = faults.written.entry(origin(fault).to_owned()).or_insert(new);
+                    (known.most, known.gap) = (known.most.max(most), known.gap.min(gap));
                     if is_movable(fault) {
                         faults.add(RangedFault::of(fault, &extremes));
                     }
@@ -71,7 +84,7 @@ impl Faults {
 
     /// The largest number of movable faults in one run.
     pub fn most(&self) -> usize {
-        self.written.iter().filter(|(name, _)| self.can_move(name)).map(|(_, (_, most))| most).sum()
+        self.written.iter().filter(|(name, _)| self.can_move(name)).map(|(_, written)| written.most).sum()
     }
 }
 

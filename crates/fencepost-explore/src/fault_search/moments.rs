@@ -97,6 +97,13 @@ impl Moments {
         let in_work = |time: u64| (after(TriggerEvent::Acquired, Span(time)), 1);
         let (mut place, per_tenure) = match moment {
             Moment::Step(index) => self.steps[index % self.steps.len()].clone(),
+            Moment::Tenure(nth) => (
+                Placement::On(Trigger { event: TriggerEvent::Acquired, owner: None, nth, after: Span::ZERO }),
+                0,
+            ),
+            Moment::WriteArrives => {
+                (after(TriggerEvent::WriteSent, plan.network.latency.max().saturating_sub(Span(1_000))), 1)
+            }
             Moment::InWork(share) => in_work(share_of(work.0, share)),
             Moment::AcrossEnd(share) => in_work(work.0 - share_of(lasts.min(work).0, share)),
             Moment::Outlasting(time) if lasts <= time => self.steps[WRITE].clone(),

@@ -208,7 +208,7 @@ impl<'a> Plans<'a> {
         self.aim
             .iter()
             .flat_map(|aim| &aim.faults.written)
-            .map(|(name, (kind, _))| (name.as_str(), kind.word()))
+            .map(|(name, written)| (name.as_str(), written.kind.word()))
     }
 
     /// The faults of a run after which a rival was still there, and the empty name if there was any rival.

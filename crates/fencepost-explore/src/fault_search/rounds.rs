@@ -51,7 +51,7 @@ impl Round {
         Round {
             attempts: (0..count).map(shot).map(Attempt::Aimed).collect(),
             least,
-            floor: least.div_ceil(4),
+            floor: least.min(CROWDS.0).max(least / 4),
             steps: steps * luck,
             spare: steps,
         }
@@ -72,22 +72,26 @@ impl Round {
 /// that the messages of a call take.
 fn luck(aim: &Aim, target: &SearchTarget<'_>) -> u64 {
     let written = &aim.stage.written;
-    let owners: u64 = written.clients.iter().map(|client| client.owners.len() as u64).sum();
-    owners.saturating_sub(2).clamp(1, 6)
+    aim.stage.owners().saturating_sub(2).clamp(1, 6)
         * (exchange(written).0.saturating_mul(16) / target.lease().0.max(1)).clamp(1, 6)
 }
 
 /// The rounds that every search makes.
 pub(super) fn opening(aim: &Aim, target: &SearchTarget<'_>) -> Vec<Round> {
     let mut dice = Dice::new(aim, 0);
-    let shots = [dice.each_moment(), dice.special_forms(), dice.giving_up()].concat();
+    let shots = [dice.each_moment(), dice.special_forms(target.lease()), dice.giving_up()].concat();
     let each = shots.into_iter().map(|shot| Attempt::Aimed(aim.at_holder(target, shot))).collect();
     let duels = Round::drawn(aim, target, DUELS, |_| dice.shot(Cast::Duel));
     let crowds = Round::drawn(aim, target, CROWDS, |nth| {
         let shot =
             dice.shot(if nth % 2 == 0 && !aim.faults.written.is_empty() { Cast::Whole } else { Cast::Crowd });
-        let works = [Work::Longest, Work::Drawn, Work::Shortest];
-        works.get(nth).map_or(shot.clone(), |work| Shot { work: *work, size: Size::Harshest, ..shot })
+        let corners = [
+            (Size::Harshest, Work::Longest),
+            (Size::Harshest, Work::Drawn),
+            (Size::Harshest, Work::Shortest),
+            (Size::Mildest, Work::Longest),
+        ];
+        corners.get(nth).map_or(shot.clone(), |&(size, work)| Shot { size, work, ..shot })
     });
     // An answer that a fault holds up leaves less of the lease for the work. A fault at the holder cannot do that.
     let delays_answers = aim.faults.movable.iter().any(|fault| {
@@ -114,9 +118,16 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], e
     let shots: Vec<&Shot> = shots.collect();
     let Some(first) = shots.first() else { return Round::all(Vec::new()) };
     let mut dice = Dice::new(aim, first.seed + 1);
-    Round::drawn(aim, target, effort, |_| {
+    Round::drawn(aim, target, effort, |nth| {
         let lead = dice.one(&shots);
-        dice.varied(lead)
+        let shot = dice.varied(lead);
+        // Damage may need a third client, and a fault that ends while the first holder still works.
+        let is_crowded = effort == TOWARDS_DAMAGE && nth % 4 == 3;
+        if is_crowded {
+            Shot { cast: Cast::Crowd, size: dice.one(&[Size::Mildest, shot.size]), ..shot }
+        } else {
+            shot
+        }
     })
 }
 
@@ -137,7 +148,7 @@ pub(super) fn repeated(aim: &Aim, lead: &Attempt) -> Round {
     Round::all(shots.map(Attempt::Aimed).collect())
 }
 
-/// A failing attempt with the smallest fault, and with those that end just past each time-out.
+/// A failing attempt with the smallest fault, with those that end just past each time-out, and with the latest start.
 pub(super) fn smaller(aim: &Aim, lead: &Attempt, sizes: Sizes) -> Round {
     let (Attempt::Aimed(lead), Sizes::Between { mild, harsh }) = (lead, sizes) else {
         return Round::all(Vec::new());
@@ -148,5 +159,10 @@ pub(super) fn smaller(aim: &Aim, lead: &Attempt, sizes: Sizes) -> Round {
         let (speed, seed) = (if nth <= 2 { Speed::Uneven } else { Speed::Fastest }, lead.seed + nth);
         [Shot { size, ..lead.clone() }, Shot { size, speed, seed, ..lead.clone() }]
     };
-    Round::all(sizes.zip(1..).flat_map(with_other_luck).map(Attempt::Aimed).collect())
+    let in_flight = |(speed, nth)| {
+        let strikes = lead.strikes.iter().map(|(fault, _)| (*fault, Moment::WriteArrives)).collect();
+        Shot { strikes, size: Size::Harshest, speed, seed: lead.seed + nth, ..lead.clone() }
+    };
+    let late = [Speed::Slowest, Speed::Slowest, Speed::Fastest].into_iter().zip(0..).map(in_flight);
+    Round::all(sizes.zip(1..).flat_map(with_other_luck).chain(late).map(Attempt::Aimed).collect())
 }

@@ -78,6 +78,16 @@ impl Stage {
         plan.network.latency == Speed::Slowest.of(written) && *written != Speed::Uneven.of(written)
     }
 
+    /// The number of the scenario's owners, up to those of a crowd.
+    pub fn owners(&self) -> u64 {
+        self.written.clients.iter().map(|client| client.owners.len()).sum::<usize>().min(CROWD) as u64
+    }
+
+    /// Whether the scenario's patience can end while all others take their turns of this length.
+    pub fn may_give_up(&self, turn: Span) -> bool {
+        turn.saturating_mul(self.owners() - 1) > self.written.workload.patience
+    }
+
     fn length(&self, plan: &Plan, tenures: u32) -> Span {
         let work = &plan.workload;
         let tenure = (work.hold.max() + exchange(plan)).saturating_mul(work.takes as u64) + work.think.max();

@@ -91,7 +91,7 @@ pub(super) fn duel(
 }
 
 /// Runs a duel with a patience that ends this many messages before the rival would get the lock. It makes no run if the
-/// scenario's clients wait longer than that.
+/// scenario's clients never give up.
 pub(super) fn giving_up(
     target: &SearchTarget<'_>,
     stage: &Stage,
@@ -103,7 +103,7 @@ pub(super) fn giving_up(
         target.measured(&Arc::new(duel), true)?.measures.and_then(|it| Some(it.grants.get(1)?.took_us));
     let early = plan.network.latency.min().saturating_mul(messages);
     let patience = Span::from_micros(waited.unwrap_or(0)).saturating_sub(early);
-    if patience < plan.workload.patience {
+    if !stage.may_give_up(patience) {
         return Ok(Trial::new());
     }
     plan.workload.patience = patience;
@@ -127,7 +127,8 @@ pub(super) fn has_rival(
         measures.grants.iter().any(|grant| grant.at_us >= holder.at_us && grant.owner != holder.owner);
     let waits =
         |turns: u32| !rival_left(run) && measures.grants.len() < turns as usize * measures.owners as usize;
-    let stayed = plan.workload.per_owner.is_none_or(waits)
+    let stayed = measures.owners > 1
+        && plan.workload.per_owner.is_none_or(waits)
         && Span::from_micros(measures.until_us) >= at + stage.takeover;
     (took_over || stayed) && run.judgement.seen.iter().any(|event| event == "contention")
 }

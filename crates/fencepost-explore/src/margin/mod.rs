@@ -21,7 +21,7 @@ pub use threshold::{PropertyThreshold, ThresholdPattern};
 use crate::fault_search::{FaultSearch, amount};
 use crate::search::SearchTarget;
 use fencepost_sweep::{StopFlag, threads};
-use threshold::find_threshold;
+use threshold::{find_threshold, with_names};
 
 #[derive(Clone, Debug)]
 pub struct MarginOptions {
@@ -106,7 +106,7 @@ pub fn margin(
         thresholds.push(PropertyThreshold {
             property,
             shape,
-            failing_run,
+            failing_run: failing_run.map(|run| with_names(target, property, run)),
             formula: formula(target, axis, property),
         });
         let (value, measured) = (options.to, of_grid + thresholds.len());

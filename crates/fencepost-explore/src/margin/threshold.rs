@@ -1,7 +1,11 @@
 //! Finds the values at which a lock changes from safe to broken.
 
 use super::{ClaimedTolerance, FailingRun};
-use crate::fault_search::{Edge, FaultSearch, between};
+use crate::fault_search::{Edge, FaultSearch, between, broken_in};
+use crate::search::SearchTarget;
+use fencepost_model::{FaultParameter, Placement, Target};
+use fencepost_sim::FaultOutcome;
+use std::sync::Arc;
 
 /// The values of a fault size or setting at which one property starts to break.
 #[derive(Clone, Debug)]
@@ -80,4 +84,31 @@ pub(super) fn find_threshold(
         ),
     };
     Ok((pattern, failing.and_then(|mut hit| hit.broken.remove(property))))
+}
+
+/// The same failure with the client's name in place of `holder`, which is how readers of the JSON result know it.
+pub(super) fn with_names(target: &SearchTarget<'_>, property: &str, mut failing: FailingRun) -> FailingRun {
+    let target = target.with_settings(failing.plan.variant.settings.clone());
+    let is_at_holder =
+        matches!(&failing.plan.faults[..], [only] if only.what.target() == Some(&Target::Holder));
+    let run = is_at_holder.then(|| target.run(&failing.plan, false).ok()).flatten();
+    let Some(FaultOutcome::Fired { target: name, .. }) = run.and_then(|mut run| run.fault_outcomes.pop())
+    else {
+        return failing;
+    };
+    let mut plan = (*failing.plan).clone();
+    if let Some(FaultParameter::Who(who)) = plan.faults[0].what.parameter_mut("who") {
+        *who = Target::Named(name.to_string());
+    }
+    let mut plans = vec![plan.clone()];
+    if let Placement::AtPoint(point) = &mut plan.faults[0].place {
+        (point.who, point.nth) = (Some(name.to_string()), 1);
+        plans.push(plan);
+    }
+    for plan in plans.into_iter().map(Arc::new) {
+        let again =
+            target.run(&plan, false).ok().and_then(|run| broken_in(&target, &plan, &run).remove(property));
+        failing = again.unwrap_or(failing);
+    }
+    failing
 }

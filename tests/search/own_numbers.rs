@@ -1,0 +1,78 @@
+//! Tests that the search takes its times from the lock and the work, and vouches only for what it has reached.
+
+use super::grid::cells;
+use crate::support::{TempProject, parse_scenario, run_plan};
+
+fn project(text: &str) -> TempProject {
+    let project = TempProject::new();
+    project.write("s.toml", format!("format = 3\ntitle = 'A test'\nseeds = 2\n{text}"));
+    project
+}
+
+fn pause(lease: &str, work: &str, size: &str) -> String {
+    format!(
+        "locks = ['redis']\nsettings = {{ ttl = '{lease}', retry-min = '100ms', retry-max = '200ms' }}\n\
+         workload.hold = {{ min = '1s', max = '{work}' }}\n[[fault]]\nat = '1s'\npause = {{ who = 'holder', hold = '{size}' }}\n"
+    )
+}
+
+#[test]
+fn a_lease_may_outlast_the_patience_and_the_length_of_the_file() {
+    for (lease, work, safe, harmful) in [("30s", "20s", "9500ms", "10500ms"), ("10m", "20s", "560s", "600s")]
+    {
+        let cell = |size| cells(&project(&pause(lease, work, size)), "s.toml").remove("redis").unwrap();
+        assert_eq!([cell(safe), cell(harmful)], ["held", "data* exclusion*"], "{lease}");
+    }
+}
+
+#[test]
+fn a_story_of_the_search_repeats_as_a_file() {
+    let project = project(&pause("30s", "20s", "11s"));
+    project.run("shrink s.toml/redis@data --out small.toml").expect(0, &[]);
+    project.run("run small.toml").expect(1, &["no-lost-update"]);
+    project.run("margin s.toml --axis pause.hold --steps 1 --resolution 1s").expect(0, &["breaks from 10s"]);
+    project
+        .run("run .fencepost/margin/s-redis-pause-hold-no-lost-update.toml")
+        .expect(1, &["no-lost-update"]);
+}
+
+#[test]
+fn a_named_client_dies_between_charge_and_write_under_any_file_name() {
+    for (name, client, provider, cell) in
+        [("z", "c1", "none", "data*"), ("a", "c3", "none", "data*"), ("z", "c1", "once-per-key", "held")]
+    {
+        let project = project(&format!(
+            "length = '3s'\nclients.count = 3\n[variant.redis]\nsettings.ttl = '1s'\nprovider = '{provider}'\n\
+             [[fault]]\nat = '0s'\npower-cut = {{ who = '{client}', restart-after = '2s' }}"
+        ));
+        project.write(&format!("{name}.toml"), project.read("s.toml"));
+        assert_eq!(cells(&project, &format!("{name}.toml"))["redis"], cell, "{client}");
+    }
+}
+
+#[test]
+fn without_a_rival_nothing_is_called_safe() {
+    let alone = project(&format!("clients.count = 1\n{}", pause("3s", "1s", "9s")));
+    alone.run("margin s.toml --axis pause.hold --steps 1").expect(2, &["no rival waited"]);
+    let at_turn = |nth| {
+        let text = pause("3s", "1s", "100ms")
+            .replace("at = '1s'", &format!("on = {{ event = 'acquired', nth = {nth} }}"));
+        project(&format!("clients.count = 2\nworkload.per-owner = 1\n{text}")).run("run s.toml --grid --ask")
+    };
+    at_turn(1).expect(0, &["held"]);
+    at_turn(2).expect(2, &["never struck while a"]);
+}
+
+#[test]
+fn the_clean_ups_for_a_silent_server_do_not_pile_up() {
+    for lock in ["redis", "redlock"] {
+        let steps = |seconds: u64| {
+            let text = format!(
+                "title = 'Silent'\nlength = '{seconds}s'\nlocks = ['{lock}']\nsettings.ttl = '2m'\nclients.count = 1\n\
+                 [[fault]]\nat = '0s'\npartition = {{ who = 'c1', hold = '{seconds}s' }}"
+            );
+            run_plan(&parse_scenario("silent", &text).plan(lock, 0)).steps
+        };
+        assert!(steps(200) < 4 * steps(50), "{lock}");
+    }
+}
