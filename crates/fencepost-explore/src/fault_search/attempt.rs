@@ -55,6 +55,8 @@ pub(super) enum Moment {
     InWork(u64),
     /// So early that this share of the fault is over when the work ends.
     AcrossEnd(u64),
+    /// The same for the first renewal, if there is one.
+    AcrossRenewal(u64),
     /// So early that the fault ends this long after the work.
     Outlasting(Span),
     /// This many messages after the first release, while the lock passes to a client that has waited.

@@ -219,6 +219,7 @@ impl<'a> Dice<'a> {
             8 | 9 => self.before_holding(),
             4 => Moment::Step(self.index(self.aim.moments.count())),
             5 => Moment::InWork(self.below(SHARES)),
+            6 if self.thrown.is_multiple_of(2) => Moment::AcrossRenewal(self.below(SHARES)),
             6 => Moment::AcrossEnd(self.below(SHARES)),
             _ => Moment::InExchange(self.index(EXCHANGES.len()), self.below(SHARES)),
         }

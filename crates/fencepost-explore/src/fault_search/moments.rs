@@ -24,6 +24,7 @@ pub(super) struct Moments {
     pub decisive: usize,
     /// The times from the grant to the first renewals and the deadline, as far as the work can end there.
     pub timers: Vec<Span>,
+    first_renewal: Option<Span>,
 }
 
 impl Moments {
@@ -78,6 +79,7 @@ impl Moments {
         Moments {
             steps,
             decisive,
+            first_renewal: renewals.iter().copied().find(|time| *time > Span::ZERO),
             timers: renewals.into_iter().filter(can_end).take(2).chain(deadline).collect(),
         }
     }
@@ -106,6 +108,10 @@ impl Moments {
             }
             Moment::InWork(share) => in_work(share_of(work.0, share)),
             Moment::AcrossEnd(share) => in_work(work.0 - share_of(lasts.min(work).0, share)),
+            Moment::AcrossRenewal(share) => {
+                let renewal = self.first_renewal.unwrap_or(work).min(work);
+                in_work(renewal.0 - share_of(lasts.min(renewal).0, share))
+            }
             Moment::Outlasting(time) if lasts <= time => self.steps[WRITE].clone(),
             Moment::Outlasting(time) => {
                 let begins = plan.network.latency.max().saturating_mul(BEFORE_WORK) + Span(1_000);

@@ -134,7 +134,7 @@ impl<'a> Plans<'a> {
     pub fn rounds(&self, sizes: Sizes, lead: Option<&Attempt>, is_at_edge: bool) -> Vec<Round> {
         let mut all = vec![Round::all(Vec::from_iter(lead.cloned()))];
         if let Some((aim, lead)) = self.aim.as_ref().zip(lead).filter(|_| is_at_edge) {
-            all.push(rounds::repeated(aim, lead));
+            all.extend([rounds::repeated(aim, lead), rounds::shifted(lead)]);
             if self.varied.is_some_and(|kind| kind.facts().impact == FaultImpact::Silence) || self.needs_luck
             {
                 all.push(rounds::smaller(aim, lead, sizes));

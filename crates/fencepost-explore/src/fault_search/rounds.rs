@@ -1,7 +1,7 @@
 //! Chooses the attempts of a search. Simple ones come first, so that the first failure has a short story.
 
 use super::aim::Aim;
-use super::attempt::{Attempt, Cast, Moment, Shot, Size, Sizes, Speed, Work};
+use super::attempt::{Attempt, Cast, Moment, SHARES, Shot, Size, Sizes, Speed, Work};
 use super::dice::{Dice, MAX_BURST};
 use super::moments::exchange;
 use crate::search::SearchTarget;
@@ -121,8 +121,8 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], e
     Round::drawn(aim, target, effort, |nth| {
         let lead = dice.one(&shots);
         let shot = dice.varied(lead);
-        // Damage may need a third client, and a fault that ends while the first holder still works.
-        let is_crowded = effort == TOWARDS_DAMAGE && nth % 4 == 3;
+        // A rare failure may need a third client, and a fault that ends while the first holder still works.
+        let is_crowded = effort != AROUND_EDGE && nth % 4 == 3;
         if is_crowded {
             Shot { cast: Cast::Crowd, size: dice.one(&[Size::Mildest, shot.size]), ..shot }
         } else {
@@ -140,12 +140,24 @@ pub(super) fn repeated(aim: &Aim, lead: &Attempt) -> Round {
             (0..aim.moments.count().min(MAX_BURST)).map(|step| (fault, Moment::Step(step))).collect(),
         ]
     };
-    let shots = lead.strikes.iter().flat_map(each).map(|strikes| Shot {
-        strikes,
-        size: Size::Harshest,
-        ..lead.clone()
-    });
-    Round::all(shots.map(Attempt::Aimed).collect())
+    let sized = |strikes: Vec<_>| {
+        [Size::Harshest, Size::Share(SHARES * 3 / 5)].map(|size| Shot {
+            strikes: strikes.clone(),
+            size,
+            ..lead.clone()
+        })
+    };
+    Round::all(lead.strikes.iter().flat_map(each).flat_map(sized).map(Attempt::Aimed).collect())
+}
+
+/// A failing attempt in later tenures, where sessions are at another point of their renewal, and ahead of a renewal, so
+/// that its connection has broken by then.
+pub(super) fn shifted(lead: &Attempt) -> Round {
+    let Attempt::Aimed(lead) = lead else { return Round::all(Vec::new()) };
+    let shot = |tenure, speed| Shot { tenure, speed, size: Size::Harshest, ..lead.clone() };
+    let strikes = lead.strikes.iter().map(|(fault, _)| (*fault, Moment::AcrossRenewal(SHARES / 2))).collect();
+    let shots = [shot(2, Speed::Slowest), shot(3, lead.speed), Shot { strikes, ..shot(1, Speed::Slowest) }];
+    Round::all(shots.map(Attempt::Aimed).into())
 }
 
 /// A failing attempt with the smallest fault, with those that end just past each time-out, and with the latest start.
