@@ -89,7 +89,12 @@ impl Property for KeepsRenewing {
 
         // Find the longest fault-free period within the last lease duration. If a renewal fitted into it, the
         // lease should not have been lost.
-        let calm = state.health().longest_calm(state.now(), loss.shortest_lease(state), loss.level.recovery);
+        let held = loss.tenure.belief.since.map_or(Span::LONGEST, |since| state.now().since(since));
+        let calm = state.health().longest_calm(
+            state.now(),
+            loss.shortest_lease(state).min(held),
+            loss.level.recovery,
+        );
         if calm > interval + state.health().clock_error(interval) + state.rules().call_time {
             loss.report(LeaseFlaw::NotRenewed, state, findings);
         }
