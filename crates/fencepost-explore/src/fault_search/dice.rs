@@ -21,7 +21,7 @@ impl<'a> Dice<'a> {
         Dice { aim, key: DrawKey::new(0x9e37_79b9_7f4a_7c15, seed), thrown: 0 }
     }
 
-    fn below(&mut self, bound: u64) -> u64 {
+    pub fn below(&mut self, bound: u64) -> u64 {
         self.thrown += 1;
         self.key.below(
             Cause { purpose: DrawPurpose::Plan, origin: Origin::Plan(0), n: self.thrown },
@@ -47,7 +47,8 @@ impl<'a> Dice<'a> {
         let harshest = |step, work, speed| (Moment::Step(step), Size::Harshest, work, speed);
         let mut corners = vec![(Moment::InWork(SHARES / 2), Size::Harshest, Work::Longest, Speed::Drawn)];
         for step in 0..moments.decisive {
-            corners.extend([Speed::Drawn, Speed::Slowest].map(|speed| harshest(step, Work::Longest, speed)));
+            corners
+                .extend([Speed::Fastest, Speed::Slowest].map(|speed| harshest(step, Work::Longest, speed)));
             corners.push((Moment::Step(step), Size::Mildest, Work::Longest, Speed::Uneven));
             corners.push(harshest(step, Work::Shortest, Speed::Drawn));
         }

@@ -30,7 +30,7 @@ use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Gate, Span, Verdict};
 use fencepost_sweep::{Harm, StopFlag, each_in_parallel};
 use plans::Plans;
-use rounds::{AROUND_OUTAGE, Round, TOWARDS_DAMAGE};
+use rounds::{AROUND_DISTURBED, AROUND_OUTAGE, Round, TOWARDS_DAMAGE};
 use std::collections::{BTreeMap, BTreeSet};
 use trial::Trial;
 
@@ -64,8 +64,8 @@ pub struct FaultSearch<'a> {
     unjudged: BTreeSet<(Option<u64>, &'static str)>,
     /// The faults of the file after which a rival was still there. The empty name stands for any run with a rival.
     contested: BTreeSet<String>,
-    /// Whether some run has gone differently than one without faults would. Only then are further attempts worth their time.
-    is_disturbed: bool,
+    /// The attempts that went differently than a run without faults would. Without any, further ones are not worth their time.
+    disturbed: BTreeSet<Attempt>,
     /// The longest outage that was near a violation, with its attempt.
     longest_outage: Option<(Span, Attempt)>,
     pub(crate) findings: SearchFindings,
@@ -108,7 +108,7 @@ impl<'a> FaultSearch<'a> {
             lead: None,
             unjudged,
             contested,
-            is_disturbed: false,
+            disturbed: BTreeSet::new(),
             longest_outage: None,
             findings,
         }
@@ -150,6 +150,10 @@ impl<'a> FaultSearch<'a> {
         self.first_hit(Sizes::Written, None, &|_| false)?;
         if let Some((_, lead)) = self.longest_outage.clone().filter(|_| self.findings.breaks.is_empty()) {
             self.play(&self.plans.around(&[&lead], AROUND_OUTAGE), Sizes::Written, None, &|_| true)?;
+        }
+        if self.findings.breaks.is_empty() {
+            let round = self.plans.around(&Vec::from_iter(&self.disturbed), AROUND_DISTURBED).shortened();
+            self.play(&round, Sizes::Written, None, &|_| true)?;
         }
         let hits = self.hits(Sizes::Written);
         let leads: Vec<&Attempt> =
@@ -220,7 +224,7 @@ impl<'a> FaultSearch<'a> {
         for round in self.plans.rounds(sizes, self.lead.as_ref(), breaks.is_some()) {
             let is_settled = sizes == Sizes::Written
                 && self.findings.breaks.iter().any(|it| it.property == NO_LOST_UPDATE);
-            let round = if self.is_disturbed && !is_settled { round } else { round.shortened() };
+            let round = if self.disturbed.is_empty() || is_settled { round.shortened() } else { round };
             if let Some(hit) = self.play(&round, sizes, breaks, wanted)? {
                 return Ok(Some(hit));
             }
@@ -285,7 +289,9 @@ impl<'a> FaultSearch<'a> {
                     broken.entry(property).or_insert(run);
                 }
                 steps += result.steps;
-                self.is_disturbed |= !broken.is_empty() || trial::is_disturbed(&result);
+                if !broken.is_empty() || trial::is_disturbed(&result) {
+                    self.disturbed.insert((*attempt).clone());
+                }
                 let outage = result.judgement.longest_outage;
                 if outage > self.plans.target.lease() + LONG_OUTAGE {
                     self.longest_outage = self.longest_outage.take().max(Some((outage, (*attempt).clone())));

@@ -20,7 +20,7 @@ pub(super) const GRANT: usize = 1;
 pub(super) struct Moments {
     /// The steps of the first tenure, each with the number of its kind in a tenure.
     steps: Vec<(Placement, u32)>,
-    /// The first so many steps decide most: the write, the grant, and a renewal.
+    /// The first so many steps decide most: the write, the grant, a renewal, and the deadline.
     pub decisive: usize,
     /// The times from the grant to the first renewals and the deadline, as far as the work can end there.
     pub timers: Vec<Span>,
@@ -56,6 +56,12 @@ impl Moments {
             renewals = answers.map(|at| at.since(granted).saturating_sub(Span(exchange.0 / 4))).collect();
             steps.extend(renewals.first().map(|time| (after(TriggerEvent::Acquired, *time), 1)));
         }
+        let deadline = times_of(run, |event| matches!(event, ClientEvent::DeadlineReached { .. })).next();
+        let deadline = deadline.map(|at| at.since(granted));
+        // A slower acquire than this run's leaves less time until the deadline.
+        for ahead in [Span::from_micros(1), Span(exchange.0 / 3)] {
+            steps.extend(deadline.map(|time| (after(TriggerEvent::Acquired, time.saturating_sub(ahead)), 1)));
+        }
         let decisive = steps.len();
         let events = [
             TriggerEvent::Granted,
@@ -73,9 +79,8 @@ impl Moments {
         }
         renewals
             .dedup_by(|later, earlier| later.saturating_sub(*earlier) < exchange.min(Span(earlier.0 / 4)));
-        let deadline = times_of(run, |event| matches!(event, ClientEvent::DeadlineReached { .. })).next();
         let can_end = |time: &Span| *time > written.workload.hold.min();
-        let deadline = deadline.map(|at| at.since(granted)).filter(can_end);
+        let deadline = deadline.filter(can_end);
         Moments {
             steps,
             decisive,

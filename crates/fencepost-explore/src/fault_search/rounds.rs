@@ -17,6 +17,7 @@ const CROWDS: Effort = (4, 32, 25_000);
 pub(super) const AROUND_EDGE: Effort = (12, 96, 20_000);
 pub(super) const AROUND_LUCK: Effort = (24, 160, 100_000);
 pub(super) const AROUND_OUTAGE: Effort = (8, 192, 500_000);
+pub(super) const AROUND_DISTURBED: Effort = (0, 256, 150_000);
 pub(super) const TOWARDS_DAMAGE: Effort = (96, 512, 500_000);
 /// The steps after which a quarter of the least attempts is enough. Runs are that long only if the lease dwarfs all luck.
 const MOST_STEPS: u64 = 200_000;
@@ -69,10 +70,12 @@ impl Round {
 }
 
 /// A factor for the weight of chance in a scenario. It grows with the number of rivals, and with the share of the lease
-/// that the messages of a call take.
+/// that the messages of a call take. Sessions double it, because they are renewed at times of their own.
 fn luck(aim: &Aim, target: &SearchTarget<'_>) -> u64 {
     let written = &aim.stage.written;
-    aim.stage.owners().saturating_sub(2).clamp(1, 6)
+    let sessions = if target.variant.features().keep_alive { 2 } else { 1 };
+    sessions
+        * aim.stage.owners().saturating_sub(2).clamp(1, 6)
         * (exchange(written).0.saturating_mul(16) / target.lease().0.max(1)).clamp(1, 6)
 }
 
@@ -121,12 +124,15 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], e
     Round::drawn(aim, target, effort, |nth| {
         let lead = dice.one(&shots);
         let shot = dice.varied(lead);
-        // A rare failure may need a third client, and a fault that ends while the first holder still works.
-        let is_crowded = effort != AROUND_EDGE && nth % 4 == 3;
-        if is_crowded {
-            Shot { cast: Cast::Crowd, size: dice.one(&[Size::Mildest, shot.size]), ..shot }
-        } else {
-            shot
+        // A rare failure may need a third client, unequal work, or a fault that ends at the right moment.
+        let size = Size::Share(dice.below(SHARES));
+        match nth % 8 {
+            _ if effort == AROUND_EDGE => shot,
+            1 | 5 => Shot { size, tenure: 2, ..shot },
+            3 => Shot { cast: Cast::Crowd, size: dice.one(&[Size::Mildest, shot.size]), ..shot },
+            6 => Shot { work: Work::Drawn, tenure: 3, ..shot },
+            7 => Shot { cast: Cast::Crowd, size, ..shot },
+            _ => shot,
         }
     })
 }
