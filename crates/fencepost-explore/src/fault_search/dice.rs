@@ -3,7 +3,7 @@
 use super::aim::{Aim, retransmissions};
 use super::attempt::{Cast, EXCHANGES, Moment, SHARES, Shot, Size, Speed, Work};
 use super::moments::{BEFORE_WORK, GRANT, MESSAGES, WRITE};
-use fencepost_model::{Cause, DrawKey, DrawPurpose, FaultImpact, Origin, Span};
+use fencepost_model::{Cause, DrawKey, DrawPurpose, FaultImpact, Origin, Span, Target};
 
 /// The maximum number of faults that strike together.
 pub(super) const MAX_BURST: usize = 5;
@@ -37,7 +37,7 @@ impl<'a> Dice<'a> {
         all[self.index(all.len())]
     }
 
-    fn seed(&mut self) -> u64 {
+    pub fn seed(&mut self) -> u64 {
         self.below(1_000_000)
     }
 
@@ -101,6 +101,16 @@ impl<'a> Dice<'a> {
             if impact == FaultImpact::Stop {
                 let before_deadline = lease.saturating_sub(Span(stage.written.workload.hold.max().0 / 4));
                 all.push((vec![(group[0], Moment::Step(GRANT))], Size::Near(before_deadline), Speed::Drawn));
+            }
+            if impact == FaultImpact::Silence
+                && faults.movable[group[0]].harsh.what.target() != Some(&Target::Holder)
+            {
+                // A rival's acquire that is retransmitted more than a lease late finds nobody who would undo it.
+                let times =
+                    retransmissions(&stage.written).filter(|time| time.saturating_mul(2) > lease).take(2);
+                for (time, fault) in times.flat_map(|time| [time; 4]).zip(group.iter().cycle()) {
+                    all.push((vec![(*fault, Moment::InWork(SHARES / 2))], Size::Near(time), Speed::Drawn));
+                }
             }
             if impact == FaultImpact::Silence {
                 let times = retransmissions(&stage.written).take_while(|time| *time < stage.takeover).skip(1);

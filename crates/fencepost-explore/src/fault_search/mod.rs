@@ -30,15 +30,12 @@ use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Gate, Span, Verdict};
 use fencepost_sweep::{Harm, StopFlag, each_in_parallel};
 use plans::Plans;
-use rounds::{AROUND_DISTURBED, AROUND_OUTAGE, Round, TOWARDS_DAMAGE};
+use rounds::{AROUND_DISTURBED, AROUND_OUTAGE, AROUND_PROMOTION, Round, TOWARDS_DAMAGE};
 use std::collections::{BTreeMap, BTreeSet};
 use trial::Trial;
 
 /// The number of plans that run side by side. It does not depend on the threads, so that the counts do not.
 const BATCH: usize = 16;
-
-/// The time by which an outage has to exceed the lease to be near a violation.
-const LONG_OUTAGE: Span = Span::from_secs(4);
 
 /// Says whether a violation of this property is looked for.
 pub type Wanted<'a> = &'a (dyn Fn(&str) -> bool + Sync);
@@ -149,7 +146,8 @@ impl<'a> FaultSearch<'a> {
     pub(crate) fn as_written(&mut self) -> Result<Vec<Hit>, String> {
         self.first_hit(Sizes::Written, None, &|_| false)?;
         if let Some((_, lead)) = self.longest_outage.clone().filter(|_| self.findings.breaks.is_empty()) {
-            self.play(&self.plans.around(&[&lead], AROUND_OUTAGE), Sizes::Written, None, &|_| true)?;
+            let effort = if self.plans.target.has_replicas() { AROUND_PROMOTION } else { AROUND_OUTAGE };
+            self.play(&self.plans.around(&[&lead], effort), Sizes::Written, None, &|_| true)?;
         }
         if self.findings.breaks.is_empty() {
             let round = self.plans.around(&Vec::from_iter(&self.disturbed), AROUND_DISTURBED).shortened();
@@ -293,7 +291,7 @@ impl<'a> FaultSearch<'a> {
                     self.disturbed.insert((*attempt).clone());
                 }
                 let outage = result.judgement.longest_outage;
-                if outage > self.plans.target.lease() + LONG_OUTAGE {
+                if trial::may_last_longer(&self.plans.target, &result) {
                     self.longest_outage = self.longest_outage.take().max(Some((outage, (*attempt).clone())));
                 }
                 // The scenario's own runs are not the search's, and are left out if their results are known.

@@ -4,7 +4,7 @@ use super::aim::Aim;
 use super::attempt::{Attempt, Cast, Shot, Size, Sizes, Speed, Work};
 use super::every_step::{EveryStep, PlaceSample};
 use super::faults::{Faults, RangedFault, origin, resize, sizes_in};
-use super::rounds::{self, AROUND_EDGE, AROUND_LUCK, Effort, Round};
+use super::rounds::{self, AROUND_EDGE, AROUND_LUCK, EDGE_OF_PROMOTION, Effort, Round};
 use super::trial::{self, Trial};
 use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};
@@ -139,7 +139,8 @@ impl<'a> Plans<'a> {
             {
                 all.push(rounds::smaller(aim, lead, sizes));
             }
-            all.push(self.around(&[lead], if self.needs_luck { AROUND_LUCK } else { AROUND_EDGE }));
+            let lucky = if self.target.has_replicas() { EDGE_OF_PROMOTION } else { AROUND_LUCK };
+            all.push(self.around(&[lead], if self.needs_luck { lucky } else { AROUND_EDGE }));
         }
         all.extend_from_slice(&self.opening);
         all.push(Round::all((0..self.steps.len()).map(Attempt::Step).collect()));

@@ -17,6 +17,9 @@ const CROWDS: Effort = (4, 32, 25_000);
 pub(super) const AROUND_EDGE: Effort = (12, 96, 20_000);
 pub(super) const AROUND_LUCK: Effort = (24, 160, 100_000);
 pub(super) const AROUND_OUTAGE: Effort = (8, 192, 500_000);
+/// The election of a replica goes wrong in about one of 300 runs, and takes a different time in each.
+pub(super) const AROUND_PROMOTION: Effort = (8, 1_024, 7_000_000);
+pub(super) const EDGE_OF_PROMOTION: Effort = (24, 256, 250_000);
 pub(super) const AROUND_DISTURBED: Effort = (0, 256, 150_000);
 pub(super) const TOWARDS_DAMAGE: Effort = (96, 512, 500_000);
 /// The steps after which a quarter of the least attempts is enough. Runs are that long only if the lease dwarfs all luck.
@@ -53,7 +56,7 @@ impl Round {
             attempts: (0..count).map(shot).map(Attempt::Aimed).collect(),
             least,
             floor: least.min(CROWDS.0).max(least / 4),
-            steps: steps * luck,
+            steps: (steps * luck).min(AROUND_PROMOTION.2),
             spare: steps,
         }
     }
@@ -128,6 +131,17 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], e
         let size = Size::Share(dice.below(SHARES));
         match nth % 8 {
             _ if effort == AROUND_EDGE => shot,
+            // A near miss may lack only luck, such as a split vote.
+            0..6 if [AROUND_OUTAGE, AROUND_PROMOTION, EDGE_OF_PROMOTION, AROUND_DISTURBED]
+                .contains(&effort) =>
+            {
+                let (work, speed) = (
+                    dice.one(&[lead.work, Work::Shortest]),
+                    dice.one(&[lead.speed, Speed::Drawn, Speed::Drawn]),
+                );
+                let cast = if nth % 8 == 0 { lead.cast } else { Cast::Duel };
+                Shot { cast, seed: dice.seed(), size: Size::Harshest, work, speed, ..lead.clone() }
+            }
             1 | 5 => Shot { size, tenure: 2, ..shot },
             3 => Shot { cast: Cast::Crowd, size: dice.one(&[Size::Mildest, shot.size]), ..shot },
             6 => Shot { work: Work::Drawn, tenure: 3, ..shot },

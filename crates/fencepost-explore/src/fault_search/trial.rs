@@ -141,6 +141,13 @@ pub(super) fn is_disturbed(run: &RunResult) -> bool {
     !run.judgement.seen.iter().all(|event| is_usual(event))
 }
 
+/// Whether the outage of a run is near a violation: it is long, or it ended with the promotion of a replica, which can fail.
+pub(super) fn may_last_longer(target: &SearchTarget<'_>, run: &RunResult) -> bool {
+    const LONG: Span = Span::from_secs(4);
+    run.judgement.longest_outage > target.lease() + LONG
+        || target.has_replicas() && run.judgement.seen.iter().any(|it| it == "failover")
+}
+
 fn rival_left(run: &RunResult) -> bool {
     run.measures.as_ref().is_some_and(|it| it.refused + it.gave_up + it.unknown > 0)
 }

@@ -28,8 +28,7 @@ pub(super) fn cell_margin(
         search.vary(kind);
         let mut edge = towards(search, kind, Edge { safe: 0, breaks: size, hit }).ok()?;
         // Staying away is no cure if a replica has to take over meanwhile: its election may fail, again and again.
-        let has_replicas = found.plan.machines.iter().any(|machine| machine.role == "replica");
-        if edge.safe == edge.breaks && kind.facts().size.is_none() && !has_replicas {
+        if edge.safe == edge.breaks && kind.facts().size.is_none() && !target.has_replicas() {
             // A crash may do harm only if its victim is back soon.
             let limit = longest.min(target.plan(0).length.0).max(2 * target.lease().0).max(size);
             edge = towards(search, kind, Edge { safe: limit, ..edge }).ok()?;

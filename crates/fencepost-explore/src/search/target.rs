@@ -120,6 +120,10 @@ impl<'a> SearchTarget<'a> {
         plan
     }
 
+    pub(crate) fn has_replicas(&self) -> bool {
+        self.ruled.machines.iter().any(|machine| machine.role == "replica")
+    }
+
     pub fn claims(&self) -> &[Claim] {
         &self.rules.claims
     }
