@@ -13,7 +13,7 @@ pub fn check(setting: &Setting, answer: &Answer) -> Vec<(Flaw, String)> {
     if answer.worst.is_some_and(|worst| is_ruled_out(setting, worst)) {
         flaws.push((Flaw::FalseAlarm, "arithmetic rules that out".to_owned()));
     }
-    if let Some(safe) = answer.safe_up_to().filter(|_| uses_up_the_lease(setting) && fits(setting)) {
+    if let Some(safe) = answer.safe_up_to().filter(|_| has_margin(setting)) {
         let why = format!("arithmetic gives a margin of {} s", setting.spare());
         if safe > breaks_from(setting) {
             flaws.push((Flaw::MarginTooLarge, why));
@@ -23,6 +23,10 @@ pub fn check(setting: &Setting, answer: &Answer) -> Vec<(Flaw, String)> {
         }
     }
     flaws
+}
+
+pub fn has_margin(setting: &Setting) -> bool {
+    !setting.is_preset() && uses_up_the_lease(setting) && fits(setting)
 }
 
 /// The setting as one of a row of the grid; `None` for a preset that is not such a plain lease.

@@ -18,28 +18,34 @@ use proptest::test_runner::{Config, RngSeed, TestRunner};
 use setting::{Setting, settings};
 use std::collections::{BTreeMap, BTreeSet};
 
+type Check = fn(&Setting, &Answer) -> Vec<(Flaw, String)>;
+
+const CHECKS: [Check; 3] = [arithmetic::check, plain_runs::check, agreement::check];
+
 fn drawn(seed: u64, number: u64) -> Setting {
     let config = Config { rng_seed: RngSeed::Fixed(seed << 32 | number), ..Config::default() };
     settings().new_tree(&mut TestRunner::new(config)).unwrap().current()
 }
 
-fn flaws(setting: &Setting) -> Vec<(Flaw, String)> {
+fn flaws(setting: &Setting, checks: &[Check]) -> Vec<(Flaw, String)> {
     let answer = Answer::of("drawn", &setting.text());
     if let Some(why) = &answer.unclear {
         return vec![(Flaw::Unclear, why.clone())];
     }
-    let checks = [arithmetic::check, plain_runs::check, agreement::check];
     let flaws = checks.iter().flat_map(|check| check(setting, &answer));
     flaws.map(|(flaw, why)| (flaw, format!("{why}; the grid says {answer:?}"))).collect()
 }
 
-fn audit(seed: u64, count: u64) {
+/// Checks the wanted ones of the first `count` settings.
+fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, checks: &[Check]) {
     let seed = env_number("AUDIT_SEED").unwrap_or(seed);
     let numbers =
         Vec::from_iter(env_number("AUDIT_FROM").unwrap_or(0)..env_number("AUDIT_TO").unwrap_or(count));
+    let numbers = Vec::from_iter(numbers.into_iter().filter(|number| is_wanted(&drawn(seed, *number))));
+    assert!(!numbers.is_empty());
     let all = each_in_parallel(&numbers, threads(None), |number| {
         let setting = drawn(seed, *number);
-        let flaws = flaws(&setting);
+        let flaws = flaws(&setting, checks);
         if !flaws.is_empty() {
             let lines = flaws.iter().map(|(flaw, why)| format!("# {seed}/{number} {flaw:?}: {why}\n"));
             println!("{}{}", String::from_iter(lines), setting.text());
@@ -56,13 +62,20 @@ fn audit(seed: u64, count: u64) {
 
 #[test]
 fn the_grid_is_right_for_a_sample_of_drawn_settings() {
-    audit(1, 24);
+    audit(1, 8, |_| true, &CHECKS);
+}
+
+/// A search with times of its own goes wrong here first. The longest leases are left to the long sweep, for their cost.
+#[test]
+fn the_grid_agrees_with_arithmetic_where_the_lease_outlasts_the_patience() {
+    let is_wanted = |it: &Setting| arithmetic::has_margin(it) && it.lease > it.patience && it.lease <= 60.0;
+    audit(1, 400, is_wanted, &[arithmetic::check]);
 }
 
 #[test]
 #[ignore = "needs --long"]
 fn the_grid_is_right_for_a_thousand_drawn_settings() {
-    audit(2, 1_000);
+    audit(2, 1_000, |_| true, &CHECKS);
 }
 
 #[test]

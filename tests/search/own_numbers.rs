@@ -57,7 +57,7 @@ fn without_a_rival_nothing_is_called_safe() {
     let at_turn = |nth| {
         let text = pause("3s", "1s", "100ms")
             .replace("at = '1s'", &format!("on = {{ event = 'acquired', nth = {nth} }}"));
-        project(&format!("clients.count = 2\nworkload.per-owner = 1\n{text}")).run("run s.toml --grid --ask")
+        project(&format!("clients.count = 2\nworkload.per-owner = 1\n{text}")).run("run s.toml --grid")
     };
     at_turn(1).expect(0, &["held"]);
     at_turn(2).expect(2, &["never struck while a"]);
