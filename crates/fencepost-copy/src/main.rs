@@ -36,7 +36,6 @@ fn main() -> ExitCode {
         eprint!("{USAGE}");
         return ExitCode::from(if arguments == ["--help"] { 0 } else { WRONG });
     };
-    rustls::crypto::ring::default_provider().install_default().expect("no other provider is installed");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     match runtime.map_err(Into::into).and_then(|runtime| runtime.block_on(copy(from, to))) {
         Ok(files) => {
