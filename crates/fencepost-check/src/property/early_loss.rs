@@ -89,7 +89,9 @@ impl Property for KeepsRenewing {
 
         // Find the longest fault-free period within the last lease duration. If a renewal fitted into it, the
         // lease should not have been lost.
-        let held = loss.tenure.belief.since.map_or(Span::LONGEST, |since| state.now().since(since));
+        // A lease that ran out could not be renewed before its owner had it.
+        let since = loss.tenure.belief.since.filter(|_| loss.cause != LossCause::Notice);
+        let held = since.map_or(Span::LONGEST, |since| state.now().since(since));
         let calm = state.health().longest_calm(
             state.now(),
             loss.shortest_lease(state).min(held),
