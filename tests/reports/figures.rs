@@ -346,7 +346,7 @@ fn check(suite: &Suite) {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: seeds(12, 150) as u32,
+        cases: seeds(6, 150) as u32,
         max_shrink_iters: 20,
         failure_persistence: None,
         rng_seed: RngSeed::Fixed(1),

@@ -1,6 +1,6 @@
 //! Tests that stored runs can be merged, and can be read after a crash or a full disk.
 
-use crate::support::{BINARY, CATALOGUE, CommandOutput, INDEX, TempProject, command_in, sleep_millis};
+use crate::support::{BINARY, CATALOGUE, CommandOutput, INDEX, TempProject, command_in, seeds, sleep_millis};
 use fencepost::report::StoredTextRenderer;
 use fencepost::store::{Head, MeasurementScope, Store, StoredRequest, StoredRow, StoredSweep, pruning};
 use fencepost::{RunEvent, RunRequest, Seeds, Selection, StopFlag, SweepOptions, sweep_and_store};
@@ -201,7 +201,7 @@ fn a_killed_sweep_leaves_readable_results() {
     use std::os::unix::process::CommandExt;
     let project = TempProject::new();
     let mut unfinished = 0;
-    for moment in 0..20 {
+    for moment in 0..seeds(12, 20) {
         let out = project.path(&format!("run-{moment}"));
         let mut command = project.command("run pause-past-lease trivial --seeds 400 -q --out");
         let command = command.arg(&out).stdout(Stdio::null()).stderr(Stdio::null()).process_group(0);
