@@ -1,6 +1,5 @@
 //! The key `follows`, by which a regression takes its variant from another scenario file.
 
-use crate::section::Section;
 use crate::{Diagnostic, Diagnostics, Variant, toml_text};
 use fencepost_model::Settings;
 use std::ops::Range;
@@ -52,13 +51,5 @@ impl<'a> Follows<'a> {
     pub fn error(&self, path: &str, message: String) -> Diagnostics {
         let (span, label, help) = (self.span.clone(), "not found".to_owned(), HELP.to_owned());
         Diagnostics::one(path, self.text, Diagnostic { code: KEY, span, message, label, help })
-    }
-}
-
-/// Reports an entry that is still in the text, because this crate cannot open the other file.
-pub(crate) fn refuse(top: &Section<'_>, errors: &mut Diagnostics) {
-    if let Some(word) = top.word(KEY, errors) {
-        let help = "it works in a file on disk that no other file follows";
-        errors.add(KEY, word.span, "`follows` cannot be used here", "not followed", help);
     }
 }

@@ -7,8 +7,8 @@ use crate::section::Section;
 use crate::target::{TargetSpec, Targets};
 use crate::unused::{self, Document, RunKeyLines};
 use crate::{
-    Diagnostics, Expectations, Vocabulary, expect, faults, fixed_values, follows, keys, toml_text, variants,
-    workload, world,
+    Diagnostics, Expectations, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants, workload,
+    world,
 };
 use fencepost_model::property_name::{self, FENCING};
 use fencepost_model::{
@@ -177,7 +177,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let found = &mut errors;
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
     let format = top.count("format", found).unwrap_or(1);
-    follows::refuse(&top, found);
+    world::refuse_follows(&top, found);
     let header = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
     let clients = Clients::read(top.section("clients", found), found);

@@ -43,6 +43,14 @@ pub(crate) fn budget(section: Option<Section<'_>>, errors: &mut Diagnostics) -> 
     budget
 }
 
+/// Reports a `follows` that is still in the text, because this crate cannot open the other file.
+pub(crate) fn refuse_follows(top: &Section<'_>, errors: &mut Diagnostics) {
+    if let Some(word) = top.word("follows", errors) {
+        let help = "it works in a file on disk that no other file follows";
+        errors.add("follows", word.span, "`follows` cannot be used here", "not followed", help);
+    }
+}
+
 pub(crate) struct Top {
     pub(crate) title: String,
     pub(crate) about: String,
