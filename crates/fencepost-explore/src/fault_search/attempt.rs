@@ -33,13 +33,13 @@ pub(super) struct Shot {
 /// The clients of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Cast {
-    /// As few as contention needs. Each waits until it gets the lock, and then leaves.
+    /// The fewest clients that can compete. Each waits until it gets the lock, and then leaves.
     Duel,
-    /// Those of the scenario, with its patience, until a lease after the faults.
+    /// The scenario's clients keep their patience, and ask until one lease after the faults.
     Crowd,
-    /// Those of the scenario for its whole length, with the faults at their drawn times.
+    /// The scenario's clients run for its whole length, and the faults strike at their drawn times.
     Whole,
-    /// Those of a duel, but the rival gives up this many messages before it would have got the lock, and asks again.
+    /// A duel whose rival gives up this many messages before it would get the lock, and then asks again.
     GivingUp(u64),
 }
 
@@ -53,11 +53,11 @@ pub(super) enum Moment {
     WriteArrives,
     /// After this share of the work.
     InWork(u64),
-    /// So early that this share of the fault is over when the work ends.
+    /// The fault begins so that this share of it is over when the work ends.
     AcrossEnd(u64),
-    /// The same for the first renewal, if there is one.
+    /// The fault begins so that this share of it is over at the first renewal, if there is one.
     AcrossRenewal(u64),
-    /// So early that the fault ends this long after the work.
+    /// The fault begins so that it ends this long after the work.
     Outlasting(Span),
     /// This many messages after the first release, while the lock passes to a client that has waited.
     InHandOver(u64),
