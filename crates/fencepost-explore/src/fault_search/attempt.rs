@@ -110,6 +110,14 @@ pub(super) enum Sizes {
     },
 }
 
+impl Shot {
+    /// A duel of racing clients in the first tenure, with the harshest faults and the longest work.
+    pub fn duel(strikes: Vec<(usize, Moment)>, speed: Speed, seed: u64) -> Shot {
+        let (cast, size, work) = (Cast::Duel, Size::Harshest, Work::Longest);
+        Shot { cast, strikes, tenure: 1, size, work, speed, races: true, seed }
+    }
+}
+
 impl Moment {
     /// The number of tenures that have to begin for this moment to come.
     pub fn tenures(self) -> u32 {

@@ -63,16 +63,7 @@ impl<'a> Dice<'a> {
             for group in 0..faults.groups.len().max(1) {
                 let strike = faults.groups.get(group).map(|group| (group[nth % group.len()], moment));
                 let (strikes, seed) = (Vec::from_iter(strike), self.seed());
-                shots.push(Shot {
-                    cast: Cast::Duel,
-                    strikes,
-                    tenure: 1,
-                    size,
-                    work,
-                    speed,
-                    races: true,
-                    seed,
-                });
+                shots.push(Shot { size, work, ..Shot::duel(strikes, speed, seed) });
             }
         }
         shots
@@ -119,34 +110,14 @@ impl<'a> Dice<'a> {
                 }));
             }
         }
-        let (cast, work) = (Cast::Duel, Work::Longest);
-        let shot = |(strikes, size, speed)| Shot {
-            cast,
-            strikes,
-            tenure: 1,
-            size,
-            work,
-            speed,
-            races: true,
-            seed: self.seed(),
-        };
+        let shot = |(strikes, size, speed)| Shot { size, ..Shot::duel(strikes, speed, self.seed()) };
         all.into_iter().map(shot).collect()
     }
 
     /// Runs without movable faults in which the rival's patience ends during the hand-over, if the work can outlast it.
     pub fn giving_up(&mut self) -> Vec<Shot> {
         let stage = &self.aim.stage;
-        let (size, work, speed) = (Size::Harshest, Work::Longest, Speed::Fastest);
-        let shot = |cast| Shot {
-            cast,
-            strikes: Vec::new(),
-            tenure: 1,
-            size,
-            work,
-            speed,
-            races: true,
-            seed: self.seed(),
-        };
+        let shot = |cast| Shot { cast, ..Shot::duel(Vec::new(), Speed::Fastest, self.seed()) };
         [1, 3]
             .into_iter()
             .filter(|_| stage.may_give_up(stage.written.workload.hold.max()))

@@ -1,7 +1,7 @@
 //! Prepares the attempts for a question: about the faults of a scenario, or about one fault along an axis.
 
 use super::aim::Aim;
-use super::attempt::{Attempt, Cast, Shot, Size, Sizes, Speed, Work};
+use super::attempt::{Attempt, Cast, Shot, Sizes, Speed};
 use super::every_step::{EveryStep, PlaceSample};
 use super::faults::{Faults, RangedFault, origin, resize, sizes_in};
 use super::rounds::{self, AROUND_EDGE, AROUND_LUCK, EDGE_OF_PROMOTION, Effort, Round};
@@ -111,17 +111,7 @@ impl<'a> Plans<'a> {
         let scenario = self.target.scenario.drawn_as(DRAWN_AS);
         let faults = faults_along(axis, &scenario, &self.target);
         let aim = Aim::of(&self.target, scenario, faults, findings)?;
-        let (size, work, speed) = (Size::Harshest, Work::Longest, Speed::Drawn);
-        let calm = Shot {
-            cast: Cast::Duel,
-            strikes: Vec::new(),
-            tenure: 1,
-            size,
-            work,
-            speed,
-            races: true,
-            seed: 0,
-        };
+        let calm = Shot::duel(Vec::new(), Speed::Drawn, 0);
         let baseline = aim.plan(&self.target, &calm, Sizes::Written, None);
         self.every_step = Some(EveryStep::bounded(&self.target.copy().with_early_tail(), baseline)?);
         self.opening =
