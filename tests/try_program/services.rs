@@ -121,9 +121,9 @@ fn a_race_is_told_from_its_correct_twin() {
 /// Times are left out, because they depend on the versions of the servers and of Python.
 #[test]
 #[ignore = "needs tracing, examples, redis-server, postgres, mariadbd"]
-fn the_story_in_the_readme_is_what_its_command_prints() {
-    let readme = std::fs::read_to_string(Path::new(ROOT).join("README.md")).unwrap();
-    let (_, story) = readme.split_once("```console\n$ fencepost try ").unwrap();
+fn the_story_in_the_guide_is_what_its_command_prints() {
+    let guide = std::fs::read_to_string(Path::new(ROOT).join("docs/try.md")).unwrap();
+    let (_, story) = guide.split_once("```console\n$ fencepost try ").unwrap();
     let (arguments, story) = story.split_once("\n```\n\n```text\n").unwrap();
     let mut command = Project::named("django").command();
     command.args(["try", "--faults", "none"]).args(shlex::split(arguments).unwrap());
