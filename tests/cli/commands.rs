@@ -188,10 +188,7 @@ fn every_documented_command_works() {
     for (path, text) in pages_in(Path::new(ROOT)) {
         all.extend(commands(&text).into_iter().map(|command| (command, path.clone())));
     }
-    assert!(
-        all.iter().any(|(command, _)| command == "cargo run --profile simulator -- run classics"),
-        "{all:?}"
-    );
+    assert!(all.iter().any(|(command, _)| command == "cargo sim run classics"), "{all:?}");
     let (project, mut done, mut wrong) = (sandbox(), BTreeSet::new(), Vec::new());
     for (command, page) in all {
         let checked = match fencepost_arguments(&command) {
