@@ -6,6 +6,7 @@
 mod circles;
 mod finding;
 mod imports;
+mod manual;
 mod pages;
 mod portable;
 mod size;
@@ -37,7 +38,8 @@ pub fn run(root: &Path) -> TaskOutcome {
 }
 
 fn findings(tree: &FileTree) -> Vec<TidyFinding> {
-    let rules = [size::check, unfinished::check, pages::check, portable::check, circles::check];
+    let rules =
+        [size::check, unfinished::check, pages::check, manual::check, portable::check, circles::check];
     let mut findings: Vec<TidyFinding> = rules.iter().flat_map(|rule| rule(tree)).collect();
     findings.sort();
     findings
