@@ -45,8 +45,19 @@ impl Scenario {
     /// Fails if the external lock is invalid. The errors point into a short text that describes it,
     /// not into the file.
     pub fn with_external_lock(
+        self,
+        external: &ExternalLock,
+        vocabulary: &Vocabulary,
+    ) -> Result<Scenario, Diagnostics> {
+        self.with_external_variant(external, None, vocabulary)
+    }
+
+    /// Like [`with_external_lock`](Scenario::with_external_lock). A `preset` takes the place of the lock, and copies no settings.
+    #[doc(hidden)]
+    pub fn with_external_variant(
         mut self,
         external: &ExternalLock,
+        preset: Option<Variant>,
         vocabulary: &Vocabulary,
     ) -> Result<Scenario, Diagnostics> {
         let current = |like: &String| self.variant(like).map_or(LOCKS.current(like), |_| like).to_owned();
@@ -57,12 +68,14 @@ impl Scenario {
         };
         let without_defects = || self.own_variants().iter().filter(|variant| !variant.is_planted()).collect();
         let peers: Vec<&Variant> = like.map_or_else(without_defects, |one| vec![one]);
-        let mut variant = read(external, vocabulary)?;
+        let mut variant = preset.map_or_else(|| read(external, vocabulary), Ok)?;
         if self.variant(&variant.name).is_some() {
             let message = format!("two variants are called {}", words::quote(&external.name));
             return Err(error(external, "two-variants", message, "call the guest something else"));
         }
-        variant.settings = merged(&variant, &peers, external);
+        if variant.preset.is_none() {
+            variant.settings = merged(&variant, &peers, external);
+        }
         variant.own_workload = common_value(&peers, |variant| variant.own_workload.clone());
         variant.commit = common_value(&peers, |variant| variant.commit);
         variant.provider = common_value(&peers, |variant| variant.provider);

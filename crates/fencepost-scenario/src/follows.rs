@@ -1,7 +1,6 @@
 //! The key `follows`, by which a regression takes its variant from another scenario file.
 
-use crate::{Diagnostic, Diagnostics, Variant, toml_text};
-use fencepost_model::Settings;
+use crate::{Diagnostic, Diagnostics, Variant, Vocabulary, toml_text};
 use std::ops::Range;
 
 const KEY: &str = "follows";
@@ -28,21 +27,8 @@ impl<'a> Follows<'a> {
 
     /// The text with the variant in the place of the entry. All other lines keep their numbers.
     pub fn replaced_by(&self, variant: &Variant) -> String {
-        let Variant { name, descriptor, defects, gate, commit, provider, .. } = variant;
-        let defaults = Settings::defaults(descriptor.settings);
-        let settings = variant.settings.iter().filter(|(name, value)| defaults.get(name) != Some(value));
-        let settings = Vec::from_iter(settings.map(|(name, value)| format!("{name} = {}", value.to_toml())));
-        let mut keys = format!(
-            "lock = {:?}, settings = {{ {} }}, defects = {defects:?}",
-            descriptor.name,
-            settings.join(", ")
-        );
-        let gate = (*gate != Variant::with_defaults(name, descriptor).gate).then(|| gate.word());
-        for (key, word) in
-            [("gate", gate), ("commit", Some(commit.word())), ("provider", provider.map(|it| it.word()))]
-        {
-            keys.extend(word.map(|word| format!(", {key} = {word:?}")));
-        }
+        let name = &variant.name;
+        let keys = Variant { preset: None, ..variant.clone() }.keys(&Vocabulary::default()).join(", ");
         let (before, after) = (&self.text[..self.span.start], &self.text[self.span.end..]);
         format!("{before}variant.{name:?} = {{ {keys} }}{after}")
     }

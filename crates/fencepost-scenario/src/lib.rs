@@ -25,6 +25,7 @@
 //! This crate reads no files, clocks or environment variables, and it knows no particular lock.
 
 mod accept;
+mod adjust;
 mod advice;
 mod clients;
 mod compat;
@@ -42,6 +43,7 @@ mod follows;
 mod gc_log;
 pub mod keys;
 mod limits;
+mod named_lock;
 mod pause_list;
 mod preset;
 mod quantiles;
@@ -67,6 +69,7 @@ mod workload;
 mod world;
 
 pub use accept::{ExpectationChange, NewExpectation, accept};
+pub use adjust::Adjustment;
 pub use advice::{
     Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, LeastTolerance, LogSource,
     RequiredTolerance, TimeSample, parse_advice,
@@ -78,6 +81,7 @@ pub use external_lock::ExternalLock;
 pub use fault_text::write_fault;
 pub use follows::Follows;
 pub use gc_log::{GcLog, parse_gc_log};
+pub use named_lock::FENCED;
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use preset::ChosenPreset;
 pub use scenario::{Scenario, Variant, parse};

@@ -27,7 +27,7 @@ impl Limits {
         limits
     }
 
-    fn add(&mut self, alternative: &Alternative) {
+    pub(crate) fn add(&mut self, alternative: &Alternative) {
         for Bound { assumption, limit } in alternative {
             let known = self.smallest.entry(*assumption).or_insert(*limit);
             *known = (*known).min(*limit);

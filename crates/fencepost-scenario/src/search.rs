@@ -3,7 +3,7 @@
 use crate::limits::Limits;
 use crate::world::DrawnAs;
 use crate::{Scenario, Variant, reduce};
-use fencepost_model::{Descriptor, FaultKind, Plan, WorkloadPlan};
+use fencepost_model::{Alternative, Assumption, Descriptor, FaultKind, Plan, WorkloadPlan};
 
 /// The limits that the claims of one variant set for faults.
 pub struct ClaimLimits {
@@ -17,6 +17,28 @@ impl ClaimLimits {
             limits: Limits::of(variant, &variant.settings, workload),
             descriptor: variant.descriptor,
         }
+    }
+
+    /// The limits of one set of assumptions.
+    #[doc(hidden)]
+    pub fn of_alternative(variant: &Variant, alternative: &Alternative) -> ClaimLimits {
+        let mut limits = Limits::default();
+        limits.add(alternative);
+        ClaimLimits { limits, descriptor: variant.descriptor }
+    }
+
+    /// Whether the plan is within these limits as it is.
+    #[doc(hidden)]
+    pub fn contain(&self, plan: &Plan) -> bool {
+        let (mut spread, work) = (plan.clone(), &plan.workload);
+        reduce::spread_groups(&mut spread);
+        let mut reduced = spread.clone();
+        self.apply_to(&mut reduced);
+        let allows = |assumption, time| self.limits.span(assumption).is_none_or(|limit| time <= limit);
+        reduced.faults == spread.faults
+            && (work.obeys_deadline || !self.limits.has(Assumption::OwnerObeysDeadline))
+            && allows(Assumption::WorkWithinLease, work.hold.max())
+            && allows(Assumption::TimelyAnswers, plan.network.latency.max().saturating_mul(2))
     }
 
     /// Reduces or removes faults until the plan is inside every claim of the variant. A file with

@@ -23,14 +23,27 @@ enum Inherited {
     Lock(Box<Variant>),
     /// There are `settings` but no `lock`. They apply to `locks`, and to variants that are named after their lock.
     Settings,
+    /// There are `settings`, and only the locks of `lock-list` can take them.
+    ListSettings,
 }
 
 pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Variants {
     let before = errors.len();
     let shared = top.word("lock-list", errors).and_then(|word| lock_list(&word, vocabulary, errors));
-    let mut found: Vec<(usize, Variant)> =
-        shared.unwrap_or_default().into_iter().map(|variant| (0, variant)).collect();
+    let inherited = inherited(top, vocabulary, errors);
+    let mut found: Vec<(usize, Variant)> = Vec::new();
     let mut invalid: Vec<String> = Vec::new();
+    for variant in shared.unwrap_or_default() {
+        let name = variant.name.clone();
+        let variant = match inherited {
+            // The locks of a list would repeat each other's errors.
+            Inherited::ListSettings if !invalid.is_empty() => None,
+            Inherited::ListSettings => with_shared_settings(variant, top, errors),
+            _ => Some(variant),
+        };
+        invalid.extend(variant.is_none().then_some(name));
+        found.extend(variant.map(|variant| (0, variant)));
+    }
     let mut add = |variant: Option<Variant>, name: Word<'_>, errors: &mut Diagnostics| {
         let Some(variant) = variant else {
             invalid.push(name.text.to_owned());
@@ -43,7 +56,6 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
             found.push((name.span.start, variant));
         }
     };
-    let inherited = inherited(top, vocabulary, errors);
     for word in top.words("locks", errors).unwrap_or_default() {
         let system = lock(&word, vocabulary, errors);
         let variant = system.map(|system| Variant::with_defaults(word.text, system));
@@ -89,6 +101,9 @@ fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostic
         && (has_locks || without_lock.iter().any(|name| vocabulary.system(name).is_some()))
     {
         return Inherited::Settings;
+    }
+    if top.get("lock").is_none() && top.get("lock-list").is_some() {
+        return Inherited::ListSettings;
     }
     let before = errors.len();
     let lock = top.require("lock", errors).and_then(|value| lock_or_preset(None, value, vocabulary, errors));
@@ -178,11 +193,13 @@ fn variant<'a>(
     let mut variant = match (section.get("lock"), inherited, vocabulary.system(name.text)) {
         (Some(value), ..) => lock_or_preset(Some(name.text), value, vocabulary, errors)?,
         (None, Inherited::Invalid, _) => return None,
-        (None, Inherited::Absent, Some(system)) => Variant::with_defaults(name.text, system),
+        (None, Inherited::Absent | Inherited::ListSettings, Some(system)) => {
+            Variant::with_defaults(name.text, system)
+        }
         (None, Inherited::Settings, Some(system)) => {
             with_shared_settings(Variant::with_defaults(name.text, system), top, errors)?
         }
-        (None, Inherited::Absent | Inherited::Settings, None) => {
+        (None, Inherited::Absent | Inherited::Settings | Inherited::ListSettings, None) => {
             return section.require("lock", errors).and(None);
         }
         (None, Inherited::Lock(top), Some(named))

@@ -12,7 +12,10 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     not_modelled: "changes of membership, transfer of leadership, reads from followers",
     libraries: |settings| match RaftSettings::of(settings).lease_entries() {
         Some(_) => &[],
-        None => &["`FencedLock` of Hazelcast's CP subsystem (not open source since 5.5)"],
+        None => &[
+            "`Mutex` of etcd (its revision is the token)",
+            "`FencedLock` of Hazelcast (not open source since 5.5)",
+        ],
     },
     features,
     settings: RaftSettings::SPECS,

@@ -50,7 +50,7 @@ pub(crate) fn keep_within_claims(plan: &mut Plan, limits: &Limits, descriptor: &
 }
 
 /// Replaces a fault on several machines by one for each, because limits apply to each. A partition stays whole.
-fn spread_groups(plan: &mut Plan) {
+pub(crate) fn spread_groups(plan: &mut Plan) {
     let is_spread = |fault: &PlannedFault| {
         matches!(fault.what.target(), Some(Target::Group(_) | Target::Clients))
             && !matches!(fault.what, Fault::Partition { .. } | Fault::Flap { .. })

@@ -65,10 +65,12 @@ pub(crate) fn mark(scenario: &mut Scenario, file: Document<'_>, vocabulary: &Voc
         let locks = file.get(&["locks"]).and_then(|locks| locks.get_ref().as_array());
         locks.is_some_and(|locks| locks.iter().any(|lock| lock.get_ref().as_str() == Some(name)))
     };
+    let is_named_after_lock = |name| !file.has(&["variant", name, "lock"]);
+    let is_for_list = !file.has(&["locks"]) && !file.keys(&["variant"]).any(is_named_after_lock);
     let inherits = |name: &str| match file.has(&["variant", name]) {
         true => !file.has(&["variant", name, "lock"]),
         false if file.has(&["lock"]) => !file.has(&["variant"]),
-        false => is_listed(name),
+        false => is_listed(name) || is_for_list,
     };
     let takes = |variant: &Variant, key: &str| {
         inherits(&variant.name) && !file.has(&["variant", &variant.name, "settings", key])

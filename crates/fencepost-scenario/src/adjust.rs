@@ -1,0 +1,121 @@
+//! Gives any lock a lease, a renewal, a number of servers or tokens, whatever its settings are called.
+//!
+//! Each setting is tried until the data sheet shows the wanted value. A preset is changed only through the options
+//! of its library, so that other settings follow as they do there.
+
+use crate::preset::converted;
+use crate::servers::Servers;
+use crate::{Variant, Vocabulary};
+use fencepost_model::{SettingSpec, SettingValue, Settings, Span};
+
+/// A fact about a lock that a user can ask for.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Adjustment {
+    Lease(Span),
+    Renewal(Span),
+    Servers(u64),
+    Tokens,
+}
+
+impl Adjustment {
+    fn is_true_of(self, variant: &Variant) -> bool {
+        match self {
+            Adjustment::Lease(lease) => variant.lease() == Some(lease),
+            Adjustment::Renewal(interval) => variant.renewal() == Some(interval),
+            Adjustment::Servers(count) => variant.server_count() == count,
+            Adjustment::Tokens => variant.has_tokens(),
+        }
+    }
+
+    /// The values to try in each setting. A library may only have a switch for renewal, or count only the replicas.
+    fn values(self) -> Vec<SettingValue> {
+        match self {
+            Adjustment::Lease(lease) => vec![lease.into()],
+            Adjustment::Renewal(interval) => vec![interval.into(), true.into()],
+            Adjustment::Servers(count) => vec![count.into(), count.saturating_sub(1).into()],
+            Adjustment::Tokens => vec![true.into()],
+        }
+    }
+
+    /// Whether a change leaves alone what this adjustment is not about.
+    fn keeps_the_rest(self, before: &Variant, after: &Variant) -> bool {
+        match self {
+            Adjustment::Lease(_) => before.renewal().is_none() || after.renewal().is_some(),
+            _ => before.lease() == after.lease(),
+        }
+    }
+}
+
+#[doc(hidden)]
+impl Variant {
+    /// The length of the lease as it is configured; `None` if the lock lasts as long as its holder.
+    pub fn lease(&self) -> Option<Span> {
+        match self.features().service_level {
+            Some(level) => level.has_lease().then(|| self.time("ttl").unwrap_or(level.lease)),
+            None => self.time("ttl").filter(|_| self.settings.get("expiry") != Some(&false.into())),
+        }
+    }
+
+    /// The time between two renewals in the background; `None` if the data sheet states none.
+    pub fn renewal(&self) -> Option<Span> {
+        let longest = self.features().service_level?.renewal?;
+        Some(self.time("renew").map_or(longest, |renew| renew.min(longest)))
+    }
+
+    /// The number of servers that keep the lock's data.
+    pub fn server_count(&self) -> u64 {
+        let servers =
+            Servers { descriptor: &self.descriptor, machines: &self.machines(), are_roles_exact: false };
+        servers.data().len() as u64
+    }
+
+    /// This variant with at most one setting or option changed; `None` if no such change has the wanted effect.
+    pub fn adjusted(&self, wanted: Adjustment, vocabulary: &Vocabulary) -> Option<Variant> {
+        if wanted.is_true_of(self) {
+            return Some(self.clone());
+        }
+        let specs: Vec<SettingSpec> = match &self.preset {
+            Some(chosen) => chosen.preset.options.iter().map(|option| option.spec).collect(),
+            None => self.descriptor.settings.to_vec(),
+        };
+        let changes =
+            wanted.values().into_iter().flat_map(|value| specs.iter().map(move |spec| (spec, value.clone())));
+        changes
+            .filter(|(spec, value)| spec.kind.check(value).is_ok())
+            .filter_map(|(spec, value)| self.with_value(spec.name, value, vocabulary))
+            .find(|changed| wanted.is_true_of(changed) && wanted.keeps_the_rest(self, changed))
+    }
+
+    fn time(&self, setting: &str) -> Option<Span> {
+        match self.settings.get(setting) {
+            Some(SettingValue::Span(time)) if *time > Span::ZERO => Some(*time),
+            _ => None,
+        }
+    }
+
+    fn with_value(&self, name: &str, value: SettingValue, vocabulary: &Vocabulary) -> Option<Variant> {
+        let mut changed = self.clone();
+        let Some(chosen) = &mut changed.preset else {
+            changed.settings.set(name, value);
+            return Some(changed);
+        };
+        if chosen.position(name).is_none() {
+            chosen.written.push((name.to_owned(), 0..0));
+        }
+        chosen.options.set(name, value);
+        (changed.descriptor, changed.settings) = converted(chosen, vocabulary)?;
+        for (name, value) in self.stated_settings(vocabulary) {
+            changed.settings.get(name)?;
+            changed.settings.set(name, value.clone());
+        }
+        Some(changed)
+    }
+
+    /// The settings that differ from the defaults of the lock, or from those that its preset gives.
+    pub(crate) fn stated_settings(&self, vocabulary: &Vocabulary) -> Vec<(&str, &SettingValue)> {
+        let of_preset = self.preset.as_ref().and_then(|chosen| converted(chosen, vocabulary));
+        let defaults = of_preset.map_or_else(|| Settings::defaults(self.descriptor.settings), |(_, it)| it);
+        self.settings.iter().filter(|(name, value)| defaults.get(name) != Some(value)).collect()
+    }
+}

@@ -1,0 +1,69 @@
+//! Turns the name of a lock into a variant, and a variant into the keys of a file.
+
+use crate::adjust::Adjustment;
+use crate::preset::{ChosenPreset, converted};
+use crate::{Variant, Vocabulary};
+use fencepost_model::{Gate, SettingSpec, SettingValue, Settings};
+
+/// The end of the name of a lock whose resource checks fencing tokens.
+#[doc(hidden)]
+pub const FENCED: &str = "-fenced";
+
+impl Vocabulary {
+    /// The lock, real system or preset of this name with its defaults, or `NAME-fenced` for one of them that has tokens.
+    #[doc(hidden)]
+    pub fn variant_named(&self, name: &str) -> Option<Variant> {
+        if let Some(lock) = self.system(name) {
+            return Some(Variant::with_defaults(name, lock));
+        }
+        let Some(preset) = self.preset(name) else {
+            return self
+                .variant_named(name.strip_suffix(FENCED).filter(|it| !it.ends_with(FENCED))?)?
+                .fenced(self);
+        };
+        let specs: Vec<SettingSpec> = preset.options.iter().map(|option| option.spec).collect();
+        let chosen =
+            ChosenPreset { preset: *preset, options: Settings::defaults(&specs), written: Vec::new() };
+        let (descriptor, settings) = converted(&chosen, self)?;
+        Some(Variant { settings, preset: Some(chosen), ..Variant::with_defaults(name, &descriptor) })
+    }
+}
+
+#[doc(hidden)]
+impl Variant {
+    /// The same lock with a resource that checks its tokens; `None` if it can have none, or has a gate already.
+    pub fn fenced(&self, vocabulary: &Vocabulary) -> Option<Variant> {
+        let with_tokens = self.adjusted(Adjustment::Tokens, vocabulary).filter(|it| it.gate == Gate::None)?;
+        Some(Variant { name: format!("{}{FENCED}", self.name), gate: Gate::Token, ..with_tokens })
+    }
+
+    /// The table `[variant.NAME]` that gives this variant, without a workload.
+    pub fn to_table(&self, vocabulary: &Vocabulary) -> String {
+        let name = toml_edit::Key::new(&self.name);
+        format!("\n[variant.{name}]\n{}\n", self.keys(vocabulary).join("\n"))
+    }
+
+    pub(crate) fn keys(&self, vocabulary: &Vocabulary) -> Vec<String> {
+        let Variant { name, descriptor, defects, gate, commit, provider, .. } = self;
+        let entry = |(name, value): (&str, &SettingValue)| {
+            format!("{} = {}", toml_edit::Key::new(name), value.to_toml())
+        };
+        let mut keys = vec![match &self.preset {
+            Some(chosen) => {
+                let written = chosen.options.iter().filter(|(option, _)| chosen.position(option).is_some());
+                let options = String::from_iter(written.map(|option| format!(", {}", entry(option))));
+                format!("lock = {{ preset = {:?}{options} }}", chosen.preset.name)
+            }
+            None => format!("lock = {:?}", descriptor.name),
+        }];
+        let settings = Vec::from_iter(self.stated_settings(vocabulary).into_iter().map(entry));
+        keys.extend((!settings.is_empty()).then(|| format!("settings = {{ {} }}", settings.join(", "))));
+        keys.extend((!defects.is_empty()).then(|| format!("defects = {defects:?}")));
+        let gate = (*gate != Variant::with_defaults(name, descriptor).gate).then(|| gate.word());
+        let commit = (!commit.is_at_once()).then(|| commit.word());
+        for (key, word) in [("gate", gate), ("commit", commit), ("provider", provider.map(|it| it.word()))] {
+            keys.extend(word.map(|word| format!("{key} = {word:?}")));
+        }
+        keys
+    }
+}
