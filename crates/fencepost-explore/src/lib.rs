@@ -6,10 +6,12 @@
 //! This crate prints nothing and reads no clock.
 
 mod axis;
+mod causes;
 mod compat;
 pub mod detection;
 pub mod fault_search;
 pub mod grid;
+pub mod job;
 mod lock_comparison;
 pub mod margin;
 pub mod necessary;

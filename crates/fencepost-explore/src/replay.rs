@@ -43,7 +43,8 @@ pub fn replay_plan(
         second.join().ok().and_then(Result::ok).map(|result| result.digest)
     });
     let status = status_of(&plan, scenario.as_ref(), &result);
-    Ok(Replayed { called: called.to_owned(), plan, scenario, result, second, status })
+    let fault_roles = crate::causes::fault_roles(catalogue, &plan, &result, runtime);
+    Ok(Replayed { called: called.to_owned(), plan, scenario, result, second, status, fault_roles })
 }
 
 /// Finds the plan of a case, and the scenario that it was drawn from.

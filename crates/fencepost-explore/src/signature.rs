@@ -32,7 +32,8 @@ impl ViolationSignature {
     }
 
     /// The same violation in another run; `None` if that run does not show it.
-    pub(crate) fn violation<'a>(&self, result: &'a RunResult) -> Option<&'a Violation> {
+    #[doc(hidden)]
+    pub fn violation<'a>(&self, result: &'a RunResult) -> Option<&'a Violation> {
         let violations = result.judgement.of(self.property)?.violations();
         violations
             .iter()

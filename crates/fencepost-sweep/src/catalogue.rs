@@ -3,7 +3,7 @@
 use crate::{PlanMonitor, Refused};
 use fencepost_lock::Workload;
 use fencepost_model::{Descriptor, Preset, WorkloadSpec, compat, property_name};
-use fencepost_scenario::{LockList, Scenario, Vocabulary};
+use fencepost_scenario::{FENCED, LockList, Scenario, Vocabulary};
 use fencepost_sim::{SimEnv, SimSystem};
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
@@ -224,6 +224,23 @@ impl Catalogue {
 
     pub fn workloads(&self) -> impl Iterator<Item = WorkloadSpec> + '_ {
         self.workloads.iter().map(|workload| workload.spec())
+    }
+
+    /// Whether the name is that of a preset, and of no lock.
+    pub(crate) fn is_preset(&self, name: &str) -> bool {
+        self.system(name).is_none() && self.presets.iter().any(|preset| preset.name == name)
+    }
+
+    /// The error for a name that is no lock, real system or preset, with or without `-fenced`.
+    pub(crate) fn unknown_lock(&self, noun: &'static str, name: &str) -> Refused {
+        let names = self.systems.iter().map(|it| it.name).chain(self.presets.iter().map(|it| it.name));
+        match name.strip_suffix(FENCED).filter(|it| self.system(it).is_some() || self.is_preset(it)) {
+            Some(lock) => Refused::bad(
+                format!("`{lock}` has no fencing tokens, so there is no `{name}`"),
+                format!("write `{lock}`"),
+            ),
+            None => Refused::no_such(noun, name, names, "`fencepost list locks` shows what there is"),
+        }
     }
 
     pub fn presets(&self) -> &[Preset] {

@@ -38,7 +38,7 @@ pub use results::event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summ
 pub use results::expectation::{ConditionResult, PropertyResult, RowStatus};
 pub use results::harm::{Harm, Story, severity};
 pub use results::interval::{Interval, exact_interval};
-pub use results::replayed::{ReplayError, Replayed, status_of};
+pub use results::replayed::{FaultRole, ReplayError, Replayed, status_of};
 pub use results::tally::{
     Crash, FaultTally, PropertyTally, RunCounts, StandingKind, StandingTally, ViolationExample, signed_size,
 };

@@ -28,7 +28,7 @@ const FLOOD_STEPS: u64 = 5_000_000;
 
 pub(crate) struct Batch<'a> {
     pub verifier: &'a Verifier<'a>,
-    /// The situations that earlier runs have not reached.
+    /// The situations that no earlier run inside the claims has reached.
     pub missing: BTreeSet<Situation>,
     pub tally: Tally,
 }
@@ -51,7 +51,8 @@ impl Batch<'_> {
             let target = SearchTarget::new(catalogue, &world.scenario, &subject.variant.name, runtime);
             let target = target.map_err(|refused| refused.to_string())?;
             for seed in 0..MAX_SEEDS {
-                let steps = self.run_plan(&world, &target, Arc::new(world.plan(subject, seed)))?;
+                let steps =
+                    self.run_plan(&world, &target, Arc::new(world.plan(subject, target.claims(), seed)))?;
                 if subject.is_real() || self.tally.is_final {
                     return Ok(());
                 } else if self.tally.steps - before >= STEPS_PER_WORLD {
@@ -110,8 +111,9 @@ impl Batch<'_> {
             floods = self.floods(&plan, &run)?;
         }
         let is_cut_short = run.end == EndOfRun::OutOfBudget && !floods;
-        FinishedRun { subject, world, claims: target.claims(), plan: &plan, result: &run, is_cut_short }
-            .add_to(&mut self.tally)?;
+        let could_blame =
+            FinishedRun { subject, world, claims: target.claims(), plan: &plan, result: &run, is_cut_short }
+                .add_to(&mut self.tally)?;
         let records = self.missing.iter().any(Situation::needs_history);
         // The first run of each batch is always repeated, to check that the lock is deterministic.
         let is_wanted = self.tally.coverage.runs == 1 || records;
@@ -125,7 +127,11 @@ impl Batch<'_> {
                 (self.tally.has_diverged, self.tally.is_final) = (true, true);
             }
         }
-        let reached = Situation::reached_in(&plan, &run).into_iter().filter(|it| self.missing.remove(it));
+        let reached = &Situation::reached_in(&plan, &run) & &self.missing;
+        if could_blame {
+            self.missing.retain(|it| !reached.contains(it));
+            self.tally.coverage.inside.reached.extend(&reached);
+        }
         self.tally.coverage.reached.extend(reached);
         Ok(run.steps)
     }

@@ -79,6 +79,7 @@ impl Verifier<'_> {
             second: Some(result.digest),
             result,
             status: RowStatus::Unexpected,
+            fault_roles: Vec::new(),
         };
         let blamed = |property: &str| {
             let mut all = run.result.judgement.of(property)?.violations().iter();

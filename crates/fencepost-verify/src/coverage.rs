@@ -30,6 +30,21 @@ pub struct Coverage {
     pub outside: BTreeMap<Assumption, Excess>,
     /// The properties that broke without being promised, each with the fewest kinds of fault in such a run.
     pub unpromised: BTreeMap<String, BTreeSet<String>>,
+    /// Empty in results of format 1.
+    #[serde(default)]
+    pub inside: InsideClaims,
+}
+
+/// The runs that could have broken a promise, because their faults kept its assumptions. Those of the systematic search
+/// are not counted.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct InsideClaims {
+    pub runs: u64,
+    /// The number of runs for each promise.
+    pub promises: BTreeMap<String, u64>,
+    /// The kinds of fault that took effect.
+    pub faults: BTreeSet<String>,
+    pub reached: BTreeSet<Situation>,
 }
 
 /// The violations that one exceeded assumption explains.
@@ -50,6 +65,12 @@ impl Coverage {
         self.survived.extend(other.survived);
         self.promises.extend(other.promises);
         self.reached.extend(other.reached);
+        self.inside.runs += other.inside.runs;
+        for (promise, runs) in other.inside.promises {
+            *self.inside.promises.entry(promise).or_default() += runs;
+        }
+        self.inside.faults.extend(other.inside.faults);
+        self.inside.reached.extend(other.inside.reached);
         other.outside.into_values().for_each(|excess| self.add_excess(excess));
         other.unpromised.into_iter().for_each(|(property, faults)| self.add_unpromised(property, faults));
     }

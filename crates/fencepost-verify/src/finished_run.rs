@@ -1,15 +1,18 @@
 //! Sorts the verdicts of one run into broken promises, limits of the lock, and open questions.
 
 use crate::coverage::Excess;
-use crate::situation::fired;
+use crate::limit_cause::LimitCause;
+use crate::situation::{fired, with_fired_faults};
 use crate::subject::Subject;
 use crate::tally::{Example, Tally};
 use crate::world::World;
 use fencepost_explore::ViolationSignature;
-use fencepost_model::property_name::EXCLUSIVE_BELIEF;
+use fencepost_model::property_name::{EXCLUSIVE_BELIEF, WELL_BEHAVED};
 use fencepost_model::{
-    Claim, EndOfRun, Evidence, Finding, Instant, Plan, Standing, UnclearReason, Verdict, Violation,
+    Alternative, Claim, EndOfRun, Evidence, Finding, Instant, Plan, PropertyReport, Standing, UnclearReason,
+    Verdict, Violation,
 };
+use fencepost_scenario::ClaimLimits;
 use fencepost_sim::RunResult;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -26,8 +29,8 @@ pub(crate) struct FinishedRun<'a> {
 }
 
 impl FinishedRun<'_> {
-    /// Fails if a checker has panicked.
-    pub fn add_to(&self, tally: &mut Tally) -> Result<(), String> {
+    /// Returns whether the run could have broken a promise. Fails if a checker has panicked.
+    pub fn add_to(&self, tally: &mut Tally) -> Result<bool, String> {
         self.fault_kinds().into_iter().for_each(|kind| *tally.coverage.faults.entry(kind).or_default() += 1);
         tally.coverage.strikes += fired(self.plan, self.result).count() as u64;
         let is_judged =
@@ -43,7 +46,41 @@ impl FinishedRun<'_> {
             .judgement
             .properties
             .iter()
-            .try_for_each(|it| self.add_verdict(it.property, &it.verdict, tally))
+            .try_for_each(|it| self.add_verdict(it.property, &it.verdict, tally))?;
+        let (at_stake, inside) = (self.promises_at_stake(), &mut tally.coverage.inside);
+        // Code can fail in any run, so that promise says nothing about this one.
+        let could_blame = at_stake.iter().any(|promise| *promise != WELL_BEHAVED);
+        at_stake.into_iter().for_each(|promise| *inside.promises.entry(promise.to_owned()).or_default() += 1);
+        if could_blame {
+            inside.runs += 1;
+            inside.faults.extend(self.fault_kinds());
+        }
+        Ok(could_blame)
+    }
+
+    /// The promises that were judged, whose assumptions the faults have kept, and of which no violation was excused.
+    fn promises_at_stake(&self) -> Vec<&'static str> {
+        let FinishedRun { subject, world, plan, result, claims, .. } = *self;
+        let (struck, is_tame) = (with_fired_faults(plan, result), world.is_tame(result));
+        let mut known: Vec<(&Alternative, bool)> = Vec::new();
+        for assumed in claims.iter().flat_map(|claim| &claim.alternatives) {
+            if known.iter().all(|(other, _)| *other != assumed) {
+                let is_kept = assumed.is_empty()
+                    || ClaimLimits::of_alternative(&subject.variant, assumed).contain(&struck);
+                known.push((assumed, is_kept));
+            }
+        }
+        let is_at_stake = |report: &&PropertyReport| match &report.verdict {
+            Verdict::Violated(all) => {
+                all.iter().any(|it| subject.is_to_blame(report.property, &it.standing, is_tame))
+            }
+            Verdict::Holds => match claims.iter().find(|claim| claim.property == report.property) {
+                Some(claim) => claim.alternatives.iter().any(|assumed| known.contains(&(assumed, true))),
+                None => is_tame && subject.usually_promises(report.property),
+            },
+            _ => false,
+        };
+        result.judgement.properties.iter().filter(is_at_stake).map(|report| report.property).collect()
     }
 
     fn add_verdict(
@@ -79,16 +116,25 @@ impl FinishedRun<'_> {
     fn add_violation(&self, property: &'static str, violation: &Violation, tally: &mut Tally) {
         let FinishedRun { subject, world, plan, result, .. } = *self;
         let is_plain_work = plan.workload.use_case().is_none() && plan.workload.obeys_deadline;
+        let example = || Example {
+            world: world.number,
+            plan: plan.clone(),
+            signature: ViolationSignature::of(property, violation, &result.roster),
+            result: result.clone(),
+        };
         if subject.is_to_blame(property, &violation.standing, world.is_tame(result)) {
-            let signature = ViolationSignature::of(property, violation, &result.roster);
-            tally.add_example(Example {
-                world: world.number,
-                plan: plan.clone(),
-                signature,
-                result: result.clone(),
-            });
+            tally.add_example(example());
             tally.is_final |= is_runaway(violation);
-        } else if let Standing::Outside(all) = &violation.standing {
+            return;
+        }
+        // A use case, such as a migration, can also be harmed in ways that no lock prevents.
+        let is_about_lock = plan.workload.use_case().is_none() || subject.features.permits.is_some();
+        if is_about_lock || violation.standing != Standing::NotClaimed {
+            for (cause, rank) in LimitCause::ranked(property, violation, plan, result) {
+                tally.add_limit(cause, rank, example);
+            }
+        }
+        if let Standing::Outside(all) = &violation.standing {
             for smallest in all.iter().cloned() {
                 tally.coverage.add_excess(Excess { properties: [property.to_owned()].into(), smallest });
             }

@@ -10,6 +10,8 @@ mod batch;
 mod broken;
 mod coverage;
 mod finished_run;
+mod limit_cause;
+mod limits;
 mod search;
 mod situation;
 mod subject;
@@ -19,7 +21,8 @@ mod verifier;
 mod world;
 
 pub use broken::BrokenPromise;
-pub use coverage::{Coverage, Excess};
+pub use coverage::{Coverage, Excess, InsideClaims};
+pub use limits::Limit;
 pub use search::{Effort, SearchLimits};
 pub use situation::Situation;
 pub use subject::Subject;

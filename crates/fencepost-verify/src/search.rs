@@ -94,7 +94,7 @@ impl Verifier<'_> {
         let work = || {
             let mut queue = lock();
             while queue.end.is_none() && queue.taken < batches && !Interruption::is_active() {
-                let (index, missing) = (queue.taken, &required - &queue.tally.coverage.reached);
+                let (index, missing) = (queue.taken, &required - &queue.tally.coverage.inside.reached);
                 queue.taken += 1;
                 drop(queue);
                 let result =

@@ -120,6 +120,13 @@ pub(crate) fn fired<'a>(plan: &'a Plan, run: &'a RunResult) -> impl Iterator<Ite
     all.filter(|(_, outcome)| matches!(outcome, FaultOutcome::Fired { .. })).map(|(fault, _)| &fault.what)
 }
 
+/// The plan without the faults that took no effect.
+pub(crate) fn with_fired_faults(plan: &Plan, run: &RunResult) -> Plan {
+    let (mut plan, mut outcomes) = (plan.clone(), run.fault_outcomes.iter());
+    plan.faults.retain(|_| matches!(outcomes.next(), Some(FaultOutcome::Fired { .. })));
+    plan
+}
+
 fn lost_answer(fault: &Fault) -> Option<Situation> {
     let Fault::Message { kind, effect: PacketFault::Lose, .. } = fault else { return None };
     Situation::of(&format!("lost-{}", kind.strip_suffix("-reply")?))

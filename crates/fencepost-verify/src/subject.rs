@@ -2,14 +2,17 @@
 
 use crate::usual;
 use fencepost_explore::ScenarioDraft;
+use fencepost_explore::job::Job;
+use fencepost_model::property_name::{EXCLUSIVE_EFFECT, NO_LOST_UPDATE};
 use fencepost_model::{
-    Claim, ClaimContext, FaultKind, Features, MachineSpec, Quantity, SettingValue, Span, Standing,
-    WorkloadPlan,
+    Alternative, Assumption, Claim, ClaimContext, FaultKind, Features, MachineSpec, Quantity, SettingValue,
+    Span, Standing, WorkloadPlan,
 };
 use fencepost_scenario::{ExternalLock, Scenario, Variant, parse};
 use fencepost_sim::SimSystem;
+use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::selection::origin::origin_of;
-use fencepost_sweep::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection};
+use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
 
 /// A lock with its settings and its gate.
 #[derive(Clone)]
@@ -24,6 +27,10 @@ pub struct Subject {
     /// The faults of tame worlds, if the file of a real system lists them. They replace the usual assumptions about
     /// servers and clocks.
     pub tolerates: Option<Vec<FaultKind>>,
+    /// The numbers that the user has given.
+    pub job: Job,
+    /// A sentence for each of them that this lock has no setting for.
+    pub not_taken: Vec<String>,
     /// The file and the name of the variant, which its regressions follow; `None` if they need a copy.
     pub(crate) origin: Option<String>,
     pub(crate) features: Features,
@@ -54,6 +61,8 @@ impl Subject {
             tolerates: stated.faults.filter(|_| !loses_data),
             table: ScenarioDraft::table_of(scenario, &variant.name),
             has_usual_promises: usual::applies(variant, &claims),
+            job: Job::default(),
+            not_taken: Vec::new(),
             origin: origin_of(catalogue, scenario, &variant.name),
             features: variant.features(),
             servers,
@@ -67,33 +76,35 @@ impl Subject {
         index: &ScenarioIndex,
         what: &str,
     ) -> Result<Vec<Subject>, Refused> {
-        let presets = || catalogue.presets().iter().map(|preset| preset.name);
-        let lock = if catalogue.system(what).is_some() {
-            format!("{:?}", if catalogue.is_real(what) { catalogue.lock_name(what) } else { what })
-        } else if presets().any(|name| name == what) {
-            format!("{{ preset = {what:?} }}")
-        } else {
-            let is_word =
-                !what.contains(['/', '\\', '.']) && index.sources().iter().all(|source| source.id != what);
-            return match Selection::resolve(catalogue, index, &RunRequest::of(&[what])) {
-                Ok(all) => Ok(all
-                    .variants()
-                    .map(|(scenario, variant)| Subject::of(catalogue, scenario, variant))
-                    .collect()),
-                Err(Refused::Bad { .. }) if is_word => {
-                    let names = catalogue.descriptors().map(|lock| lock.name).chain(presets());
-                    Err(Refused::no_such(
-                        "lock, preset or scenario",
-                        what,
-                        names,
-                        "`fencepost list locks` shows the locks",
-                    ))
-                }
-                Err(refused) => Err(refused),
-            };
+        let all = named_locks::resolve(catalogue, index, what)?;
+        Ok(all.variants().map(|(scenario, variant)| Subject::of(catalogue, scenario, variant)).collect())
+    }
+
+    /// Gives the locks the numbers of a job. Fails if one cannot take a value for which it has a setting, or if none can.
+    pub fn for_job(catalogue: &Catalogue, mut all: Vec<Subject>, job: Job) -> Result<Vec<Subject>, Refused> {
+        let mut variants = Vec::from_iter(all.iter().map(|subject| subject.variant.clone()));
+        let notes = job.apply_to(&mut variants, &catalogue.vocabulary())?;
+        for (subject, variant) in all.iter_mut().zip(variants) {
+            if variant.settings != subject.variant.settings {
+                let scenario = named_locks::alone(catalogue, &variant)?;
+                *subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
+            }
+            subject.job = job;
+        }
+        notes.into_iter().for_each(|(index, note)| all[index].not_taken.push(note));
+        Ok(all)
+    }
+
+    /// The assumptions under which the data sheet protects data, beside the gate; `None` if it never does.
+    pub fn assumed_for_data(&self) -> Option<Vec<Assumption>> {
+        let claims =
+            self.claims.iter().filter(|claim| [EXCLUSIVE_EFFECT, NO_LOST_UPDATE].contains(&claim.property));
+        let others = |bounds: &Alternative| {
+            Vec::from_iter(
+                bounds.iter().map(|it| it.assumption).filter(|it| *it != Assumption::ResourceChecksTokens),
+            )
         };
-        let scenario = scenario_with(catalogue, what, &lock)?;
-        Ok(vec![Subject::of(catalogue, &scenario, &scenario.variants[0])])
+        claims.flat_map(|claim| &claim.alternatives).map(others).min_by_key(Vec::len)
     }
 
     /// Configures a user's own lock. Fails if it has no such setting or gate.

@@ -1,6 +1,7 @@
 //! The results of the runs so far.
 
 use crate::coverage::Coverage;
+use crate::limit_cause::{ExampleRank, LimitCause};
 use fencepost_explore::ViolationSignature;
 use fencepost_model::{Plan, UnclearReason};
 use fencepost_sim::RunResult;
@@ -18,6 +19,8 @@ pub struct Tally {
     pub first: Option<(&'static str, u64)>,
     /// The shortest run that breaks each promise.
     pub(crate) examples: BTreeMap<&'static str, Example>,
+    /// The run that shows each limit best.
+    pub(crate) limits: BTreeMap<LimitCause, (ExampleRank, Example)>,
     /// The work done, in steps of the simulator.
     pub(crate) steps: u64,
     /// Whether further runs are pointless, as with a lock that spins.
@@ -45,12 +48,26 @@ impl Tally {
         }
     }
 
+    pub(crate) fn add_limit(
+        &mut self,
+        cause: LimitCause,
+        rank: ExampleRank,
+        example: impl FnOnce() -> Example,
+    ) {
+        if self.limits.get(&cause).is_none_or(|(known, _)| rank < *known) {
+            let mut example = example();
+            example.result.history = Vec::new();
+            self.limits.insert(cause, (rank, example));
+        }
+    }
+
     pub(crate) fn merge(&mut self, later: Tally) {
         self.first = self.first.or(later.first.map(|(property, run)| (property, self.coverage.runs + run)));
         self.coverage.merge(later.coverage);
         self.unjudged = self.unjudged.take().or(later.unjudged);
         self.has_diverged |= later.has_diverged;
         later.examples.into_values().for_each(|example| self.add_example(example));
+        later.limits.into_iter().for_each(|(cause, (rank, example))| self.add_limit(cause, rank, || example));
         self.steps += later.steps;
         self.is_final |= later.is_final;
     }

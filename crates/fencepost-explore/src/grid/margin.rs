@@ -43,6 +43,9 @@ pub(super) fn cell_margin(
             *safe != edge.breaks && (*safe > noise || *safe > edge.breaks) && margin.times > 0
         });
     }
+    if let Standing::Outside(all) = &found.violation.standing {
+        margin.exceeded = all.iter().map(|it| it.assumption).collect();
+    }
     (margin.property, margin.runs) = (found.property.to_owned(), search.runs() - runs);
     margin
         .safe

@@ -138,7 +138,15 @@ fn stored(
         let called = format!("{called}/{}@{}", target.variant.name, Harm::of_property(worst.property).word());
         let (plan, scenario) = ((*worst.plan).clone(), target.scenario.clone());
         let (status, second) = (status_of(&plan, Some(&scenario), &result), Some(result.digest));
-        let replayed = Replayed { called, plan, scenario: Some(scenario), result, second, status };
+        let replayed = Replayed {
+            called,
+            plan,
+            scenario: Some(scenario),
+            result,
+            second,
+            status,
+            fault_roles: Vec::new(),
+        };
         store.store_story(&replayed, &target.variant.descriptor)?;
     }
     let mut stored = StoredSearch::default();

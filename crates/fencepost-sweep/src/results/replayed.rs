@@ -20,6 +20,21 @@ pub struct Replayed {
     /// How the run compares with the scenario's expectations. Without a scenario, every violation is
     /// unexpected.
     pub status: RowStatus,
+    /// The part of each planned fault in the violations; empty if that was not examined.
+    #[doc(hidden)]
+    pub fault_roles: Vec<FaultRole>,
+}
+
+/// The part that a fault has in the violations of a run.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FaultRole {
+    /// The worst violation needs it, or that could not be ruled out.
+    Cause,
+    /// Without it, the worst violation remains, but the run goes differently.
+    Incidental,
+    /// Without it, the violations are the same.
+    Idle,
 }
 
 impl Replayed {

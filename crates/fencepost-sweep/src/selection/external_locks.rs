@@ -5,7 +5,7 @@ use crate::selection::scenario_index::is_in_folder;
 use crate::{COMPARISON, Catalogue, FOUR_LOCKS, Refused, ScenarioIndex, Selection, selection};
 use fencepost_model::Gate;
 use fencepost_model::property_name::WELL_BEHAVED;
-use fencepost_scenario::{ExternalLock, Scenario, Vocabulary};
+use fencepost_scenario::{Adjustment, ExternalLock, FENCED, Scenario, Variant, Vocabulary};
 
 /// Separates the name of a user's lock from that of the variant whose configuration it copies, as in
 /// `mine-as-plain`.
@@ -55,15 +55,17 @@ pub(crate) fn compares_locks(path: &str) -> bool {
     is_in_folder(path, COMPARISON) || is_in_folder(path, FOUR_LOCKS)
 }
 
-/// The end of the name of a guest whose resource checks fencing tokens.
-pub(crate) const FENCED: &str = "-fenced";
-
-/// Adds the variants of these names, if the scenario lacks them and they are `LOCK` or `LOCK-fenced` for a lock of the
-/// catalogue. Such a guest has the settings on which the scenario's variants agree, and may violate what they may.
+/// Adds the variants of these names, if the scenario lacks them and they are `LOCK` or `LOCK-fenced` for a lock or a
+/// preset. Such a guest has the settings on which the scenario's variants agree, and may violate what they may.
 pub fn with_guests(catalogue: &Catalogue, mut scenario: Scenario, names: &[String]) -> Scenario {
     for name in names {
         let lock = name.strip_suffix(FENCED).unwrap_or(name);
-        if selection::variant_index(&scenario, name).is_ok() || catalogue.system(lock).is_none() {
+        if selection::variant_index(&scenario, name).is_ok() {
+            continue;
+        }
+        let preset =
+            catalogue.is_preset(lock).then(|| preset_for(&scenario, name, &catalogue.vocabulary())).flatten();
+        if preset.is_none() && catalogue.system(lock).is_none() {
             continue;
         }
         let is_fenced = lock != name;
@@ -75,11 +77,21 @@ pub fn with_guests(catalogue: &Catalogue, mut scenario: Scenario, names: &[Strin
             lenient: true,
             ..ExternalLock::default()
         };
-        let add = |guest: ExternalLock| scenario.clone().with_external_lock(&guest, &catalogue.vocabulary());
+        let add = |guest: ExternalLock| {
+            scenario.clone().with_external_variant(&guest, preset.clone(), &catalogue.vocabulary())
+        };
         // Some locks hand out tokens only on request.
         scenario = add(guest(&[])).or_else(|_| add(guest(&[("fencing", "true")]))).unwrap_or(scenario);
     }
     scenario
+}
+
+/// A preset with the lease of the scenario's variants, if they agree on one and its library can take that.
+fn preset_for(scenario: &Scenario, name: &str, vocabulary: &Vocabulary) -> Option<Variant> {
+    let preset = vocabulary.variant_named(name)?;
+    let mut leases = scenario.own_variants().iter().filter_map(Variant::lease);
+    let common = leases.next().filter(|first| leases.all(|lease| lease == *first));
+    common.and_then(|lease| preset.adjusted(Adjustment::Lease(lease), vocabulary)).or(Some(preset))
 }
 
 /// The name of the variant in which an external lock takes the place of another variant.

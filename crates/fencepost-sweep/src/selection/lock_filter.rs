@@ -1,9 +1,9 @@
 //! Applies `--lock`: a list of locks, globs of locks and names of variants.
 
-use crate::selection::external_locks::{FENCED, with_guests};
+use crate::selection::external_locks::with_guests;
 use crate::selection::{is_glob, matches_glob};
 use crate::{Catalogue, Refused, SelectedScenario, Selection};
-use fencepost_scenario::Variant;
+use fencepost_scenario::{FENCED, Variant};
 
 /// The entries of a list. Spaces around them and a comma at the end do not count.
 fn entries(list: &str) -> impl Iterator<Item = &str> + Clone {
@@ -14,7 +14,10 @@ fn entries(list: &str) -> impl Iterator<Item = &str> + Clone {
 fn selects(catalogue: &Catalogue, entry: &str, variant: &Variant) -> bool {
     match is_glob(entry) || catalogue.system(entry).is_some() {
         true => matches_glob(catalogue.lock_name(entry), variant.descriptor.name),
-        false => variant.name == entry,
+        false => {
+            variant.name == entry
+                || catalogue.is_preset(entry) && variant.name.strip_suffix(FENCED) == Some(entry)
+        }
     }
 }
 
@@ -27,7 +30,9 @@ pub(crate) fn keep<'a>(
 ) -> Result<Option<&'a str>, Refused> {
     let absent =
         entries(list).find(|entry| !selection.variants().any(|(_, it)| selects(catalogue, entry, it)));
-    absent.filter(|entry| !is_glob(entry)).map_or(Ok(()), |entry| catalogue.check_lock(entry))?;
+    if let Some(entry) = absent.filter(|entry| !is_glob(entry) && catalogue.system(entry).is_none()) {
+        return Err(catalogue.unknown_lock("lock", entry));
+    }
     for SelectedScenario { scenario, variants, .. } in &mut selection.scenarios {
         variants
             .retain(|index| entries(list).any(|entry| selects(catalogue, entry, &scenario.variants[*index])));
@@ -36,7 +41,7 @@ pub(crate) fn keep<'a>(
 }
 
 /// Adds the locks to every scenario that the list names or that are the user's own, unless a scenario file has them. Each
-/// gets a second variant whose resource checks its tokens, if it has any. Only locks that `may_join` are added. A real
+/// gets a second variant whose resource checks its tokens, if it has any. A plain lock is added only if it `may_join`. A real
 /// system joins each scenario that lacks it, whatever the others have.
 pub(crate) fn add_guests(
     catalogue: &Catalogue,
@@ -50,9 +55,13 @@ pub(crate) fn add_guests(
     let listed = listed.map(|lock| if catalogue.is_real(lock) { catalogue.lock_name(lock) } else { lock });
     let in_files = || selection.scenarios.iter().flat_map(|chosen| chosen.scenario.own_variants());
     let is_missing = |lock: &str| !in_files().any(|variant| selects(catalogue, lock, variant));
-    let guests =
-        own.chain(listed).filter(|lock| may_join(lock) && (catalogue.is_real(lock) || is_missing(lock)));
+    let guests = own.chain(listed).filter(|lock| {
+        (may_join(lock) || catalogue.is_preset(lock)) && (catalogue.is_real(lock) || is_missing(lock))
+    });
     let guests: Vec<String> = guests.map(str::to_owned).collect();
+    let fenced =
+        list.into_iter().flat_map(entries).filter(|entry| entry.ends_with(FENCED) && is_missing(entry));
+    let fenced: Vec<String> = fenced.map(str::to_owned).collect();
     for chosen in &mut selection.scenarios {
         let present = || {
             chosen
@@ -63,7 +72,10 @@ pub(crate) fn add_guests(
         };
         let lacking =
             guests.iter().filter(|lock| !present().any(|variant| selects(catalogue, lock, variant)));
-        let names: Vec<String> = lacking.flat_map(|lock| [lock.clone(), format!("{lock}{FENCED}")]).collect();
+        let names: Vec<String> = lacking
+            .flat_map(|lock| [lock.clone(), format!("{lock}{FENCED}")])
+            .chain(fenced.clone())
+            .collect();
         let known = chosen.scenario.variants.len();
         chosen.scenario = with_guests(catalogue, chosen.scenario.clone(), &names);
         chosen.variants.extend(known..chosen.scenario.variants.len());

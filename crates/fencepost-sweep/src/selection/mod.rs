@@ -4,6 +4,8 @@ pub mod compat;
 pub mod external_locks;
 mod lock_filter;
 #[doc(hidden)]
+pub mod named_locks;
+#[doc(hidden)]
 pub mod origin;
 pub(crate) mod scenario_index;
 

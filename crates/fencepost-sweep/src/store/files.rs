@@ -26,7 +26,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The version of all files in a folder of the store. Format 1 has only one of the keys `ground` and
 /// `runtime`, and no `unasked`. Format 2 has no search, no sizes of faults, no `unused` and no `story.html`.
 /// Format 3 has no outages, no margins, and nothing about single faults of a scenario.
-/// Format 4 requires nothing of the search.
+/// Format 4 requires nothing of the search, and has no `job` and no causes of margins.
 pub const STORE_FORMAT: u32 = 5;
 
 /// The file `run.json`, which says what was run.
@@ -128,6 +128,29 @@ pub struct RowHead {
     /// The values of the file that matter, but are not used as given. They make the result unclear.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unused: Vec<UnusedValue>,
+    /// `None` before format 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub job: Option<StoredJob>,
+}
+
+/// The numbers on which the margins of a row rest.
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct StoredJob {
+    /// `None` if the lock lasts as long as its holder.
+    pub lease: Option<Span>,
+    /// The time between two renewals, by the lock or its holder; `None` if there are none.
+    pub renewal: Option<Span>,
+    /// Whether the data sheet leaves it open if the lock renews, as that of a real system does.
+    pub may_renew: bool,
+    pub servers: u64,
+    /// The longest work under the lock.
+    pub work: Span,
+    /// The longest time that a message travels.
+    pub latency: Span,
+    /// The longest time for which a fault lasts, or by which it moves a clock. Zero if there is none.
+    pub largest_fault: Span,
 }
 
 /// The scenario's expectations for one variant.

@@ -1,10 +1,10 @@
 //! Creates the header of a stored sweep (`run.json`), which says what will be run.
 
-use super::files::{Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredRequest};
+use super::files::{Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredJob, StoredRequest};
 use crate::results::event::planted_defects;
 use crate::{Catalogue, Partition, Seeds, SelectedScenario, Selection};
-use fencepost_model::UseCase;
-use fencepost_model::property_name::PROPERTIES;
+use fencepost_model::property_name::{NO_LOST_UPDATE, PROPERTIES};
+use fencepost_model::{FaultParameter, Span, UseCase};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use std::collections::BTreeMap;
@@ -94,6 +94,28 @@ fn row_of(
         expect: StoredExpect { ask: asked.ask, required_in_search, ..expected_of(chosen, variant, &judged) },
         properties: judged,
         unused: variant.unused.iter().filter(|unused| unused.matters).cloned().collect(),
+        job: Some(job_of(&chosen.scenario, variant)),
+    }
+}
+
+fn job_of(scenario: &Scenario, variant: &Variant) -> StoredJob {
+    let plan = scenario.plan(&variant.name, 0);
+    let [_, mut faults] = scenario.plans(&variant.name).extreme_faults(0);
+    let sizes =
+        faults.iter_mut().flat_map(|fault| fault.what.parameters_mut()).filter_map(|(_, it)| match it {
+            FaultParameter::Time(time) | FaultParameter::OptionalTime(Some(time)) => Some(*time),
+            FaultParameter::Offset(by) => Some(Span(by.unsigned_abs())),
+            _ => None,
+        });
+    StoredJob {
+        lease: variant.lease(),
+        renewal: variant.renewal().into_iter().chain(plan.workload.extend_every).min(),
+        may_renew: variant.descriptor.is_real()
+            || variant.features().service_level.is_none() && variant.lease().is_some(),
+        servers: variant.server_count(),
+        work: plan.workload.hold.max(),
+        latency: plan.network.latency.max(),
+        largest_fault: sizes.max().unwrap_or_default(),
     }
 }
 
@@ -133,6 +155,9 @@ fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) 
 impl RowHead {
     /// Describes a violation of this property in plain words, using the workload's own terms if it has any.
     pub fn describe<'a>(&self, property: &'a str) -> &'a str {
+        if self.provider.is_some() && self.use_case.is_none() && property == NO_LOST_UPDATE {
+            return "a job was done twice, or an update was lost";
+        }
         UseCase::describe(self.use_case.as_deref().and_then(UseCase::of), property)
     }
 }

@@ -25,8 +25,8 @@ pub use case::{HISTORY_FILE, LANES_FILE, PLAN_FILE, SCENARIO_FILE, STORY_FILE};
 pub use compare::{BreakLevel, ChangeKind, Comparison, PropertyChange};
 pub use count::{MissingRuns, RowCounter, StoredExample, StoredProperty, StoredRow, StoredStanding};
 pub use files::{
-    CaseHead, Finished, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault, StoredRequest,
-    StoredRun, StoredUnclear, StoredViolation, quoted,
+    CaseHead, Finished, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault, StoredJob,
+    StoredRequest, StoredRun, StoredUnclear, StoredViolation, quoted,
 };
 pub use folder::{LATEST, REPORTS, ReportFolder, find, folder_name, list_stored_runs, point_latest};
 pub use merge::merge;

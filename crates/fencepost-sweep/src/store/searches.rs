@@ -6,7 +6,7 @@ use super::read::{StoredSweep, versioned};
 use super::write::{Store, json, write_atomically};
 use crate::Refused;
 use crate::refused::cannot_read;
-use fencepost_model::{Roster, Violation};
+use fencepost_model::{Assumption, Roster, Violation};
 use serde::{Deserialize, Serialize};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -46,6 +46,9 @@ pub struct StoredMargin {
     pub times: u64,
     /// The worst property that the failing run breaks.
     pub property: String,
+    /// The assumptions of the lock that the failing run exceeds.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exceeded: Vec<Assumption>,
     /// The number of runs that the halving took.
     pub runs: u64,
 }

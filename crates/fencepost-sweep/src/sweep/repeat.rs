@@ -105,7 +105,8 @@ fn repeat(
         let called = format!("{}/{}@{seed}", row_work.called, row_work.variant.name);
         let status = status_of(&plan, Some(row_work.scenario), &result);
         let scenario = Some(row_work.scenario.clone());
-        let replayed = Replayed { called, plan, scenario, result, second: Some(first), status };
+        let replayed =
+            Replayed { called, plan, scenario, result, second: Some(first), status, fault_roles: Vec::new() };
         store
             .store_case(&replayed, &row_work.variant.descriptor)
             .unwrap_or_else(|refused| store.fail(refused));

@@ -91,6 +91,7 @@ impl<'a> Frame<'a> {
             true => dice.percent_of(dice.pick(&times).min(pace), 2, 60),
             false => dice.percent_of(ordinary_latency(subject), 2, 100),
         };
+        let latency = subject.job.latency.unwrap_or(latency);
         let clients = match kind {
             WorldKind::Crowd if !is_model => 6,
             WorldKind::Crowd => dice.spread(6, 16),
@@ -139,7 +140,13 @@ impl<'a> Frame<'a> {
         };
         let works_long = !matches!(kind, WorldKind::Crowd | WorldKind::Comeback | WorldKind::Series)
             && !frame.dice.one_in(3);
-        Frame { hold: if works_long { frame.size() } else { hold }, ..frame }
+        let hold = match subject.job.work {
+            Some(work) if works_long || kind == WorldKind::Series => work,
+            Some(work) => hold.min(work),
+            None if works_long => frame.size(),
+            None => hold,
+        };
+        Frame { hold, ..frame }
     }
 
     /// Whether the lock has to make progress here although it states no time-outs. Its disks are then fast, and its

@@ -13,9 +13,10 @@ pub(crate) use frame::WorldKind;
 
 use crate::subject::Subject;
 use crate::usual;
-use fencepost_model::{Plan, Span};
+use fencepost_model::{Alternative, Claim, Plan, Span};
 use fencepost_scenario::{ClaimLimits, SCENARIO_FORMAT, Scenario, Vocabulary, parse};
 use fencepost_sim::RunResult;
+use fencepost_sweep::store::is_safety;
 use frame::Frame;
 
 /// The budget of a run in steps. It grows with the lease, because waiting for a longer one takes more retries.
@@ -62,7 +63,8 @@ impl World {
         self.is_meant_tame && (!self.needs_order || comeback::is_orderly(run))
     }
 
-    pub fn plan(&self, subject: &Subject, seed: u64) -> Plan {
+    /// `claims` are those of the lock for the workload of this world.
+    pub fn plan(&self, subject: &Subject, claims: &[Claim], seed: u64) -> Plan {
         let mut plan = self.scenario.plan(&subject.variant.name, seed);
         let by_lease = subject.lease().unwrap_or_default().as_millis().saturating_mul(STEPS_PER_MILLISECOND);
         let least = if subject.is_real() { LEAST_REAL_BUDGET } else { LEAST_BUDGET };
@@ -72,7 +74,19 @@ impl World {
                 .has_usual_promises
                 .then(|| usual::assumed_of(&subject.variant, subject.tolerates.is_some()));
             ClaimLimits::of(usual.as_ref().unwrap_or(&subject.variant), &plan.workload).apply_to(&mut plan);
+        } else if let Some(assumed) = self.claim_to_keep(claims, seed) {
+            ClaimLimits::of_alternative(&subject.variant, assumed).apply_to(&mut plan);
         }
         plan
+    }
+
+    /// Chooses one claim of safety for every third run of a harsh world. The faults stay as harsh as that claim allows.
+    fn claim_to_keep<'a>(&self, claims: &'a [Claim], seed: u64) -> Option<&'a Alternative> {
+        let all =
+            claims.iter().filter(|claim| is_safety(claim.property)).flat_map(|claim| &claim.alternatives);
+        let all = Vec::from_iter(all.filter(|assumed| !assumed.is_empty()));
+        let turn = self.number + seed;
+        let is_wanted = self.kind == WorldKind::Harsh && turn.is_multiple_of(3) && !all.is_empty();
+        is_wanted.then(|| all[(turn / 3) as usize % all.len()])
     }
 }

@@ -1,0 +1,39 @@
+//! Finds the locks that a word on the command line names, for the commands that need no scenario.
+
+use super::{RunRequest, Selection};
+use crate::{Catalogue, Refused, ScenarioIndex};
+use fencepost_scenario::{Scenario, Variant, parse};
+
+/// Finds a lock, a row of the grid, a preset or a real system by its name, or else the variants of scenarios.
+pub fn resolve(catalogue: &Catalogue, index: &ScenarioIndex, what: &str) -> Result<Selection, Refused> {
+    if let Some(variant) = variant_named(catalogue, what) {
+        return Ok(
+            Selection::of(alone(catalogue, &variant)?, &variant.name).expect("the scenario has this variant")
+        );
+    }
+    let is_word = !what.contains(['/', '\\', '.']) && index.sources().iter().all(|source| source.id != what);
+    Selection::resolve(catalogue, index, &RunRequest::of(&[what])).map_err(|refused| match refused {
+        Refused::Bad { .. } if is_word => catalogue.unknown_lock("lock, preset or scenario", what),
+        other => other,
+    })
+}
+
+/// `None` unless the word names a lock by itself, or is the path of a system file.
+pub fn variant_named(catalogue: &Catalogue, what: &str) -> Option<Variant> {
+    catalogue.vocabulary().variant_named(if catalogue.is_real(what) {
+        catalogue.lock_name(what)
+    } else {
+        what
+    })
+}
+
+/// A scenario that has only this variant, and no fault.
+pub fn alone(catalogue: &Catalogue, variant: &Variant) -> Result<Scenario, Refused> {
+    let vocabulary = catalogue.vocabulary();
+    Ok(parse(
+        "lock",
+        &variant.name,
+        &format!("title = \"A lock\"\n{}", variant.to_table(&vocabulary)),
+        &vocabulary,
+    )?)
+}

@@ -1,0 +1,77 @@
+//! Turns the violations that are no bugs into limits, each with one run that shows it.
+
+use crate::limit_cause::LimitCause;
+use crate::situation::with_fired_faults;
+use crate::tally::{Example, Tally};
+use crate::verifier::Verifier;
+use fencepost_explore::ScenarioDraft;
+use fencepost_model::{Exceeded, Plan, Standing, StopFlag};
+use fencepost_scenario::parse;
+use fencepost_sim::RunResult;
+use fencepost_sweep::run_guarded;
+
+/// The steps that may go into removing needless faults from one example.
+const STEPS: u64 = 100_000;
+
+/// A harm that a sound lock does not prevent. All its fields describe the same run.
+pub struct Limit {
+    pub property: &'static str,
+    /// `None` if the lock does not promise the property.
+    pub exceeded: Option<Exceeded>,
+    pub plan: Plan,
+    /// The run as a scenario file; `None` if no such file was seen to show the harm.
+    pub text: Option<String>,
+}
+
+impl Verifier<'_> {
+    /// A broken lock has no limits, because its bug distorts them. After `stop`, runs keep all their faults.
+    pub fn limits(&self, tally: &Tally, stop: &StopFlag) -> Vec<Limit> {
+        let examples = tally.limits.iter().filter(|_| tally.examples.is_empty());
+        examples.map(|(cause, (_, example))| self.limit(*cause, example, tally.steps, stop)).collect()
+    }
+
+    fn limit(&self, cause: LimitCause, example: &Example, searched: u64, stop: &StopFlag) -> Limit {
+        let Example { plan, signature, result, .. } = example;
+        let shows = |plan: &Plan| {
+            let can_run = !stop.is_raised() && !self.subject.is_real() && result.steps <= STEPS;
+            let run = can_run.then(|| run_guarded(self.catalogue, plan, self.runtime, false))?.ok();
+            run.filter(|run| signature.violation(run).is_some())
+        };
+        let (mut small, mut run) = ((**plan).clone(), result.clone());
+        let attempts = (STEPS.min(searched / 50) / result.steps.max(1)) as usize;
+        for fault in with_fired_faults(plan, result).faults.iter().rev().take(attempts) {
+            let mut fewer = with_fired_faults(&small, &run);
+            fewer.faults.retain(|other| other.name != fault.name);
+            if let Some(again) = shows(&fewer) {
+                (small, run) = (fewer, again);
+            }
+        }
+        let struck = with_fired_faults(&small, &run);
+        let written = self.written(example.world, &struck, &run);
+        let (text, run) = match written.and_then(|(text, plan)| Some((text, shows(&plan)?))) {
+            Some((text, again)) => {
+                small = struck;
+                (Some(text), again)
+            }
+            None => (None, run),
+        };
+        let exceeded = match signature.violation(&run).map(|violation| &violation.standing) {
+            Some(Standing::Outside(all)) => {
+                all.iter().find(|it| LimitCause::Exceeded(it.assumption) == cause).cloned()
+            }
+            _ => None,
+        };
+        Limit { property: signature.property, exceeded, plan: small, text }
+    }
+
+    /// A scenario file that expects the violations of this run, and its plan.
+    fn written(&self, world: u64, plan: &Plan, run: &RunResult) -> Option<(String, Plan)> {
+        let (mut scenario, name) = (self.world(world).ok()?.scenario, &self.subject.variant.name);
+        scenario.title = format!("A limit of {name}");
+        let broken =
+            run.judgement.properties.iter().filter(|it| it.verdict.is_violated()).map(|it| it.property);
+        let text = ScenarioDraft::written(self.catalogue, &scenario, plan, &Vec::from_iter(broken))?;
+        let plan = parse(&scenario.id, name, &text, &self.vocabulary).ok()?.plan(name, 0);
+        Some((text, plan))
+    }
+}
