@@ -45,7 +45,7 @@ pub fn change_in_words(change: &PropertyChange) -> String {
     let before = format!("{} of {}", thousands(was), counted(of, "run"));
     let counts = format!("{before} before, {} of {} now", thousands(is), thousands(of_now));
     let is_searched = change.case.as_deref().and_then(Harm::of_case).is_some();
-    let counts = if is_searched { "found by the search".to_owned() } else { counts };
+    let counts = if is_searched || was + is == 0 { "found by the search".to_owned() } else { counts };
     match change.kind {
         ChangeKind::Worse(before, now) | ChangeKind::Better(before, now) => {
             format!("{}, {} ({counts})", level_text(before, "before"), level_text(now, "now"))

@@ -98,6 +98,15 @@ pub(crate) fn in_words(span: Span) -> String {
     }
 }
 
+/// A duration that somebody has chosen, with all its digits: `30 s`, `1.25 s`, `10 min`.
+pub(crate) fn as_set(span: Span) -> String {
+    match span.as_nanos() / 1_000 {
+        micros @ ..1_000_000 => format!("{} ms", decimal(micros, 3)),
+        micros if micros > 60_000_000 && micros % 60_000_000 == 0 => format!("{} min", micros / 60_000_000),
+        micros => format!("{} s", decimal(micros, 6)),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -24,9 +24,15 @@ impl<T> Numbered<T> {
 
 /// Reads a result, unless its format is newer than [`RESULT_FORMAT`]. One without the field has format 1.
 pub fn read_numbered<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, String> {
+    read_up_to(RESULT_FORMAT, text)
+}
+
+/// Like [`read_numbered`], for a result that has format numbers of its own.
+#[doc(hidden)]
+pub fn read_up_to<T: serde::de::DeserializeOwned>(newest: u32, text: &str) -> Result<T, String> {
     let value: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
     let format = value["format"].as_u64().unwrap_or(1);
-    match fencepost_model::format_number::newer("it", format, RESULT_FORMAT) {
+    match fencepost_model::format_number::newer("it", format, newest) {
         Some(refusal) => Err(refusal),
         None => serde_json::from_value(value).map_err(|error| error.to_string()),
     }

@@ -5,6 +5,7 @@
 //! Texts may contain ANSI colours. The caller strips them where they are not wanted.
 
 pub mod advice;
+mod assumption_cure;
 mod assumption_text;
 pub mod ci;
 mod comparison;
@@ -13,6 +14,7 @@ pub mod detection;
 pub mod formatting;
 pub mod grid;
 pub mod inert;
+pub mod job_remarks;
 pub mod json;
 pub mod libraries;
 pub mod lock_comparison;

@@ -1,6 +1,6 @@
 //! Summarises stored and merged runs.
 
-use crate::ci::findings;
+use crate::ci::{CiFinding, findings};
 use crate::formatting::{counted, passed, roughly, thousands};
 use crate::paint::{BAD, COMMAND, HEAD, MUTED, UNCLEAR, paint};
 use crate::width::{TEXT, wrapped};
@@ -44,6 +44,28 @@ pub fn merged(rows: &[StoredRow], not_repeated: &[NotRepeated], summary: &Summar
     head + &findings_and_totals(rows, not_repeated, summary, usize::MAX)
 }
 
+fn described(finding: &CiFinding) -> String {
+    let (word, style) = match finding.status {
+        RowStatus::Unclear => ("UNCLEAR", UNCLEAR),
+        RowStatus::Crashed => ("CRASHED", BAD),
+        _ => ("UNEXPECTED", BAD),
+    };
+    let (scenario, variant) = (&finding.scenario, &finding.variant);
+    let mut text = format!("\n{} {scenario}/{variant}: {}\n", paint(style, word), finding.title);
+    text.extend(finding.text.lines().map(|line| wrapped("  ", "  ", line, TEXT)));
+    text + &format!("  {}\n", paint(COMMAND, &finding.next))
+}
+
+/// Describes the worst result that is not as expected, and counts the others.
+#[doc(hidden)]
+pub fn first_finding(rows: &[StoredRow], not_repeated: &[NotRepeated], summary: &Summary) -> String {
+    let found = findings(rows, not_repeated);
+    let more = (found.len() > 1)
+        .then(|| format!("The page has {}.\n", counted(found.len() as u64 - 1, "more finding")));
+    let stopped = summary.stopped.then(|| format!("\n{}\n", paint(UNCLEAR, "The run was stopped early.")));
+    found.first().map(described).into_iter().chain(more).chain(stopped).collect()
+}
+
 /// Describes up to `most` results that are not as expected, and gives the totals.
 pub fn findings_and_totals(
     rows: &[StoredRow],
@@ -51,18 +73,8 @@ pub fn findings_and_totals(
     summary: &Summary,
     most: usize,
 ) -> String {
-    let (mut text, found) = (String::new(), findings(rows, not_repeated));
-    for finding in found.iter().take(most) {
-        let (word, style) = match finding.status {
-            RowStatus::Unclear => ("UNCLEAR", UNCLEAR),
-            RowStatus::Crashed => ("CRASHED", BAD),
-            _ => ("UNEXPECTED", BAD),
-        };
-        let (scenario, variant) = (&finding.scenario, &finding.variant);
-        text += &format!("\n{} {scenario}/{variant}: {}\n", paint(style, word), finding.title);
-        text.extend(finding.text.lines().map(|line| wrapped("  ", "  ", line, TEXT)));
-        text += &format!("  {}\n", paint(COMMAND, &finding.next));
-    }
+    let found = findings(rows, not_repeated);
+    let mut text = String::from_iter(found.iter().take(most).map(described));
     if found.len() > most {
         text +=
             &format!("\n{} more findings: `-q` lists them all.\n", thousands((found.len() - most) as u64));

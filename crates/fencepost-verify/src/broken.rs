@@ -6,7 +6,7 @@ use fencepost_explore::{ScenarioDraft, Shrunk, harm_rank, shrink_only};
 use fencepost_model::{Budget, Plan, StopFlag, Violation};
 use fencepost_scenario::parse;
 use fencepost_sim::INTERRUPTED;
-use fencepost_sweep::{ReplayError, Replayed, RowStatus, StandingKind, record_if_short};
+use fencepost_sweep::{FaultRole, ReplayError, Replayed, RowStatus, StandingKind, record_if_short};
 
 /// A longer run is kept as it is, because the steps for shrinking would last for one attempt.
 const MAX_SHRUNK_STEPS: u64 = 1_000_000;
@@ -72,6 +72,7 @@ impl Verifier<'_> {
             Some(shrunk) => Some(shrunk.text.clone()),
             None => ScenarioDraft::unshrunk_regression(self.catalogue, &world.scenario, &plan),
         };
+        let fault_roles = vec![FaultRole::Cause; if shrunk.is_some() { plan.faults.len() } else { 0 }];
         let run = Replayed {
             called: name.clone(),
             plan,
@@ -79,7 +80,7 @@ impl Verifier<'_> {
             second: Some(result.digest),
             result,
             status: RowStatus::Unexpected,
-            fault_roles: Vec::new(),
+            fault_roles,
         };
         let blamed = |property: &str| {
             let mut all = run.result.judgement.of(property)?.violations().iter();

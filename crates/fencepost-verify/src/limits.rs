@@ -4,11 +4,11 @@ use crate::limit_cause::LimitCause;
 use crate::situation::with_fired_faults;
 use crate::tally::{Example, Tally};
 use crate::verifier::Verifier;
-use fencepost_explore::ScenarioDraft;
+use fencepost_explore::{ScenarioDraft, harm_rank};
 use fencepost_model::{Exceeded, Plan, Standing, StopFlag};
 use fencepost_scenario::parse;
 use fencepost_sim::RunResult;
-use fencepost_sweep::run_guarded;
+use fencepost_sweep::{Replayed, RowStatus, run_guarded};
 
 /// The steps that may go into removing needless faults from one example.
 const STEPS: u64 = 100_000;
@@ -21,13 +21,36 @@ pub struct Limit {
     pub plan: Plan,
     /// The run as a scenario file; `None` if no such file was seen to show the harm.
     pub text: Option<String>,
+    /// The recorded run; `None` unless this is the worst limit of a model.
+    pub story: Option<Replayed>,
 }
 
 impl Verifier<'_> {
     /// A broken lock has no limits, because its bug distorts them. After `stop`, runs keep all their faults.
     pub fn limits(&self, tally: &Tally, stop: &StopFlag) -> Vec<Limit> {
         let examples = tally.limits.iter().filter(|_| tally.examples.is_empty());
-        examples.map(|(cause, (_, example))| self.limit(*cause, example, tally.steps, stop)).collect()
+        let mut all = Vec::from_iter(
+            examples.map(|(cause, (_, example))| self.limit(*cause, example, tally.steps, stop)),
+        );
+        // Only a short run has a scenario file.
+        let worst = all.iter_mut().filter(|it| it.text.is_some()).min_by_key(|it| harm_rank(it.property));
+        if let Some(Limit { plan, story, .. }) = worst.filter(|_| !stop.is_raised()) {
+            *story = self.recorded(plan);
+        }
+        all
+    }
+
+    fn recorded(&self, plan: &Plan) -> Option<Replayed> {
+        let result = run_guarded(self.catalogue, plan, self.runtime, true).ok()?;
+        Some(Replayed {
+            called: self.subject.variant.name.clone(),
+            plan: plan.clone(),
+            scenario: None,
+            second: Some(result.digest),
+            result,
+            status: RowStatus::Ok,
+            fault_roles: Vec::new(),
+        })
     }
 
     fn limit(&self, cause: LimitCause, example: &Example, searched: u64, stop: &StopFlag) -> Limit {
@@ -61,7 +84,7 @@ impl Verifier<'_> {
             }
             _ => None,
         };
-        Limit { property: signature.property, exceeded, plan: small, text }
+        Limit { property: signature.property, exceeded, plan: small, text, story: None }
     }
 
     /// A scenario file that expects the violations of this run, and its plan.

@@ -17,25 +17,26 @@ crashes, partitions, clock skew and GC pauses. It needs no server and no ptrace.
 
 const AFTER: &str = "\
 Examples:
-  fencepost run four-locks --grid    which lock survives which fault
+  fencepost compare --lease 30s      which lock survives which fault
   fencepost try -- python worker.py  your own program, in any language
 
 Exit codes: 0 as expected, 1 damage or unexpected, 2 unclear, 3 a run did not
 repeat, 4 nothing selected, 130 stopped, 254 wrong input, 255 a fencepost bug.";
 
 /// The commands that `fencepost --help` describes.
-const MAIN: [&str; 7] = ["run", "verify", "replay", "shrink", "new", "explain", "try"];
+const MAIN: [&str; 7] = ["compare", "run", "verify", "replay", "new", "explain", "try"];
 
 /// The commands that it only names, by their subject. A test checks that no command is missing.
 const OTHERS: [(&str, &[&str]); 2] = [
-    ("locks", &["explore", "margin", "advise", "remedies", "compare", "necessary", "detection"]),
+    ("locks", &["explore", "margin", "advise", "remedies", "shrink", "necessary", "detection"]),
     ("files", &["list", "report", "check", "merge", "prune", "schema", "completions"]),
 ];
 
 /// The options that `-h` shows for commands with many. `--help` shows all.
-const SHORT_HELP: [(&str, &str); 5] = [
+const SHORT_HELP: [(&str, &str); 6] = [
+    ("compare", "lease work renew servers latency with format html out jobs"),
     ("run", "grid ask html seeds lock scenario jobs format against out quiet verbose"),
-    ("verify", "for effort first format junit html out jobs"),
+    ("verify", "lease work renew servers latency for effort first format junit html out jobs"),
     ("explore", "lock strategy deviations kinds for runs first jobs format"),
     ("check", "model lease clock-error format svg field op pattern"),
     ("try", "request session before after for"),

@@ -97,9 +97,17 @@ fn listed_locks(command: &Command) -> Option<Vec<String>> {
         Command::Verify(args) => {
             return Some(args.what.iter().filter(|it| !is_scenario_file(it)).cloned().collect());
         }
+        Command::Compare(args) => {
+            return Some(
+                args.names().into_iter().filter(|it| !is_scenario_file(it)).map(str::to_owned).collect(),
+            );
+        }
         Command::Run(args) => Some(&args.lock),
         Command::Explore(args) => Some(args.lock.as_slice()),
-        Command::Margin(args) => Some(args.lock.as_slice()),
+        Command::Margin(args) => {
+            let named = Some(&args.scenario).filter(|it| !is_scenario_file(it));
+            return Some(args.lock.iter().chain(named).cloned().collect());
+        }
         Command::Necessary(args) => Some(args.lock.as_slice()),
         Command::Replay(_)
         | Command::Shrink(_)

@@ -8,7 +8,7 @@ use toml::Spanned;
 
 #[derive(Deserialize)]
 struct Numbered {
-    format: Option<Spanned<u64>>,
+    format: Option<Spanned<toml::Value>>,
 }
 
 /// Fails if the format is newer than `newest`. Otherwise returns the text with the key commented out, so that
@@ -16,7 +16,13 @@ struct Numbered {
 pub(crate) fn check(path: &str, text: &str, newest: u32) -> Result<String, Refused> {
     let mut rest = text.to_owned();
     let Ok(Numbered { format: Some(format) }) = toml::from_str(text) else { return Ok(rest) };
-    if let Some(message) = format_number::newer(&format!("`{path}`"), *format.get_ref(), newest) {
+    let Some(number) = format.get_ref().as_integer().and_then(|it| u64::try_from(it).ok()) else {
+        let (span, message) = (format.span(), "`format` has to be a whole number".to_owned());
+        let help = format!("write `format = {newest}`, without quotes");
+        let mistake = Diagnostic { code: "wrong-type", span, message, label: "here".to_owned(), help };
+        return Err(Diagnostics::one(path, text, mistake).into());
+    };
+    if let Some(message) = format_number::newer(&format!("`{path}`"), number, newest) {
         return Err(Refused::bad(message, format_number::UPGRADE_HELP));
     }
     if let Some(key) = text[..format.span().start].rfind("format") {

@@ -5,7 +5,7 @@ use fencepost_model::property_name::{
     CAPACITY, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, FENCING, OPERATION_PROPERTIES,
 };
 use fencepost_model::{Span, Standing};
-use fencepost_sweep::store::{StoredMargin, StoredRow, StoredRun, StoredViolation};
+use fencepost_sweep::store::{StoredJob, StoredMargin, StoredRow, StoredRun, StoredViolation};
 use fencepost_sweep::{ConditionResult, StandingKind};
 use serde::Serialize;
 use std::cmp::Reverse;
@@ -35,6 +35,8 @@ pub struct Cell {
     pub longest_outage: Option<(Span, u64)>,
     /// The kinds of faults that have no target in this lock, although others struck.
     pub spared: Vec<String>,
+    /// `None` if the stored run is too old to have it.
+    pub job: Option<StoredJob>,
 }
 
 /// One harm in a cell, with its shortest story.
@@ -128,6 +130,7 @@ impl Cell {
         let spared = row.faults.iter().filter(|fault| fault.not_offered > 0 && !row.lacks_faults());
         Cell {
             row: index,
+            job: row.head.job,
             runs: row.runs + u64::from(row.lost.is_some()),
             searched: row.search.as_ref().map(|search| search.runs),
             failures: Harm::all().filter_map(failure).collect(),

@@ -11,8 +11,8 @@ use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use fencepost_sweep::store::{Store, StoredRow, StoredRun, StoredSearch, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, Partition, PlanMonitor, Refused, Replayed, Seeds, SelectedScenario, Selection, StopFlag,
-    each_in_parallel, record_if_short, status_of,
+    Catalogue, FaultRole, Partition, PlanMonitor, Refused, Replayed, Seeds, SelectedScenario, Selection,
+    StopFlag, each_in_parallel, record_if_short, status_of,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -138,15 +138,10 @@ fn stored(
         let called = format!("{called}/{}@{}", target.variant.name, Harm::of_property(worst.property).word());
         let (plan, scenario) = ((*worst.plan).clone(), target.scenario.clone());
         let (status, second) = (status_of(&plan, Some(&scenario), &result), Some(result.digest));
-        let replayed = Replayed {
-            called,
-            plan,
-            scenario: Some(scenario),
-            result,
-            second,
-            status,
-            fault_roles: Vec::new(),
-        };
+        // The plan has only the faults that it needs.
+        let fault_roles = vec![FaultRole::Cause; plan.faults.len()];
+        let replayed =
+            Replayed { called, plan, scenario: Some(scenario), result, second, status, fault_roles };
         store.store_story(&replayed, &target.variant.descriptor)?;
     }
     let mut stored = StoredSearch::default();

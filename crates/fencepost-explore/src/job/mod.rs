@@ -6,7 +6,8 @@ pub use scenarios::{JobScenario, WORK_ALONE};
 
 use fencepost_model::{Assumption, ClaimContext, Quantity, Span, WorkloadPlan};
 use fencepost_scenario::{Adjustment, Variant, Vocabulary};
-use fencepost_sweep::Refused;
+use fencepost_sweep::selection::named_locks;
+use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
 
 /// Each number is `None` unless the user has given it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -33,6 +34,42 @@ struct Request {
 }
 
 impl Job {
+    /// Finds the named locks, and gives them these numbers. A lock that is named by itself is followed by its fenced twin.
+    /// Also returns the notes of [`apply_to`](Job::apply_to).
+    pub fn locks(
+        &self,
+        catalogue: &Catalogue,
+        index: &ScenarioIndex,
+        names: &[&str],
+    ) -> Result<(Vec<Variant>, Vec<String>), Refused> {
+        let (vocabulary, mut named, mut has_twin) = (catalogue.vocabulary(), Vec::new(), Vec::new());
+        for name in names {
+            named.extend(
+                named_locks::resolve(catalogue, index, name)?.variants().map(|(_, variant)| variant.clone()),
+            );
+            has_twin.resize(named.len(), named_locks::variant_named(catalogue, name).is_some());
+        }
+        let notes = self.apply_to(&mut named, &vocabulary)?.into_iter().map(|(_, note)| note).collect();
+        let twins = named
+            .iter()
+            .zip(has_twin)
+            .map(|(lock, has)| [Some(lock.clone()), lock.fenced(&vocabulary).filter(|_| has)]);
+        let mut locks: Vec<Variant> = Vec::new();
+        for lock in twins.flatten().flatten() {
+            match locks.iter().find(|known| known.name == lock.name) {
+                None => locks.push(lock),
+                Some(known) if known.to_table(&vocabulary) == lock.to_table(&vocabulary) => {}
+                Some(_) => {
+                    return Err(Refused::bad(
+                        format!("two different locks are called `{}`", lock.name),
+                        "rename the variant in its file",
+                    ));
+                }
+            }
+        }
+        Ok((locks, notes))
+    }
+
     /// Gives each lock the lease, the renewal and the servers. Returns a note for each lock that has no such setting, with
     /// the index of that lock. Fails if a value is out of a lock's range, or if no lock takes it.
     pub fn apply_to(

@@ -1,8 +1,8 @@
 //! The words for the margin and the longest outage of a cell.
 
 use crate::formatting::{decimal, in_words};
-use fencepost_explore::grid::{Cell, Doubt};
-use fencepost_model::{FaultKind, Span};
+use fencepost_explore::grid::{Cell, Column, Doubt, Harm};
+use fencepost_model::{FaultImpact, FaultKind, Span};
 use fencepost_sweep::store::StoredMargin;
 
 /// The first words of a margin, each with its meaning.
@@ -50,6 +50,42 @@ pub(crate) fn long(cell: &Cell) -> Option<String> {
     })
 }
 
+/// The margin of a cell whose data is at risk, in words that need no legend. It has a size only if `is_smallest` says that
+/// no cell beside it can have a smaller one.
+pub(super) fn plain(cell: &Cell, is_smallest: bool) -> String {
+    let unknown = || "yes, size unclear".to_owned();
+    let (Some((margin, _)), Some(short)) = (&cell.margin, short(cell)) else { return unknown() };
+    let is_crash = kind(margin).is_some_and(|kind| kind.facts().impact == FaultImpact::Crash);
+    match margin.safe {
+        // The smallest fault did a milder harm, so the data may still have a margin.
+        None if Harm::of_property(&margin.property) > Harm::Exclusion => unknown(),
+        None if margin.fault.is_none() => "even without".to_owned(),
+        None if is_crash => "any crash".to_owned(),
+        None => short,
+        Some(_) if !is_smallest => unknown(),
+        Some(safe) => {
+            let size = match (is_crash, Some(safe) < margin.breaks) {
+                (true, true) => format!("down {short}"),
+                (true, false) => format!("restart within {}", size(margin, safe)),
+                _ => short,
+            };
+            times(cell).map_or(size.clone(), |times| format!("{size}, {times}"))
+        }
+    }
+}
+
+/// A key that puts the cell first whose margin protects least.
+pub(super) fn rank(cell: &Cell) -> (u8, u64) {
+    match cell.margin.as_ref().map(|(margin, _)| (margin, margin.safe)) {
+        Some((margin, None)) if Harm::of_property(&margin.property) <= Harm::Exclusion => {
+            (0, margin.fault.is_some().into())
+        }
+        None | Some((_, None)) => (1, 0),
+        Some((margin, Some(safe))) if Some(safe) > margin.breaks => (2, u64::MAX - safe),
+        Some((_, Some(safe))) => (3, safe),
+    }
+}
+
 /// Says how often the fault has to strike at the margin; `None` if once is enough.
 pub(super) fn times(cell: &Cell) -> Option<String> {
     let (margin, _) = cell.margin.as_ref().filter(|(margin, _)| margin.safe.is_some() && margin.times > 1)?;
@@ -75,8 +111,11 @@ pub(crate) fn outage(cell: &Cell) -> Option<String> {
     Some(if outage.as_millis() == 0 { "none".to_owned() } else { in_words(outage) })
 }
 
-/// The margin and the longest outage, as lines below the harms of a cell.
-pub(crate) fn lines(cell: Option<&Cell>) -> impl Iterator<Item = String> {
-    let outage = cell.and_then(outage).map(|outage| format!("{} {outage}", OUTAGE.0));
+/// The margin and the longest outage, as lines below the harms of a cell. Without faults, the wait for a hand-over is no outage.
+pub(crate) fn lines(column: &Column, cell: Option<&Cell>) -> impl Iterator<Item = String> + use<> {
+    let outage = cell
+        .filter(|_| !column.faults.is_empty())
+        .and_then(outage)
+        .map(|outage| format!("{} {outage}", OUTAGE.0));
     cell.and_then(long).into_iter().chain(outage)
 }

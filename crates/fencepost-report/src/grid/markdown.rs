@@ -1,7 +1,7 @@
 //! The grid in Markdown, for pull requests and decision records.
 
-use super::margin;
 use super::words::{self, Tone};
+use super::{margin, settings};
 use crate::formatting::{escape_markdown, inline_code};
 use fencepost_explore::grid::{Grid, GridTable};
 use fencepost_sweep::store::quoted;
@@ -43,16 +43,18 @@ fn of_table(table: &GridTable) -> String {
     let heading = |index: usize| {
         format!(" {}<br>{} |", escape_markdown(&table.columns[index].scenario.id), words::runs(table, index))
     };
-    let mut text = format!("\n| lock |{}\n", (0..table.columns.len()).map(heading).collect::<String>());
+    let mut text = format!("\n{}\n", escape_markdown(&settings::sentence(table)));
+    text += &format!("\n| lock |{}\n", (0..table.columns.len()).map(heading).collect::<String>());
     text += &format!("| --- |{}\n", " --- |".repeat(table.columns.len()));
     for lock in &table.locks {
         text += &format!("| {} |", escape_markdown(&lock.name));
-        for cell in &lock.cells {
+        for (column, cell) in table.columns.iter().zip(&lock.cells) {
             let word = |(word, tone): (String, Tone)| match tone {
                 Tone::Bad => format!("**{}**", escape_markdown(&word)),
                 _ => escape_markdown(&word),
             };
-            let lines = words::cell(cell.as_ref()).into_iter().map(word).chain(margin::lines(cell.as_ref()));
+            let lines =
+                words::cell(cell.as_ref()).into_iter().map(word).chain(margin::lines(column, cell.as_ref()));
             text += &format!(" {} |", Vec::from_iter(lines).join("<br>"));
         }
         text.push('\n');

@@ -6,9 +6,12 @@ mod json;
 pub(crate) mod margin;
 mod markdown;
 pub(crate) mod safety;
+pub(crate) mod settings;
+pub(crate) mod short;
 mod terminal;
 pub(crate) mod words;
 
 pub use json::json_line;
 pub use markdown::markdown;
+pub(crate) use terminal::short_terminal;
 pub use terminal::{next_command, terminal};

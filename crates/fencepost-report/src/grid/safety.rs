@@ -13,15 +13,24 @@ pub(crate) enum Safety {
     NotKnown,
 }
 
+/// The harm that puts data at risk behind this gate. Two holders are harmless only behind a gate, and wrong tokens only
+/// if no gate relies on them.
+pub(crate) fn risk_behind(gate: Gate) -> Harm {
+    match gate {
+        Gate::None => Harm::Exclusion,
+        _ if gate.needs_tokens() => Harm::Fencing,
+        _ => Harm::Data,
+    }
+}
+
+/// Damage, and the harm that leads to it with this lock.
+pub(super) fn unsafe_harms(lock: &GridLock) -> [Harm; 2] {
+    [Harm::Data, risk_behind(Gate::of(&lock.head.gate).unwrap_or_default())]
+}
+
 impl Safety {
-    /// Judges a lock. Two holders are harmless only behind a gate, and wrong tokens only if no gate relies on them.
     pub fn of(table: &GridTable, lock: &GridLock) -> Safety {
-        let gate = Gate::of(&lock.head.gate).unwrap_or_default();
-        let guard = match gate {
-            Gate::None => Harm::Exclusion,
-            _ if gate.needs_tokens() => Harm::Fencing,
-            _ => Harm::Data,
-        };
+        let [_, guard] = unsafe_harms(lock);
         let is_broken = |harm: &Harm| matches!(lock.total(*harm), LockTotal::Broke(_));
         let has_faults = table.columns.iter().any(|column| !column.faults.is_empty());
         match [Harm::Data, guard].into_iter().find(is_broken) {
@@ -111,7 +120,7 @@ fn other_failures(locks: &[(&GridTable, &GridLock)]) -> Vec<String> {
     [Harm::Progress, Harm::Other].into_iter().filter_map(sentence).collect()
 }
 
-fn deed(harm: Harm) -> &'static str {
+pub(crate) fn deed(harm: Harm) -> &'static str {
     match harm {
         Harm::Data => "data was damaged",
         Harm::Fencing => "fencing tokens were out of order",

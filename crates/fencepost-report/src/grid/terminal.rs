@@ -1,7 +1,8 @@
 //! The grid in a terminal.
 
-use super::margin;
+use super::short::{ShortCell, ShortGrid};
 use super::words::{self, Tone};
+use super::{margin, settings};
 use crate::formatting::list;
 use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
 use crate::width::{TEXT, two_columns, wrapped};
@@ -52,7 +53,8 @@ fn of_table(table: &GridTable, width: usize) -> String {
     let fits = |shown: &[usize], is_narrow| {
         needed([names(table, None, is_narrow)].iter().chain(&columns(shown, is_narrow))) <= width
     };
-    let (mut text, mut is_shortened) = (String::new(), false);
+    let (mut text, mut is_shortened) =
+        (format!("\n{}", wrapped("", "  ", &settings::sentence(table), TEXT)), false);
     for (heading, group) in words::groups(table, shown.clone(), fits(&shown, true)) {
         let is_narrow = !fits(&group, false);
         is_shortened |=
@@ -75,6 +77,44 @@ fn of_table(table: &GridTable, width: usize) -> String {
         text += &wrapped("", "  ", &format!("Every lock held in {ids}."), TEXT);
     }
     text
+}
+
+/// Draws the short grid. If room is short, the cells of the widest columns are broken at their commas, and then the names.
+pub(crate) fn short_terminal(grid: &ShortGrid<'_>, width: usize) -> String {
+    let names = |room| {
+        let names = grid.locks.iter().map(|lock| broken_at_hyphens(&lock.name, room, Style::new()));
+        Vec::from_iter([Lines::new()].into_iter().chain(names))
+    };
+    let column = |index: usize, separator: char| {
+        let (family, cells) = &grid.columns[index];
+        let lines = |cell: &ShortCell<'_>| {
+            Lines::from_iter(
+                cell.text.split_inclusive(separator).map(|it| (it.trim().to_owned(), style(cell.tone))),
+            )
+        };
+        Vec::from_iter([vec![(family.word().to_owned(), HEAD)]].into_iter().chain(cells.iter().map(lines)))
+    };
+    let mut block = vec![names(usize::MAX)];
+    block.extend((0..grid.columns.len()).map(|index| column(index, '\n')));
+    let mut widest = Vec::from_iter(0..grid.columns.len());
+    widest.sort_by_key(|index| std::cmp::Reverse(width_of(&block[index + 1])));
+    for (place, narrow) in
+        widest.into_iter().map(|it| (it + 1, column(it, ','))).chain([(0, names(NAME_WIDTH))])
+    {
+        if needed(block.iter()) > width {
+            block[place] = narrow;
+        }
+    }
+    draw(&block)
+}
+
+const fn style(tone: Tone) -> Style {
+    match tone {
+        Tone::Good => GOOD,
+        Tone::Bad => BAD,
+        Tone::Warning => UNCLEAR,
+        Tone::Neutral => MUTED,
+    }
 }
 
 /// The width of these columns side by side.
@@ -121,13 +161,6 @@ fn broken_at_hyphens(name: &str, room: usize, style: Style) -> Lines {
 /// The heading and the cells of a column. If `is_narrow`, a long heading is broken at its hyphens, and a cell
 /// with damaged data or wrong tokens leaves out its milder harms.
 fn column(table: &GridTable, index: usize, is_narrow: bool) -> Vec<Lines> {
-    let style = |tone| match tone {
-        Tone::Good => GOOD,
-        Tone::Bad => BAD,
-        Tone::Warning => UNCLEAR,
-        Tone::Neutral => MUTED,
-    };
-
     let mut column: Vec<Lines> = vec![vec![(words::runs(table, index), MUTED)]];
     for (row, cell) in table.locks.iter().map(|lock| lock.cells[index].as_ref()).enumerate() {
         let mut words = words::cell(cell);

@@ -58,7 +58,7 @@ fn failures(record: &LockResults<'_>) -> String {
         _ => String::new(),
     };
     let others = Harm::all().filter(|harm| *harm != Harm::Data && lock.failures(*harm).next().is_some());
-    let others = others.map(|harm| format!("; {} broke {}", harm.word(), extent(lock, harm)));
+    let others = others.map(|harm| format!("; {} {}", grid::safety::deed(harm), extent(lock, harm)));
     format!("damage {}{part}{}", extent(lock, Harm::Data), others.collect::<String>())
 }
 

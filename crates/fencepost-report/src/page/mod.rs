@@ -20,6 +20,7 @@ mod loaded_run;
 mod plot;
 mod recommendation;
 mod section;
+mod short_answer;
 pub(crate) mod stepper;
 mod summary;
 #[cfg(test)]
@@ -29,6 +30,7 @@ pub use contention::{CrowdSeries, contention_page};
 pub use data_sheets::DataSheets;
 pub use decision::decision;
 pub use loaded_run::LoadedRun;
+pub use short_answer::{short_answer, story_command};
 pub use summary::summary;
 
 use contest::Contest;
@@ -76,6 +78,20 @@ impl<'a> ReportContext<'a> {
     fn compared(&self) -> Option<&'a GridTable> {
         let has_faults = |table: &&GridTable| table.columns.iter().any(|column| !column.faults.is_empty());
         self.contest.table.filter(has_faults).filter(|_| self.records.len() > 1)
+    }
+
+    /// The requirements with their descriptions. Two that have the same answer become one.
+    fn questions(&self) -> Vec<(Requirement, &'static str)> {
+        let names = |requirement| Vec::from_iter(self.picks(requirement).iter().map(|record| record.name));
+        let fit = names(Requirement::Correctness);
+        let [_, _, efficiency] = Requirement::ALL;
+        match !fit.is_empty() && fit == names(Requirement::Available) {
+            true => vec![
+                (Requirement::Available, "The work changes your own data, also while a server is down"),
+                efficiency,
+            ],
+            false => Requirement::ALL.into(),
+        }
     }
 
     fn picks(&self, requirement: Requirement) -> Vec<&LockResults<'a>> {

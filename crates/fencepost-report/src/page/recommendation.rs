@@ -78,7 +78,7 @@ impl Requirement {
     }
 }
 
-/// Locks whose products are not free of charge. Hazelcast's CP subsystem, the model of `raft`, is not open source since
+/// Locks that are not modelled on a free product. Hazelcast's CP subsystem, the model of `raft`, is not open source since
 /// 5.5, says the Javadoc of Spring Integration's package `org.springframework.integration.hazelcast.lock`.
 const NOT_FREE: [&str; 2] = ["raft", "dynamodb"];
 

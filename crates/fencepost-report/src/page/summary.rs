@@ -92,7 +92,7 @@ pub(super) fn choices(
     more: fn(Requirement, &LockResults<'_>) -> String,
 ) -> String {
     let mut text = report.compared().map(|table| format!("{}\n\n", scope(table))).unwrap_or_default();
-    for (requirement, question) in Requirement::ALL {
+    for (requirement, question) in report.questions() {
         let _ = match report.picks(requirement).split_first() {
             None => writeln!(
                 text,

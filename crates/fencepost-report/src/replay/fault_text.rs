@@ -5,7 +5,7 @@ use crate::grid::words::some_of;
 use crate::paint::{MUTED, paint};
 use fencepost_model::{
     Direction, Fault, FaultParameter, MachinePlan, PacketFault, Placement, Plan, PlannedFault, Point,
-    ProcessId, Roster, Span, Split, Struck, Target,
+    PointKind, ProcessId, Roster, ShownAs, Span, Split, Struck, Target, TriggerEvent,
 };
 use fencepost_sim::FaultOutcome;
 
@@ -51,14 +51,14 @@ pub(crate) fn described(fault: &PlannedFault) -> String {
         Placement::At(at) => format!(" at {}", at.in_seconds()),
         Placement::On(trigger) => {
             let whose = trigger.owner.as_deref().map(|owner| format!(" of {owner}")).unwrap_or_default();
+            let delay = if trigger.after == Span::ZERO { "right".to_owned() } else { seconds(trigger.after) };
             format!(
-                ", {} after {}{whose} number {}",
-                seconds(trigger.after),
-                trigger.event.word(),
-                trigger.nth
+                ", {delay} after the {} {}{whose}",
+                ordinal(trigger.nth.into()),
+                trigger_noun(trigger.event)
             )
         }
-        Placement::AtPoint(point) => format!(" at {}", point_text(point)),
+        Placement::AtPoint(point) => format!(", just before {}", point_text(point)),
         Placement::WithMessage => String::new(),
     };
     format!("{}{place}", what(&fault.what))
@@ -67,14 +67,24 @@ pub(crate) fn described(fault: &PlannedFault) -> String {
 /// Describes a fault in a few words, such as `pause holder for 3s`.
 pub(crate) fn what(fault: &Fault) -> String {
     use FaultParameter as P;
+    match fault {
+        Fault::Cancel { who } => return format!("cancel the acquire of {who}"),
+        Fault::Message { kind, nth, client, effect } => {
+            let message = one_message(kind, (*nth).into(), client.as_deref());
+            return match effect {
+                PacketFault::Delay(by) => format!("delay {message} by {}", seconds(*by)),
+                PacketFault::Lose => format!("lose {message}"),
+                PacketFault::Duplicate => format!("duplicate {message}"),
+            };
+        }
+        _ => {}
+    }
     let (mut text, mut duration) = (fault.word().to_owned(), String::new());
     for (key, parameter) in fault.clone().parameters_mut() {
         let part = if key == "hold" { &mut duration } else { &mut text };
         *part += &match parameter {
             P::OptionalTime(None) if key == "slower" => ", stuck".to_owned(),
-            P::OptionalTime(None) | P::Flag(false) | P::Direction(Direction::Both) | P::ClientName(None) => {
-                continue;
-            }
+            P::OptionalTime(None) | P::Flag(false) | P::Direction(Direction::Both) => continue,
             P::Who(who) => format!(" {who}"),
             P::Time(time) | P::OptionalTime(Some(time)) => {
                 format!("{} {}", phrase(fault, key), seconds(*time))
@@ -87,12 +97,7 @@ pub(crate) fn what(fault: &Fault) -> String {
             P::Split(Split::Isolate) => " from everybody".to_owned(),
             P::Split(Split::Between(peer)) => format!(" from {peer}"),
             P::Split(Split::Shaped(shape)) => format!(" in the shape {}", shape.word()),
-            P::MessageKind(kind) => format!(" {kind}"),
-            P::Nth(nth) => format!(" number {nth}"),
-            P::ClientName(Some(client)) => format!(" of {client}"),
-            P::PacketFault(PacketFault::Delay(by)) => format!(" delayed by {}", seconds(*by)),
-            P::PacketFault(PacketFault::Lose) => " lost".to_owned(),
-            P::PacketFault(PacketFault::Duplicate) => " duplicated".to_owned(),
+            P::MessageKind(_) | P::Nth(_) | P::ClientName(_) | P::PacketFault(_) => continue,
         };
     }
     text + &duration
@@ -100,6 +105,78 @@ pub(crate) fn what(fault: &Fault) -> String {
 
 /// Like [`what`], but groups and shapes are replaced by the machines that they meant in the run.
 pub(super) fn as_struck(fault: &Fault, struck: &Struck, roster: &Roster) -> String {
+    what(&resolved(fault, struck, roster))
+}
+
+/// Says in the past tense what a fault did.
+pub(super) fn sentence(fault: &Fault, struck: &Struck, roster: &Roster) -> String {
+    let who = match (fault.target(), &struck.processes[..]) {
+        (Some(target), []) => target.to_string(),
+        (_, all) => some_of(all.iter().map(|process| roster.process(*process))),
+    };
+    let lasting = |hold: Span| format!("for {}", seconds(hold));
+    let way = |direction| match direction {
+        Direction::Both => "to and from",
+        Direction::To => "to",
+        Direction::From => "from",
+    };
+    let cut = |split: Split, direction| {
+        let others =
+            if let Split::Between(others) = split { others.to_string() } else { "everybody".to_owned() };
+        match direction {
+            Direction::Both => format!("cut off {who} from {others}"),
+            Direction::To => format!("stopped messages from {others} to {who}"),
+            Direction::From => format!("stopped messages from {who} to {others}"),
+        }
+    };
+    match resolved(fault, struck, roster) {
+        Fault::Partition { split, direction, hold, .. } => {
+            format!("a partition {} {}", cut(split, direction), lasting(hold))
+        }
+        Fault::Flap { split, direction, hold, .. } => {
+            format!("a partition {}, on and off {}", cut(split, direction), lasting(hold))
+        }
+        Fault::Delay { by, direction, hold, .. } => {
+            format!("messages {} {who} became {} late, {}", way(direction), seconds(by), lasting(hold))
+        }
+        Fault::Loss { direction, hold, .. }
+        | Fault::Duplicate { direction, hold, .. }
+        | Fault::Reorder { direction, hold, .. } => {
+            format!("{} {} {who} began, {}", fault.facts().noun, way(direction), lasting(hold))
+        }
+        Fault::Skew { by, .. } => format!("the clock of {who} was wrong by {}", signed(by)),
+        Fault::Drift { ppm, .. } => format!("the clock of {who} began to drift by {ppm:+} ppm"),
+        Fault::Stall { hold, .. } => format!("the disk of {who} stalled {}", lasting(hold)),
+        Fault::Evict { .. } => format!("{who} ran out of memory"),
+        Fault::Cancel { who } => format!("{who} cancelled its acquire"),
+        Fault::Hang { hold, background: true, .. } => {
+            format!("the lock's tasks in {who} hung {}", lasting(hold))
+        }
+        Fault::Hang { hold, .. } => format!("the work of {who} hung {}", lasting(hold)),
+        Fault::Message { kind, nth, client, effect } => {
+            let fate = match effect {
+                PacketFault::Delay(by) => format!("delayed by {}", seconds(by)),
+                PacketFault::Lose => "lost".to_owned(),
+                PacketFault::Duplicate => "duplicated".to_owned(),
+            };
+            format!("{} was {fate}", one_message(&kind, nth.into(), client.as_deref()))
+        }
+        other => format!("a {} hit {who}", other.facts().noun),
+    }
+}
+
+/// Whether a story needs a line for the fault itself. Others are told by their events, of which a skew has none.
+pub(super) fn has_line(fault: &Fault) -> bool {
+    fault.facts().shown_as != ShownAs::Events || matches!(fault, Fault::Skew { .. })
+}
+
+/// The time that makes a fault worse as it grows; `None` if it has no such time.
+pub(crate) fn size(fault: &Fault) -> Option<Span> {
+    let size = fencepost_sweep::signed_size(fault).filter(|_| !matches!(fault, Fault::Drift { .. }))?;
+    Some(Span(size.unsigned_abs()))
+}
+
+fn resolved(fault: &Fault, struck: &Struck, roster: &Roster) -> Fault {
     let named =
         |all: &[ProcessId]| Target::Named(some_of(all.iter().map(|process| roster.process(*process))));
     let mut fault = fault.clone();
@@ -110,7 +187,7 @@ pub(super) fn as_struck(fault: &Fault, struck: &Struck, roster: &Roster) -> Stri
             _ => {}
         }
     }
-    what(&fault)
+    fault
 }
 
 /// The words that introduce a fault's parameter in a sentence, such as "for" in "pause holder for 3s". Most
@@ -128,12 +205,52 @@ fn phrase(fault: &Fault, key: &str) -> String {
     words.to_owned()
 }
 
-/// Describes the point at which a fault is injected, such as `send of acquire by c1 number 2`.
+/// Describes the point at which a fault is injected, such as `c1 gets the 2nd answer to an acquire`.
 fn point_text(point: &Point) -> String {
-    let word = point.kind.word();
-    let message = point.message.as_deref().map(|message| format!(" of {message}")).unwrap_or_default();
-    let who = point.who.as_deref().map(|who| format!(" by {who}")).unwrap_or_default();
-    format!("{word}{message}{who} number {}", point.nth)
+    let (who, nth) = (point.who.as_deref().unwrap_or("somebody"), ordinal(point.nth.into()));
+    let message = point.message.as_deref().map_or("message".to_owned(), message_noun);
+    match point.kind {
+        PointKind::Send => format!("{who} sends the {nth} {message}"),
+        PointKind::Deliver => format!("{who} gets the {nth} {message}"),
+        PointKind::ClockRead => format!("{who} reads its clock for the {nth} time"),
+        PointKind::Wake => format!("{who} wakes up for the {nth} time"),
+        PointKind::Sync => format!("{who} syncs its disk for the {nth} time"),
+    }
+}
+
+const fn trigger_noun(event: TriggerEvent) -> &'static str {
+    match event {
+        TriggerEvent::Granted => "grant",
+        TriggerEvent::Acquired => "successful acquire",
+        TriggerEvent::Released => "release",
+        TriggerEvent::WriteSent => "write",
+        TriggerEvent::AcquireSent => "request for the lock",
+        TriggerEvent::Expired => "expiry",
+        TriggerEvent::Failover => "failover",
+    }
+}
+
+fn one_message(kind: &str, nth: u64, client: Option<&str>) -> String {
+    let whose = client.map(|client| format!(" of {client}")).unwrap_or_default();
+    format!("the {} {}{whose}", ordinal(nth), message_noun(kind))
+}
+
+fn message_noun(kind: &str) -> String {
+    match kind.strip_suffix("-reply") {
+        Some(call) => format!("answer to {} {call}", if call.starts_with(['a', 'e']) { "an" } else { "a" }),
+        None => format!("{kind} message"),
+    }
+}
+
+fn ordinal(number: u64) -> String {
+    let ending = match (number % 100, number % 10) {
+        (11..=13, _) => "th",
+        (_, 1) => "st",
+        (_, 2) => "nd",
+        (_, 3) => "rd",
+        _ => "th",
+    };
+    format!("{number}{ending}")
 }
 
 /// Formats nanoseconds as a duration with a sign: `+3.000s`.
@@ -171,7 +288,7 @@ mod tests {
             ),
             (
                 Fault::Message { kind: "write".to_owned(), nth: 2, client: None, effect: PacketFault::Lose },
-                "message write number 2 lost",
+                "lose the 2nd write message",
             ),
         ] {
             assert_eq!(what(&fault), expected);

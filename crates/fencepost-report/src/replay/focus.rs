@@ -1,6 +1,7 @@
 //! Selects which owners and tenures (single holdings of a lock) a replay shows. Those involved in the worst
 //! violation come first.
 
+use super::fault_events::{FaultEvent, fault_events};
 use super::headline::most_severe;
 use super::mark::Lane;
 use super::proof::Proof;
@@ -12,7 +13,8 @@ use fencepost_model::{
     BeliefEnd, ClientEvent, Event, EventKind, Evidence, Instant, Judgement, OwnerId, ProcessId, ProcessRole,
     Roster, TenureId, Verdict, Violation,
 };
-use std::collections::BTreeMap;
+use fencepost_sweep::FaultRole;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The maximum number of tenures (single holdings of a lock) that a replay shows.
 const MAX_TENURES: usize = 6;
@@ -33,6 +35,8 @@ pub(super) struct Focus {
     pub timeline: Timeline,
     /// The events that the worst violation rests on.
     pub proof: Proof,
+    /// The numbers of the events of faults that make no difference.
+    idle: BTreeSet<u64>,
 }
 
 impl Focus {
@@ -45,7 +49,7 @@ impl Focus {
         let worst = most_severe(run.judgement);
         let violations: Vec<&Violation> = worst.map(|it| it.1).into_iter().chain(violations).collect();
         let needed = worst.map(|it| related_tenures(it.1, periods)).unwrap_or_default();
-        let proof = worst.map(|worst| Proof::of(run, &timeline, worst, &needed)).unwrap_or_default();
+        let mut proof = worst.map(|worst| Proof::of(run, &timeline, worst, &needed)).unwrap_or_default();
         let mut tenures: Vec<TenureId> = Vec::new();
         let mut owners: Vec<OwnerId> = Vec::new();
         for violation in &violations {
@@ -66,7 +70,18 @@ impl Focus {
         let from = shown().map(|period| period.first).min().or(violated().min()).unwrap_or(Instant::START);
         let to = shown().map(|period| period.last).chain(violated()).max().unwrap_or(Instant::NEVER);
         let asked = first_acquire(run.history, &tenures).map_or(from, |at| at.min(from));
-        Focus { tenures, owners, left_out, window: (from, to), asked, timeline, proof }
+        let mut idle = BTreeSet::new();
+        let last = violated().max();
+        for FaultEvent { event, role, process } in worst.iter().flat_map(|(_, it)| fault_events(run, it.at)) {
+            // The lane of an owner would make no sense without its pauses and its death.
+            let has_lane = owners.iter().any(|owner| Some(run.roster.process_of(*owner)) == process);
+            match role {
+                FaultRole::Cause if Some(event.at) <= last => proof.add_cause(event),
+                FaultRole::Idle if !has_lane => _ = idle.insert(event.n),
+                _ => {}
+            }
+        }
+        Focus { tenures, owners, left_out, window: (from, to), asked, timeline, proof, idle }
     }
 
     pub fn owner_of(&self, tenure: TenureId) -> Option<OwnerId> {
@@ -78,9 +93,10 @@ impl Focus {
         self.proof.contains(event) || event.kind.tenure().is_none_or(|tenure| self.tenures.contains(&tenure))
     }
 
+    /// Whether a fault or a message belongs to the story by its time.
     pub fn is_in_window(&self, event: &Event) -> bool {
         let from = if matches!(event.kind, EventKind::World(_)) { self.asked } else { self.window.0 };
-        (from..=self.window.1).contains(&event.at)
+        (from..=self.window.1).contains(&event.at) && !self.idle.contains(&event.n)
     }
 
     /// The position of an owner among the lanes; `None` if it has no lane.

@@ -34,6 +34,14 @@ pub(super) fn headline(judgement: &Judgement, use_case: Option<UseCase>) -> Stri
     }
 }
 
+/// Describes a violation in a few words.
+pub(super) fn in_short<'a>(property: &'a str, violation: &Violation) -> &'a str {
+    match violation.evidence {
+        Evidence::LostUpdate { site: Site::Provider, .. } => "a job was done twice",
+        _ => property_name::plain_description(property),
+    }
+}
+
 fn violation_headline<'a>(property: &'a str, evidence: &Evidence) -> &'a str {
     let at_provider = matches!(
         evidence,

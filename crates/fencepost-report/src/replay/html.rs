@@ -5,7 +5,7 @@ use super::steps::StepLimits;
 use super::{fault_text, figure, headline, narrative_of, recorded_run};
 use crate::page::{document, format};
 use crate::sentence;
-use fencepost_model::{Verdict, Violation, property_name};
+use fencepost_model::{Verdict, Violation};
 use fencepost_sweep::Replayed;
 use fencepost_sweep::store::quoted;
 use maud::{Markup, html};
@@ -72,7 +72,7 @@ fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Marku
     let text = sentence::violation(property, violation, &replayed.result.roster);
     html! {
         article.finding {
-            h3 { strong.bad { "✗ " (property_name::plain_description(property)) } " " code { (property) } }
+            h3 { strong.bad { "✗ " (headline::in_short(property, violation)) } " " code { (property) } }
             p.run { (format::capitalised(&text)) "." }
             p.aside { (format::capitalised(&sentence::standing(&violation.standing))) "." }
         }

@@ -93,6 +93,12 @@ impl Marker<'_> {
             EventKind::Client(ClientEvent::Returned { tag, outcome, .. }) => {
                 (tag.owner, outcome_word(outcome).to_owned())
             }
+            EventKind::World(WorldEvent::Fired { fault, struck, .. }) => {
+                let fault = &self.run.faults[fault.index()].what;
+                let has_lanes = struck.processes.iter().all(|process| self.lane_of(*process).is_some());
+                let text = fault_text::as_struck(fault, struck, self.run.roster);
+                return (fault_text::has_line(fault) || !has_lanes).then(|| Mark::new(Lane::Across, text));
+            }
             EventKind::Store(StoreEvent::Log { node, change }) => {
                 let text = match change {
                     LogChange::Appended { index, .. } => format!("appends entry {index}"),
@@ -290,7 +296,7 @@ impl Marker<'_> {
             WorldEvent::Fired { fault, target, struck, .. } => {
                 let fault = &self.run.faults[fault.index()].what;
                 // Skip faults that a more specific event describes, such as pauses and kills.
-                (fault.facts().shown_as != ShownAs::Events).then_some(())?;
+                fault_text::has_line(fault).then_some(())?;
                 let text = fault_text::as_struck(fault, struck, self.run.roster);
                 if struck.processes.len() > 1 {
                     return Some(Mark::new(Lane::Across, text));

@@ -1,6 +1,7 @@
 //! Describes one run: a diagram with a lane per participant, an account in prose, and the verdicts.
 
 mod event_words;
+mod fault_events;
 mod fault_text;
 mod figure;
 mod focus;
@@ -29,7 +30,7 @@ use fencepost_model::EndOfRun;
 use fencepost_sweep::Replayed;
 use fencepost_sweep::store::quoted;
 
-pub(crate) use fault_text::{described, what as fault_in_words};
+pub(crate) use fault_text::{described, size as fault_size, what as fault_in_words};
 pub use figure::failure_pictures;
 pub(crate) use figure::first_screen;
 pub use history_diagram::HistoryDiagram;

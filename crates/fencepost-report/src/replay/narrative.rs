@@ -8,14 +8,14 @@ use super::proof::keep_proof_and_earliest;
 use super::recorded_run::{RecordedRun, violations_by_event};
 use crate::formatting::thousands;
 use fencepost_model::{
-    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, Mode, OwnerId, ProcessId,
-    ProcessRole, ResourceEvent, ShownAs, Site, StoreEvent, TenureEvent, TenureId, WorldEvent,
+    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Fault, Instant, Mode, OwnerId, ProcessId,
+    ProcessRole, ResourceEvent, Site, StoreEvent, TenureEvent, TenureId, WorldEvent,
 };
 use std::collections::BTreeSet;
 
 /// The maximum number of sentences in the description of a run. The diagram shows the rest.
 const MAX_SENTENCES: usize = 16;
-const FAULT: &str = "A fault";
+
 /// The maximum number of owners to describe. Unlike the diagram, the text is not limited by width.
 const MAX_OWNERS: usize = 8;
 
@@ -30,7 +30,7 @@ pub(super) fn sentences(run: &RecordedRun<'_>) -> Vec<String> {
     let mut sentences = Vec::new();
     // Join at most two consecutive clauses about the same subject.
     while let Some(((subject, predicate), is_proof)) = clauses.next() {
-        sentences.push(match clauses.next_if(|((next, _), _)| *next == subject && subject != FAULT) {
+        sentences.push(match clauses.next_if(|((next, _), _)| *next == subject) {
             Some(((_, next), too)) => (format!("{subject} {predicate}, then {next}."), is_proof || too),
             None => (format!("{subject} {predicate}."), is_proof),
         });
@@ -70,23 +70,17 @@ impl Narrator<'_> {
             EventKind::Tenure(tenure) => self.tenure(tenure, index),
             EventKind::Client(client) => self.client(client, event.at),
             EventKind::Resource(decided) => self.resource(decided, event),
-            EventKind::World(world) if in_window || self.lasts_into_window(world, index) => {
+            EventKind::World(world) if in_window || self.focus.proof.contains(event) => {
                 self.world(world, index)
             }
-            EventKind::Store(StoreEvent::Promoted { node }) if in_window => Some((
-                self.run.roster.process(*node).to_owned(),
-                format!("became primary at {}", event.at.in_seconds()),
-            )),
+            EventKind::Store(StoreEvent::Promoted { node }) if in_window || self.focus.proof.spans(event) => {
+                Some((
+                    self.run.roster.process(*node).to_owned(),
+                    format!("became primary at {}", event.at.in_seconds()),
+                ))
+            }
             _ => None,
         }
-    }
-
-    /// Whether the event begins a partition that is still in force when the story begins.
-    fn lasts_into_window(&self, event: &WorldEvent, index: usize) -> bool {
-        let WorldEvent::Fired { fault, struck, .. } = event else { return false };
-        let healed = EventKind::World(WorldEvent::Healed { fault: *fault });
-        let mut during = self.run.history[index..].iter().take_while(|event| event.kind != healed);
-        struck.others.is_some() && during.any(|event| self.focus.is_in_window(event))
     }
 
     fn tenure(&mut self, event: &TenureEvent, index: usize) -> Option<Clause> {
@@ -208,23 +202,23 @@ impl Narrator<'_> {
             WorldEvent::Killed { process }
                 if !self.run.coincides(index, WorldEvent::PowerLost { machine: machine_of(process) }) =>
             {
-                Some((self.shown(*process)?, format!("was killed at {when}")))
+                Some((self.shown(*process, index)?, format!("was killed at {when}")))
             }
             WorldEvent::PowerLost { machine } => {
-                Some((self.shown(self.run.process_on(*machine)?)?, format!("lost power at {when}")))
+                Some((self.shown(self.run.process_on(*machine)?, index)?, format!("lost power at {when}")))
             }
             WorldEvent::Started { process, incarnation } if *incarnation > 0 => {
-                Some((self.shown(*process)?, format!("started again at {when}")))
+                Some((self.shown(*process, index)?, format!("started again at {when}")))
             }
             WorldEvent::Stepped { machine, by } => {
-                let who = self.shown(self.run.process_on(*machine)?)?;
+                let who = self.shown(self.run.process_on(*machine)?, index)?;
                 Some((who, format!("had its clock changed by {} at {when}", fault_text::signed(*by))))
             }
             WorldEvent::Fired { fault, struck, .. } => {
                 let fault = &self.run.faults[fault.index()].what;
-                let has_events = fault.facts().shown_as == ShownAs::Events;
-                let what = fault_text::as_struck(fault, struck, self.run.roster);
-                (!has_events).then(|| (FAULT.to_owned(), format!("began at {when}: {what}")))
+                // The text has no clause for the changes of rate by which a drift acts.
+                let is_told = fault_text::has_line(fault) || matches!(fault, Fault::Drift { .. });
+                is_told.then(|| (format!("At {when},"), fault_text::sentence(fault, struck, self.run.roster)))
             }
             _ => None,
         }
@@ -233,7 +227,7 @@ impl Narrator<'_> {
     /// Describes a pause or suspension, and how far it exceeds the deadline or lease of an owner in this
     /// process.
     fn stop(&self, process: ProcessId, verb: &str, index: usize) -> Option<Clause> {
-        let (who, from) = (self.shown(process)?, self.run.history[index].at);
+        let (who, from) = (self.shown(process, index)?, self.run.history[index].at);
         let machine = self.run.roster.machine_of(process);
         let ends = [WorldEvent::Resumed { process }, WorldEvent::Woken { machine }];
         let Some(end) = self.run.next_time_of(index, &ends) else {
@@ -261,12 +255,15 @@ impl Narrator<'_> {
 
     /// The name that the text uses for a process: a server's own name, or for a client the name of its owner.
     /// `None` if the text does not cover this process.
-    fn shown(&self, process: ProcessId) -> Option<String> {
+    fn shown(&self, process: ProcessId, index: usize) -> Option<String> {
         if self.run.roster.processes[process.index()].role == ProcessRole::Server {
             return Some(self.run.roster.process(process).to_owned());
         }
-        let owner = self.focus.owners.iter().find(|owner| self.run.roster.process_of(**owner) == process)?;
-        Some(self.owner(*owner))
+        let owner = self.focus.owners.iter().find(|owner| self.run.roster.process_of(**owner) == process);
+        let is_cause = self.focus.proof.contains(&self.run.history[index]);
+        owner
+            .map(|owner| self.owner(*owner))
+            .or_else(|| is_cause.then(|| self.run.roster.process(process).to_owned()))
     }
 
     fn owner(&self, owner: OwnerId) -> String {

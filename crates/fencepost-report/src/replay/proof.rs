@@ -52,6 +52,16 @@ impl Proof {
         search.proof
     }
 
+    /// Adds an event of a fault that the violation needs.
+    pub fn add_cause(&mut self, event: &Event) {
+        self.0.entry(event.n).or_default();
+    }
+
+    /// Whether the event lies between two of the proof.
+    pub fn spans(&self, event: &Event) -> bool {
+        self.0.range(..event.n).next().is_some() && self.0.range(event.n..).next().is_some()
+    }
+
     pub fn contains(&self, event: &Event) -> bool {
         self.0.contains_key(&event.n)
     }

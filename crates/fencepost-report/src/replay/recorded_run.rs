@@ -5,13 +5,15 @@ use fencepost_model::{
     Event, EventKind, Instant, Judgement, MachineId, PlannedFault, ProcessId, ProcessRole, Roster, Site,
     Verdict, Violation, WorldEvent,
 };
-use fencepost_sweep::Replayed;
+use fencepost_sweep::{FaultRole, Replayed};
 use std::collections::BTreeMap;
 
 /// A run, or part of a history that was recorded elsewhere.
 #[derive(Clone, Copy)]
 pub(crate) struct RecordedRun<'a> {
     pub faults: &'a [PlannedFault],
+    /// The role of each fault; empty if they were not examined.
+    pub fault_roles: &'a [FaultRole],
     pub roster: &'a Roster,
     pub judgement: &'a Judgement,
     pub history: &'a [Event],
@@ -34,6 +36,7 @@ impl<'a> RecordedRun<'a> {
         let result = &replayed.result;
         RecordedRun {
             faults: &replayed.plan.faults,
+            fault_roles: &replayed.fault_roles,
             roster: &result.roster,
             judgement: &result.judgement,
             history: &result.history,

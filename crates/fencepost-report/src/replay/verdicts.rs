@@ -39,8 +39,10 @@ pub(super) fn why_lacking(replayed: &Replayed) -> &'static str {
 }
 
 fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> String {
-    let (mark, plain) =
-        (paint(BAD, format!("✗ {}", violation.at.in_seconds())), property_name::plain_description(property));
+    let (mark, plain) = (
+        paint(BAD, format!("✗ {}", violation.at.in_seconds())),
+        super::headline::in_short(property, violation),
+    );
     let text = sentence::violation(property, violation, &replayed.result.roster);
     let why = format!("Why: {}", sentence::standing(&violation.standing));
     format!("{mark} {property} ({plain}), {}\n", expected(replayed, property, violation))

@@ -1,11 +1,14 @@
 //! The answer for one lock, and its exit code.
 
+use super::limit::{LimitReport, worst_first};
 use super::promise::PromiseReport;
-use crate::formatting::list;
+use crate::formatting::{as_set, counted, list};
+use crate::grid::safety::Safety;
 use crate::sentence;
 use fencepost_explore::harm_rank;
+use fencepost_model::{Assumption, Gate, Span};
 use fencepost_sweep::{Exit, Partition};
-use fencepost_verify::{BrokenPromise, Coverage, Situation, Subject, Tally};
+use fencepost_verify::{BrokenPromise, Coverage, Limit, Situation, Subject, Tally};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -36,16 +39,48 @@ pub struct LockAnswer {
     /// Whether every repeated run went as before.
     pub repeats: bool,
     pub stopped: bool,
+    /// The lease, the renewal, the servers, and the work and latency if they are given. Format 1 lacks this field and the next.
+    #[serde(default)]
+    pub settings: String,
+    #[serde(default)]
+    pub gate: Gate,
+    /// The assumptions under which the lock protects data; `None` if it does not promise that.
+    #[serde(default)]
+    pub assumed_for_data: Option<Vec<Assumption>>,
+    /// The ways in which the settings defeat themselves.
+    #[serde(default)]
+    pub contradictions: Vec<String>,
+    /// The harms that are no bugs, the worst first.
+    #[serde(default)]
+    pub limits: Vec<LimitReport>,
+}
+
+fn settings_of(Subject { variant, job, .. }: &Subject) -> String {
+    let time = |words: &str, time: Option<Span>| time.map(|time| format!("{words} {}", as_set(time)));
+    let all = [
+        time("lease", variant.lease()).or(Some("no lease".to_owned())),
+        time("renewed every", variant.renewal()),
+        time("work up to", job.work),
+        time("latency up to", job.latency),
+        Some(counted(variant.server_count(), "server")),
+        Some(if variant.gate == Gate::None {
+            "no fencing".to_owned()
+        } else {
+            format!("gate {}", variant.gate.word())
+        }),
+    ];
+    Vec::from_iter(all.into_iter().flatten()).join(", ")
 }
 
 impl LockAnswer {
-    pub fn of(subject: &Subject, tally: &Tally, broken: &[BrokenPromise]) -> LockAnswer {
+    pub fn of(subject: &Subject, tally: &Tally, broken: &[BrokenPromise], limits: &[Limit]) -> LockAnswer {
         let unused = subject.variant.unused.iter().filter(|it| it.matters);
         let mut doubts: BTreeSet<String> =
             unused.map(|it| format!("{} is not used as given: {}", it.key, it.why)).collect();
         if let Some((case, reason)) = &tally.unjudged {
             doubts.insert(format!("in {case}, {}", sentence::why(reason)));
         }
+        doubts.extend(subject.not_taken.iter().cloned());
         let is_lost = broken.is_empty() && tally.broken_count() > 0;
         LockAnswer {
             name: subject.variant.name.clone(),
@@ -63,7 +98,25 @@ impl LockAnswer {
             doubts,
             repeats: !is_lost && !tally.has_diverged,
             stopped: false,
+            settings: settings_of(subject),
+            gate: subject.variant.gate,
+            assumed_for_data: subject.assumed_for_data(),
+            contradictions: subject.job.contradictions(&subject.variant),
+            limits: worst_first(limits.iter().map(LimitReport::of).collect()),
         }
+    }
+
+    /// Fills in what an answer of format 1 has only in its variant and its coverage.
+    pub fn migrate(&mut self) {
+        if self.settings.is_empty() && self.broken.is_empty() {
+            let gate = self.variant.lines().find_map(|line| line.strip_prefix("gate = "));
+            self.gate = gate.and_then(|word| Gate::of(word.trim_matches('"'))).unwrap_or_default();
+            self.limits = worst_first(LimitReport::of_coverage(&self.coverage));
+        }
+    }
+
+    pub(super) fn has_failed(&self) -> bool {
+        !self.broken.is_empty() || !self.contradictions.is_empty()
     }
 
     /// Adds another part's answer for the same lock. Of each broken promise, the run with the fewest faults stays.
@@ -72,6 +125,8 @@ impl LockAnswer {
         self.doubts.extend(other.doubts);
         (self.repeats, self.stopped) = (self.repeats && other.repeats, self.stopped || other.stopped);
         self.broken.extend(other.broken);
+        let limits = self.limits.drain(..).chain(other.limits).filter(|_| self.broken.is_empty());
+        self.limits = worst_first(limits.collect());
         self.broken.sort_by_key(|it| (harm_rank(&it.property), it.property.clone(), it.needs.len()));
         let mut shown = BTreeSet::new();
         self.broken.retain(|it| {
@@ -96,8 +151,9 @@ impl LockAnswer {
                 },
             ),
             self.stopped.then(|| "the search was stopped before its end".to_owned()),
-            (!missing.is_empty() && self.partition.is_none() && self.broken.is_empty())
-                .then(|| format!("no run reached {}", list(missing))),
+            (!missing.is_empty() && self.partition.is_none() && self.broken.is_empty()).then(|| {
+                format!("no run reached {}; search longer with `--effort` or `--for`", list(missing))
+            }),
         ];
         own.into_iter().flatten().chain(self.doubts.iter().cloned()).collect()
     }
@@ -106,7 +162,7 @@ impl LockAnswer {
         let reasons = [
             (self.stopped, Exit::Stopped),
             (!self.repeats, Exit::NotRepeated),
-            (!self.broken.is_empty(), Exit::Unexpected),
+            (self.has_failed(), Exit::Unexpected),
             (!self.unclear().is_empty(), Exit::Unclear),
         ];
         reasons.into_iter().find(|(applies, _)| *applies).map_or(Exit::AsExpected, |(_, exit)| exit)
@@ -116,8 +172,15 @@ impl LockAnswer {
     pub fn line(&self) -> String {
         let mut plain = self.clone();
         plain.broken.iter_mut().for_each(|it| it.picture.clear());
+        plain.limits.iter_mut().for_each(|it| (it.run, it.picture) = Default::default());
         let mut value = serde_json::json!(crate::json::Numbered::new(plain));
         (value["exit"], value["unclear"]) = (self.exit().code().into(), self.unclear().into());
+        value["data"] = match self.data_safety().0 {
+            Safety::Safe => "safe",
+            Safety::NotSafe(_) => "unsafe",
+            Safety::NotKnown => "unknown",
+        }
+        .into();
         format!("{value}\n")
     }
 }

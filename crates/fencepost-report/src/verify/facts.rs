@@ -1,13 +1,13 @@
 //! The sentences about a lock that the terminal and the page share.
 
 use super::answer::LockAnswer;
-use crate::assumption_text;
+
 use crate::formatting::{list, roughly};
-use crate::page::format::counted;
-use fencepost_explore::harm_rank;
+use crate::page::format::{counted, thousands};
+
 use fencepost_model::Span;
-use fencepost_model::property_name::plain_description;
-use fencepost_verify::{CLIENT_ASSUMPTIONS, Excess, SERVICE_ASSUMPTIONS, USUAL_ASSUMPTIONS};
+
+use fencepost_verify::{CLIENT_ASSUMPTIONS, SERVICE_ASSUMPTIONS, USUAL_ASSUMPTIONS};
 
 /// A list of statements about a lock.
 pub(super) struct Facts {
@@ -23,22 +23,29 @@ impl LockAnswer {
             (&self.name, self.broken.iter().flat_map(|it| it.also.iter().chain([&it.property])));
         match (std::collections::BTreeSet::from_iter(broken).len(), self.partition) {
             (count @ 1.., _) => format!("{name} breaks {}", counted(count as u64, "promise")),
+            _ if self.has_failed() => {
+                format!("the settings of {name} defeat themselves: {}", self.contradictions.join("; "))
+            }
             _ if !self.unclear().is_empty() => format!("it is not known whether {name} keeps its promises"),
             (_, Some(part)) => {
                 format!("{name} broke no promise in part {part}; `fencepost merge` judges the whole")
             }
-            (_, None) => format!("{name} kept its promises in every run"),
+            (_, None) => format!("no bug was found: {name} kept its promises in every run"),
         }
     }
 
     pub(super) fn effort(&self) -> String {
         let simulated = roughly(Span::from_millis(1).saturating_mul(self.coverage.simulated_millis));
+        let inside = match self.settings.is_empty() {
+            true => String::new(),
+            false => format!(", {} inside its claims", thousands(self.coverage.inside.runs)),
+        };
         let cut = match self.coverage.cut_short {
             0 => String::new(),
             runs => format!(", {runs} cut short"),
         };
         format!(
-            "{} · {}{cut} · {simulated} simulated",
+            "{} · {}{cut}{inside} · {simulated} simulated",
             counted(self.coverage.worlds, "world"),
             counted(self.coverage.runs, "run")
         )
@@ -62,35 +69,41 @@ impl LockAnswer {
         }
     }
 
-    /// The lists that are not empty. A broken lock has no account of its limits, because its bug distorts that.
+    /// The lists that are not empty.
     pub(super) fn facts(&self) -> Vec<Facts> {
         let coverage = &self.coverage;
         let facts = |label, lead, items| Facts { label, lead, items };
         let line = |text: String| Vec::from_iter((!text.is_empty()).then_some(text));
         let (lead, assumed) = self.assumptions();
-        let mut all = vec![facts("Assumed", lead, Vec::from_iter(self.usual_promises.then_some(assumed)))];
+        let mut all = vec![
+            facts("Settings", "", line(self.settings.clone())),
+            facts("Assumed", lead, Vec::from_iter(self.usual_promises.then_some(assumed))),
+        ];
         if self.broken.is_empty() {
-            let mut outside = Vec::from_iter(coverage.outside.values().map(excess));
-            outside.sort_by_key(|(rank, _)| *rank);
-            let mut unpromised = Vec::from_iter(&coverage.unpromised);
-            unpromised.sort_by_key(|(property, _)| harm_rank(property));
-            let unpromised = unpromised.into_iter().map(|(property, faults)| match faults.is_empty() {
-                true => format!("{}, without any fault", plain_description(property)),
-                false => format!("{}, in a run with {}", plain_description(property), list(faults)),
-            });
+            let inside = &coverage.inside;
+            // A result of format 1 has not counted the runs inside the claims.
+            let is_counted = !self.settings.is_empty();
+            let faults = coverage.faults.keys().map(|it| (it.as_str(), inside.faults.contains(it)));
+            let reached = coverage.reached.iter().map(|it| (it.meaning(), inside.reached.contains(it)));
+            let [faults, reached] = [Vec::from_iter(faults), Vec::from_iter(reached)];
+            let names = |all: &[(&str, bool)], wanted: bool| {
+                line(list(all.iter().filter(|it| (it.1 || !is_counted) == wanted).map(|it| it.0)))
+            };
+            let promise = |name: &String| match inside.promises.get(name).copied().unwrap_or(0) {
+                _ if !is_counted => name.clone(),
+                runs => format!("{name} ({runs})"),
+            };
+            let lead = if is_counted { "with the number of runs that could have broken each: " } else { "" };
+            let promises =
+                line(list(coverage.promises.iter().map(promise))).into_iter().map(|it| format!("{lead}{it}"));
             all.extend([
-                facts("Promises", "", line(list(&coverage.promises))),
-                facts("Faults", "", line(list(coverage.faults.keys()))),
-                facts("Reached", "", line(list(coverage.reached.iter().map(|it| it.meaning())))),
+                facts("Promises", "", promises.collect()),
+                facts("Faults", "", names(&faults, true)),
+                facts("Reached", "", names(&reached, true)),
                 facts(
-                    "Limits",
-                    "outside its assumptions it fails; the worst harm, and the smallest excess that did any:",
-                    outside.into_iter().map(|(_, it)| it).collect(),
-                ),
-                facts(
-                    "Beware",
-                    "it does not promise to prevent these, and they happened:",
-                    unpromised.collect(),
+                    "Untested",
+                    "these occurred only in runs that could not have broken a promise:",
+                    names(&[faults, reached].concat(), false),
                 ),
             ]);
         }
@@ -98,11 +111,4 @@ impl LockAnswer {
         all.retain(|it| !it.items.is_empty());
         all
     }
-}
-
-/// Describes an excess, and returns the rank of its harm too.
-fn excess(Excess { properties, smallest }: &Excess) -> (usize, String) {
-    let worst = properties.iter().min_by_key(|it| harm_rank(it)).map_or("", String::as_str);
-    let cause = assumption_text::exceeded(std::slice::from_ref(smallest));
-    (harm_rank(worst), format!("{}: {cause}", plain_description(worst)))
 }

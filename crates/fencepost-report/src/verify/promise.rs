@@ -1,6 +1,6 @@
 //! A broken promise in words, so that it can be stored and shown without the lock.
 
-use crate::formatting::list;
+use crate::formatting::{in_words, list};
 use crate::page::format::counted;
 use crate::replay::{ReplayOptions, StepLimits, described, diagram_and_account, story_in_a_page};
 use crate::{sentence, shrunk};
@@ -73,13 +73,15 @@ impl PromiseReport {
 fn needs(plan: &Plan) -> Vec<String> {
     let Plan { workload, clients, faults, .. } = plan;
     let owners = clients.first().map_or(1, |client| client.owners.len());
-    let slow = |what: &str, time: Span| (time > ORDINARY_TIME).then(|| format!("{what} of up to {time}"));
+    let slow = |what: &str, time: Span| {
+        (time > ORDINARY_TIME).then(|| format!("{what} of up to {}", in_words(time)))
+    };
     let usage = [
         Some(counted(clients.len() as u64, "client")),
         (owners > 1).then(|| format!("{owners} owners in a process")),
-        Some(format!("work of up to {}", workload.hold.max())),
+        Some(format!("work of up to {}", in_words(workload.hold.max()))),
         (workload.locks.len() > 1).then(|| format!("the locks {}", workload.locks.join(", "))),
-        workload.extend_every.map(|time| format!("an extension every {time}")),
+        workload.extend_every.map(|time| format!("an extension every {}", in_words(time))),
         workload.has_readers().then(|| "readers".to_owned()),
         (workload.ask_status > 0).then(|| "status requests".to_owned()),
         (!workload.obeys_deadline).then(|| "owners that ignore their deadline".to_owned()),

@@ -2,9 +2,11 @@
 
 use super::answer::LockAnswer;
 use super::facts::Facts;
+use super::limit::{LIMITS, LimitReport};
 use super::promise::PromiseReport;
 use crate::formatting::list;
-use crate::paint::{BAD, COMMAND, GOOD, HEAD, UNCLEAR, paint};
+use crate::grid::safety::Safety;
+use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, UNCLEAR, paint};
 use crate::width::{TEXT, wrapped};
 use anstyle::Style;
 
@@ -23,13 +25,50 @@ pub fn text(answer: &LockAnswer) -> String {
             );
         }
     }
-    let (style, word) = match (answer.broken.is_empty(), answer.unclear().is_empty()) {
+    text += &limits(answer);
+    let (style, word) = match (!answer.has_failed(), answer.unclear().is_empty()) {
         (false, _) => (BAD, "FAILED"),
         (_, false) => (UNCLEAR, "UNCLEAR"),
         _ if answer.partition.is_some() => (HEAD, "PART"),
         _ => (GOOD, "HELD"),
     };
-    format!("{}\n\n{}", text.trim_end(), rows(style, word, &[answer.headline()]))
+    let (safety, why) = answer.data_safety();
+    let data = match safety {
+        Safety::Safe => rows(GOOD, "SAFE", &[why]),
+        Safety::NotSafe(_) => rows(BAD, "UNSAFE", &[why]),
+        Safety::NotKnown => rows(UNCLEAR, "UNKNOWN", &[why]),
+    };
+    format!("{}\n\n{}{data}", text.trim_end(), rows(style, word, &[answer.headline()]))
+}
+
+/// The table of limits. Each row is followed by the command for its story.
+fn limits(answer: &LockAnswer) -> String {
+    const WIDTHS: [usize; 4] = [24, 18, 10, 20];
+    let row = |cells: [&str; 4]| {
+        let cells = Vec::from_iter(
+            cells.iter().zip(WIDTHS).map(|(text, width)| (wrapped("", "", text, width), width)),
+        );
+        let line = |index| {
+            let parts = cells
+                .iter()
+                .map(|(text, width)| format!("  {:width$}", text.lines().nth(index).unwrap_or("")));
+            String::from_iter(parts).trim_end().to_owned()
+        };
+        Vec::from_iter((0..).map(line).take_while(|line| !line.is_empty())).join("\n")
+    };
+    if answer.limits.is_empty() {
+        return String::new();
+    }
+    let mut text = format!(
+        "\n{}\n{}\n",
+        rows(HEAD, "Limits", &[LIMITS.to_owned()]),
+        paint(HEAD, row(LimitReport::HEADINGS))
+    );
+    for limit in &answer.limits {
+        text += &format!("{}\n", row(limit.cells(answer.gate_stops(limit))));
+        text.extend(limit.next().map(|next| format!("    {}\n", paint(MUTED, next))));
+    }
+    text
 }
 
 fn promise(broken: &PromiseReport) -> String {

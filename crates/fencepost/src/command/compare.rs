@@ -1,43 +1,104 @@
-//! `fencepost compare`: compares the user's lock with a built-in one, on the same plans.
+//! `fencepost compare`: compares locks for a job, or the user's lock with a built-in one on the same plans.
 
-use super::index;
-use super::shared_args::{ExecutionArgs, runtime};
+use super::run::args::{RunArgs, RunFormat};
+use super::run::{JobSuite, run_job};
+use super::shared_args::{ExecutionArgs, JobArgs, runtime};
+use super::{Outcome, index};
 use crate::output::print;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;
 use clap::Args;
 use fencepost_explore::ComparedLocks;
+use fencepost_explore::job::Job;
+use fencepost_report::job_remarks::job_remarks;
 use fencepost_report::lock_comparison;
 use fencepost_sweep::{Catalogue, Exit, Refused, Seeds, SweepOptions, find_fatal_run};
+use std::path::PathBuf;
 
 /// The number of runs of each lock in each scenario variant.
 const RUNS: u64 = 30;
 
+/// The locks to compare if none is named.
+const FOUR_LOCKS: [&str; 4] = ["redis", "redlock", "quorum", "raft"];
+
 #[derive(Debug, Args)]
 pub(crate) struct CompareArgs {
-    /// Your own lock, by its name in the catalogue [default: the only one]
-    pub lock: Option<String>,
-    /// Lock that ships, to compare with [default: the one on the same servers]
+    /// Locks, library presets, system files, or scenarios whose variants to take [default: redis, redlock, quorum and
+    /// raft]. Your own lock alone is compared with the shipped one on the same servers
+    #[arg(value_delimiter = ',')]
+    pub locks: Vec<String>,
+    /// The spelling of `run`, which `cargo grid` passes on
+    #[arg(long, hide = true, value_delimiter = ',')]
+    pub lock: Vec<String>,
+    #[command(flatten)]
+    pub job: JobArgs,
+    /// Show only where your own lock is worse than this shipped one
     #[arg(long = "with", value_name = "LOCK")]
     pub reference: Option<String>,
-    /// Number of seeds (`500`) or a range (`50..100`) for each scenario variant [default: 30]
+    /// Number of seeds (`500`) or a range (`50..100`) for each scenario [default: 3, or 30 for differences]
     #[arg(long, value_name = "N|A..B")]
     pub seeds: Option<Seeds>,
+    /// Output format [default: pretty]
+    #[arg(long, value_enum)]
+    pub format: Option<RunFormat>,
+    /// Write the page to this file [default: `index.html` next to the stored run]
+    #[arg(long, value_name = "FILE")]
+    pub html: Option<PathBuf>,
+    /// Store the run and its scenarios in this folder [default: a new one in `reports`]
+    #[arg(long, value_name = "DIR")]
+    pub out: Option<PathBuf>,
     #[command(flatten)]
     pub execution: ExecutionArgs,
-    /// Name every scenario variant that shows a difference
+    /// Name every scenario variant, or each that shows a difference
     #[arg(long, short)]
     pub verbose: bool,
 }
 
-pub(crate) fn compare(
+impl CompareArgs {
+    pub fn names(&self) -> Vec<&str> {
+        self.locks.iter().chain(&self.lock).map(|name| name.trim()).filter(|name| !name.is_empty()).collect()
+    }
+}
+
+pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &Supervision) -> Outcome {
+    let (names, own, job) = (args.names(), Vec::from_iter(catalogue.external_locks()), args.job.job());
+    let wants_page = args.format.is_some() || args.html.is_some() || args.out.is_some();
+    let is_for_job = names.len() > 1 || job != Job::default() || wants_page;
+    if args.reference.is_some() && is_for_job {
+        let message = "`--with` takes one lock of your own, and neither the numbers of a job nor an output";
+        return Err(Refused::bad(message, "name all locks without `--with`").into());
+    }
+    if args.reference.is_some()
+        || !is_for_job && names.first().map_or(!own.is_empty(), |name| own.contains(name))
+    {
+        return Ok(show_differences(catalogue, args, supervision)?);
+    }
+    let names = if names.is_empty() { [&own[..], &FOUR_LOCKS].concat() } else { names };
+    let (locks, notes) = job.locks(catalogue, &index(catalogue)?, &names)?;
+    let suite = JobSuite {
+        scenarios: job.scenarios(&locks, &catalogue.vocabulary()),
+        remarks: job_remarks(&job, &locks, &notes),
+    };
+    let run = RunArgs {
+        seeds: args.seeds,
+        format: args.format,
+        html: args.html.clone(),
+        out: args.out.clone(),
+        execution: args.execution.clone(),
+        verbose: args.verbose,
+        ..RunArgs::default()
+    };
+    run_job(catalogue, run, suite, supervision)
+}
+
+fn show_differences(
     catalogue: &Catalogue,
     args: &CompareArgs,
     supervision: &Supervision,
 ) -> Result<Exit, Refused> {
     let (runtime, index) = (runtime(args.execution.runtime)?, index(catalogue)?);
     let mut locks =
-        ComparedLocks::resolve(catalogue, &index, args.lock.as_deref(), args.reference.as_deref())?;
+        ComparedLocks::resolve(catalogue, &index, args.names().first().copied(), args.reference.as_deref())?;
     locks.selection.fatal_runs = supervision.fatal_sweep_runs();
     let seeds = Some(args.seeds.unwrap_or(Seeds::first(RUNS)));
     let mut options = SweepOptions { seeds, jobs: args.execution.jobs, runtime, ..SweepOptions::default() };

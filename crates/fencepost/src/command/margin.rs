@@ -9,13 +9,16 @@ use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::Args;
 use fencepost_explore::ScenarioDraft;
+use fencepost_explore::job::{Job, WORK_ALONE};
 use fencepost_explore::margin::{
     Axis, MarginOptions, MarginProgress, PropertyThreshold, ThresholdPattern, margin as measure, rates,
 };
 use fencepost_explore::search::SearchTarget;
 use fencepost_model::{Span, property_name};
 use fencepost_report::margin as report;
-use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, RunRequest, StopFlag};
+use fencepost_scenario::{Variant, parse};
+use fencepost_sweep::selection::named_locks::variant_named;
+use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, RunRequest, Selection, StopFlag};
 use std::path::PathBuf;
 
 /// Properties to measure if none is named.
@@ -28,13 +31,13 @@ const DEFAULT_PROPERTIES: [&str; 4] = [
 
 #[derive(Debug, Args)]
 pub(crate) struct MarginArgs {
-    /// Scenario or `scenario/variant`. The faults are added to its run without faults
+    /// Lock, scenario or `scenario/variant`. The faults are added to its run without faults
     pub scenario: String,
     /// Measure only variants whose lock matches
     #[arg(long, value_name = "GLOB")]
     pub lock: Option<String>,
     /// Quantity to vary, such as `pause.hold`; `fencepost explain axis` lists them all
-    #[arg(long)]
+    #[arg(long, default_value = "pause.hold")]
     pub axis: String,
     /// Measure only this property [default: grants, beliefs, effects and lost updates]
     #[arg(long)]
@@ -67,7 +70,13 @@ pub(crate) struct MarginArgs {
 pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Supervision) -> Outcome {
     let runtime = args.common.runtime()?;
     let request = RunRequest { what: vec![args.scenario.clone()], lock: args.lock.clone(), scenario: None };
-    let (selection, mut exit) = select(catalogue, &request)?;
+    let (selection, mut exit) = match (select(catalogue, &request), variant_named(catalogue, &args.scenario))
+    {
+        (Err(Refused::Bad { .. } | Refused::Diagnostics(_)), Some(lock)) if args.lock.is_none() => {
+            (ordinary_work(catalogue, lock)?, Exit::AsExpected)
+        }
+        (selected, _) => selected?,
+    };
     let axis = axis(&args.axis)?;
     let properties = properties(catalogue, args)?;
     let stop = supervision.stop_on_ctrl_c();
@@ -79,6 +88,20 @@ pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Sup
         }
     }
     Ok(if stop.is_raised() { Exit::Stopped } else { exit })
+}
+
+/// The lock with the work that `compare` gives it by default.
+fn ordinary_work(catalogue: &Catalogue, lock: Variant) -> Result<Selection, Refused> {
+    let (vocabulary, name, lease) = (catalogue.vocabulary(), lock.name.clone(), lock.lease());
+    let all = Job::default().scenarios(&[lock], &vocabulary);
+    let file = all.iter().find(|it| it.id == WORK_ALONE).expect("every job has this scenario");
+    let scenario = parse(file.id, &name, &file.text, &vocabulary)?;
+    let lease = lease.map_or("no lease".to_owned(), |it| format!("a lease of {it}"));
+    let work = scenario.plan(&name, 0).workload.hold.max();
+    print_stderr(&format!(
+        "note: with {lease} and work of {work}; `fencepost compare` takes your own numbers\n"
+    ));
+    Ok(Selection::of(scenario, &name).expect("the scenario has this variant"))
 }
 
 struct MarginCommand<'a> {

@@ -53,7 +53,7 @@ pub(crate) enum Command {
     Try(Box<try_program::TryArgs>),
     /// Run a suite of scenarios, as a grid or against a baseline
     Run(run::args::RunArgs),
-    /// Find a lock's bugs, without a scenario
+    /// Find a lock's bugs and limits, without a file
     Verify(verify::VerifyArgs),
     /// Search for failures, with random faults or every combination
     Explore(explore::ExploreArgs),
@@ -63,7 +63,7 @@ pub(crate) enum Command {
     Advise(advise::AdviseArgs),
     /// Compare changes that could make your lock safe
     Remedies(remedies::RemediesArgs),
-    /// Compare your own lock with one that ships, and show only what differs
+    /// Compare locks for your lease and work, without a file
     Compare(compare::CompareArgs),
     /// Find which faults a failure needs
     Necessary(necessary::NecessaryArgs),

@@ -2,11 +2,47 @@
 
 use clap::{Args, ValueEnum};
 use fencepost_advise::advise::{AdviseOptions, PlaceSample};
+use fencepost_explore::job::Job;
+use fencepost_model::Span;
 use fencepost_sim::Runtime;
 use fencepost_sweep::Refused;
 use std::num::NonZero;
+use std::ops::RangeInclusive;
 
-#[derive(Clone, Debug, Args)]
+/// The numbers of the user's job, for `compare` and `verify`.
+#[derive(Clone, Copy, Debug, Args)]
+pub(crate) struct JobArgs {
+    /// Length of the lease, such as `30s` [default: the lock's own]
+    #[arg(long, value_name = "TIME", alias = "ttl", value_parser = time_of_job)]
+    lease: Option<Span>,
+    /// Longest work under the lock
+    #[arg(long, value_name = "TIME", value_parser = time_of_job)]
+    work: Option<Span>,
+    /// Time between two renewals in the background
+    #[arg(long, value_name = "TIME", value_parser = time_of_job)]
+    renew: Option<Span>,
+    /// Number of servers that keep the lock
+    #[arg(long, value_name = "N")]
+    servers: Option<NonZero<u64>>,
+    /// Longest time that a message travels one way
+    #[arg(long, value_name = "TIME", value_parser = time_of_job)]
+    latency: Option<Span>,
+}
+
+impl JobArgs {
+    pub fn job(self) -> Job {
+        let JobArgs { lease, work, renew, servers, latency } = self;
+        Job { lease, work, renew, servers: servers.map(NonZero::get), latency }
+    }
+}
+
+fn time_of_job(text: &str) -> Result<Span, String> {
+    const LIMITS: RangeInclusive<Span> = Span::from_micros(10)..=Span::from_secs(3_600);
+    let help = || format!("write a time from {} to {}, such as `30s`", LIMITS.start(), LIMITS.end());
+    Some(text.parse()?).filter(|time| LIMITS.contains(time)).ok_or_else(help)
+}
+
+#[derive(Clone, Debug, Default, Args)]
 pub(crate) struct ExecutionArgs {
     /// Number of threads [default: one per processor]
     #[arg(long, short, value_name = "N")]

@@ -55,7 +55,7 @@ impl VerifyTrial {
         self
     }
 
-    /// Sets the amount of work. The default is 1, which takes an optimised build about 30 s on 2 cores.
+    /// Sets the amount of work. The default is 1, which takes an optimised build 10 to 30 s on 2 cores.
     pub fn effort(self, effort: f64) -> VerifyTrial {
         VerifyTrial { effort, ..self }
     }
@@ -86,8 +86,13 @@ impl VerifyTrial {
 fn search(verifier: &Verifier<'_>, effort: Effort) -> Result<VerifyResult, String> {
     let limits = SearchLimits { effort: Some(effort), partition: None, jobs: None };
     let tally = verifier.search(limits, &|tally, _| tally.first.is_some())?;
-    let answer =
-        LockAnswer::of(verifier.subject, &tally, &verifier.broken_promises(&tally, &StopFlag::new())?);
+    let stop = StopFlag::new();
+    let answer = LockAnswer::of(
+        verifier.subject,
+        &tally,
+        &verifier.broken_promises(&tally, &stop)?,
+        &verifier.limits(&tally, &stop),
+    );
     let mut message = strip_str(&text(&answer)).to_string();
     message.extend(
         answer.broken.iter().map(|it| {

@@ -12,7 +12,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     Some(html! {
         p { (sentence(&scope(table))) }
         div.answers {
-            @for (requirement, question) in Requirement::ALL { (card(report, requirement, question)) }
+            @for (requirement, question) in report.questions() { (card(report, requirement, question)) }
             @if let Some(failure) = provider_failure(report.loaded) {
                 article.card {
                     h3 { (EXTERNAL_WORK) }
@@ -44,7 +44,7 @@ fn answer(requirement: Requirement, record: &LockResults<'_>, others: &[&LockRes
     html! {
         p.pick { a href={ "#" (record.anchor) } { (record.name) } }
         dl {
-            @if !record.libraries.is_empty() { dt { "Modelled on" } dd { (sentence(&either(record.libraries))) "." } }
+            @if !record.libraries.is_empty() { dt { "Products" } dd { (sentence(&either(record.libraries))) "." } }
             dt { "Is it safe?" } dd { (capitalised(&record.safety_for(requirement))) "." }
             dt { "Cost" } dd { (costs(record)) "." }
             dt { "If its server dies" } dd { (capitalised(&record.server.in_words())) "." }

@@ -1,8 +1,8 @@
-//! The grid at the top of the report. On a phone, each lock becomes a block with one line for each scenario.
+//! The full grid. On a phone, each lock becomes a block with one line for each scenario.
 
 use super::stories::anchor;
-use crate::grid::margin;
 use crate::grid::words::{self, Tone};
+use crate::grid::{margin, settings};
 use crate::page::ReportContext;
 use crate::page::format::{either, sentence};
 use fencepost_explore::grid::{Cell, Column, GridLock, GridTable};
@@ -15,6 +15,7 @@ pub fn grid(report: &ReportContext<'_>) -> Markup {
     html! {
         div #grid {
             @for table in &report.tables {
+                p.note { (settings::sentence(table)) }
                 @let count = table.columns.len();
                 @for (heading, all) in words::groups(table, (0..count).collect(), count <= MAX_COLUMNS) {
                     @if let Some(heading) = heading { h3 { (heading) } }
@@ -59,14 +60,18 @@ fn traits(lock: &GridLock) -> String {
     if lacking.is_empty() { gate } else { format!("{gate}, {} not judged", either(lacking)) }
 }
 
-fn cell(lock: &GridLock, column: &Column, cell: Option<&Cell>) -> Markup {
-    let words = words::cell(cell);
-    let class = |tone: Tone| match tone {
+pub(super) const fn class(tone: Tone) -> &'static str {
+    match tone {
         Tone::Good => "good",
         Tone::Bad => "bad",
         Tone::Warning => "open",
         Tone::Neutral => "aside",
-    };
+    }
+}
+
+fn cell(lock: &GridLock, column: &Column, cell: Option<&Cell>) -> Markup {
+    let words = words::cell(cell);
+
     let target = cell.map(|cell| match cell.failures.is_empty() {
         true => format!("#{}.{}", column.scenario.id, lock.head.variant),
         false => format!("#{}", anchor(cell)),
@@ -77,7 +82,7 @@ fn cell(lock: &GridLock, column: &Column, cell: Option<&Cell>) -> Markup {
             span.scenario { (column.scenario.title) @if let Some(cell) = cell { ", " (crate::page::format::counted(cell.runs, "run")) } }
             a href=[target] {
                 @for (word, tone) in &words { span class=(class(*tone)) { (word) } }
-                @for line in margin::lines(cell) { span.extent { (line.replace(" ms", "\u{a0}ms")) } }
+                @for line in margin::lines(column, cell) { span.extent { (line.replace(" ms", "\u{a0}ms")) } }
             }
         }
     }

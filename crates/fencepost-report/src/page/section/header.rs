@@ -27,8 +27,9 @@ pub fn header(report: &ReportContext<'_>) -> Markup {
         header {
             p.eyebrow { "fencepost report · " (selection_name(report)) " · " (runs) " random runs" }
             h1 { (answer.headline) @if let Some(word) = answer.word { " " (yes_or_no(word)) } }
-            p.verdict { (sentence(&answer.sentences.join(" "))) }
             (warnings(report))
+            @if let Some(short) = super::answer::answer(report) { (short) h2 { "Every fault and harm" } }
+            p.verdict { (sentence(&answer.sentences.join(" "))) }
             (grid::grid(report))
             p.note {
                 "The counts are of stress runs, in which faults are placed to do harm. They are not probabilities in "

@@ -2,6 +2,7 @@
 
 mod advice;
 mod against;
+mod answer;
 mod chart;
 mod comparison;
 mod coverage;
@@ -35,14 +36,14 @@ pub struct Section {
 }
 
 /// The sections that are open from the start. They come first.
-pub const OPEN: usize = 5;
+pub const OPEN: usize = 3;
 
 pub const SECTIONS: &[Section] = &[
-    Section { anchor: "edge", title: "By what margin?", render: margins::render },
     Section { anchor: "latency", title: "Latency", render: latency::render },
     Section { anchor: "throughput", title: "Throughput", render: throughput::render },
     Section { anchor: "deaths", title: "Recovery after a crash", render: recovery::render },
-    Section { anchor: "advice", title: "Which lock should you use?", render: advice::render },
+    Section { anchor: "edge", title: "Every margin, and its run", render: margins::render },
+    Section { anchor: "advice", title: "The reasons for each choice", render: advice::render },
     Section { anchor: "unexpected", title: "Unexpected results", render: unexpected::render },
     Section { anchor: "against", title: "Changes since the earlier run", render: against::render },
     Section { anchor: "breaks", title: "The story of each failure", render: stories::render },

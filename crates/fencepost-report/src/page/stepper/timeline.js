@@ -8,7 +8,6 @@ import { describeClocks, describeStates, seconds } from './words.js';
 /** Bands and marks that are closer than this share of the width are drawn once. */
 const RESOLUTION = 1 / 400;
 const SHORTEST_VIEW = 5000;
-const FAULT_BANDS = new Set(['cut', 'disturbed', 'paused', 'dead']);
 
 /** @param {Lane} lane */
 function machineRow(lane) {
@@ -66,11 +65,10 @@ export class Timeline {
 
   /** Shows the time from the first cause of the worst violation, or else the first ten seconds. */
   frameProof() {
-    const { steps, lanes, worst } = this.run;
+    const { steps, worst } = this.run;
     if (!worst) return this.view(this.first, 10_000_000);
-    const faults = lanes.flatMap((lane) => bandsAt(lane, worst)).filter((band) => FAULT_BANDS.has(band.kind));
-    const from = steps[Math.min(steps.findIndex((step) => step.isProof), ...faults.map((band) => band.from))].at;
-    const span = Math.max((worst.at - from) * 1.5, 1_000_000);
+    const from = steps[steps.findIndex((step) => step.isProof)].at;
+    const span = Math.max((worst.at - from) * 1.4, SHORTEST_VIEW);
     this.view(worst.at - span * 0.8, span);
   }
 

@@ -152,7 +152,7 @@ fn world(run: &RecordedRun<'_>, event: &WorldEvent) -> Option<Described> {
     };
     match *event {
         WorldEvent::Fired { fault, ref struck, .. }
-            if run.faults[fault.index()].what.facts().shown_as != ShownAs::Events =>
+            if fault_text::has_line(&run.faults[fault.index()].what) =>
         {
             let text = fault_text::as_struck(&run.faults[fault.index()].what, struck, roster);
             let only = struck.processes.first().filter(|_| struck.processes.len() == 1);

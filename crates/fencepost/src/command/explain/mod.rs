@@ -47,6 +47,8 @@ const SYNONYMS: &[(&str, &str)] = &[
     ("ci", "baseline"),
     ("ci", "regression"),
     ("fenced", "token"),
+    ("beware", "limit"),
+    ("promise", "claim"),
     ("fencing", "token"),
     ("fencing-token", "token"),
     ("idempotency-key", "once-per-key"),
@@ -60,7 +62,10 @@ const SYNONYMS: &[(&str, &str)] = &[
 ];
 
 pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Result<String, Refused> {
-    let pages = words::pages(catalogue, &index(catalogue)?);
+    let mut pages = words::pages(catalogue, &index(catalogue)?);
+    pages.extend(
+        args.word.iter().filter_map(|word| systems::fenced(&catalogue.vocabulary(), &word.to_lowercase())),
+    );
     if args.word.is_empty() { Ok(list_terms(&pages)) } else { explain_terms(&pages, &args.word) }
 }
 

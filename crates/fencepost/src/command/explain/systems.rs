@@ -164,3 +164,17 @@ pub(super) fn with_tokens(vocabulary: &Vocabulary) -> String {
     let names: Vec<&str> = vocabulary.systems.iter().filter(can).map(|lock| lock.name).collect();
     if names.is_empty() { "there is none".to_owned() } else { names.join(", ") }
 }
+
+/// The page of a name such as `raft-fenced`; `None` for any other word.
+pub(super) fn fenced(vocabulary: &Vocabulary, name: &str) -> Option<Page> {
+    let (plain, lock) = (name.strip_suffix(fencepost_scenario::FENCED)?, vocabulary.variant_named(name)?);
+    let about = format!("the lock `{plain}`, with a resource that refuses old fencing tokens");
+    let keys = Vec::from_iter(lock.to_table(vocabulary).trim().lines().skip(1).map(str::to_owned));
+    let page = Page::new(name, Category::Lock, about).paragraph(lock.descriptor.about);
+    Some(
+        page.row("in a file", keys.join(", "))
+            .row("products", (lock.descriptor.libraries)(&lock.settings).join("; "))
+            .row("see also", format!("{plain}, token"))
+            .row("try", format!("fencepost verify {name}")),
+    )
+}

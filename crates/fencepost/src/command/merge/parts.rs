@@ -1,7 +1,7 @@
 //! Finds, reads and checks the parts of a command that stores its results in one file.
 
 use super::MergeArgs;
-use fencepost_report::json::read_numbered;
+use fencepost_report::json::{RESULT_FORMAT, read_up_to};
 use fencepost_sweep::{Partition, Refused, TextFile};
 use serde::de::DeserializeOwned;
 use std::collections::BTreeSet;
@@ -39,9 +39,10 @@ pub(super) fn read_all<T: DeserializeOwned>(
             "leave it out",
         ));
     }
+    let newest = if command == "verify" { crate::command::verify::results::FORMAT } else { RESULT_FORMAT };
     let read = |file: &PathBuf| {
         let text = TextFile::RESULTS.read(file).map_err(|error| error.to_string());
-        text.and_then(|text| read_numbered(&text))
+        text.and_then(|text| read_up_to(newest, &text))
             .map_err(|why| Refused::unreadable(file, why, "run this part again"))
     };
     files.iter().map(read).collect()

@@ -13,6 +13,7 @@ pub(super) fn merge(files: &[PathBuf], folders: &[PathBuf], args: &MergeArgs) ->
     if let Some((file, _)) = files.iter().zip(&parts).find(|(_, part)| part.answers.is_empty()) {
         return Err(Refused::unreadable(file, "it has no lock", "run this part again"));
     }
+    parts.iter_mut().flat_map(|part| &mut part.answers).for_each(|answer| answer.migrate());
     let number = |part: &Verification| part.answers[0].partition.unwrap_or(Partition { part: 1, of: 1 });
     parts.sort_by_key(number);
     check_numbers(&Vec::from_iter(parts.iter().map(number)))?;
@@ -22,7 +23,11 @@ pub(super) fn merge(files: &[PathBuf], folders: &[PathBuf], args: &MergeArgs) ->
             (whole.version != part.version, "the version of fencepost"),
             (whole.effort != part.effort, "`--effort` or `--for`"),
             (
-                whole.answers.iter().map(|it| &it.variant).ne(part.answers.iter().map(|it| &it.variant)),
+                whole
+                    .answers
+                    .iter()
+                    .map(|it| (&it.variant, &it.settings))
+                    .ne(part.answers.iter().map(|it| (&it.variant, &it.settings))),
                 "their locks",
             ),
         ];

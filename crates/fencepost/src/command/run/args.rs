@@ -6,7 +6,7 @@ use clap::{Args, ValueEnum};
 use fencepost_sweep::{RunRequest, Seeds};
 use std::path::PathBuf;
 
-#[derive(Clone, Debug, Args)]
+#[derive(Clone, Debug, Default, Args)]
 pub(crate) struct RunArgs {
     /// Scenario files, folders, ids, `scenario/variant`, or globs [default: the suites
     /// `regressions`, `smoke` and `classics`]
@@ -24,8 +24,8 @@ pub(crate) struct RunArgs {
     /// Number of seeds (`500`) or a range (`50..100`) [default: as declared in each scenario]
     #[arg(long, value_name = "N|A..B")]
     pub seeds: Option<Seeds>,
-    /// Run only these locks or variants, such as `redis,quorum` or `'sql-*'`. A real system, such as
-    /// `systems/etcd.toml`, joins every scenario, and so does any other lock with `--grid`
+    /// Run only these locks or variants, such as `redis,quorum` or `'sql-*'`. A preset or a real system, such
+    /// as `systems/etcd.toml`, joins every scenario, and so does any other lock with `--grid`
     #[arg(long, value_name = "LIST")]
     pub lock: Vec<String>,
     /// Run only scenarios whose id matches

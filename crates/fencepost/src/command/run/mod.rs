@@ -4,6 +4,7 @@ pub(crate) mod args;
 mod contention;
 mod expectations;
 mod grid;
+mod job;
 mod storage;
 mod time_taken;
 
@@ -25,14 +26,39 @@ use fencepost_report::unused::notes as unused_notes;
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
 use fencepost_sweep::store::{Head, Store, StoredRequest, StoredRow, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, Selection, StopFlag, Summary, SweepOptions,
-    find_fatal_run, sweep_and_store,
+    Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, SCENARIO_FOLDER, Selection, StopFlag, Summary,
+    SweepOptions, find_fatal_run, sweep_and_store,
 };
+pub(super) use job::JobSuite;
+use std::path::PathBuf;
 use storage::Storage;
 use time_taken::TimeTaken;
 
 pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Outcome {
-    prepare(catalogue, args, supervision)?.execute(catalogue, supervision)
+    let args = with_profile(args)?;
+    let resolve = if args.grid { Selection::for_grid } else { Selection::resolve };
+    let mut selection = select_with(resolve, catalogue, &args.request())?;
+    if args.ask {
+        selection.expect_nothing(catalogue);
+    }
+    let folder = storage::folder(&args, &supervision.began());
+    prepare(catalogue, args, selection, folder, supervision)?.execute(catalogue, supervision)
+}
+
+/// Runs the grid on the scenarios of a job, stores them with the results, and prints the short answer.
+pub(super) fn run_job(
+    catalogue: &Catalogue,
+    args: RunArgs,
+    suite: JobSuite,
+    supervision: &Supervision,
+) -> Outcome {
+    let args = RunArgs { what: vec!["compare".to_owned()], grid: true, ..args };
+    let folder = storage::folder(&args, &supervision.began()).expect("a grid is read from a stored run");
+    let scenarios = folder.join(SCENARIO_FOLDER);
+    let selection = suite.selection(catalogue, &scenarios)?;
+    let args = RunArgs { what: vec![scenarios.display().to_string()], ..args };
+    let prepared = prepare(catalogue, args, selection, Some(folder), supervision)?;
+    PreparedRun { job: Some(suite), ..prepared }.execute(catalogue, supervision)
 }
 
 /// The checked options and selected scenarios of `fencepost run`.
@@ -42,6 +68,10 @@ struct PreparedRun {
     options: SweepOptions,
     reports: RequestedReports,
     head: Head,
+    /// `None` if the run is not stored.
+    folder: Option<PathBuf>,
+    /// `None` unless the scenarios are those of `compare`.
+    job: Option<JobSuite>,
 }
 
 struct SweepResults {
@@ -50,14 +80,14 @@ struct SweepResults {
     summary: Summary,
 }
 
-fn prepare(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Result<PreparedRun, Refused> {
-    let args = with_profile(args)?;
+fn prepare(
+    catalogue: &Catalogue,
+    args: RunArgs,
+    mut selection: Selection,
+    folder: Option<PathBuf>,
+    supervision: &Supervision,
+) -> Result<PreparedRun, Refused> {
     let runtime = runtime(args.execution.runtime)?;
-    let resolve = if args.grid { Selection::for_grid } else { Selection::resolve };
-    let mut selection = select_with(resolve, catalogue, &args.request())?;
-    if args.ask {
-        selection.expect_nothing(catalogue);
-    }
     selection.fatal_runs = supervision.fatal_sweep_runs();
     let (seeds, jobs) = (args.seeds, args.execution.jobs);
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
@@ -71,7 +101,7 @@ fn prepare(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> 
     args.monitoring.check()?;
     check_writable(&[args.html.as_deref()])?;
     args.contention.iter().try_for_each(|path| contention::check(&selection, path))?;
-    Ok(PreparedRun { args, selection, options, reports, head })
+    Ok(PreparedRun { args, selection, options, reports, head, folder, job: None })
 }
 
 impl PreparedRun {
@@ -84,7 +114,8 @@ impl PreparedRun {
             return Ok(Exit::AsExpected);
         }
         let watch = Stopwatch::start();
-        let storage = storage::open(&self.args, &self.head, &supervision.began())?;
+        let open = |folder| storage::open(folder, &self.args, &self.head, &supervision.began());
+        let storage = self.folder.as_deref().map(open).transpose()?;
         let store = storage.as_ref().map(|storage| &storage.store);
         let mut results = self.sweep(catalogue, &stop, store);
         self.search(catalogue, supervision, &stop, store)?;
@@ -206,7 +237,10 @@ impl PreparedRun {
             let chosen = self.selection.scenarios.iter().find(|chosen| chosen.scenario.id == row.scenario);
             chosen.is_some_and(|chosen| !catalogue.is_shipped_scenario(&chosen.scenario))
         };
-        let named = row.unused.iter().filter(|it| !it.matters && (self.args.verbose || is_own()));
+        let named = row
+            .unused
+            .iter()
+            .filter(|it| !it.matters && (self.args.verbose || self.job.is_none() && is_own()));
         named.map(|it| (row.path.clone(), row.variant.clone(), it.clone())).collect()
     }
 
@@ -238,6 +272,9 @@ impl PreparedRun {
             expectations::accept_all(catalogue, &mut rows, self.args.accept_weaker)?;
             loaded.iter_mut().for_each(|loaded| loaded.rows.clone_from(&rows));
         }
+        if self.job.is_some() {
+            job::save_scenarios(&self.selection, &rows)?;
+        }
         let comparison = self.reports.compare(&rows, self.head.partition);
         let verdict = RunVerdict::of(&rows, &results.not_repeated, &results.summary, comparison);
         let with_grid = loaded.as_ref().filter(|_| self.args.grid);
@@ -248,6 +285,10 @@ impl PreparedRun {
             with_grid.iter().for_each(|it| print_data(&fencepost_report::grid::json_line(&it.grid)));
             print_data(&verdict.json_line());
             print_stderr(&self.reports.comparison_text(&verdict));
+            self.job.iter().for_each(|job| print_stderr(&job.remarks));
+        } else if let Some((job, loaded)) = self.job.as_ref().zip(with_grid) {
+            let is_kept = storage.is_some_and(|it| !it.is_temporary);
+            job.show(catalogue, loaded, &results.not_repeated, &verdict.summary, is_kept);
         } else {
             with_grid
                 .iter()

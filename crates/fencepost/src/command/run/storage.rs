@@ -19,7 +19,7 @@ const MAX_SUFFIX: u32 = 100;
 pub(super) struct Storage {
     pub store: Store,
     /// Whether the folder only serves the outputs of this command, and is deleted afterwards.
-    is_temporary: bool,
+    pub is_temporary: bool,
 }
 
 impl Drop for Storage {
@@ -31,27 +31,31 @@ impl Drop for Storage {
     }
 }
 
-/// Opens the folder for the run's results; `None` if nothing needs one. Fails early if it is not writable.
-pub(super) fn open(args: &RunArgs, head: &Head, began: &CommandStart) -> Result<Option<Storage>, Refused> {
+/// The folder for the run's results; `None` if nothing needs one. It is the same after a lock has crashed the process, so
+/// that the next one takes it over.
+pub(super) fn folder(args: &RunArgs, began: &CommandStart) -> Option<PathBuf> {
+    if !is_wanted(args) {
+        return args.reads_store().then(|| std::env::temp_dir().join(format!("fencepost-{}", began.token())));
+    }
+    let in_reports =
+        || Path::new(REPORTS).join(unused_name(&folder_name(&began.at(), &args.what), &began.token()));
+    Some(args.out.clone().unwrap_or_else(in_reports))
+}
+
+/// Opens the [`folder`]. Fails early if it is not writable.
+pub(super) fn open(
+    dir: &Path,
+    args: &RunArgs,
+    head: &Head,
+    began: &CommandStart,
+) -> Result<Storage, Refused> {
     let measured =
         if args.measure || args.reads_store() { MeasurementScope::All } else { MeasurementScope::Comparison };
-    let create =
-        |dir: &Path| Store::create(dir, head.clone(), &began.token(), measured, Box::new(StoredTextRenderer));
-    if !is_wanted(args) {
-        // The name is the same after a lock has crashed the process, so that the next one takes over the folder.
-        let dir = std::env::temp_dir().join(format!("fencepost-{}", began.token()));
-        return args
-            .reads_store()
-            .then(|| Ok(Storage { store: create(&dir)?, is_temporary: true }))
-            .transpose();
+    let store = Store::create(dir, head.clone(), &began.token(), measured, Box::new(StoredTextRenderer))?;
+    if let Some(name) = dir.strip_prefix(REPORTS).ok().filter(|_| args.out.is_none()) {
+        point_latest(Path::new(REPORTS), &name.to_string_lossy())?;
     }
-    if let Some(dir) = &args.out {
-        return Ok(Some(Storage { store: create(dir)?, is_temporary: false }));
-    }
-    let name = unused_name(&folder_name(&began.at(), &args.what), &began.token());
-    let store = create(&Path::new(REPORTS).join(&name))?;
-    point_latest(Path::new(REPORTS), &name)?;
-    Ok(Some(Storage { store, is_temporary: false }))
+    Ok(Storage { store, is_temporary: !dir.starts_with(REPORTS) && args.out.is_none() })
 }
 
 fn is_wanted(args: &RunArgs) -> bool {

@@ -3,7 +3,7 @@
 pub(super) mod results;
 
 use super::run::args::RunFormat;
-use super::shared_args::{ExecutionArgs, runtime};
+use super::shared_args::{ExecutionArgs, JobArgs, runtime};
 use super::{Outcome, index};
 use crate::output::print_stderr;
 use crate::output_file::{check_writable, create_empty};
@@ -25,10 +25,12 @@ use std::path::PathBuf;
 pub(crate) struct VerifyArgs {
     /// Locks, library presets, system files, or scenarios whose variants to take [default: your own locks]
     pub what: Vec<String>,
+    #[command(flatten)]
+    pub job: JobArgs,
     /// Time for each lock, such as `10m`
     #[arg(long = "for", value_name = "TIME", conflicts_with = "effort")]
     pub time: Option<Span>,
-    /// Amount of work, with the same result on any machine; 1 takes about 30 s on 2 cores
+    /// Amount of work, with the same result on any machine; 1 takes 10 to 30 s on 2 cores
     #[arg(long, value_name = "N", default_value = "1")]
     pub effort: Effort,
     /// Stop at a lock's first broken promise
@@ -57,6 +59,7 @@ pub(crate) struct VerifyArgs {
 
 pub(crate) fn verify(catalogue: &Catalogue, args: &VerifyArgs, supervision: &Supervision) -> Outcome {
     let (runtime, subjects) = (runtime(args.execution.runtime)?, subjects(catalogue, &args.what)?);
+    let subjects = Subject::for_job(catalogue, subjects, args.job.job())?;
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
     let limits = SearchLimits {
         effort: args.time.is_none().then_some(args.effort),
@@ -74,7 +77,7 @@ pub(crate) fn verify(catalogue: &Catalogue, args: &VerifyArgs, supervision: &Sup
     let (stop, mut answers) = (supervision.stop_on_ctrl_c(), Vec::new());
     for subject in &subjects {
         let answer = match stop.is_raised() {
-            true => LockAnswer::of(subject, &Tally::default(), &[]),
+            true => LockAnswer::of(subject, &Tally::default(), &[], &[]),
             false => answer(&Verifier::new(catalogue, subject, runtime), args, limits, &stop)
                 .map_err(ReplayError::Internal)?,
         };
@@ -137,11 +140,12 @@ fn answer(
     let searched = watch.elapsed();
     progress.set_message(&format!("{name} · shrinking"));
     let broken = limit.shrink(|end| verifier.broken_promises(&tally, end))?;
+    let lock_limits = limit.shrink(|end| verifier.limits(&tally, end));
     let shrinking = format!(", shrunk in {}", seconds(progress.finish().saturating_sub(searched)));
     print_stderr(&format!(
         "{name}: searched in {}{}\n",
         seconds(searched),
         if broken.is_empty() { "" } else { &shrinking }
     ));
-    Ok(LockAnswer::of(verifier.subject, &tally, &broken))
+    Ok(LockAnswer::of(verifier.subject, &tally, &broken, &lock_limits))
 }

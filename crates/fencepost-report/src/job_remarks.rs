@@ -1,0 +1,24 @@
+//! Describes the numbers of a job that a lock could not take, and those that defeat each other.
+
+use crate::formatting::distinct;
+use crate::grid::settings::without_twins;
+use crate::paint::{BAD, UNCLEAR, paint};
+use crate::width::{TEXT, wrapped};
+use fencepost_explore::job::Job;
+use fencepost_scenario::Variant;
+
+const MARGIN: &str = "         ";
+
+/// Returns lines for the terminal.
+pub fn job_remarks(job: &Job, locks: &[Variant], notes: &[String]) -> String {
+    let row = |style, label: &str, text: &str| {
+        paint(style, label) + &wrapped(MARGIN, MARGIN, text, TEXT)[label.len()..]
+    };
+    let finding = |why: String| {
+        let names =
+            locks.iter().filter(|lock| job.contradictions(lock).contains(&why)).map(|lock| &*lock.name);
+        row(BAD, "Finding", &format!("with {}, {why}", without_twins(&Vec::from_iter(names))))
+    };
+    let findings = distinct(locks.iter().flat_map(|lock| job.contradictions(lock))).into_iter().map(finding);
+    distinct(notes).into_iter().map(|note| row(UNCLEAR, "Note", note)).chain(findings).collect()
+}

@@ -1,0 +1,63 @@
+//! The answer in one screen: the settings, the short grid, the lock to use, and what sets each margin.
+
+use super::format::either;
+use super::recommendation::Requirement;
+use super::{DataSheets, LoadedRun, ReportContext};
+use crate::grid::short::{QUESTION, ShortGrid};
+use crate::grid::{settings, short_terminal, words};
+use crate::paint::{HEAD, next_commands, paint};
+use crate::width::{TEXT, two_columns, wrapped};
+use fencepost_explore::grid::GridTable;
+use fencepost_model::Gate;
+use fencepost_sweep::store::quoted;
+
+pub(super) const CAUSES: &str = "What sets each margin?";
+pub(super) const CHOICE: &str = "Which lock should you use?";
+
+/// Writes the answer for the terminal, without the command for a story.
+pub fn short_answer(loaded: &LoadedRun, sheets: &DataSheets, width: usize) -> String {
+    let report = ReportContext::of(loaded, sheets, None);
+    let Some(table) = loaded.grid.main_table() else { return String::new() };
+    let (grid, line) = (ShortGrid::of(table), |text: &str| wrapped("", "  ", text, TEXT));
+    let mut text = line(&settings::sentence(table));
+    text += &format!("\n{}{}", paint(HEAD, QUESTION), short_terminal(&grid, width));
+    text.extend(key(table).into_iter().map(str::to_owned).chain(words::notes(&[table])).map(|it| line(&it)));
+    for (heading, rows) in [(CHOICE, choices(&report)), (CAUSES, grid.causes())] {
+        text.extend(
+            (!rows.is_empty()).then(|| format!("\n{}\n{}", paint(HEAD, heading), two_columns("", &rows))),
+        );
+    }
+    text
+}
+
+/// The command that tells the story of the worst failure; empty if nothing broke.
+pub fn story_command(loaded: &LoadedRun) -> String {
+    let failure = words::first_failure(&Vec::from_iter(&loaded.grid.tables));
+    next_commands(5, failure.map(|(.., it)| format!("fencepost replay {}", quoted(&it.case))).into_iter())
+}
+
+/// The one word of the short grid that needs a key; `None` if no lock is fenced.
+pub(super) fn key(table: &GridTable) -> Option<&'static str> {
+    let is_fenced = table.locks.iter().any(|lock| Gate::of(&lock.head.gate).is_some_and(Gate::needs_tokens));
+    is_fenced.then_some("Fenced: two can still hold the lock, but the database refuses the older token.")
+}
+
+/// The lock to use and its products, each after its purpose. Empty unless several locks are compared.
+pub(super) fn choices(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
+    let purposes = [("to protect data", Requirement::Correctness), ("to save work", Requirement::Efficiency)];
+    let choice = |(purpose, requirement): (&'static str, Requirement)| {
+        let text = match report.picks(requirement).first() {
+            None => format!("none of these: {}", requirement.why_none(&report.records)),
+            Some(pick) => {
+                let products =
+                    (!pick.libraries.is_empty()).then(|| format!(", as in {}", either(pick.libraries)));
+                let is_open = requirement == Requirement::Correctness && pick.gate().is_none();
+                let warning =
+                    if is_open { ". It has no fencing, so a longer fault can still damage data" } else { "" };
+                format!("{}{}{warning}", pick.name, products.unwrap_or_default())
+            }
+        };
+        (purpose, text)
+    };
+    purposes.into_iter().filter(|_| report.compared().is_some()).map(choice).collect()
+}

@@ -1,0 +1,57 @@
+//! Answers the second question of `verify`: is the data safe with this lock, whether or not it has a bug?
+
+use super::answer::LockAnswer;
+use super::limit::LimitReport;
+use crate::formatting::{counted, distinct, list};
+use crate::grid::safety::{Safety, deed, risk_behind};
+use crate::grid::words::some_of;
+use fencepost_sweep::Harm;
+
+impl LockAnswer {
+    fn puts_data_at_risk(&self, harm: Harm) -> bool {
+        harm == Harm::Data || harm == risk_behind(self.gate)
+    }
+
+    /// Whether the gate has kept the two holders of this limit from the data.
+    pub(super) fn gate_stops(&self, limit: &LimitReport) -> bool {
+        limit.harm() == Harm::Exclusion && !self.puts_data_at_risk(Harm::Exclusion)
+    }
+
+    /// The answer with its reason. Data is safe only if the data sheet promises that under any fault, and the runs agree.
+    pub(super) fn data_safety(&self) -> (Safety, String) {
+        let broken = self.broken.iter().flat_map(|it| it.also.iter().chain([&it.property]));
+        let not_safe = |harm, by: &str| {
+            (Safety::NotSafe(harm), format!("your data is not safe with it: {} {by}", deed(harm)))
+        };
+        if let Some(harm) =
+            broken.map(|it| Harm::of_property(it)).filter(|it| self.puts_data_at_risk(*it)).min()
+        {
+            return not_safe(harm, "because of a bug");
+        }
+        if let Some(harm) =
+            self.limits.iter().map(LimitReport::harm).filter(|it| self.puts_data_at_risk(*it)).min()
+        {
+            let faults = distinct(self.limits.iter().filter(|it| it.harm() == harm).map(|it| &it.fault));
+            return not_safe(harm, &format!("after {}", some_of(faults)));
+        }
+        let gap = match self.assumed_for_data.as_deref() {
+            _ if self.has_failed() => "mend what failed first".to_owned(),
+            _ if !self.unclear().is_empty() || self.partition.is_some() => {
+                "the search is not complete".to_owned()
+            }
+            None => "no run damaged it, but no data sheet promises that".to_owned(),
+            Some([]) => {
+                let runs = counted(self.coverage.runs, "run");
+                return (
+                    Safety::Safe,
+                    format!("your data stayed safe in all {runs}, because {}", self.gate.meaning()),
+                );
+            }
+            Some(assumed) => format!(
+                "no run damaged it, but the lock assumes that {}",
+                list(assumed.iter().map(|it| it.meaning()))
+            ),
+        };
+        (Safety::NotKnown, format!("it is not known whether your data is safe: {gap}"))
+    }
+}
