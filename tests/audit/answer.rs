@@ -55,7 +55,12 @@ pub fn seconds(nanos: &Value) -> Option<f64> {
 impl Answer {
     pub fn of(name: &str, text: &str) -> Answer {
         let grid = event("run FILE --grid --ask --no-store --jobs 1", name, text, "grid");
-        let cell = grid["cells"].as_array().unwrap().iter().find(|cell| cell["variant"] == "it").unwrap();
+        Answer::of_cell(
+            grid["cells"].as_array().unwrap().iter().find(|cell| cell["variant"] == "it").unwrap(),
+        )
+    }
+
+    pub fn of_cell(cell: &Value) -> Answer {
         let (worst, margin) = (cell["failures"][0]["harm"].as_str().and_then(Harm::of), &cell["margin"]);
         let sizes = seconds(&margin["safe"]).zip(seconds(&margin["breaks"]));
         let safe =

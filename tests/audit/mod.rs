@@ -6,6 +6,7 @@
 mod agreement;
 mod answer;
 mod arithmetic;
+mod compare;
 mod locks;
 mod plain_runs;
 mod setting;
@@ -37,7 +38,7 @@ fn flaws(setting: &Setting, checks: &[Check]) -> Vec<(Flaw, String)> {
 }
 
 /// Checks the wanted ones of the first `count` settings.
-fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, checks: &[Check]) {
+fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, flaws: fn(&Setting) -> Vec<(Flaw, String)>) {
     let seed = env_number("AUDIT_SEED").unwrap_or(seed);
     let numbers =
         Vec::from_iter(env_number("AUDIT_FROM").unwrap_or(0)..env_number("AUDIT_TO").unwrap_or(count));
@@ -45,7 +46,7 @@ fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, checks: &[Check
     assert!(!numbers.is_empty());
     let all = each_in_parallel(&numbers, threads(None), |number| {
         let setting = drawn(seed, *number);
-        let flaws = flaws(&setting, checks);
+        let flaws = flaws(&setting);
         if !flaws.is_empty() {
             let lines = flaws.iter().map(|(flaw, why)| format!("# {seed}/{number} {flaw:?}: {why}\n"));
             println!("{}{}", String::from_iter(lines), setting.text());
@@ -62,20 +63,31 @@ fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, checks: &[Check
 
 #[test]
 fn the_grid_is_right_for_a_sample_of_drawn_settings() {
-    audit(1, 8, |_| true, &CHECKS);
+    audit(1, 8, |_| true, |it| flaws(it, &CHECKS));
 }
 
 /// A search with times of its own goes wrong here first. The longest leases are left to the long sweep, for their cost.
 #[test]
 fn the_grid_agrees_with_arithmetic_where_the_lease_outlasts_the_patience() {
     let is_wanted = |it: &Setting| arithmetic::has_margin(it) && it.lease > it.patience && it.lease <= 60.0;
-    audit(1, 400, is_wanted, &[arithmetic::check]);
+    audit(1, 400, is_wanted, |it| flaws(it, &[arithmetic::check]));
 }
 
 #[test]
 #[ignore = "needs --long"]
 fn the_grid_is_right_for_a_thousand_drawn_settings() {
-    audit(2, 1_000, |_| true, &CHECKS);
+    audit(2, 1_000, |_| true, |it| flaws(it, &CHECKS));
+}
+
+#[test]
+fn compare_is_right_for_a_sample_of_drawn_jobs() {
+    audit(3, 8, |it| compare::can_ask(it) && it.lease <= 10.0, compare::flaws);
+}
+
+#[test]
+#[ignore = "needs --long"]
+fn compare_is_right_for_many_drawn_jobs() {
+    audit(4, 70, |it| compare::can_ask(it) && it.lease <= 30.0, compare::flaws);
 }
 
 #[test]

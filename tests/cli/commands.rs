@@ -9,7 +9,8 @@ use std::path::Path;
 const PARSE_ONLY: &[(&str, &str)] = &[
     ("run classics", "tests/verdicts/detection.rs runs every scenario that ships"),
     ("run comparison --seeds 8 --store", "the same"),
-    ("run four-locks --grid", "tests/search/grid.rs compares its output with the README"),
+    ("run four-locks --grid", "tests/search/compare.rs holds it against `compare`"),
+    ("compare redis redlock quorum raft --lease 30s --work 20s", "tests/search/grid.rs runs the guide"),
     ("merge s3://bucket/sweep --out whole", "crates/fencepost-copy copies from a real S3 server"),
     ("run between-faults --seeds 5300", "tests/verdicts/detection.rs runs its first seeds"),
     ("new workflow", "tests/cli/workflows.rs writes all workflows and runs them"),

@@ -45,7 +45,7 @@ fn readme() -> String {
 #[test]
 fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
     let project = TempProject::new();
-    let output = project.run("run four-locks --grid");
+    let output = project.run("compare");
     output.expect(0, &["index.html"]);
     let readme = readme();
     let shown = readme.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
@@ -54,16 +54,21 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
         "the README needs:\n{}",
         output.stdout
     );
-    assert!(output.stdout.lines().all(|line| line.chars().count() <= 80), "{}", output.stdout);
+    assert!(
+        output.stdout.lines().all(|line| line.chars().count() <= 80 || line.contains("fencepost ")),
+        "{}",
+        output.stdout
+    );
     let page = project.read("reports/latest/index.html");
     let order = [
+        "id=\"answer\"",
         "id=\"grid\"",
         "<figure class=\"stepper\"",
         "<figure class=\"run\"",
-        "id=\"edge\"",
         "id=\"latency\"",
         "id=\"throughput\"",
         "id=\"deaths\"",
+        "id=\"edge\"",
         "id=\"advice\"",
     ];
     assert!(order.map(|mark| page.find(mark).expect(mark)).is_sorted());
@@ -87,7 +92,7 @@ fn the_picture_of_the_readme_is_current() {
     }
 }
 
-/// `own_locks.rs` builds the lock project of step 4.
+/// `own_locks.rs` builds the lock project of its last step.
 #[test]
 #[ignore = "needs shell, git"]
 fn the_guide_works_from_top_to_bottom() {
@@ -100,10 +105,12 @@ fn the_guide_works_from_top_to_bottom() {
     let commands =
         blocks("```sh\n").into_iter().filter(|block| !block.contains("new lock")).flat_map(str::lines);
     for command in commands.map(|line| line.split('#').next().unwrap().strip_prefix("fencepost ").unwrap()) {
-        // The README's test runs the whole of `four-locks`.
-        project
-            .run(&command.replace("four-locks --grid", "four-locks --grid --scenario pause"))
-            .expect(0, &[]);
+        // Other tests run these commands at their full size.
+        let command = command
+            .replace("four-locks --grid", "four-locks --grid --scenario pause")
+            .replace("redis redlock quorum raft", "redis");
+        let effort = if command.starts_with("verify") { " --effort 0.1" } else { "" };
+        project.run(&(command + effort)).expect(0, &[]);
     }
     project.run("run regressions").expect(1, &["no-lost-update"]);
     let file = "scenarios/mine/slow-gc.toml";

@@ -1,10 +1,14 @@
 //! Tests searches, the grid, margins and shrinking.
 
+mod compare;
 mod detection_cost;
 mod grid;
+mod lock_names;
 mod margins;
 mod own_numbers;
 mod regressions;
 mod shrink;
+mod stories;
 mod strategies;
 mod verify;
+mod verify_answers;

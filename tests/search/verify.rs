@@ -39,10 +39,10 @@ fn a_pass_needs_every_situation_and_comes_with_its_limits() {
     project.run("verify redis --effort 0.001").expect(2, &["no run reached", "UNCLEAR"]);
     let text = project
         .run("verify locks.toml/sound --effort 0.04")
-        .expect(0, &["HELD", "lost data in a restart", "past its deadline"]);
+        .expect(0, &["HELD", "a server's restart", "a pause past the"]);
     let faults = text.split_once("Faults").unwrap().1.split_once("Reached").unwrap().0;
     FaultKind::ALL.iter().for_each(|(_, word, _)| assert!(faults.contains(word), "{word}: {faults}"));
-    assert_eq!(project.file_count(), 1);
+    assert!(!project.path("scenarios").exists());
 }
 
 #[test]
@@ -68,9 +68,9 @@ fn threads_and_parts_do_not_change_the_answer() {
     project.run("run all/regressions").expect(1, &["careless"]);
     project.write(
         "parts/1/verify.json",
-        project.read("parts/1/verify.json").replace("\"format\":1", "\"format\":2"),
+        project.read("parts/1/verify.json").replace("\"format\":2", "\"format\":3"),
     );
-    project.run("merge parts --out again").expect(254, &["format 2"]);
+    project.run("merge parts --out again").expect(254, &["format 3"]);
 }
 
 #[test]

@@ -107,6 +107,14 @@ pub(crate) fn as_set(span: Span) -> String {
     }
 }
 
+/// Replaces the space after each number, and after `<` and `>`.
+pub(crate) fn with_units_joined(text: &str, joint: &str) -> String {
+    let is_figure = |first: char| first.is_ascii_digit() || "<>".contains(first);
+    text.split_inclusive(' ')
+        .map(|word| word.replace(' ', if word.starts_with(is_figure) { joint } else { " " }))
+        .collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -38,7 +38,7 @@ pub enum Measurement {
     Leases,
     /// The start of a service under the tracer, beside a native start
     Start,
-    /// Time and memory of the grid with its margins, and of `margin`, beside the random runs alone
+    /// Time and memory of the grid with its margins, of `compare` and of `margin`, beside the random runs alone
     Grid,
     /// Time, scaling and memory of `verify`, beside the grid
     Verify,

@@ -1,4 +1,4 @@
-//! `cargo xtask bench --only grid` measures the grid with its margins, and `margin`, in the program as it is installed.
+//! `cargo xtask bench --only grid` measures the grid with its margins, `compare` and `margin`, in the program as it is installed.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -11,9 +11,10 @@ use crate::process::{self, BuildRuntime};
 const MAX_MEGABYTES: u64 = 200;
 
 /// Each command with its limit in seconds. The first is the baseline: the random runs of the grid alone.
-const CASES: [(&str, f64); 7] = [
+const CASES: [(&str, f64); 8] = [
     ("run four-locks", 20.0),
     ("run four-locks --grid", 20.0),
+    ("compare redis redlock quorum raft --lease 30s --work 20s", 15.0),
     ("margin pause/redis --axis pause.hold", 3.0),
     ("margin pause/redis-failover --axis pause.hold", 3.0),
     ("margin pause/redlock --axis pause.hold", 3.0),
@@ -30,8 +31,11 @@ pub fn outcome(misses: io::Result<Vec<String>>) -> TaskOutcome {
     }
 }
 
-/// Builds the program as it is installed, and returns its path.
+/// Builds the program as it is installed, and returns its path. `FENCEPOST` names another build.
 pub fn release_program(root: &Path) -> io::Result<PathBuf> {
+    if let Some(path) = std::env::var_os("FENCEPOST") {
+        return std::fs::canonicalize(path);
+    }
     process::run(process::cargo(
         root,
         BuildRuntime::Madsim,
@@ -46,7 +50,7 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
         let mut command = Command::new(&program);
         command.args(arguments.split(' ')).current_dir(&folder).stderr(Stdio::null());
         let (seconds, megabytes) = time_and_memory(&mut command)?;
-        println!("{arguments:<48}{seconds:>5.1} s {megabytes:>4} MB");
+        println!("{arguments:<58}{seconds:>5.1} s {megabytes:>4} MB");
         if seconds > limit || megabytes > MAX_MEGABYTES {
             misses.push(format!("`{arguments}` may take {limit} s and {MAX_MEGABYTES} MB"));
         }

@@ -19,7 +19,7 @@ const LEASES: [(u64, Option<f64>); 3] = [(2, Some(1.0)), (30, Some(0.5)), (600, 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     let no_baseline = || io::Error::other("set FENCEPOST_BASELINE to a build of 93d2a312");
     let baseline = fs::canonicalize(env::var_os("FENCEPOST_BASELINE").ok_or_else(no_baseline)?)?;
-    let program = env::var_os("FENCEPOST").map_or_else(|| release_program(root), fs::canonicalize)?;
+    let program = release_program(root)?;
     let mut misses = Vec::new();
     for (lease, share) in LEASES {
         let folder = tempfile::tempdir()?;

@@ -4,7 +4,7 @@ use super::search::{RowSearch, trimmed};
 use super::severity;
 use crate::fault_search::{DRAWN_AS, Edge, FaultSearch, Hit, sizes_in};
 use crate::search::{FoundViolation, SearchTarget};
-use fencepost_model::{FaultKind, Plan, PlannedFault, Span, Standing};
+use fencepost_model::{FaultKind, Plan, PlannedFault, SettingValue, Span, Standing, Verdict};
 use fencepost_sweep::store::StoredMargin;
 use fencepost_sweep::{Seeds, StandingKind};
 use std::sync::Arc;
@@ -46,11 +46,36 @@ pub(super) fn cell_margin(
     if let Standing::Outside(all) = &found.violation.standing {
         margin.exceeded = all.iter().map(|it| it.assumption).collect();
     }
+    margin.widened_by = widened_by(target, &found);
     (margin.property, margin.runs) = (found.property.to_owned(), search.runs() - runs);
     margin
         .safe
         .is_none_or(|safe| search.doubt(Some(safe), &|_| true).is_none())
         .then_some((margin, found.plan))
+}
+
+/// Finds out what sets a margin, by repeating its failing run with a longer lease, and with more patience for a write.
+fn widened_by(target: &SearchTarget<'_>, found: &FoundViolation) -> Vec<String> {
+    let (mut lease, mut write) = ((*found.plan).clone(), (*found.plan).clone());
+    let longer = target.variant.lease().map(|it| SettingValue::from(it + it + lease.workload.hold.max()));
+    let fits = |value: &SettingValue| {
+        target
+            .variant
+            .descriptor
+            .settings
+            .iter()
+            .any(|spec| spec.name == "ttl" && spec.kind.check(value).is_ok())
+    };
+    longer.into_iter().filter(fits).for_each(|value| lease.variant.settings.set("ttl", value));
+    write.workload.resource_timeout = write.workload.resource_timeout.saturating_mul(8);
+    let passes = |plan: Plan| {
+        target
+            .run(&Arc::new(plan), false)
+            .is_ok_and(|run| !run.judgement.of(found.property).is_some_and(Verdict::is_violated))
+    };
+    let changed =
+        [("ttl", lease), ("resource-timeout", write)].into_iter().filter(|(_, plan)| *plan != *found.plan);
+    changed.filter_map(|(key, plan)| passes(plan).then(|| key.to_owned())).collect()
 }
 
 /// Narrows an edge whose safe end is only the limit of the search. Both ends of the result are equal if that breaks too.

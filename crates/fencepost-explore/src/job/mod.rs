@@ -4,6 +4,7 @@ mod scenarios;
 
 pub use scenarios::{JobScenario, WORK_ALONE};
 
+use fencepost_model::number_text::counted;
 use fencepost_model::{Assumption, ClaimContext, Quantity, Span, WorkloadPlan};
 use fencepost_scenario::{Adjustment, Variant, Vocabulary};
 use fencepost_sweep::selection::named_locks;
@@ -79,7 +80,7 @@ impl Job {
     ) -> Result<Vec<(usize, String)>, Refused> {
         let mut notes = Vec::new();
         for Request { typed, wanted, usual, present } in self.requests() {
-            let is_taken = locks.iter().any(|lock| lock.adjusted(wanted, vocabulary).is_some());
+            let noted = notes.len();
             for (index, lock) in locks.iter_mut().enumerate() {
                 if let Some(adjusted) = lock.adjusted(wanted, vocabulary) {
                     *lock = adjusted;
@@ -91,11 +92,10 @@ impl Job {
                     let help = format!("choose another value; `fencepost explain {name}` shows its settings");
                     return Err(Refused::bad(refusal, help));
                 }
-                let note = format!("{refusal}: it {}", present(lock));
-                if !is_taken {
-                    return Err(Refused::bad(note, "leave that option out, or name another lock"));
-                }
-                notes.push((index, note));
+                notes.push((index, format!("{refusal}: it {}", present(lock))));
+            }
+            if let Some((_, note)) = notes.get(noted).filter(|_| notes.len() - noted == locks.len()) {
+                return Err(Refused::bad(note, "leave that option out, or name another lock"));
             }
         }
         Ok(notes)
@@ -122,7 +122,7 @@ impl Job {
             typed: format!("--servers {count}"),
             wanted: Adjustment::Servers(count),
             usual: [3, 5].map(Adjustment::Servers),
-            present: |lock| format!("always has {}", lock.server_count()),
+            present: |lock| format!("has {}", counted(lock.server_count(), "server")),
         });
         [lease, renewal, servers].into_iter().flatten()
     }

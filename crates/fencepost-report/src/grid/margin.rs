@@ -53,23 +53,27 @@ pub(crate) fn long(cell: &Cell) -> Option<String> {
 /// The margin of a cell whose data is at risk, in words that need no legend. It has a size only if `is_smallest` says that
 /// no cell beside it can have a smaller one.
 pub(super) fn plain(cell: &Cell, is_smallest: bool) -> String {
-    let unknown = || "yes, size unclear".to_owned();
-    let (Some((margin, _)), Some(short)) = (&cell.margin, short(cell)) else { return unknown() };
-    let is_crash = kind(margin).is_some_and(|kind| kind.facts().impact == FaultImpact::Crash);
+    let unknown = || "unsafe".to_owned();
+    let Some((margin, _)) = &cell.margin else { return unknown() };
+    let is_upper_limit = margin.safe < margin.breaks;
+    let noun = match kind(margin) {
+        None => return unknown(),
+        Some(FaultKind::Partition) => "cut",
+        Some(FaultKind::Jump) => "jump",
+        Some(kind) if kind.facts().impact != FaultImpact::Crash => kind.facts().noun,
+        Some(_) if margin.safe.is_none() => "crash",
+        Some(_) if is_upper_limit => "downtime",
+        Some(_) => "restart",
+    };
     match margin.safe {
         // The smallest fault did a milder harm, so the data may still have a margin.
         None if Harm::of_property(&margin.property) > Harm::Exclusion => unknown(),
-        None if margin.fault.is_none() => "even without".to_owned(),
-        None if is_crash => "any crash".to_owned(),
-        None => short,
+
+        None => format!("any {noun}"),
         Some(_) if !is_smallest => unknown(),
         Some(safe) => {
-            let size = match (is_crash, Some(safe) < margin.breaks) {
-                (true, true) => format!("down {short}"),
-                (true, false) => format!("restart within {}", size(margin, safe)),
-                _ => short,
-            };
-            times(cell).map_or(size.clone(), |times| format!("{size}, {times}"))
+            let faults = if margin.times > 1 { format!("{} {noun}s", margin.times) } else { noun.to_owned() };
+            format!("{faults} {} {}", if is_upper_limit { '>' } else { '<' }, size(margin, safe))
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use super::words::some_of;
 use crate::formatting::{counted, thousands};
-use fencepost_explore::grid::{Doubt, GridLock, GridTable, Harm, LockTotal};
-use fencepost_model::Gate;
+use fencepost_explore::grid::{Doubt, Failure, GridLock, GridTable, Harm, LockTotal};
+use fencepost_model::{Gate, Standing};
 
 /// The answer for one lock, in all scenarios of its table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,6 +26,11 @@ pub(crate) fn risk_behind(gate: Gate) -> Harm {
 /// Damage, and the harm that leads to it with this lock.
 pub(super) fn unsafe_harms(lock: &GridLock) -> [Harm; 2] {
     [Harm::Data, risk_behind(Gate::of(&lock.head.gate).unwrap_or_default())]
+}
+
+/// Whether a lock got stuck, and no fault beyond its assumptions explains that.
+pub(crate) fn is_stall(failure: &Failure) -> bool {
+    failure.harm == Harm::Progress && !matches!(failure.violation.standing, Standing::Outside(_))
 }
 
 impl Safety {

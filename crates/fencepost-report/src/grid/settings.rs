@@ -1,7 +1,8 @@
 //! States the numbers on which the margins of a table rest.
 
 use super::words::some_of;
-use crate::formatting::{as_set, counted, distinct};
+use crate::formatting::{as_set, counted, distinct, with_units_joined};
+use crate::width::{TEXT, wrapped};
 use fencepost_explore::grid::{GridLock, GridTable};
 use fencepost_model::Span;
 use fencepost_scenario::FENCED;
@@ -41,6 +42,11 @@ pub(crate) fn sentence(table: &GridTable) -> String {
         "Settings: {}.",
         Vec::from_iter(facts.map(|fact| described(&places, fact)).into_iter().chain(faults)).join(", ")
     )
+}
+
+/// The sentence for the terminal. No line ends between a number and its unit.
+pub(crate) fn lines(table: &GridTable) -> String {
+    wrapped("", "  ", &with_units_joined(&sentence(table), "\0"), TEXT).replace('\0', " ")
 }
 
 /// The most common value of a fact. The others follow in brackets, by lock or else by scenario.

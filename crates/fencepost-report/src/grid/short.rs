@@ -3,12 +3,12 @@
 //! Each of its cells is the worst of some cells of the full grid.
 
 use super::margin;
-use super::safety::unsafe_harms;
+use super::safety::{is_stall, unsafe_harms};
 use super::settings::without_twins;
 use super::words::Tone;
 use crate::assumption_cure::margin_cause;
 use crate::formatting::distinct;
-use fencepost_explore::grid::{Cell, CellVerdict, Column, Doubt, GridLock, GridTable, Harm};
+use fencepost_explore::grid::{Cell, CellVerdict, Column, Doubt, GridLock, GridTable};
 use fencepost_model::{FaultImpact, FaultKind};
 
 pub(crate) const QUESTION: &str = "Which faults can damage the data?";
@@ -108,11 +108,7 @@ impl<'a> ShortGrid<'a> {
 fn cause(family: FaultFamily, cell: &Cell) -> Option<String> {
     let (margin, _) =
         cell.margin.as_ref().filter(|(it, _)| it.fault.is_some() || family == FaultFamily::None)?;
-    let renews = cell.job?.renewal.is_some();
-    Some(match margin.exceeded.first() {
-        Some(assumption) => margin_cause(*assumption, renews),
-        None => "no assumption of the lock explains it. Its story shows the cause".to_owned(),
-    })
+    Some(margin_cause(margin, cell.job?))
 }
 
 fn short_cell<'a>(lock: &'a GridLock, columns: &[usize]) -> ShortCell<'a> {
@@ -138,7 +134,7 @@ fn short_cell<'a>(lock: &'a GridLock, columns: &[usize]) -> ShortCell<'a> {
         None if !slots().flatten().any(|cell| cell.rules_out(unsafe_harms(lock)[1])) => {
             ("not judged", Tone::Neutral)
         }
-        None if slots().flatten().any(|cell| cell.failure(Harm::Progress).is_some()) => {
+        None if slots().flatten().any(|cell| cell.failures.iter().any(is_stall)) => {
             ("safe, may stall", Tone::Warning)
         }
         None => ("safe", Tone::Good),

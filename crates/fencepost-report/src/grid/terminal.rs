@@ -1,6 +1,6 @@
 //! The grid in a terminal.
 
-use super::short::{ShortCell, ShortGrid};
+use super::short::ShortGrid;
 use super::words::{self, Tone};
 use super::{margin, settings};
 use crate::formatting::list;
@@ -53,8 +53,7 @@ fn of_table(table: &GridTable, width: usize) -> String {
     let fits = |shown: &[usize], is_narrow| {
         needed([names(table, None, is_narrow)].iter().chain(&columns(shown, is_narrow))) <= width
     };
-    let (mut text, mut is_shortened) =
-        (format!("\n{}", wrapped("", "  ", &settings::sentence(table), TEXT)), false);
+    let (mut text, mut is_shortened) = (format!("\n{}", settings::lines(table)), false);
     for (heading, group) in words::groups(table, shown.clone(), fits(&shown, true)) {
         let is_narrow = !fits(&group, false);
         is_shortened |=
@@ -79,31 +78,19 @@ fn of_table(table: &GridTable, width: usize) -> String {
     text
 }
 
-/// Draws the short grid. If room is short, the cells of the widest columns are broken at their commas, and then the names.
+/// Draws the short grid. If room is short, the names are broken.
 pub(crate) fn short_terminal(grid: &ShortGrid<'_>, width: usize) -> String {
     let names = |room| {
         let names = grid.locks.iter().map(|lock| broken_at_hyphens(&lock.name, room, Style::new()));
         Vec::from_iter([Lines::new()].into_iter().chain(names))
     };
-    let column = |index: usize, separator: char| {
-        let (family, cells) = &grid.columns[index];
-        let lines = |cell: &ShortCell<'_>| {
-            Lines::from_iter(
-                cell.text.split_inclusive(separator).map(|it| (it.trim().to_owned(), style(cell.tone))),
-            )
-        };
-        Vec::from_iter([vec![(family.word().to_owned(), HEAD)]].into_iter().chain(cells.iter().map(lines)))
-    };
     let mut block = vec![names(usize::MAX)];
-    block.extend((0..grid.columns.len()).map(|index| column(index, '\n')));
-    let mut widest = Vec::from_iter(0..grid.columns.len());
-    widest.sort_by_key(|index| std::cmp::Reverse(width_of(&block[index + 1])));
-    for (place, narrow) in
-        widest.into_iter().map(|it| (it + 1, column(it, ','))).chain([(0, names(NAME_WIDTH))])
-    {
-        if needed(block.iter()) > width {
-            block[place] = narrow;
-        }
+    for (family, cells) in &grid.columns {
+        let cells = cells.iter().map(|cell| vec![(cell.text.clone(), style(cell.tone))]);
+        block.push([vec![(family.word().to_owned(), HEAD)]].into_iter().chain(cells).collect());
+    }
+    if needed(block.iter()) > width {
+        block[0] = names(NAME_WIDTH);
     }
     draw(&block)
 }

@@ -10,9 +10,9 @@ use super::cost::{GrantCost, RecoveryTimes};
 use super::data_sheets::DataSheets;
 use super::format::{either, list, rounded, time};
 use crate::formatting::distinct;
-use crate::grid::safety::{Safety, evidence, extent, gap};
+use crate::grid::safety::{Safety, evidence, extent, gap, is_stall};
 use fencepost_check::measure::{Death, Victim};
-use fencepost_explore::grid::{GridLock, GridTable, Harm, LockTotal};
+use fencepost_explore::grid::{GridLock, GridTable, Harm};
 use fencepost_model::compat::LOCKS;
 use fencepost_model::property_name::{self, OPERATION_PROPERTIES};
 use fencepost_model::{Assumption, FaultImpact, FaultKind, Gate};
@@ -65,13 +65,15 @@ impl Requirement {
         let not_known = records.iter().find_map(|record| record.gap.as_ref());
         let has_safe = records.iter().any(|record| record.safety == Safety::Safe && record.is_sound);
         match (self, not_known) {
+_ if records.iter().all(|record| record.fails_by_itself) => "every lock fails even without a fault",
             (Requirement::Efficiency, _) => {
                 "every lock needs a gate, got stuck, is not for production, or did not run alike in all scenarios"
             }
             (Requirement::Available, _) if has_safe => {
                 "no safe lock was seen to go on while its server was down"
             }
-            (_, Some(gap)) => return format!("no lock is known to be safe: {gap}"),
+            _ if records.iter().all(|it| matches!(it.safety, Safety::NotSafe(_))) => "every lock was unsafe",
+(_, Some(gap)) => return format!("no lock is known to be safe: {gap}"),
             _ => "every lock was unsafe, got stuck, is not for production, or did not run alike in all scenarios",
         }
         .to_owned()
@@ -103,6 +105,8 @@ pub struct LockResults<'a> {
     pub gap: Option<String>,
     /// Whether it is meant for production, ran alike in every scenario, kept its promises, and hardly ever got stuck.
     pub is_sound: bool,
+    /// Whether it had two holders, or worse, without any fault.
+    pub fails_by_itself: bool,
     /// The cost of a grant; `None` if it was not measured.
     pub cost: Option<GrantCost>,
     /// The libraries that implement the lock; empty if there are none, or its data sheet is not known.
@@ -123,13 +127,20 @@ impl<'a> LockResults<'a> {
         let (sheet, table) =
             (sheets.lock(&one.head.lock), contest.table.expect("a contestant is in the table"));
         let safety = Safety::of(table, one.lock);
+        let mut calm =
+            one.lock.cells.iter().zip(&table.columns).filter(|(_, column)| column.faults.is_empty());
+        let fails_by_itself = calm
+            .any(|(cell, _)| cell.iter().flat_map(|it| &it.failures).any(|it| it.harm <= Harm::Exclusion));
         LockResults {
+            fails_by_itself,
             name: one.name,
             lock: one.lock,
             anchor: one.anchor(),
             safety,
             gap: (safety == Safety::NotKnown).then(|| gap(table, one.lock)),
-            is_sound: is_sound(one.lock) && !NOT_FOR_PRODUCTION.contains(&LOCKS.current(&one.head.lock)),
+            is_sound: is_sound(one.lock)
+                && !fails_by_itself
+                && !NOT_FOR_PRODUCTION.contains(&LOCKS.current(&one.head.lock)),
             cost: GrantCost::of(contest, one),
             libraries: sheet.map_or(&[], |sheet| (sheet.libraries)(&one.head.settings)),
             machines: sheet.map(|sheet| (sheet.machines)(&one.head.settings).len()),
@@ -182,7 +193,8 @@ impl<'a> LockResults<'a> {
 
 fn is_sound(lock: &GridLock) -> bool {
     // Progress may fail in a few runs by chance, so 2 % are allowed.
-    let gets_stuck = matches!(lock.total(Harm::Progress), LockTotal::Broke(runs) if runs * 50 > lock.runs());
+    let stalls: u64 = lock.failures(Harm::Progress).filter(|it| is_stall(it)).map(|it| it.runs).sum();
+    let gets_stuck = stalls * 50 > lock.runs();
     let has_run = lock.cells.iter().all(|cell| cell.as_ref().is_some_and(|cell| cell.runs > 0));
     let is_broken =
         Harm::all().flat_map(|harm| lock.failures(harm)).any(|failure| failure.is_inside_claims());

@@ -9,6 +9,8 @@ use crate::paint::{HEAD, next_commands, paint};
 use crate::width::{TEXT, two_columns, wrapped};
 use fencepost_explore::grid::GridTable;
 use fencepost_model::Gate;
+use fencepost_model::compat::LOCKS;
+use fencepost_scenario::FENCED;
 use fencepost_sweep::store::quoted;
 
 pub(super) const CAUSES: &str = "What sets each margin?";
@@ -19,7 +21,7 @@ pub fn short_answer(loaded: &LoadedRun, sheets: &DataSheets, width: usize) -> St
     let report = ReportContext::of(loaded, sheets, None);
     let Some(table) = loaded.grid.main_table() else { return String::new() };
     let (grid, line) = (ShortGrid::of(table), |text: &str| wrapped("", "  ", text, TEXT));
-    let mut text = line(&settings::sentence(table));
+    let mut text = settings::lines(table);
     text += &format!("\n{}{}", paint(HEAD, QUESTION), short_terminal(&grid, width));
     text.extend(key(table).into_iter().map(str::to_owned).chain(words::notes(&[table])).map(|it| line(&it)));
     for (heading, rows) in [(CHOICE, choices(&report)), (CAUSES, grid.causes())] {
@@ -44,13 +46,16 @@ pub(super) fn key(table: &GridTable) -> Option<&'static str> {
 
 /// The lock to use and its products, each after its purpose. Empty unless several locks are compared.
 pub(super) fn choices(report: &ReportContext<'_>) -> Vec<(&'static str, String)> {
-    let purposes = [("to protect data", Requirement::Correctness), ("to save work", Requirement::Efficiency)];
+    let purposes =
+        [("to protect data", Requirement::Correctness), ("for efficiency", Requirement::Efficiency)];
     let choice = |(purpose, requirement): (&'static str, Requirement)| {
         let text = match report.picks(requirement).first() {
             None => format!("none of these: {}", requirement.why_none(&report.records)),
             Some(pick) => {
-                let products =
-                    (!pick.libraries.is_empty()).then(|| format!(", as in {}", either(pick.libraries)));
+                // A preset is a product already, and a variant of a file may be unlike any.
+                let is_plain = LOCKS.current(pick.name.trim_end_matches(FENCED)) == pick.lock.head.lock;
+                let products = (is_plain && !pick.libraries.is_empty())
+                    .then(|| format!(", as in {}", either(pick.libraries)));
                 let is_open = requirement == Requirement::Correctness && pick.gate().is_none();
                 let warning =
                     if is_open { ". It has no fencing, so a longer fault can still damage data" } else { "" };

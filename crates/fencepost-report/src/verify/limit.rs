@@ -43,11 +43,14 @@ impl LimitReport {
             let (work, latency) = (in_words(plan.workload.hold.max()), in_words(plan.network.latency.max()));
             let sizes = plan.faults.iter().filter_map(|fault| fault_size(&fault.what));
             let size = match sizes.max() {
-                _ if plan.faults.is_empty() => format!("work {work}, latency {latency}"),
+                _ if plan.faults.is_empty() => "-".to_owned(),
                 Some(size) => in_words(size),
                 None => Quantity::Times(plan.faults.len() as u64).to_string(),
             };
-            let faults = list(distinct(plan.faults.iter().map(|fault| fault.what.facts().noun)));
+            let faults = match plan.faults.is_empty() {
+                true => format!("work of {work} with a latency of {latency}"),
+                false => list(distinct(plan.faults.iter().map(|fault| fault.what.facts().noun))),
+            };
             return LimitReport { run, picture, size, ..LimitReport::not_promised(property, faults) };
         };
         let size = match exceeded.measured {
@@ -85,8 +88,7 @@ impl LimitReport {
 
     fn not_promised(property: &str, faults: String) -> LimitReport {
         let harm = Harm::of_property(property);
-        let cure =
-            if harm <= Harm::Exclusion { "a fenced lock on consensus" } else { "a lock that promises this" };
+        let cure = if harm <= Harm::Exclusion { "a fenced lock on consensus" } else { "another lock" };
         LimitReport {
             name: harm.word().to_owned(),
             fault: if faults.is_empty() { "ordinary use".to_owned() } else { faults },
@@ -108,7 +110,7 @@ impl LimitReport {
 
     /// The cells of its row. `is_stopped` says that the gate has kept this harm from the data.
     pub(super) fn cells(&self, is_stopped: bool) -> [&str; 4] {
-        let cure = if is_stopped { "the gate protects the data" } else { &self.cure };
+        let cure = if is_stopped { "the gate stops the write" } else { &self.cure };
         [&self.fault, plain_description(&self.property), &self.size, cure]
     }
 
@@ -124,4 +126,9 @@ pub(super) fn worst_first(mut limits: Vec<LimitReport>) -> Vec<LimitReport> {
     let mut names = std::collections::BTreeSet::new();
     limits.retain(|it| names.insert(it.name.clone()));
     limits
+}
+
+/// The labels of a lock's limits, in its table and in the names of their files. There are more than assumptions and harms.
+pub fn limit_letters() -> impl Iterator<Item = char> {
+    ('a'..='z').chain('0'..='9')
 }

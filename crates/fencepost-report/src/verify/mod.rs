@@ -11,7 +11,7 @@ mod text;
 
 pub use answer::LockAnswer;
 pub use ci::{annotations, job_summary, junit};
-pub use limit::LimitReport;
+pub use limit::{LimitReport, limit_letters};
 pub use page::page;
 pub use promise::PromiseReport;
 pub use text::text;

@@ -2,11 +2,11 @@
 
 use super::answer::LockAnswer;
 use super::facts::Facts;
-use super::limit::{LIMITS, LimitReport};
+use super::limit::{LIMITS, LimitReport, limit_letters};
 use super::promise::PromiseReport;
 use crate::formatting::list;
 use crate::grid::safety::Safety;
-use crate::paint::{BAD, COMMAND, GOOD, HEAD, MUTED, UNCLEAR, paint};
+use crate::paint::{BAD, COMMAND, GOOD, HEAD, UNCLEAR, paint};
 use crate::width::{TEXT, wrapped};
 use anstyle::Style;
 
@@ -41,17 +41,18 @@ pub fn text(answer: &LockAnswer) -> String {
     format!("{}\n\n{}{data}", text.trim_end(), rows(style, word, &[answer.headline()]))
 }
 
-/// The table of limits. Each row is followed by the command for its story.
+/// The table of limits.  
 fn limits(answer: &LockAnswer) -> String {
-    const WIDTHS: [usize; 4] = [24, 18, 10, 20];
-    let row = |cells: [&str; 4]| {
+    const WIDTHS: [usize; 5] = [1, 21, 18, 8, 24];
+    let row = |number: &str, [fault, harm, size, cure]: [&str; 4]| {
+        let cells = [number, fault, harm, size, cure];
         let cells = Vec::from_iter(
             cells.iter().zip(WIDTHS).map(|(text, width)| (wrapped("", "", text, width), width)),
         );
         let line = |index| {
             let parts = cells
                 .iter()
-                .map(|(text, width)| format!("  {:width$}", text.lines().nth(index).unwrap_or("")));
+                .map(|(text, width)| format!("{:width$}  ", text.lines().nth(index).unwrap_or("")));
             String::from_iter(parts).trim_end().to_owned()
         };
         Vec::from_iter((0..).map(line).take_while(|line| !line.is_empty())).join("\n")
@@ -62,11 +63,14 @@ fn limits(answer: &LockAnswer) -> String {
     let mut text = format!(
         "\n{}\n{}\n",
         rows(HEAD, "Limits", &[LIMITS.to_owned()]),
-        paint(HEAD, row(LimitReport::HEADINGS))
+        paint(HEAD, row("", LimitReport::HEADINGS))
     );
-    for limit in &answer.limits {
-        text += &format!("{}\n", row(limit.cells(answer.gate_stops(limit))));
-        text.extend(limit.next().map(|next| format!("    {}\n", paint(MUTED, next))));
+    for (limit, letter) in answer.limits.iter().zip(limit_letters()) {
+        text += &format!("{}\n", row(&letter.to_string(), limit.cells(answer.gate_stops(limit))));
+    }
+    if let Some(next) = answer.limits.iter().find_map(LimitReport::next) {
+        text += &format!("\n{}{}\n", label(HEAD, "Next"), paint(COMMAND, next));
+        text += &format!("{MARGIN}Each limit has such a file, with its letter in the name.\n");
     }
     text
 }

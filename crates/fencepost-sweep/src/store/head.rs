@@ -115,7 +115,8 @@ fn job_of(scenario: &Scenario, variant: &Variant) -> StoredJob {
         servers: variant.server_count(),
         work: plan.workload.hold.max(),
         latency: plan.network.latency.max(),
-        largest_fault: sizes.max().unwrap_or_default(),
+        // A drawn size stays just below the end of its range.
+        largest_fault: Span::from_micros(sizes.max().unwrap_or_default().0.div_ceil(1_000)),
     }
 }
 

@@ -49,6 +49,9 @@ pub struct StoredMargin {
     /// The assumptions of the lock that the failing run exceeds.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exceeded: Vec<Assumption>,
+    /// The keys of a scenario file that make the failing run pass if their times are longer: `ttl` and `resource-timeout`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub widened_by: Vec<String>,
     /// The number of runs that the halving took.
     pub runs: u64,
 }

@@ -2,6 +2,7 @@
 
 use super::grid::class;
 use super::stories::anchor;
+use crate::formatting::with_units_joined;
 use crate::grid::settings;
 use crate::grid::short::{QUESTION, ShortGrid};
 use crate::page::ReportContext;
@@ -24,7 +25,7 @@ pub fn answer(report: &ReportContext<'_>) -> Option<Markup> {
                     th scope="row" { (lock.name) }
                     @for cell in grid.columns.iter().map(|(_, cells)| &cells[row]) {
                         td class={ "is-" (class(cell.tone)) } {
-                            a class=(class(cell.tone)) href=[cell.worst.map(|it| format!("#{}", anchor(it)))] { (unbroken(&cell.text)) }
+                            a class=(class(cell.tone)) href=[cell.worst.map(|it| format!("#{}", anchor(it)))] { (with_units_joined(&cell.text, "\u{a0}")) }
                         }
                     }
                 } } }
@@ -40,18 +41,4 @@ pub fn answer(report: &ReportContext<'_>) -> Option<Markup> {
             }
         }
     })
-}
-
-/// Keeps each number on one line with its unit.
-fn unbroken(text: &str) -> String {
-    let words = text.split_inclusive(' ');
-    words
-        .map(|it| {
-            if it.starts_with(|first: char| first.is_ascii_digit()) {
-                it.replace(' ', "\u{a0}")
-            } else {
-                it.to_owned()
-            }
-        })
-        .collect()
 }

@@ -15,7 +15,7 @@ mod canvas;
 use super::ReplayOptions;
 use super::focus::Focus;
 use super::lane_state::LaneState;
-use super::mark::{Mark, Marker};
+use super::mark::{Lane, Mark, Marker};
 use super::proof::keep_proof_and_earliest;
 use super::recorded_run::{RecordedRun, resource_name, service_name, violations_by_event};
 use crate::formatting::counted;
@@ -39,6 +39,11 @@ pub(super) fn lanes(run: &RecordedRun<'_>, options: &ReplayOptions) -> String {
     let mut text = format!("{}\n", paint(HEAD, columns.head()));
     for row in &rows {
         let mut line = columns.row(&row.stamp, &row.mark, &row.states);
+        if row.mark.lane == Lane::Across && line.chars().count() > options.width {
+            line = wrapped(&format!("{:>9}  ", row.stamp), &" ".repeat(11), &row.mark.text, options.width)
+                .trim_end()
+                .to_owned();
+        }
         if let Some(remark) = &row.mark.remark {
             text += &format!("{line}\n");
             line = columns.remark(remark, options.width, &row.states);

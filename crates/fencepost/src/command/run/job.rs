@@ -3,6 +3,7 @@
 use crate::output::{print, terminal_width};
 use crate::output_file::save;
 use fencepost_explore::job::{JobScenario, WORK_ALONE};
+use fencepost_model::FaultKind;
 use fencepost_report::page::{DataSheets, LoadedRun, short_answer, story_command};
 use fencepost_report::stored;
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept, parse};
@@ -19,12 +20,18 @@ pub(crate) struct JobSuite {
 }
 
 impl JobSuite {
-    /// The scenarios as files of this folder. Faults may do any harm outside the claims, but the work alone may not.
+    /// The scenarios as files of this folder, except those whose target no lock has.
+    /// Faults may do any harm outside the claims, but the work alone may not.
     pub(super) fn selection(&self, catalogue: &Catalogue, folder: &Path) -> Result<Selection, Refused> {
         let (mut selection, vocabulary) = (Selection::default(), catalogue.vocabulary());
         for JobScenario { id, text } in &self.scenarios {
             let called = folder.join(format!("{id}.toml")).display().to_string();
             let scenario = parse(id, &called, text, &vocabulary)?;
+            let lacks_target =
+                |kind: &FaultKind| scenario.variants[0].unused.iter().any(|it| it.key == kind.word());
+            if scenario.fault_kinds().iter().any(lacks_target) {
+                continue;
+            }
             selection.scenarios.push(SelectedScenario {
                 variants: (0..scenario.variants.len()).collect(),
                 scenario,

@@ -66,8 +66,9 @@ impl Verification {
 
 /// Writes the run of each limit over that of an earlier command. `taken` has the paths that this one has used.
 fn keep_limits(folder: &Path, answer: &mut LockAnswer, taken: &mut BTreeSet<PathBuf>) {
-    for limit in answer.limits.iter_mut().filter(|limit| !limit.run.is_empty()) {
-        let stem = format!("{}-{}", answer.name, limit.name);
+    let limits = answer.limits.iter_mut().zip(report::limit_letters());
+    for (limit, letter) in limits.filter(|(limit, _)| !limit.run.is_empty()) {
+        let stem = format!("{}-{letter}", answer.name);
         match write(folder, &stem, &limit.run, |path| taken.insert(path.clone())) {
             Ok(path) => limit.kept = Some(path),
             Err(refused) => {

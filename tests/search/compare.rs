@@ -1,0 +1,134 @@
+//! Tests `fencepost compare` with the numbers of a job.
+
+use crate::support::TempProject;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The cells of the full grid by `scenario/variant`, without the prefix that the scenarios of a job have.
+fn cells(project: &TempProject, command: &str) -> BTreeMap<String, Value> {
+    let text = project.run(&format!("{command} --format json")).expect(0, &[]);
+    let grid: Value =
+        serde_json::from_str(text.lines().find(|it| it.contains("\"event\":\"grid\"")).unwrap()).unwrap();
+    let name = |cell: &Value| {
+        format!("{}/{}", cell["scenario"], cell["variant"]).replace('"', "").replace("job-", "")
+    };
+    grid["cells"].as_array().unwrap().iter().map(|cell| (name(cell), cell.clone())).collect()
+}
+
+fn safe_seconds(cell: &Value) -> f64 {
+    cell["margin"]["safe"].as_f64().unwrap() / 1e9
+}
+
+fn in_one_line(text: &str) -> String {
+    Vec::from_iter(text.split_whitespace()).join(" ")
+}
+
+#[test]
+fn the_stored_scenarios_give_the_same_margins_and_each_cure_works() {
+    let project = TempProject::new();
+    let text = in_one_line(
+        &project
+            .run("compare redis --lease 6s --work 1s --out job")
+            .expect(0, &["fencepost run job/scenarios --grid"]),
+    );
+    for part in [
+        "lease 6 s, no renewal, work up to 1 s",
+        "redis restart < 6 s cut > 580 ms 3 jumps > 1.6 s pause > 4.9 s redis-fenced any crash safe safe safe",
+        "partition the time-out of a write, not the lease",
+        "pause the lease minus the work",
+        "Sync each write to disk",
+    ] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+    project.run("replay job/scenarios/job-pause.toml/redis@margin").expect(0, &["✗"]);
+    let full = cells(&project, "run job/scenarios --grid");
+    assert_eq!(
+        ["crash", "partition", "pause"].map(|id| safe_seconds(&full[&format!("{id}/redis")])),
+        [6.0, 0.58, 4.9]
+    );
+
+    let edit = |id: &str, old, new| {
+        project.write("edited.toml", project.read(&format!("job/scenarios/job-{id}.toml")).replace(old, new))
+    };
+    let edited = |id, old, new| {
+        edit(id, old, new);
+        cells(&project, "run edited.toml/redis --grid")["edited/redis"].clone()
+    };
+    assert_eq!(safe_seconds(&edited("pause", "ttl = \"6s\"", "ttl = \"9s\"")), 7.9);
+    assert_eq!(safe_seconds(&edited("partition", "ttl = \"6s\"", "ttl = \"9s\"")), 0.58);
+    assert!(safe_seconds(&edited("partition", "[workload]", "[workload]\nresource-timeout = '4s'")) > 2.0);
+    assert_eq!(edited("crash", "ttl =", "persistence = 'aof-always', ttl =")["verdict"], "held");
+    edit("pause", "gate = \"token\"", "");
+    project.run("run edited.toml/redis-fenced --grid").expect(1, &["no-lost-update"]);
+}
+
+/// `renewal` and `lag` of the suite have work of their own.
+fn assert_agrees_with_the_suite(locks: &str, filter: &str) {
+    let project = TempProject::new();
+    let job = cells(&project, &format!("compare {locks} --lease 2s --work 300ms"));
+    let suite = cells(&project, &format!("run four-locks --grid {filter}"));
+    let is_shared =
+        |name: &str| !["renewal/", "lag/", "without-faults/"].iter().any(|it| name.starts_with(it));
+    let harm = |cell: &Value| {
+        Some(cell["failures"][0]["harm"].clone()).filter(|it| !it.is_null() && it != "progress")
+    };
+    for (name, cell) in suite.iter().filter(|(name, _)| is_shared(name)) {
+        assert_eq!(harm(cell), harm(&job[name]), "{name}");
+        if harm(cell).is_some() && cell["margin"]["safe"].is_u64() {
+            assert!(
+                (safe_seconds(cell) / safe_seconds(&job[name]) - 1.0).abs() < 0.1,
+                "{cell}\n{}",
+                job[name]
+            );
+        }
+    }
+}
+
+#[test]
+fn it_agrees_with_the_suite_on_one_lock() {
+    assert_agrees_with_the_suite("redis-fenced", "--lock redis-fenced --seeds 12");
+}
+
+#[test]
+#[ignore = "needs --long"]
+fn it_agrees_with_the_whole_suite() {
+    assert_agrees_with_the_suite("four-locks/pause", "");
+}
+
+#[test]
+fn work_that_outlasts_the_lease_is_a_finding_unless_it_is_renewed() {
+    let (project, job) = (TempProject::new(), "compare redis-fenced --lease 1s --work 1200ms");
+    project.run(&format!("{job} --out long")).expect(1, &["work of 1s 200ms outlasts the lease of 1s"]);
+    project.run("run long/scenarios/job-work.toml").expect(1, &["exclusive-belief"]);
+    project.run(&format!("{job} --renew 300ms")).expect(0, &["renewed every 300 ms"]);
+}
+
+#[test]
+fn wrong_numbers_and_names_are_refused_and_nothing_is_written() {
+    let project = TempProject::new();
+    for (args, message) in [
+        ("redis --lease 0s", "write a time from"),
+        ("redis --lease 30", "write a number with a unit"),
+        ("redis --work 2days", "to 1h"),
+        ("redis --servers 0", "--servers"),
+        ("redls", "did you mean `redis`?"),
+        ("redlock-fenced", "has no fencing tokens"),
+        ("redis raft --servers 99", "`raft` cannot take `--servers 99`"),
+        ("redis --servers 5", "it has 1 server"),
+        ("redis consul-lock --lease 1s", "`consul-lock` cannot take `--lease 1s`"),
+        ("sql-row --lease 1s", "it has no lease"),
+    ] {
+        for command in ["compare", "verify"] {
+            project.run(&format!("{command} {args} --out results")).expect(254, &[message]);
+        }
+    }
+    assert_eq!(project.file_count(), 0);
+}
+
+#[test]
+fn a_lock_of_ones_own_is_compared_as_before_unless_a_job_is_given() {
+    let project = TempProject::with_planted_locks("unused.toml", "");
+    project.run("compare").expect(254, &["several locks of your own"]);
+    project.run("compare mine --with redis --lease 2s").expect(254, &["`--with`"]);
+    project.run("compare mine --lease 2s").expect(0, &["\nmine ", "pause > 1.6 s"]);
+}

@@ -1,0 +1,38 @@
+//! Tests that a story has the faults that its violation needs, and no others.
+
+use crate::support::TempProject;
+
+fn story(lock: &str, faults: &[&str]) -> String {
+    let project = TempProject::new();
+    let faults = String::from_iter(faults.iter().map(|fault| format!("[[fault]]\n{fault}\n")));
+    let work = "clients.count = 2\nworkload = { hold = '300ms', obeys-deadline = false }";
+    project.write("s.toml", format!("title = 'A run'\nseeds = 1\nlength = '9s'\n{work}\n{lock}\n{faults}"));
+    project.run("replay s.toml").expect(1, &["✗"])
+}
+
+#[test]
+fn a_partition_that_has_healed_before_the_harm_is_told() {
+    let text =
+        TempProject::new().run("replay split/redis-failover@0").expect(0, &["a partition cut off redis-1"]);
+    assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
+}
+
+#[test]
+fn a_wrong_clock_is_told_although_it_has_no_event() {
+    let lock = "lock = 'sql-lease'\nsettings = { ttl = '2s', clock = 'client' }";
+    let text = story(lock, &["skew = { who = 'c2', by = '5s' }"]);
+    assert!(text.contains("the clock of c2 was wrong by +5.000s"), "{text}");
+}
+
+#[test]
+fn faults_that_make_no_difference_are_left_out() {
+    let faults = [
+        "at = '100ms'\ndelay = { who = 'store', by = '5ms', hold = '200ms' }",
+        "at = '3s'\npause = { who = 'holder', hold = '3s' }",
+        "at = '3500ms'\nevict = { who = 'store' }",
+        "at = '3600ms'\nstall = { who = 'store', hold = '100ms' }",
+    ];
+    let text = story("lock = 'redis'\nsettings.ttl = '2s'", &faults);
+    assert!(text.contains("4 took effect") && text.contains("was paused at 3."), "{text}");
+    assert!(["delay", "evict", "memory", "stall"].iter().all(|word| !text.contains(word)), "{text}");
+}
