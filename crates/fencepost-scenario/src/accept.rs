@@ -22,7 +22,7 @@ pub enum NewExpectation {
 
 /// Returns the text of the scenario file with these changes. Fails if the text is not valid TOML. A
 /// change is skipped if `expect` or the list to be changed has the wrong type.
-/// [`parse`](crate::parse) the result before you save it.
+/// [`parse`](crate::parse()) the result before you save it.
 pub fn accept(text: &str, changes: &[ExpectationChange]) -> Result<String, TomlError> {
     let mut document: DocumentMut = text.parse()?;
     for change in changes {

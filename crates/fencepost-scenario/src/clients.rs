@@ -2,10 +2,12 @@
 
 use crate::Diagnostics;
 use crate::section::Section;
-use crate::target::client_number;
+use crate::words::number;
 
 /// The default number of clients.
 const DEFAULT_COUNT: u64 = 5;
+/// The highest number in the name of a client.
+const MAX_CLIENTS: u32 = 100_000;
 /// The maximum number of owners in a scenario. Every plan stores a name for each.
 const MAX_OWNERS: u64 = 1_000_000;
 
@@ -107,4 +109,31 @@ fn named(section: &Section<'_>, errors: &mut Diagnostics) -> Vec<u32> {
     // If no client is valid, that has been reported already. Check the rest of the file with the default
     // clients.
     if numbers.is_empty() { up_to(DEFAULT_COUNT) } else { numbers }
+}
+
+/// The number in a client's name, such as 3 in `c3`; `None` for any other word.
+fn client_number(word: &str) -> Option<u32> {
+    let client = client_and_owner(word).filter(|_| !word.contains('.'))?.0;
+    u32::try_from(client).ok().filter(|number| *number <= MAX_CLIENTS)
+}
+
+/// Parses the client and owner numbers from a name such as `c1.2`. A plain `c1` means the client's first
+/// owner.
+pub(crate) fn client_and_owner(word: &str) -> Option<(u64, u64)> {
+    let (client, owner) = word.strip_prefix('c')?.split_once('.').unwrap_or((&word[1..], "1"));
+    Some((number(client)?, number(owner)?))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_have_one_spelling() {
+        assert_eq!(client_and_owner("c3"), Some((3, 1)));
+        assert_eq!(client_and_owner("c3.12"), Some((3, 12)));
+        for word in ["c", "c0", "c01", "c+1", "c1.", "c1.0", "c1.1.1", "cé", "x1", ""] {
+            assert_eq!(client_and_owner(word), None, "{word}");
+        }
+    }
 }

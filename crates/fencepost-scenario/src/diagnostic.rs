@@ -56,7 +56,7 @@ impl Diagnostics {
         self.entries.len() + self.left_out
     }
 
-    /// Whether there are no errors. An `Err` of [`parse`](crate::parse) always contains some.
+    /// Whether there are no errors. An `Err` of [`parse`](crate::parse()) always contains some.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }

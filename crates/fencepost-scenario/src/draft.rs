@@ -1,8 +1,8 @@
 //! The checked content of a scenario file, from which plans are drawn.
 
 use crate::clients::Clients;
-use crate::target::TargetSpec;
-use crate::times::SignedDistribution;
+use crate::distribution::SignedDistribution;
+use crate::target_spec::TargetSpec;
 use crate::world::DrawnAs;
 use fencepost_model::{
     Budget, DiskPlan, Distribution, Fault, NetworkPlan, PointKind, Span, TriggerEvent, WorkloadPlan,

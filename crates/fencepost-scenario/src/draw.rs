@@ -6,14 +6,14 @@
 
 use crate::draw_fault::FaultDraws;
 use crate::limits::Limits;
+use crate::random::cause;
 use crate::reduce;
 use crate::scenario::digest_of;
 use crate::{Scenario, Variant};
 use fencepost_model::{
-    CaseId, Cause, ClientPlan, Digest, DrawKey, DrawPurpose, GENERATOR, MachinePlan, MachineSpec, Origin,
-    PLAN_FORMAT, Plan, PlannedFault, Site, VariantPlan, WorkloadPlan,
+    CaseId, ClientPlan, DrawKey, GENERATOR, MachinePlan, MachineSpec, PLAN_FORMAT, Plan, PlannedFault, Site,
+    VariantPlan, WorkloadPlan,
 };
-use std::hash::Hasher;
 use std::sync::Arc;
 
 /// Draws the plans of one variant. The parts that do not depend on the seed are built only once.
@@ -129,17 +129,6 @@ fn variant_plan(variant: &Variant) -> VariantPlan {
         defects: variant.defects.clone(),
         gate: variant.gate,
     }
-}
-
-/// Builds the key that identifies a random draw. `name` says what the value is for, such as
-/// `["machine", "c1", "ppm"]`, and `n` distinguishes repeated draws with the same name.
-pub(crate) fn cause(name: &[&str], n: u32) -> Cause {
-    let mut digest = Digest::default();
-    name.iter().for_each(|part| {
-        digest.write(part.as_bytes());
-        digest.write_u8(b'/');
-    });
-    Cause { purpose: DrawPurpose::Plan, origin: Origin::Plan(digest.value()), n }
 }
 
 /// Draws a whole number from `-most` to `most`.

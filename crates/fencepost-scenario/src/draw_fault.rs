@@ -1,10 +1,10 @@
 //! Draws the faults of a plan. Each random value is keyed by a name, so it is independent of the others.
 
+use crate::distribution::SignedDistribution;
 use crate::draft::{FaultDraft, Timing};
-use crate::draw::cause;
+use crate::random::{cause, choose_index};
 use crate::servers::Servers;
-use crate::target::{TargetSpec, choose_index};
-use crate::times::SignedDistribution;
+use crate::target_spec::TargetSpec;
 use crate::{Scenario, Variant};
 use fencepost_model::{
     Distribution, DrawKey, DrawParameters, Fault, MachineSpec, Placement, PlannedFault, Point, Span, Split,

@@ -1,8 +1,8 @@
 //! Reads `[expect]`: the verdicts that are expected over all runs of a scenario.
 
 use crate::keys::fault_kinds;
-use crate::read::{self, Word};
-use crate::section::{Section, in_file_order, table_of};
+use crate::read;
+use crate::section::{Section, Word, in_file_order, table_of};
 use crate::variants::Variants;
 use crate::{Diagnostics, SOMETIMES_EVENTS, Variant, Vocabulary, words};
 use fencepost_model::Gate;

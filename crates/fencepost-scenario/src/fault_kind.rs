@@ -1,11 +1,11 @@
 //! Reads the table of each kind of fault, such as `pause = { … }`.
 
+use crate::distribution::SignedDistribution;
 use crate::draft::FaultAction;
 use crate::keys::KeySpec;
-use crate::read::Word;
-use crate::section::Section;
-use crate::target::{TargetSpec, Targets};
-use crate::times::SignedDistribution;
+use crate::section::{Section, Word};
+use crate::target::Targets;
+use crate::target_spec::TargetSpec;
 use crate::{Diagnostics, MESSAGE_KINDS, target_rules};
 use fencepost_model::{
     Direction, Distribution, Fault, FaultKind, FaultParameter, FaultScope, PacketFault, PartitionShape, Split,

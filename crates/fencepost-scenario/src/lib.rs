@@ -4,7 +4,7 @@
 //! A file is checked against a [`Vocabulary`] of the locks, workloads and properties that exist.
 //! All errors of a file are returned at once, as [`Diagnostics`], each with its position in the text.
 //!
-//! Start at [`parse`]:
+//! Start at [`parse()`]:
 //!
 //! ```
 //! use fencepost_scenario::{Vocabulary, parse};
@@ -27,9 +27,12 @@
 mod accept;
 mod adjust;
 mod advice;
+mod chosen_preset;
 mod clients;
 mod compat;
 mod diagnostic;
+mod distribution;
+mod document;
 mod draft;
 mod draw;
 mod draw_fault;
@@ -44,9 +47,11 @@ mod gc_log;
 pub mod keys;
 mod limits;
 mod named_lock;
+mod parse;
 mod pause_list;
 mod preset;
 mod quantiles;
+mod random;
 mod read;
 mod reduce;
 mod render;
@@ -59,10 +64,12 @@ mod setting;
 mod synonyms;
 mod target;
 mod target_rules;
+mod target_spec;
 mod times;
 mod timing;
 mod toml_text;
 mod unused;
+mod variant;
 mod variants;
 mod words;
 mod workload;
@@ -74,6 +81,7 @@ pub use advice::{
     Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, LeastTolerance, LogSource,
     RequiredTolerance, TimeSample, parse_advice,
 };
+pub use chosen_preset::ChosenPreset;
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use draw::PlanSeries;
 pub use expect::Expectations;
@@ -82,13 +90,14 @@ pub use fault_text::write_fault;
 pub use follows::Follows;
 pub use gc_log::{GcLog, parse_gc_log};
 pub use named_lock::FENCED;
+pub use parse::parse;
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
-pub use preset::ChosenPreset;
-pub use scenario::{Scenario, Variant, parse};
+pub use scenario::Scenario;
 pub use schema::{advice_schema, schema};
 pub use search::ClaimLimits;
 pub use synonyms::synonyms_of;
 pub use toml_text::{MAX_FILE_BYTES, pasted_character};
+pub use variant::Variant;
 pub use words::{MESSAGE_KINDS, SOMETIMES_EVENTS, TRANSPORTS, nearest};
 
 use fencepost_model::{Descriptor, Preset, Settings, UnusedSettings, UnusedValue, WorkloadSpec};

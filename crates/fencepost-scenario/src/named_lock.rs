@@ -1,8 +1,8 @@
 //! Turns the name of a lock into a variant, and a variant into the keys of a file.
 
 use crate::adjust::Adjustment;
-use crate::preset::{ChosenPreset, converted};
-use crate::{Variant, Vocabulary};
+use crate::preset::converted;
+use crate::{ChosenPreset, Variant, Vocabulary};
 use fencepost_model::{Gate, SettingSpec, SettingValue, Settings};
 
 /// The end of the name of a lock whose resource checks fencing tokens.

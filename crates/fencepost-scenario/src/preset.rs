@@ -3,60 +3,16 @@
 
 use crate::section::{Value, in_file_order, table_of};
 use crate::setting::{clamp, setting_value};
-use crate::{Diagnostics, Variant, Vocabulary, read, times};
+use crate::{ChosenPreset, Diagnostics, Variant, Vocabulary, read, times};
 use fencepost_model::{
-    Descriptor, MappedSettings, OptionConflict, Preset, SettingKind, SettingSpec, SettingValue, Settings,
-    Span, VERSION,
+    Descriptor, MappedSettings, OptionConflict, SettingKind, SettingSpec, SettingValue, Settings, Span,
+    VERSION,
 };
 use std::ops::Range;
 use toml::de::DeValue;
 
 /// The key that names the library. The library's options go in the same table.
 pub(crate) const PRESET: &str = "preset";
-
-/// The preset that a variant uses, with its options.
-#[derive(Clone)]
-pub struct ChosenPreset {
-    pub preset: Preset,
-    /// All options, including defaults.
-    pub options: Settings,
-    /// The options that the file sets, in its order, each with the byte range of its key and value.
-    pub written: Vec<(String, Range<usize>)>,
-}
-
-impl ChosenPreset {
-    /// The position of an option in the file; `None` if the file does not set it.
-    pub fn position(&self, option: &str) -> Option<Range<usize>> {
-        self.written.iter().find(|(name, _)| name == option).map(|(_, position)| position.clone())
-    }
-
-    /// These options as if the file had another value for one of them.
-    pub(crate) fn with(&self, option: &str, value: SettingValue) -> ChosenPreset {
-        let mut other = self.clone();
-        let changing = self.preset.older_defaults.iter().flat_map(|older| older.defaults);
-        for (name, _) in changing.filter(|(name, _)| self.position(name).is_none()) {
-            let specs = self.preset.options.iter().map(|option| option.spec);
-            specs
-                .filter(|spec| spec.name == *name)
-                .for_each(|spec| other.options.set(name, (spec.default)()));
-        }
-        other.options.set(option, value);
-        other.take_older_defaults();
-        other
-    }
-
-    /// If the file names an older version of the library, uses that version's defaults for options that the
-    /// file does not set.
-    fn take_older_defaults(&mut self) {
-        let Some(SettingValue::Word(version)) = self.options.get(VERSION).cloned() else { return };
-        let older = self.preset.older_defaults.iter().filter(|older| older.version == version);
-        for (option, default) in older.flat_map(|older| older.defaults) {
-            if self.position(option).is_none() {
-                self.options.set(option, default());
-            }
-        }
-    }
-}
 
 /// Reads a table with the key `preset` and the options of a library. If `name` is `None`, the variant is
 /// named after the preset.

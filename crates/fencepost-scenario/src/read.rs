@@ -3,60 +3,10 @@
 //! The functions return `None` after they have added an error to `errors`.
 
 use crate::Diagnostics;
-use crate::section::{Section, Value, wrong_type};
+use crate::section::{Section, Value, Word, wrong_type};
 use crate::words;
-use std::ops::{Range, RangeInclusive};
+use std::ops::RangeInclusive;
 use toml::de::DeValue;
-
-/// A string from the file, with its byte range for error messages.
-#[derive(Clone, Debug)]
-pub(crate) struct Word<'a> {
-    pub(crate) text: &'a str,
-    pub(crate) span: Range<usize>,
-}
-
-impl Word<'_> {
-    /// Finds the entry of `all` that has this word as its name. If there is none, reports an error with this
-    /// `code`, whose help lists all names after the phrase `intro`.
-    pub(crate) fn find<'v, T>(
-        &self,
-        all: &'v [T],
-        name_of: impl Fn(&'v T) -> &'v str,
-        code: &'static str,
-        intro: &str,
-        errors: &mut Diagnostics,
-    ) -> Option<&'v T> {
-        let known = all.iter().find(|entry| name_of(entry) == self.text);
-        if known.is_none() {
-            let valid: Vec<&str> = all.iter().map(name_of).collect();
-            errors.add_unknown(code, self.span.clone(), self.text, &valid, intro);
-        }
-        known
-    }
-
-    /// Finds this word in the list `valid`, and reports an error if it is not there.
-    pub(crate) fn among<'v>(
-        &self,
-        valid: &[&'v str],
-        code: &'static str,
-        intro: &str,
-        errors: &mut Diagnostics,
-    ) -> Option<&'v str> {
-        self.find(valid, |word| word, code, intro, errors).copied()
-    }
-
-    /// Finds the enum variant that has this word as its name, and reports an error if there is none. `all`
-    /// lists each variant with its name and its meaning.
-    pub(crate) fn one_of<T: Copy>(
-        &self,
-        all: &[(T, &str, &str)],
-        code: &'static str,
-        intro: &str,
-        errors: &mut Diagnostics,
-    ) -> Option<T> {
-        self.find(all, |(_, name, _)| name, code, intro, errors).map(|(variant, ..)| *variant)
-    }
-}
 
 pub(crate) fn word<'a>(name: &str, value: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Word<'a>> {
     match value.get_ref() {

@@ -1,7 +1,10 @@
 //! Turns words for servers, such as `store`, `replicas` or `majority`, into the servers of one lock.
 
-use crate::target::{SERVER, choose_index};
+use crate::random::choose_index;
 use fencepost_model::{Descriptor, MachineSpec, Target};
+
+/// The target name for any lock's main server, so that one fault applies to every lock in a comparison.
+const SERVER: &str = "server";
 
 pub(crate) const LEADER: &str = "leader";
 const FOLLOWER: &str = "follower";
@@ -157,5 +160,5 @@ impl Servers<'_> {
 /// Splits a word such as `server-2` into its role and its number, which counts from 1.
 pub(crate) fn numbered(word: &str) -> Option<(&str, usize)> {
     let (role, digits) = word.rsplit_once('-')?;
-    Some((role, usize::try_from(crate::target::number(digits)?).ok()?))
+    Some((role, usize::try_from(crate::words::number(digits)?).ok()?))
 }

@@ -1,7 +1,8 @@
 //! Checks which targets a kind of fault can hit, and whether the transport allows it.
 
-use crate::read::Word;
-use crate::target::{TargetSpec, Targets};
+use crate::section::Word;
+use crate::target::Targets;
+use crate::target_spec::TargetSpec;
 use crate::{Diagnostics, words};
 use fencepost_model::{FaultKind, FaultScope};
 use std::ops::Range;

@@ -3,9 +3,9 @@
 use crate::draft::Timing;
 use crate::fault_kind::message_kind;
 use crate::keys::TIMING_KEYS;
-use crate::read::Word;
-use crate::section::Section;
-use crate::target::{TargetSpec, Targets};
+use crate::section::{Section, Word};
+use crate::target::Targets;
+use crate::target_spec::TargetSpec;
 use crate::{Diagnostics, words};
 use fencepost_model::{PointKind, Span, TriggerEvent};
 

@@ -2,8 +2,8 @@
 
 use crate::keys;
 use crate::preset;
-use crate::read::{self, Word};
-use crate::section::{Section, Value, in_file_order, table_of};
+use crate::read;
+use crate::section::{Section, Value, Word, in_file_order, table_of};
 use crate::setting::setting_value;
 use crate::{Diagnostics, Variant, Vocabulary, synonyms, toml_text, words};
 use fencepost_model::{Commit, Descriptor, Gate};

@@ -120,6 +120,12 @@ pub(crate) fn is_name(word: &str) -> bool {
     (1..=64).contains(&word.len()) && word.chars().all(fits)
 }
 
+/// Parses a positive integer without sign or leading zeros, so that every name has one spelling.
+pub(crate) fn number(digits: &str) -> Option<u64> {
+    let plain = digits.bytes().all(|byte| byte.is_ascii_digit()) && !digits.starts_with('0');
+    digits.parse().ok().filter(|_| plain)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

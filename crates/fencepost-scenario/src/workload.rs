@@ -1,7 +1,6 @@
 //! Reads `[workload]`: what owners do, and which locks they use.
 
-use crate::read::Word;
-use crate::section::Section;
+use crate::section::{Section, Word};
 use crate::words::TRANSPORTS;
 use crate::world::set;
 use crate::{Diagnostics, Variant, Vocabulary, keys, variants, words};

@@ -78,7 +78,7 @@ pub(crate) fn top(section: &Section<'_>, errors: &mut Diagnostics) -> Top {
         errors.add("empty-title", title.span.clone(), "the title is empty", "nothing", "say what happens");
     }
     let seeds_max = section.count("seeds-max", errors);
-    let text = |word: crate::read::Word<'_>| word.text.to_owned();
+    let text = |word: crate::section::Word<'_>| word.text.to_owned();
     let minute = Span::from_secs(60);
     Top {
         title: title.map(text).unwrap_or_default(),

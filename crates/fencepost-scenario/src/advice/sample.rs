@@ -3,8 +3,8 @@
 use crate::gc_log::is_gc_log;
 use crate::keys::{LONGEST, QUANTILES};
 use crate::quantiles::{Point, WHOLE, points};
-use crate::read::{self, Word};
-use crate::section::{Section, Value};
+use crate::read;
+use crate::section::{Section, Value, Word};
 use crate::{Diagnostics, GcLog, PauseListError, PauseListOptions, parse_gc_log, parse_pause_list, words};
 use fencepost_model::{Distribution, Span};
 

@@ -5,41 +5,12 @@
 
 mod options;
 
+use crate::document::Document;
 use crate::draft::{FaultDraft, Timing};
 use crate::draw_fault::FaultDraws;
-use crate::section::Value;
-use crate::{Scenario, Variant, Vocabulary, words};
+use crate::{Scenario, Variant, Vocabulary};
 use fencepost_model::{UnusedValue, UseCase};
 use std::collections::BTreeSet;
-use toml::de::DeTable;
-
-/// A parsed file, for looking up which keys it states.
-#[derive(Clone, Copy)]
-pub(crate) struct Document<'a> {
-    pub(crate) table: &'a DeTable<'a>,
-    pub(crate) text: &'a str,
-}
-
-impl<'a> Document<'a> {
-    fn get(self, path: &[&str]) -> Option<&'a Value<'a>> {
-        let (first, rest) = path.split_first()?;
-        rest.iter().try_fold(self.table.get(*first)?, |value, key| value.get_ref().get(*key))
-    }
-
-    fn has(self, path: &[&str]) -> bool {
-        self.get(path).is_some()
-    }
-
-    /// The line of the value under this path; `None` if the file does not state it.
-    pub(crate) fn line(self, path: &[&str]) -> Option<usize> {
-        Some(words::line_at(self.text, self.get(path)?.span().start))
-    }
-
-    fn keys(self, path: &[&str]) -> impl Iterator<Item = &'a str> + use<'a> {
-        let table = self.get(path).and_then(|value| value.get_ref().as_table());
-        table.into_iter().flat_map(|table| table.keys()).map(|key| key.get_ref().as_ref())
-    }
-}
 
 /// The unused options and settings of a variant. `line_of` finds the line on which the file states a setting.
 pub(crate) fn of_lock(
@@ -150,28 +121,6 @@ fn of_work(scenario: &Scenario, variant: &Variant, file: Document<'_>) -> Vec<Un
     applying
         .filter_map(|(_, (key, line), why)| Some(UnusedValue::without_effect(key, why).at_line(line?)))
         .collect()
-}
-
-/// The lines of the keys whose effect only runs can show.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct RunKeyLines {
-    faults: Vec<usize>,
-    sync: Option<usize>,
-}
-
-impl RunKeyLines {
-    pub(crate) fn of(file: Document<'_>) -> RunKeyLines {
-        let faults = file.get(&["fault"]).and_then(|faults| faults.get_ref().as_array());
-        let (mut line, mut counted) = (1, 0);
-        let line_of = |fault: &Value<'_>| {
-            let start = fault.span().start.max(counted);
-            line += words::line_at(&file.text[counted..], start - counted) - 1;
-            counted = start;
-            line
-        };
-        let faults = faults.into_iter().flat_map(|faults| faults.iter()).map(line_of).collect();
-        RunKeyLines { faults, sync: file.line(&["disk", "sync"]) }
-    }
 }
 
 impl Scenario {

@@ -4,8 +4,8 @@
 //! values do. The cap is a limit of the model if the setting is at the end of its range. Any other cap is the
 //! library's or the server's own, as when ZooKeeper shortens a session.
 
-use crate::preset::{ChosenPreset, converted};
-use crate::{Variant, Vocabulary, words};
+use crate::preset::converted;
+use crate::{ChosenPreset, Variant, Vocabulary, words};
 use fencepost_model::{PresetOption, SettingKind, SettingSpec, SettingValue, Span, UnusedValue};
 
 /// Lists the unused ones among the options that the file states. `is_overridden` says whether the file also

@@ -1,0 +1,84 @@
+//! Reads a scenario file, one table after the other.
+
+use crate::clients::Clients;
+use crate::document::{Document, RunKeyLines};
+use crate::draft::Draft;
+use crate::scenario::digest_of;
+use crate::section::Section;
+use crate::target::Targets;
+use crate::unused;
+use crate::{
+    Diagnostics, Scenario, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants, workload,
+    world,
+};
+
+/// Reads a scenario file. `id` is the name of the file without its extension, `path` is its name in
+/// messages, and `text` is its content.
+///
+/// Fails with all errors in the text, or only syntax errors if it is not valid TOML.
+pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Result<Scenario, Diagnostics> {
+    let document = toml_text::document(path, text, &toml_text::SCENARIO)?;
+    let mut errors = Diagnostics::none(path, text);
+    let found = &mut errors;
+    let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
+    let format = top.count("format", found).unwrap_or(1);
+    world::refuse_follows(&top, found);
+    let header = world::top(&top, found);
+    let mut variants = variants::variants(&top, vocabulary, found);
+    let clients = Clients::read(top.section("clients", found), found);
+    let network = world::network(top.section("network", found), found);
+    let disk = world::disk(top.section("disk", found), found);
+    let (drift, skew) = world::clock(top.section("clock", found), found);
+    let workload = workload::workload(top.section("workload", found), vocabulary, found);
+    workload::of_variants(&top, &mut variants.valid, &workload, vocabulary, found);
+    workload::check_transport(&top, &variants.valid, workload.datagrams, found);
+    let budget = world::budget(top.section("budget", found), found);
+    let targets = Targets::new(clients.clone(), &variants, vocabulary);
+    let faults = faults::faults(&top, header.length, &targets, workload.datagrams, found);
+    let section = top.section("expect", found);
+    let kinds = faults::kinds(&top);
+    let expect = expect::expect(section, vocabulary, &variants, &kinds, header.within.is_some(), found);
+    if let Some(within) = &header.within {
+        fixed_values::check(&top, within, &variants.valid, &network, &workload, found);
+    }
+    if !errors.is_empty() {
+        return Err(errors.sorted());
+    }
+    let (length, progress_bound) = (header.length, header.progress_bound);
+    let file = Document { table: document.get_ref(), text };
+    let are_roles_exact = crate::compat::tells_roles_apart(format, &faults, &variants.valid);
+    let mut scenario = Scenario {
+        id: id.to_owned(),
+        path: path.to_owned(),
+        title: header.title,
+        about: header.about,
+        cure: header.cure,
+        seeds: header.seeds,
+        own_variant_count: variants.valid.len(),
+        seeds_max: header.seeds_max,
+        variants: variants.valid,
+        within_claims: header.within.is_some(),
+        expect,
+        digest: digest_of(text),
+        follows: None,
+        draft: Draft {
+            clients,
+            network,
+            disk,
+            drift,
+            skew,
+            workload,
+            length,
+            progress_bound,
+            budget,
+            faults,
+            are_roles_exact,
+            drawn_as: header.drawn_as,
+        },
+        format,
+        run_key_lines: RunKeyLines::of(file),
+        text: text.to_owned(),
+    };
+    unused::mark(&mut scenario, file, vocabulary);
+    Ok(scenario)
+}

@@ -1,0 +1,83 @@
+//! A lock with its settings, gates and defects.
+
+use crate::ChosenPreset;
+use fencepost_model::property_name::{self, FENCING};
+use fencepost_model::{Commit, Descriptor, Features, Gate, MachineSpec, Settings, UnusedValue, WorkloadPlan};
+
+/// A lock with its configuration, as it is tested in a scenario.
+#[derive(Clone)]
+pub struct Variant {
+    pub name: String,
+    pub descriptor: Descriptor,
+    /// Every setting, including defaults.
+    pub settings: Settings,
+    /// The names of the defects that are switched on.
+    pub defects: Vec<String>,
+    /// The check that the protected resource makes before it accepts an operation.
+    pub gate: Gate,
+    pub commit: Commit,
+    /// The check at the external provider; `None` if owners do not call one.
+    pub provider: Option<Gate>,
+    /// The library preset that configures the lock; `None` if the file names the lock directly.
+    pub preset: Option<ChosenPreset>,
+    /// The variant's own workload; `None` if it uses the scenario's.
+    pub own_workload: Option<WorkloadPlan>,
+    /// The values that the file states for this variant, but that its runs do not use as given.
+    pub unused: Vec<UnusedValue>,
+}
+
+impl Variant {
+    /// A variant with the lock's default settings and no defects. Only an optimistic lock gets a gate.
+    pub fn with_defaults(name: &str, descriptor: &Descriptor) -> Variant {
+        let settings = Settings::defaults(descriptor.settings);
+        Variant {
+            name: name.to_owned(),
+            descriptor: *descriptor,
+            gate: if (descriptor.features)(&settings).optimistic { Gate::IfVersion } else { Gate::None },
+            settings,
+            defects: Vec::new(),
+            commit: Commit::AtOnce,
+            provider: None,
+            preset: None,
+            own_workload: None,
+            unused: Vec::new(),
+        }
+    }
+
+    /// The features that the lock has with this variant's settings.
+    pub fn features(&self) -> Features {
+        (self.descriptor.features)(&self.settings)
+    }
+
+    /// Whether the property applies to the lock. Only `fencing` may not: it needs tokens.
+    pub fn offers(&self, property: &str) -> bool {
+        let is_observed = (!self.descriptor.is_real() || property_name::is_seen_by_clients(property))
+            && (!self.descriptor.is_service() || property_name::is_seen_in_services(property));
+        is_observed && (property != FENCING || self.has_tokens())
+    }
+
+    /// Whether the variant breaks its claims on purpose, by a defect or a flawed gate.
+    pub fn is_planted(&self) -> bool {
+        !self.defects.is_empty() || self.gate.is_flawed() || self.provider.is_some_and(Gate::is_flawed)
+    }
+
+    /// Whether the lock hands out permits.
+    pub fn is_semaphore(&self) -> bool {
+        self.features().permits.is_some()
+    }
+
+    pub(crate) fn has_tokens(&self) -> bool {
+        self.features().tokens
+    }
+
+    /// The variant's own workload, or else the file's. Either way, `commit` and `provider` come from the
+    /// variant.
+    pub(crate) fn workload(&self, of_file: &WorkloadPlan) -> WorkloadPlan {
+        let workload = self.own_workload.as_ref().unwrap_or(of_file);
+        WorkloadPlan { commit: self.commit, provider: self.provider, ..workload.clone() }
+    }
+
+    pub(crate) fn machines(&self) -> Vec<MachineSpec> {
+        (self.descriptor.machines)(&self.settings)
+    }
+}
