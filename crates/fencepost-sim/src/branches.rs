@@ -6,16 +6,18 @@
 
 use crate::buffers::RunBuffers;
 use crate::client::SimEnv;
+use crate::main_loop::World;
 use crate::memory::Region;
+use crate::observer::BranchResult;
 use crate::panics::quiet_panics;
-use crate::run::{RunInputs, RunOptions, RunResult};
+use crate::result::RunResult;
+use crate::run::{RunInputs, RunOptions};
 use crate::runtime::Runtime;
 use crate::system::SimSystem;
 use crate::topology::Topology;
-use crate::world::World;
 use fencepost_check::Rules;
 use fencepost_lock::Workload;
-use fencepost_model::{EndOfRun, Instant, Plan, PlannedFault, Span, Verdict};
+use fencepost_model::{EndOfRun, Instant, Plan, PlannedFault, Verdict};
 use std::cell::Cell;
 use std::hint::black_box;
 use std::mem::forget;
@@ -50,20 +52,6 @@ impl Branch {
         plan.faults.push(self.fault.clone());
         Arc::new(plan)
     }
-}
-
-/// The result of a branch, identical to that of running its plan from the start.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct BranchResult {
-    /// The digest of the run, for comparison with a run of the same plan from its start; `None` unless the
-    /// branch is cross-checked.
-    pub digest: Option<u64>,
-    pub ended_at: Instant,
-    pub fingerprint: u64,
-    pub smallest_gap: Option<Span>,
-    /// Whether every property holds or is not offered. If not, the plan must be rerun separately to get the
-    /// details.
-    pub all_hold: bool,
 }
 
 impl BranchResult {

@@ -1,7 +1,7 @@
 //! The single record of a request and its answer. The client's future, its time-out, the connection, both
 //! messages and the server all refer to the same record.
 
-use crate::network::ConnectionId;
+use crate::connection_id::ConnectionId;
 use crate::waker;
 use fencepost_model::{Instant, OpTag, ProcessId, TenureId};
 use std::any::Any;
@@ -71,6 +71,22 @@ impl ReplyTo {
 impl fmt::Debug for ReplyTo {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} to {:?}", self.label(), self.0.client)
+    }
+}
+
+/// The request that is being handled, as the observer identifies it.
+#[derive(Clone, Copy)]
+pub(crate) struct Requester {
+    pub tag: Option<OpTag>,
+    pub tenure: Option<TenureId>,
+    /// When the client sent the request; `None` if servers may have forwarded it in several messages.
+    pub sent: Option<Instant>,
+}
+
+impl Requester {
+    pub fn of(from: &ReplyTo) -> Requester {
+        let MessageCause { tag, tenure, .. } = from.0.cause;
+        Requester { tag, tenure, sent: Some(from.0.sent.get()) }
     }
 }
 

@@ -1,6 +1,5 @@
 //! Catches panics in code under test. They are reported as findings and never crash the simulator.
 
-use crate::client::Spinning;
 use crate::heartbeat;
 use crate::memory::Region;
 use fencepost_model::Finding;
@@ -8,6 +7,9 @@ use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind};
 use std::sync::Once;
+
+/// The panic payload that stops a spinning task.
+pub(crate) struct Spinning;
 
 /// The code that a thread is running.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -2,33 +2,28 @@
 
 use crate::buffers::RunBuffers;
 use crate::client::{Shared, SimEnv, recover};
-use crate::fault::{FaultOutcome, FaultPlace, FaultPlaceListing};
 use crate::interruption::{INTERRUPTED, Interrupted};
-use crate::observer::EventLog;
+use crate::main_loop::{StartClient, World};
+use crate::observer::{EventLog, FaultPlaceListing};
 use crate::ordinary::StdLibrary;
 use crate::panics::message_of;
-use crate::real::{RealRun, make_unclear};
+use crate::result::{RunResult, make_unclear};
 use crate::runtime::Runtime;
 use crate::server::{ResourceServer, Server};
-use crate::system::{ClientContext, SimSystem};
+use crate::system::{ClientContext, RealRun, SimSystem};
 use crate::topology::Topology;
-use crate::world::{ScheduledStep, StartClient, World, WorldState};
+use crate::world::{ScheduledStep, WorldState};
 use fencepost_check::measure::Measures;
 use fencepost_check::{Judge, Properties, Rules};
 use fencepost_lock::{Owner, Workload, probe};
 use fencepost_model::{
-    EndOfRun, Event, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry, ProcessId, ProcessRole, Roster,
-    Site, Span, UnclearReason,
+    EndOfRun, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry, ProcessId, ProcessRole, Roster, Site,
+    Span, UnclearReason,
 };
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 use std::sync::Arc;
-
-/// The role of the machines that run the protected resource and the provider.
-pub const RESOURCE: &str = "resource";
-/// The name of the machine and process that checks at the end of a run that locks can still be acquired.
-pub const PROBE: &str = "probe";
 
 #[derive(Clone, Copy, Debug)]
 pub struct RunOptions {
@@ -64,38 +59,6 @@ impl Default for RunOptions {
             places: FaultPlaceListing::Off,
         }
     }
-}
-
-#[derive(Clone, Debug)]
-pub struct RunResult {
-    pub roster: Arc<Roster>,
-    /// A digest of everything that happened in the run.
-    pub digest: u64,
-    /// The verdict for each property; empty if the run was not judged.
-    pub judgement: Judgement,
-    /// Latencies, fairness and other figures; `None` unless [`RunOptions::measure`] is set.
-    pub measures: Option<Measures>,
-    /// The outcome of each fault, in the order of the plan.
-    pub fault_outcomes: Vec<FaultOutcome>,
-    pub end: EndOfRun,
-    pub ended_at: Instant,
-    /// Delivered messages.
-    pub messages: u64,
-    /// Completed disk syncs.
-    pub syncs: u64,
-    pub steps: u64,
-    pub events: u64,
-    /// All events in order; empty unless [`RunOptions::record`] is set.
-    pub history: Vec<Event>,
-    /// The places where a fault could be injected; empty unless `RunOptions::places` requests them.
-    pub places: Vec<FaultPlace>,
-    /// A digest of the run's behaviour without its times, if that was asked for. Runs with the same
-    /// fingerprint did the same things in the same order.
-    pub fingerprint: u64,
-    /// The shortest time from when one owner stopped thinking that it held a lock until the next
-    /// owner thought so. It shows how close the run came to two holders at once. `None` if no lock
-    /// had two holders in succession.
-    pub smallest_gap: Option<Span>,
 }
 
 /// Runs a plan.

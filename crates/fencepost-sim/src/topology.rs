@@ -3,13 +3,17 @@
 
 use crate::draws::Origins;
 use crate::machine::machine_of;
-use crate::run::{PROBE, RESOURCE};
 use fencepost_check::Rules;
 use fencepost_model::{
     Fault, LockEntry, MachineEntry, MachineId, OwnerEntry, Plan, ProcessEntry, ProcessId, ProcessRole,
     Roster, Target, WorkloadPlan,
 };
 use std::sync::Arc;
+
+/// The role of the machines that run the protected resource and the provider.
+pub const RESOURCE: &str = "resource";
+/// The name of the machine and process that checks at the end of a run that locks can still be acquired.
+pub const PROBE: &str = "probe";
 
 /// The machines, processes, owners and locks of a run, and the rules by which it is judged. Clones share all
 /// data.

@@ -1,7 +1,7 @@
 //! Connections outside the client's pool, for which the server keeps state such as a subscription.
 
 use super::SimEnv;
-use crate::network::ConnectionId;
+use crate::connection_id::ConnectionId;
 use fencepost_model::ProcessId;
 use std::cell::Cell;
 use std::rc::Rc;

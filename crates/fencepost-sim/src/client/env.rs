@@ -1,8 +1,9 @@
 //! The simulated machine as client code sees it, from the start of its process to its death.
 
-use super::Operation;
 use crate::exchange::{Wait, WaitStatus};
 use crate::machine::{MachineClock, TimerAction};
+use crate::owners::Operation;
+use crate::panics::Spinning;
 use crate::world::WorldState;
 use fencepost_lock::{Env, LocalBoxFuture, TaskHandle};
 use fencepost_model::{DrawPurpose, Instant, Mono, OwnerId, PointKind, ProcessId, Wall};
@@ -13,9 +14,6 @@ use std::panic::panic_any;
 use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll};
-
-/// The panic payload that stops a spinning task.
-pub(crate) struct Spinning;
 
 /// The state that all `SimEnv` handles of a run share.
 pub(crate) struct Shared {

@@ -1,9 +1,10 @@
 //! The hook through which lock handles report their owners' calls to the observer.
 
-use super::{DedicatedConnection, Operation, SimEnv};
-use crate::server::label_of;
+use super::{DedicatedConnection, SimEnv};
+use crate::exchange::MessageLabel;
+use crate::owners::Operation;
 use crate::world::WorldState;
-use fencepost_lock::{DrawnTime, ObservedEnv, Reply, ResourceReply, ResourceRequest};
+use fencepost_lock::{DrawnTime, ObservedEnv, Reply, ResourceOperation, ResourceReply, ResourceRequest};
 use fencepost_model::{
     BeliefEnd, Call, ClientEvent, DrawPurpose, EventKind, LockId, Mode, Mono, OpTag, Outcome, OwnerId,
     ProcessId, Site, Span, TenureId,
@@ -191,6 +192,17 @@ impl ObservedEnv for SimEnv {
                 env.request(server, label, request, deadline).await
             }
         }
+    }
+}
+
+/// The names of an operation's request and of its answer.
+const fn label_of(operation: ResourceOperation) -> MessageLabel {
+    match operation {
+        ResourceOperation::Read => MessageLabel { ask: "read", answer: "read-reply" },
+        ResourceOperation::Write { .. } => MessageLabel { ask: "write", answer: "write-reply" },
+        ResourceOperation::Commit => MessageLabel { ask: "commit", answer: "commit-reply" },
+        ResourceOperation::RollBack => MessageLabel { ask: "rollback", answer: "rollback-reply" },
+        ResourceOperation::Charge { .. } => MessageLabel { ask: "charge", answer: "charge-reply" },
     }
 }
 

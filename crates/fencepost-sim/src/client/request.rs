@@ -1,9 +1,10 @@
 //! A client's request to a server, and the wait for its answer.
 
 use super::{DedicatedConnection, SimEnv};
+use crate::connection_id::ConnectionId;
 use crate::exchange::{Exchange, MessageCause, MessageLabel, Wait, WaitStatus};
 use crate::machine::TimerAction;
-use crate::network::{Body, ConnectionId, Datagram};
+use crate::network::{Body, Datagram};
 use crate::world::WorldState;
 use fencepost_lock::Reply;
 use fencepost_model::{Mono, PointKind, ProcessId};

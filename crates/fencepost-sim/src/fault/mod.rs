@@ -20,9 +20,8 @@ mod schedule;
 mod target;
 mod trigger;
 
-pub use place::{FaultPlace, FaultPlaceKind, FaultPlaceListing};
+pub use place::{FaultPlace, FaultPlaceKind};
 pub use schedule::FaultOutcome;
-pub(crate) use trigger::trigger_of;
 
 use crate::network::Partition;
 use fencepost_model::{Fault, Instant, MachineId, Plan};

@@ -6,17 +6,6 @@ use crate::world::{ScheduledStep, WorldState};
 use fencepost_model::{Digest, Fault, Instant, OwnerId, PointKind, ProcessId, Span};
 use std::hash::Hash;
 
-/// Whether a run lists the places where a fault could be injected.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum FaultPlaceListing {
-    #[default]
-    Off,
-    Listed,
-    /// Also records a digest of the simulation's state at each place. The run then takes several times as
-    /// long.
-    WithStates,
-}
-
 /// A place in a run where a fault could be injected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FaultPlace {
@@ -66,7 +55,7 @@ impl FaultPlace {
     ///
     /// The numbers of faults are not included, because no checker looks at them. Different states
     /// have the same digest with a probability of 2^-64. The digest is 0 unless
-    /// [`FaultPlaceListing::WithStates`] was chosen.
+    /// [`FaultPlaceListing::WithStates`](crate::FaultPlaceListing::WithStates) was chosen.
     pub fn state(&self) -> u64 {
         self.state
     }

@@ -7,6 +7,7 @@ mod timer;
 
 pub use clock::{EPOCH, MachineClock};
 pub use disk::Disk;
+pub use process::DeathCause;
 pub(crate) use process::{InstantCounter, Process};
 pub(crate) use timer::{TimerAction, TimerQueue};
 

@@ -1,7 +1,7 @@
 //! Processes, and the input that is queued for them while they are stopped.
 
 use super::TimerQueue;
-use crate::network::Message;
+use crate::packet::Message;
 use fencepost_model::{Instant, ProcessRole};
 
 pub(crate) struct Process {
@@ -22,6 +22,15 @@ pub(crate) struct Process {
     pub wakeups: u32,
     /// Counts how often the process's tasks are polled at one virtual instant, to detect busy loops.
     pub polls: InstantCounter,
+}
+
+/// The way in which a process died.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum DeathCause {
+    /// The process was killed. Its writes are in the operating system's memory or on disk.
+    Killed,
+    /// The machine lost power. Little or nothing is left of the writes that were not synced.
+    PowerLost,
 }
 
 /// Input that waits until its process resumes.

@@ -1,34 +1,12 @@
 //! Connections of client processes: how they are opened, used and closed.
 
 use super::link::LinkEnds;
-use super::{Datagram, DatagramRole, Message, Network};
+use super::{Datagram, DatagramRole, Network};
+use crate::connection_id::ConnectionId;
 use crate::exchange::Exchange;
+use crate::packet::Message;
 use fencepost_model::{Instant, ProcessId};
-use std::hash::{Hash, Hasher};
 use std::rc::Rc;
-
-/// Identifies a connection between a client and a server.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct ConnectionId {
-    /// The number of connections that were opened before this one in the run.
-    pub(crate) number: u32,
-    slot: u32,
-}
-
-impl ConnectionId {
-    /// The index in the connection table. It is reused after the connection has ended.
-    #[inline]
-    pub(crate) fn slot(self) -> usize {
-        self.slot as usize
-    }
-}
-
-/// Leaves out the slot, which is a storage detail and must not affect a run's digest.
-impl Hash for ConnectionId {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.number.hash(state);
-    }
-}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ConnectionState {
@@ -259,7 +237,7 @@ impl Network {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::network::PacketKind;
+    use crate::packet::PacketKind;
 
     #[test]
     fn a_slot_is_reused_only_after_the_last_message_of_its_connection() {
@@ -276,17 +254,5 @@ mod tests {
         let second = network.insert(ProcessId(0), ProcessId(1)).id;
         assert_eq!((second.slot(), second.number), (first.slot(), 1));
         assert!(network.connection(first).is_none(), "the old id does not refer to the new connection");
-    }
-
-    /// The systematic search leaves out a plan whose state has the hash of an earlier one.
-    #[test]
-    fn the_hash_tells_connections_apart_but_not_slots() {
-        let hash = |number, slot| {
-            let mut digest = fencepost_model::Digest::default();
-            ConnectionId { number, slot }.hash(&mut digest);
-            digest.value()
-        };
-        assert_ne!(hash(1, 0), hash(2, 0));
-        assert_eq!(hash(1, 0), hash(1, 1));
     }
 }

@@ -5,12 +5,10 @@
 //! breaks if a message is retransmitted in vain for too long or if a fault loses one. Only the ends
 //! differ: both write without being asked, and both have to be told when the link opens or breaks.
 
-use super::{
-    Connection, ConnectionId, ConnectionState, Message, Network, Packet, PacketKind, Received,
-    direction_index,
-};
+use super::{Connection, ConnectionState, Network, Received, ServerInput, direction_index};
+use crate::connection_id::ConnectionId;
 use crate::machine::{Machines, Process};
-use crate::server::ServerInput;
+use crate::packet::{Message, Packet, PacketKind};
 use fencepost_model::ProcessId;
 
 /// Identifies a link. Both ends use the same id.

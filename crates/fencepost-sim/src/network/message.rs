@@ -1,61 +1,13 @@
-//! The messages of streams, and how a machine's kernel handles one before any process sees it.
+//! How the message of a stream is created, and how a machine's kernel handles one before any process sees it.
 
-use super::{Connection, ConnectionState, Network};
-use crate::exchange::{Exchange, MessageCause};
+use super::{Connection, ConnectionState, LinkId, Network};
+use crate::connection_id::ConnectionId;
+use crate::exchange::{Exchange, ReplyTo};
 use crate::machine::Process;
-use crate::server::ServerInput;
+use crate::packet::{Message, Packet, PacketKind};
 use fencepost_model::{Instant, ProcessId};
 use std::any::Any;
-use std::hash::{Hash, Hasher};
 use std::rc::Rc;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum PacketKind {
-    Open,
-    Accept,
-    Data,
-    Close,
-    /// The kernel's notice to its own process that a link to another server has timed out.
-    GaveUp,
-    /// A placeholder for a message whose sender lost power before retransmitting it. It fills the gap in the
-    /// sequence, so that later messages can arrive.
-    Lost,
-}
-
-/// A message of a stream. It is boxed, because it is moved from queue to queue.
-pub(crate) type Message = Box<Packet>;
-
-pub(crate) struct Packet {
-    /// The slot of the connection, which is not reused until [`Network::retire`] is called.
-    pub connection: usize,
-    pub source: ProcessId,
-    pub target: ProcessId,
-    pub to_server: bool,
-    pub kind: PacketKind,
-    pub label: &'static str,
-    pub body: Option<Box<dyn Any>>,
-    pub bytes: u32,
-    /// `None` for control messages and for messages between servers.
-    pub exchange: Option<Rc<Exchange>>,
-    pub sent: Instant,
-    /// The sequence number among the connection's messages in this direction, from 0.
-    pub position: u32,
-}
-
-impl Packet {
-    #[inline]
-    pub fn cause(&self) -> MessageCause {
-        self.exchange.as_ref().map(|exchange| exchange.cause).unwrap_or_default()
-    }
-}
-
-/// Hashes which message of which stream this is, but not its content. The content follows from the earlier
-/// events of the run.
-impl Hash for Packet {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        (self.connection, self.to_server, self.position, self.kind).hash(state);
-    }
-}
 
 /// The part of a message that its sender chooses.
 pub(crate) struct Content {
@@ -63,6 +15,19 @@ pub(crate) struct Content {
     pub body: Option<Box<dyn Any>>,
     pub bytes: u32,
     pub exchange: Option<Rc<Exchange>>,
+}
+
+/// An event that a server's code has to handle.
+pub(crate) enum ServerInput {
+    Request(ReplyTo, Box<dyn Any>),
+    /// A datagram from the given server.
+    Datagram(ProcessId, Box<dyn Any>),
+    /// This connection of a client has closed.
+    Disconnected(ProcessId, ConnectionId),
+    /// The link to this peer is open.
+    LinkOpened(LinkId, ProcessId),
+    Stream(LinkId, Box<dyn Any>),
+    LinkBroke(LinkId),
 }
 
 /// The next step after a machine has received a control message or a message between servers.

@@ -17,14 +17,14 @@ mod link;
 mod message;
 mod retransmission;
 
-pub use connection::ConnectionId;
 pub(crate) use connection::{Abandoned, Connection, ConnectionState};
 pub(crate) use datagram::{Body, Datagram, DatagramRole};
 pub(crate) use disturbance::{DatagramEffect, DatagramFault, LinkDelay, Partition};
 pub use link::LinkId;
-pub(crate) use message::{Content, Message, Packet, PacketKind, Received};
+pub(crate) use message::{Content, Received, ServerInput};
 pub(crate) use retransmission::{Arrival, GivenUp};
 
+use crate::packet::{Message, Packet};
 use connection::Pool;
 use disturbance::Disturbances;
 use fencepost_model::{Digest, Fault};

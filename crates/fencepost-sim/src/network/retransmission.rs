@@ -1,7 +1,8 @@
 //! How the messages of a stream arrive: in order, and late if a partition held them back.
 
-use super::{Message, Network, Packet, direction_index};
+use super::{Network, direction_index};
 use crate::machine::Machines;
+use crate::packet::{Message, Packet};
 use fencepost_model::{Instant, Span};
 
 /// The result of a message's arrival at its machine.

@@ -3,11 +3,34 @@
 
 use super::behaviour::Behaviour;
 use super::event_digest::EventDigest;
-use crate::BranchResult;
-use crate::fault::FaultPlaceListing;
 use fencepost_check::Judge;
-use fencepost_model::{Digest, EndOfRun, Event, EventKind, Instant, TraceEvent, WorldEvent};
+use fencepost_model::{Digest, EndOfRun, Event, EventKind, Instant, Span, TraceEvent, WorldEvent};
 use std::hash::{Hash, Hasher};
+
+/// Whether a run lists the places where a fault could be injected.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum FaultPlaceListing {
+    #[default]
+    Off,
+    Listed,
+    /// Also records a digest of the simulation's state at each place. The run then takes several times as
+    /// long.
+    WithStates,
+}
+
+/// The result of a branch, identical to that of running its plan from the start.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BranchResult {
+    /// The digest of the run, for comparison with a run of the same plan from its start; `None` unless the
+    /// branch is cross-checked.
+    pub digest: Option<u64>,
+    pub ended_at: Instant,
+    pub fingerprint: u64,
+    pub smallest_gap: Option<Span>,
+    /// Whether every property holds or is not offered. If not, the plan must be rerun separately to get the
+    /// details.
+    pub all_hold: bool,
+}
 
 pub(crate) struct EventLog {
     judge: Option<Box<Judge>>,

@@ -9,14 +9,15 @@ mod behaviour;
 mod event_digest;
 mod event_log;
 mod tenures;
+mod trigger;
 
 pub(crate) use event_log::EventLog;
+pub use event_log::{BranchResult, FaultPlaceListing};
 pub(crate) use tenures::Tenures;
 
-use crate::fault::trigger_of;
+use crate::exchange::Requester;
 use crate::machine::Machines;
-use crate::server::Requester;
-use crate::system::{Projection, TenureChange};
+use crate::projection::{Projection, TenureChange};
 use fencepost_check::{NodeRoles, Rules};
 use fencepost_model::{
     BeliefEnd, ClientEvent, EndReason, Event, EventKind, Instant, LogChange, Mono, OwnerId, Plan, ProcessId,
@@ -24,6 +25,7 @@ use fencepost_model::{
 };
 use std::collections::BTreeMap;
 use tenures::{ObserverTimer, Reading};
+use trigger::trigger_of;
 
 /// An event that can trigger a fault, and the owner that it concerns, if any.
 pub(crate) type Triggered = (TriggerEvent, Option<OwnerId>);

@@ -5,26 +5,16 @@ mod resource;
 
 pub use kernel::Pid;
 
-pub(crate) use resource::{ResourceServer, label_of};
+pub(crate) use resource::ResourceServer;
 
-use crate::exchange::{MessageCause, ReplyTo};
-use crate::machine::{Disk, TimerAction, machine_of};
-use crate::network::{Body, ConnectionId, Datagram, LinkId};
+use crate::connection_id::ConnectionId;
+use crate::exchange::{ReplyTo, Requester};
+use crate::machine::{DeathCause, Disk, TimerAction, machine_of};
+use crate::network::{Body, Datagram, LinkId};
 use crate::world::WorldState;
-use fencepost_model::{
-    EventKind, Instant, LogChange, Mono, OpTag, ProcessId, RowChange, StoreEvent, TenureId, Wall,
-};
+use fencepost_model::{EventKind, Instant, LogChange, Mono, ProcessId, RowChange, StoreEvent, Wall};
 use std::any::Any;
 use std::sync::Arc;
-
-/// The way in which a process died.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum DeathCause {
-    /// The process was killed. Its writes are in the operating system's memory or on disk.
-    Killed,
-    /// The machine lost power. Little or nothing is left of the writes that were not synced.
-    PowerLost,
-}
 
 /// Whether a server starts for the first time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,35 +69,6 @@ pub trait Server {
     /// reports the loss with [`ServerContext::report_row`]. The disk is already as the next start will
     /// find it. Nothing can be sent from here.
     fn died(&mut self, world: &mut ServerContext<'_>, death: DeathCause);
-}
-
-/// An event that a server's code has to handle.
-pub(crate) enum ServerInput {
-    Request(ReplyTo, Box<dyn Any>),
-    /// A datagram from the given server.
-    Datagram(ProcessId, Box<dyn Any>),
-    /// This connection of a client has closed.
-    Disconnected(ProcessId, ConnectionId),
-    /// The link to this peer is open.
-    LinkOpened(LinkId, ProcessId),
-    Stream(LinkId, Box<dyn Any>),
-    LinkBroke(LinkId),
-}
-
-/// The request that is being handled, as the observer identifies it.
-#[derive(Clone, Copy)]
-pub(crate) struct Requester {
-    pub tag: Option<OpTag>,
-    pub tenure: Option<TenureId>,
-    /// When the client sent the request; `None` if servers may have forwarded it in several messages.
-    pub sent: Option<Instant>,
-}
-
-impl Requester {
-    pub fn of(from: &ReplyTo) -> Requester {
-        let MessageCause { tag, tenure, .. } = from.0.cause;
-        Requester { tag, tenure, sent: Some(from.0.sent.get()) }
-    }
 }
 
 /// The simulated world, as a server sees it in one of its handlers.
@@ -225,6 +186,19 @@ impl<'a> ServerContext<'a> {
         let event =
             StoreEvent::Row { node: self.process, key: key.clone(), change, tag, sent, primary: true };
         self.state.emit_store(event);
+    }
+
+    /// Reports that this server of a [`Service`](crate::Service) has just granted or extended a lock for one `ttl`,
+    /// or has freed it (`None`). `holder` is any number that identifies the attempt. An expiry needs no report.
+    ///
+    /// This is optional, and adds the property `exclusive-grant`. With a leader, only the leader reports. Otherwise
+    /// a grant counts once a majority has reported it.
+    pub fn report_holder(&mut self, lock: &str, holder: Option<u64>) {
+        let (node, caller) = (self.me(), self.cause().and_then(|cause| cause.tag));
+        let entry = holder.map(|number| number.saturating_add(1));
+        if let Err(doubt) = self.state.change_holder(node, lock, entry, caller) {
+            self.state.doubt(doubt);
+        }
     }
 
     /// Reports a change of the server's part of a replicated log.

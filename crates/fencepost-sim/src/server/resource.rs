@@ -1,26 +1,15 @@
 //! The resource and the provider as simulated processes, each based on the state machine
 //! [`Resource`].
 
-use super::{DeathCause, Server, ServerContext, StartKind};
-use crate::{ConnectionId, MessageLabel, ReplyTo};
+use super::{Server, ServerContext, StartKind};
+use crate::machine::DeathCause;
+use crate::{ConnectionId, ReplyTo};
 use fencepost_lock::{
-    CheckResult, Decision, Resource, ResourceOperation, ResourceRequest, ResourceResult, Ticket,
-    TransactionId,
+    CheckResult, Decision, Resource, ResourceRequest, ResourceResult, Ticket, TransactionId,
 };
 use fencepost_model::{EventKind, Gate, ProcessId, ResourceEvent, Span};
 use std::any::Any;
 use std::collections::BTreeMap;
-
-/// The names of an operation's request and of its answer.
-pub(crate) const fn label_of(operation: ResourceOperation) -> MessageLabel {
-    match operation {
-        ResourceOperation::Read => MessageLabel { ask: "read", answer: "read-reply" },
-        ResourceOperation::Write { .. } => MessageLabel { ask: "write", answer: "write-reply" },
-        ResourceOperation::Commit => MessageLabel { ask: "commit", answer: "commit-reply" },
-        ResourceOperation::RollBack => MessageLabel { ask: "rollback", answer: "rollback-reply" },
-        ResourceOperation::Charge { .. } => MessageLabel { ask: "charge", answer: "charge-reply" },
-    }
-}
 
 /// The range of the delay between the token check and the write, if the resource does not do both atomically.
 const CHECK_TO_WRITE: (Span, Span) = (Span::from_millis(1), Span::from_millis(20));

@@ -2,8 +2,7 @@
 
 use super::{ScheduledStep, WorldState};
 use crate::exchange::ReplyTo;
-use crate::network::{Datagram, DatagramRole};
-use crate::server::ServerInput;
+use crate::network::{Datagram, DatagramRole, ServerInput};
 use fencepost_model::{DrawPurpose, Origin, PacketFault, PointKind, ProcessId, Span, TraceEvent};
 
 impl WorldState {

@@ -1,9 +1,8 @@
 //! Starts, kills and restarts processes.
 
 use super::{Notification, WorldState};
-use crate::machine::{machine_of, process_on};
+use crate::machine::{DeathCause, machine_of, process_on};
 use crate::network::Partition;
-use crate::server::DeathCause;
 use fencepost_model::{
     BeliefEnd, DrawPurpose, EventKind, LockId, MachineId, OwnerId, ProcessId, ProcessRole, WorldEvent,
 };

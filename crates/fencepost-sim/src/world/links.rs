@@ -1,7 +1,8 @@
 //! Streams between servers.
 
 use super::WorldState;
-use crate::network::{Content, LinkId, PacketKind};
+use crate::network::{Content, LinkId};
+use crate::packet::PacketKind;
 use fencepost_model::ProcessId;
 use std::any::Any;
 

@@ -3,29 +3,24 @@
 //!
 //! | file | contents |
 //! | --- | --- |
-//! | `main_loop.rs` | takes one step after the other |
-//! | `servers.rs`, `tasks.rs` | run the code of servers, and the tasks of clients |
 //! | `queue.rs` | the queue of scheduled steps |
-//! | `state.rs` | the parts of the world, and how events and timers reach them |
+//! | `state.rs`, `buffers.rs` | the parts of the world, and how events and timers reach them |
 //! | `streams.rs`, `links.rs`, `datagrams.rs` | the path of a message from one process to another |
 //! | `lifecycle.rs`, `syncs.rs` | how processes die and start again; disk syncs |
 //! | `std_use.rs`, `service_grants.rs` | the clocks and logs of ordinary Rust; the grants that a service reports |
 
+mod buffers;
 mod datagrams;
 mod lifecycle;
 mod links;
-mod main_loop;
 mod queue;
-mod servers;
 mod service_grants;
 mod state;
 mod std_use;
 mod streams;
 mod syncs;
-mod tasks;
 
-pub(crate) use main_loop::World;
+pub(crate) use buffers::WorldBuffers;
 pub(crate) use queue::{Queue, ScheduledStep};
 pub(crate) use service_grants::TTL;
 pub(crate) use state::{Notification, WorldState};
-pub(crate) use tasks::{StartClient, Tasks};

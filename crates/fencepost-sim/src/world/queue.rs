@@ -1,6 +1,7 @@
 //! The queue of everything that is scheduled in a run, ordered by time and then by sequence number.
 
-use crate::network::{ConnectionId, Message};
+use crate::connection_id::ConnectionId;
+use crate::packet::Message;
 use fencepost_model::Instant;
 use std::collections::BTreeMap;
 

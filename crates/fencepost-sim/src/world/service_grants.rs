@@ -1,7 +1,7 @@
 //! The grants of a service: those that its servers report, and the tokens that its clients get.
 
 use super::WorldState;
-use crate::{ServerContext, TenureChange};
+use crate::TenureChange;
 use fencepost_check::Rules;
 use fencepost_model::{
     BeliefEnd, EndReason, Instant, LockId, Mode, OpTag, Plan, ProcessId, Slot, Span, TenureId, Token,
@@ -52,23 +52,8 @@ impl ServiceState {
     }
 }
 
-impl ServerContext<'_> {
-    /// Reports that this server of a [`Service`](crate::Service) has just granted or extended a lock for one `ttl`,
-    /// or has freed it (`None`). `holder` is any number that identifies the attempt. An expiry needs no report.
-    ///
-    /// This is optional, and adds the property `exclusive-grant`. With a leader, only the leader reports. Otherwise
-    /// a grant counts once a majority has reported it.
-    pub fn report_holder(&mut self, lock: &str, holder: Option<u64>) {
-        let (node, caller) = (self.me(), self.cause().and_then(|cause| cause.tag));
-        let entry = holder.map(|number| number.saturating_add(1));
-        if let Err(doubt) = self.state.change_holder(node, lock, entry, caller) {
-            self.state.doubt(doubt);
-        }
-    }
-}
-
 impl WorldState {
-    fn change_holder(
+    pub fn change_holder(
         &mut self,
         node: ProcessId,
         name: &str,

@@ -2,17 +2,16 @@
 //! access to it.
 
 use super::service_grants::ServiceState;
-use super::{Queue, ScheduledStep};
-use crate::buffers::WorldBuffers;
-use crate::client::Clients;
+use super::{Queue, ScheduledStep, WorldBuffers};
 use crate::draws::Draws;
 use crate::fault::Faults;
-use crate::machine::{Machines, TimerAction, WakeUp};
-use crate::network::{Message, Network};
+use crate::machine::{DeathCause, Machines, TimerAction, WakeUp};
+use crate::network::Network;
 use crate::observer::{EventLog, Moment, Observer};
 use crate::ordinary::StdLibrary;
-use crate::server::DeathCause;
-use crate::system::Projection;
+use crate::owners::Clients;
+use crate::packet::Message;
+use crate::projection::Projection;
 use crate::topology::Topology;
 use fencepost_model::{
     BeliefEnd, Budget, Call, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono,
@@ -271,6 +270,14 @@ impl WorldState {
     pub fn set_timer(&mut self, process: ProcessId, at: Mono, due: TimerAction) {
         let wake_up = self.machines.set_timer(process, at, due);
         self.schedule(wake_up);
+    }
+
+    /// Calls `Server::timer` with 0 as soon as the process runs.
+    pub fn wake_program(&mut self, process: ProcessId) {
+        if self.machines[process].alive {
+            let now = self.machines.clock_of(process).mono(self.now);
+            self.set_timer(process, now, TimerAction::Server(0));
+        }
     }
 
     /// Makes sure that the queue has an entry for the earliest timer of the process.

@@ -1,13 +1,13 @@
 //! Sends and delivers messages over streams.
 
 use super::{Notification, ScheduledStep, WorldState};
+use crate::connection_id::ConnectionId;
 use crate::exchange::{Exchange, MessageCause, WaitStatus};
 use crate::machine::machine_of;
 use crate::network::{
-    Abandoned, Arrival, Body, Connection, ConnectionId, ConnectionState, Content, GivenUp, Message, Packet,
-    PacketKind, Received,
+    Abandoned, Arrival, Body, Connection, ConnectionState, Content, GivenUp, Received, ServerInput,
 };
-use crate::server::ServerInput;
+use crate::packet::{Message, Packet, PacketKind};
 use fencepost_model::{DrawPurpose, Instant, PacketFault, PointKind, ProcessId, Span, TraceEvent};
 use std::any::Any;
 use std::rc::Rc;

@@ -1,12 +1,13 @@
 //! Runs the code of servers. Their handlers return at once, so they are called in the middle of a
 //! step.
 
-use super::{Notification, ScheduledStep, WorldState};
 use crate::exchange::{ReplyTo, WaitStatus};
 use crate::machine::TimerAction;
-use crate::network::{Message, Packet};
+use crate::network::ServerInput;
+use crate::packet::{Message, Packet};
 use crate::panics::catch_finding;
-use crate::server::{Server, ServerContext, ServerInput};
+use crate::server::{Server, ServerContext};
+use crate::world::{Notification, ScheduledStep, WorldState};
 use fencepost_model::{DrawPurpose, Finding, MachineId, OwnerId, ProcessId, ProcessRole};
 
 /// The servers of a run, indexed by process. `None` for clients and for servers that have panicked.

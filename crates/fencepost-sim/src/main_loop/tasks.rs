@@ -1,11 +1,12 @@
 //! Runs the tasks of client code. They borrow the world's state themselves, so it must not be borrowed while
 //! they run.
 
-use super::{World, WorldState};
-use crate::client::{SimEnv, Spinning, Task};
+use super::World;
+use crate::client::{SimEnv, Task};
 use crate::machine::InstantCounter;
-use crate::panics::catch_finding;
+use crate::panics::{Spinning, catch_finding};
 use crate::waker;
+use crate::world::WorldState;
 use fencepost_model::{ClientEvent, EventKind, Finding, ProcessId, ProcessRole};
 use std::cell::RefMut;
 use std::panic::panic_any;

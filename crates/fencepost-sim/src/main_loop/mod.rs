@@ -1,24 +1,28 @@
 //! The main loop. It runs the scheduled steps in order, each with all the work that it causes at the same
 //! instant.
 
-use super::servers::Servers;
-use super::tasks::{StartClient, Tasks};
-use super::{Notification, ScheduledStep};
+mod servers;
+mod tasks;
+
+pub(crate) use tasks::{StartClient, Tasks};
+
 use crate::client::{Shared, SimEnv};
 use crate::interruption::{Interrupted, Interruption, STEPS_BETWEEN_CHECKS};
 use crate::panics::{catch_finding, quiet_panics};
 use crate::server::{Server, ServerContext, StartKind};
 use crate::waker;
+use crate::world::{Notification, ScheduledStep};
 use fencepost_model::{EndOfRun, Finding, Instant, OwnerId, ProcessId, ProcessRole};
+use servers::Servers;
 use std::rc::Rc;
 
 pub(crate) struct World<'a> {
     pub shared: Rc<Shared>,
     servers: Servers,
-    pub(super) tasks: Tasks,
+    tasks: Tasks,
     start_client: &'a StartClient<'a>,
     /// The number of the run, by which its wakers are recognised.
-    pub(super) run: u32,
+    run: u32,
 }
 
 impl<'a> World<'a> {
