@@ -6,7 +6,7 @@ use cargo_metadata::MetadataCommand;
 use std::collections::BTreeSet;
 
 /// The crates from the lowest layer to the highest, as in docs/architecture.md.
-const LAYERS: [&str; 22] = [
+const LAYERS: [&str; 23] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
@@ -25,6 +25,7 @@ const LAYERS: [&str; 22] = [
     "fencepost-systems",
     "fencepost-wire",
     "fencepost-findings",
+    "fencepost-inputs",
     "fencepost-try",
     "fencepost-report",
     "fencepost",
@@ -44,12 +45,13 @@ const FORBIDDEN_IN_RUNS: [&str; 2] = ["tokio", "rand"];
 
 /// The crate that prints, and the lower crates that it must not use, because they know a lock or run real programs.
 const PRINTER: &str = "fencepost-report";
-const NOT_FOR_THE_PRINTER: [&str; 6] = [
+const NOT_FOR_THE_PRINTER: [&str; 7] = [
     "fencepost-catalogue",
     "fencepost-tokio",
     "fencepost-machine",
     "fencepost-systems",
     "fencepost-wire",
+    "fencepost-inputs",
     "fencepost-try",
 ];
 

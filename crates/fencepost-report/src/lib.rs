@@ -12,6 +12,9 @@ mod compat;
 pub mod detection;
 pub mod formatting;
 pub mod grid;
+#[cfg(feature = "full")]
+#[doc(hidden)]
+pub mod history;
 pub mod inert;
 pub mod json;
 pub mod libraries;

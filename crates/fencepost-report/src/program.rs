@@ -2,6 +2,9 @@
 
 mod ci;
 mod page;
+#[cfg(feature = "full")]
+#[doc(hidden)]
+pub mod parts;
 mod text;
 
 pub use fencepost_findings::words::unfinished;

@@ -1,6 +1,7 @@
 //! Opens the files of a history, so that each can be read several times.
 
 use crate::text_source::text_source;
+use fencepost_report::history::display_name;
 use fencepost_sweep::Refused;
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, Write, stdin};
@@ -48,7 +49,7 @@ impl Input {
             return Ok(Box::new(File::open(&self.name).and_then(text_source).map_err(cannot)?));
         };
         if stream.taken > 0 && stream.copy.as_mut().is_none_or(|copy| copy.rewind().is_err()) {
-            let name = super::display_name(&self.name);
+            let name = display_name(&self.name);
             let message = format!("{name} has to be read again, and no temporary file could hold it");
             return Err(Refused::bad(message, "save the history in a file, and check that"));
         }
@@ -78,7 +79,7 @@ pub(super) fn check_distinct(files: &[String]) -> Result<(), Refused> {
     let mut seen = std::collections::BTreeSet::new();
     match files.iter().find(|file| !seen.insert(fs::canonicalize(file).unwrap_or_else(|_| file.into()))) {
         Some(file) => {
-            Err(Refused::bad(format!("{} is named twice", super::display_name(file)), "name each file once"))
+            Err(Refused::bad(format!("{} is named twice", display_name(file)), "name each file once"))
         }
         None => Ok(()),
     }

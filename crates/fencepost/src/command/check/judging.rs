@@ -1,12 +1,13 @@
 //! Reads and judges a history, as often as it takes to be sure of the verdict.
 
 use super::input::{self, Input};
-use super::{CheckArgs, Checked, display_name, refused};
+use super::{CheckArgs, refused};
 use fencepost_history::read::{
     EventOrder, OtherGuess, ReadError, ReadOptions, Reader, WrittenTime, printable,
 };
 use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, Report, judge_all};
 use fencepost_model::{Span, property_name};
+use fencepost_report::history::{Checked, display_name};
 use fencepost_sweep::{Exit, Refused};
 use std::collections::BTreeSet;
 
@@ -108,7 +109,7 @@ fn judge_once(args: &CheckArgs, inputs: &mut [Input], options: &mut ReadOptions)
             search = true;
             continue;
         }
-        return Ok(Checked::new(args, reader, rules, report, options.sort));
+        return Ok(Checked::new(&args.files, options, reader, rules, report, args.model.is_none()));
     }
 }
 

@@ -1,6 +1,7 @@
 //! Tests of the verdicts, texts and exit codes of `check`.
 
 use super::*;
+use fencepost_report::history::Checked;
 
 const DOUBLE: &str = r#"{"t": 1000000000, "who": "a", "lock": "orders", "op": "acquired", "token": 1}
 {"t": 3000000000, "who": "b<", "lock": "orders", "op": "acquired", "token": 2}

@@ -5,10 +5,6 @@ mod created;
 mod github_runner;
 mod lock;
 #[cfg(feature = "full")]
-mod project_files;
-#[cfg(feature = "full")]
-mod proposal;
-#[cfg(feature = "full")]
 mod regression_test;
 mod scenario;
 mod source;

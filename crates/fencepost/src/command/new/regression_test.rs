@@ -4,10 +4,10 @@
 //! The test names no statement of the program. It searches all orders and the kind of fault that the finding
 //! needs, so it still applies after the fix.
 
-use super::project_files::ProjectFiles;
 use super::{CreatedFiles, check_free};
 use crate::command::try_program::{Options, TryArgs};
 use crate::typed_command::quoted_path;
+use fencepost_inputs::project_files::ProjectFiles;
 use fencepost_report::program::{TryFinding, TryReport};
 use fencepost_report::width::wrapped;
 use fencepost_sweep::Refused;

@@ -1,8 +1,8 @@
 //! `fencepost new try`: writes a commented file with options for `fencepost try`.
 
 use super::CreatedFiles;
-use super::proposal::{Found, Proposal};
 use crate::typed_command::quoted_path;
+use fencepost_inputs::proposal::{Proposed, TryProposal};
 use fencepost_sweep::Refused;
 use fencepost_sweep::store::quoted;
 use std::path::{Path, PathBuf};
@@ -14,7 +14,7 @@ const TEMPLATE: &str = include_str!("try.toml");
 /// Writes an options file for the project in the current folder, and returns the message for the user.
 pub(super) fn new(out: Option<&Path>, program: &[String]) -> Result<String, Refused> {
     let path = out.map_or(PathBuf::from(FILE), Path::to_owned);
-    let (proposal, mut created) = (Proposal::of(Path::new(".")), CreatedFiles::default());
+    let (proposal, mut created) = (TryProposal::of(Path::new(".")), CreatedFiles::default());
     write(&path, program, &proposal, &mut created)?;
     let first = match &proposal.program {
         _ if !program.is_empty() => "",
@@ -30,7 +30,7 @@ pub(super) fn new(out: Option<&Path>, program: &[String]) -> Result<String, Refu
 pub(super) fn write(
     path: &Path,
     program: &[String],
-    proposal: &Proposal,
+    proposal: &TryProposal,
     created: &mut CreatedFiles,
 ) -> Result<(), Refused> {
     created.write(path, text(program, proposal))?;
@@ -54,8 +54,8 @@ pub(super) fn write(
 /// The proposals that belong to the proposed program, each with its key and its noun. Empty if a program is typed.
 fn beside_program<'a>(
     program: &[String],
-    proposal: &'a Proposal,
-) -> Vec<(&'static str, &'static str, &'a [Found<String>])> {
+    proposal: &'a TryProposal,
+) -> Vec<(&'static str, &'static str, &'a [Proposed<String>])> {
     let mut all = vec![
         ("session", "session", proposal.session.as_slice()),
         ("worker", "worker", &proposal.workers),
@@ -67,7 +67,7 @@ fn beside_program<'a>(
 }
 
 /// The template, with the known values in place of its examples.
-fn text(program: &[String], proposal: &Proposal) -> String {
+fn text(program: &[String], proposal: &TryProposal) -> String {
     let proposed = proposal.program.as_ref().map(|found| found.value.as_slice());
     let mut values: Vec<(&str, Value)> = Vec::new();
     values.extend(beside_program(program, proposal).into_iter().map(|(key, _, all)| match key {
@@ -100,7 +100,7 @@ mod tests {
         assert_eq!(options.copies, Some(2));
         let typed = ["sh", "-c", r#"echo "it's" \ here"#].map(str::to_owned);
         let options: Options =
-            toml::from_str(&text(&typed, &Proposal::default())).expect("the file is valid");
+            toml::from_str(&text(&typed, &TryProposal::default())).expect("the file is valid");
         assert_eq!(options.program, typed);
         let uncommented =
             |line: &'static str| line.strip_prefix("# ").filter(|rest| rest.contains(" = ")).unwrap_or(line);

@@ -140,7 +140,8 @@ fn wrap_message(refused: Refused) -> Refused {
 
 /// Writes the requested files and returns the exit code.
 fn write(test: &TestSetup, program: &TryReport, stop: &StopFlag) -> Result<Exit, Refused> {
-    let (args, program) = (&test.secrets.hide_in_args(&test.args), &test.secrets.hide_in_report(program));
+    let (args, program) =
+        (&secrets::hide_in_args(&test.secrets, &test.args), &test.secrets.hide_in_report(program));
     match args.format {
         TryFormat::Pretty => {}
         TryFormat::Json => {

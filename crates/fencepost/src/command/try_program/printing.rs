@@ -1,9 +1,9 @@
 //! Prints the parts of a report. Secrets are hidden, unless the output goes to a terminal.
 
 use super::TestSetup;
-use super::secrets::Secrets;
 use crate::output::print;
 use crate::progress::ProgressLine;
+use fencepost_inputs::secrets::Secrets;
 use fencepost_report::program::{self as report, TryFinding, TryReport};
 use std::io::IsTerminal;
 

@@ -3,9 +3,9 @@
 use super::args::TryArgs;
 use super::consent::Halt;
 use super::options::{FaultKindArg, Options, Server};
-use super::secrets::Secrets;
-use super::{servers, session};
+use super::{secrets, servers, session};
 use crate::scheduler::PartitionArg;
+use fencepost_inputs::secrets::Secrets;
 use fencepost_machine::host::ProgramCommand;
 use fencepost_model::{Span, UseCase};
 use fencepost_sweep::store::quoted;
@@ -66,7 +66,7 @@ impl TestSetup {
 
     /// Prepares a test. Raising `stop` ends its runs early.
     pub fn of(args: &TryArgs, stop: &StopFlag) -> Result<TestSetup, Refused> {
-        let (mut secrets, mut args) = Secrets::of(&args.with_file()?)?;
+        let (mut secrets, mut args) = secrets::of(&args.with_file()?)?;
         if has_queue(&args) {
             args.options.copies.get_or_insert(3);
         }

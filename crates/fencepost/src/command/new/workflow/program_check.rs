@@ -1,10 +1,10 @@
 //! `fencepost new workflow try`: writes a workflow that installs a project and its servers, and tests it.
 
 use super::super::github_runner::install_step;
-use super::super::proposal::{Language, Proposal, SERVERS, Server};
 use super::super::sweep::part_numbers;
 use super::super::{CreatedFiles, try_program};
 use crate::command::try_program::TryArgs;
+use fencepost_inputs::proposal::{KnownServer, Language, SERVERS, TryProposal};
 use fencepost_sweep::Refused;
 use std::path::Path;
 
@@ -18,7 +18,7 @@ pub(super) fn write(
     program: &[String],
     created: &mut CreatedFiles,
 ) -> Result<(), Refused> {
-    let (file, proposal) = (Path::new(try_program::FILE), Proposal::of(Path::new(".")));
+    let (file, proposal) = (Path::new(try_program::FILE), TryProposal::of(Path::new(".")));
     let mut keys: Vec<String> = proposal.servers.iter().map(|found| found.value.0.key.to_owned()).collect();
     if file.exists() {
         let args = TryArgs { file: Some(file.to_owned()), ..TryArgs::default() }.with_file()?;
@@ -52,7 +52,7 @@ pub(super) fn write(
 
 /// The step that installs Redis, and the servers that are among these keys of a try file.
 fn server_step(keys: &[String], created: &mut CreatedFiles) -> String {
-    let is_named = |server: &Server| keys.iter().any(|key| key == server.key);
+    let is_named = |server: &KnownServer| keys.iter().any(|key| key == server.key);
     let usual = if SERVERS.iter().any(is_named) { &ON_DEMAND[..1] } else { &ON_DEMAND[..] };
     let mut packages = Vec::new();
     for server in SERVERS.iter().filter(|server| is_named(server) || usual.contains(&server.key)) {
@@ -75,7 +75,7 @@ fn server_step(keys: &[String], created: &mut CreatedFiles) -> String {
 }
 
 /// The steps that install and build the project.
-fn project_steps(proposal: &Proposal) -> String {
+fn project_steps(proposal: &TryProposal) -> String {
     let lines = |lines: Vec<&str>| lines.iter().map(|line| format!("          {line}\n")).collect::<String>();
     let action = |Language { action, inputs, .. }: &Language| {
         format!(

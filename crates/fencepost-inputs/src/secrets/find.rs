@@ -1,7 +1,6 @@
 //! Decides which values of the environment and of the options are secret.
 
-use super::super::TryArgs;
-use super::super::request::words::of_request;
+use crate::request::words::of_request;
 use fencepost_wire::http::ServiceRequest;
 use regex::Regex;
 use std::sync::LazyLock;
@@ -37,33 +36,28 @@ pub(super) fn in_variable<'a>(name: &str, value: &'a str) -> Vec<&'a str> {
     found
 }
 
+/// The texts of a test in which a user may have typed a secret.
+pub struct TypedTexts<'a> {
+    pub program: &'a [String],
+    pub request: &'a [String],
+    pub header: &'a [String],
+    pub data: Option<&'a str>,
+    /// Every text that is also searched as a shell command.
+    pub texts: Vec<&'a String>,
+}
+
 /// The secrets that are typed into commands, requests and stubs.
-pub(super) fn in_options(args: &TryArgs) -> Vec<String> {
-    let options = &args.options;
-    let lists = [
-        &options.request,
-        &options.send,
-        &options.worker,
-        &options.scheduler,
-        &options.store,
-        &options.stub,
-        &options.postgres,
-        &args.program,
-    ];
-    let texts = lists
-        .into_iter()
-        .flatten()
-        .chain([&options.before, &options.after, &options.mock, &options.session].into_iter().flatten());
+pub(super) fn in_options(options: &TypedTexts<'_>) -> Vec<String> {
     let mut found: Vec<String> =
         options.header.iter().flat_map(|it| in_header(it)).map(str::to_owned).collect();
     found.extend(options.data.iter().flat_map(|body| in_word(body)).map(str::to_owned));
-    found.extend(in_command(&args.program));
+    found.extend(in_command(options.program));
     for words in options.request.iter().filter_map(|text| of_request(text).ok()) {
         let words = Vec::from_iter(words.iter().map(|word| String::from_utf8_lossy(word).into_owned()));
         found
             .extend(words.iter().flat_map(|word| in_word(word)).map(str::to_owned).chain(in_command(&words)));
     }
-    for text in texts {
+    for text in &options.texts {
         found.extend(in_word(text).map(str::to_owned));
         found.extend(in_command(&shlex::split(text).unwrap_or_default()));
     }

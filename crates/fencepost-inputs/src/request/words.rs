@@ -4,7 +4,7 @@ use regex::Regex;
 use std::sync::LazyLock;
 
 /// An argument of a command. It is not always text, because `$'…'` can contain any byte.
-pub(in crate::command::try_program) type Word = Vec<u8>;
+pub(crate) type Word = Vec<u8>;
 
 /// Why a command cannot be split into words.
 #[derive(Debug, PartialEq, Eq)]
@@ -35,7 +35,7 @@ pub(super) struct Commands<'a> {
 }
 
 /// The words of one request.
-pub(in crate::command::try_program) fn of_request(text: &str) -> Result<Vec<Word>, String> {
+pub(crate) fn of_request(text: &str) -> Result<Vec<Word>, String> {
     let first = Commands { is_list: false, ..Commands::new(text) }.next();
     let mut words = first.map_or(Ok(Vec::new()), |(_, words)| words).map_err(|why| why.to_string())?;
     let is_separator = |word: &Word| matches!(&word[..], b";" | b"&" | b"&&");

@@ -91,7 +91,7 @@ fn site(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::command::try_program::request::message::Url;
+    use crate::request::message::Url;
 
     /// The hosts that are kept of requests such as `GET a.test`. `PAGE` is a `GET` of a document.
     fn kept(requests: &str) -> Result<String, String> {

@@ -19,7 +19,7 @@ const KINDS: &str =
     "a session is a command, a HAR file, or a file with curl commands as \"Copy all as cURL\" gives";
 
 /// The requests in the file that `text` names; `None` if `text` is a shell command.
-pub(in crate::command::try_program) fn session_file(text: &str) -> Result<Option<Vec<Exchange>>, Refused> {
+pub fn session_file(text: &str) -> Result<Option<Vec<Exchange>>, Refused> {
     let path = Path::new(text);
     let refuse = |why: String| Refused::bad(format!("the session {text} cannot be used: {why}"), KINDS);
     let ends_with = |endings: &[&str]| endings.iter().any(|it| text.to_ascii_lowercase().ends_with(it));

@@ -1,12 +1,12 @@
 //! Describes verdicts and counter-examples in words.
 
 use super::Checked;
+use crate::formatting::list;
 use fencepost_history::{
     Action, Certainty, CitedEvent, CounterExample, HistoryVerdict, LeaseTerm, Phase, PropertyVerdict,
     Uncertainty, ViolationKind,
 };
 use fencepost_model::Span;
-use fencepost_report::formatting::list;
 
 /// The label printed for a verdict, such as `holds` or `BROKEN`.
 pub(super) fn word(opinion: &HistoryVerdict) -> &'static str {

@@ -1,6 +1,6 @@
 //! Looks for something that sends a service its requests: a smoke script, an end-to-end test or a HAR file.
 
-use super::{Found, ProjectFiles, Proposal};
+use super::{ProjectFiles, Proposed, TryProposal};
 use fencepost_sweep::store::quoted;
 
 const FOLDERS: [&str; 7] = ["", "scripts/", "bin/", "test/", "tests/", "e2e/", "tests/e2e/"];
@@ -12,7 +12,7 @@ const PYTHON_FOLDERS: [&str; 4] = ["tests/e2e", "test/e2e", "e2e", "tests/smoke"
 /// Signs of tests that call the application inside their own process, and so send the service nothing.
 const IN_PROCESS: [&str; 5] = ["TestClient", "test_client", "django.test", "live_server", "ASGITransport"];
 
-pub(super) fn propose(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn propose(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     if proposal.is_service == Some(false) || proposal.program.is_none() {
         return;
     }
@@ -29,7 +29,7 @@ pub(super) fn propose(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
         .flatten()
         .or_else(|| package_script(files, is_service))
         .or_else(|| is_service.then(|| python_tests(files)).flatten());
-    proposal.session = test.or(har).map(|(value, file)| Found { value, file });
+    proposal.session = test.or(har).map(|(value, file)| Proposed { value, file });
 }
 
 /// The command that runs this file, and the file, if it is a smoke script.

@@ -4,7 +4,7 @@ use fencepost_sweep::TextFile;
 use std::fmt::Display;
 use std::path::Path;
 
-pub(super) struct ProjectFiles<'a> {
+pub struct ProjectFiles<'a> {
     folder: &'a Path,
     /// Sentences for the user, such as one for each file that exists but cannot be read.
     pub notes: Vec<String>,

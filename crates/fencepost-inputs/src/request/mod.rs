@@ -10,41 +10,16 @@ mod session;
 mod utf16;
 pub(super) mod words;
 
-pub(in crate::command::try_program) use session::session_file;
+pub use session::session_file;
 
-use super::options::Options;
-use super::test_setup::shell;
 use curl::Curl;
-use fencepost_sweep::Refused;
-use fencepost_try::testbed::Work;
+use fencepost_wire::http::Exchange;
 
-const EXAMPLE: &str = "a request looks like `POST /buy`, or `POST /buy -H 'Cookie: user=1' -d item=7`";
-
-/// The work of each copy. The requests are dealt out in turns.
-pub(super) fn work(options: &Options, copies: usize) -> Result<Vec<Work>, Refused> {
-    let requests = options.request.iter().map(|text| {
-        request(text, options)
-            .map_err(|why| Refused::bad(format!("`{text}` is not a valid request: {why}"), EXAMPLE))
-    });
-    let commands = options.send.iter().map(|command| Ok(Work::Send(shell(command))));
-    let all = requests.chain(commands).collect::<Result<Vec<_>, _>>()?;
-    if let Some(option) = options.first_set(&["header", "data"]).filter(|_| options.request.is_empty()) {
-        return Err(Refused::bad(format!("`--{option}` needs `--request`"), EXAMPLE));
-    }
-    match all.len() {
-        0 => Ok(vec![Work::Run; copies]),
-        count if count <= copies => Ok(all.into_iter().cycle().take(copies).collect()),
-        count => Err(Refused::bad(
-            format!("{count} requests need {count} copies"),
-            format!("type `--copies {count}`"),
-        )),
-    }
-}
-
-fn request(text: &str, options: &Options) -> Result<Work, String> {
+/// Reads the text of `--request`. Its own headers and body win over `headers` and `data`.
+pub fn request(text: &str, headers: &[String], data: Option<&str>) -> Result<Exchange, String> {
     let curl = Curl::read(words::of_request(text)?)?;
     let may_be_misquoted = !curl.has_raw_body();
-    let exchange = curl.exchange(&options.header, options.data.as_deref())?;
+    let exchange = curl.exchange(headers, data)?;
     let request = &exchange.request;
     if may_be_misquoted
         && !request.body.is_empty()
@@ -55,24 +30,27 @@ fn request(text: &str, options: &Options) -> Result<Work, String> {
             "its body is not JSON; quotes work as in a shell, so put the whole body in quotes".to_owned()
         );
     }
-    Ok(Work::of(&exchange))
+    Ok(exchange)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn sent(text: &str, options: &Options) -> String {
-        let Work::Request { request, host, .. } = request(text, options).unwrap() else { panic!("{text}") };
+    fn sent(text: &str) -> String {
+        sent_with(text, &[], None)
+    }
+
+    fn sent_with(text: &str, headers: &[String], data: Option<&str>) -> String {
+        let Exchange { request, host, .. } = request(text, headers, data).unwrap();
         String::from_utf8(request.encode(host.as_deref().unwrap_or("service"))).unwrap()
     }
 
     #[test]
     fn a_request_is_read_as_people_write_it() {
-        let none = Options::default();
-        assert!(sent("post /buy?item=é", &none).starts_with("POST /buy?item=%C3%A9 HTTP/1.1"));
-        assert!(sent("/stock", &none).starts_with("GET /stock "));
-        let pasted = sent(r#"curl -sS -X PUT http://shop.test:8000/a --json '{"n": 1}' -b user=1"#, &none);
+        assert!(sent("post /buy?item=é").starts_with("POST /buy?item=%C3%A9 HTTP/1.1"));
+        assert!(sent("/stock").starts_with("GET /stock "));
+        let pasted = sent(r#"curl -sS -X PUT http://shop.test:8000/a --json '{"n": 1}' -b user=1"#);
         for part in [
             "PUT /a ",
             "shop.test:8000",
@@ -87,17 +65,13 @@ mod tests {
 
     #[test]
     fn its_own_header_and_body_win() {
-        let options = Options {
-            header: vec!["A: 1".into(), "B: 1".into()],
-            data: Some("all".into()),
-            ..Options::default()
-        };
-        let own = sent("POST / -H 'a: 2' -d own", &options);
+        let sent = |text| sent_with(text, &["A: 1".into(), "B: 1".into()], Some("all"));
+        let own = sent("POST / -H 'a: 2' -d own");
         assert!(
             own.contains("a: 2") && own.contains("B: 1") && !own.contains("A: 1") && own.ends_with("own"),
             "{own}"
         );
-        assert!(sent("/", &options).starts_with("POST ") && sent("/", &options).ends_with("all"));
+        assert!(sent("/").starts_with("POST ") && sent("/").ends_with("all"));
     }
 
     #[test]
@@ -118,14 +92,14 @@ mod tests {
             ("/buy -d @missing.json", "cannot be read"),
             ("", "no path"),
         ] {
-            let error = request(text, &Options::default()).unwrap_err();
+            let error = request(text, &[], None).unwrap_err();
             assert!(error.contains(cause), "{text}: {error}");
         }
     }
 
     #[test]
     fn the_short_form_is_not_a_shell_command() {
-        let request = sent("POST /buy?a=1&b=$2;c\n -H 'Empty:' -H A:1 -H a:2 # why", &Options::default());
+        let request = sent("POST /buy?a=1&b=$2;c\n -H 'Empty:' -H A:1 -H a:2 # why");
         assert!(request.starts_with("POST /buy?a=1&b=$2;c HTTP"), "{request}");
         assert!(request.ends_with("Empty: \r\na: 2\r\n\r\n"), "{request}");
     }
@@ -161,7 +135,7 @@ mod tests {
 "& ok""#;
         for text in [chrome, firefox, safari, cmd, old_cmd] {
             for text in [text.to_owned(), text.replace('\n', "\r\n")] {
-                assert_eq!(sent(&text, &Options::default()), expected, "{text}");
+                assert_eq!(sent(&text), expected, "{text}");
             }
         }
     }
@@ -170,6 +144,6 @@ mod tests {
     fn a_form_that_went_through_cmd_gets_its_line_breaks_back() {
         let text = "curl ^\"http://a.test/^\" -H ^\"Content-Type: multipart/form-data; boundary=b^\" \
                     --data-raw ^\"--b^\n\nA: 1^\n\n^\n\nx^\n\n--b--^\n\n^\"";
-        assert!(sent(text, &Options::default()).ends_with("\r\n\r\n--b\r\nA: 1\r\n\r\nx\r\n--b--\r\n"));
+        assert!(sent(text).ends_with("\r\n\r\n--b\r\nA: 1\r\n\r\nx\r\n--b--\r\n"));
     }
 }

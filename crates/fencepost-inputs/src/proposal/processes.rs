@@ -1,6 +1,6 @@
 //! Tells the processes of a deployment apart, and proposes each for its key of the try file.
 
-use super::{Found, ProjectFiles, Proposal, command};
+use super::{ProjectFiles, Proposed, TryProposal, command};
 use fencepost_sweep::store::quoted;
 
 /// Words in the name or the command of a process that must run only once.
@@ -78,7 +78,7 @@ fn split_migration(line: &str) -> (Option<&str>, &str) {
 /// Proposes a start command. In `A && B`, the part `A` becomes the preparation if it is a migration.
 pub(super) fn start(
     files: &mut ProjectFiles<'_>,
-    proposal: &mut Proposal,
+    proposal: &mut TryProposal,
     file: &str,
     folder: &str,
     line: &str,
@@ -99,7 +99,7 @@ pub(super) fn start(
 /// Proposes a process that runs beside the web process, or says why it is left out.
 pub(super) fn add(
     files: &mut ProjectFiles<'_>,
-    proposal: &mut Proposal,
+    proposal: &mut TryProposal,
     file: &str,
     (name, role): (&str, Role),
     line: &str,
@@ -114,7 +114,7 @@ pub(super) fn add(
     if let Some(value) = command::copy(files, file, line)
         && list.iter().all(|known| known.value != value)
     {
-        list.push(Found { value, file: file.to_owned() });
+        list.push(Proposed { value, file: file.to_owned() });
     }
 }
 

@@ -1,11 +1,11 @@
 //! The verdicts on a history as text for the terminal.
 
 use super::{Checked, diagram, events, story};
+use crate::width::wrapped;
 use fencepost_history::{HistoryVerdict, LeaseTerm};
-use fencepost_report::width::wrapped;
 
 /// Formats the complete output of `fencepost check`, wrapped to `width` columns.
-pub(super) fn text(checked: &Checked, width: usize) -> String {
+pub fn text(checked: &Checked, width: usize) -> String {
     // GitHub takes a line that begins with `::` for a command, and wrapping can put any part of a name there.
     let defused = |line: &str| match line.trim_start().starts_with("::") {
         true => line.replacen("::", "\\::", 1),

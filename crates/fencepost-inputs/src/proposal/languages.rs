@@ -1,10 +1,10 @@
 //! Reads the manifests of Python, Go, Java and Node projects.
 
-use super::{ProjectFiles, Proposal, command};
+use super::{ProjectFiles, TryProposal, command};
 use fencepost_sweep::store::quoted;
 
 /// The steps that install a project's language and libraries on a CI runner.
-pub(crate) struct Language {
+pub struct Language {
     /// The GitHub action that installs the language, and its inputs.
     pub action: &'static str,
     pub inputs: Vec<String>,
@@ -53,7 +53,7 @@ fn install(files: &ProjectFiles<'_>, table: &[(&str, &'static [&'static str])]) 
     table.iter().find(|(file, _)| files.has(file)).map_or(&[], |(_, commands)| commands)
 }
 
-pub(super) fn python(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn python(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     let mut all = Vec::new();
     for file in PYTHON_MANIFESTS {
         let text = files.text(file).unwrap_or_default().to_ascii_lowercase().replace('_', "-");
@@ -102,7 +102,7 @@ pub(super) fn python(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
 }
 
 /// Looks for a line such as `app = FastAPI()`, and proposes a server for that application.
-fn python_application(files: &mut ProjectFiles<'_>, proposal: &mut Proposal, has_gunicorn: bool) {
+fn python_application(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal, has_gunicorn: bool) {
     for file in PYTHON_APPLICATIONS {
         let text = files.text(file).unwrap_or_default();
         for (left, right) in text.lines().filter_map(|line| line.split_once('=')) {
@@ -123,7 +123,7 @@ fn python_application(files: &mut ProjectFiles<'_>, proposal: &mut Proposal, has
     }
 }
 
-pub(super) fn go(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn go(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     const FILE: &str = "go.mod";
     let Some(text) = files.text(FILE) else { return };
     let is_direct = |line: &&str| !line.contains("// indirect") && !line.trim_start().starts_with("module");
@@ -149,7 +149,7 @@ pub(super) fn go(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
     }
 }
 
-pub(super) fn maven(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn maven(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     const FILE: &str = "pom.xml";
     let Some(text) = files.text(FILE) else { return };
     let Some(document) = files.or_note(FILE, roxmltree::Document::parse(text.trim_start())) else { return };
@@ -190,7 +190,7 @@ pub(super) fn maven(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
     }
 }
 
-pub(super) fn node(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn node(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     const FILE: &str = "package.json";
     let Some(package) = files.package_json() else { return };
     let names = package["dependencies"].as_object().into_iter().flatten();

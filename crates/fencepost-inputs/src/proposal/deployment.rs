@@ -1,13 +1,13 @@
 //! Reads the files that describe a deployment: a Procfile and `.env.example`.
 
 use super::processes::{self, Role};
-use super::{ProjectFiles, Proposal, Server, command};
+use super::{KnownServer, ProjectFiles, TryProposal, command};
 
 /// Files with examples of variables. `.env` itself is never opened.
 const VARIABLE_FILES: [&str; 3] = [".env.example", ".env.sample", ".env.template"];
 const MAX_NAMED_VARIABLES: usize = 8;
 
-pub(super) fn procfile(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn procfile(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     const FILE: &str = "Procfile";
     let Some(text) = files.text(FILE) else { return };
     let lines = text.lines().map(str::trim).filter(|line| !line.starts_with('#'));
@@ -37,7 +37,7 @@ pub(super) fn procfile(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
 }
 
 /// Takes the kinds and ports of servers from the values, and nothing else.
-pub(super) fn example_variables(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn example_variables(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     let Some(file) = files.first(&VARIABLE_FILES) else { return };
     let (text, mut names) = (files.text(file).unwrap_or_default(), Vec::new());
     for (name, value) in
@@ -54,9 +54,12 @@ pub(super) fn example_variables(files: &mut ProjectFiles<'_>, proposal: &mut Pro
         let (server, port) = match value.split_once("://") {
             Some((scheme, rest)) => {
                 let address = rest.rsplit('@').next().and_then(|rest| rest.split(['/', '?']).next());
-                (Server::named_in(scheme), address.and_then(|it| it.rsplit_once(':')).map(|(_, port)| port))
+                (
+                    KnownServer::named_in(scheme),
+                    address.and_then(|it| it.rsplit_once(':')).map(|(_, port)| port),
+                )
             }
-            None => (Server::named_in(name).filter(|_| name.ends_with("PORT")), Some(value)),
+            None => (KnownServer::named_in(name).filter(|_| name.ends_with("PORT")), Some(value)),
         };
         if let Some(server) = server {
             proposal.add_server(file, server, port.and_then(|port| port.parse().ok()));

@@ -1,7 +1,7 @@
 //! Reads a Compose file: its servers, and the processes and private folders of the application.
 
 use super::processes::{self, Role, in_folder, is_migration};
-use super::{Found, ProjectFiles, Proposal, Server, command};
+use super::{KnownServer, ProjectFiles, Proposed, TryProposal, command};
 use fencepost_sweep::store::quoted;
 use std::path::{Component, Path};
 use yaml_rust2::{Yaml, YamlLoader};
@@ -67,11 +67,11 @@ impl Service {
         self.get(key).map_or(&[], items)
     }
 
-    fn server(&self) -> Option<&'static Server> {
+    fn server(&self) -> Option<&'static KnownServer> {
         let name = self.text("image")?.rsplit('/').next()?.split([':', '@']).next()?;
         // Images such as `redis-commander` and `postgres-exporter` are tools, not servers.
         let name = name.trim_end_matches("-server").trim_end_matches("-stack");
-        Server::named_in(name).filter(|_| !name.contains(['-', '_']))
+        KnownServer::named_in(name).filter(|_| !name.contains(['-', '_']))
     }
 
     fn words(&self, key: &str) -> Option<Vec<String>> {
@@ -177,7 +177,7 @@ impl Service {
     }
 }
 
-pub(super) fn servers(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn servers(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     let Some((file, services)) = services(files) else { return };
     for service in &services {
         let Some(server) = service.server() else { continue };
@@ -196,7 +196,7 @@ fn published(entry: &Yaml, target: u16) -> Option<u16> {
 }
 
 /// Proposes the web service and the processes beside it, unless a Procfile has described the application.
-pub(super) fn application(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn application(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     let Some((file, all)) = services(files).filter(|_| proposal.is_service.is_none()) else { return };
     let own = || all.iter().filter_map(|service| Some((service, service.folder(&all)?)));
     let is_web = |service: &Service| {
@@ -246,7 +246,7 @@ pub(super) fn application(files: &mut ProjectFiles<'_>, proposal: &mut Proposal)
         proposal.prepare_with(file, &steps.into_iter().map(enclosed).collect::<Vec<_>>().join(" && "));
     }
     let folders = web.own_folders(files, &folder).into_iter();
-    proposal.own_folders.extend(folders.map(|value| Found { value, file: file.to_owned() }));
+    proposal.own_folders.extend(folders.map(|value| Proposed { value, file: file.to_owned() }));
 }
 
 /// Whether a command runs a file of the image, or waits for a host that only Compose knows.
@@ -263,7 +263,7 @@ fn is_for_development(line: &str) -> bool {
 }
 
 /// Proposes what is still missing from the services that are built from the project, first of those with a port.
-pub(super) fn commands(files: &mut ProjectFiles<'_>, proposal: &mut Proposal) {
+pub(super) fn commands(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     let Some((file, mut services)) = services(files) else { return };
     services.retain(|service| service.get("build").is_some() && service.get("command").is_some());
     services.sort_by_key(|service| !service.has_port());

@@ -8,40 +8,40 @@ mod processes;
 mod servers;
 mod session;
 
-pub(super) use languages::Language;
-pub(super) use servers::{SERVERS, Server};
+pub use languages::Language;
+pub use servers::{KnownServer, SERVERS};
 
-use super::project_files::ProjectFiles;
+use crate::project_files::ProjectFiles;
 use std::path::Path;
 
 /// A proposed value, with the file that suggests it.
-pub(super) struct Found<T> {
+pub struct Proposed<T> {
     pub value: T,
     pub file: String,
 }
 
 /// Everything that a project's files say about testing it. For each item, the first file that has it wins.
 #[derive(Default)]
-pub(super) struct Proposal {
-    pub program: Option<Found<Vec<String>>>,
-    pub before: Option<Found<String>>,
+pub struct TryProposal {
+    pub program: Option<Proposed<Vec<String>>>,
+    pub before: Option<Proposed<String>>,
     /// Whether the program answers requests; `None` if no file says so.
     is_service: Option<bool>,
-    pub session: Option<Found<String>>,
-    pub workers: Vec<Found<String>>,
-    pub schedulers: Vec<Found<String>>,
-    pub own_folders: Vec<Found<String>>,
+    pub session: Option<Proposed<String>>,
+    pub workers: Vec<Proposed<String>>,
+    pub schedulers: Vec<Proposed<String>>,
+    pub own_folders: Vec<Proposed<String>>,
     /// Each server with the port on which the program expects it.
-    pub servers: Vec<Found<(&'static Server, u16)>>,
+    pub servers: Vec<Proposed<(&'static KnownServer, u16)>>,
     pub languages: Vec<Language>,
     /// The commands that compile the program.
     pub build: Vec<String>,
     pub notes: Vec<String>,
 }
 
-impl Proposal {
-    pub fn of(folder: &Path) -> Proposal {
-        let (mut proposal, mut files) = (Proposal::default(), ProjectFiles::new(folder));
+impl TryProposal {
+    pub fn of(folder: &Path) -> TryProposal {
+        let (mut proposal, mut files) = (TryProposal::default(), ProjectFiles::new(folder));
         for read in [
             deployment::procfile,
             deployment::example_variables,
@@ -56,23 +56,23 @@ impl Proposal {
         ] {
             read(&mut files, &mut proposal);
         }
-        Proposal { notes: files.notes, ..proposal }
+        TryProposal { notes: files.notes, ..proposal }
     }
 
     fn start_with(&mut self, file: &str, words: &[impl AsRef<str>]) {
         let value = words.iter().map(|word| word.as_ref().to_owned()).collect();
-        self.program.get_or_insert(Found { value, file: file.to_owned() });
+        self.program.get_or_insert(Proposed { value, file: file.to_owned() });
     }
 
     fn prepare_with(&mut self, file: &str, command: &str) {
-        self.before.get_or_insert(Found { value: command.to_owned(), file: file.to_owned() });
+        self.before.get_or_insert(Proposed { value: command.to_owned(), file: file.to_owned() });
     }
 
     /// Adds a server, on its usual port if `port` is `None`.
-    fn add_server(&mut self, file: &str, server: &'static Server, port: Option<u16>) {
+    fn add_server(&mut self, file: &str, server: &'static KnownServer, port: Option<u16>) {
         let port = port.filter(|port| *port != 0).unwrap_or(server.port);
         if self.servers.iter().all(|known| known.value.0.key != server.key && known.value.1 != port) {
-            self.servers.push(Found { value: (server, port), file: file.to_owned() });
+            self.servers.push(Proposed { value: (server, port), file: file.to_owned() });
         }
     }
 

@@ -4,7 +4,7 @@ use super::{Checked, events, story};
 use fencepost_history::HistoryVerdict;
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
-pub(super) fn document(checked: &Checked) -> String {
+pub fn document(checked: &Checked) -> String {
     let mut suite = TestSuite::new(checked.files.join(", "));
     let notes = checked.reading_notes();
     if !notes.is_empty() {
@@ -29,5 +29,5 @@ pub(super) fn document(checked: &Checked) -> String {
         case.set_classname(checked.rules.model.to_string());
         suite.add_test_case(case);
     }
-    fencepost_report::ci::xml(Report::new("fencepost check").add_test_suite(suite))
+    crate::ci::xml(Report::new("fencepost check").add_test_suite(suite))
 }

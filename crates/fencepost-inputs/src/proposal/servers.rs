@@ -1,6 +1,6 @@
 //! The servers that a test can start, and the names by which projects refer to them.
 
-pub(crate) struct Server {
+pub struct KnownServer {
     /// The key in a try file.
     pub key: &'static str,
     pub port: u16,
@@ -13,8 +13,8 @@ pub(crate) struct Server {
     clients: &'static str,
 }
 
-pub(crate) const SERVERS: &[Server] = &[
-    Server {
+pub const SERVERS: &[KnownServer] = &[
+    KnownServer {
         key: "redis",
         port: 6379,
         package: Some("redis-server"),
@@ -23,14 +23,14 @@ pub(crate) const SERVERS: &[Server] = &[
                   go-redis redigo rueidis redsync redislock jedis lettuce-core redisson redisson-spring-boot-starter \
                   spring-boot-starter-data-redis spring-integration-redis",
     },
-    Server {
+    KnownServer {
         key: "postgres",
         port: 5432,
         package: Some("postgresql"),
         names: "postgres postgresql postgis pgvector timescaledb pg pgport",
         clients: "psycopg psycopg2 psycopg2-binary asyncpg pg8000 pg pg-promise postgres adapter-pg pgx pq postgresql",
     },
-    Server {
+    KnownServer {
         key: "mysql",
         port: 3306,
         package: Some("mariadb-server"),
@@ -38,21 +38,21 @@ pub(crate) const SERVERS: &[Server] = &[
         clients: "mysqlclient pymysql aiomysql asyncmy mysql-connector-python mysql mysql2 mariadb mysql-connector-j \
                   mysql-connector-java mariadb-java-client",
     },
-    Server {
+    KnownServer {
         key: "etcd",
         port: 2379,
         package: Some("etcd-server"),
         names: "",
         clients: "etcd etcd3 etcd3gw jetcd-core",
     },
-    Server {
+    KnownServer {
         key: "zookeeper",
         port: 2181,
         package: Some("zookeeper"),
         names: "",
         clients: "kazoo zk curator-recipes",
     },
-    Server {
+    KnownServer {
         key: "consul",
         port: 8500,
         package: None,
@@ -61,9 +61,9 @@ pub(crate) const SERVERS: &[Server] = &[
     },
 ];
 
-impl Server {
+impl KnownServer {
     /// The server that a word in this text names, as in `bitnami/redis`, `postgresql+asyncpg` or `REDIS_PORT`.
-    pub(super) fn named_in(text: &str) -> Option<&'static Server> {
+    pub(super) fn named_in(text: &str) -> Option<&'static KnownServer> {
         let text = text.to_ascii_lowercase();
         let words: Vec<&str> = text.split(|letter: char| !letter.is_ascii_alphanumeric()).collect();
         SERVERS.iter().find(|server| server.names.split_whitespace().any(|name| words.contains(&name)))

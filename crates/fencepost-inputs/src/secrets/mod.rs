@@ -2,8 +2,9 @@
 
 mod find;
 
-use super::{Options, TryArgs};
-use fencepost_report::program::{TryFinding, TryReport};
+pub use find::TypedTexts;
+
+use fencepost_findings::{TryFinding, TryReport};
 use fencepost_sweep::Refused;
 use fencepost_wire::http::Exchange;
 use regex::{NoExpand, Regex};
@@ -31,19 +32,12 @@ struct Secret {
 
 /// The secrets of one test, longest first.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Secrets(Vec<Secret>);
+pub struct Secrets(Vec<Secret>);
 
 impl Secrets {
-    /// Finds the secrets of a test, and returns them with its options as they are meant.
-    pub fn of(args: &TryArgs) -> Result<(Secrets, TryArgs), Refused> {
-        let text = |(name, value): (std::ffi::OsString, std::ffi::OsString)| {
-            Some((name.into_string().ok()?, value.into_string().ok()?))
-        };
-        Secrets::among(args, &std::env::vars_os().filter_map(text).collect())
-    }
-
-    fn among(args: &TryArgs, variables: &BTreeMap<String, String>) -> Result<(Secrets, TryArgs), Refused> {
-        let (mut secrets, named) = (Secrets::default(), &args.options.secret);
+    /// Finds the secrets in the environment. The variables in `named` are secret whatever they hold.
+    pub fn in_variables(variables: &BTreeMap<String, String>, named: &[String]) -> Result<Secrets, Refused> {
+        let mut secrets = Secrets::default();
         for name in named {
             let value = variables.get(name).filter(|value| !value.is_empty()).ok_or_else(|| unset(name))?;
             secrets.0.push(Secret::new(value, name, format!("${{{name}}}")));
@@ -57,22 +51,27 @@ impl Secrets {
                 }
             }
         }
-        let mut args = with_texts(args, &|text| secrets.reveal(text, |it| named.contains(&it.variable)));
+        Ok(secrets)
+    }
+
+    /// Adds the secrets that are typed into options. Each gets a name that is not among `variables`.
+    pub fn add_typed(&mut self, typed: &TypedTexts<'_>, variables: &BTreeMap<String, String>) {
         let mut free =
             (1..).map(|number| format!("{TYPED}{number}")).filter(|it| !variables.contains_key(it));
-        for value in find::in_options(&args) {
-            if !secrets.has(&value)
+        for value in find::in_options(typed) {
+            if !self.has(&value)
                 && let Some(name) = free.next()
             {
-                secrets.0.push(Secret::new(&value, &name, format!("${{{name}}}")));
+                self.0.push(Secret::new(&value, &name, format!("${{{name}}}")));
             }
         }
-        for name in args.options.accept.iter_mut().chain(&mut args.options.forbid) {
-            *name = secrets.reveal(name, |_| true);
-        }
-        secrets.0.extend(secrets.0.iter().map(Secret::in_hexadecimal).collect::<Vec<_>>());
-        secrets.0.sort_by_key(|secret| std::cmp::Reverse(secret.value.len()));
-        Ok((secrets, args))
+    }
+
+    /// Adds the hexadecimal form of each secret, and puts the longest first. Marks must be revealed before this.
+    pub fn ready_to_hide(mut self) -> Secrets {
+        self.0.extend(self.0.iter().map(Secret::in_hexadecimal).collect::<Vec<_>>());
+        self.0.sort_by_key(|secret| std::cmp::Reverse(secret.value.len()));
+        self
     }
 
     /// Adds the secrets in the requests of a recorded session that may write.
@@ -86,14 +85,19 @@ impl Secrets {
         self.0.sort_by_key(|secret| std::cmp::Reverse(secret.value.len()));
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     fn has(&self, value: &str) -> bool {
         self.0.iter().any(|secret| secret.value == value)
     }
 
-    fn reveal(&self, text: &str, is_meant: impl Fn(&Secret) -> bool) -> String {
+    /// Replaces marks by their secrets, for the variables that `is_meant` accepts.
+    pub fn reveal(&self, text: &str, is_meant: impl Fn(&str) -> bool) -> String {
         self.0
             .iter()
-            .filter(|it| is_meant(it))
+            .filter(|it| is_meant(&it.variable))
             .fold(text.to_owned(), |text, it| text.replace(&it.mark, &it.value))
     }
 
@@ -144,16 +148,7 @@ impl Secrets {
         }
     }
 
-    /// The same options, with their secrets taken from the environment.
-    pub fn hide_in_args(&self, args: &TryArgs) -> TryArgs {
-        let mut hidden = with_texts(args, &|text| self.hide(text));
-        let mut names = self.variables_in(&format!("{:?}{:?}", hidden.program, hidden.options.set()));
-        names.extend(args.options.secret.iter().cloned());
-        hidden.options.secret = names.into_iter().collect();
-        hidden
-    }
-
-    fn variables_in(&self, text: &str) -> BTreeSet<String> {
+    pub fn variables_in(&self, text: &str) -> BTreeSet<String> {
         self.0.iter().filter(|it| text.contains(&it.mark)).map(|it| it.variable.clone()).collect()
     }
 }
@@ -194,32 +189,6 @@ fn unset(name: &str) -> Refused {
     )
 }
 
-/// Changes the program and every option that is free text.
-fn with_texts(args: &TryArgs, change: &dyn Fn(&str) -> String) -> TryArgs {
-    let mut args = args.clone();
-    let Options {
-        request, header, send, worker, scheduler, postgres, store, stub, lock, accept, forbid, ..
-    } = &mut args.options;
-    let lists = [
-        request,
-        header,
-        send,
-        worker,
-        scheduler,
-        postgres,
-        store,
-        stub,
-        lock,
-        accept,
-        forbid,
-        &mut args.program,
-    ];
-    lists.into_iter().flatten().for_each(|text| *text = change(text));
-    let Options { data, before, after, mock, session, .. } = &mut args.options;
-    [data, before, after, mock, session].into_iter().flatten().for_each(|text| *text = change(text));
-    args
-}
-
 /// Changes every text in a report.
 fn converted<T: Serialize + DeserializeOwned>(data: &T, change: &dyn Fn(&str) -> String) -> T {
     fn with_values(value: Value, change: &dyn Fn(&str) -> String) -> Value {
@@ -249,41 +218,6 @@ fn with_strings(value: Value, change: &dyn Fn(&str) -> String) -> Value {
 mod tests {
     use super::*;
 
-    fn secrets(options: &str, variables: &[(&str, &str)]) -> (Secrets, TryArgs) {
-        let options: Options = toml::from_str(options).unwrap();
-        let args = TryArgs { program: options.program.clone(), options, ..TryArgs::default() };
-        Secrets::among(
-            &args,
-            &variables.iter().map(|(name, it)| (name.to_string(), it.to_string())).collect(),
-        )
-        .unwrap()
-    }
-
-    #[test]
-    fn a_typed_secret_is_found_in_each_place() {
-        for option in [
-            "header = 'Authorization: Bearer hunter2'",
-            "header = 'X-Tenant: hunter2'",
-            "header = 'Cookie: a=1; b=hunter2'",
-            "request = 'POST /buy -b b=hunter2'",
-            r#"request = '''curl localhost/buy -H $'Cookie: a=\'; b=hunter2' '''"#,
-            r#"request = 'curl ^"localhost/buy^" -b ^"b=hunter2^"'"#,
-            "request = 'GET /buy?access_token=hunter2&n=1'",
-            r#"data = '{"password": "hunter2"}'"#,
-            r#"send = "curl -H 'X-Id: hunter2' $FENCEPOST_URL""#,
-            "send = 'curl -u shop:hunter2 $FENCEPOST_URL'",
-            "before = 'PGPASSWORD=hunter2 psql'",
-            "before = 'mysql -phunter2'",
-            "after = 'redis-cli -a hunter2 ping'",
-            "postgres = '5432=postgres://shop:hunter2@db/shop'",
-            "program = ['app', '--api-key', 'hunter2']",
-            "program = ['java', '-Dspring.datasource.password=hunter2']",
-            "program = ['sh', '-c', 'app --token hunter2']",
-        ] {
-            assert_eq!(secrets(option, &[]).0.hide("a hunter2"), "a ${FENCEPOST_SECRET_1}", "{option}");
-        }
-    }
-
     #[test]
     fn the_secrets_of_a_recorded_session_are_hidden() {
         let headers = [("Cookie", "sid=cookie1"), ("X-Api-Key", "header2"), ("Referer", "http://shop/cart")];
@@ -298,24 +232,10 @@ mod tests {
     }
 
     #[test]
-    fn ordinary_settings_are_no_secrets() {
-        let options =
-            "header = 'Content-Type: application/json'\nbefore = 'psql postgres://postgres:postgres@db/shop'";
-        let variables = [
-            ("NODE_ENV", "production"),
-            ("DJANGO_SETTINGS_MODULE", "shop2.settings"),
-            ("PWD", "/srv/Shop2024x"),
-            ("LANG", "en_US.UTF-8"),
-            ("API_URL", "https://api.example.org/v1/charges"),
-        ];
-        let (found, _) = secrets(options, &variables);
-        assert!(found.0.is_empty(), "{found:?}");
-    }
-
-    #[test]
     fn a_secret_is_hidden_when_it_is_escaped_cut_short_or_a_part_of_a_variable() {
         let variables = [("TOKEN", "it's a/b\"é&c"), ("HOOK", "https://u:hunter2@example.org/T0a1B2c3D4")];
-        let (found, _) = secrets("", &variables);
+        let variables = variables.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+        let found = Secrets::in_variables(&variables, &[]).unwrap().ready_to_hide();
         for (text, hidden) in [
             ("it%27s+a%2Fb%22%C3%A9%26c", "${TOKEN}"),
             (r#"'it''s a\/b\"\u00e9&amp;c'"#, "'${TOKEN}'"),
@@ -325,14 +245,5 @@ mod tests {
         ] {
             assert_eq!(found.hide(text), hidden);
         }
-    }
-
-    #[test]
-    fn only_a_named_variable_replaces_its_mark() {
-        let variables = [("A", "first"), ("B_KEY", "second")];
-        let (_, args) =
-            secrets("secret = 'A'\ndata = '${A} ${B_KEY}'\naccept = 'no-lock:${B_KEY}'", &variables);
-        assert_eq!(args.options.data.as_deref(), Some("first ${B_KEY}"));
-        assert_eq!(args.options.accept, ["no-lock:second"]);
     }
 }

@@ -4,7 +4,7 @@ use super::{Checked, story};
 use fencepost_history::{CitedEvent, LeaseTerm, PropertyVerdict};
 use serde_json::{Value, json};
 
-pub(super) fn line(checked: &Checked) -> String {
+pub fn line(checked: &Checked) -> String {
     let Checked { files, format, report, owners, keys, rules, .. } = checked;
     let rows: Vec<Value> = report.rows.iter().map(|row| property(checked, row)).collect();
     let lease = match rules.lease {

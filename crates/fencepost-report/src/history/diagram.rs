@@ -1,6 +1,8 @@
 //! Draws timelines of who held the lock in a recorded history's counter-examples, as `fencepost replay` does.
 
 use super::{Checked, story};
+use crate::HistoryDiagram;
+use crate::formatting::distinct;
 use fencepost_history::{
     Action, CitedEvent, CounterExample, HistoryOwnerId, HistoryVerdict, Phase, PropertyVerdict, ViolationKind,
 };
@@ -9,8 +11,6 @@ use fencepost_model::{
     OpTag, OwnerId, ProcessId, ProcessRole, PropertyReport, ResourceEvent, Roster, Site, Slot, Standing,
     TenureEvent, TenureId, Token, Verdict, Violation,
 };
-use fencepost_report::HistoryDiagram;
-use fencepost_report::formatting::distinct;
 
 const LOCK: LockId = LockId(0);
 const SERVICE: NodeId = ProcessId(0);
@@ -37,7 +37,7 @@ pub(super) fn lanes(checked: &Checked, row: &PropertyVerdict, width: usize) -> O
 
 /// Draws an SVG timeline of the first counter-example that is about who held the lock, preferring violations
 /// to unclear results. `None` if there is no such counter-example.
-pub(super) fn svg(checked: &Checked) -> Option<String> {
+pub fn svg(checked: &Checked) -> Option<String> {
     let rows = &checked.report.rows;
     let broken = rows.iter().filter(|row| matches!(row.opinion, HistoryVerdict::Violated(_)));
     let unclear = rows.iter().filter(|row| matches!(row.opinion, HistoryVerdict::Unclear(_)));
