@@ -13,6 +13,9 @@ mod compat;
 pub mod detection;
 pub mod formatting;
 pub mod grid;
+#[cfg(feature = "full")]
+#[doc(hidden)]
+pub mod history;
 pub mod inert;
 pub mod job_remarks;
 pub mod json;
