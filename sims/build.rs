@@ -8,6 +8,11 @@ use std::{env, fs, io};
 const LEFT_OUT: [&str; 4] = ["programs", "regressions", "services", "stores"];
 
 fn main() -> io::Result<()> {
+    // Only the simulator needs the lists. A vendored copy of this package has no `../scenarios`.
+    if !cfg!(feature = "simulator") {
+        println!("cargo::rerun-if-changed=build.rs");
+        return Ok(());
+    }
     let mut suites = Vec::new();
     for entry in fs::read_dir("../scenarios")? {
         let entry = entry?;
