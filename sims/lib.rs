@@ -19,11 +19,16 @@
 //! ```
 //!
 //! **Features.** `simulator` is on by default. Without it, only the clients of the locks on Redis and their port
-//! remain, which is all that a program on real servers needs.
+//! remain, which is all that a program on real servers needs. They then have no planted defects.
 
 #![cfg_attr(
     not(feature = "simulator"),
-    allow(dead_code, unused_imports, reason = "the clients share their files with helpers of the simulator")
+    allow(
+        dead_code,
+        unused_imports,
+        unused_labels,
+        reason = "the clients share their files with helpers of the simulator"
+    )
 )]
 
 #[macro_use]

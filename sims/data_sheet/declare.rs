@@ -193,8 +193,10 @@ macro_rules! settings {
                 $Settings { defects, ..self }
             }
 
+            /// Whether the lock runs with this defect. Always `false` in a build without the simulator.
+            #[inline]
             pub fn has(&self, defect: $Defect) -> bool {
-                self.defects.contains(defect as usize)
+                self.defects.is_planted(defect as usize)
             }
         })?
     };

@@ -21,4 +21,14 @@ impl EnabledDefects {
     pub const fn contains(self, place: usize) -> bool {
         self.0 & (1 << place) != 0
     }
+
+    /// Whether this defect takes effect. Without the simulator none does, so the optimiser removes their branches.
+    #[inline]
+    pub(crate) const fn is_planted(self, place: usize) -> bool {
+        cfg!(feature = "simulator") && self.contains(place)
+    }
 }
+
+// Tests in the workspace always have the simulator, so the compiler checks the other build.
+#[cfg(not(feature = "simulator"))]
+const _: () = assert!(!EnabledDefects(u32::MAX).is_planted(0), "a defect takes effect in production");

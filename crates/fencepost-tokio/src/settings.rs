@@ -1,12 +1,14 @@
 //! Refuses settings that no scenario accepts, or that only simulated servers can obey.
 
 use crate::SetupError;
-use fencepost_catalogue::redis::RedisSettings;
+use fencepost_catalogue::EnabledDefects;
+use fencepost_catalogue::redis::{RedisDefect, RedisSettings};
 use fencepost_catalogue::redis_failover::{FailoverSettings, ReplicaSettings};
-use fencepost_catalogue::redlock::RedlockSettings;
-use fencepost_model::{SettingSpec, SettingValue, Span};
+use fencepost_catalogue::redlock::{RedlockDefect, RedlockSettings};
+use fencepost_model::{DefectSpec, SettingSpec, SettingValue, Span};
 
 pub(crate) fn check_redis(settings: &RedisSettings) -> Result<(), SetupError> {
+    check_defects(RedisDefect::SPECS, settings.defects)?;
     check_ranges(RedisSettings::SPECS, settings.values())?;
     check_times(settings.validity(), settings.renew, settings.retry_min, settings.retry_max)?;
     refuse_if(settings.max_hold == Some(Span::ZERO), "`max_hold` is zero; for no limit, write `None`")?;
@@ -20,9 +22,16 @@ pub(crate) fn check_failover(settings: &FailoverSettings) -> Result<(), SetupErr
 }
 
 pub(crate) fn check_redlock(settings: &RedlockSettings) -> Result<(), SetupError> {
+    check_defects(RedlockDefect::SPECS, settings.defects)?;
     check_ranges(RedlockSettings::SPECS, settings.values())?;
     check_times(settings.validity(), settings.renew, settings.retry_min, settings.retry_max)?;
     refuse_if(settings.replicas > 0, "`replicas` of Redlock's nodes are available only in the simulator")
+}
+
+fn check_defects(specs: &[DefectSpec], defects: EnabledDefects) -> Result<(), SetupError> {
+    let Some(place) = (0..specs.len()).find(|place| defects.contains(*place)) else { return Ok(()) };
+    let name = specs[place].name;
+    Err(SetupError(format!("`defects`: the planted bug `{name}` is available only in the simulator")))
 }
 
 fn check_ranges(specs: &[SettingSpec], values: Vec<SettingValue>) -> Result<(), SetupError> {

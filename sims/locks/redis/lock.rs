@@ -1,6 +1,7 @@
 //! Acquire, extend and release of the lock on one Redis.
 
 use super::commands;
+#[cfg(feature = "simulator")]
 use super::defective::Leftovers;
 use super::retry::RetryOutcome;
 use super::watchdog::Watchdog;
@@ -29,8 +30,10 @@ pub struct RedisLock<E, P> {
     pub(super) settings: Rc<RedisSettings>,
     /// A hook that rewrites each command before it is sent. Semaphores, read-write locks and some defects use
     /// it to replace the mutex's commands.
+    #[cfg(feature = "simulator")]
     pub(super) rewrite: Option<Rc<dyn Fn(Command) -> Command>>,
     /// `None` unless a defect needs this state.
+    #[cfg(feature = "simulator")]
     pub(super) leftovers: Option<Rc<Leftovers>>,
     pub(super) silence: Rc<Silence>,
 }
@@ -114,19 +117,27 @@ impl<E: Env, P: KeyValue> Drop for Unsettled<'_, E, P> {
 
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     pub fn new(env: E, store: P, settings: RedisSettings) -> RedisLock<E, P> {
-        let rewrite = settings
-            .has(RedisDefect::IdentityByThreadId)
-            .then(|| super::defective::as_current_thread(env.clone()));
-        let leftovers = (settings.has(RedisDefect::LateReplyMisread)
-            || settings.has(RedisDefect::StaleWatchdogEntry))
-        .then(Rc::default);
-        RedisLock { env, store, settings: Rc::new(settings), rewrite, leftovers, silence: Rc::default() }
+        RedisLock {
+            #[cfg(feature = "simulator")]
+            rewrite: settings
+                .has(RedisDefect::IdentityByThreadId)
+                .then(|| super::defective::as_current_thread(env.clone())),
+            #[cfg(feature = "simulator")]
+            leftovers: (settings.has(RedisDefect::LateReplyMisread)
+                || settings.has(RedisDefect::StaleWatchdogEntry))
+            .then(Rc::default),
+            env,
+            store,
+            settings: Rc::new(settings),
+            silence: Rc::default(),
+        }
     }
 
     /// Sends a command once and waits for its answer for up to `command_timeout`.
     #[inline(always)]
     pub(super) fn send(&self, purpose: Purpose, command: Command) -> impl Future<Output = Reply<Answer>> {
         let until = self.env.mono() + self.settings.command_timeout;
+        #[cfg(feature = "simulator")]
         let command = match &self.rewrite {
             Some(rewrite) => rewrite(command),
             None => command,
@@ -139,6 +150,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         if self.settings.has(RedisDefect::ConstantOwnerToken) {
             return StoreValue::Opaque(1);
         }
+        #[cfg(feature = "simulator")]
         if self.settings.has(RedisDefect::WallClockExpiry) {
             return self.end_by_wall_clock();
         }
@@ -162,11 +174,13 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         let sent_at = self.env.mono();
         let mut clean_up =
             Unsettled { lock: self, entry: &entry, sent_at, sent_before: self.store.commands_sent() };
-        let (reply, last_unanswered) = if self.settings.has(RedisDefect::SetnxThenExpire) {
-            (Box::pin(self.set_then_expire(&entry)).await, None)
-        } else if self.settings.has(RedisDefect::WallClockExpiry) {
-            (Box::pin(self.set_by_wall_clock(&entry)).await, None)
-        } else {
+        let (reply, last_unanswered) = 'sent: {
+            #[cfg(feature = "simulator")]
+            if self.settings.has(RedisDefect::SetnxThenExpire) {
+                break 'sent (Box::pin(self.set_then_expire(&entry)).await, None);
+            } else if self.settings.has(RedisDefect::WallClockExpiry) {
+                break 'sent (Box::pin(self.set_by_wall_clock(&entry)).await, None);
+            }
             let command = |again| match again {
                 false => entry.acquire(&self.settings),
                 true => entry.acquire_retry(&self.settings),
@@ -191,7 +205,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             }
             // Too few replicas have the key, so treat the acquire as failed. The clean-up deletes the key.
             Reply::Done(Answer::TooFewCopies) => Err(Refusal::TimedOut.into()),
-            Reply::Done(answer) => {
+            Reply::Done(answer @ (Answer::Ok | Answer::Integer(_))) => {
                 let counts_from =
                     if self.settings.has(RedisDefect::TtlFromResponse) { self.env.mono() } else { sent_at };
                 let until = counts_from + self.settings.validity();
@@ -213,7 +227,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 clean_up.settled();
                 Err(Refusal::TimedOut.into())
             }
-            Reply::Unknown => Err(Denied { refusal: None, remaining_ttl: None }),
+            Reply::Unknown | Reply::Done(_) => Err(Denied { refusal: None, remaining_ttl: None }),
         }
     }
 
@@ -226,8 +240,9 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     ) -> Grant<RedisProof<E>> {
         let held = Rc::new(TenureState { entry, until: Cell::new(until), holds: Cell::new(1) });
         let lease = Lease::until(self.deadline(until));
-        let renews =
-            self.settings.expiry && self.settings.renew.is_some() && !self.has_stale_watchdog(&held.entry);
+        let renews = self.settings.expiry && self.settings.renew.is_some();
+        #[cfg(feature = "simulator")]
+        let renews = renews && !self.has_stale_watchdog(&held.entry);
         let watchdog = renews.then(|| Watchdog::start(self, &held, &lease));
         let token = commands::token(answer, &self.settings);
         Grant::new(RedisProof { held, last_unanswered, watchdog }, lease, token)
@@ -283,9 +298,11 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
         let entry = &proof.held.entry;
         let sent_at = proof.last_unanswered.unwrap_or(self.env.mono());
         let clean_up = Unsettled { lock: self, entry, sent_at, sent_before: None };
-        let (reply, last_unanswered) = if self.settings.has(RedisDefect::GetThenDelRelease) {
-            (Box::pin(self.get_then_delete(entry)).await, None)
-        } else {
+        let (reply, last_unanswered) = 'sent: {
+            #[cfg(feature = "simulator")]
+            if self.settings.has(RedisDefect::GetThenDelRelease) {
+                break 'sent (Box::pin(self.get_then_delete(entry)).await, None);
+            }
             let (holds, retries) = (proof.held.holds.get(), self.settings.command_retries);
             let command = |_| entry.give_back(holds, &self.settings);
             let outcome = self.send_with_retry(Purpose::Release, retries, command, || ()).await;

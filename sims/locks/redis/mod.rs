@@ -4,6 +4,7 @@
 #[cfg(feature = "simulator")]
 pub(crate) mod claims;
 mod commands;
+#[cfg(feature = "simulator")]
 mod defective;
 mod defects;
 #[cfg(feature = "simulator")]

@@ -42,11 +42,14 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 sent_at = self.env.mono();
             }
             let command = command(last_unanswered.is_some());
-            let reply = match &self.leftovers {
-                Some(leftovers) if self.settings.has(RedisDefect::LateReplyMisread) => {
-                    Box::pin(self.send_on_reused_connection(leftovers, purpose, command)).await
+            let reply = 'sent: {
+                #[cfg(feature = "simulator")]
+                if let Some(leftovers) = &self.leftovers
+                    && self.settings.has(RedisDefect::LateReplyMisread)
+                {
+                    break 'sent Box::pin(self.send_on_reused_connection(leftovers, purpose, command)).await;
                 }
-                _ => self.send(purpose, command).await,
+                self.send(purpose, command).await
             };
             match reply {
                 reply @ Reply::Done(_) => return RetryOutcome { reply, sent_at, last_unanswered },

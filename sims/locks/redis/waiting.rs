@@ -30,6 +30,7 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
         // Box the futures of the two rare branches to keep this function's future small. It is moved on every
         // acquire.
         if detached {
+            #[cfg(feature = "simulator")]
             return Box::pin(self.poll_detached(ask)).await;
         }
         if self.settings.wait_by == WaitBy::Notice {
@@ -69,6 +70,7 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
             match &mut message {
                 None => {
                     message = self.subscribe(ask, &connection).await;
+                    #[cfg(feature = "simulator")]
                     if self.settings.has(RedisDefect::LostWakeup)
                         && let Some(next) = &mut message
                     {

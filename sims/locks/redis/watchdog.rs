@@ -131,6 +131,7 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
             }
             Extended::NotHeld => RenewalResult::Gone,
             Extended::Unreachable | Extended::Unknown => {
+                #[cfg(feature = "simulator")]
                 self.lock.note_failed_renewal(&self.held.entry);
                 RenewalResult::Failed
             }

@@ -65,12 +65,14 @@ async fn only_a_defective_lock_is_granted_by_a_minority() {
     servers[..3].iter_mut().for_each(Redis::kill);
     for defect in [None, Some("majority-of-reachable"), Some("majority-off-by-one")] {
         let defects = EnabledDefects::named(RedlockDefect::SPECS, defect.map(String::from).as_slice());
-        let locks = start(LockSetup::redlock(urls.clone(), settings().with(defects)));
-        assert_eq!(
-            locks.acquire(defect.unwrap_or("orders"), ONCE).await.is_ok(),
-            defect.is_some(),
-            "{defect:?}"
-        );
+        // The setup refuses defects, and they take effect only in a build with the simulator.
+        let planted = RedlockSettings { nodes: 5, defects, ..settings() };
+        let is_planted =
+            planted.has(RedlockDefect::MajorityOfReachable) || planted.has(RedlockDefect::MajorityOffByOne);
+        let locks = start(LockSetup::custom_redlock(urls.clone(), settings(), |env, nodes, _| {
+            RedlockLock::new(env, nodes, planted)
+        }));
+        assert_eq!(locks.acquire(defect.unwrap_or("orders"), ONCE).await.is_ok(), is_planted, "{defect:?}");
     }
 }
 
