@@ -17,6 +17,8 @@ pub enum AcquireError {
     Unknown { cause: Option<String> },
     /// The lock's code has panicked, or its runtime has shut down.
     Stopped,
+    /// With `fencing`, the name is the key that counts the tokens of the lock `counter_of`. Nothing was sent.
+    ReservedName { counter_of: String },
 }
 
 /// The reason why a holder cannot rely on its lock any more.
@@ -54,6 +56,12 @@ impl fmt::Display for AcquireError {
             }
             AcquireError::Unknown { cause } => ("the request for the lock got no answer", cause),
             AcquireError::Stopped => (STOPPED, &None),
+            AcquireError::ReservedName { counter_of } => {
+                return write!(
+                    out,
+                    "the name is reserved for the token counter of the lock `{counter_of}`; choose another prefix"
+                );
+            }
         };
         out.write_str(what)?;
         cause.iter().try_for_each(|cause| write!(out, " ({cause})"))

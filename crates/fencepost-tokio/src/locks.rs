@@ -30,6 +30,17 @@ impl Locks {
         answer.await.unwrap_or(Err(AcquireError::Stopped))
     }
 
+    /// Waits until the servers have answered all releases, so that the program can end without leaving a key.
+    /// Returns `false` if `wait` passes first, or if the lock has stopped.
+    ///
+    /// It also waits for the open guards and running acquires of all clones, and for the lock's background tasks.
+    /// The task that undoes an unanswered acquire runs for a whole lease.
+    pub async fn wait_for_releases(&self, wait: Duration) -> bool {
+        let (reply, answer) = oneshot::channel();
+        self.send(Request::WaitForReleases { until: self.clock.after(wait), reply });
+        answer.await.unwrap_or(false)
+    }
+
     /// If the lock's task has ended, the request is dropped, and the caller sees that its reply never comes.
     pub(crate) fn send(&self, request: Request) {
         self.requests.send(request).ok();

@@ -3,19 +3,24 @@
 use crate::guard::SharedLease;
 use crate::{AcquireError, LockGuard, LockLost, Locks, TokioEnv};
 use fencepost_lock::{
-    AcquireRequest, Acquired, AnyLock, AnyProof, Either, Env, Extended, Grant, Lease, Released, race,
+    AcquireRequest, Acquired, AnyLock, AnyProof, Either, Env, Extended, Grant, Lease, LeaseChange, Released,
+    race,
 };
-use fencepost_model::{Mode, Mono};
+use fencepost_model::{Mode, Mono, Span};
 use slab::Slab;
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 use tokio::sync::{mpsc, oneshot};
 
+/// The interval at which a wait for releases checks the lock's tasks. Polling keeps that cost out of the other calls.
+const IDLE_POLL: Span = Span::from_millis(2);
+
 pub(crate) enum Request {
     Acquire(Acquire),
     Extend { place: usize, reply: oneshot::Sender<bool> },
     Release { place: usize, reply: Option<oneshot::Sender<Released>> },
+    WaitForReleases { until: Mono, reply: oneshot::Sender<bool> },
 }
 
 pub(crate) struct Acquire {
@@ -29,6 +34,7 @@ pub(crate) struct Acquire {
 struct Service {
     env: TokioEnv,
     lock: Rc<dyn AnyLock>,
+    counter_prefix: Option<String>,
     /// One entry for each guard.
     tenures: RefCell<Slab<Tenure>>,
 }
@@ -42,27 +48,35 @@ struct Tenure {
 pub(crate) async fn serve(
     env: TokioEnv,
     lock: Rc<dyn AnyLock>,
+    counter_prefix: Option<String>,
     mut requests: mpsc::UnboundedReceiver<Request>,
 ) {
-    let service = Rc::new(Service { env, lock, tenures: RefCell::default() });
+    let service = Rc::new(Service { env, lock, counter_prefix, tenures: RefCell::default() });
     while let Some(request) = requests.recv().await {
         match request {
             Request::Acquire(acquire) => drop(service.env.spawn(service.clone().acquire(acquire))),
             Request::Extend { place, reply } => service.extend(place, reply),
             Request::Release { place, reply } => service.release(place, reply),
+            Request::WaitForReleases { until, reply } => {
+                service.env.spawn_daemon(service.clone().wait_for_releases(until, reply));
+            }
         }
     }
 }
 
 impl Service {
     async fn acquire(self: Rc<Self>, Acquire { name, wait_until, locks, mut reply }: Acquire) {
+        if let Some(lock) = self.counter_prefix.as_deref().and_then(|prefix| name.strip_prefix(prefix)) {
+            reply.send(Err(AcquireError::ReservedName { counter_of: lock.to_owned() })).ok();
+            return;
+        }
         let began = self.env.mono();
-        let ask = AcquireRequest { name, mode: Mode::Exclusive, wait_until, held: None };
+        let ask = AcquireRequest { name: name.clone(), mode: Mode::Exclusive, wait_until, held: None };
         // If the caller stops waiting, the lock's future is dropped, and undoes what it has sent.
         let Either::First(acquired) = race(self.lock.acquire(ask), reply.closed()).await else { return };
         let cause = || self.env.error_since(began);
         let result = match acquired {
-            Acquired::Granted(grant) => Ok(self.guard(grant, locks)),
+            Acquired::Granted(grant) => Ok(self.guard(name, grant, locks)),
             Acquired::Refused(reason) => Err(AcquireError::Refused { reason, cause: cause() }),
             Acquired::Unknown => Err(AcquireError::Unknown { cause: cause() }),
         };
@@ -70,13 +84,23 @@ impl Service {
         reply.send(result).ok();
     }
 
-    fn guard(&self, Grant { proof, lease, token, .. }: Grant<AnyProof>, locks: Locks) -> LockGuard {
+    fn guard(
+        &self,
+        name: Arc<str>,
+        Grant { proof, lease, token, .. }: Grant<AnyProof>,
+        locks: Locks,
+    ) -> LockGuard {
         let shared = Arc::new(SharedLease::new(self.env.clock(), lease.deadline()));
         if lease.is_lost() {
             shared.end(LockLost::Notified);
         }
         let copy = shared.clone();
-        lease.listen(move |change| copy.apply(change));
+        lease.listen(move |change| {
+            copy.apply(change);
+            if change == LeaseChange::Lost {
+                tracing::warn!(lock = &*name, "the lock is lost");
+            }
+        });
         let place = self.tenures.borrow_mut().insert(Tenure { proof, lease, shared: shared.clone() });
         LockGuard::new(locks, place, shared, token)
     }
@@ -103,6 +127,14 @@ impl Service {
                 reply.send(released).ok();
             }
         });
+    }
+
+    async fn wait_for_releases(self: Rc<Self>, until: Mono, reply: oneshot::Sender<bool>) {
+        let is_done = || self.tenures.borrow().is_empty() && self.env.is_idle();
+        while !is_done() && !reply.is_closed() && self.env.mono() < until {
+            self.env.sleep(IDLE_POLL).await;
+        }
+        reply.send(is_done()).ok();
     }
 }
 

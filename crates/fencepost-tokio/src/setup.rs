@@ -4,7 +4,7 @@ use crate::port::{Sentinels, TokioFailoverKeyValue, TokioKeyValue, address};
 use crate::runtime::{self, Clock};
 use crate::service::serve;
 use crate::{Locks, SetupError, TokioEnv, settings};
-use fencepost_catalogue::redis::{RedisLock, RedisSettings};
+use fencepost_catalogue::redis::{Keys, RedisLock, RedisSettings};
 use fencepost_catalogue::redis_failover::FailoverSettings;
 use fencepost_catalogue::redlock::{RedlockLock, RedlockSettings};
 use fencepost_lock::{AnyLock, ErasedLock, LocalBoxFuture, Lock};
@@ -17,6 +17,8 @@ use tokio::sync::mpsc;
 pub struct LockSetup {
     /// Builds the lock on the thread that runs it.
     build: Box<dyn FnOnce(TokioEnv) -> Rc<dyn AnyLock> + Send>,
+    /// The prefix of the keys that count tokens, which no name may have; `None` without `fencing`.
+    counter_prefix: Option<String>,
 }
 
 impl LockSetup {
@@ -46,7 +48,9 @@ impl LockSetup {
     ) -> Result<Self, SetupError> {
         settings::check_redis(&settings)?;
         let server = address(server)?;
-        Ok(Self::new(|env| ErasedLock::boxed(make(env.clone(), TokioKeyValue::new(env, server), settings))))
+        Ok(Self::new(settings.fencing, |env| {
+            ErasedLock::boxed(make(env.clone(), TokioKeyValue::new(env, server), settings))
+        }))
     }
 
     /// Your own lock behind Sentinel. `make` is what you pass to `redis_failover::system` for the simulator.
@@ -56,7 +60,7 @@ impl LockSetup {
         make: impl FnOnce(TokioEnv, TokioFailoverKeyValue, RedisSettings) -> L + Send + 'static,
     ) -> Result<Self, SetupError> {
         settings::check_failover(&settings)?;
-        Ok(Self::new(move |env| {
+        Ok(Self::new(settings.redis.fencing, move |env| {
             let store =
                 TokioFailoverKeyValue::new(env.clone(), sentinels, settings.replicas.required_copies());
             ErasedLock::boxed(make(env, store, settings.redis))
@@ -72,7 +76,7 @@ impl LockSetup {
         let nodes = nodes(servers)?;
         let settings = RedlockSettings { nodes: nodes.len() as u64, ..settings };
         settings::check_redlock(&settings)?;
-        Ok(Self::new(move |env| {
+        Ok(Self::new(false, move |env| {
             let ports = nodes.into_iter().map(|node| TokioKeyValue::new(env.clone(), node)).collect();
             settings.with_renewal(env.clone(), ErasedLock::boxed(make(env, ports, settings.clone())))
         }))
@@ -102,14 +106,14 @@ impl LockSetup {
         locks
     }
 
-    fn new(build: impl FnOnce(TokioEnv) -> Rc<dyn AnyLock> + Send + 'static) -> Self {
-        LockSetup { build: Box::new(build) }
+    fn new(fencing: bool, build: impl FnOnce(TokioEnv) -> Rc<dyn AnyLock> + Send + 'static) -> Self {
+        LockSetup { build: Box::new(build), counter_prefix: fencing.then(|| (Keys::SHIPPED.counter)("")) }
     }
 
     /// Returns a handle, and a function that creates the future that serves it.
     fn split(self) -> (Locks, impl FnOnce() -> LocalBoxFuture<()> + Send) {
         let ((requests, received), clock) = (mpsc::unbounded_channel(), Clock::start());
-        let main = |env: TokioEnv| serve(env.clone(), (self.build)(env), received);
+        let main = |env: TokioEnv| serve(env.clone(), (self.build)(env), self.counter_prefix, received);
         (Locks { requests, clock }, move || Box::pin(runtime::run(clock, main)))
     }
 }

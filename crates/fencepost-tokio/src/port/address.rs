@@ -1,5 +1,7 @@
 //! Reads the address of a server, and keeps its password out of errors.
 
+#[cfg(feature = "tls")]
+use super::tls::check_tls;
 use crate::SetupError;
 use redis::{ConnectionAddr, ConnectionInfo, IntoConnectionInfo};
 use std::fmt::Display;
@@ -15,25 +17,13 @@ pub(crate) fn address(server: impl IntoConnectionInfo) -> Result<ConnectionInfo,
     let server = server.into_connection_info();
     let server = server.map_err(|error| SetupError(format!("bad server address: {error}; {help}")))?;
     if matches!(server.addr(), ConnectionAddr::TcpTls { .. }) {
-        prepare_tls()?;
+        check_tls(server.addr())?;
     }
     Ok(server)
 }
 
-/// Makes ring the crypto provider of the process, unless it has one. Without a provider, or with two to choose
-/// from, rustls panics at the first connection.
-#[cfg(feature = "tls")]
-#[allow(
-    deprecated,
-    reason = "ring lacks post-quantum algorithms, but a program can install another provider"
-)]
-fn prepare_tls() -> Result<(), SetupError> {
-    rustls::crypto::ring::default_provider().install_default().ok();
-    Ok(())
-}
-
 #[cfg(not(feature = "tls"))]
-fn prepare_tls() -> Result<(), SetupError> {
+fn check_tls(_: &ConnectionAddr) -> Result<(), SetupError> {
     Err(SetupError(
         "`rediss://` needs the feature `tls` of fencepost-tokio, which brings a crypto provider".into(),
     ))

@@ -2,7 +2,7 @@
 
 use fencepost_catalogue::stores::kv::{Answer, Command, LuaArgument, LuaCall, Script, text_of, value_of};
 use fencepost_model::{Span, StoreValue};
-use redis::{Cmd, ServerError, Value};
+use redis::{Cmd, RedisError, ServerError, Value};
 use std::cell::RefCell;
 
 /// Errors that tell of the server's state, not of a mistake in the command. The command has written nothing.
@@ -82,9 +82,57 @@ fn script_of(words: &[Vec<u8>]) -> Option<&str> {
     }
 }
 
+/// Whether a Redis can give this reply to `command`. After any other, the command's outcome is unknown.
+pub(super) fn is_expected(command: &Command, value: &Value) -> bool {
+    match command {
+        _ if matches!(value, Value::ServerError(_)) => true,
+        Command::SetIfAbsent { .. } => matches!(value, Value::Okay | Value::Nil),
+        Command::Set { .. } => matches!(value, Value::Okay),
+        Command::Expire { .. } | Command::Delete { .. } => matches!(value, Value::Int(0 | 1)),
+        Command::Get { .. } => matches!(value, Value::BulkString(_) | Value::Nil),
+        Command::Eval(script) => is_expected_of_script(script, value),
+        Command::Redis(_) => true,
+    }
+}
+
+#[allow(deprecated, reason = "the old names still run")]
+fn is_expected_of_script(script: &Script, value: &Value) -> bool {
+    let is_grant =
+        |has_token| if has_token { matches!(value, Value::Int(1..)) } else { matches!(value, Value::Okay) };
+    let is_nil = matches!(value, Value::Nil);
+    match script {
+        Script::SetIfAbsentAndCount { .. } | Script::ReplaceIfEqual { .. } => is_grant(true) || is_nil,
+        Script::SetIfRoom { .. } => is_grant(false) || is_nil,
+        Script::SetIfAbsentOrEqual { counter, .. } => is_grant(counter.is_some()) || is_nil,
+        Script::SetOrReturnTtl { counter, .. } | Script::TakeOrTell { counter, .. } => {
+            is_grant(counter.is_some()) || matches!(value.as_sequence(), Some([Value::Int(_)]))
+        }
+        Script::DeleteIfEqual { .. }
+        | Script::DeleteIfEqualAndPublish { .. }
+        | Script::ExpireIfEqual { .. }
+        | Script::ExpireIfEqualOrSet { .. } => matches!(value, Value::Int(0 | 1)),
+        Script::IncrementHolds { .. }
+        | Script::TakeOnceMore { .. }
+        | Script::DecrementHolds { .. }
+        | Script::GiveBack { .. } => matches!(value, Value::Int(0..)) || is_nil,
+    }
+}
+
+#[cold]
+pub(super) fn unexpected(value: &Value) -> RedisError {
+    // A string or an array may be long, or contain somebody else's data.
+    let what = match value {
+        Value::Okay | Value::Nil | Value::Int(_) | Value::SimpleString(_) => format!("{value:?}"),
+        Value::BulkString(_) => "a string".to_owned(),
+        Value::Array(_) => "an array".to_owned(),
+        _ => "a value of RESP3".to_owned(),
+    };
+    std::io::Error::other(format!("unexpected answer: {what}")).into()
+}
+
 /// Converts the reply to `command`. An error means that the command has not changed the lock.
 ///
-/// Locks expect no error as the answer to a built-in command, and the shipped ones would take it for a grant.
+/// Locks expect no error as the answer to a built-in command.
 pub(super) fn decode(command: &Command, value: Value) -> Result<Answer, ServerError> {
     Ok(match (command, value) {
         (Command::Redis(_), Value::ServerError(error)) if !is_not_executed(&error) => error_answer(&error),

@@ -13,6 +13,7 @@ use std::cell::{Cell, OnceCell};
 use std::io;
 use std::rc::Rc;
 use tokio::net::TcpStream;
+use tokio::task::JoinSet;
 
 /// Connecting has a time limit of its own, because it takes several round trips, and a command may allow only one.
 const CONNECT_TIMEOUT: Span = Span::from_secs(2);
@@ -41,7 +42,11 @@ struct State {
 pub(super) enum Pipe {
     Tcp(Rc<Pipeline>),
     /// TLS or a Unix socket, which the crate `redis` drives in a task of tokio.
-    Other(MultiplexedConnection),
+    Other {
+        connection: MultiplexedConnection,
+        /// The owner of that task, which aborts it on drop; `None` if the connection owns it.
+        _driver: Option<JoinSet<()>>,
+    },
 }
 
 impl Pipe {
@@ -49,21 +54,21 @@ impl Pipe {
     pub async fn send(&self, command: &Cmd) -> RedisResult<Value> {
         match self {
             Pipe::Tcp(pipeline) => pipeline.send(command).await,
-            Pipe::Other(connection) => Box::pin(connection.clone().send_packed_command(command)).await,
+            Pipe::Other { connection, .. } => Box::pin(connection.clone().send_packed_command(command)).await,
         }
     }
 
     /// Whether the task of the crate `redis` has ended. A `PING` then fails at its first poll. On an open
     /// connection, the crate discards the dropped `PING`.
     fn has_lost_its_task(&self) -> bool {
-        matches!(self, Pipe::Other(_)) && matches!(self.send(&cmd("PING")).now_or_never(), Some(Err(_)))
+        matches!(self, Pipe::Other { .. }) && matches!(self.send(&cmd("PING")).now_or_never(), Some(Err(_)))
     }
 }
 
 impl Connection {
     pub fn open(env: &TokioEnv, server: ConnectionInfo, role: Role) -> Connection {
         let state = Rc::new(State::default());
-        Connection { task: env.spawn(drive(env.clone(), server, role, state.clone())), state }
+        Connection { task: env.spawn_daemon(drive(env.clone(), server, role, state.clone())), state }
     }
 
     /// Waits until the connection is open. An error says why it cannot be opened.
@@ -128,15 +133,26 @@ async fn connect(server: &ConnectionInfo, role: Role) -> RedisResult<(Pipe, Opti
             race(greet(&pipe, login_commands(server.redis_settings()), role), drive).await;
         return result.map(|()| (pipe, Some(stream)));
     }
-    let config = AsyncConnectionConfig::new().set_response_timeout(None).set_connection_timeout(None);
-    let tcp = server.tcp_settings().clone().set_nodelay(true);
-    let client = redis::Client::open(server.clone().set_tcp_settings(tcp))?;
-    // The crate logs in, and has had an answer by then.
-    let pipe = Pipe::Other(client.get_multiplexed_async_connection_with_config(&config).await?);
+    let pipe = connect_multiplexed(server).await?;
     if role == Role::Primary {
         greet(&pipe, Vec::new(), role).await?;
     }
     Ok((pipe, None))
+}
+
+/// The crate `redis` logs in, and has had an answer when this returns.
+async fn connect_multiplexed(server: &ConnectionInfo) -> RedisResult<Pipe> {
+    let config = AsyncConnectionConfig::new().set_response_timeout(None).set_connection_timeout(None);
+    #[cfg(feature = "tls")]
+    if let Some(stream) = super::tls::open_with_ring(server.addr()).await? {
+        let (connection, driver) =
+            MultiplexedConnection::new_with_config(server.redis_settings(), stream, config).await?;
+        return Ok(Pipe::Other { connection, _driver: Some(JoinSet::from_iter([driver])) });
+    }
+    let tcp = server.tcp_settings().clone().set_nodelay(true);
+    let client = redis::Client::open(server.clone().set_tcp_settings(tcp))?;
+    let connection = client.get_multiplexed_async_connection_with_config(&config).await?;
+    Ok(Pipe::Other { connection, _driver: None })
 }
 
 fn login_commands(login: &RedisConnectionInfo) -> Vec<Cmd> {

@@ -4,9 +4,12 @@ mod address;
 mod commands;
 mod connection;
 mod pipeline;
+mod renewal;
 mod sentinel;
 mod server;
 mod subscription;
+#[cfg(feature = "tls")]
+mod tls;
 
 pub(crate) use address::address;
 pub use sentinel::{Sentinels, TokioFailoverKeyValue};

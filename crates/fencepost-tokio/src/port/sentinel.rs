@@ -2,7 +2,7 @@
 
 use super::connection::Role;
 use super::subscription::{Publisher, TokioSubscription};
-use super::{TokioKeyValue, address};
+use super::{TokioKeyValue, address, renewal};
 use crate::{SetupError, TokioEnv};
 use fencepost_catalogue::stores::Purpose;
 use fencepost_catalogue::stores::kv::{
@@ -10,6 +10,7 @@ use fencepost_catalogue::stores::kv::{
 };
 use fencepost_lock::Reply;
 use fencepost_model::Mono;
+use futures_util::FutureExt;
 use redis::{ConnectionAddr, ConnectionInfo, IntoConnectionInfo};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -164,7 +165,8 @@ impl KeyValue for TokioFailoverKeyValue {
         command: Command,
         deadline: Mono,
     ) -> impl Future<Output = Reply<Answer>> + 'static {
-        self.0.clone().send(purpose, command, deadline)
+        let report = renewal::reporter(&self.0.group().env, purpose, &command);
+        self.0.clone().send(purpose, command, deadline).inspect(report)
     }
 
     fn commands_sent(&self) -> Option<u64> {

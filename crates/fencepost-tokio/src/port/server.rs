@@ -1,14 +1,18 @@
 //! The port to one real server.
 
 use super::address::error_at;
-use super::commands::{ScriptHashes, decode, encode, error_text, is_from_replica, wrote_nothing};
+use super::commands::{
+    ScriptHashes, decode, encode, error_text, is_expected, is_from_replica, unexpected, wrote_nothing,
+};
 use super::connection::{Connection, Pipe, Role};
+use super::renewal;
 use super::subscription::{Publisher, TokioSubscription};
 use crate::TokioEnv;
 use fencepost_catalogue::stores::Purpose;
 use fencepost_catalogue::stores::kv::{Answer, Command, KeyValue, PubSub, RequiredCopies};
 use fencepost_lock::{Env, Reply, timeout};
 use fencepost_model::Mono;
+use futures_util::FutureExt;
 use redis::{ConnectionInfo, RedisResult, Value};
 use std::cell::{Cell, RefCell};
 use std::fmt::Display;
@@ -110,6 +114,7 @@ impl TokioKeyValue {
         let answer = loop {
             match pipe.send(&encode(command, hashes)).await? {
                 Value::ServerError(error) if error.code() == "NOSCRIPT" && hashes.is_some() => hashes = None,
+                value if !is_expected(command, &value) => return Err(unexpected(&value)),
                 value => match decode(command, value) {
                     Ok(answer) => break answer,
                     Err(error) => {
@@ -136,18 +141,21 @@ async fn are_confirmed(pipe: &Pipe, copies: RequiredCopies) -> RedisResult<bool>
     // To Redis, a time-out of zero means none.
     let millis = copies.timeout.as_millis().max(1);
     let reply = pipe.send(redis::cmd("WAIT").arg(copies.replicas).arg(millis)).await?;
-    let confirmed: usize = redis::from_redis_value(reply.extract_error()?)?;
-    Ok(confirmed >= copies.replicas)
+    match reply.extract_error()? {
+        Value::Int(confirmed) => Ok(confirmed >= copies.replicas as i64),
+        other => Err(unexpected(&other)),
+    }
 }
 
 impl KeyValue for TokioKeyValue {
     fn run(
         &self,
-        _: Purpose,
+        purpose: Purpose,
         command: Command,
         deadline: Mono,
     ) -> impl Future<Output = Reply<Answer>> + 'static {
-        self.clone().send(command, None, deadline)
+        let report = renewal::reporter(&self.0.env, purpose, &command);
+        self.clone().send(command, None, deadline).inspect(report)
     }
 
     fn commands_sent(&self) -> Option<u64> {

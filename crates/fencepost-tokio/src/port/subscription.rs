@@ -6,8 +6,8 @@ use fencepost_catalogue::stores::kv::{Answer, SubscriptionConnection, Subscripti
 use fencepost_lock::{Reply, timeout};
 use fencepost_model::Mono;
 use futures_util::StreamExt;
-use redis::RedisResult;
 use redis::aio::PubSub;
+use redis::{ConnectionInfo, RedisResult};
 use std::cell::Cell;
 use std::rc::Rc;
 
@@ -39,7 +39,7 @@ impl TokioSubscription {
         };
         let Some(server) = server else { return Reply::Refused };
         let subscribed = async {
-            let mut connection = redis::Client::open(server.address().clone())?.get_async_pubsub().await?;
+            let mut connection = Box::pin(connect(server.address())).await?;
             connection.subscribe(channel).await?;
             self.open.set(Some(connection));
             RedisResult::Ok(())
@@ -59,6 +59,14 @@ impl TokioSubscription {
         self.open.set(Some(connection));
         Reply::Done(Answer::Ok)
     }
+}
+
+async fn connect(server: &ConnectionInfo) -> RedisResult<PubSub> {
+    #[cfg(feature = "tls")]
+    if let Some(stream) = super::tls::open_with_ring(server.addr()).await? {
+        return PubSub::new(server.redis_settings(), stream).await;
+    }
+    redis::Client::open(server.clone())?.get_async_pubsub().await
 }
 
 impl SubscriptionConnection for TokioSubscription {

@@ -28,6 +28,8 @@ pub struct TokioEnv(Rc<Shared>);
 struct Shared {
     clock: Clock,
     tasks: Tasks,
+    /// A counter of the daemon tasks, each of which holds a clone.
+    daemons: Rc<()>,
     timers: Timers,
     last_error: RefCell<Option<(Mono, String)>>,
 }
@@ -50,11 +52,17 @@ impl Drop for Shutdown {
 /// Runs `main` and every task that it starts. Ends when all have ended, or [`LINGER`] after `main`.
 pub(crate) async fn run<F: Future<Output = ()> + 'static>(clock: Clock, main: impl FnOnce(TokioEnv) -> F) {
     let (tasks, timers) = (Tasks::default(), Timers::default());
-    let env = TokioEnv(Rc::new(Shared { clock, tasks, timers, last_error: RefCell::default() }));
+    let env = TokioEnv(Rc::new(Shared {
+        clock,
+        tasks,
+        daemons: Rc::default(),
+        timers,
+        last_error: RefCell::default(),
+    }));
     let _shutdown = Shutdown(env.clone());
     let (ended, end) = tokio::sync::oneshot::channel();
     let main = main(env.clone());
-    env.spawn(async move {
+    env.spawn_daemon(async move {
         main.await;
         ended.send(()).ok();
     });
@@ -83,6 +91,20 @@ pub(crate) async fn run<F: Future<Output = ()> + 'static>(clock: Clock, main: im
 impl TokioEnv {
     pub(crate) fn clock(&self) -> Clock {
         self.0.clock
+    }
+
+    /// Starts a task that does not count as pending work, such as the driver of a connection.
+    pub(crate) fn spawn_daemon(&self, task: impl Future<Output = ()> + 'static) -> TokioTask {
+        let counted = self.0.daemons.clone();
+        self.spawn(async move {
+            task.await;
+            drop(counted);
+        })
+    }
+
+    /// Whether all tasks are daemons.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.0.tasks.len() == Rc::strong_count(&self.0.daemons) - 1
     }
 
     #[cfg(test)]

@@ -268,6 +268,18 @@ async fn a_large_command_and_its_reply_arrive_whole() {
     assert_eq!(server.ask::<String>("GET whole").await, "true");
 }
 
+#[tokio::test]
+#[ignore = "needs shell, redis-server"]
+async fn the_key_of_a_counter_is_no_name_for_a_lock() {
+    let server = Redis::start().await;
+    let locks = |fencing| start(LockSetup::redis(server.url(), RedisSettings { fencing, ..patient() }));
+    server.ask::<()>("SET fence:orders 41").await;
+    let error = locks(true).acquire("fence:orders", ONCE).await.unwrap_err();
+    assert_eq!(error, AcquireError::ReservedName { counter_of: "orders".into() });
+    assert_eq!(locks(true).acquire("orders", ONCE).await.unwrap().token(), Some(42));
+    drop(locks(false).acquire("fence:garden", ONCE).await.unwrap());
+}
+
 #[test]
 fn unusable_addresses_and_settings_are_refused() {
     let error = |url: &str, settings| LockSetup::redis(url, settings).unwrap_err().to_string();
