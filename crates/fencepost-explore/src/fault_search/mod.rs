@@ -30,7 +30,7 @@ use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Gate, Span, Verdict};
 use fencepost_sweep::{Harm, StopFlag, each_in_parallel};
 use plans::Plans;
-use rounds::{AROUND_DISTURBED, AROUND_OUTAGE, AROUND_PROMOTION, Round, TOWARDS_DAMAGE};
+use rounds::{Goal, Round};
 use std::collections::{BTreeMap, BTreeSet};
 use trial::Trial;
 
@@ -146,18 +146,17 @@ impl<'a> FaultSearch<'a> {
     pub(crate) fn as_written(&mut self) -> Result<Vec<Hit>, String> {
         self.first_hit(Sizes::Written, None, &|_| false)?;
         if let Some((_, lead)) = self.longest_outage.clone().filter(|_| self.findings.breaks.is_empty()) {
-            let effort = if self.plans.target.has_replicas() { AROUND_PROMOTION } else { AROUND_OUTAGE };
-            self.play(&self.plans.around(&[&lead], effort), Sizes::Written, None, &|_| true)?;
+            self.play(&self.plans.around(&[&lead], Goal::LongerOutage), Sizes::Written, None, &|_| true)?;
         }
         if self.findings.breaks.is_empty() {
-            let round = self.plans.around(&Vec::from_iter(&self.disturbed), AROUND_DISTURBED).shortened();
+            let round = self.plans.around(&Vec::from_iter(&self.disturbed), Goal::AnyFailure).shortened();
             self.play(&round, Sizes::Written, None, &|_| true)?;
         }
         let hits = self.hits(Sizes::Written);
         let leads: Vec<&Attempt> =
             hits.iter().filter(|hit| self.is_near_damage(hit)).map(|hit| &hit.attempt).collect();
         if !hits.iter().any(|hit| hit.broken.contains_key(NO_LOST_UPDATE)) {
-            let round = self.plans.around(&leads, TOWARDS_DAMAGE);
+            let round = self.plans.around(&leads, Goal::Damage);
             self.play(&round, Sizes::Written, None, &|property| property == NO_LOST_UPDATE)?;
         }
         Ok(self.hits(Sizes::Written))

@@ -4,7 +4,7 @@ use super::aim::Aim;
 use super::attempt::{Attempt, Cast, Shot, Sizes, Speed};
 use super::every_step::{EveryStep, PlaceSample};
 use super::faults::{Faults, RangedFault, origin, resize, sizes_in};
-use super::rounds::{self, AROUND_EDGE, AROUND_LUCK, EDGE_OF_PROMOTION, Effort, Round};
+use super::rounds::{self, Goal, Round};
 use super::trial::{self, Trial};
 use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};
@@ -129,8 +129,7 @@ impl<'a> Plans<'a> {
             {
                 all.push(rounds::smaller(aim, lead, sizes));
             }
-            let lucky = if self.target.has_replicas() { EDGE_OF_PROMOTION } else { AROUND_LUCK };
-            all.push(self.around(&[lead], if self.needs_luck { lucky } else { AROUND_EDGE }));
+            all.push(self.around(&[lead], if self.needs_luck { Goal::LuckyEdge } else { Goal::Edge }));
         }
         all.extend_from_slice(&self.opening);
         all.push(Round::all((0..self.steps.len()).map(Attempt::Step).collect()));
@@ -146,8 +145,8 @@ impl<'a> Plans<'a> {
         all
     }
 
-    pub fn around(&self, leads: &[&Attempt], effort: Effort) -> Round {
-        let around = |aim| rounds::around(aim, &self.target, leads, effort);
+    pub fn around(&self, leads: &[&Attempt], goal: Goal) -> Round {
+        let around = |aim| rounds::around(aim, &self.target, leads, goal);
         self.aim.as_ref().map_or(Round::all(Vec::new()), around)
     }
 

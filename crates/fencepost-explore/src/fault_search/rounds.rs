@@ -7,21 +7,60 @@ use super::moments::exchange;
 use crate::search::SearchTarget;
 use fencepost_model::{FaultEnd, Target};
 
-/// The least and the most attempts of a round, and the steps of the simulator after which it ends between the two. A short
-/// lease gets more attempts, because they are cheap, and because the luck of a few messages then decides its margin.
-pub(super) type Effort = (usize, usize, u64);
+/// The size of a drawn round. A short lease gets more attempts, because they are cheap, and because the luck of a few
+/// messages then decides its margin.
+#[derive(Clone, Copy, Default)]
+struct Effort {
+    least: usize,
+    most: usize,
+    /// The steps of the simulator after which the round ends, between the least and the most attempts.
+    steps: u64,
+}
 
-const DUELS: Effort = (32, 128, 50_000);
-const LATE_STARTS: Effort = (32, 128, 200_000);
-const CROWDS: Effort = (4, 32, 25_000);
-pub(super) const AROUND_EDGE: Effort = (12, 96, 20_000);
-pub(super) const AROUND_LUCK: Effort = (24, 160, 100_000);
-pub(super) const AROUND_OUTAGE: Effort = (8, 192, 500_000);
-/// The election of a replica goes wrong in about one of 300 runs, and takes a different time in each.
-pub(super) const AROUND_PROMOTION: Effort = (8, 1_024, 7_000_000);
-pub(super) const EDGE_OF_PROMOTION: Effort = (24, 256, 250_000);
-pub(super) const AROUND_DISTURBED: Effort = (0, 256, 150_000);
-pub(super) const TOWARDS_DAMAGE: Effort = (96, 512, 500_000);
+/// The reason for varying attempts.
+#[derive(Clone, Copy)]
+pub(super) enum Goal {
+    /// A failure at a size that the lead only just passes.
+    Edge,
+    /// The same for a lead that passes with other seeds.
+    LuckyEdge,
+    LongerOutage,
+    AnyFailure,
+    Damage,
+}
+
+/// The way in which attempts differ from their lead.
+#[derive(Clone, Copy)]
+enum Variation {
+    /// One or two parts differ.
+    Near,
+    /// Mostly the seed differs, because a near miss may lack only luck, such as a split vote.
+    Luck,
+    /// Half of them also get more clients, other work, or a fault that ends at another moment.
+    Wide,
+}
+
+impl Goal {
+    /// Locks with replicas get more seeds, because a promotion goes wrong in about one of 300 runs.
+    fn method(self, has_replicas: bool) -> (Variation, Effort) {
+        let (variation, least, most, steps) = match self {
+            Goal::Edge => (Variation::Near, 12, 96, 20_000),
+            Goal::LuckyEdge if has_replicas => (Variation::Luck, 24, 256, 250_000),
+            Goal::LuckyEdge => (Variation::Wide, 24, 160, 100_000),
+            Goal::LongerOutage if has_replicas => (Variation::Luck, 8, 1_024, ROUND_STEPS),
+            Goal::LongerOutage => (Variation::Luck, 8, 192, 500_000),
+            Goal::AnyFailure => (Variation::Luck, 0, 256, 150_000),
+            Goal::Damage => (Variation::Wide, 96, 512, 500_000),
+        };
+        (variation, Effort { least, most, steps })
+    }
+}
+
+const DUELS: Effort = Effort { least: 32, most: 128, steps: 50_000 };
+const LATE_STARTS: Effort = Effort { steps: 200_000, ..DUELS };
+const CROWDS: Effort = Effort { least: 4, most: 32, steps: 25_000 };
+/// The most steps that luck can give a round.
+const ROUND_STEPS: u64 = 7_000_000;
 /// The steps after which a quarter of the least attempts is enough. Runs are that long only if the lease dwarfs all luck.
 const MOST_STEPS: u64 = 200_000;
 /// The cost of setting up a run, in steps.
@@ -47,7 +86,7 @@ impl Round {
     fn drawn(
         aim: &Aim,
         target: &SearchTarget<'_>,
-        (least, most, steps): Effort,
+        Effort { least, most, steps }: Effort,
         shot: impl FnMut(usize) -> Shot,
     ) -> Round {
         let luck = luck(aim, target);
@@ -55,8 +94,8 @@ impl Round {
         Round {
             attempts: (0..count).map(shot).map(Attempt::Aimed).collect(),
             least,
-            floor: least.min(CROWDS.0).max(least / 4),
-            steps: (steps * luck).min(AROUND_PROMOTION.2),
+            floor: least.min(CROWDS.least).max(least / 4),
+            steps: (steps * luck).min(ROUND_STEPS),
             spare: steps,
         }
     }
@@ -105,8 +144,9 @@ pub(super) fn opening(aim: &Aim, target: &SearchTarget<'_>) -> Vec<Round> {
             && fault.harsh.what.facts().ends != FaultEnd::AtOnce
     });
     let is_tight = delays_answers && aim.stage.written.workload.hold.max().saturating_mul(4) > target.lease();
-    let late =
-        Round::drawn(aim, target, if is_tight { LATE_STARTS } else { (0, 0, 0) }, |_| dice.late_start());
+    let late = Round::drawn(aim, target, if is_tight { LATE_STARTS } else { Effort::default() }, |_| {
+        dice.late_start()
+    });
     let lacks_target = aim.faults.written.is_empty()
         && aim.faults.groups.is_empty()
         && !target.scenario.fault_kinds().is_empty();
@@ -118,7 +158,8 @@ pub(super) fn opening(aim: &Aim, target: &SearchTarget<'_>) -> Vec<Round> {
 }
 
 /// Variations of attempts that have failed.
-pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], effort: Effort) -> Round {
+pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], goal: Goal) -> Round {
+    let (variation, effort) = goal.method(target.has_replicas());
     let shots =
         leads.iter().filter_map(|lead| if let Attempt::Aimed(shot) = lead { Some(shot) } else { None });
     let shots: Vec<&Shot> = shots.collect();
@@ -127,14 +168,10 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], e
     Round::drawn(aim, target, effort, |nth| {
         let lead = dice.one(&shots);
         let shot = dice.varied(lead);
-        // A rare failure may need a third client, unequal work, or a fault that ends at the right moment.
         let size = Size::Share(dice.below(SHARES));
-        match nth % 8 {
-            _ if effort == AROUND_EDGE => shot,
-            // A near miss may lack only luck, such as a split vote.
-            0..6 if [AROUND_OUTAGE, AROUND_PROMOTION, EDGE_OF_PROMOTION, AROUND_DISTURBED]
-                .contains(&effort) =>
-            {
+        match (variation, nth % 8) {
+            (Variation::Near, _) => shot,
+            (Variation::Luck, 0..6) => {
                 let (work, speed) = (
                     dice.one(&[lead.work, Work::Shortest]),
                     dice.one(&[lead.speed, Speed::Drawn, Speed::Drawn]),
@@ -142,10 +179,10 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], e
                 let cast = if nth % 8 == 0 { lead.cast } else { Cast::Duel };
                 Shot { cast, seed: dice.seed(), size: Size::Harshest, work, speed, ..lead.clone() }
             }
-            1 | 5 => Shot { size, tenure: 2, ..shot },
-            3 => Shot { cast: Cast::Crowd, size: dice.one(&[Size::Mildest, shot.size]), ..shot },
-            6 => Shot { work: Work::Drawn, tenure: 3, ..shot },
-            7 => Shot { cast: Cast::Crowd, size, ..shot },
+            (_, 1 | 5) => Shot { size, tenure: 2, ..shot },
+            (_, 3) => Shot { cast: Cast::Crowd, size: dice.one(&[Size::Mildest, shot.size]), ..shot },
+            (_, 6) => Shot { work: Work::Drawn, tenure: 3, ..shot },
+            (_, 7) => Shot { cast: Cast::Crowd, size, ..shot },
             _ => shot,
         }
     })
