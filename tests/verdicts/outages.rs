@@ -145,3 +145,12 @@ fn a_quorum_holds_while_one_disk_is_stuck_and_when_it_catches_up() {
     let judgement = run_plan(&plan("quorum", "ttl = '2s'", rest)).judgement;
     assert!(judgement.properties.iter().all(|it| !it.verdict.is_violated()), "{judgement:?}");
 }
+
+#[test]
+fn a_partition_from_an_awaited_replica_lasts_until_the_next_retransmission() {
+    let rest = "[[fault]]\nat = '1s'\npartition = { who = 'store', from = 'replica', hold = '14s' }";
+    let judgement = run_plan(&plan("redis-failover", "ttl = '2s', replicas = 1, wait = 1", rest)).judgement;
+    assert!(seconds(&judgement) > 20);
+    assert_eq!(standing(&judgement, "available"), None);
+    assert!(standing(&judgement, "keeps-serving").is_some(), "the outage is still reported");
+}

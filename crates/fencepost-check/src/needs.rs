@@ -30,6 +30,8 @@ pub struct Needs {
     /// The time for what that time-out covers, on a new connection, if its messages and syncs take their median times.
     /// Rare slow messages do not count, because a retry gets past them.
     pub(crate) request_time: Span,
+    /// The first retransmission time-out of the streams to the replicas; `None` if a grant waits for no such stream.
+    pub(crate) replication_retry: Option<Span>,
 }
 
 impl Needs {
@@ -67,6 +69,7 @@ impl Needs {
             request_timeout: REQUEST_TIMEOUTS.iter().find_map(setting),
             shortest_timeout: tightest,
             request_time: tightest.map_or(request, |(name, _)| needed(name)),
+            replication_retry: (awaited_replicas(plan) > 0).then_some(plan.network.retransmit),
         }
     }
 
@@ -121,10 +124,15 @@ fn servers(descriptor: &Descriptor, plan: &Plan) -> Vec<(Vec<ProcessId>, usize)>
         _ if data.len() == 2 && with_role("replica").len() == 1 => (data, 1),
         _ => majority(data),
     };
-    if let Some(SettingValue::Number(replicas)) = plan.variant.settings.get("wait") {
-        main.1 = main.1.max(1 + *replicas as usize);
-    }
+    main.1 = main.1.max(1 + awaited_replicas(plan));
     let others = descriptor.roles.iter().skip(1).filter(|(role, _)| *role != "replica");
     let all = [main].into_iter().chain(others.map(|(role, _)| majority(with_role(role))));
     all.filter(|(group, _)| !group.is_empty()).collect()
+}
+
+fn awaited_replicas(plan: &Plan) -> usize {
+    match plan.variant.settings.get("wait") {
+        Some(SettingValue::Number(replicas)) => *replicas as usize,
+        _ => 0,
+    }
 }

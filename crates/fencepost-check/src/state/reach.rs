@@ -29,6 +29,8 @@ pub(crate) struct Reach {
     pub steady_since: Instant,
     /// The time by which every message and sync that an ended fault has slowed down is done.
     pub drained: Instant,
+    /// The period in which partitions last held up replication. Its end is `NEVER` while one is in force.
+    replication_stalled: Option<(Instant, Instant)>,
     /// The time by which each wall clock has made up for all its steps back.
     caught_up: BTreeMap<MachineId, Instant>,
     /// The server that was elected last.
@@ -68,8 +70,28 @@ impl Reach {
             }
             _ => return,
         }
+        self.follow_replication(at, needs);
         self.steady_since = self.steady_since.max(settles).max(self.drained);
         self.update(roster, needs);
+    }
+
+    /// Extends a partition between a primary and its replicas up to the next retransmission. The intervals double, so
+    /// that can take as long again. A client would open a new connection meanwhile, but replication keeps its stream.
+    fn follow_replication(&mut self, at: Instant, needs: &Needs) {
+        let Some((retry, (servers, _))) = needs.replication_retry.zip(needs.servers.first()) else { return };
+        let is_cut = self.impairments.iter().any(|(_, it, _)| {
+            it.impairment != Impairment::Slow
+                && servers
+                    .iter()
+                    .any(|one| servers.iter().any(|other| one != other && it.faces(*one, *other)))
+        });
+        let stalled = self.replication_stalled.filter(|(_, until)| *until > at);
+        if is_cut {
+            self.replication_stalled = Some((stalled.map_or(at, |(since, _)| since), Instant::NEVER));
+        } else if let Some((since, Instant::NEVER)) = stalled {
+            let until = at + at.since(since) + retry;
+            (self.replication_stalled, self.drained) = (Some((since, until)), self.drained.max(until));
+        }
     }
 
     /// The time until which slow messages, slow syncs and clocks that were set back have an effect.
