@@ -154,3 +154,14 @@ fn a_partition_from_an_awaited_replica_lasts_until_the_next_retransmission() {
     assert_eq!(standing(&judgement, "available"), None);
     assert!(standing(&judgement, "keeps-serving").is_some(), "the outage is still reported");
 }
+
+#[test]
+fn a_waiter_that_gives_up_stays_with_the_healthy_leader() {
+    // One of these servers is the next after the leader.
+    for server in ["raft-1", "raft-2", "raft-3"] {
+        let rest = format!("workload = {{ hold = '1200ms', patience = '1s' }}\n{}", silent(server));
+        let text = file("raft", "ttl = '5s'", &rest).replace("count = 2", "count = 3");
+        let judgement = run_plan(&parse_scenario("test", &text).plan("it", 0)).judgement;
+        assert!(seconds(&judgement) <= 2, "{server}: {}", judgement.longest_outage);
+    }
+}

@@ -192,12 +192,15 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         until: Mono,
         was_sent: &mut bool,
     ) -> Reply<LogAnswerOf<M>> {
+        let waits_for_turn = matches!((purpose, ask), (Purpose::Acquire, LogRequest::Watch(_)));
         let mut hops = 0;
         while self.env.mono() < until {
             let member = self.state.member.get();
             let deadline = until.min(self.env.mono() + self.timeout);
             let hint = match self.members.ask(member, purpose, ask.clone(), deadline).await {
                 Reply::Done(LogAnswer::NotLeader { hint }) => hint,
+                // A healthy leader is silent during a watch, so the end of the caller's patience is no reason to leave it.
+                Reply::Unknown if waits_for_turn && self.env.mono() >= until => return Reply::Unknown,
                 Reply::Done(LogAnswer::Deposed) | Reply::Unknown => {
                     *was_sent = true;
                     None
