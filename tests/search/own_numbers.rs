@@ -54,13 +54,16 @@ fn a_named_client_dies_between_charge_and_write_under_any_file_name() {
 fn without_a_rival_nothing_is_called_safe() {
     let alone = project(&format!("clients.count = 1\n{}", pause("3s", "1s", "9s")));
     alone.run("margin s.toml --axis pause.hold --steps 1").expect(2, &["no rival waited"]);
-    let at_turn = |nth| {
+    let at_turn = |nth, flags: &str| {
         let text = pause("3s", "1s", "100ms")
             .replace("at = '1s'", &format!("on = {{ event = 'acquired', nth = {nth} }}"));
-        project(&format!("clients.count = 2\nworkload.per-owner = 1\n{text}")).run("run s.toml --grid")
+        project(&format!("clients.count = 2\nworkload.per-owner = 1\n{text}"))
+            .run(&format!("run s.toml {flags}"))
     };
-    at_turn(1).expect(0, &["held"]);
-    at_turn(2).expect(2, &["never struck while a"]);
+    for flags in ["--grid", "--grid --ask"] {
+        at_turn(1, flags).expect(0, &["held"]);
+        at_turn(2, flags).expect(2, &["never struck while a"]);
+    }
 }
 
 #[test]

@@ -247,11 +247,12 @@ impl StoredRow {
             && !self.head.expect.unasked.contains(&found.property)
     }
 
-    /// The reason why the search does not vouch for what the file requires. `None` if it does, if nothing is required,
+    /// The reason why the search does not vouch for its result. `None` if it does, if nothing is required or asked,
     /// or if the lock has no target for the faults.
     pub fn unclear_in_search(&self) -> Option<&str> {
         let has_no_target = self.lacks_faults() && self.faults.iter().all(|fault| fault.not_fired == 0);
-        let matters = !self.head.expect.required_in_search.is_empty() && !has_no_target;
+        let expect = &self.head.expect;
+        let matters = (expect.ask || !expect.required_in_search.is_empty()) && !has_no_target;
         self.search.as_ref()?.unclear.as_deref().filter(|_| matters)
     }
 
