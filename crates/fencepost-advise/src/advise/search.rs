@@ -30,17 +30,15 @@ impl HazardSearch<'_> {
         if let Some(found) = first_of(broken_in(&self.target, &calm, &self.target.run(&calm, false)?), harm) {
             return Ok((MeasuredTolerance::Nothing, Some(found)));
         }
-        let (wanted, mut safe) = (&|property: &str| harm.contains(&property), 0);
-        for amount in amounts {
-            if let Some(hit) = self.faults.at(*amount, wanted)? {
-                let edge = Edge { safe, breaks: *amount, hit };
-                let Edge { safe, breaks, hit } =
-                    self.faults.narrow(edge, wanted, |low, high| between(low, high, resolution))?;
-                return Ok((MeasuredTolerance::UpTo { safe, breaks }, first_of(hit.broken, harm)));
-            }
-            safe = *amount;
-        }
-        Ok((MeasuredTolerance::Everything { tried: safe }, None))
+        let wanted = &|property: &str| harm.contains(&property);
+        let Some((safe, breaks, hit)) = first_harmful(amounts, |amount| self.faults.at(amount, wanted))?
+        else {
+            return Ok((MeasuredTolerance::Everything { tried: amounts.last().copied().unwrap_or(0) }, None));
+        };
+        let Edge { safe, breaks, hit } =
+            self.faults
+                .narrow(Edge { safe, breaks, hit }, wanted, |low, high| between(low, high, resolution))?;
+        Ok((MeasuredTolerance::UpTo { safe, breaks }, first_of(hit.broken, harm)))
     }
 
     /// Whether all these amounts are harmless at every injection point. `None` if there is nowhere to inject
@@ -66,4 +64,30 @@ impl HazardSearch<'_> {
 
 fn first_of(mut broken: Broken, harm: &[&'static str]) -> Option<Harm> {
     harm.iter().find_map(|property| Some((*property, broken.remove(property)?)))
+}
+
+/// Returns the amount before the first harmful one (or zero), the harmful one, and its harm.
+fn first_harmful<H>(
+    amounts: &[u64],
+    mut harm_at: impl FnMut(u64) -> Result<Option<H>, String>,
+) -> Result<Option<(u64, u64, H)>, String> {
+    for (safe, amount) in [0].iter().chain(amounts).zip(amounts) {
+        if let Some(harm) = harm_at(*amount)? {
+            return Ok(Some((*safe, *amount, harm)));
+        }
+    }
+    Ok(None)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::first_harmful;
+
+    #[test]
+    fn the_lowest_of_several_thresholds_is_reported() {
+        let harm_at = |amount| Ok(((13..20).contains(&amount) || amount >= 40).then_some(()));
+        assert_eq!(first_harmful(&[5, 15, 30, 60], harm_at), Ok(Some((5, 15, ()))));
+        assert_eq!(first_harmful(&[15, 30, 60], harm_at), Ok(Some((0, 15, ()))));
+        assert_eq!(first_harmful(&[5, 30], harm_at), Ok(None));
+    }
 }
