@@ -12,7 +12,7 @@ mod setting;
 
 use crate::support::env_number;
 use answer::{Answer, Flaw};
-use fencepost_sweep::{each_in_parallel, threads};
+use fencepost_sweep::{Harm, each_in_parallel, threads};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 use setting::{Setting, settings};
@@ -70,6 +70,17 @@ fn the_grid_is_right_for_a_sample_of_drawn_settings() {
 fn the_grid_agrees_with_arithmetic_where_the_lease_outlasts_the_patience() {
     let is_wanted = |it: &Setting| arithmetic::has_margin(it) && it.lease > it.patience && it.lease <= 60.0;
     audit(1, 400, is_wanted, &[arithmetic::check]);
+}
+
+/// Each of these failures is so rare that plain runs take long to show it.
+#[test]
+fn the_search_finds_failures_that_need_exact_times() {
+    let answer = |setting: Setting| Answer::of("drawn", &setting.text());
+    assert_eq!(answer(drawn(2, 762)).worst, Some(Harm::Data), "the work ends just before a renewal");
+    assert!(answer(drawn(2, 778)).safe_up_to() < Some(0.06), "a shorter partition begins later");
+    assert!(answer(drawn(2, 927)).worst.is_some(), "splits follow each other at their shortest gap");
+    let wide = Setting { size: (0.017_705, 6.019_863), ..drawn(2, 976) };
+    assert!(answer(wide).worst.is_some(), "only a split that is shorter than the lease does harm");
 }
 
 #[test]

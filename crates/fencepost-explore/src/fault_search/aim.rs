@@ -6,7 +6,8 @@ use super::moments::{Moments, first_grant};
 use super::stage::{Stage, keep_owners};
 use crate::search::{SearchFindings, SearchTarget, names_any_client};
 use fencepost_model::{
-    Distribution, Fault, FaultKind, Instant, Placement, Plan, PlannedFault, SettingValue, Span, UseCase,
+    Distribution, Fault, FaultKind, Instant, Placement, Plan, PlannedFault, SettingValue, Span, Trigger,
+    UseCase,
 };
 use fencepost_scenario::{ClaimLimits, Scenario};
 use std::sync::Arc;
@@ -101,7 +102,7 @@ impl Aim {
             let (earlier, on_target) =
                 (same().count(), same().filter(|it| it.what.target() == fault.what.target()).count());
             let fits = |written: &WrittenFault| {
-                let is_apart = matches!(moment, Moment::Tenure(_))
+                let is_apart = matches!(moment, Moment::Tenure(_) | Moment::AfterGrant(_))
                     || written.gap.saturating_mul(on_target as u64) <= target.lease();
                 earlier < written.most && is_apart
             };
@@ -109,7 +110,7 @@ impl Aim {
                 fault.name = format!("{}.{}", origin(&fault), earlier + 1);
                 fault.place = match fault.what {
                     Fault::Message { .. } => Placement::WithMessage,
-                    _ => self.moments.place(*moment, shot.tenure, &plan, duration(&fault.what)),
+                    _ => self.place(&fault.what, *moment, shot, &plan, varied),
                 };
                 plan.faults.push(fault);
             }
@@ -127,6 +128,26 @@ impl Aim {
         }
         self.within.iter().for_each(|limits| limits.apply_to(&mut plan));
         plan
+    }
+
+    fn place(
+        &self,
+        fault: &Fault,
+        moment: Moment,
+        shot: &Shot,
+        plan: &Plan,
+        varied: Option<FaultKind>,
+    ) -> Placement {
+        let (lasts, mut larger) = (duration(fault), fault.clone());
+        if varied.is_none_or(|kind| kind == fault.kind()) {
+            resize(&mut larger, shot.ends_as);
+        }
+        let later = duration(&larger).saturating_sub(lasts);
+        let mut place = self.moments.place(moment, shot.tenure, plan, lasts + later);
+        if let Placement::At(after) | Placement::On(Trigger { after, .. }) = &mut place {
+            *after += later;
+        }
+        place
     }
 
     /// The drawn plan of an attempt, at its corner. Of several seeds, it has the one whose clocks are most wrong.

@@ -23,6 +23,8 @@ pub(super) struct Shot {
     /// The tenure that the moments belong to, from 1.
     pub tenure: u32,
     pub size: Size,
+    /// A smaller fault than this begins later, so that it ends when one of this size would. Zero to keep the beginning.
+    pub ends_as: u64,
     pub work: Work,
     pub speed: Speed,
     /// Whether clients rest as little as they can, so that they ask at once and split the votes of servers.
@@ -49,6 +51,7 @@ pub(super) enum Moment {
     Step(usize),
     /// The beginning of the tenure with this number.
     Tenure(u32),
+    AfterGrant(Span),
     /// Just before the slowest write would arrive.
     WriteArrives,
     /// After this share of the work.
@@ -59,8 +62,8 @@ pub(super) enum Moment {
     AcrossRenewal(u64),
     /// The fault begins so that it ends this long after the work.
     Outlasting(Span),
-    /// This many messages after the first release, while the lock passes to a client that has waited.
-    InHandOver(u64),
+    /// After the release with this number and this many messages, while the lock passes to a client that has waited.
+    InHandOver(u32, u64),
     /// This share of a few round trips after the event with this index in [`EXCHANGES`].
     InExchange(usize, u64),
 }
@@ -114,7 +117,16 @@ impl Shot {
     /// A duel of racing clients in the first tenure, with the harshest faults and the longest work.
     pub fn duel(strikes: Vec<(usize, Moment)>, speed: Speed, seed: u64) -> Shot {
         let (cast, size, work) = (Cast::Duel, Size::Harshest, Work::Longest);
-        Shot { cast, strikes, tenure: 1, size, work, speed, races: true, seed }
+        Shot { cast, strikes, tenure: 1, size, ends_as: 0, work, speed, races: true, seed }
+    }
+
+    /// The same attempt with all its faults beginning at this moment.
+    pub fn at(&self, moment: Moment) -> Shot {
+        self.with_strikes(self.strikes.iter().map(|(fault, _)| (*fault, moment)).collect())
+    }
+
+    pub fn with_strikes(&self, strikes: Vec<(usize, Moment)>) -> Shot {
+        Shot { strikes, ends_as: 0, ..self.clone() }
     }
 }
 
@@ -123,7 +135,7 @@ impl Moment {
     pub fn tenures(self) -> u32 {
         match self {
             Moment::Tenure(number) => number,
-            Moment::InHandOver(_) => 2,
+            Moment::InHandOver(release, _) => release + 1,
             _ => 1,
         }
     }

@@ -1,7 +1,8 @@
 //! Draws the parts of aimed attempts, with most weight on the harsh corners and the decisive steps.
 
 use super::aim::{Aim, retransmissions};
-use super::attempt::{Cast, EXCHANGES, Moment, SHARES, Shot, Size, Speed, Work};
+use super::attempt::{Cast, EXCHANGES, Moment, SHARES, Shot, Size, Speed, Work, share_of};
+use super::faults::origin;
 use super::moments::{BEFORE_WORK, GRANT, MESSAGES, WRITE};
 use fencepost_model::{Cause, DrawKey, DrawPurpose, FaultImpact, Origin, Span, Target};
 
@@ -114,6 +115,19 @@ impl<'a> Dice<'a> {
         all.into_iter().map(shot).collect()
     }
 
+    /// Each repeated fault at the short end of its interval, if it then returns before a silent holder has lost the lock.
+    /// Both clients of the duel take a turn as that holder, because a partition may put them on different sides.
+    pub fn at_shortest_gap(&self) -> Vec<Shot> {
+        let Aim { faults, stage, .. } = self.aim;
+        let series = faults.groups.iter().filter_map(|group| {
+            let gap = faults.written.get(origin(&faults.movable[group[0]].harsh))?.gap;
+            let moments = (0..SERIES).map(|nth| Moment::AfterGrant(gap.saturating_mul(nth.into())));
+            (gap < stage.takeover)
+                .then(|| Shot::duel(group.iter().copied().cycle().zip(moments).collect(), Speed::Drawn, 0))
+        });
+        series.flat_map(|shot| [1, 2].map(|tenure| Shot { tenure, ..shot.clone() })).collect()
+    }
+
     /// Runs without movable faults in which the rival's patience ends during the hand-over, if the work can outlast it.
     pub fn giving_up(&mut self) -> Vec<Shot> {
         let stage = &self.aim.stage;
@@ -132,6 +146,7 @@ impl<'a> Dice<'a> {
             strikes: self.strikes(),
             tenure: self.one(&[1, 1, 1, 2]),
             size: self.size(),
+            ends_as: 0,
             work: self.work(),
             speed: self.speed(),
             races: self.one(&[true, cast == Cast::Duel, false]),
@@ -147,11 +162,8 @@ impl<'a> Dice<'a> {
                 0 | 1 => shot.size = self.size(),
                 2 | 3 => shot.work = self.work(),
                 4 | 5 => shot.speed = self.speed(),
-                6 | 7 => {
-                    let moment = self.moment();
-                    shot.strikes.iter_mut().for_each(|strike| strike.1 = moment);
-                }
-                8 => shot.strikes = self.strikes(),
+                6 | 7 => shot = shot.at(self.moment()),
+                8 => shot = shot.with_strikes(self.strikes()),
                 9 => (shot.tenure, shot.races) = (self.one(&[1, 2]), self.one(&[true, false])),
                 10 => shot.cast = self.one(&[Cast::Duel, Cast::Crowd]),
                 _ => {}
@@ -181,17 +193,33 @@ impl<'a> Dice<'a> {
         }
     }
 
-    /// The harshest fault in the longest work, at a moment at which the lease runs but the work has not begun.
-    pub fn late_start(&mut self) -> Shot {
-        let (mut shot, moment) = (self.shot(Cast::Duel), self.before_holding());
-        shot.strikes.iter_mut().for_each(|strike| strike.1 = moment);
-        Shot { size: self.one(&[Size::Harshest, shot.size]), work: Work::Longest, tenure: 1, ..shot }
+    /// A fault before the longest work, while the lease already runs. The worst one leaves less of the lease than the work
+    /// needs, but not nothing: a client refuses a grant that has run out. So its size follows from the lease, not the range.
+    ///
+    /// Two of three attempts belong to a sweep over each message of two hand-overs. It keeps one seed and one speed, so
+    /// that it leaves out no message, and strikes two different clients. The others are drawn.
+    pub fn late_start(&mut self, nth: u64, lease: Span) -> Shot {
+        let Aim { stage, moments, .. } = self.aim;
+        let needed = stage.written.workload.hold.max().min(moments.first_renewal.unwrap_or(lease));
+        let leaving = |share| Size::Near(lease.saturating_sub(Span(share_of(needed.0, share))));
+        let shot = self.shot(Cast::Duel).at(self.before_holding());
+        let (release, message) = ((nth % 3) as u32, nth / 3);
+        if release > 0 && message < MESSAGES {
+            // The stride spreads the attempts of a round that ends early.
+            let moment = Moment::InHandOver(release, message * 7 % MESSAGES);
+            return Shot {
+                size: leaving(SHARES / 2),
+                ..Shot::duel(shot.strikes, Speed::Fastest, 0).at(moment)
+            };
+        }
+        let sizes = [leaving(self.below(SHARES)), shot.size];
+        Shot { size: self.one(&sizes), work: Work::Longest, tenure: 1, ..shot }
     }
 
     fn before_holding(&mut self) -> Moment {
         match self.below(3) {
             0 => self.aim.moments.answer(),
-            _ => Moment::InHandOver(self.below(MESSAGES)),
+            _ => Moment::InHandOver(1, self.below(MESSAGES)),
         }
     }
 

@@ -153,8 +153,9 @@ impl<'a> FaultSearch<'a> {
             self.play(&round, Sizes::Written, None, &|_| true)?;
         }
         let hits = self.hits(Sizes::Written);
-        let leads: Vec<&Attempt> =
-            hits.iter().filter(|hit| self.is_near_damage(hit)).map(|hit| &hit.attempt).collect();
+        // The more properties an attempt breaks, the nearer it is to damage, and the more often it is varied.
+        let near = hits.iter().filter(|hit| self.is_near_damage(hit));
+        let leads = Vec::from_iter(near.flat_map(|hit| hit.broken.keys().map(|_| &hit.attempt)));
         if !hits.iter().any(|hit| hit.broken.contains_key(NO_LOST_UPDATE)) {
             let round = self.plans.around(&leads, Goal::Damage);
             self.play(&round, Sizes::Written, None, &|property| property == NO_LOST_UPDATE)?;
@@ -210,6 +211,24 @@ impl<'a> FaultSearch<'a> {
         self.results.get(attempt)?.iter().find(|(known, ..)| *known == sizes)
     }
 
+    /// A result that makes an attempt needless: its own, or one in which it held the same faults or slightly harsher ones.
+    fn known(
+        &self,
+        attempt: &Attempt,
+        sizes: Sizes,
+        breaks: Option<u64>,
+        wanted: Wanted<'_>,
+    ) -> Option<&(Sizes, u64, Broken)> {
+        let covers = |(known, _, broken): &&(Sizes, u64, Broken)| {
+            matches!(attempt, Attempt::Aimed(_))
+                && !broken.keys().any(|property| wanted(property))
+                && !self.unjudged.iter().any(|(at, _)| *at == known.harshest())
+                && (breaks.is_some_and(|breaks| known.is_just_beyond(sizes, breaks))
+                    || self.plans.is_same_at(attempt, *known, sizes))
+        };
+        self.result(attempt, sizes).or_else(|| self.results.get(attempt)?.iter().find(covers))
+    }
+
     /// `breaks` is the size next to these at which the lead fails, if an edge is being confirmed.
     fn first_hit(
         &mut self,
@@ -218,7 +237,7 @@ impl<'a> FaultSearch<'a> {
         wanted: Wanted<'_>,
     ) -> Result<Option<Hit>, String> {
         self.plans.prepare(sizes, &mut self.findings)?;
-        for round in self.plans.rounds(sizes, self.lead.as_ref(), breaks.is_some()) {
+        for round in self.plans.rounds(sizes, self.lead.as_ref(), breaks) {
             let is_settled = sizes == Sizes::Written
                 && self.findings.breaks.iter().any(|it| it.property == NO_LOST_UPDATE);
             let round = if self.disturbed.is_empty() || is_settled { round.shortened() } else { round };
@@ -238,27 +257,19 @@ impl<'a> FaultSearch<'a> {
         wanted: Wanted<'_>,
     ) -> Result<Option<Hit>, String> {
         self.plans.prepare(sizes, &mut self.findings)?;
-        let is_wanted = |broken: &Broken| broken.keys().any(|property| wanted(property));
         let (mut made, mut steps) = (0, 0);
         for batch in round.attempts.chunks(self.threads.map_or(1, |_| BATCH.min(round.least.max(1)))) {
             if self.stop.is_raised() || self.findings.has_fatal_run() || round.is_over(made, steps) {
                 break;
             }
-            // An aimed attempt that held a slightly harsher fault is not made again.
-            let known = |search: &Self, attempt: &Attempt| {
-                let is_aimed = matches!(attempt, Attempt::Aimed(_));
-                let covers = |(known, _, broken): &&(Sizes, u64, Broken)| {
-                    is_aimed
-                        && breaks.is_some_and(|breaks| known.is_just_beyond(sizes, breaks))
-                        && !is_wanted(broken)
+            let known = Vec::from_iter(batch.iter().map(|it| self.known(it, sizes, breaks, wanted).cloned()));
+            let new = batch.iter().zip(&known).filter(|(_, known)| known.is_none());
+            self.run(&Vec::from_iter(new.map(|(attempt, _)| attempt)), sizes)?;
+            for (attempt, known) in batch.iter().zip(known) {
+                let Some((_, took, broken)) = known.or_else(|| self.result(attempt, sizes).cloned()) else {
+                    continue;
                 };
-                search.result(attempt, sizes).or(search.results.get(attempt)?.iter().find(covers)).cloned()
-            };
-            let new: Vec<&Attempt> = batch.iter().filter(|attempt| known(self, attempt).is_none()).collect();
-            self.run(&new, sizes)?;
-            for attempt in batch {
-                let Some((_, took, broken)) = known(self, attempt) else { continue };
-                if is_wanted(&broken) {
+                if broken.keys().any(|property| wanted(property)) {
                     self.lead = Some(attempt.clone());
                     return Ok(Some(Hit { attempt: attempt.clone(), broken }));
                 }

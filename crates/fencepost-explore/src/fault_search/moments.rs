@@ -24,7 +24,7 @@ pub(super) struct Moments {
     pub decisive: usize,
     /// The times from the grant to the first renewals and the deadline, as far as the work can end there.
     pub timers: Vec<Span>,
-    first_renewal: Option<Span>,
+    pub first_renewal: Option<Span>,
 }
 
 impl Moments {
@@ -111,6 +111,7 @@ impl Moments {
             Moment::WriteArrives => {
                 (after(TriggerEvent::WriteSent, plan.network.latency.max().saturating_sub(Span(1_000))), 1)
             }
+            Moment::AfterGrant(time) => in_work(time.0),
             Moment::InWork(share) => in_work(share_of(work.0, share)),
             Moment::AcrossEnd(share) => in_work(work.0 - share_of(lasts.min(work).0, share)),
             Moment::AcrossRenewal(share) => {
@@ -122,10 +123,11 @@ impl Moments {
                 let begins = plan.network.latency.max().saturating_mul(BEFORE_WORK) + Span(1_000);
                 in_work((begins + (work + time).saturating_sub(lasts)).0)
             }
-            Moment::InHandOver(messages) => {
+            Moment::InHandOver(nth, messages) => {
                 let median = plan.network.latency.quantile(u64::MAX / 2)
                     + Span(plan.disk.sync.quantile(u64::MAX / 2).0 / 4);
-                (after(TriggerEvent::Released, Span(share_of(median.0 * messages + median.0 / 2, SHARES))), 0)
+                let after = Span(share_of(median.0 * messages + median.0 / 2, SHARES));
+                (Placement::On(Trigger { event: TriggerEvent::Released, owner: None, nth, after }), 0)
             }
             Moment::InExchange(event, share) => {
                 (after(EXCHANGES[event], Span(share_of(exchange(plan).0 / 4, share))), 1)

@@ -1,7 +1,7 @@
 //! Prepares the attempts for a question: about the faults of a scenario, or about one fault along an axis.
 
 use super::aim::Aim;
-use super::attempt::{Attempt, Cast, Shot, Sizes, Speed};
+use super::attempt::{Attempt, Cast, Shot, Size, Sizes, Speed};
 use super::every_step::{EveryStep, PlaceSample};
 use super::faults::{Faults, RangedFault, origin, resize, sizes_in};
 use super::rounds::{self, Goal, Round};
@@ -120,11 +120,12 @@ impl<'a> Plans<'a> {
         Ok(())
     }
 
-    /// The rounds of a search. At an edge, they begin with variations of the lead.
-    pub fn rounds(&self, sizes: Sizes, lead: Option<&Attempt>, is_at_edge: bool) -> Vec<Round> {
+    /// The rounds of a search. Next to a size at which the lead `breaks`, they begin with variations of it.
+    pub fn rounds(&self, sizes: Sizes, lead: Option<&Attempt>, breaks: Option<u64>) -> Vec<Round> {
         let mut all = vec![Round::all(Vec::from_iter(lead.cloned()))];
-        if let Some((aim, lead)) = self.aim.as_ref().zip(lead).filter(|_| is_at_edge) {
-            all.extend([rounds::repeated(aim, lead), rounds::shifted(lead)]);
+        if let Some((aim, lead)) = self.aim.as_ref().zip(lead).filter(|_| breaks.is_some()) {
+            let size = breaks.filter(|_| !matches!(self.question, Question::Along(_, Some(_))));
+            all.extend([rounds::repeated(aim, lead), rounds::shifted(lead, size)]);
             if self.varied.is_some_and(|kind| kind.facts().impact == FaultImpact::Silence) || self.needs_luck
             {
                 all.push(rounds::smaller(aim, lead, sizes));
@@ -148,6 +149,16 @@ impl<'a> Plans<'a> {
     pub fn around(&self, leads: &[&Attempt], goal: Goal) -> Round {
         let around = |aim| rounds::around(aim, &self.target, leads, goal);
         self.aim.as_ref().map_or(Round::all(Vec::new()), around)
+    }
+
+    /// Whether an attempt is known to have the same plan at both sizes.
+    pub fn is_same_at(&self, attempt: &Attempt, one: Sizes, other: Sizes) -> bool {
+        let (Attempt::Aimed(shot), Some(aim), Question::Scenario) = (attempt, &self.aim, self.question)
+        else {
+            return false;
+        };
+        let plan = |sizes| aim.plan(&self.target, shot, sizes, self.varied);
+        (shot.size != Size::Harshest || shot.strikes.is_empty()) && plan(one) == plan(other)
     }
 
     pub fn run(&self, attempt: &Attempt, sizes: Sizes) -> Result<Trial, String> {

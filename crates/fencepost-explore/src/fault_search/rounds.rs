@@ -36,7 +36,7 @@ enum Variation {
     Near,
     /// Mostly the seed differs, because a near miss may lack only luck, such as a split vote.
     Luck,
-    /// Half of them also get more clients, other work, or a fault that ends at another moment.
+    /// Most also get more clients, other work, or a fault that ends at another moment.
     Wide,
 }
 
@@ -124,7 +124,9 @@ fn luck(aim: &Aim, target: &SearchTarget<'_>) -> u64 {
 /// The rounds that every search makes.
 pub(super) fn opening(aim: &Aim, target: &SearchTarget<'_>) -> Vec<Round> {
     let mut dice = Dice::new(aim, 0);
-    let shots = [dice.each_moment(), dice.special_forms(target.lease()), dice.giving_up()].concat();
+    let shots =
+        [dice.each_moment(), dice.special_forms(target.lease()), dice.at_shortest_gap(), dice.giving_up()]
+            .concat();
     let each = shots.into_iter().map(|shot| Attempt::Aimed(aim.at_holder(target, shot))).collect();
     let duels = Round::drawn(aim, target, DUELS, |_| dice.shot(Cast::Duel));
     let crowds = Round::drawn(aim, target, CROWDS, |nth| {
@@ -144,8 +146,8 @@ pub(super) fn opening(aim: &Aim, target: &SearchTarget<'_>) -> Vec<Round> {
             && fault.harsh.what.facts().ends != FaultEnd::AtOnce
     });
     let is_tight = delays_answers && aim.stage.written.workload.hold.max().saturating_mul(4) > target.lease();
-    let late = Round::drawn(aim, target, if is_tight { LATE_STARTS } else { Effort::default() }, |_| {
-        dice.late_start()
+    let late = Round::drawn(aim, target, if is_tight { LATE_STARTS } else { Effort::default() }, |nth| {
+        dice.late_start(nth as u64, target.lease())
     });
     let lacks_target = aim.faults.written.is_empty()
         && aim.faults.groups.is_empty()
@@ -180,6 +182,13 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], g
                 Shot { cast, seed: dice.seed(), size: Size::Harshest, work, speed, ..lead.clone() }
             }
             (_, 1 | 5) => Shot { size, tenure: 2, ..shot },
+            // A holder that a renewal or its deadline would stop does harm only if its work ends just before.
+            (_, 2 | 4) if !aim.moments.timers.is_empty() => Shot {
+                work: Work::BeforeTimer(nth / 8, 0),
+                speed: dice.one(&[Speed::Slowest, shot.speed]),
+                seed: dice.seed(),
+                ..shot
+            },
             (_, 3) => Shot { cast: Cast::Crowd, size: dice.one(&[Size::Mildest, shot.size]), ..shot },
             (_, 6) => Shot { work: Work::Drawn, tenure: 3, ..shot },
             (_, 7) => Shot { cast: Cast::Crowd, size, ..shot },
@@ -198,22 +207,24 @@ pub(super) fn repeated(aim: &Aim, lead: &Attempt) -> Round {
         ]
     };
     let sized = |strikes: Vec<_>| {
-        [Size::Harshest, Size::Share(SHARES * 3 / 5)].map(|size| Shot {
-            strikes: strikes.clone(),
-            size,
-            ..lead.clone()
-        })
+        [Size::Harshest, Size::Share(SHARES * 3 / 5)]
+            .map(|size| Shot { size, ..lead.with_strikes(strikes.clone()) })
     };
     Round::all(lead.strikes.iter().flat_map(each).flat_map(sized).map(Attempt::Aimed).collect())
 }
 
-/// A failing attempt in later tenures, where sessions are at another point of their renewal, and ahead of a renewal, so
-/// that its connection has broken by then.
-pub(super) fn shifted(lead: &Attempt) -> Round {
+/// An attempt that fails at the size `breaks`, with its faults at other times. Halving has only cut off their ends, so
+/// the first cuts off their beginnings. Others strike later tenures, where sessions are at another point of their renewal,
+/// and ahead of a renewal, so that its connection has broken by then. `breaks` is `None` if a setting is varied.
+pub(super) fn shifted(lead: &Attempt, breaks: Option<u64>) -> Round {
     let Attempt::Aimed(lead) = lead else { return Round::all(Vec::new()) };
     let shot = |tenure, speed| Shot { tenure, speed, size: Size::Harshest, ..lead.clone() };
-    let strikes = lead.strikes.iter().map(|(fault, _)| (*fault, Moment::AcrossRenewal(SHARES / 2))).collect();
-    let shots = [shot(2, Speed::Slowest), shot(3, lead.speed), Shot { strikes, ..shot(1, Speed::Slowest) }];
+    let shots = [
+        Shot { ends_as: lead.ends_as.max(breaks.unwrap_or(0)), ..shot(lead.tenure, lead.speed) },
+        shot(2, Speed::Slowest),
+        shot(3, lead.speed),
+        shot(1, Speed::Slowest).at(Moment::AcrossRenewal(SHARES / 2)),
+    ];
     Round::all(shots.map(Attempt::Aimed).into())
 }
 
@@ -228,9 +239,11 @@ pub(super) fn smaller(aim: &Aim, lead: &Attempt, sizes: Sizes) -> Round {
         let (speed, seed) = (if nth <= 2 { Speed::Uneven } else { Speed::Fastest }, lead.seed + nth);
         [Shot { size, ..lead.clone() }, Shot { size, speed, seed, ..lead.clone() }]
     };
-    let in_flight = |(speed, nth)| {
-        let strikes = lead.strikes.iter().map(|(fault, _)| (*fault, Moment::WriteArrives)).collect();
-        Shot { strikes, size: Size::Harshest, speed, seed: lead.seed + nth, ..lead.clone() }
+    let in_flight = |(speed, nth)| Shot {
+        size: Size::Harshest,
+        speed,
+        seed: lead.seed + nth,
+        ..lead.at(Moment::WriteArrives)
     };
     let late = [Speed::Slowest, Speed::Slowest, Speed::Fastest].into_iter().zip(0..).map(in_flight);
     Round::all(sizes.zip(1..).flat_map(with_other_luck).chain(late).map(Attempt::Aimed).collect())
