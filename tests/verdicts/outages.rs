@@ -145,3 +145,23 @@ fn a_quorum_holds_while_one_disk_is_stuck_and_when_it_catches_up() {
     let judgement = run_plan(&plan("quorum", "ttl = '2s'", rest)).judgement;
     assert!(judgement.properties.iter().all(|it| !it.verdict.is_violated()), "{judgement:?}");
 }
+
+#[test]
+fn a_partition_from_an_awaited_replica_lasts_until_the_next_retransmission() {
+    let rest = "[[fault]]\nat = '1s'\npartition = { who = 'store', from = 'replica', hold = '14s' }";
+    let judgement = run_plan(&plan("redis-failover", "ttl = '2s', replicas = 1, wait = 1", rest)).judgement;
+    assert!(seconds(&judgement) > 20);
+    assert_eq!(standing(&judgement, "available"), None);
+    assert!(standing(&judgement, "keeps-serving").is_some(), "the outage is still reported");
+}
+
+#[test]
+fn a_waiter_that_gives_up_stays_with_the_healthy_leader() {
+    // One of these servers is the next after the leader.
+    for server in ["raft-1", "raft-2", "raft-3"] {
+        let rest = format!("workload = {{ hold = '1200ms', patience = '1s' }}\n{}", silent(server));
+        let text = file("raft", "ttl = '5s'", &rest).replace("count = 2", "count = 3");
+        let judgement = run_plan(&parse_scenario("test", &text).plan("it", 0)).judgement;
+        assert!(seconds(&judgement) <= 2, "{server}: {}", judgement.longest_outage);
+    }
+}
