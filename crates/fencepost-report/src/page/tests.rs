@@ -52,6 +52,7 @@ fn head() -> Head {
             provider: None,
             use_case: None,
             unused: Vec::new(),
+            job: None,
             seeds: Seeds::first(8),
             properties: property_name::PROPERTIES.iter().map(|(name, _)| (*name).to_owned()).collect(),
             expect: StoredExpect {

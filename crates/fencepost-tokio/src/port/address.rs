@@ -1,7 +1,7 @@
 //! Reads the address of a server, and keeps its password out of errors.
 
 #[cfg(feature = "tls")]
-use super::tls::check_tls;
+use super::tls::prepare_tls;
 use crate::SetupError;
 use redis::{ConnectionAddr, ConnectionInfo, IntoConnectionInfo};
 use std::fmt::Display;
@@ -17,13 +17,13 @@ pub(crate) fn address(server: impl IntoConnectionInfo) -> Result<ConnectionInfo,
     let server = server.into_connection_info();
     let server = server.map_err(|error| SetupError(format!("bad server address: {error}; {help}")))?;
     if matches!(server.addr(), ConnectionAddr::TcpTls { .. }) {
-        check_tls(server.addr())?;
+        prepare_tls(server.addr())?;
     }
     Ok(server)
 }
 
 #[cfg(not(feature = "tls"))]
-fn check_tls(_: &ConnectionAddr) -> Result<(), SetupError> {
+fn prepare_tls(_: &ConnectionAddr) -> Result<(), SetupError> {
     Err(SetupError(
         "`rediss://` needs the feature `tls` of fencepost-tokio, which brings a crypto provider".into(),
     ))

@@ -13,14 +13,17 @@ use std::sync::{Arc, OnceLock};
 use tokio::net::TcpStream;
 use tokio_rustls::{TlsConnector, client::TlsStream};
 
-/// Refuses options that only the crate `redis` can apply, unless the process has a provider.
-pub(super) fn check_tls(address: &ConnectionAddr) -> Result<(), SetupError> {
-    let is_plain = matches!(address, ConnectionAddr::TcpTls { insecure: false, tls_params: None, .. });
-    if is_plain || CryptoProvider::get_default().is_some() {
-        return Ok(());
+/// Installs ring only for certificates or options from the program's code, and only if it has chosen no provider. The
+/// crate `redis` alone can apply those, and would panic without one.
+#[allow(
+    deprecated,
+    reason = "ring lacks post-quantum algorithms, but a program can install another provider"
+)]
+pub(super) fn prepare_tls(address: &ConnectionAddr) -> Result<(), SetupError> {
+    if !matches!(address, ConnectionAddr::TcpTls { insecure: false, tls_params: None, .. }) {
+        rustls::crypto::ring::default_provider().install_default().ok();
     }
-    let why = "TLS with your own certificates or options needs the crypto provider of the process";
-    Err(SetupError(format!("{why}; call rustls's `CryptoProvider::install_default` first")))
+    Ok(())
 }
 
 /// Opens a stream with ring; `None` if the address has no TLS, or the process has a provider.

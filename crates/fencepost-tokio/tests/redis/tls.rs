@@ -6,6 +6,7 @@ use fencepost_tokio::redis::{RedisSettings, WaitBy};
 use fencepost_tokio::redis_failover::FailoverSettings;
 use fencepost_tokio::{LockSetup, Sentinels};
 use redis::{Client, ConnectionInfo, TlsCertificates};
+use rustls::crypto::CryptoProvider;
 use std::process::Command;
 use tempfile::TempDir;
 
@@ -37,12 +38,6 @@ impl Certificate {
     }
 }
 
-/// Returns `false` if the process already has a provider.
-#[allow(deprecated, reason = "ring is the only provider in this build")]
-fn install_provider() -> bool {
-    rustls::crypto::ring::default_provider().install_default().is_ok()
-}
-
 /// The client runs in a child process, because other tests install a provider.
 #[tokio::test]
 #[ignore = "needs shell, redis-server"]
@@ -67,15 +62,14 @@ async fn the_program_chooses_the_crypto_provider() {
     assert_eq!(contend(&[start(LockSetup::redis(trusted, settings))], orders).await, tokens_up_to(40));
     let error = start(LockSetup::redis(untrusted, patient())).acquire("orders", ONCE).await.unwrap_err();
     assert!(error.to_string().contains("invalid peer certificate"), "{error}");
-    let error = LockSetup::redis(certificate.trusted_at(1), patient()).unwrap_err();
-    assert!(error.to_string().contains("install_default"), "{error}");
-    assert!(install_provider());
+    assert!(CryptoProvider::get_default().is_none());
+    LockSetup::redis(certificate.trusted_at(1), patient()).unwrap();
+    assert!(CryptoProvider::get_default().is_some(), "certificates from code need one");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs shell, redis-server"]
 async fn tls_works_directly_and_through_sentinel() {
-    install_provider();
     let certificate = Certificate::new();
     let server = Redis::with(&certificate.config()).await;
     let monitor = format!("sentinel monitor shop 127.0.0.1 {} 2", server.tls_port);
@@ -97,7 +91,6 @@ async fn tls_works_directly_and_through_sentinel() {
 #[tokio::test]
 #[ignore = "needs shell, redis-server"]
 async fn a_wrong_set_up_is_an_error() {
-    install_provider();
     let (own, other) = (Certificate::new(), Certificate::new());
     let server = Redis::with(&own.config()).await;
     for (setup, cause) in [
