@@ -177,6 +177,8 @@ fn cargo_target_exists(command: &str) -> bool {
         // `cargo xtask programs` builds.
         ["cargo", "build" | "run"] => true,
         ["cargo", "sim"] => true,
+        // crates/fencepost-tokio/tests/redis/vendored.rs runs it.
+        ["cargo", "vendor"] => true,
         ["cargo", "install", "--git", _, package, ..] => file(format!("crates/{package}/Cargo.toml")),
         ["cargo", "install", "--path", package, ..] => file(format!("{package}/Cargo.toml")),
         _ => false,

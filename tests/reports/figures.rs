@@ -217,7 +217,14 @@ impl Suite {
 
     /// Checks the grid in the terminal. It is wide enough for all columns.
     fn assert_terminal_grid(&self, output: &str, stored: &Stored) {
-        let lines: Vec<&str> = output.lines().skip_while(|line| !line.is_empty()).skip(1).collect();
+        let lines: Vec<&str> = output
+            .split_once("\nSettings: ")
+            .expect(output)
+            .1
+            .lines()
+            .skip_while(|line| !line.is_empty())
+            .skip(1)
+            .collect();
         let lines: Vec<&str> =
             lines.into_iter().take_while(|it| !it.is_empty() && !it.starts_with("Every lock")).collect();
         let starts: Vec<(&str, usize)> =

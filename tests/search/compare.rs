@@ -31,9 +31,10 @@ fn the_stored_scenarios_give_the_same_margins_and_each_cure_works() {
             .run("compare redis --lease 6s --work 1s --out job")
             .expect(0, &["fencepost run job/scenarios --grid"]),
     );
+    // The margin of a pause is the lease minus the work and a few slow messages, rounded down.
     for part in [
         "lease 6 s, no renewal, work up to 1 s",
-        "redis restart < 6 s cut > 580 ms 3 jumps > 1.6 s pause > 4.9 s redis-fenced any crash safe safe safe",
+        "redis restart < 6 s cut > 580 ms 3 jumps > 1.6 s pause > 4.8 s redis-fenced any crash safe safe safe",
         "partition the time-out of a write, not the lease",
         "pause the lease minus the work",
         "Sync each write to disk",
@@ -44,7 +45,7 @@ fn the_stored_scenarios_give_the_same_margins_and_each_cure_works() {
     let full = cells(&project, "run job/scenarios --grid");
     assert_eq!(
         ["crash", "partition", "pause"].map(|id| safe_seconds(&full[&format!("{id}/redis")])),
-        [6.0, 0.58, 4.9]
+        [6.0, 0.58, 4.8]
     );
 
     let edit = |id: &str, old, new| {
@@ -54,7 +55,7 @@ fn the_stored_scenarios_give_the_same_margins_and_each_cure_works() {
         edit(id, old, new);
         cells(&project, "run edited.toml/redis --grid")["edited/redis"].clone()
     };
-    assert_eq!(safe_seconds(&edited("pause", "ttl = \"6s\"", "ttl = \"9s\"")), 7.9);
+    assert_eq!(safe_seconds(&edited("pause", "ttl = \"6s\"", "ttl = \"9s\"")), 7.8);
     assert_eq!(safe_seconds(&edited("partition", "ttl = \"6s\"", "ttl = \"9s\"")), 0.58);
     assert!(safe_seconds(&edited("partition", "[workload]", "[workload]\nresource-timeout = '4s'")) > 2.0);
     assert_eq!(edited("crash", "ttl =", "persistence = 'aof-always', ttl =")["verdict"], "held");

@@ -16,7 +16,7 @@ fn every_lock() -> Vec<Variant> {
 #[test]
 fn every_lock_with_a_lease_takes_another_and_keeps_it_in_its_file() {
     let (vocabulary, lease) = (CATALOGUE.vocabulary(), Span::from_secs(36));
-    let (job, mut locks) = (Job { lease: Some(lease), servers: Some(5), ..Job::default() }, every_lock());
+    let (job, mut locks) = (Job { lease: Some(lease), servers: Some(4), ..Job::default() }, every_lock());
     let notes = job.apply_to(&mut locks, &vocabulary).unwrap();
     for (index, (lock, before)) in locks.iter().zip(every_lock()).enumerate() {
         let is_named = |flag| notes.iter().any(|(whose, note)| *whose == index && note.contains(flag));
@@ -28,9 +28,9 @@ fn every_lock_with_a_lease_takes_another_and_keeps_it_in_its_file() {
             true => assert_eq!(before.lease(), None, "{}", lock.name),
             false => assert_eq!(read.settings.span("ttl"), lease, "{}", lock.name),
         }
-        assert!(is_named("--servers") != (read.server_count() == 5), "{}", lock.name);
+        assert!(is_named("--servers") != (read.server_count() == 4), "{}", lock.name);
         assert_eq!(
-            [job.contradictions(lock), job.contradictions(&before)].concat(),
+            [job.contradictions(&CATALOGUE, lock), job.contradictions(&CATALOGUE, &before)].concat(),
             [""; 0],
             "{}",
             lock.name
@@ -39,7 +39,7 @@ fn every_lock_with_a_lease_takes_another_and_keeps_it_in_its_file() {
     let settings = |name: &str| &locks.iter().find(|it| it.name == name).unwrap().settings;
     assert_eq!(settings("redisson-rlock").span("renew"), Span::from_secs(12));
     let counts = [("redsync", "nodes"), ("raft", "members"), ("redis-failover", "replicas")];
-    assert_eq!(counts.map(|(lock, key)| settings(lock).number(key)), [5, 5, 4]);
+    assert_eq!(counts.map(|(lock, key)| settings(lock).number(key)), [4, 4, 3]);
 }
 
 #[test]

@@ -50,7 +50,7 @@ fn data_is_safe_only_if_the_lock_promises_that_under_any_fault() {
     let project = TempProject::new();
     project
         .run("verify coordinator-fenced --lease 1s --effort 0.03")
-        .expect(0, &["\nSAFE ", "the gate stops the write"]);
+        .expect(0, &["\nSAFE ", "the gate stops the"]);
     project
         .run("verify redis-fenced --lease 1s --effort 0.02")
         .expect(0, &["\nUNSAFE ", "a server's restart"]);

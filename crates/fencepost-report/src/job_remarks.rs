@@ -6,19 +6,23 @@ use crate::paint::{BAD, UNCLEAR, paint};
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::job::Job;
 use fencepost_scenario::Variant;
+use fencepost_sweep::Catalogue;
 
 const MARGIN: &str = "         ";
 
 /// Returns lines for the terminal.
-pub fn job_remarks(job: &Job, locks: &[Variant], notes: &[String]) -> String {
+pub fn job_remarks(catalogue: &Catalogue, job: &Job, locks: &[Variant], notes: &[String]) -> String {
     let row = |style, label: &str, text: &str| {
         paint(style, label) + &wrapped(MARGIN, MARGIN, text, TEXT)[label.len()..]
     };
     let finding = |why: String| {
-        let names =
-            locks.iter().filter(|lock| job.contradictions(lock).contains(&why)).map(|lock| &*lock.name);
+        let names = locks
+            .iter()
+            .filter(|lock| job.contradictions(catalogue, lock).contains(&why))
+            .map(|lock| &*lock.name);
         row(BAD, "Finding", &format!("with {}, {why}", without_twins(&Vec::from_iter(names))))
     };
-    let findings = distinct(locks.iter().flat_map(|lock| job.contradictions(lock))).into_iter().map(finding);
+    let findings =
+        distinct(locks.iter().flat_map(|lock| job.contradictions(catalogue, lock))).into_iter().map(finding);
     distinct(notes).into_iter().map(|note| row(UNCLEAR, "Note", note)).chain(findings).collect()
 }

@@ -3,7 +3,7 @@
 use crate::usual;
 use fencepost_explore::ScenarioDraft;
 use fencepost_explore::job::Job;
-use fencepost_model::property_name::{EXCLUSIVE_EFFECT, NO_LOST_UPDATE};
+use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{
     Alternative, Assumption, Claim, ClaimContext, FaultKind, Features, MachineSpec, Quantity, SettingValue,
     Span, Standing, WorkloadPlan,
@@ -31,6 +31,8 @@ pub struct Subject {
     pub job: Job,
     /// A sentence for each of them that this lock has no setting for.
     pub not_taken: Vec<String>,
+    /// A sentence for each way in which the settings and these numbers defeat themselves.
+    pub contradictions: Vec<String>,
     /// The file and the name of the variant, which its regressions follow; `None` if they need a copy.
     pub(crate) origin: Option<String>,
     pub(crate) features: Features,
@@ -63,6 +65,7 @@ impl Subject {
             has_usual_promises: usual::applies(variant, &claims),
             job: Job::default(),
             not_taken: Vec::new(),
+            contradictions: Job::default().contradictions(catalogue, variant),
             origin: origin_of(catalogue, scenario, &variant.name),
             features: variant.features(),
             servers,
@@ -89,7 +92,7 @@ impl Subject {
                 let scenario = named_locks::alone(catalogue, &variant)?;
                 *subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
             }
-            subject.job = job;
+            (subject.job, subject.contradictions) = (job, job.contradictions(catalogue, &variant));
         }
         notes.into_iter().for_each(|(index, note)| all[index].not_taken.push(note));
         Ok(all)
@@ -97,8 +100,7 @@ impl Subject {
 
     /// The assumptions under which the data sheet protects data, beside the gate; `None` if it never does.
     pub fn assumed_for_data(&self) -> Option<Vec<Assumption>> {
-        let claims =
-            self.claims.iter().filter(|claim| [EXCLUSIVE_EFFECT, NO_LOST_UPDATE].contains(&claim.property));
+        let claims = self.claims.iter().filter(|claim| claim.property == NO_LOST_UPDATE);
         let others = |bounds: &Alternative| {
             Vec::from_iter(
                 bounds.iter().map(|it| it.assumption).filter(|it| *it != Assumption::ResourceChecksTokens),

@@ -4,8 +4,9 @@ mod scenarios;
 
 pub use scenarios::{JobScenario, WORK_ALONE};
 
+use fencepost_check::Rules;
+use fencepost_model::Span;
 use fencepost_model::number_text::counted;
-use fencepost_model::{Assumption, ClaimContext, Quantity, Span, WorkloadPlan};
 use fencepost_scenario::{Adjustment, Variant, Vocabulary};
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
@@ -128,8 +129,8 @@ impl Job {
     }
 
     /// Describes each way in which these numbers and the lock's settings fail without any fault, and its cure.
-    pub fn contradictions(&self, lock: &Variant) -> Vec<String> {
-        self.early_expiry(lock).into_iter().chain(self.late_answers(lock)).collect()
+    pub fn contradictions(&self, catalogue: &Catalogue, lock: &Variant) -> Vec<String> {
+        self.early_expiry(lock).into_iter().chain(self.late_answers(catalogue, lock)).collect()
     }
 
     /// The lease has to last until the next renewal, or else until the work is done.
@@ -156,17 +157,14 @@ impl Job {
         }
     }
 
-    fn late_answers(&self, lock: &Variant) -> Option<String> {
+    fn late_answers(&self, catalogue: &Catalogue, lock: &Variant) -> Option<String> {
         let round_trip = self.latency?.saturating_mul(2);
-        let context =
-            ClaimContext { settings: &lock.settings, gate: lock.gate, workload: &WorkloadPlan::default() };
-        let bounds =
-            lock.descriptor.claims_for(&context).into_iter().flat_map(|claim| claim.alternatives).flatten();
-        match bounds.filter(|it| it.assumption == Assumption::TimelyAnswers).map(|it| it.limit).min()? {
-            Quantity::Span(limit) if limit < round_trip => Some(format!(
+        let plan = named_locks::alone(catalogue, lock).ok()?.plan(&lock.name, 0);
+        let limit = Rules::of(&lock.descriptor, &plan).request_timeout();
+        (Span::ZERO < limit && limit < round_trip).then(|| {
+            format!(
                 "a round trip of {round_trip} outlasts the lock's time-out of {limit}: raise that in a file"
-            )),
-            _ => None,
-        }
+            )
+        })
     }
 }

@@ -101,7 +101,7 @@ impl LockAnswer {
             settings: settings_of(subject),
             gate: subject.variant.gate,
             assumed_for_data: subject.assumed_for_data(),
-            contradictions: subject.job.contradictions(&subject.variant),
+            contradictions: subject.contradictions.clone(),
             limits: worst_first(limits.iter().map(LimitReport::of).collect()),
         }
     }

@@ -5,7 +5,15 @@ use super::limit::LimitReport;
 use crate::formatting::{counted, distinct, list};
 use crate::grid::safety::{Safety, deed, risk_behind};
 use crate::grid::words::some_of;
+use fencepost_model::Assumption;
+use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_sweep::Harm;
+
+/// Whether a holder has overwritten its own update, because its write arrived twice. That is not about the lock.
+fn is_own_duplicate(limit: &LimitReport) -> bool {
+    limit.property == NO_LOST_UPDATE
+        && limit.exceeded.as_ref().is_some_and(|it| it.assumption == Assumption::NoLossOrDuplicate)
+}
 
 impl LockAnswer {
     fn puts_data_at_risk(&self, harm: Harm) -> bool {
@@ -28,10 +36,9 @@ impl LockAnswer {
         {
             return not_safe(harm, "because of a bug");
         }
-        if let Some(harm) =
-            self.limits.iter().map(LimitReport::harm).filter(|it| self.puts_data_at_risk(*it)).min()
-        {
-            let faults = distinct(self.limits.iter().filter(|it| it.harm() == harm).map(|it| &it.fault));
+        let limits = || self.limits.iter().filter(|limit| !is_own_duplicate(limit));
+        if let Some(harm) = limits().map(LimitReport::harm).filter(|it| self.puts_data_at_risk(*it)).min() {
+            let faults = distinct(limits().filter(|it| it.harm() == harm).map(|it| &it.fault));
             return not_safe(harm, &format!("after {}", some_of(faults)));
         }
         let gap = match self.assumed_for_data.as_deref() {
@@ -40,11 +47,16 @@ impl LockAnswer {
                 "the search is not complete".to_owned()
             }
             None => "no run damaged it, but no data sheet promises that".to_owned(),
-            Some([]) => {
-                let runs = counted(self.coverage.runs, "run");
+            Some(assumed @ ([] | [Assumption::NoLossOrDuplicate])) => {
+                let (runs, gate) = (counted(self.coverage.runs, "run"), self.gate.meaning());
+                let rest = if assumed.is_empty() {
+                    ""
+                } else {
+                    ". No lock helps if a holder's own write arrives twice"
+                };
                 return (
                     Safety::Safe,
-                    format!("your data stayed safe in all {runs}, because {}", self.gate.meaning()),
+                    format!("no second holder damaged your data in {runs}, because {gate}{rest}"),
                 );
             }
             Some(assumed) => format!(

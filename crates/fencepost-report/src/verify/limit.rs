@@ -5,12 +5,12 @@ use crate::formatting::{distinct, in_words, list};
 use crate::replay::{StepLimits, fault_size, story_in_a_page};
 use fencepost_explore::harm_rank;
 use fencepost_model::property_name::plain_description;
-use fencepost_model::{Exceeded, Quantity};
+use fencepost_model::{Exceeded, Quantity, Span};
 use fencepost_sweep::Harm;
 use fencepost_verify::{Coverage, Limit};
 use serde::{Deserialize, Serialize};
 
-pub(super) const LIMITS: &str = "these are no bugs, because the lock does not promise to prevent them. Each size is that of one run; `compare` finds the smallest";
+pub(super) const LIMITS: &str = "these are no bugs, because the lock does not promise to prevent them. A size says where the promise ends, and what the saved run has; `compare` measures margins";
 const NOT_KNOWN: &str = "not stored";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -20,7 +20,7 @@ pub struct LimitReport {
     pub name: String,
     pub fault: String,
     pub property: String,
-    /// The size in the run that shows the limit. A smaller one may do the same harm.
+    /// The size from which the lock promises nothing, and that in the run.
     pub size: String,
     pub cure: String,
     /// The measured excess; `None` if the lock does not promise the property.
@@ -44,7 +44,7 @@ impl LimitReport {
             let sizes = plan.faults.iter().filter_map(|fault| fault_size(&fault.what));
             let size = match sizes.max() {
                 _ if plan.faults.is_empty() => "-".to_owned(),
-                Some(size) => in_words(size),
+                Some(size) => format!("here {}", in_words(size)),
                 None => Quantity::Times(plan.faults.len() as u64).to_string(),
             };
             let faults = match plan.faults.is_empty() {
@@ -53,9 +53,13 @@ impl LimitReport {
             };
             return LimitReport { run, picture, size, ..LimitReport::not_promised(property, faults) };
         };
-        let size = match exceeded.measured {
-            Quantity::Span(time) => in_words(time),
-            other => other.to_string(),
+        let size = match (exceeded.limit, exceeded.measured) {
+            (Quantity::Span(Span::ZERO), Quantity::Span(here)) => format!("any, here {}", in_words(here)),
+            (Quantity::Span(limit), Quantity::Span(here)) => {
+                format!("over {}, here {}", in_words(limit), in_words(here))
+            }
+            (Quantity::Times(0), _) => "any".to_owned(),
+            (limit, here) => format!("over {limit}, here {here}"),
         };
         LimitReport { run, picture, size, ..LimitReport::outside(property, exceeded) }
     }

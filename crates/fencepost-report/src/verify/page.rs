@@ -21,7 +21,7 @@ pub fn page(answers: &[LockAnswer]) -> String {
 fn lock(answer: &LockAnswer) -> Markup {
     let (safety, why) = answer.data_safety();
     let (data, is_safe) = match safety {
-        Safety::Safe => ("Your data stayed safe", "Yes"),
+        Safety::Safe => ("Your data is safe from a second holder", "Yes"),
         Safety::NotSafe(_) => ("Your data is not safe", "No"),
         Safety::NotKnown => ("Your data is not known to be safe", "Not known"),
     };
@@ -41,7 +41,7 @@ fn lock(answer: &LockAnswer) -> Markup {
             p.note { (answer.settings) }
             div.answers {
                 article.card { h3 { "Does the lock have a bug?" } p class={ "pick " (class) } { (has_bug) } (format::sentence(&answer.headline())) }
-                article.card { h3 { "Is your data safe with it?" } p.pick { (format::yes_or_no(is_safe)) } (format::sentence(&why)) }
+                article.card { h3 { "Is your data safe with it?" } p.pick { (format::yes_or_no(is_safe)) } (format::capitalised(&why)) "." }
             }
         }
         @if !answer.limits.is_empty() { (limits(answer)) }

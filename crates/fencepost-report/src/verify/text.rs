@@ -43,7 +43,7 @@ pub fn text(answer: &LockAnswer) -> String {
 
 /// The table of limits.  
 fn limits(answer: &LockAnswer) -> String {
-    const WIDTHS: [usize; 5] = [1, 21, 18, 8, 24];
+    const WIDTHS: [usize; 5] = [1, 18, 18, 16, 19];
     let row = |number: &str, [fault, harm, size, cure]: [&str; 4]| {
         let cells = [number, fault, harm, size, cure];
         let cells = Vec::from_iter(

@@ -77,7 +77,7 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
     let (locks, notes) = job.locks(catalogue, &index(catalogue)?, &names)?;
     let suite = JobSuite {
         scenarios: job.scenarios(&locks, &catalogue.vocabulary()),
-        remarks: job_remarks(&job, &locks, &notes),
+        remarks: job_remarks(catalogue, &job, &locks, &notes),
     };
     let run = RunArgs {
         seeds: args.seeds,

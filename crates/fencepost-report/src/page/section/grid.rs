@@ -11,11 +11,11 @@ use maud::{Markup, html};
 /// The number of scenarios that fit side by side. A wider table continues below.
 const MAX_COLUMNS: usize = 7;
 
-pub fn grid(report: &ReportContext<'_>) -> Markup {
+pub fn grid(report: &ReportContext<'_>, states_settings: bool) -> Markup {
     html! {
         div #grid {
             @for table in &report.tables {
-                p.note { (settings::sentence(table)) }
+                @if states_settings { p.note { (settings::sentence(table)) } }
                 @let count = table.columns.len();
                 @for (heading, all) in words::groups(table, (0..count).collect(), count <= MAX_COLUMNS) {
                     @if let Some(heading) = heading { h3 { (heading) } }

@@ -23,14 +23,15 @@ fn selection_name(report: &ReportContext<'_>) -> String {
 /// Renders everything above the first section.
 pub fn header(report: &ReportContext<'_>) -> Markup {
     let (runs, answer) = (thousands(report.loaded.runs()), Answer::of(&report.tables));
+    let short = super::answer::answer(report);
     html! {
         header {
             p.eyebrow { "fencepost report · " (selection_name(report)) " · " (runs) " random runs" }
             h1 { (answer.headline) @if let Some(word) = answer.word { " " (yes_or_no(word)) } }
             (warnings(report))
-            @if let Some(short) = super::answer::answer(report) { (short) h2 { "Every fault and harm" } }
+            @if let Some(short) = &short { (short) h2 { "Every fault and harm" } }
             p.verdict { (sentence(&answer.sentences.join(" "))) }
-            (grid::grid(report))
+            (grid::grid(report, short.is_none()))
             p.note {
                 "The counts are of stress runs, in which faults are placed to do harm. They are not probabilities in "
                 "production"
