@@ -87,3 +87,13 @@ fn a_slow_acquire_does_not_count_as_time_for_a_renewal() {
                 [[fault]]\nat-point = { kind = 'send', message = 'extend' }\npause = { who = 'holder', hold = '7100ms' }";
     project(text).run("run s.toml").expect(0, &[]);
 }
+
+/// An acquire that misses its retransmission after 25.4 s arrives after 51 s, which is more than a lease late.
+#[test]
+fn a_margin_does_not_rest_on_the_first_failure_alone() {
+    let text = "length = '150s'\nclients.count = 3\nvariant.it = { lock = 'redlock', settings = { ttl = '30s', nodes = 5 } }\n\
+                workload = { hold = { min = '1s', max = '20s' }, obeys-deadline = false }\n\
+                [[fault]]\nat = { min = '7500ms', max = '15s' }\n\
+                partition = { who = 'leader-side', shape = 'two-sides', hold = { min = '3s', max = '120s' } }";
+    project(text).run("run s.toml --grid --ask --no-store").expect(0, &["over 25 s"]);
+}

@@ -237,7 +237,9 @@ impl<'a> FaultSearch<'a> {
         wanted: Wanted<'_>,
     ) -> Result<Option<Hit>, String> {
         self.plans.prepare(sizes, &mut self.findings)?;
-        for round in self.plans.rounds(sizes, self.lead.as_ref(), breaks) {
+        let hits = self.hits(Sizes::Written);
+        let failed = Vec::from_iter(hits.iter().map(|hit| &hit.attempt));
+        for round in self.plans.rounds(sizes, self.lead.as_ref(), &failed, breaks) {
             let is_settled = sizes == Sizes::Written
                 && self.findings.breaks.iter().any(|it| it.property == NO_LOST_UPDATE);
             let round = if self.disturbed.is_empty() || is_settled { round.shortened() } else { round };

@@ -120,14 +120,24 @@ impl<'a> Plans<'a> {
         Ok(())
     }
 
-    /// The rounds of a search. Next to a size at which the lead `breaks`, they begin with variations of it.
-    pub fn rounds(&self, sizes: Sizes, lead: Option<&Attempt>, breaks: Option<u64>) -> Vec<Round> {
+    /// The rounds of a search. Next to a size at which the lead `breaks`, they begin with variations of it,
+    /// and of the attempts that `failed` with the sizes of the scenario.
+    pub fn rounds(
+        &self,
+        sizes: Sizes,
+        lead: Option<&Attempt>,
+        failed: &[&Attempt],
+        breaks: Option<u64>,
+    ) -> Vec<Round> {
         let mut all = vec![Round::all(Vec::from_iter(lead.cloned()))];
         if let Some((aim, lead)) = self.aim.as_ref().zip(lead).filter(|_| breaks.is_some()) {
             let size = breaks.filter(|_| !matches!(self.question, Question::Along(_, Some(_))));
             all.extend([rounds::repeated(aim, lead), rounds::shifted(lead, size)]);
-            if self.varied.is_some_and(|kind| kind.facts().impact == FaultImpact::Silence) || self.needs_luck
-            {
+            let is_silence = self.varied.is_some_and(|kind| kind.facts().impact == FaultImpact::Silence);
+            if is_silence && self.needs_luck {
+                all.push(rounds::other_failures(aim, failed, sizes));
+            }
+            if is_silence || self.needs_luck {
                 all.push(rounds::smaller(aim, lead, sizes));
             }
             all.push(self.around(&[lead], if self.needs_luck { Goal::LuckyEdge } else { Goal::Edge }));

@@ -1,6 +1,6 @@
 //! Chooses the attempts of a search. Simple ones come first, so that the first failure has a short story.
 
-use super::aim::Aim;
+use super::aim::{Aim, retransmissions};
 use super::attempt::{Attempt, Cast, Moment, SHARES, Shot, Size, Sizes, Speed, Work};
 use super::dice::{Dice, MAX_BURST};
 use super::moments::exchange;
@@ -247,4 +247,16 @@ pub(super) fn smaller(aim: &Aim, lead: &Attempt, sizes: Sizes) -> Round {
     };
     let late = [Speed::Slowest, Speed::Slowest, Speed::Fastest].into_iter().zip(0..).map(in_flight);
     Round::all(sizes.zip(1..).flat_map(with_other_luck).chain(late).map(Attempt::Aimed).collect())
+}
+
+/// Other attempts that have failed, with a silence that ends just past the last retransmission within these sizes. That
+/// holds a message up as long as the harshest size does, and leaves the most time to overtake it.
+pub(super) fn other_failures(aim: &Aim, failed: &[&Attempt], sizes: Sizes) -> Round {
+    const MOST: usize = 8;
+    let time = retransmissions(&aim.stage.written).take_while(|time| Some(time.0) < sizes.harshest()).last();
+    let shortened = |attempt: &&Attempt| {
+        let Attempt::Aimed(shot) = attempt else { return None };
+        Some(Attempt::Aimed(Shot { size: Size::Near(time?), ..shot.clone() }))
+    };
+    Round::all(failed.iter().step_by(failed.len().div_ceil(MOST).max(1)).filter_map(shortened).collect())
 }
