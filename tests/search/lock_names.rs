@@ -3,7 +3,7 @@
 use crate::support::{CATALOGUE, TempProject, parse_scenario};
 use fencepost::model::Span;
 use fencepost_explore::job::Job;
-use fencepost_scenario::Variant;
+use fencepost_scenario::{Adjustment, Variant};
 
 fn every_lock() -> Vec<Variant> {
     let vocabulary = CATALOGUE.vocabulary();
@@ -38,8 +38,10 @@ fn every_lock_with_a_lease_takes_another_and_keeps_it_in_its_file() {
     }
     let settings = |name: &str| &locks.iter().find(|it| it.name == name).unwrap().settings;
     assert_eq!(settings("redisson-rlock").span("renew"), Span::from_secs(12));
-    let counts = [("redsync", "nodes"), ("raft", "members"), ("redis-failover", "replicas")];
-    assert_eq!(counts.map(|(lock, key)| settings(lock).number(key)), [4, 4, 3]);
+    assert_eq!([settings("redsync").number("nodes"), settings("raft").number("members")], [4, 4]);
+    let replicated =
+        vocabulary.variant_named("redis-py").unwrap().adjusted(Adjustment::Servers(3), &vocabulary).unwrap();
+    assert_eq!(replicated.settings.number("replicas"), 2);
 }
 
 #[test]
