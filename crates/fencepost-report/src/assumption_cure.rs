@@ -40,6 +40,7 @@ pub(crate) const fn fault_and_cure(assumption: Assumption) -> (&'static str, &'s
 pub(crate) fn margin_cause(margin: &StoredMargin, job: StoredJob) -> String {
     use Assumption::*;
     let is_widened_by = |key: &str| margin.widened_by.iter().any(|it| it == key);
+    let is_any_size = margin.safe.is_none() && margin.fault.is_some();
     let (rest, widen) = match job.renewal {
         Some(interval) if interval <= job.work => {
             ("the lease minus the time between renewals", "a longer lease or more frequent renewal")
@@ -49,12 +50,14 @@ pub(crate) fn margin_cause(margin: &StoredMargin, job: StoredJob) -> String {
     };
     match margin.exceeded.first().copied() {
         _ if Harm::of_property(&margin.property) > Harm::Exclusion => "a milder harm that begins sooner, so the data's own margin is not known".to_owned(),
+Some(DurableNodes) if is_any_size && job.servers > 1 => "a restarted server or its replica lacks the lock. Take a lock on consensus".to_owned(),
 Some(DurableNodes) => "a restarted server has forgotten its locks and tokens. Sync each write to disk".to_owned(),
         Some(SynchronousReplication) => "the time until a replica takes over that lacks the lock. Take a lock on consensus".to_owned(),
         Some(NoWallStep | BoundedSkew | ClientClocksAgree) if is_widened_by("ttl") => {
             format!("{rest}, by a wall clock whose errors add up. Take a longer lease, or never step clocks")
         }
-        _ if is_widened_by("ttl") => format!("{rest}. Widen it with {widen}"),
+        _ if is_widened_by("ttl") && is_any_size => "even a short fault can cost a holder its lease. Take a lease that outlasts the work by far, or fence".to_owned(),
+_ if is_widened_by("ttl") => format!("{rest}. Widen it with {widen}"),
         _ if is_widened_by("resource-timeout") => {
             "the time-out of a write, not the lease: the holder gives up, and TCP still delivers it. Wait longer for writes, or fence".to_owned()
         }

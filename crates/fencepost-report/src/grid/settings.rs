@@ -59,7 +59,7 @@ fn described(places: &[Place<'_>], fact: fn(StoredJob) -> String) -> String {
     let exception = |value: &&String| {
         let places = all.iter().filter(|it| it.2 == **value);
         let names = distinct(places.map(|(lock, scenario, _)| if is_by_lock { *lock } else { *scenario }));
-        format!("{}: {value}", without_twins(&names))
+        format!("{}{}: {value}", if is_by_lock { "" } else { "scenario " }, without_twins(&names))
     };
     match Vec::from_iter(values[1..].iter().map(exception)).join("; ") {
         none if none.is_empty() => values[0].clone(),
