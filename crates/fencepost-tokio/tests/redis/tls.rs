@@ -63,7 +63,7 @@ async fn the_program_chooses_the_crypto_provider() {
     let error = start(LockSetup::redis(untrusted, patient())).acquire("orders", ONCE).await.unwrap_err();
     assert!(error.to_string().contains("invalid peer certificate"), "{error}");
     assert!(CryptoProvider::get_default().is_none());
-    LockSetup::redis(certificate.trusted_at(1), patient()).unwrap();
+    assert!(LockSetup::redis(certificate.trusted_at(1), patient()).is_ok());
     assert!(CryptoProvider::get_default().is_some(), "certificates from code need one");
 }
 
