@@ -82,3 +82,11 @@ fn sigterm_keeps_the_findings_even_if_it_comes_twice() {
     assert!(project.read("junit.xml").contains("<failure"), "{text}");
     project.run("run found/regressions").expect(1, &[]);
 }
+
+#[test]
+fn a_stopped_comparison_calls_nothing_safe() {
+    let text = stopped(&TempProject::new(), "compare raft --lease 1h --seeds 1000", SIGINT).expect(130, &[]);
+    let rows = Vec::from_iter(text.lines().filter(|line| line.trim_start().starts_with("raft")));
+    assert!(rows.iter().any(|row| row.contains("not run")), "{text}");
+    assert!(!rows.iter().any(|row| row.contains("safe")) && !text.contains("In CI"), "{text}");
+}

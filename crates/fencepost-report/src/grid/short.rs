@@ -68,10 +68,18 @@ pub(crate) struct ShortGrid<'a> {
 
 impl<'a> ShortGrid<'a> {
     pub fn of(table: &'a GridTable) -> ShortGrid<'a> {
+        // The faults of a scenario without runs are unknown, so it leaves each family open.
+        let has_runs = |index: &usize| {
+            table.locks.iter().flat_map(|lock| &lock.cells[*index]).any(|it| it.doubt != Some(Doubt::NotRun))
+        };
+        let (known, unknown): (Vec<usize>, Vec<usize>) = (0..table.columns.len()).partition(has_runs);
         let column = |family: FaultFamily| {
-            let indexes =
-                (0..table.columns.len()).filter(|it| FaultFamily::of_column(&table.columns[*it]) == family);
-            let indexes = Some(Vec::from_iter(indexes)).filter(|all| !all.is_empty())?;
+            let mut indexes = known.clone();
+            indexes.retain(|it| FaultFamily::of_column(&table.columns[*it]) == family);
+            if family == FaultFamily::Other || (family != FaultFamily::None && !indexes.is_empty()) {
+                indexes.extend(&unknown);
+            }
+            let indexes = Some(indexes).filter(|all| !all.is_empty())?;
             let cells = Vec::from_iter(table.locks.iter().map(|lock| short_cell(lock, &indexes)));
             (family != FaultFamily::None || cells.iter().any(|it| it.tone != Tone::Good))
                 .then_some((family, cells))

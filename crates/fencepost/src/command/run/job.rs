@@ -46,7 +46,7 @@ impl JobSuite {
         Ok(selection)
     }
 
-    /// Prints the answer. Commands follow only if the stored run `is_kept`.
+    /// Prints the answer. Commands follow only if the run is complete and `is_kept`.
     pub(super) fn show(
         &self,
         catalogue: &Catalogue,
@@ -61,7 +61,7 @@ impl JobSuite {
             print(&stored::first_finding(&loaded.rows, not_repeated, summary));
         }
         print(&format!("\n{}", self.remarks));
-        if is_kept {
+        if is_kept && summary.exit != Exit::Stopped {
             print(&format!("{}In CI    {}\n", story_command(loaded), loaded.head.asked.command()));
         }
     }
