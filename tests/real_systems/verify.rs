@@ -1,7 +1,12 @@
 //! Tests `fencepost verify` on real programs.
 
 use super::toy;
-use crate::support::{ROOT, TempProject};
+use crate::support::{ROOT, TempProject, is_long};
+
+/// The effort of a search in the gate, or with `cargo xtask test --long`.
+fn effort(gate: f64, long: f64) -> f64 {
+    if is_long() { long } else { gate }
+}
 
 #[test]
 #[ignore = "needs tracing, python3"]
@@ -75,7 +80,7 @@ fn a_client_that_goes_back_to_a_replaced_leader_is_a_finding() {
                  [others.replica]\nservers = 1\nserver = {standby}\n"
             ),
         );
-        project.run("verify systems/failover.toml --first")
+        project.run(&format!("verify systems/failover.toml --first --effort {}", effort(0.2, 1.0)))
     };
     verify("keeps-address").expect(1, &["exclusive-belief", "node-1"]);
     verify("none").expect(0, &["HELD"]);
@@ -84,14 +89,14 @@ fn a_client_that_goes_back_to_a_replaced_leader_is_a_finding() {
 #[test]
 #[ignore = "needs tracing, python3"]
 fn a_system_is_blamed_only_for_the_faults_that_its_file_tolerates() {
-    let verify = |bug: &str, faults: &str| {
+    let verify = |bug: &str, faults: &str, in_gate: f64| {
         let project = toy(bug, "");
         let promises = format!("promises = ['exclusive-belief', 'fencing']\ntolerates = [{faults}]");
         project.write("systems/toy.toml", super::system_file(bug) + &promises);
-        project.run("verify case --first --effort 0.5")
+        project.run(&format!("verify case --first --effort {}", effort(in_gate, 0.5)))
     };
-    verify("no-sync", "'power-cut'").expect(1, &["power"]);
-    verify("no-sync", "'kill', 'partition'").expect(0, &["HELD", "promises of its file"]);
-    verify("none", "'power-cut', 'jump'").expect(0, &["HELD"]);
-    verify("wall-clock", "'jump'").expect(1, &["exclusive-belief"]);
+    verify("no-sync", "'power-cut'", 0.2).expect(1, &["power"]);
+    verify("no-sync", "'kill', 'partition'", 0.2).expect(0, &["HELD", "promises of its file"]);
+    verify("none", "'power-cut', 'jump'", 0.5).expect(0, &["HELD"]);
+    verify("wall-clock", "'jump'", 0.5).expect(1, &["exclusive-belief"]);
 }

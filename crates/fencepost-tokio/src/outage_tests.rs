@@ -125,11 +125,13 @@ impl Meter {
     }
 }
 
-/// Cancels 10,000 acquires in 10 minutes. Returns the load of each minute, and that of a quiet minute a little later.
+/// Cancels 1,000 acquires a minute, for 3 minutes in the gate and 10 with `--long`.
+/// Returns the load of each minute, and that of a quiet minute a little later.
 async fn loads(lock: &str, behaviour: Behaviour, settings: RedisSettings) -> (Vec<Load>, Load) {
     let (meter, mut minutes) = (Meter::default(), Vec::new());
     let locks = meter.setup(lock, behaviour, settings).spawn_local();
-    for _ in 0..10 {
+    let length = if std::env::var_os("FENCEPOST_LONG").is_some() { 10 } else { 3 };
+    for _ in 0..length {
         for _ in 0..1_000 {
             timeout(Duration::from_millis(60), locks.acquire("orders", Duration::MAX)).await.unwrap_err();
         }

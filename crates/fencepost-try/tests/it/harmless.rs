@@ -15,7 +15,7 @@ fn random() -> StdRng {
 #[test]
 fn other_names_change_no_verdict() {
     let (mut random, mut changed) = (random(), Vec::new());
-    for (name, mut log, expected) in records() {
+    for (name, mut log, expected) in records(5, |_| true) {
         let word = ["lock", "cache", "tmp", "log", "queue", "session", "pg"].choose(&mut random).unwrap();
         let mut names = BTreeSet::new();
         visit(&mut log, &mut |it| {
@@ -112,7 +112,7 @@ fn verdicts(log: &Value) -> Vec<Option<bool>> {
 #[test]
 fn a_counter_or_an_audit_row_changes_no_verdict() {
     let (mut random, mut changed, mut all) = (random(), Vec::new(), Vec::new());
-    for (name, mut log, expected) in records().into_iter().filter(|it| it.1.get("runs").is_some()) {
+    for (name, mut log, expected) in records(3, |_| true).filter(|it| it.1.get("runs").is_some()) {
         let extra = *[Extra::Counter, Extra::AuditRow].choose(&mut random).unwrap();
         for list in ["without_overlap", "runs"] {
             log[list].as_array_mut().unwrap().iter_mut().for_each(|run| extra.add_to(run));

@@ -16,12 +16,16 @@ use std::collections::BTreeSet;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/records");
 
-/// Each record with its name and its expected damage.
-pub fn records() -> Vec<(String, Value, String)> {
+/// Reads the records whose expected damage is wanted, each with its name and that damage. The gate takes every `step`th
+/// of them, and `cargo xtask test --long` all.
+pub fn records(step: usize, is_wanted: fn(&str) -> bool) -> impl Iterator<Item = (String, Value, String)> {
+    let step = if std::env::var_os("FENCEPOST_LONG").is_some() { 1 } else { step };
     let expected = std::fs::read_to_string(format!("{FOLDER}/expected.txt")).unwrap();
     assert_eq!(expected.lines().count() + 1, std::fs::read_dir(FOLDER).unwrap().count());
     let lines = expected.lines().map(|line| line.split_once(' ').unwrap());
-    lines.map(|(name, damage)| (name.to_owned(), read(name), damage.to_owned())).collect()
+    let wanted = lines.filter(|it| is_wanted(it.1)).step_by(step);
+    let wanted = Vec::from_iter(wanted.map(|(name, damage)| (name.to_owned(), damage.to_owned())));
+    wanted.into_iter().map(|(name, damage)| (name.clone(), read(&name), damage))
 }
 
 pub fn read(name: &str) -> Value {
@@ -51,7 +55,7 @@ pub fn visit(value: &mut Value, change: &mut impl FnMut(&mut Value)) {
 
 /// Asserts that each broken record that this disguise accepts stays broken.
 fn stays_broken(mut disguise: impl FnMut(&mut Value, &str) -> bool) {
-    let broken = records().into_iter().filter(|it| it.2 != "ok");
+    let broken = records(3, |it| it != "ok");
     let disguised: Vec<_> = broken
         .filter_map(|(name, mut log, expected)| disguise(&mut log, &expected).then(|| (name, damage(&log))))
         .collect();
@@ -61,7 +65,7 @@ fn stays_broken(mut disguise: impl FnMut(&mut Value, &str) -> bool) {
 
 #[test]
 fn each_record_keeps_its_verdict() {
-    let wrong = records().into_iter().filter_map(|(name, log, expected)| {
+    let wrong = records(1, |_| true).filter_map(|(name, log, expected)| {
         Some(damage(&log)).filter(|found| *found != expected).map(|found| format!("{name} {found}\n"))
     });
     let wrong: String = wrong.collect();
@@ -90,7 +94,7 @@ fn an_expiry_hides_no_damage() {
 #[test]
 fn a_wrong_number_that_is_planted_in_a_correct_record_is_found() {
     let (mut planted, mut missed) = (0, Vec::new());
-    for (name, mut log, _) in records().into_iter().filter(|it| it.2 == "ok" && it.1.get("runs").is_some()) {
+    for (name, mut log, _) in records(2, |it| it == "ok").filter(|it| it.1.get("runs").is_some()) {
         log["runs"].as_array_mut().unwrap().retain(|it| it["schedule"] == "Together");
         let Searched { masked, roles, .. } = judge(&log);
         for (index, change) in log["runs"][0]["changes"].as_array().unwrap().iter().enumerate() {
@@ -122,7 +126,7 @@ fn a_wrong_number_that_is_planted_in_a_correct_record_is_found() {
 #[test]
 fn the_holds_that_are_left_out_as_equivalent_show_nothing_new() {
     let mut dropped = 0;
-    for (name, mut log, _) in records().into_iter().filter(|it| it.2 != "ok" && it.1.get("runs").is_some()) {
+    for (name, mut log, _) in records(2, |it| it != "ok").filter(|it| it.1.get("runs").is_some()) {
         let saved = SavedRuns::from_json(&log.to_string()).unwrap();
         let references =
             References::new(serde_json::from_value(log["hints"].clone()).unwrap(), saved.without_overlap);
