@@ -53,11 +53,16 @@ fn is_lock(wanted: &str) -> impl Fn(&RemedyChange) -> bool + '_ {
     move |change| matches!(change, RemedyChange::Lock { name, .. } if *name == wanted)
 }
 
+#[test]
+fn a_check_or_a_unique_key_cures_pauses_that_outlast_the_lease() {
+    let tried = remedies_for("lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
+    a_check_at_the_resource_cures_the_effect_and_not_the_belief(&tried);
+    with_a_unique_key_no_lock_is_needed(tried);
+}
+
 /// If pauses outlast the lease, `remedies` reports that a check at the resource prevents the damage, although
 /// two owners still think that they hold the lock.
-#[test]
-fn a_check_at_the_resource_cures_the_effect_and_not_the_belief() {
-    let tried = remedies_for("lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
+fn a_check_at_the_resource_cures_the_effect_and_not_the_belief(tried: &RemedyReport) {
     let pause = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Pause, is);
     let all = [EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, NO_LOST_UPDATE];
     assert_eq!(pause(&is_unchanged), all);
@@ -97,9 +102,7 @@ fn an_expiry_cures_a_dead_holder_and_a_check_does_not() {
 
 /// With an idempotency key, no run loses an update even without a lock, so the report says that no lock is
 /// needed.
-#[test]
-fn with_a_unique_key_no_lock_is_needed() {
-    let mut tried = remedies_for("lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
+fn with_a_unique_key_no_lock_is_needed(mut tried: RemedyReport) {
     for row in tried.remedies.rows.iter().filter(|row| row.gate == Gate::OncePerKey) {
         let broken = row.cells.iter().flat_map(|cell| &cell.broken);
         let mut broken = broken.chain(row.stress_runs.iter().flat_map(|days| &days.broken));

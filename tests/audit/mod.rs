@@ -70,7 +70,7 @@ fn the_grid_is_right_for_a_sample_of_drawn_settings() {
 #[test]
 fn the_grid_agrees_with_arithmetic_where_the_lease_outlasts_the_patience() {
     let is_wanted = |it: &Setting| arithmetic::has_margin(it) && it.lease > it.patience && it.lease <= 60.0;
-    audit(1, 400, is_wanted, |it| flaws(it, &[arithmetic::check]));
+    audit(1, crate::support::seeds(100, 400), is_wanted, |it| flaws(it, &[arithmetic::check]));
 }
 
 /// Each of these failures is so rare that plain runs take long to show it.

@@ -2,7 +2,7 @@
 //!
 //! The commands run in the root of the checkout. `SNAPSHOTS=overwrite` updates the expected output.
 
-use crate::support::{BINARY, CommandOutput, ROOT, TempProject, command_in, seeds};
+use crate::support::{BINARY, CommandOutput, ROOT, TempProject, command_in, sample, seeds};
 use snapbox::{assert_data_eq, file, str};
 use std::process::Command;
 
@@ -119,8 +119,7 @@ fn the_output_is_the_same_on_any_number_of_threads() {
         let text_of = |jobs| output(&format!("{run} --jobs {jobs}")).stdout;
         let one = text_of("1");
         assert!(one.contains("classics") || one.contains("Summary"), "{one}");
-        assert_eq!(text_of("2"), one);
-        assert_eq!(text_of("7"), one);
+        sample(2, ["7", "2"]).for_each(|jobs| assert_eq!(text_of(jobs), one));
     }
 }
 

@@ -85,7 +85,7 @@ fn inside_its_claims_nothing_breaks() {
     for scenario in claims {
         assert!(scenario.within_claims, "{} has faults beyond the claims", scenario.id);
         for variant in &scenario.variants {
-            (0..seeds(15, SEEDS)).for_each(|seed| assert_all_hold(scenario, variant, seed));
+            (0..seeds(5, SEEDS)).for_each(|seed| assert_all_hold(scenario, variant, seed));
         }
     }
 }

@@ -1,6 +1,8 @@
 //! Tests that stored runs can be merged, and can be read after a crash or a full disk.
 
-use crate::support::{BINARY, CATALOGUE, CommandOutput, INDEX, TempProject, command_in, seeds, sleep_millis};
+use crate::support::{
+    BINARY, CATALOGUE, CommandOutput, INDEX, TempProject, command_in, sample, seeds, sleep_millis,
+};
 use fencepost::report::StoredTextRenderer;
 use fencepost::store::{Head, MeasurementScope, Store, StoredRequest, StoredRow, StoredSweep, pruning};
 use fencepost::{RunEvent, RunRequest, Seeds, Selection, StopFlag, SweepOptions, sweep_and_store};
@@ -263,7 +265,7 @@ fn a_case_folder_replays_on_its_own() {
     let stored = StoredSweep::open(&project.path("stored")).unwrap();
     let cases = stored.cases().unwrap();
     assert!(cases.len() > 3, "{}", cases.len());
-    for (path, head) in cases {
+    for (path, head) in sample(3, cases) {
         let moved = elsewhere.path("sent");
         fs::rename(path, &moved).unwrap();
         let CommandOutput { code, stdout: text, stderr } = elsewhere.run("replay sent --format json");

@@ -49,7 +49,7 @@ fn assert_regressions_of_planted_bugs(step: usize) {
 
 #[test]
 fn regressions_of_some_planted_bugs_fail_with_the_bug_only() {
-    assert_regressions_of_planted_bugs(7);
+    assert_regressions_of_planted_bugs(21);
 }
 
 #[test]

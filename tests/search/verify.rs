@@ -156,7 +156,7 @@ fn no_shipped_lock_is_blamed() {
     let locks =
         CATALOGUE.descriptors().map(|lock| lock.name).filter(|it| !["none", "always", "never"].contains(it));
     let locks = Vec::from_iter(locks);
-    let effort = crate::support::seeds(1, 200) as f64 / 200.0;
+    let effort = crate::support::seeds(1, 400) as f64 / 400.0;
     let output =
         TempProject::new().run(&format!("verify {} --effort {effort} --format json", locks.join(" ")));
     assert_eq!(answers(&output).len(), locks.len(), "{}", output.stderr);

@@ -29,7 +29,8 @@ fn system() -> Service {
 
 #[test]
 fn it_passes_its_own_test() {
-    let result = fencepost::verify("mine", system()).effort(0.1).run().unwrap();
+    let effort = if crate::support::is_long() { 0.1 } else { 0.05 };
+    let result = fencepost::verify("mine", system()).effort(effort).run().unwrap();
     assert_eq!(result.exit, fencepost::Exit::AsExpected, "{}", result.message);
     assert!(
         result.message.contains("exclusive-grant") && result.message.contains("fencing"),

@@ -5,7 +5,7 @@
 
 use crate::support::{
     ScriptedRun, plan_of_case, quick_plans, quick_scenarios, record_plan, run_plan, run_plan_in,
-    run_plan_with,
+    run_plan_with, sample, sampled_plans,
 };
 use fencepost_model::{Cause, Digest, DrawKey, DrawPurpose, Event, Origin, Plan};
 use fencepost_sim::{FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime};
@@ -68,7 +68,7 @@ fn outcome(result: &RunResult) -> (String, Vec<Event>) {
 /// Runs are identical with and without madsim. This catches locks that use a real clock or real randomness.
 #[test]
 fn both_runtimes_give_the_same_run() {
-    for plan in quick_plans(1) {
+    for plan in sampled_plans(1) {
         let on = |runtime: Runtime| outcome(&run_plan_with(&plan, RunOptions { runtime, ..recording() }));
         let bare = on(Runtime::Bare);
         if Runtime::Madsim.is_available() {
@@ -82,7 +82,7 @@ fn both_runtimes_give_the_same_run() {
 #[test]
 fn a_seed_gives_the_same_run_after_another_one() {
     let (catalogue, options) = (fencepost::catalogue(), RunOptions::default());
-    for scenario in quick_scenarios().iter() {
+    for scenario in sample(5, &quick_scenarios()) {
         let variant = &scenario.variants[0].name;
         let mut runner = SeedRunner::new(&catalogue, scenario.plans(variant));
         for seed in 0..3 {

@@ -1,6 +1,6 @@
 //! Tests when faults fire, and which processes they hit.
 
-use crate::support::{ScriptedClient, ScriptedRun, quick_plans, record_plan, seeds};
+use crate::support::{ScriptedClient, ScriptedRun, record_plan, sampled_plans, seeds};
 use fencepost_model::{EventKind, Fault, Instant, LockId, Mode, Span, Split, Target, TraceEvent, WorldEvent};
 use fencepost_sim::FaultOutcome;
 
@@ -219,7 +219,7 @@ fn a_fault_at_a_missing_role_is_not_offered() {
 #[test]
 fn fault_outcomes_match_the_history_in_every_shipped_scenario() {
     let mut fired = 0;
-    for plan in quick_plans(seeds(1, 3)) {
+    for plan in sampled_plans(seeds(1, 3)) {
         let result = record_plan(&plan);
         assert_eq!(result.fault_outcomes.len(), plan.faults.len(), "{}", plan.case);
         for (index, outcome) in result.fault_outcomes.iter().enumerate() {

@@ -18,13 +18,14 @@ pub use cargo::{cargo_without_madsim, type_errors};
 pub use github::{GitHubEvent, run_workflow, run_workflow_on};
 pub use misbehaving::Misbehaviour;
 pub use project::{
-    BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, is_long, seeds, sleep_millis, succeed,
+    BINARY, CommandOutput, ROOT, TempProject, command_in, env_number, is_long, sample, seeds, sleep_millis,
+    succeed,
 };
 pub use run::Run;
 pub use script::{ASK, ScriptedClient, acquire_once, wait_and_release};
 pub use scripted_run::ScriptedRun;
 pub use shipped::{
     CATALOGUE, INDEX, parse_scenario, plan_of_case, quick_plans, quick_scenarios, record_plan, run_plan,
-    run_plan_in, run_plan_with, shipped, shipped_scenarios,
+    run_plan_in, run_plan_with, sampled_plans, shipped, shipped_scenarios,
 };
 pub use system::TestSystem;

@@ -85,6 +85,11 @@ pub fn seeds(few: u64, many: u64) -> u64 {
     if is_long() { many } else { few }
 }
 
+/// Takes every `step`th item in the gate, and all with `cargo xtask test --long`.
+pub fn sample<T>(step: usize, all: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
+    all.into_iter().step_by(if is_long() { 1 } else { step })
+}
+
 #[expect(clippy::disallowed_methods, reason = "other processes run in real time")]
 pub fn sleep_millis(millis: u64) {
     std::thread::sleep(std::time::Duration::from_millis(millis));

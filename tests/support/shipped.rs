@@ -6,6 +6,7 @@ use fencepost_catalogue::catalogue;
 use fencepost_model::Plan;
 use fencepost_scenario::{Scenario, parse};
 use fencepost_sim::{RunBuffers, RunOptions, RunResult, Topology, run, run_on};
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
@@ -49,6 +50,18 @@ pub fn plan_of_case(name: &str) -> Plan {
     let (id, rest) = name.split_once('/').expect("a case has a slash");
     let (variant, seed) = rest.split_once('@').expect("a case has a seed");
     shipped(id).plan(variant, seed.parse().expect("a seed is a number"))
+}
+
+/// A sample of [`quick_plans`]: the first variant of each lock, and every eighth variant. `--long` gets all.
+pub fn sampled_plans(seeds: u64) -> Vec<Plan> {
+    let (scenarios, mut locks, mut plans) = (quick_scenarios(), BTreeSet::new(), Vec::new());
+    let variants = scenarios.iter().flat_map(|it| it.variants.iter().map(move |variant| (it, variant)));
+    for (index, (scenario, variant)) in variants.enumerate() {
+        if locks.insert(variant.descriptor.name) || index % 8 == 0 || super::project::is_long() {
+            plans.extend((0..seeds).map(|seed| scenario.plan(&variant.name, seed)));
+        }
+    }
+    plans
 }
 
 /// The plans of the first seeds of every variant in [`quick_scenarios`].

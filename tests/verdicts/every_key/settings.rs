@@ -1,7 +1,7 @@
 //! The settings of every lock, and the options of every preset.
 
 use super::assert_none;
-use crate::support::{CATALOGUE, run_plan};
+use crate::support::{CATALOGUE, is_long, run_plan};
 use fencepost_model::{
     ClaimContext, Distribution, SettingKind, SettingSpec, SettingValue, Span, ToleranceContext, UnusedValue,
 };
@@ -211,13 +211,16 @@ fn concerns(subject: &Subject, switch: &Given, spec: &SettingSpec) -> bool {
     said(&[switch.clone(), value.clone()]) != said(&[value])
 }
 
-/// Checks each setting beside the defaults, and beside the switches that `is_tried` selects.
+/// Checks each setting beside the defaults, and beside the switches that `is_tried` selects. The gate tries
+/// switches for every fourth setting.
 fn check_all(is_preset: bool, is_tried: fn(&Subject, &Given, &SettingSpec) -> bool) {
     let (mut problems, mut keys) = (Vec::new(), 0);
     for subject in subjects().iter().filter(|subject| subject.is_preset == is_preset) {
         for spec in &subject.specs {
-            let others =
-                switches(subject).into_iter().filter(|it| it.0 != spec.name && is_tried(subject, it, spec));
+            let has_switches = keys % 4 == 0 || is_long();
+            let others = switches(subject)
+                .into_iter()
+                .filter(|it| has_switches && it.0 != spec.name && is_tried(subject, it, spec));
             let contexts = [Vec::new()].into_iter().chain(others.map(|switch| vec![switch]));
             problems.extend(contexts.filter_map(|context| check(subject, spec, &context)));
             keys += 1;

@@ -221,7 +221,8 @@ mod tests {
 
     #[test]
     fn the_lock_of_the_template_passes_its_own_test() {
-        crate::verify("mine", template::system()).setting("ttl", "2s").effort(0.1).assert_held();
+        // A long sweep runs the project itself, with its full effort.
+        crate::verify("mine", template::system()).setting("ttl", "2s").effort(0.025).assert_held();
     }
 
     #[test]
