@@ -2,7 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::support::{BINARY, CommandOutput, ROOT, command_in, is_long, succeed};
+use crate::support::{BINARY, CommandOutput, ROOT, command_in, succeed};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -36,13 +36,13 @@ fn check(libraries: &[(&str, &str, &str)]) {
     }
 }
 
-/// The library that starts most quickly is asked most questions. The gate asks a sample that has every grade.
+/// The library that starts most quickly is asked most questions.
 #[test]
 #[ignore = "needs tracing, examples, redis-server"]
 fn libraries_behave_as_published() {
     let all = "long-work,pause,told,dead-holder,late-grant,lost-reply,outage,data-loss,failover,clock";
     check(&[
-        ("go", "redsync", if is_long() { all } else { "long-work,told,dead-holder,lost-reply,data-loss" }),
+        ("go", "redsync", all),
         ("python", "redis-py-sentinel", "failover"),
         ("node", "redlock4", "long-work"),
     ]);
