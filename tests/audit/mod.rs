@@ -78,6 +78,7 @@ fn the_grid_agrees_with_arithmetic_where_the_lease_outlasts_the_patience() {
 fn the_search_finds_failures_that_need_exact_times() {
     let answer = |setting: Setting| Answer::of("drawn", &setting.text());
     assert_eq!(answer(drawn(2, 762)).worst, Some(Harm::Data), "the work ends just before a renewal");
+    assert_eq!(answer(drawn(2, 405)).worst, Some(Harm::Data), "a short tenure follows a long one");
     assert!(answer(drawn(2, 778)).safe_up_to() < Some(0.06), "a shorter partition begins later");
     assert!(answer(drawn(2, 927)).worst.is_some(), "splits follow each other at their shortest gap");
     let wide = Setting { size: (0.017_705, 6.019_863), ..drawn(2, 976) };

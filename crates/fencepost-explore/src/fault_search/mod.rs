@@ -156,8 +156,11 @@ impl<'a> FaultSearch<'a> {
         // The more properties an attempt breaks, the nearer it is to damage, and the more often it is varied.
         let near = hits.iter().filter(|hit| self.is_near_damage(hit));
         let leads = Vec::from_iter(near.flat_map(|hit| hit.broken.keys().map(|_| &hit.attempt)));
-        if !hits.iter().any(|hit| hit.broken.contains_key(NO_LOST_UPDATE)) {
-            let round = self.plans.around(&leads, Goal::Damage);
+        for goal in [Goal::Damage, Goal::DamageByUnevenWork] {
+            if self.hits(Sizes::Written).iter().any(|hit| hit.broken.contains_key(NO_LOST_UPDATE)) {
+                break;
+            }
+            let round = self.plans.around(&leads, goal);
             self.play(&round, Sizes::Written, None, &|property| property == NO_LOST_UPDATE)?;
         }
         Ok(self.hits(Sizes::Written))

@@ -27,6 +27,8 @@ pub(super) enum Goal {
     LongerOutage,
     AnyFailure,
     Damage,
+    /// Damage that needs tenures of different lengths. At a corner, all have the same.
+    DamageByUnevenWork,
 }
 
 /// The way in which attempts differ from their lead.
@@ -38,6 +40,8 @@ enum Variation {
     Luck,
     /// Most also get more clients, other work, or a fault that ends at another moment.
     Wide,
+    /// The seed differs, and each tenure draws its work.
+    Work,
 }
 
 impl Goal {
@@ -51,6 +55,7 @@ impl Goal {
             Goal::LongerOutage => (Variation::Luck, 8, 192, 500_000),
             Goal::AnyFailure => (Variation::Luck, 0, 256, 150_000),
             Goal::Damage => (Variation::Wide, 96, 512, 500_000),
+            Goal::DamageByUnevenWork => (Variation::Work, 0, 192, 1_000_000),
         };
         (variation, Effort { least, most, steps })
     }
@@ -165,7 +170,9 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], g
     let shots =
         leads.iter().filter_map(|lead| if let Attempt::Aimed(shot) = lead { Some(shot) } else { None });
     let shots: Vec<&Shot> = shots.collect();
-    let Some(first) = shots.first() else { return Round::all(Vec::new()) };
+    // Unless a timer can stop a holder, the longest work is the worst for each tenure.
+    let is_useless = matches!(variation, Variation::Work) && aim.moments.timers.is_empty();
+    let Some(first) = shots.first().filter(|_| !is_useless) else { return Round::all(Vec::new()) };
     let mut dice = Dice::new(aim, first.seed + 1);
     Round::drawn(aim, target, effort, |nth| {
         let lead = dice.one(&shots);
@@ -173,6 +180,7 @@ pub(super) fn around(aim: &Aim, target: &SearchTarget<'_>, leads: &[&Attempt], g
         let size = Size::Share(dice.below(SHARES));
         match (variation, nth % 8) {
             (Variation::Near, _) => shot,
+            (Variation::Work, _) => Shot { work: Work::Drawn, seed: dice.seed(), ..lead.clone() },
             (Variation::Luck, 0..6) => {
                 let (work, speed) = (
                     dice.one(&[lead.work, Work::Shortest]),
