@@ -97,3 +97,17 @@ fn a_margin_does_not_rest_on_the_first_failure_alone() {
                 partition = { who = 'leader-side', shape = 'two-sides', hold = { min = '3s', max = '120s' } }";
     project(text).run("run s.toml --grid --ask --no-store").expect(0, &["over 25 s"]);
 }
+
+#[test]
+fn a_pause_before_a_write_does_not_use_up_its_time_out() {
+    let with = |fault: &str| {
+        project(&format!(
+            "length = '1s'\nclients.count = 3\nworkload.hold = '50ms'\nlocks = ['mysql-get-lock']\n\
+             [[fault]]\nat-point = {{ kind = 'send', message = 'write', nth = 4 }}\n{fault}\n"
+        ))
+    };
+    with("pause = { who = 'holder', hold = '1050ms' }").run("run s.toml --seeds 100").expect(0, &[]);
+    with("delay = { who = 'holder', direction = 'from', by = '1050ms', hold = '1ms' }")
+        .run("run s.toml --seeds 100")
+        .expect(1, &["no-lost-update"]);
+}

@@ -111,7 +111,7 @@ pub trait ObservedEnv: Env {
     fn session(&self) -> Self::Session;
 
     /// Sends a request to the resource or the provider, over this session or over any connection.
-    /// The outcome is unknown if no answer arrives by `deadline`.
+    /// The outcome is unknown if no answer arrives by `deadline`. A pause before the sending postpones it.
     fn resource(
         &self,
         session: Option<&Self::Session>,

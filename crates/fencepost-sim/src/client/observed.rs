@@ -183,14 +183,7 @@ impl ObservedEnv for SimEnv {
         let env = self.clone();
         async move {
             let server = env.with(|state| state.site(request.operation.site()));
-            let label = label_of(request.operation);
-            if let Some(session) = session {
-                session.request(label, request, deadline).await
-            } else if env.with(|state| state.plan.workload.datagrams) {
-                env.ask(server, label, request, deadline).await
-            } else {
-                env.request(server, label, request, deadline).await
-            }
+            env.operate(session, label_of(request.operation), (server, request), deadline).await
         }
     }
 }

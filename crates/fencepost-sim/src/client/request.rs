@@ -6,8 +6,8 @@ use crate::exchange::{Exchange, MessageCause, MessageLabel, Wait, WaitStatus};
 use crate::machine::TimerAction;
 use crate::network::{Body, Datagram};
 use crate::world::WorldState;
-use fencepost_lock::Reply;
-use fencepost_model::{Mono, PointKind, ProcessId};
+use fencepost_lock::{Env, Reply, ResourceReply, ResourceRequest};
+use fencepost_model::{Mono, PointKind, ProcessId, Span};
 use std::cell::Cell;
 use std::future::Future;
 use std::marker::PhantomData;
@@ -48,6 +48,27 @@ impl SimEnv {
         deadline: Mono,
     ) -> impl Future<Output = Reply<A>> + 'static {
         Request::new(self, Transport::Datagram, server, label, Body::of(body), deadline)
+    }
+
+    /// A request to the resource or the provider. Like the time-out of a socket, its time begins when it is sent. So a
+    /// pause before that does not make the owner give up a write that has only just left.
+    pub(super) fn operate(
+        &self,
+        session: Option<&DedicatedConnection>,
+        label: MessageLabel,
+        (server, body): (ProcessId, ResourceRequest),
+        deadline: Mono,
+    ) -> impl Future<Output = Reply<ResourceReply>> + 'static {
+        let (transport, server) = match session {
+            Some(session) => (Transport::Dedicated(session.id.clone()), session.server),
+            None if self.with(|state| state.plan.workload.datagrams) => (Transport::Datagram, server),
+            None => (Transport::Pool, server),
+        };
+        let mut request = Request::new(self, transport, server, label, Body::of(body), deadline);
+        if let Progress::Unsent(unsent) = &mut request.progress {
+            unsent.timeout = Some(deadline.since(self.mono()));
+        }
+        request
     }
 }
 
@@ -92,6 +113,8 @@ struct Unsent {
     label: MessageLabel,
     body: Body,
     deadline: Mono,
+    /// A time from the sending that replaces the deadline.
+    timeout: Option<Span>,
     /// Whether the request has reached its fault injection point, which lies just before it is sent.
     is_at_point: bool,
 }
@@ -113,7 +136,7 @@ impl<A> Request<A> {
         body: Body,
         deadline: Mono,
     ) -> Request<A> {
-        let unsent = Unsent { transport, server, label, body, deadline, is_at_point: false };
+        let unsent = Unsent { transport, server, label, body, deadline, timeout: None, is_at_point: false };
         Request { env: env.clone(), progress: Progress::Unsent(unsent), answer: PhantomData }
     }
 }
@@ -191,7 +214,8 @@ impl SimEnv {
 impl WorldState {
     #[inline(always)]
     fn send_request(&mut self, client: ProcessId, request: Unsent) -> Rc<Exchange> {
-        let Unsent { transport, server, label, body, deadline, .. } = request;
+        let Unsent { transport, server, label, body, deadline, timeout, .. } = request;
+        let deadline = timeout.map_or(deadline, |time| self.machines.clock_of(client).mono(self.now) + time);
         let connection = match transport {
             Transport::Pool => {
                 self.network.take_idle(client, server).or_else(|| Some(self.connect(client, server, false)))
