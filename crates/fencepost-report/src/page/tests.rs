@@ -301,7 +301,7 @@ fn the_question_is_answered() {
     let answer = |scenario, variant, is_searched| {
         let page = page(&loaded_with(&[scenario], &[variant], is_searched), None);
         let answer = page.split("Is it safe? ").nth(1).expect("the page asks whether the lock is safe");
-        answer.split("</p>").next().expect("there is an answer").to_owned()
+        answer.split("</header>").next().expect("there is an answer").to_owned()
     };
     for (answer, word, reason) in [
         (answer("one-pause", 0, true), "No", "data was damaged in 4 of 8 runs"),

@@ -68,7 +68,8 @@ mod tests {
             let name = format!("fencepost-{}.1", command.get_name());
             let (_, page) = pages.iter().find(|(other, _)| *other == name).expect("it has a page");
             let text = String::from_utf8_lossy(page).replace('\\', "");
-            for long in command.get_arguments().filter_map(clap::Arg::get_long) {
+            for long in command.get_arguments().filter(|it| !it.is_hide_set()).filter_map(clap::Arg::get_long)
+            {
                 assert!(text.contains(&format!("--{long}")), "{name}: --{long}");
             }
         }
