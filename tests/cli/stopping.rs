@@ -90,3 +90,9 @@ fn a_stopped_comparison_calls_nothing_safe() {
     assert!(rows.iter().any(|row| row.contains("not run")), "{text}");
     assert!(!rows.iter().any(|row| row.contains("safe")) && !text.contains("In CI"), "{text}");
 }
+
+#[test]
+fn the_time_limit_of_one_strategy_does_not_end_detection() {
+    let limits = "--starts 1 --for 1ms --runs 1 --twin-runs 1";
+    TempProject::new().run(&format!("detection --defect reentry-double-count {limits}")).expect(0, &[]);
+}

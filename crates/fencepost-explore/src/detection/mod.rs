@@ -10,7 +10,7 @@ use crate::search::{
     SystematicStrategy, search,
 };
 use fencepost_scenario::Scenario;
-use fencepost_sim::Runtime;
+use fencepost_sim::{INTERRUPTED, Runtime};
 use fencepost_sweep::{Catalogue, Refused, RunRequest, ScenarioIndex, Selection, StandingKind, StopFlag};
 use std::num::NonZero;
 
@@ -113,7 +113,13 @@ pub fn search_for_defect(
 ) -> DetectionResult {
     let strategy = match method.strategy(target, start) {
         Ok(strategy) => strategy,
-        Err(failed) => return DetectionResult { caught: None, runs: 0, failed: Some(failed) },
+        Err(message) => {
+            return DetectionResult {
+                caught: None,
+                runs: 0,
+                failed: Some(message).filter(|it| it != INTERRUPTED),
+            };
+        }
     };
     let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: Some(reveals_defect) };
     let mut progress = SearchProgress::default();
@@ -144,7 +150,10 @@ pub fn false_alarms(
     for twin in scenario.variants.iter().filter(|twin| !twin.is_planted()) {
         let target = SearchTarget::new(catalogue, scenario, &twin.name, runtime)
             .map_err(|refused| refused.to_string())?;
-        let strategy = method.strategy(&target, 0)?;
+        let strategy = match method.strategy(&target, 0) {
+            Err(message) if message == INTERRUPTED => break,
+            strategy => strategy?,
+        };
         let options = SearchOptions { jobs: budget.jobs, runs: Some(budget.runs), until: None };
         let mut progress = SearchProgress::default();
         search(&target, &*strategy, options, &mut progress, stop, on_progress);
