@@ -111,3 +111,10 @@ fn a_pause_before_a_write_does_not_use_up_its_time_out() {
         .run("run s.toml --seeds 100")
         .expect(1, &["no-lost-update"]);
 }
+
+#[test]
+fn a_lock_that_refuses_at_once_is_not_blamed_for_an_owner_who_never_thinks() {
+    let text =
+        "length = '1s'\nlocks = ['quorum']\nworkload = { hold = '10ms', think = '0s', patience = '20ms' }\n";
+    project(text).run("run s.toml -v").expect(0, &["nothing broke"]);
+}

@@ -3,7 +3,8 @@
 
 use crate::env::DrawnTime;
 use crate::{AcquireRequest, Acquired, AnyLock, AnyProof, Guard, ObservedEnv, Status};
-use fencepost_model::{Call, LockId, Mode, Outcome, OwnerId, Refusal, Span, TenureId, WorkloadPlan};
+use fencepost_model::{Call, LockId, Mode, Mono, Outcome, OwnerId, Refusal, Span, TenureId, WorkloadPlan};
+use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -14,6 +15,8 @@ pub struct Owner<E: ObservedEnv> {
     pub(crate) lock: Rc<dyn AnyLock>,
     names: Arc<[Arc<str>]>,
     pub(crate) plan: Arc<WorkloadPlan>,
+    /// When the owner last went on without any think time.
+    last_turn: Cell<Option<Mono>>,
 }
 
 /// The reason why an acquire returned no guard.
@@ -36,7 +39,7 @@ impl<E: ObservedEnv> Owner<E> {
         names: Arc<[Arc<str>]>,
         plan: Arc<WorkloadPlan>,
     ) -> Self {
-        Owner { env, id, lock, names, plan }
+        Owner { env, id, lock, names, plan, last_turn: Cell::new(None) }
     }
 
     /// The machine that the owner runs on.
@@ -53,11 +56,14 @@ impl<E: ObservedEnv> Owner<E> {
         self.env.may_begin()
     }
 
-    /// Sleeps for the workload's think time before the next acquire.
+    /// Sleeps for the workload's think time before the next acquire. Code takes no time, so an owner who is refused at
+    /// once and never thinks would stop the clock. Such a turn takes a millisecond.
     pub async fn think(&self) {
         let span = self.env.draw(self.id, DrawnTime::Think);
         if span > Span::ZERO {
             self.env.sleep(span).await;
+        } else if self.last_turn.replace(Some(self.env.mono())) == self.last_turn.get() {
+            self.env.sleep(Span::from_millis(1)).await;
         }
     }
 
