@@ -10,11 +10,12 @@ use crate::page::format::sentence;
 use crate::page::short_answer::{CAUSES, CHOICE, choices, key};
 use maud::{Markup, html};
 
-/// `None` unless the run has one table, and a search.
+/// `None` unless the run has one table, a fault, and a search.
 pub fn answer(report: &ReportContext<'_>) -> Option<Markup> {
     let [table] = report.tables[..] else { return None };
+    let has_fault = table.columns.iter().any(|column| !column.faults.is_empty());
     let grid = Some(ShortGrid::of(table))
-        .filter(|grid| report.loaded.head.asked.grid && !grid.columns.is_empty())?;
+        .filter(|grid| report.loaded.head.asked.grid && has_fault && !grid.columns.is_empty())?;
     Some(html! {
         div #answer {
             p.note { (settings::sentence(table)) }
