@@ -80,7 +80,7 @@ impl<'a> ShortGrid<'a> {
                 indexes.extend(&unknown);
             }
             let indexes = Some(indexes).filter(|all| !all.is_empty())?;
-            let cells = Vec::from_iter(table.locks.iter().map(|lock| short_cell(lock, &indexes)));
+            let cells = Vec::from_iter(table.locks.iter().map(|lock| short_cell(lock, family, &indexes)));
             (family != FaultFamily::None || cells.iter().any(|it| it.tone != Tone::Good))
                 .then_some((family, cells))
         };
@@ -119,18 +119,20 @@ fn cause(family: FaultFamily, cell: &Cell) -> Option<String> {
     Some(margin_cause(margin, cell.job?))
 }
 
-fn short_cell<'a>(lock: &'a GridLock, columns: &[usize]) -> ShortCell<'a> {
+fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) -> ShortCell<'a> {
     let slots = || columns.iter().map(|index| lock.cells[*index].as_ref());
     let is_harmed = |cell: &&Cell| unsafe_harms(lock).iter().any(|harm| cell.failure(*harm).is_some());
     let doubts = slots().filter(|slot| !slot.as_ref().is_some_and(is_harmed));
     let doubts = doubts.map(|slot| slot.map_or(Some(&Doubt::NotRun), |cell| cell.doubt.as_ref()));
     let doubt = doubts.flatten().find(|doubt| **doubt != Doubt::NoTarget);
     if let Some(worst) = slots().flatten().filter(is_harmed).min_by_key(|cell| margin::rank(cell)) {
-        return ShortCell {
-            text: margin::plain(worst, doubt.is_none()),
-            tone: Tone::Bad,
-            worst: Some(worst),
+        // Among several kinds of faults, the size of one would read as if it did the harm alone.
+        let text = if family == FaultFamily::Other {
+            "unsafe".to_owned()
+        } else {
+            margin::plain(worst, doubt.is_none())
         };
+        return ShortCell { text, tone: Tone::Bad, worst: Some(worst) };
     }
     let (text, tone) = match doubt {
         Some(Doubt::NotRun) => (CellVerdict::NotRun.word(), Tone::Neutral),
