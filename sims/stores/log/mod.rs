@@ -15,7 +15,7 @@ mod leading;
 mod machine;
 mod message;
 mod port;
-pub mod properties;
+
 mod record;
 mod reports;
 mod server;
@@ -24,6 +24,7 @@ mod settings;
 mod storage;
 
 pub use client::{CommandOutcome, LogClient, PendingCommand};
+pub use fencepost_check::property::log as properties;
 pub use machine::{AppliedEntry, CommandId, StateMachine};
 pub(crate) use machine::{from_snapshot, to_bytes};
 pub use message::{LogAnswer, LogRequest, Proposal};

@@ -41,6 +41,7 @@ mod fair;
 mod fencing;
 mod keeps_serving;
 mod lease_expires;
+pub mod log;
 mod no_lost_update;
 mod overlap;
 mod ownership;

@@ -25,7 +25,7 @@ pub use leader_completeness::LeaderCompleteness;
 pub use log_matching::LogMatching;
 pub use state_machine_safety::StateMachineSafety;
 
-use fencepost_check::Property;
+use crate::Property;
 
 pub const ELECTION_SAFETY: &str = "election-safety";
 pub const LOG_MATCHING: &str = "log-matching";

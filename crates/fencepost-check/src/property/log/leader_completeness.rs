@@ -7,7 +7,7 @@
 
 use super::LEADER_COMPLETENESS;
 use super::logs::{Log, Logs, change_of};
-use fencepost_check::{EventSource, Findings, LockState, Property};
+use crate::{EventSource, Findings, LockState, Property};
 use fencepost_model::{Event, Evidence, LogChange, NodeId, Roster};
 use std::collections::BTreeMap;
 

@@ -2,7 +2,7 @@
 
 use super::STATE_MACHINE_SAFETY;
 use super::logs::change_of;
-use fencepost_check::{EventSource, Findings, LockState, Property};
+use crate::{EventSource, Findings, LockState, Property};
 use fencepost_model::{Event, Evidence, LogChange, NodeId, Roster};
 use std::collections::BTreeMap;
 

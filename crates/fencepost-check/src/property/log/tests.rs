@@ -1,7 +1,7 @@
 //! Tests each Raft property with a history that violates it and a similar one that does not.
 
 use super::{ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, NAMES, STATE_MACHINE_SAFETY, all};
-use fencepost_check::{Judge, Rules};
+use crate::{Judge, Rules};
 use fencepost_model::{
     EndOfRun, Event, EventKind, Instant, Judgement, LogChange, ProcessId, Roster, StoreEvent, Verdict,
 };
