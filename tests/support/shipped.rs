@@ -95,6 +95,6 @@ pub fn run_plan_with(plan: &Plan, options: RunOptions) -> RunResult {
 pub fn run_plan_in(buffers: &mut RunBuffers, plan: &Plan, options: RunOptions) -> RunResult {
     let system = CATALOGUE.system(&plan.variant.lock).expect("the lock ships");
     let workload = CATALOGUE.workload(&plan.workload.name).expect("the workload ships");
-    let (rules, plan) = (Rules::of(&system.descriptor(), plan), Arc::new(plan.clone()));
+    let (rules, plan) = (Rules::of_kind(system.kind(), &system.descriptor(), plan), Arc::new(plan.clone()));
     run_on(&Topology::of(Arc::new(rules), &plan), buffers, &plan, system, workload, options)
 }

@@ -5,9 +5,12 @@ use crate::outage::{Askers, Outages};
 use crate::property::{EventSource, Properties, RunEnd};
 use crate::sometimes::MetConditions;
 use crate::{Findings, LockState, Rules};
-use fencepost_model::property_name::EXCLUSIVE_GRANT;
+use fencepost_model::property_name::{
+    ELECTION_SAFETY, EXCLUSIVE_GRANT, LEADER_COMPLETENESS, LOG_MATCHING, STATE_MACHINE_SAFETY,
+};
 use fencepost_model::{
-    EndOfRun, Event, EventKind, Instant, Judgement, Roster, Span, StoreEvent, UnclearReason, Verdict,
+    EndOfRun, Event, EventKind, Instant, Judgement, Roster, ServerReport, ServerReports, Span, StoreEvent,
+    UnclearReason, Verdict,
 };
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -22,8 +25,7 @@ pub struct Judge {
     active: u64,
     /// Whether the measurements or any property need the low-level events about changes in a server's data.
     needs_store_events: bool,
-    /// Whether the servers need not report their grants, and have reported none so far.
-    lacks_grants: bool,
+    reported: ServerReports,
     findings: Findings,
     seen: MetConditions,
     outages: Outages,
@@ -58,7 +60,7 @@ impl Judge {
                 needs_store_events |= is_offered && property.subscribes_to(EventSource::Store, &roster);
             },
         );
-        let lacks_grants = rules.is_service;
+
         let (state, seen) = (LockState::new(roster, rules), MetConditions::default());
         let (outages, longest_outage) = (Outages::of(Askers::Healthy), Span::ZERO);
         Judge {
@@ -66,7 +68,7 @@ impl Judge {
             properties,
             active,
             needs_store_events,
-            lacks_grants,
+            reported: ServerReports::default(),
             findings,
             seen,
             outages,
@@ -135,8 +137,14 @@ impl Judge {
             meter.observe(event, &self.state);
         }
         self.seen.note(event, &self.state);
-        if source == EventSource::Tenure && self.lacks_grants {
-            self.lacks_grants = self.state.changes().grant.is_none();
+        match (source, &event.kind) {
+            (EventSource::Tenure, _) if self.state.changes().grant.is_some() => {
+                self.reported.insert(ServerReport::Holder)
+            }
+            (EventSource::Store, EventKind::Store(StoreEvent::Log { change, .. })) => {
+                self.reported.note(*change)
+            }
+            _ => {}
         }
         if matches!(source, EventSource::Call | EventSource::Owner | EventSource::World) {
             let longest = &mut self.longest_outage;
@@ -175,6 +183,7 @@ impl Judge {
             self.outages.ongoing(at).map(|it| it.lasted).fold(self.longest_outage, Span::max);
         let judgement = Judgement {
             longest_outage,
+            reported: self.reported,
             seen: self.seen.words(self.state.rules()),
             properties: self.findings.into_reports(),
         };
@@ -190,14 +199,16 @@ impl Judge {
     fn close(&mut self, how: EndOfRun, at: Instant) {
         self.state.close(at);
         let end = RunEnd { how, at };
-        let finish = |Judge { properties, state, findings, lacks_grants, .. }: &mut Judge, selected: u64| {
+        let finish = |Judge { properties, state, findings, reported, .. }: &mut Judge, selected: u64| {
             properties.for_each(
                 #[inline(always)]
                 |index, property| {
                     if selected >> index & 1 == 1 {
                         findings.current = index;
                         property.finish(&end, state, findings);
-                        if !property.applied() || *lacks_grants && property.name() == EXCLUSIVE_GRANT {
+                        if !property.applied()
+                            || state.rules().is_service && !is_shown_by(*reported, property.name())
+                        {
                             findings.overrule(Verdict::NotOffered);
                         }
                     }
@@ -227,6 +238,20 @@ impl Judge {
         self.findings.current = Findings::NO_PROPERTY;
         self.active &= !(1 << panicked);
         self.guarded(self.active >> panicked << panicked, call);
+    }
+}
+
+/// Whether the servers of a service have reported enough to break this property.
+fn is_shown_by(reported: ServerReports, property: &str) -> bool {
+    use ServerReport::{Ack, Applied, Holder, Leader, Log, Recovered, Vote};
+    let has = |report| reported.contains(report);
+    match property {
+        EXCLUSIVE_GRANT => has(Holder),
+        ELECTION_SAFETY => has(Leader) || has(Vote) || has(Ack),
+        LOG_MATCHING => has(Log),
+        LEADER_COMPLETENESS => has(Applied) && (has(Log) || has(Ack)) || has(Ack) && has(Recovered),
+        STATE_MACHINE_SAFETY => has(Applied),
+        _ => true,
     }
 }
 

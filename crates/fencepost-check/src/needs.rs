@@ -73,6 +73,11 @@ impl Needs {
         }
     }
 
+    /// A majority of the servers that keep the lock's data.
+    pub(crate) fn majority(&self) -> usize {
+        self.servers.first().map_or(0, |(all, _)| all.len()) / 2 + 1
+    }
+
     /// The claim of a lock that promises to serve during faults.
     pub(crate) fn serving_claim(&self) -> Claim {
         let bounds = vec![

@@ -3,8 +3,8 @@
 
 use crate::Needs;
 use fencepost_model::{
-    Alternative, Assumption, Bound, Bounds, Claim, ClaimContext, Descriptor, EndReason, Features, Plan,
-    Quantity, ServiceLevel, Site, Span, property_name,
+    Alternative, Assumption, Bound, Bounds, Claim, ClaimContext, Descriptor, EndReason, Features, LockKind,
+    Plan, Quantity, ServiceLevel, Site, Span, property_name,
 };
 
 /// The rules of a run. They depend on the variant and the workload but not on the seed, so a sweep
@@ -62,6 +62,11 @@ impl Rules {
     /// Every lock claims to be well-behaved, whether its data sheet says so or not. A lock that
     /// gives no bound for progress does not claim any: the scenario's bound is not its promise.
     pub fn of(descriptor: &Descriptor, plan: &Plan) -> Rules {
+        Rules::of_kind(LockKind::implied_by(descriptor), descriptor, plan)
+    }
+
+    /// Like [`of`](Rules::of), for a system that states its kind.
+    pub fn of_kind(kind: LockKind, descriptor: &Descriptor, plan: &Plan) -> Rules {
         let settings = &plan.variant.settings;
         let context = ClaimContext { settings, gate: plan.variant.gate, workload: &plan.workload };
         let bounds = (descriptor.bounds)(settings);
@@ -105,8 +110,8 @@ impl Rules {
                 .map(move |claim| (site, claim))
         };
         let gates = [(Site::Resource, Some(plan.variant.gate)), (Site::Provider, plan.workload.provider)];
-        let (quorum, is_real) = ((descriptor.quorum)(settings), descriptor.is_real());
-        let is_service = descriptor.is_service();
+        let (quorum, is_real) = ((descriptor.quorum)(settings), kind.is_real());
+        let is_service = kind.is_service();
         let unseen_lease = if is_real || is_service { needs.lease } else { Span::ZERO };
         let replicas =
             (0..u64::BITS).zip(&plan.machines).filter(|(_, it)| quorum > 1 && it.role == "replica");
@@ -178,8 +183,11 @@ impl Rules {
 
     /// The sets of assumptions under which the lock claims the property; `None` if it does not claim it.
     pub fn claim(&self, property: &str) -> Option<&[Alternative]> {
-        let claim = self.claims.iter().find(|claim| claim.property == property)?;
-        Some(&claim.alternatives)
+        const ALWAYS: &[Alternative] = &[Vec::new()];
+        match self.claims.iter().find(|claim| claim.property == property) {
+            Some(claim) => Some(&claim.alternatives),
+            None => (self.is_service && property_name::is_added(property)).then_some(ALWAYS),
+        }
     }
 
     /// Like [`claim`](Rules::claim), for operations at one site.

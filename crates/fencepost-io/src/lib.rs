@@ -23,12 +23,17 @@ mod cluster;
 pub mod fs;
 #[cfg(feature = "simulator")]
 pub mod net;
+mod reports;
 #[cfg(feature = "simulator")]
 mod simulated;
 
 pub use cluster::Cluster;
 pub use fencepost_lock::{AcquireRequest, Acquired, Extended, Grant, Lease, Lock, Released};
 pub use fencepost_model::{Mode, Mono, Refusal, Token};
+pub use reports::{
+    report_ack, report_applied, report_holder, report_leader, report_log, report_recovered, report_snapshot,
+    report_state, report_vote,
+};
 #[cfg(feature = "simulator")]
 pub use simulated::service;
 #[cfg(not(feature = "simulator"))]
@@ -65,22 +70,4 @@ pub fn attempt_id() -> u64 {
     #[cfg(feature = "simulator")]
     simulated::name_attempt(id);
     id
-}
-
-/// Reports that this server has just granted or extended a lock for one `ttl`, or has freed it (`None`). `holder` is
-/// an [`attempt_id`]. An expiry needs no report. Outside a simulated run, this does nothing.
-///
-/// This is optional, and adds the property `exclusive-grant`. With a leader, only the leader reports. Otherwise a
-/// grant counts once a majority has reported it.
-#[cfg_attr(not(feature = "simulator"), expect(unused_variables, reason = "only the simulator listens"))]
-pub fn report_holder(lock: &str, holder: Option<u64>) {
-    #[cfg(feature = "simulator")]
-    simulated::report(|| simulated::Call::Holder(lock.to_owned(), holder));
-}
-
-/// Reports that this server has begun to lead. Outside a simulated run, this does nothing.
-#[cfg_attr(not(feature = "simulator"), expect(unused_variables, reason = "only the simulator listens"))]
-pub fn report_leader(term: u64) {
-    #[cfg(feature = "simulator")]
-    simulated::report(|| simulated::Call::Leader(term));
 }

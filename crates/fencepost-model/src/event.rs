@@ -335,6 +335,12 @@ pub enum StoreEvent {
         #[serde(flatten)]
         change: LogChange,
     },
+    /// A report of this server has led to the first check of a service's own invariant, or to its first failure.
+    Invariant {
+        node: NodeId,
+        name: &'static str,
+        failure: Option<Arc<str>>,
+    },
 }
 
 /// Changes in the locks that individual nodes have granted. Derived from the low-level store events.
@@ -526,5 +532,11 @@ pub enum TraceEvent {
     /// A real system chose this leader before the run began.
     LeadsAtFirst {
         process: ProcessId,
+    },
+    /// A fault has changed a file, or has made a call on it fail.
+    File {
+        process: ProcessId,
+        /// The rest of a sentence that begins with the server's name, such as "lost the last 12 bytes of `journal`".
+        what: Arc<str>,
     },
 }

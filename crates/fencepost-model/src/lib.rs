@@ -38,6 +38,7 @@ mod finding;
 pub mod format_number;
 mod hazard;
 mod id;
+mod lock_kind;
 mod log_change;
 mod mode;
 #[doc(hidden)]
@@ -48,6 +49,7 @@ mod plan;
 mod preset;
 pub mod property_name;
 mod roster;
+mod server_report;
 mod service_level;
 mod setting;
 #[doc(hidden)]
@@ -81,6 +83,7 @@ pub use fault::{
 pub use finding::{Finding, ProgramFailure};
 pub use hazard::{Hazard, Tolerance, ToleratedAmount};
 pub use id::{FaultId, LockId, MachineId, NodeId, OpTag, OwnerId, ProcessId, Slot, TenureId, Token};
+pub use lock_kind::LockKind;
 pub use log_change::LogChange;
 pub use mode::{Gate, Mode};
 pub use plan::{
@@ -89,6 +92,7 @@ pub use plan::{
 };
 pub use preset::{MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, VERSION};
 pub use roster::{LockEntry, MachineEntry, OwnerEntry, ProcessEntry, ProcessRole, Roster};
+pub use server_report::{ProtocolFlaw, ServerReport, ServerReports};
 pub use service_level::{AfterOutage, ServiceLevel};
 pub use setting::{SettingKind, SettingSpec, SettingValue, Settings};
 pub use site::Site;

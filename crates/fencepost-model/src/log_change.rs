@@ -1,5 +1,6 @@
 //! Changes of a replicated log, in terms that all consensus protocols with a log share.
 
+use crate::NodeId;
 use serde::Serialize;
 
 /// A change of one member's copy of a replicated log. Indexes count from 1, and later leaders have
@@ -41,4 +42,16 @@ pub enum LogChange {
         /// The member's current term. The entry was committed in this term or an earlier one.
         within: u64,
     },
+    /// The member is about to send its vote. `candidate` is `None` if the term decides who may lead.
+    Voted { term: u64, candidate: Option<NodeId> },
+    /// The member is about to tell the leader of `term` that it has stored the entry at `index`.
+    Acknowledged { term: u64, index: u64 },
+    /// The member has started with this term and vote, and with a log that ends at the index `last`.
+    Recovered { term: u64, vote: Option<NodeId>, last: u64 },
+    /// The member has reported all changes of its log, which now ends at the index `last`.
+    Stored { last: u64 },
+    /// The member begins to save a snapshot.
+    Snapshotted,
+    /// A fault has damaged or emptied the member's disk.
+    Damaged,
 }

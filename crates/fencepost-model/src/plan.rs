@@ -6,8 +6,9 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The version of the serialised form of [`Plan`]. Format 1 has no groups of targets, shapes or `flap`, and only a
-/// new client asks for the lock after its faults.
-pub const PLAN_FORMAT: u32 = 2;
+/// new client asks for the lock after its faults. Up to format 2, disks and TCP are kinder to programs, and no fault
+/// waits for an election.
+pub const PLAN_FORMAT: u32 = 3;
 
 /// The name of a run: `scenario/variant@seed`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -208,6 +209,11 @@ impl Default for Budget {
 }
 
 impl Plan {
+    /// Whether file calls take time, a power cut may undo any unsynced change, and TCP splits and joins messages.
+    pub const fn has_harsh_io(&self) -> bool {
+        self.format > 2
+    }
+
     /// The indices of the servers that keep the lock's data: those with the role of the first, and replicas.
     pub fn data_servers(&self) -> impl Iterator<Item = usize> + Clone {
         let keeps_data = |role: &str| {

@@ -48,6 +48,22 @@ pub const DEADLOCK_FREE: &str = "deadlock-free";
 pub const REENTRANT: &str = "reentrant";
 /// Violated if a waiter is overtaken, against the order that the lock promises.
 pub const FAIR: &str = "fair";
+/// Violated if two servers lead in one term, or if a server casts, counts or forgets a vote so that they could.
+pub const ELECTION_SAFETY: &str = "election-safety";
+/// Violated if two logs have an entry with the same index and term, and differ there or before.
+pub const LOG_MATCHING: &str = "log-matching";
+/// Violated if a leader lacks a committed entry, or if servers store it so that one could.
+pub const LEADER_COMPLETENESS: &str = "leader-completeness";
+/// Violated if two servers apply different entries at the same index.
+pub const STATE_MACHINE_SAFETY: &str = "state-machine-safety";
+
+/// The properties that only a replicated log has, in plain words.
+const OF_LOGS: &[(&str, &str)] = &[
+    (ELECTION_SAFETY, "an unsafe election"),
+    (LOG_MATCHING, "logs differ"),
+    (LEADER_COMPLETENESS, "a commit at risk"),
+    (STATE_MACHINE_SAFETY, "servers disagree"),
+];
 
 /// The properties about the reads and writes that owners make under a lock. They are judged separately at the
 /// resource and at an external provider, such as a payment service.
@@ -66,9 +82,14 @@ pub fn is_seen_by_clients(property: &str) -> bool {
     SEEN_BY_CLIENTS.contains(&property) || property == KEEPS_SERVING
 }
 
-/// Whether a property can be judged for a user's own servers, which report at most their grants.
+/// Whether a property can be judged for a user's own servers.
 pub fn is_seen_in_services(property: &str) -> bool {
-    is_seen_by_clients(property) || [EXCLUSIVE_GRANT, CAPACITY].contains(&property)
+    is_seen_by_clients(property) || [EXCLUSIVE_GRANT, CAPACITY].contains(&property) || is_added(property)
+}
+
+/// Whether a system has added the property to [`PROPERTIES`]. A service promises all such properties under any fault.
+pub fn is_added(property: &str) -> bool {
+    PROPERTIES.iter().all(|(name, _)| *name != property)
 }
 
 pub fn is_operation_property(property: &str) -> bool {
@@ -102,5 +123,5 @@ pub const PROPERTIES: &[(&str, &str)] = &[
 
 /// Describes a property in plain words. Returns the name itself if the property is not built in.
 pub fn plain_description(property: &str) -> &str {
-    PROPERTIES.iter().find(|(name, _)| *name == property).map_or(property, |(_, plain)| plain)
+    PROPERTIES.iter().chain(OF_LOGS).find(|(name, _)| *name == property).map_or(property, |(_, plain)| plain)
 }

@@ -1,8 +1,8 @@
 //! Verdicts and their evidence, as data. Reports turn them into sentences.
 
 use crate::{
-    Call, Finding, Instant, LockId, NodeId, OpTag, Outcome, OwnerId, ProcessId, ProgramFailure, Site, Span,
-    Standing, TenureId, Token,
+    Call, Finding, Instant, LockId, NodeId, OpTag, Outcome, OwnerId, ProcessId, ProgramFailure, ProtocolFlaw,
+    ServerReports, Site, Span, Standing, TenureId, Token,
 };
 use serde::Serialize;
 
@@ -252,6 +252,10 @@ pub enum Evidence {
         bound: Span,
         cause: OutageCause,
     },
+    /// A server broke a rule of consensus.
+    Protocol { node: NodeId, flaw: ProtocolFlaw },
+    /// A service's own invariant failed with this text, after a report of this server.
+    Invariant { node: NodeId, failure: String },
 }
 
 /// The explanation that a run offers for an outage.
@@ -320,6 +324,8 @@ pub struct Judgement {
     pub seen: Vec<String>,
     /// The longest time in which a healthy client asked for a lock, and no healthy client had it.
     pub longest_outage: Span,
+    #[serde(skip)]
+    pub reported: ServerReports,
 }
 
 impl Judgement {

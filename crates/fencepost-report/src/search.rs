@@ -15,7 +15,7 @@ pub fn start_text(target: &SearchTarget<'_>, strategy: &dyn Strategy) -> String 
     for line in strategy.bounds() {
         text += &wrapped("  ", "    ", &line, TEXT);
     }
-    if target.variant.descriptor.is_real() {
+    if target.variant.kind.is_real() {
         text += "  a real system always has one owner in each client\n";
     }
     if target.scenario.within_claims {

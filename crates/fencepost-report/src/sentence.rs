@@ -1,6 +1,9 @@
 //! Turns evidence into sentences. All other reports take their wording from here.
 
+mod protocol;
 mod use_cases;
+
+pub(crate) use protocol::log_change;
 
 use crate::assumption_text;
 use fencepost_model::{
@@ -88,6 +91,12 @@ fn facts(property: &str, violation: &Violation, roster: &Roster) -> String {
             let held = format!("`{}` (tenure #{})", roster.lock(*lock), tenure.0);
             flawed_lease(*flaw, roster.owner(*owner), &held, violation.at.since(*since))
         }
+        Evidence::Protocol { node, flaw } => format!("{} {}", roster.process(*node), protocol::flaw(*flaw)),
+        Evidence::Invariant { node, failure } => format!(
+            "the invariant failed after a report of {}: {}",
+            roster.process(*node),
+            crate::width::one_line(failure)
+        ),
         Evidence::Disagreement { first, second, how, at } => {
             format!("{} and {} {how} {at}", roster.process(*first), roster.process(*second))
         }
@@ -344,9 +353,11 @@ pub(crate) fn owners(evidence: &Evidence) -> Vec<OwnerId> {
         Evidence::ChangedRead { reader, writer, .. } => vec![*reader, *writer],
         Evidence::LostUpdate { first, second, .. } => vec![first.owner, second.owner],
         Evidence::Misbehaviour { owner, .. } => owner.iter().copied().collect(),
-        Evidence::NoHandOver { .. } | Evidence::MissedJob { .. } | Evidence::Disagreement { .. } => {
-            Vec::new()
-        }
+        Evidence::NoHandOver { .. }
+        | Evidence::MissedJob { .. }
+        | Evidence::Disagreement { .. }
+        | Evidence::Protocol { .. }
+        | Evidence::Invariant { .. } => Vec::new(),
         Evidence::Overtaken { owner, overtaken, .. } => vec![overtaken.owner, *owner],
     };
     owners.dedup();

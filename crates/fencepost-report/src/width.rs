@@ -76,6 +76,15 @@ fn pieces(text: &str) -> Vec<String> {
     pieces
 }
 
+/// Shortens a line, and replaces what a terminal or the quotes around it would act on.
+pub(crate) fn one_line(line: &str) -> String {
+    const MAX_CHARACTERS: usize = 200;
+    let line = line.trim().replace(char::is_control, " ").replace('`', "'");
+    line.char_indices()
+        .nth(MAX_CHARACTERS)
+        .map_or_else(|| line.clone(), |(end, _)| format!("{}…", &line[..end]))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

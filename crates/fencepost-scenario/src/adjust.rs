@@ -65,8 +65,12 @@ impl Variant {
 
     /// The number of servers that keep the lock's data.
     pub fn server_count(&self) -> u64 {
-        let servers =
-            Servers { descriptor: &self.descriptor, machines: &self.machines(), are_roles_exact: false };
+        let servers = Servers {
+            descriptor: &self.descriptor,
+            kind: self.kind,
+            machines: &self.machines(),
+            are_roles_exact: false,
+        };
         servers.data().len() as u64
     }
 

@@ -19,6 +19,10 @@ pub(crate) struct Clients {
 }
 
 impl Clients {
+    pub(crate) fn counted(count: u64, owners: u32) -> Clients {
+        Clients { numbers: up_to(count), owners }
+    }
+
     /// Reads `[clients]`, which gives either a count or a list of names. Names allow removing a client
     /// without renaming the others, which would change their random draws.
     pub(crate) fn read(section: Option<Section<'_>>, errors: &mut Diagnostics) -> Clients {

@@ -10,12 +10,16 @@ use toml::de::DeValue;
 
 /// A distribution of times that may be negative, stored as its minimum plus a non-negative distribution.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct SignedDistribution {
+pub struct SignedDistribution {
     low: i64,
     above: Distribution,
 }
 
 impl SignedDistribution {
+    pub fn constant(nanos: i64) -> SignedDistribution {
+        SignedDistribution { low: nanos, above: Distribution::constant(Span::ZERO) }
+    }
+
     /// The value in nanoseconds at the quantile `rank / 2^64`.
     pub(crate) fn at(&self, rank: u64) -> i64 {
         self.low.saturating_add(i64::try_from(self.above.quantile(rank).0).unwrap_or(i64::MAX))

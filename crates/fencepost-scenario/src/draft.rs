@@ -7,6 +7,7 @@ use crate::world::DrawnAs;
 use fencepost_model::{
     Budget, DiskPlan, Distribution, Fault, NetworkPlan, PointKind, Span, TriggerEvent, WorkloadPlan,
 };
+use std::collections::BTreeMap;
 
 /// The parts of a scenario that all its variants share.
 #[derive(Clone, Debug, PartialEq)]
@@ -43,7 +44,7 @@ pub(crate) struct FaultDraft {
 
 /// The time or event at which a fault fires, before values are drawn.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Timing {
+pub enum Timing {
     At(Distribution),
     Every(Distribution),
     On {
@@ -64,13 +65,25 @@ pub(crate) enum Timing {
 }
 
 /// The kind of fault with its target, before values are drawn.
-pub(crate) type FaultAction = Fault<TargetSpec, Distribution, SignedDistribution>;
+pub type FaultAction = Fault<TargetSpec, Distribution, SignedDistribution>;
 
-/// The prefix of the name that seeds a fault's random draws: its kind and target.
-pub(crate) fn identity(what: &FaultAction) -> String {
-    let target = match what {
-        Fault::Message { kind, .. } => kind.as_str(),
-        _ => what.target().map_or("", TargetSpec::word),
-    };
-    format!("{}/{target}", what.word())
+impl FaultDraft {
+    pub(crate) fn new(place: usize, timing: Timing, what: FaultAction) -> FaultDraft {
+        let target = match &what {
+            Fault::Message { kind, .. } => kind.as_str(),
+            _ => what.target().map_or("", TargetSpec::word),
+        };
+        FaultDraft { place, identity: format!("{}/{target}/{}", what.word(), timing.word()), timing, what }
+    }
+
+    /// Numbers the faults that have the same kind, target and timing, so that each has draws of its own.
+    pub(crate) fn told_apart(mut all: Vec<FaultDraft>) -> Vec<FaultDraft> {
+        let mut occurrences: BTreeMap<String, u32> = BTreeMap::new();
+        for draft in &mut all {
+            let occurrence = occurrences.entry(draft.identity.clone()).or_default();
+            *occurrence += 1;
+            draft.identity = format!("fault/{}/{occurrence}", draft.identity);
+        }
+        all
+    }
 }

@@ -11,8 +11,8 @@ use crate::reduce;
 use crate::scenario::digest_of;
 use crate::{Scenario, Variant};
 use fencepost_model::{
-    CaseId, ClientPlan, DrawKey, GENERATOR, MachinePlan, MachineSpec, PLAN_FORMAT, Plan, PlannedFault, Site,
-    VariantPlan, WorkloadPlan,
+    CaseId, ClientPlan, DrawKey, GENERATOR, MachinePlan, MachineSpec, Plan, PlannedFault, Site, VariantPlan,
+    WorkloadPlan,
 };
 use std::sync::Arc;
 
@@ -73,7 +73,7 @@ impl Scenario {
         let limits =
             self.within_claims.then(|| (Limits::of(variant, &variant.settings, &workload), workload.clone()));
         let plan = Plan {
-            format: PLAN_FORMAT,
+            format: self.plan_format(),
             generator: GENERATOR,
             case: CaseId { scenario: self.id.clone(), variant: variant.name.clone(), seed: 0 },
             key: self.key(0),

@@ -107,7 +107,12 @@ impl FaultDraws<'_> {
 
     fn servers(&self) -> Servers<'_> {
         let are_roles_exact = self.scenario.draft.are_roles_exact;
-        Servers { descriptor: &self.variant.descriptor, machines: self.servers, are_roles_exact }
+        Servers {
+            descriptor: &self.variant.descriptor,
+            kind: self.variant.kind,
+            machines: self.servers,
+            are_roles_exact,
+        }
     }
 }
 

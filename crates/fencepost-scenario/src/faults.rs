@@ -1,14 +1,15 @@
 //! Reads the list of `[[fault]]` tables.
 
-use crate::draft::{FaultDraft, identity};
+use crate::draft::{FaultDraft, Timing};
 use crate::fault_kind;
 use crate::keys::{self, fault_kinds};
 use crate::section::{Section, Value, wrong_type};
+use crate::servers::THAT_SERVER;
 use crate::target::Targets;
+use crate::target_spec::TargetSpec;
 use crate::timing::{MAX_FAULTS, timing};
 use crate::{Diagnostics, words};
-use fencepost_model::Span;
-use std::collections::BTreeMap;
+use fencepost_model::{PointKind, Span, TriggerEvent};
 use toml::de::DeValue;
 
 /// Reads all faults of a file. Invalid ones are reported and left out.
@@ -25,17 +26,15 @@ pub(crate) fn faults(
         return Vec::new();
     };
     let mut drafts: Vec<FaultDraft> = Vec::new();
-    let mut occurrences: BTreeMap<String, u32> = BTreeMap::new();
+
     let mut planned = 0;
     for (index, item) in items.iter().enumerate() {
-        let Some(mut draft) = fault(index + 1, item, length, targets, datagrams, errors) else { continue };
+        let Some(draft) = fault(index + 1, item, length, targets, datagrams, errors) else { continue };
         planned = count_planned(planned, &draft, item, length, errors);
-        let occurrence = occurrences.entry(draft.identity.clone()).or_default();
-        *occurrence += 1;
-        draft.identity = format!("fault/{}/{occurrence}", draft.identity);
+
         drafts.push(draft);
     }
-    drafts
+    FaultDraft::told_apart(drafts)
 }
 
 /// The kinds of faults in the file, including invalid faults.
@@ -99,6 +98,24 @@ fn fault(
     let timing = timing(&section, kind, length, targets, errors);
     let what = fault_kind::what(&section, kind, targets, datagrams, errors);
     let (timing, what) = (timing?, what?);
-    let identity = format!("{}/{}", identity(&what), timing.word());
-    Some(FaultDraft { place, identity, timing, what })
+    let mut named = what.target().into_iter().chain(what.peer()).flat_map(TargetSpec::members);
+    if named.any(|it| it.word() == THAT_SERVER) && !is_at_a_server(&timing) {
+        let events = words::list(&TriggerEvent::OF_SERVERS.map(TriggerEvent::word));
+        let help = format!("it works with `at-point = {{ kind = \"sync\" }}`, and on the events {events}");
+        errors.add(
+            "no-server",
+            section.key_span(kind),
+            "no server sets this fault off",
+            "which is `that-server`?",
+            help,
+        );
+    }
+    Some(FaultDraft::new(place, timing, what))
+}
+
+fn is_at_a_server(timing: &Timing) -> bool {
+    match timing {
+        Timing::On { event, .. } => TriggerEvent::OF_SERVERS.contains(event),
+        other => matches!(other, Timing::AtPoint { kind: PointKind::Sync, .. }),
+    }
 }

@@ -36,6 +36,8 @@ mod document;
 mod draft;
 mod draw;
 mod draw_fault;
+#[doc(hidden)]
+pub mod drawn;
 mod expect;
 mod external_lock;
 mod fault_kind;
@@ -100,12 +102,12 @@ pub use toml_text::{MAX_FILE_BYTES, pasted_character};
 pub use variant::Variant;
 pub use words::{MESSAGE_KINDS, SOMETIMES_EVENTS, TRANSPORTS, nearest};
 
-use fencepost_model::{Descriptor, Preset, Settings, UnusedSettings, UnusedValue, WorkloadSpec};
+use fencepost_model::{Descriptor, LockKind, Preset, Settings, UnusedSettings, UnusedValue, WorkloadSpec};
 use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
 pub const SCENARIO_FORMAT: u32 = 4;
-/// The oldest format of a scenario file that requires every property. Format 4 only adds `follows`.
+/// The oldest format of a scenario file that requires every property.
 #[doc(hidden)]
 pub const STRICT_FORMAT: u32 = 3;
 /// The newest value of the key `format` in an advice file.
@@ -124,6 +126,8 @@ pub struct Vocabulary {
     pub properties: Vec<&'static str>,
     /// By the name of a lock: the function that lists the settings which it ignores or replaces.
     pub unused_settings: BTreeMap<&'static str, UnusedSettings>,
+    /// By the name of a lock: its kind.
+    pub kinds: BTreeMap<&'static str, LockKind>,
 }
 
 /// Variants that several scenarios share, so that their results can be compared.
@@ -142,6 +146,12 @@ impl Vocabulary {
         let mut seen = std::collections::BTreeSet::new();
         all.retain(|unused| seen.insert(unused.key.clone()));
         all
+    }
+
+    /// A variant with the defaults of one of these locks.
+    pub(crate) fn plain_variant(&self, name: &str, lock: &Descriptor) -> Variant {
+        let variant = Variant::with_defaults(name, lock);
+        Variant { kind: self.kinds.get(lock.name).copied().unwrap_or(variant.kind), ..variant }
     }
 
     pub fn preset(&self, name: &str) -> Option<&Preset> {

@@ -14,7 +14,7 @@ impl Vocabulary {
     #[doc(hidden)]
     pub fn variant_named(&self, name: &str) -> Option<Variant> {
         if let Some(lock) = self.system(name) {
-            return Some(Variant::with_defaults(name, lock));
+            return Some(self.plain_variant(name, lock));
         }
         let Some(preset) = self.preset(name) else {
             return self

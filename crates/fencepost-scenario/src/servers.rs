@@ -1,11 +1,12 @@
 //! Turns words for servers, such as `store`, `replicas` or `majority`, into the servers of one lock.
 
 use crate::random::choose_index;
-use fencepost_model::{Descriptor, MachineSpec, Target};
+use fencepost_model::{Descriptor, LockKind, MachineSpec, Target};
 
 /// The target name for any lock's main server, so that one fault applies to every lock in a comparison.
 const SERVER: &str = "server";
 
+pub(crate) const THAT_SERVER: &str = "that-server";
 pub(crate) const LEADER: &str = "leader";
 const FOLLOWER: &str = "follower";
 const REPLICA: &str = "replica";
@@ -14,7 +15,7 @@ const REPLICA: &str = "replica";
 pub(crate) const MAIN_ROLES: [&str; 2] = ["store", "node"];
 
 /// The words for one server that need no role in a data sheet.
-pub(crate) const SINGLES: [&str; 5] = [SERVER, LEADER, FOLLOWER, MAIN_ROLES[0], MAIN_ROLES[1]];
+pub(crate) const SINGLES: [&str; 6] = [SERVER, THAT_SERVER, LEADER, FOLLOWER, MAIN_ROLES[0], MAIN_ROLES[1]];
 
 fencepost_model::named! {
     /// A share of the servers that keep data, and the same share of each other role, such as sentinels.
@@ -33,6 +34,7 @@ fencepost_model::named! {
 #[derive(Clone, Copy)]
 pub(crate) struct Servers<'a> {
     pub descriptor: &'a Descriptor,
+    pub kind: LockKind,
     pub machines: &'a [MachineSpec],
     /// Whether `store` and `node` each mean only the locks that have that role.
     pub are_roles_exact: bool,
@@ -106,6 +108,7 @@ impl Servers<'_> {
         match (word, numbered(word)) {
             _ if !exact.is_empty() => exact,
             _ if self.is_main(word) => self.main(),
+            (THAT_SERVER, _) if !self.main().is_empty() => vec![Target::ThatServer],
             (LEADER, _) => self.leader().into_iter().collect(),
             (FOLLOWER, _) if self.leader().is_some() => {
                 (1..self.data().len() as u32).map(Target::Follower).collect()
@@ -120,7 +123,7 @@ impl Servers<'_> {
         match (&self.main()[..], self.data().len()) {
             _ if self.has_role(LEADER) => Some(Target::Leader),
             ([only], 1) => Some(only.clone()),
-            ([_], _) if !self.descriptor.is_real() => Some(Target::Leader),
+            ([_], _) if !self.kind.is_real() => Some(Target::Leader),
             _ => None,
         }
     }

@@ -5,7 +5,7 @@ use fencepost_model::Site;
 
 /// A target as the file names it, before it is resolved for a variant.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) enum TargetSpec {
+pub enum TargetSpec {
     /// The newest owner that thinks it holds the lock when the fault fires.
     Holder,
     /// A client that is drawn at random.

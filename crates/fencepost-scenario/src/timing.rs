@@ -92,6 +92,15 @@ fn on(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Opt
     let event =
         event.and_then(|word| word.one_of(TriggerEvent::ALL, "unknown-event", "the events are", errors));
     let owner = on.word("owner", errors).map(|word| targets.owner(&word, errors));
+    if owner.is_some() && event.is_some_and(|event| TriggerEvent::OF_SERVERS.contains(&event)) {
+        errors.add(
+            "no-owner",
+            on.key_span("owner"),
+            "this event concerns no owner",
+            "it happens at a server",
+            "remove `owner`",
+        );
+    }
     let nth = on.count("nth", errors).unwrap_or(1) as u32;
     let after = on.distribution("after", errors).unwrap_or_default();
     let owner = match owner {

@@ -2,13 +2,16 @@
 
 use crate::ChosenPreset;
 use fencepost_model::property_name::{self, FENCING};
-use fencepost_model::{Commit, Descriptor, Features, Gate, MachineSpec, Settings, UnusedValue, WorkloadPlan};
+use fencepost_model::{
+    Commit, Descriptor, Features, Gate, LockKind, MachineSpec, Settings, UnusedValue, WorkloadPlan,
+};
 
 /// A lock with its configuration, as it is tested in a scenario.
 #[derive(Clone)]
 pub struct Variant {
     pub name: String,
     pub descriptor: Descriptor,
+    pub kind: LockKind,
     /// Every setting, including defaults.
     pub settings: Settings,
     /// The names of the defects that are switched on.
@@ -33,6 +36,7 @@ impl Variant {
         Variant {
             name: name.to_owned(),
             descriptor: *descriptor,
+            kind: LockKind::implied_by(descriptor),
             gate: if (descriptor.features)(&settings).optimistic { Gate::IfVersion } else { Gate::None },
             settings,
             defects: Vec::new(),
@@ -51,8 +55,8 @@ impl Variant {
 
     /// Whether the property applies to the lock. Only `fencing` may not: it needs tokens.
     pub fn offers(&self, property: &str) -> bool {
-        let is_observed = (!self.descriptor.is_real() || property_name::is_seen_by_clients(property))
-            && (!self.descriptor.is_service() || property_name::is_seen_in_services(property));
+        let is_observed = (!self.kind.is_real() || property_name::is_seen_by_clients(property))
+            && (!self.kind.is_service() || property_name::is_seen_in_services(property));
         is_observed && (property != FENCING || self.has_tokens())
     }
 

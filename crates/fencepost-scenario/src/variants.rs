@@ -58,7 +58,7 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
     };
     for word in top.words("locks", errors).unwrap_or_default() {
         let system = lock(&word, vocabulary, errors);
-        let variant = system.map(|system| Variant::with_defaults(word.text, system));
+        let variant = system.map(|system| vocabulary.plain_variant(word.text, system));
         let variant = match inherited {
             Inherited::Settings => variant.and_then(|variant| with_shared_settings(variant, top, errors)),
             _ => variant,
@@ -194,10 +194,10 @@ fn variant<'a>(
         (Some(value), ..) => lock_or_preset(Some(name.text), value, vocabulary, errors)?,
         (None, Inherited::Invalid, _) => return None,
         (None, Inherited::Absent | Inherited::ListSettings, Some(system)) => {
-            Variant::with_defaults(name.text, system)
+            vocabulary.plain_variant(name.text, system)
         }
         (None, Inherited::Settings, Some(system)) => {
-            with_shared_settings(Variant::with_defaults(name.text, system), top, errors)?
+            with_shared_settings(vocabulary.plain_variant(name.text, system), top, errors)?
         }
         (None, Inherited::Absent | Inherited::Settings | Inherited::ListSettings, None) => {
             return section.require("lock", errors).and(None);
@@ -236,7 +236,7 @@ fn lock_or_preset(
         return preset::preset(name, value, vocabulary, errors);
     }
     let word = read::word("lock", value, errors)?;
-    Some(Variant::with_defaults(name.unwrap_or(word.text), lock(&word, vocabulary, errors)?))
+    Some(vocabulary.plain_variant(name.unwrap_or(word.text), lock(&word, vocabulary, errors)?))
 }
 
 fn settings(variant: &mut Variant, section: &Section<'_>, errors: &mut Diagnostics) {

@@ -29,6 +29,7 @@ pub const MESSAGE_KINDS: &[&str] = &[
     "open",
     "accept",
     "close",
+    "data",
 ];
 
 /// The words of `expect.sometimes`, each with its meaning. `fired:<fault>` is allowed as well.

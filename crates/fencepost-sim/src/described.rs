@@ -2,10 +2,10 @@
 //! let users run their own locks on the built-in servers.
 
 use crate::system::StartedPrograms;
-use crate::{ClientContext, Projection, Server, SimSystem};
+use crate::{ClientContext, Projection, Server, SimSystem, StatedPromises};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Descriptor, Plan, Roster, UnusedSettings};
+use fencepost_model::{Descriptor, LockKind, Plan, Roster, UnusedSettings};
 use std::rc::Rc;
 
 /// A simulated system with a modified data sheet. [`SimSystem::with_descriptor`] returns it.
@@ -24,6 +24,14 @@ pub struct WithProjection<S> {
 impl<S: SimSystem> SimSystem for WithDescriptor<S> {
     fn descriptor(&self) -> Descriptor {
         (self.change)(self.system.descriptor())
+    }
+
+    fn kind(&self) -> LockKind {
+        self.system.kind()
+    }
+
+    fn stated_promises(&self) -> StatedPromises {
+        self.system.stated_promises()
     }
 
     fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {
@@ -54,6 +62,14 @@ impl<S: SimSystem> SimSystem for WithDescriptor<S> {
 impl<S: SimSystem> SimSystem for WithProjection<S> {
     fn descriptor(&self) -> Descriptor {
         self.system.descriptor()
+    }
+
+    fn kind(&self) -> LockKind {
+        self.system.kind()
+    }
+
+    fn stated_promises(&self) -> StatedPromises {
+        self.system.stated_promises()
     }
 
     fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {

@@ -25,6 +25,7 @@ mod exchange;
 mod fault;
 mod heartbeat;
 mod interruption;
+mod invariant;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod libc_hooks;
 mod machine;
@@ -59,6 +60,7 @@ pub use exchange::{MessageLabel, ReplyTo};
 pub use fault::{FaultOutcome, FaultPlace, FaultPlaceKind};
 pub use heartbeat::Heartbeat;
 pub use interruption::{INTERRUPTED, Interruption};
+pub use invariant::ReportedState;
 pub use machine::{DeathCause, Disk, EPOCH, MachineClock};
 pub use memory::RunAllocator;
 pub use network::LinkId;

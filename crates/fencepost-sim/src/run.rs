@@ -72,7 +72,8 @@ pub fn run(
     workload: &dyn Workload<SimEnv>,
     options: RunOptions,
 ) -> RunResult {
-    let (rules, plan) = (Arc::new(Rules::of(&system.descriptor(), plan)), Arc::new(plan.clone()));
+    let (rules, plan) =
+        (Arc::new(Rules::of_kind(system.kind(), &system.descriptor(), plan)), Arc::new(plan.clone()));
     run_on(&Topology::of(rules, &plan), &mut RunBuffers::default(), &plan, system, workload, options)
 }
 
@@ -188,6 +189,9 @@ impl RunInputs<'_> {
         let projection = system.projection(plan, &topology.roster);
         let mut state = WorldState::new(buffers, plan, topology, self.event_log(options), projection);
         (state.std_library, state.has_early_tail) = (std_library, options.early_tail);
+        if topology.rules.is_service {
+            state.promises = system.stated_promises();
+        }
         schedule_beginning(&mut state, topology);
         let servers = servers_of(&state, system, self.real);
         let shared = Rc::new(Shared { state: RefCell::new(state), spawned: RefCell::default() });

@@ -110,7 +110,7 @@ impl Catalogue {
 
     #[doc(hidden)]
     pub fn is_real(&self, name: &str) -> bool {
-        self.system(name).is_some_and(|system| system.descriptor().is_real())
+        self.system(name).is_some_and(|system| system.kind().is_real())
     }
 
     /// Whether the lock is built in, that is, was added before `mark_as_shipped`.
@@ -142,7 +142,7 @@ impl Catalogue {
 
     pub fn external_locks(&self) -> impl Iterator<Item = &'static str> + '_ {
         let external_locks = if self.shipped == 0 { &[] } else { &self.systems[self.shipped..] };
-        external_locks.iter().filter(|entry| !entry.system.descriptor().is_real()).map(|entry| entry.name)
+        external_locks.iter().filter(|entry| !entry.system.kind().is_real()).map(|entry| entry.name)
     }
 
     /// Adds a workload. The first one is the default for scenarios without `workload.use`.
@@ -265,6 +265,7 @@ impl Catalogue {
             workloads: self.workloads().collect(),
             presets: self.presets.clone(),
             properties: self.properties(),
+            kinds: self.systems.iter().map(|it| (it.name, it.system.kind())).collect(),
             unused_settings: self.systems.iter().map(|it| (it.name, it.system.unused_settings())).collect(),
         }
     }

@@ -86,7 +86,8 @@ impl<'a> SeedRunner<'a> {
             let plan = self.plans.draw(seed).clone();
             let (system, workload) = lock_and_workload(self.catalogue, &plan)?;
             let topology = self.topology.take().and_then(|previous| previous.for_other_seed(&plan));
-            let new = || Topology::of(Arc::new(Rules::of(&system.descriptor(), &plan)), &plan);
+            let new =
+                || Topology::of(Arc::new(Rules::of_kind(system.kind(), &system.descriptor(), &plan)), &plan);
             let topology = self.topology.insert(topology.unwrap_or_else(new));
             let result = run_on(topology, &mut self.buffers, &plan, system, workload, options);
             Ok((plan, result))

@@ -28,7 +28,11 @@ pub(crate) fn read(file: &SystemFile) -> Result<StatedPromises, FileMistake> {
     }
     let properties = file.promises.as_ref().map(|it| find_all(it.get_ref(), &PROPERTIES, |it| it, "promise"));
     let faults = file.tolerates.as_ref().map(|it| find_all(it, &FAULTS, FaultKind::word, "tolerate"));
-    Ok(StatedPromises { properties: properties.transpose()?, faults: faults.transpose()? })
+    Ok(StatedPromises {
+        properties: properties.transpose()?,
+        faults: faults.transpose()?,
+        ..StatedPromises::default()
+    })
 }
 
 fn find_all<T: Copy>(

@@ -173,7 +173,10 @@ fn impossible(fault: &PlannedFault, outcome: &FaultOutcome) -> Option<String> {
             _,
         ) => Some(format!("the fault `{word}`")),
         (Fault::Hang { background: true, .. }, _) => Some("a `hang` of its background tasks".to_owned()),
-        (_, Placement::On(trigger)) if matches!(trigger.event, Granted | Expired | AcquireSent) => {
+        (_, Placement::On(trigger))
+            if matches!(trigger.event, Granted | Expired | AcquireSent)
+                || TriggerEvent::OF_SERVERS.contains(&trigger.event) =>
+        {
             Some(format!("a fault on `{}`, because that is not observed", trigger.event.word()))
         }
         (_, Placement::WithMessage | Placement::AtPoint(_)) if is_missed => {

@@ -61,6 +61,10 @@ impl RealSystem {
 }
 
 impl SimSystem for RealSystem {
+    fn kind(&self) -> fencepost_model::LockKind {
+        fencepost_model::LockKind::Real
+    }
+
     fn descriptor(&self) -> Descriptor {
         self.descriptor
     }

@@ -4,6 +4,7 @@ use crate::batch::{Batch, STEPS_PER_BATCH};
 use crate::situation::Situation;
 use crate::tally::Tally;
 use crate::verifier::Verifier;
+use fencepost_model::LockKind;
 use fencepost_sim::Interruption;
 use fencepost_sweep::{Partition, threads};
 use std::collections::BTreeMap;
@@ -69,9 +70,9 @@ struct Queue {
 impl Verifier<'_> {
     /// The number of batches within these limits; `None` if they have no end.
     pub fn batches(&self, limits: SearchLimits) -> Option<u64> {
-        let default = match self.subject.variant.descriptor {
-            lock if lock.is_real() => DEFAULT_REAL_BATCHES,
-            lock if lock.is_on_tokio() => DEFAULT_TOKIO_BATCHES,
+        let default = match self.subject.variant.kind {
+            LockKind::Real => DEFAULT_REAL_BATCHES,
+            LockKind::TokioService => DEFAULT_TOKIO_BATCHES,
             _ => DEFAULT_BATCHES,
         };
         let all = (default as f64 * limits.effort?.0).ceil() as u64;

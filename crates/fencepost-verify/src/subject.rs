@@ -118,12 +118,12 @@ impl Subject {
     }
 
     pub(crate) fn is_real(&self) -> bool {
-        self.variant.descriptor.is_real()
+        self.variant.kind.is_real()
     }
 
     /// Whether the servers are a user's own, which need not report their grants.
     pub fn is_service(&self) -> bool {
-        self.variant.descriptor.is_service()
+        self.variant.kind.is_service()
     }
 
     /// Whether one of several servers leads, and a fault can be aimed at it.

@@ -36,7 +36,7 @@ pub(crate) fn applies(variant: &Variant, claims: &[Claim]) -> bool {
 /// The lock with the usual claims in place of its own.
 pub(crate) fn assumed_of(variant: &Variant, lists_its_faults: bool) -> Variant {
     let has_replicas = variant.descriptor.roles.iter().any(|(role, _)| *role == "replica");
-    let claims: fn(&ClaimContext<'_>) -> _ = match (variant.descriptor.is_service(), has_replicas) {
+    let claims: fn(&ClaimContext<'_>) -> _ = match (variant.kind.is_service(), has_replicas) {
         _ if lists_its_faults => |_| claims_within(Vec::new()),
         (true, _) => |_| claims(&[]),
         (false, false) => |_| claims(&[DurableNodes]),

@@ -59,7 +59,8 @@ impl Projection for ReplicatedProjection {
         | StoreEvent::Demoted { node, .. }
         | StoreEvent::NodeUp { node, .. }
         | StoreEvent::NodeDown { node, .. }
-        | StoreEvent::Log { node, .. }) = event;
+        | StoreEvent::Log { node, .. }
+        | StoreEvent::Invariant { node, .. }) = event;
         if let Some((_, projection)) = self.nodes.iter_mut().find(|(group, _)| group.contains(node)) {
             projection.project(event, wall, changes);
         }

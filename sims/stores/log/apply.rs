@@ -84,6 +84,7 @@ impl<M: StateMachine> LogServer<M> {
         if applied < self.raft_node().storage().stored_snapshot().index + every {
             return;
         }
+        world.report_log_change(LogChange::Snapshotted);
         let data = to_bytes(&(&self.sessions, self.machine.snapshot()));
         self.raft_node().storage().compact(applied, data, every / 4);
         journal::rewrite(world, self.raft_node().storage());

@@ -15,6 +15,7 @@ mod leading;
 mod machine;
 mod message;
 mod port;
+mod promises;
 
 mod record;
 mod reports;

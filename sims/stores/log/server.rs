@@ -7,12 +7,12 @@
 
 use super::consensus::Consensus;
 use super::following::{FollowerState, Renewal};
-use super::journal;
 use super::leading::{Clocks, LeaderState};
 use super::message::{LogAnswerOf, LogRequest, LogRequestOf, Proposal};
 use super::sessions::Sessions;
 use super::storage::LogStorage;
 use super::{LogSettings, ProtocolDefects, ReadMode, StateMachine, to_bytes};
+use super::{journal, promises};
 use crate::stores::kv::arm;
 use fencepost_model::{Digest, LogChange, Mono, Plan, ProcessId};
 use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
@@ -344,6 +344,7 @@ impl<M: StateMachine> LogServer<M> {
                 message.commit = self.raft_node().storage().state().commit;
             }
             let to = self.members[message.to as usize - 1];
+            promises::report_sent(world, &message, to);
             world.send(to, label(message.get_msg_type()), message);
         }
     }
@@ -354,6 +355,8 @@ impl<M: StateMachine> LogServer<M> {
         let (index, term) = self.raft_node().storage().start();
         world.report_log_change(LogChange::Found { index, term });
         self.raft_node().storage().all().iter().for_each(|entry| report_entry(world, entry));
+        let members = self.members.clone();
+        promises::report_recovered(world, self.raft_node().storage(), &members);
     }
 
     fn report_election(&mut self, world: &mut ServerContext<'_>) {

@@ -95,7 +95,7 @@ impl Round {
         shot: impl FnMut(usize) -> Shot,
     ) -> Round {
         let luck = luck(aim, target);
-        let count = if target.variant.descriptor.is_real() { least } else { most * luck.min(4) as usize };
+        let count = if target.variant.kind.is_real() { least } else { most * luck.min(4) as usize };
         Round {
             attempts: (0..count).map(shot).map(Attempt::Aimed).collect(),
             least,

@@ -47,7 +47,7 @@ const fn deviations_for(kind: FaultKind) -> &'static [Deviation] {
     use Deviation::*;
     match kind {
         FaultKind::Kill | FaultKind::Restart => &[Kill],
-        FaultKind::PowerCut => &[PowerCut],
+        FaultKind::DiskError | FaultKind::Corrupt | FaultKind::Wipe | FaultKind::PowerCut => &[PowerCut],
         FaultKind::Pause => &[Pause],
         FaultKind::Suspend => &[Suspension],
         FaultKind::Partition | FaultKind::Flap => &[Lateness, Loss],

@@ -56,7 +56,7 @@ impl Strategy for RandomStrategy {
             }
             let mut plan = target.plan(seed);
             if !self.as_written {
-                draw_configuration(&mut plan, !target.variant.descriptor.is_real());
+                draw_configuration(&mut plan, !target.variant.kind.is_real());
             }
             let plan = Arc::new(plan);
             findings.count(&plan, target.run(&plan, false), target);

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 /// Formats 1 and 2 have `what` instead of `search`. Format 1 also lacks `first-crash` and `unclear`.
 /// Up to format 3, the plans have format 1.
-const FORMAT: u32 = 4;
+const FORMAT: u32 = 5;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

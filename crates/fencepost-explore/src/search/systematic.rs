@@ -100,7 +100,7 @@ impl SystematicStrategy {
         mut options: SystematicOptions,
     ) -> Result<SystematicStrategy, String> {
         // The state of a real program cannot be compared.
-        options.merge &= !target.variant.descriptor.is_real();
+        options.merge &= !target.variant.kind.is_real();
         let menu = Menu::of(target, &options.kinds);
         let baseline = target.fault_free_plan(options.seed);
         let within =

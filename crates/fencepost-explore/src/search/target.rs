@@ -50,7 +50,7 @@ impl<'a> SearchTarget<'a> {
         let (Some(system), Some(workload)) = (system, workload) else {
             panic!("scenario `{}` was checked against another catalogue", scenario.id);
         };
-        let rules = Arc::new(Rules::of(&system.descriptor(), &plan));
+        let rules = Arc::new(Rules::of_kind(system.kind(), &system.descriptor(), &plan));
         Ok(SearchTarget {
             scenario,
             variant,
@@ -102,7 +102,7 @@ impl<'a> SearchTarget<'a> {
             ..*self
         };
         target.ruled = Arc::new(target.plan(0));
-        target.rules = Arc::new(Rules::of(&self.system.descriptor(), &target.ruled));
+        target.rules = Arc::new(Rules::of_kind(self.system.kind(), &self.system.descriptor(), &target.ruled));
         target
     }
 
@@ -169,7 +169,7 @@ impl<'a> SearchTarget<'a> {
         let Plan { network, disk, workload, .. } = &*self.ruled;
         let rules = match (network, disk, workload) == (&plan.network, &plan.disk, &plan.workload) {
             true => self.rules.clone(),
-            false => Arc::new(Rules::of(&self.system.descriptor(), plan)),
+            false => Arc::new(Rules::of_kind(self.system.kind(), &self.system.descriptor(), plan)),
         };
         Topology::of(rules, plan)
     }

@@ -111,10 +111,7 @@ fn named_targets(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft
         let mut faults = draft.faults.clone();
         if let Some(FaultParameter::Who(who)) =
             faults.get_mut(index).and_then(|fault| fault.what.parameter_mut("who"))
-            && who
-                .members()
-                .iter()
-                .any(|it| matches!(it, Target::Holder | Target::Leader | Target::Follower(_)))
+            && who.members().iter().any(|it| *it == Target::Holder || it.is_chosen_in_run())
         {
             let mut all: Vec<Target> =
                 target.split(", ").map(|name| Target::Named(name.to_owned())).collect();

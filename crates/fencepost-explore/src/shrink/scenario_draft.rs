@@ -17,6 +17,8 @@ const TABLES: [&str; 5] = ["network", "disk", "clock", "workload", "budget"];
 /// The editable parts of a scenario file that reproduces a single run.
 #[derive(Clone, Debug)]
 pub struct ScenarioDraft {
+    /// The format of the file, which decides that of its plan.
+    pub(super) format: u32,
     pub(super) title: String,
     pub(super) about: String,
     /// The id of the original run, whose random values this scenario reuses.
@@ -89,6 +91,7 @@ impl ScenarioDraft {
         let defaults = Settings::defaults(variant.descriptor.settings);
         let settings = plan.variant.settings.iter().filter(|(name, value)| defaults.get(name) != Some(value));
         ScenarioDraft {
+            format: if plan.has_harsh_io() { SCENARIO_FORMAT } else { STRICT_FORMAT },
             title: scenario.title.clone(),
             about: scenario.about.clone(),
             drawn_as: drawn_as(&plan.case, &file),
@@ -156,11 +159,7 @@ impl ScenarioDraft {
     pub(super) fn text(&self, broken: &[&str]) -> String {
         let mut text = String::new();
         let quoted = |text: &str| Value::String(text.to_owned()).to_string();
-        let _ = writeln!(
-            text,
-            "format = {}",
-            if self.follows.is_some() { SCENARIO_FORMAT } else { STRICT_FORMAT }
-        );
+        let _ = writeln!(text, "format = {}", self.format);
         let _ = writeln!(text, "title = {}", quoted(&self.title));
         if !self.about.is_empty() {
             let _ = writeln!(text, "about = {}", quoted(&self.about));
@@ -242,10 +241,27 @@ fn note_edited_ranges(file: &mut Table, plan: &Plan, drawn: &Plan) {
         }
     };
     let (latency, work) = (&plan.network.latency, &plan.workload);
+    let (usual, share) = (&drawn.workload, |millionths: u32| Value::from(format!("{millionths}ppm")));
+    let locks = if work.takes > 1 { "takes" } else { "locks" };
     for (table, key, value) in [
         ("network", "latency", (*latency != drawn.network.latency).then(|| range(latency))),
         ("disk", "sync", (plan.disk != drawn.disk).then(|| range(&plan.disk.sync))),
-        ("workload", "locks", (work.locks != drawn.workload.locks).then(|| work.locks.clone().into())),
+        ("workload", "use", (work.name != usual.name).then(|| work.name.clone().into())),
+        ("workload", "ordered", (work.ordered != usual.ordered).then(|| work.ordered.into())),
+        ("workload", "readers", (work.readers != usual.readers).then(|| share(work.readers))),
+        ("workload", "ask-status", (work.ask_status != usual.ask_status).then(|| share(work.ask_status))),
+        ("workload", "transport", (work.datagrams && !usual.datagrams).then(|| "datagram".into())),
+        (
+            "workload",
+            "obeys-deadline",
+            (work.obeys_deadline != usual.obeys_deadline).then(|| work.obeys_deadline.into()),
+        ),
+        (
+            "workload",
+            "extend-every",
+            work.extend_every.filter(|it| Some(*it) != usual.extend_every).map(|it| it.to_string().into()),
+        ),
+        ("workload", locks, (work.locks != drawn.workload.locks).then(|| work.locks.clone().into())),
         (
             "workload",
             "patience",

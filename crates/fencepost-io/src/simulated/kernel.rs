@@ -4,7 +4,7 @@ use super::client::Client;
 use super::disk::Snapshot;
 use super::machine::{Answer, Call, Machine};
 use super::tcp::Sockets;
-use fencepost_model::LogChange;
+
 use fencepost_sim::ServerContext;
 use std::collections::BTreeMap;
 use std::panic::resume_unwind;
@@ -50,11 +50,7 @@ impl Kernel {
                 world.sync(self.last_ticket);
             }
             Call::Attempt(id, acquire) => world.name_call((id, 0), acquire),
-            Call::Holder(lock, holder) => {
-                holder.into_iter().for_each(|id| world.on_behalf_of_named((id, 0)));
-                world.report_holder(&lock, holder);
-            }
-            Call::Leader(term) => world.report_log_change(LogChange::Elected { term }),
+            Call::Report(report) => report(world),
             Call::Exit(how) => resume_unwind(Box::new(how)),
             Call::NotSimulated(reason) => world.report_not_simulated(reason),
         }

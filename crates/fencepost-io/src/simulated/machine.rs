@@ -3,6 +3,7 @@
 use super::disk::{Disk, Snapshot};
 use super::socket::{Route, Stream};
 use fencepost_model::OpTag;
+use fencepost_sim::ServerContext;
 use std::cell::{Cell, RefCell};
 use std::io;
 use std::net::SocketAddr;
@@ -30,8 +31,7 @@ pub(crate) enum Call {
     CancelConnects,
     Sync(Snapshot, Answer<()>),
     Attempt(u64, OpTag),
-    Holder(String, Option<u64>),
-    Leader(u64),
+    Report(Box<dyn FnOnce(&mut ServerContext<'_>) + Send>),
     /// The server's main function has returned, as this text says.
     Exit(String),
     NotSimulated(&'static str),

@@ -99,6 +99,23 @@ faults! {
     /// Cuts links like a partition, and restores them, in turns that each last for `turn`.
     Flap = "flap" at who { split: Split<Who> as "from", direction: Direction, turn: Time, hold: Time }
     noun: "flapping partition", hits: Anybody, ends: Healed, impact: Silence, size: Some("hold"), shown_as: Band;
+
+    /// Makes writes and syncs of a server's files fail for a while. A server that stops for that is started again.
+    DiskError = "disk-error" at who { hold: Time }
+        noun: "disk error", hits: Server, ends: Healed, impact: Crash, size: Some("hold"), shown_as: Band;
+
+    /// Cuts the power of a server, and damages a block of one of its files.
+    Corrupt = "corrupt" at who { restart_after: OptionalTime<Time> as "restart-after" }
+        noun: "damaged block", hits: Server, ends: Restarted, impact: Crash, size: None, shown_as: Events;
+
+    /// Cuts the power of a server, and replaces its disk with an empty one.
+    Wipe = "wipe" at who { restart_after: OptionalTime<Time> as "restart-after" }
+        noun: "replaced disk", hits: Server, ends: Restarted, impact: Crash, size: None, shown_as: Events;
+}
+
+impl FaultKind {
+    /// The kinds that need a program with files.
+    pub const OF_FILES: [FaultKind; 3] = [FaultKind::DiskError, FaultKind::Corrupt, FaultKind::Wipe];
 }
 
 impl<Who, Time, Offset> Fault<Who, Time, Offset> {

@@ -111,9 +111,23 @@ named! {
         AcquireSent = "acquire-sent",
         /// a promise ran out
         Expired = "expired",
-        /// a replica took over
+        /// a replica took over, or another leader was elected
         Failover = "failover",
+        /// a server was elected, also the first
+        Elected = "elected",
+        /// a server is about to send its vote
+        Voted = "voted",
+        /// the first server applied an entry of the log
+        Committed = "committed",
+        /// a server saves or installs a snapshot
+        Snapshot = "snapshot",
     }
+}
+
+impl TriggerEvent {
+    /// The events that a server of a replicated log reports. [`Target::ThatServer`] means that server.
+    pub const OF_SERVERS: [TriggerEvent; 4] =
+        [TriggerEvent::Elected, TriggerEvent::Voted, TriggerEvent::Committed, TriggerEvent::Snapshot];
 }
 
 /// The processes or machines that a fault hits.
@@ -136,6 +150,8 @@ pub enum Target {
     Clients,
     /// Several targets at once. None of them is a group itself.
     Group(Vec<Target>),
+    /// The server whose event or sync has set the fault off.
+    ThatServer,
 }
 
 impl Target {
@@ -147,8 +163,14 @@ impl Target {
             Target::Leader => "leader",
             Target::Follower(_) => "follower",
             Target::Clients => "clients",
+            Target::ThatServer => "that-server",
             Target::Group(_) => "group",
         }
+    }
+
+    /// Whether this is a server that is not known before the fault fires.
+    pub const fn is_chosen_in_run(&self) -> bool {
+        matches!(self, Target::Leader | Target::Follower(_) | Target::ThatServer)
     }
 
     /// The targets in a group, or else this target alone.

@@ -147,6 +147,7 @@ pub(super) fn sentence(fault: &Fault, struck: &Struck, roster: &Roster) -> Strin
         Fault::Skew { by, .. } => format!("the clock of {who} was wrong by {}", signed(by)),
         Fault::Drift { ppm, .. } => format!("the clock of {who} began to drift by {ppm:+} ppm"),
         Fault::Stall { hold, .. } => format!("the disk of {who} stalled {}", lasting(hold)),
+        Fault::DiskError { hold, .. } => format!("the disk of {who} began to fail, {}", lasting(hold)),
         Fault::Evict { .. } => format!("{who} ran out of memory"),
         Fault::Cancel { who } => format!("{who} cancelled its acquire"),
         Fault::Hang { hold, background: true, .. } => {
@@ -227,6 +228,10 @@ const fn trigger_noun(event: TriggerEvent) -> &'static str {
         TriggerEvent::AcquireSent => "request for the lock",
         TriggerEvent::Expired => "expiry",
         TriggerEvent::Failover => "failover",
+        TriggerEvent::Elected => "election",
+        TriggerEvent::Voted => "vote",
+        TriggerEvent::Committed => "commit",
+        TriggerEvent::Snapshot => "snapshot",
     }
 }
 

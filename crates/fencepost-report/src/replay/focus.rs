@@ -10,8 +10,8 @@ use crate::formatting::distinct;
 use crate::sentence;
 use fencepost_check::{TenurePeriod, Timeline};
 use fencepost_model::{
-    BeliefEnd, ClientEvent, Event, EventKind, Evidence, Instant, Judgement, OwnerId, ProcessId, ProcessRole,
-    Roster, TenureId, Verdict, Violation,
+    BeliefEnd, ClientEvent, Event, EventKind, Evidence, Instant, Judgement, LogChange, OwnerId, ProcessId,
+    ProcessRole, Roster, StoreEvent, TenureId, Verdict, Violation,
 };
 use fencepost_sweep::FaultRole;
 use std::collections::{BTreeMap, BTreeSet};
@@ -99,6 +99,12 @@ impl Focus {
         (from..=self.window.1).contains(&event.at) && !self.idle.contains(&event.n)
     }
 
+    /// Whether the event is an election during the story.
+    pub fn is_election_to_show(&self, event: &Event) -> bool {
+        matches!(event.kind, EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }))
+            && (self.is_in_window(event) || self.proof.spans(event))
+    }
+
     /// The position of an owner among the lanes; `None` if it has no lane.
     pub fn position(&self, owner: OwnerId) -> Option<usize> {
         self.owners.iter().position(|known| *known == owner)
@@ -184,7 +190,10 @@ fn related_tenures(violation: &Violation, periods: &BTreeMap<TenureId, TenurePer
         | Evidence::Blocked { lock, .. }
         | Evidence::Outage { lock, .. } => before(&|period| period.lock == *lock, 2),
         Evidence::Misbehaviour { owner: Some(owner), .. } => before(&|period| period.owner == *owner, 1),
-        Evidence::Misbehaviour { owner: None, .. } | Evidence::Disagreement { .. } => before(&|_| true, 1),
+        Evidence::Misbehaviour { owner: None, .. }
+        | Evidence::Disagreement { .. }
+        | Evidence::Protocol { .. }
+        | Evidence::Invariant { .. } => before(&|_| true, 1),
     }
 }
 

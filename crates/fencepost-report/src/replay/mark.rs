@@ -100,12 +100,10 @@ impl Marker<'_> {
                 return (fault_text::has_line(fault) || !has_lanes).then(|| Mark::new(Lane::Across, text));
             }
             EventKind::Store(StoreEvent::Log { node, change }) => {
-                let text = match change {
-                    LogChange::Appended { index, .. } => format!("appends entry {index}"),
-                    LogChange::Applied { index, .. } => format!("applies entry {index}"),
-                    _ => return None,
-                };
-                return Some(Mark::new(Lane::Service, self.node(*node, text)));
+                return Some(Mark::new(
+                    Lane::Across,
+                    self.node(*node, sentence::log_change(*change, self.run.roster)),
+                ));
             }
             _ => return None,
         };
@@ -133,7 +131,7 @@ impl Marker<'_> {
             EventKind::Resource(decided) => Some(self.resource(decided, event)),
             EventKind::World(world) if in_window => self.world(world, index),
             EventKind::Trace(trace) if self.messages && in_window => self.trace(trace),
-            EventKind::Store(store) if self.every_event => {
+            EventKind::Store(store) if self.every_event || self.focus.is_election_to_show(event) => {
                 self.store(store).map(|text| Mark::new(Lane::Service, text))
             }
             _ => None,
@@ -351,7 +349,9 @@ impl Marker<'_> {
             }
             TraceEvent::HeldUp { source, label, by, .. } => (source, format!("{label}: {by}")),
             TraceEvent::Broken { at, peer, how } => (at, format!("{how}: {}", name(peer))),
-            TraceEvent::Printed { .. } | TraceEvent::LeadsAtFirst { .. } => return None,
+            TraceEvent::File { .. } | TraceEvent::Printed { .. } | TraceEvent::LeadsAtFirst { .. } => {
+                return None;
+            }
         };
         Some(Mark::new(self.lane_of(*process)?, text))
     }
@@ -366,7 +366,11 @@ impl Marker<'_> {
             StoreEvent::Log { node, change: LogChange::Elected { term } } => {
                 (node, &*format!("leads in term {term}"))
             }
-            StoreEvent::Row { .. } | StoreEvent::Answered { .. } | StoreEvent::Log { .. } => return None,
+            StoreEvent::Invariant { node, name, failure: Some(_) } => (node, &*format!("breaks {name}")),
+            StoreEvent::Invariant { .. }
+            | StoreEvent::Row { .. }
+            | StoreEvent::Answered { .. }
+            | StoreEvent::Log { .. } => return None,
         };
         Some(self.node(*node, text.to_owned()))
     }

@@ -8,8 +8,8 @@ use super::proof::keep_proof_and_earliest;
 use super::recorded_run::{RecordedRun, violations_by_event};
 use crate::formatting::thousands;
 use fencepost_model::{
-    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Fault, Instant, Mode, OwnerId, ProcessId,
-    ProcessRole, ResourceEvent, Site, StoreEvent, TenureEvent, TenureId, WorldEvent,
+    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Fault, Instant, LogChange, Mode, OwnerId,
+    ProcessId, ProcessRole, ResourceEvent, Site, StoreEvent, TenureEvent, TenureId, WorldEvent,
 };
 use std::collections::BTreeSet;
 
@@ -72,6 +72,14 @@ impl Narrator<'_> {
             EventKind::Resource(decided) => self.resource(decided, event),
             EventKind::World(world) if in_window || self.focus.proof.contains(event) => {
                 self.world(world, index)
+            }
+            EventKind::Store(StoreEvent::Log { node, change: LogChange::Elected { term } })
+                if self.focus.is_election_to_show(event) =>
+            {
+                Some((
+                    self.run.roster.process(*node).to_owned(),
+                    format!("was elected for term {term} at {}", event.at.in_seconds()),
+                ))
             }
             EventKind::Store(StoreEvent::Promoted { node }) if in_window || self.focus.proof.spans(event) => {
                 Some((

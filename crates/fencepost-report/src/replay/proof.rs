@@ -3,8 +3,8 @@
 use super::recorded_run::RecordedRun;
 use fencepost_check::Timeline;
 use fencepost_model::{
-    Access, Call, ClientEvent, Event, EventKind, Evidence, LogChange, NodeId, OpTag, OwnerId, Site,
-    StoreEvent, TenureEvent, TenureId, Token, Violation, property_name,
+    Access, Call, ClientEvent, Event, EventKind, Evidence, LogChange, NodeId, OpTag, OwnerId, ProtocolFlaw,
+    Site, StoreEvent, TenureEvent, TenureId, Token, Violation, property_name,
 };
 use std::collections::BTreeMap;
 
@@ -129,6 +129,7 @@ impl Search<'_> {
                 });
             }
             Evidence::Disagreement { first, at, .. } => self.disagreement(first, at),
+            Evidence::Protocol { node, flaw } => self.protocol(node, flaw),
             Evidence::Cycle { ref owners, .. } => return self.acquires(owners),
             // These are time limits. The event that showed them only moved the time on.
             Evidence::Orphan { .. }
@@ -190,6 +191,29 @@ impl Search<'_> {
             let is_theirs = |(tag, call): (OpTag, Call)| tag.owner == *owner && call == Call::Acquire;
             self.add(self.history.len(), "", |it| invoked(it).is_some_and(is_theirs));
         }
+    }
+
+    /// Adds the last earlier report that a flaw of this server contradicts.
+    fn protocol(&mut self, server: NodeId, flaw: ProtocolFlaw) {
+        use LogChange::{Acknowledged, Appended, Voted};
+        use ProtocolFlaw::*;
+        let voted = |wanted, change| matches!(change, Voted { term, .. } if term == wanted);
+        let is_contradicted = |node, change| match (flaw, change) {
+            (LedWithoutMajority { .. }, Voted { candidate, .. }) => {
+                node != server && candidate.is_none_or(|it| it == server)
+            }
+            (AppliedWithoutMajority { .. }, Acknowledged { .. }) => true,
+            _ if node != server => false,
+            (VotedTwice { term } | ForgotVote { term } | WentBack { promised: term, .. }, _) => {
+                voted(term, change)
+            }
+            (ForgotEntry { index: lost }, Acknowledged { index, .. }) => index >= lost,
+            (CouldLeadWithout { .. }, Appended { .. }) => true,
+            _ => false,
+        };
+        self.add(self.history.len().saturating_sub(1), "", |it| {
+matches!(it.kind, EventKind::Store(StoreEvent::Log { node, change }) if is_contradicted(node, change))
+});
     }
 
     /// Adds what the server `first` did in the term, or at the log index, that another one contradicts.

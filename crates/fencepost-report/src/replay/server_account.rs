@@ -1,22 +1,36 @@
-//! Tells who led a real system when a promise broke, and what the servers had printed just before.
+//! Tells who led a real system when a promise broke, what faults had done to files, and what the servers had printed.
 
 use super::recorded_run::RecordedRun;
+use crate::width::one_line;
 use fencepost_model::{Event, EventKind, Instant, ProcessId, ProcessRole, Span, StoreEvent, TraceEvent};
 
 /// Earlier lines are left out.
 const JUST_BEFORE: Span = Span::from_secs(5);
 const LINES_PER_SERVER: usize = 3;
 const MAX_LINES: usize = 8;
-const MAX_CHARACTERS: usize = 200;
 
 /// The sentences about the first violation; empty if there is none.
 pub(super) fn sentences(run: &RecordedRun<'_>) -> Vec<String> {
     let Some(at) = run.violations().map(|(_, it)| it.at).min() else { return Vec::new() };
     let before = &run.history[..run.history.partition_point(|event| event.at <= at)];
     let printed = last_lines(run, before, at).into_iter().rev().map(|(when, server, line)| {
-        format!("{} printed at {}: `{}`.", run.roster.process(server), when.in_seconds(), plain(line))
+        format!("{} printed at {}: `{}`.", run.roster.process(server), when.in_seconds(), one_line(line))
     });
-    leaders(run, before).into_iter().chain(printed).collect()
+    leaders(run, before).into_iter().chain(files(run, before)).chain(printed).collect()
+}
+
+/// The last things that faults did to files.
+fn files(run: &RecordedRun<'_>, events: &[Event]) -> Vec<String> {
+    let mut all = Vec::from_iter(events.iter().filter_map(|event| {
+        let EventKind::Trace(TraceEvent::File { process, what }) = &event.kind else { return None };
+        Some(format!(
+            "At {}, {} {}.",
+            event.at.in_seconds(),
+            run.roster.process(*process),
+            what.replace(char::is_control, " ")
+        ))
+    }));
+    all.split_off(all.len().saturating_sub(MAX_LINES))
 }
 
 /// `None` for a model, whose story has its elections.
@@ -60,12 +74,4 @@ fn last_lines<'a>(
         }
     }
     lines
-}
-
-/// Shortens a line, and replaces what a terminal or the quotes around it would act on.
-fn plain(line: &str) -> String {
-    let line = line.trim().replace(char::is_control, " ").replace('`', "'");
-    line.char_indices()
-        .nth(MAX_CHARACTERS)
-        .map_or_else(|| line.clone(), |(end, _)| format!("{}…", &line[..end]))
 }

@@ -5,11 +5,16 @@ mod methods;
 use crate::draft::FaultDraft;
 use crate::servers::MAIN_ROLES;
 use crate::{Scenario, Variant};
-use fencepost_model::FaultKind;
 use fencepost_model::compat::{FIRST_LOCKS, NEWER_PROPERTIES};
 use fencepost_model::property_name::KEEPS_SERVING;
+use fencepost_model::{FaultKind, PLAN_FORMAT};
 
 impl Scenario {
+    /// An older file that repeats one run keeps the rules under which that run was found.
+    pub(crate) fn plan_format(&self) -> u32 {
+        if self.format < 4 && self.repeats_one_run() { 2 } else { PLAN_FORMAT }
+    }
+
     /// Lets the properties that are newer than the file break without failing it. Does nothing if the file shows
     /// that it is not that old: by its `format`, or by naming such a property, a newer lock or a newer fault.
     ///

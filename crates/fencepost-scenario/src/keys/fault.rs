@@ -169,6 +169,24 @@ pub const FAULT: TableSpec = TableSpec {
             ]
         ),
         kind!(
+            "disk-error",
+            "writes and syncs of files fail",
+            "Writes and syncs of a server's files fail. For services on tokio and real systems.",
+            [WHO, HOLD]
+        ),
+        kind!(
+            "corrupt",
+            "a block of a file is damaged",
+            "The server loses power, and a block of one of its files is damaged.",
+            [WHO, RESTART_AFTER]
+        ),
+        kind!(
+            "wipe",
+            "a disk is replaced by an empty one",
+            "The server loses power, and starts again with an empty disk.",
+            [WHO, RESTART_AFTER]
+        ),
+        kind!(
             "evict",
             "a store is short of memory",
             "A store is short of memory and evicts something, if its settings let it.",

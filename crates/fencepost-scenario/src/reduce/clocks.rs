@@ -18,7 +18,7 @@ pub(super) fn clip(plan: &mut Plan, limits: &Limits, descriptor: &Descriptor) {
         // A jump cannot be capped if it is not known in advance whose clock it sets.
         retain(plan, |_, fault| {
             fault.what.facts().impact != ClockStep
-                || !matches!(fault.what.target(), Some(Target::Leader | Target::Follower(_)))
+                || !fault.what.target().is_some_and(Target::is_chosen_in_run)
         });
         limit_skew(plan, limit, descriptor, is_server);
     }

@@ -118,7 +118,7 @@ fn is_client(plan: &Plan, target: &Target) -> bool {
     match target {
         Target::Holder | Target::Clients => true,
         Target::Group(members) => members.iter().all(|member| is_client(plan, member)),
-        Target::Leader | Target::Follower(_) | Target::Lacking(_) => false,
+        Target::ThatServer | Target::Leader | Target::Follower(_) | Target::Lacking(_) => false,
         Target::Named(name) => role(plan, name) == Some("client"),
     }
 }
@@ -127,7 +127,7 @@ fn is_client(plan: &Plan, target: &Target) -> bool {
 fn servers_hit<'a>(plan: &'a Plan, fault: &'a Fault) -> impl Iterator<Item = &'a Target> {
     fault.target().into_iter().flat_map(Target::members).filter(|target| match target {
         Target::Named(name) => role(plan, name).is_some_and(is_server),
-        other => matches!(other, Target::Leader | Target::Follower(_)),
+        other => other.is_chosen_in_run(),
     })
 }
 

@@ -4,8 +4,8 @@ use crate::machine::{machine_of, process_on};
 use crate::network::{DatagramEffect, DatagramFault, LinkDelay, Partition};
 use crate::world::{Notification, ScheduledStep, WorldState};
 use fencepost_model::{
-    Call, Disturbance, EventKind, Fault, MachineId, OwnerId, PacketFault, ProcessId, ProcessRole, Span,
-    Struck, Target, WorldEvent,
+    Call, Disturbance, EventKind, Fault, LogChange, MachineId, OwnerId, PacketFault, ProcessId, ProcessRole,
+    Span, Struck, Target, WorldEvent,
 };
 use std::sync::Arc;
 
@@ -16,6 +16,7 @@ pub(super) fn disturbance(what: &Fault) -> Disturbance {
         | Fault::Suspend { hold, .. }
         | Fault::Partition { hold, .. }
         | Fault::Flap { hold, .. }
+        | Fault::DiskError { hold, .. }
         | Fault::Loss { hold, .. }
         | Fault::Duplicate { hold, .. }
         | Fault::Hang { hold, background: true, .. } => hold,
@@ -32,6 +33,8 @@ pub(super) fn disturbance(what: &Fault) -> Disturbance {
         | Fault::Drift { .. }
         | Fault::Evict { .. }
         | Fault::Cancel { .. }
+        | Fault::Corrupt { .. }
+        | Fault::Wipe { .. }
         | Fault::Hang { .. } => Span::ZERO,
     })
 }
@@ -64,6 +67,10 @@ impl WorldState {
                 self.cancel(fault, what, process);
                 false
             }
+            Fault::DiskError { .. } => self.allows_file_fault(what),
+            Fault::Corrupt { .. } | Fault::Wipe { .. } => {
+                self.allows_file_fault(what) && self.machines[process].alive
+            }
             Fault::Hang { background, .. } => self.owner_to_hang(process, *background).is_some(),
             Fault::Partition { .. }
             | Fault::Flap { .. }
@@ -77,6 +84,23 @@ impl WorldState {
             | Fault::Reorder { .. }
             | Fault::Message { .. } => true,
         }
+    }
+
+    /// Whether the lock's servers can be given this fault. If not, the run is unclear.
+    fn allows_file_fault(&mut self, what: &Fault) -> bool {
+        let allows = self.has_real_programs || self.promises.file_faults.contains(&what.kind());
+        if !allows {
+            let method = match what {
+                Fault::Corrupt { .. } => " that says `tolerating_corruption()`",
+                Fault::Wipe { .. } => " that says `tolerating_wipe()`",
+                _ => "",
+            };
+            self.doubt(&format!(
+                "the fault `{}` needs a real system, or a service on tokio{method}",
+                what.word()
+            ));
+        }
+        allows
     }
 
     /// Applies a fault. Returns how long it lasts; `None` if it is instantaneous or lasts until all faults end.
@@ -114,6 +138,16 @@ impl WorldState {
             Fault::PowerCut { restart_after, .. } => {
                 self.cut_power(machine);
                 self.restart_after(process, *restart_after);
+            }
+            Fault::Corrupt { restart_after, .. } | Fault::Wipe { restart_after, .. } => {
+                self.machines[machine].disk.damage.push(what.kind());
+                self.cut_power(machine);
+                self.change_log(process, LogChange::Damaged);
+                self.restart_after(process, *restart_after);
+            }
+            Fault::DiskError { hold, .. } => {
+                self.machines[machine].disk.errors += 1;
+                return Some(*hold);
             }
             Fault::Restart { .. } => {
                 self.kill(process);
@@ -185,7 +219,12 @@ impl WorldState {
                 }
             }
             Fault::Stall { .. } => hit.iter().for_each(|machine| self.end_stall(*machine, fault)),
-            Fault::Kill { .. }
+            Fault::DiskError { .. } => {
+                hit.iter().for_each(|machine| self.machines[*machine].disk.errors -= 1)
+            }
+            Fault::Corrupt { .. }
+            | Fault::Wipe { .. }
+            | Fault::Kill { .. }
             | Fault::PowerCut { .. }
             | Fault::Restart { .. }
             | Fault::Jump { .. }

@@ -21,16 +21,17 @@ impl Faults {
     }
 
     /// Counts a message towards each waiting fault that it matches. Returns the faults that now fire, in plan
-    /// order. Each fires only once.
+    /// order. Each fires only once. Whatever servers tell each other `is_data`, beside its own label.
     pub fn count_message(
         &mut self,
         (source, target): (ProcessId, ProcessId),
         label: &str,
+        is_data: bool,
     ) -> Vec<(u32, PacketFault)> {
         let mut chosen = Vec::new();
         self.messages.retain_mut(|waiting| {
             let is_match = waiting.client.is_none_or(|client| client == source || client == target);
-            if waiting.kind != label || !is_match {
+            if !(is_match && (waiting.kind == label || is_data && waiting.kind == "data")) {
                 return true;
             }
             waiting.left -= 1;

@@ -24,7 +24,7 @@ pub use place::{FaultPlace, FaultPlaceKind};
 pub use schedule::FaultOutcome;
 
 use crate::network::Partition;
-use fencepost_model::{Fault, Instant, MachineId, Plan};
+use fencepost_model::{Fault, Instant, MachineId, Plan, ProcessId};
 use message::MessageFault;
 use point::PointFaults;
 
@@ -57,6 +57,8 @@ struct FaultState {
     lifted: Option<Partition>,
     /// When the fault ends, if that is known.
     until: Instant,
+    /// The process whose event or decision point has set the fault off.
+    origin: Option<ProcessId>,
 }
 
 impl Faults {

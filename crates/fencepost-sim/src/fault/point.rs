@@ -168,7 +168,10 @@ impl WorldState {
                 waiting.kind == kind && waiting.who.as_ref().is_none_or(|who| who.is(process, owner));
             is_match && is_about(&plan.faults[waiting.fault as usize].place, message)
         });
-        due.into_iter().for_each(|fault| self.fire(fault));
+        for fault in due {
+            self.faults.states[fault as usize].origin = Some(process);
+            self.fire(fault);
+        }
     }
 
     /// Handles the fault injection point at the end of a sleep. Returns whether the process is stopped there.

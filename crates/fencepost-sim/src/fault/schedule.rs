@@ -37,7 +37,13 @@ fn is_caused_by_owner(event: TriggerEvent) -> bool {
         | TriggerEvent::Released
         | TriggerEvent::AcquireSent
         | TriggerEvent::WriteSent => true,
-        TriggerEvent::Granted | TriggerEvent::Expired | TriggerEvent::Failover => false,
+        TriggerEvent::Granted
+        | TriggerEvent::Expired
+        | TriggerEvent::Failover
+        | TriggerEvent::Elected
+        | TriggerEvent::Voted
+        | TriggerEvent::Committed
+        | TriggerEvent::Snapshot => false,
     }
 }
 
@@ -72,7 +78,13 @@ impl WorldState {
     fn place_fault(&mut self, index: u32, fault: &PlannedFault, passed: u32) {
         let lacking = fault.what.lacks_target();
         let outcome = if lacking { FaultOutcome::NotOffered } else { FaultOutcome::NotFired };
-        self.faults.states.push(FaultState { outcome, hit: Vec::new(), lifted: None, until: Instant::START });
+        self.faults.states.push(FaultState {
+            outcome,
+            hit: Vec::new(),
+            lifted: None,
+            until: Instant::START,
+            origin: None,
+        });
         match (&fault.place, &fault.what) {
             _ if lacking => {}
             (_, Fault::Message { kind, nth, client, effect }) => {
@@ -82,7 +94,7 @@ impl WorldState {
             }
             (_, Fault::Skew { .. }) => {
                 // The skew is already part of the initial clock offsets, so no clock has to be set here.
-                if let Some(struck) = self.struck_by(&fault.what) {
+                if let Some(struck) = self.struck_by(&fault.what, None) {
                     self.fault_fired(index, self.names_of(&struck), struck.into());
                 }
             }
@@ -135,7 +147,11 @@ impl WorldState {
         if !self.faults.wait_for_messages() {
             return None;
         }
-        let chosen = self.faults.count_message((source, target), label);
+        let is_server = |process: ProcessId| self.machines[process].role == ProcessRole::Server;
+        let is_data = is_server(source)
+            && is_server(target)
+            && !matches!(label, "open" | "accept" | "close" | "shutdown");
+        let chosen = self.faults.count_message((source, target), label, is_data);
         for (fault, _) in &chosen {
             let (from, to) = (self.roster.process(source), self.roster.process(target));
             self.fault_fired(*fault, format!("{label} from {from} to {to}").into(), Arc::default());
@@ -171,7 +187,9 @@ impl WorldState {
         }
         let plan = self.plan.clone();
         let what = &plan.faults[fault as usize].what;
-        let Some(mut struck) = self.struck_by(what) else { return self.faults.awaiting_holder.push(fault) };
+        let Some(mut struck) = self.struck_by(what, self.faults.states[fault as usize].origin) else {
+            return self.faults.awaiting_holder.push(fault);
+        };
         struck.processes.retain(|process| self.can_begin(fault, what, *process));
         if struck.processes.is_empty() {
             return self.faults.awaiting_holder.extend(matches!(what, Fault::Hang { .. }).then_some(fault));

@@ -14,13 +14,14 @@ impl WorldState {
     }
 
     /// The processes that the fault would hit now. `None` if one of its targets does not exist yet.
-    pub(super) fn struck_by(&self, what: &Fault) -> Option<Struck> {
-        let who = self.resolve(what.target()?)?;
+    pub(super) fn struck_by(&self, what: &Fault, origin: Option<ProcessId>) -> Option<Struck> {
+        let who = self.resolve(what.target()?, origin)?;
         let (split, impairment) = match what {
             Fault::Partition { split, direction: Direction::Both, .. } => (split, Impairment::Cut),
             Fault::Partition { split, .. } | Fault::Flap { split, .. } => (split, Impairment::PartlyCut),
             Fault::Delay { .. }
             | Fault::Stall { .. }
+            | Fault::DiskError { .. }
             | Fault::Loss { .. }
             | Fault::Reorder { .. }
             | Fault::Hang { background: true, .. } => return Some(Struck::new(who, None, Impairment::Slow)),
@@ -28,7 +29,7 @@ impl WorldState {
         };
         let (near, far) = match split {
             Split::Isolate => return Some(Struck::new(who, None, impairment)),
-            Split::Between(peer) => between(who, self.resolve(peer)?),
+            Split::Between(peer) => between(who, self.resolve(peer, origin)?),
             Split::Shaped(shape) => self.sides(who, *shape),
         };
         let cuts_a_link = near.iter().any(|one| far.iter().any(|other| one != other));
@@ -36,7 +37,7 @@ impl WorldState {
     }
 
     /// The processes of a target, in ascending order.
-    fn resolve(&self, target: &Target) -> Option<Vec<ProcessId>> {
+    fn resolve(&self, target: &Target, origin: Option<ProcessId>) -> Option<Vec<ProcessId>> {
         let mut processes = Vec::new();
         for member in target.members() {
             match member {
@@ -47,8 +48,9 @@ impl WorldState {
                     let (leader, index) = (self.leader()?, number.checked_sub(1)? as usize);
                     processes.push(self.data_servers().filter(|server| *server != leader).nth(index)?);
                 }
+                Target::ThatServer => processes.push(origin?),
                 Target::Clients => processes.extend(self.with_role(ProcessRole::Client)),
-                Target::Group(_) => processes.extend(self.resolve(member)?),
+                Target::Group(_) => processes.extend(self.resolve(member, origin)?),
                 Target::Lacking(_) => return None,
             }
         }

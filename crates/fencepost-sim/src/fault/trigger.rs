@@ -3,10 +3,22 @@
 use super::Faults;
 use crate::exchange::MessageCause;
 use crate::observer::Triggered;
-use crate::world::WorldState;
-use fencepost_model::{Placement, Plan, ProcessId, ProcessRole, Roster, Span, TriggerEvent};
+use crate::world::{ScheduledStep, WorldState};
+use fencepost_model::{Fault, Placement, Plan, ProcessId, ProcessRole, Roster, Span, TriggerEvent};
 
 impl WorldState {
+    /// Schedules the faults that wait for this event of a server. An immediate `delay` begins at once, so that it holds
+    /// up the messages that the server is about to send.
+    pub fn trigger_at_server(&mut self, event: TriggerEvent, server: ProcessId) {
+        for (fault, after) in self.faults.count_event((event, None), &self.plan, &self.roster) {
+            self.faults.states[fault as usize].origin = Some(server);
+            match self.plan.faults[fault as usize].what {
+                Fault::Delay { .. } if after == Span::ZERO => self.fire(fault),
+                _ => self.queue.push(self.now + after, ScheduledStep::Fire(fault)),
+            }
+        }
+    }
+
     /// Triggers the faults that wait for an acquire or a write to be sent. Called when a request has
     /// left its machine, which is later than the call if a connection had to be opened first.
     pub fn request_left(&mut self, target: ProcessId, label: &str, cause: MessageCause) {

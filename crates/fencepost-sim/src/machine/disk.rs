@@ -4,7 +4,7 @@
 //! death of the process. A power cut loses it or keeps a part of it, which may end in the middle of
 //! a record.
 
-use fencepost_model::{Digest, Span};
+use fencepost_model::{Digest, FaultKind, Span};
 use std::hash::Hash;
 
 /// The initial capacity of a file, which is enough for a short run.
@@ -23,6 +23,10 @@ pub struct Disk {
     pub(crate) stuck: Vec<u32>,
     /// The number of completed syncs.
     pub(crate) syncs_completed: u64,
+    /// The number of `disk-error` faults in force.
+    pub(crate) errors: u32,
+    /// The `corrupt` and `wipe` faults that the program's files have yet to suffer.
+    pub(crate) damage: Vec<FaultKind>,
 }
 
 #[derive(Clone, Debug, Default, Hash)]

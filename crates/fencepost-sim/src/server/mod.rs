@@ -1,5 +1,6 @@
 //! Servers: state machines that the simulator drives with messages and timers.
 
+mod files;
 mod kernel;
 mod resource;
 
@@ -203,7 +204,26 @@ impl<'a> ServerContext<'a> {
 
     /// Reports a change of the server's part of a replicated log.
     pub fn report_log_change(&mut self, change: LogChange) {
-        self.state.emit_store(StoreEvent::Log { node: self.process, change });
+        self.state.change_log(self.process, change);
+    }
+
+    /// Reports that the server has applied the committed entry at `index`. `digest` stands for it, or for the new state.
+    pub fn report_applied(&mut self, index: u64, digest: u64) {
+        self.report_log_change(LogChange::Applied {
+            index,
+            digest,
+            within: self.state.reports.latest_term(),
+        });
+    }
+
+    /// Reports that after the entry `previous`, an index and its term, a Raft log has entries of just these terms.
+    pub fn report_log(&mut self, previous: (u64, u64), terms: &[u64]) {
+        self.state.store_log(self.process, previous, terms);
+    }
+
+    /// Reports a state for [`Service::with_invariant`](crate::Service::with_invariant).
+    pub fn report_state(&mut self, state: impl Any) {
+        self.state.change_state(self.process, Box::new(state));
     }
 
     /// Reports that a replica's copy of a row has changed. The change is not attributed to a client's

@@ -30,7 +30,7 @@ pub(super) struct Shape {
     pub has_tokens: bool,
     pub has_leader: bool,
     pub extends: bool,
-    is_on_tokio: bool,
+    pub is_on_tokio: bool,
 }
 
 impl Shape {

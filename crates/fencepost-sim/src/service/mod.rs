@@ -3,11 +3,16 @@
 mod descriptor;
 mod process;
 
+use crate::invariant::{Invariant, ReportedState};
 use crate::world::TTL;
-use crate::{ClientContext, NoProjection, NotStarted, Projection, RealRun, Server, SimEnv, SimSystem};
+use crate::{
+    ClientContext, NoProjection, NotStarted, Projection, RealRun, Server, SimEnv, SimSystem, StatedPromises,
+};
 use descriptor::Shape;
+use fencepost_check::property::{self, Property};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
-use fencepost_model::{Descriptor, Plan, ProcessId, Roster, Span};
+use fencepost_model::property_name::plain_description;
+use fencepost_model::{Descriptor, FaultKind, LockKind, Plan, ProcessId, Roster, Span};
 use process::Process;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -19,6 +24,7 @@ use std::sync::Arc;
 pub struct Service {
     shape: Shape,
     code: Code,
+    promises: StatedPromises,
 }
 
 type NewServer = dyn Fn(&ServiceSetup, usize) -> Box<dyn Server> + Send + Sync;
@@ -65,13 +71,19 @@ impl Service {
         client: impl Fn(SimEnv, &ServiceSetup) -> L + Send + Sync + 'static,
     ) -> Service {
         let lock = Box::new(move |env, setup: &_| ErasedLock::boxed(client(env, setup)));
-        Service { shape: Shape::new(servers, false), code: Code::Handlers(Arc::new(server), lock) }
+        Service {
+            shape: Shape::new(servers, false),
+            code: Code::Handlers(Arc::new(server), lock),
+            promises: StatedPromises::default(),
+        }
     }
 
     #[doc(hidden)]
     #[track_caller]
     pub fn on_tokio(servers: usize, start: Box<Start>) -> Service {
-        Service { shape: Shape::new(servers, true), code: Code::Tokio(start) }
+        let promises =
+            StatedPromises { file_faults: vec![FaultKind::DiskError], ..StatedPromises::default() };
+        Service { shape: Shape::new(servers, true), code: Code::Tokio(start), promises }
     }
 
     /// Says that each grant has a fencing token, which has to be larger than all before.
@@ -95,6 +107,50 @@ impl Service {
         self
     }
 
+    /// Says that the service survives a damaged block on one server, the fault `corrupt`. Panics unless it is on tokio.
+    #[must_use]
+    #[track_caller]
+    pub fn tolerating_corruption(self) -> Service {
+        self.tolerating(FaultKind::Corrupt)
+    }
+
+    /// Says that the service survives an empty disk on one server, the fault `wipe`. Panics unless it is on tokio.
+    #[must_use]
+    #[track_caller]
+    pub fn tolerating_wipe(self) -> Service {
+        self.tolerating(FaultKind::Wipe)
+    }
+
+    #[track_caller]
+    fn tolerating(mut self, fault: FaultKind) -> Service {
+        assert!(self.shape.is_on_tokio, "the fault `{}` needs the files of a service on tokio", fault.word());
+        self.promises.file_faults.push(fault);
+        self
+    }
+
+    /// Adds a property that has to hold under every fault. Whenever a server passes a `T` to `report_state`, `check`
+    /// gets the last `T` of each server that has reported one. Its error says what is wrong.
+    ///
+    /// # Panics
+    ///
+    /// Panics if another property has this name, or if it has more than small letters, digits and `-`.
+    #[must_use]
+    #[track_caller]
+    pub fn with_invariant<T: 'static>(
+        mut self,
+        name: &'static str,
+        check: impl Fn(&[ReportedState<'_, T>]) -> Result<(), String> + Send + Sync + 'static,
+    ) -> Service {
+        let is_plain =
+            !name.is_empty() && name.bytes().all(|it| matches!(it, b'a'..=b'z' | b'0'..=b'9' | b'-'));
+        assert!(is_plain, "{name:?} cannot name a property; use small letters, digits and `-`");
+        let is_new =
+            plain_description(name) == name && self.promises.invariants.iter().all(|it| it.name != name);
+        assert!(is_new, "two properties are called `{name}`");
+        self.promises.invariants.push(Invariant::new(name, check));
+        self
+    }
+
     fn setup(&self, plan: Arc<Plan>) -> ServiceSetup {
         let servers = (0..self.shape.servers as u32).map(ProcessId).collect();
         ServiceSetup { ttl: plan.variant.settings.span(TTL), servers, plan }
@@ -104,6 +160,20 @@ impl Service {
 impl SimSystem for Service {
     fn descriptor(&self) -> Descriptor {
         self.shape.descriptor()
+    }
+
+    fn kind(&self) -> LockKind {
+        if self.shape.is_on_tokio { LockKind::TokioService } else { LockKind::Service }
+    }
+
+    fn stated_promises(&self) -> StatedPromises {
+        self.promises.clone()
+    }
+
+    fn properties(&self) -> Vec<Box<dyn Property>> {
+        let own =
+            self.promises.invariants.iter().map(|it| Box::new(property::Invariant::named(it.name)) as _);
+        property::log::all().into_iter().chain(own).collect()
     }
 
     fn server(&self, plan: &Plan, index: usize) -> Box<dyn Server> {

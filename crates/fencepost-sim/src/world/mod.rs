@@ -7,13 +7,14 @@
 //! | `state.rs`, `buffers.rs` | the parts of the world, and how events and timers reach them |
 //! | `streams.rs`, `links.rs`, `datagrams.rs` | the path of a message from one process to another |
 //! | `lifecycle.rs`, `syncs.rs` | how processes die and start again; disk syncs |
-//! | `std_use.rs`, `service_grants.rs` | the clocks and logs of ordinary Rust; the grants that a service reports |
+//! | `std_use.rs`, `service_grants.rs`, `server_reports.rs` | the clocks and logs of ordinary Rust; the grants, logs and states that servers report |
 
 mod buffers;
 mod datagrams;
 mod lifecycle;
 mod links;
 mod queue;
+mod server_reports;
 mod service_grants;
 mod state;
 mod std_use;

@@ -63,6 +63,10 @@ impl WorldState {
         let service = self.service.as_mut().ok_or("only a `Service` can call `report_holder`")?;
         let lock = self.roster.locks.iter().position(|lock| *lock.name == *name);
         let lock = LockId(lock.ok_or("`report_holder` needs the name that `acquire` was given")? as u16);
+        // Its report may be about an earlier tenure. A client that relies on it breaks `exclusive-belief`.
+        if !service.counts_votes && self.reports.is_deposed(node) {
+            return Ok(());
+        }
         let (place, promised) = ((lock, service.counts_votes.then_some(node)), Some(service.ttl));
         let until = self.now + service.ttl;
         if let Some(kept) = service.holders.get_mut(&place).filter(|old| Some(old.entry) == entry) {

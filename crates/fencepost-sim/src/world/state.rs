@@ -1,6 +1,7 @@
 //! The state of the simulated world. Servers and tasks are kept outside, so that they can be given
 //! access to it.
 
+use super::server_reports::Reports;
 use super::service_grants::ServiceState;
 use super::{Queue, ScheduledStep, WorldBuffers};
 use crate::draws::Draws;
@@ -12,6 +13,7 @@ use crate::ordinary::StdLibrary;
 use crate::owners::Clients;
 use crate::packet::Message;
 use crate::projection::Projection;
+use crate::system::StatedPromises;
 use crate::topology::Topology;
 use fencepost_model::{
     BeliefEnd, Budget, Call, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono,
@@ -64,6 +66,9 @@ pub(crate) struct WorldState {
     /// `None` if the code under test is known to read nothing from `std`.
     pub std_library: Option<StdLibrary>,
     pub service: Option<Box<ServiceState>>,
+    /// Empty unless the lock is a service.
+    pub promises: StatedPromises,
+    pub reports: Reports,
     /// The first reason why the run is no true simulation of the code under test.
     pub doubt: Option<String>,
     /// Whether the run ends early, because a real program has failed.
@@ -110,6 +115,8 @@ impl WorldState {
             has_real_programs: topology.rules.is_real,
             std_library: None,
             service: ServiceState::of(&topology.rules, plan),
+            promises: StatedPromises::default(),
+            reports: Reports::default(),
             doubt: None,
             is_abandoned: false,
             tail_began: Instant::START + plan.length,

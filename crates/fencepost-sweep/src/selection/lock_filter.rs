@@ -63,13 +63,8 @@ pub(crate) fn add_guests(
         list.into_iter().flat_map(entries).filter(|entry| entry.ends_with(FENCED) && is_missing(entry));
     let fenced: Vec<String> = fenced.map(str::to_owned).collect();
     for chosen in &mut selection.scenarios {
-        let present = || {
-            chosen
-                .scenario
-                .own_variants()
-                .iter()
-                .chain(chosen.variants().filter(|it| it.descriptor.is_real()))
-        };
+        let present =
+            || chosen.scenario.own_variants().iter().chain(chosen.variants().filter(|it| it.kind.is_real()));
         let lacking =
             guests.iter().filter(|lock| !present().any(|variant| selects(catalogue, lock, variant)));
         let names: Vec<String> = lacking

@@ -81,7 +81,7 @@ impl<'a> SweepWork<'a> {
 
 /// A run of a real system takes seconds, so it is a chunk of its own.
 fn runs_per_chunk(variant: &Variant) -> u64 {
-    if variant.descriptor.is_real() { 1 } else { RUNS_PER_CHUNK }
+    if variant.kind.is_real() { 1 } else { RUNS_PER_CHUNK }
 }
 
 impl RowWork<'_> {

@@ -103,6 +103,7 @@ impl<'a> Incident<'a> {
         let Frame { dice, subject, kind: world, has_datagrams, is_tame, .. } = self.frame;
         let weight = |kind| match kind {
             _ if *is_tame && !subject.is_tolerated(kind) => 0,
+            FaultKind::DiskError | FaultKind::Corrupt | FaultKind::Wipe => 0,
             Evict | Cancel | Message if subject.is_real() => 0,
             Evict | Stall if subject.servers.is_empty() => 0,
             Loss | Duplicate | Reorder if !has_datagrams && !subject.features.datagrams => 0,
@@ -212,7 +213,9 @@ impl<'a> Incident<'a> {
         let sees_tasks = !frame.subject.is_real() && !frame.subject.variant.descriptor.is_on_tokio();
         let rest = match kind {
             Message => return self.message(),
-            Restart | Evict | Cancel => String::new(),
+            FaultKind::DiskError | FaultKind::Corrupt | FaultKind::Wipe | Restart | Evict | Cancel => {
+                String::new()
+            }
             Kill | PowerCut if is_lasting || frame.kind != WorldKind::Series && dice.one_in(10) => {
                 String::new()
             }

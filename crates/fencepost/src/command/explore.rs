@@ -144,7 +144,7 @@ impl VariantSearch<'_> {
     fn explore(&self) -> Result<Exit, ReplayError> {
         let is_endless = self.args.strategy == StrategyArg::Random && self.args.runs.is_none();
         let budget = self.args.budget.or(is_endless.then_some(Span::from_secs(60)));
-        let limit = TimeLimit::start(budget, self.stop, self.target.variant.descriptor.is_real());
+        let limit = TimeLimit::start(budget, self.stop, self.target.variant.kind.is_real());
         let findings = match limit.search(|stop| self.find(&limit, stop)) {
             Err(ReplayError::Internal(message)) if message == INTERRUPTED => None,
             findings => findings?,

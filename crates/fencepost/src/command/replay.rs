@@ -118,7 +118,7 @@ fn replay_here(catalogue: &Catalogue, args: &ReplayArgs, runtime: Runtime) -> Re
 fn exported(catalogue: &Catalogue, replayed: &Replayed, export: Export) -> String {
     let lock = &replayed.plan.variant.lock;
     let system = catalogue.system(lock).expect("the replayed lock is in the catalogue");
-    let rules = Arc::new(Rules::of(&system.descriptor(), &replayed.plan));
+    let rules = Arc::new(Rules::of_kind(system.kind(), &system.descriptor(), &replayed.plan));
     let downgrades = replayed.plan.workload.use_case() == Some(fencepost_model::UseCase::Downgrade);
     if rules.features.permits.is_some() || downgrades {
         print_stderr("warning: histories show no permits or downgrades, so this one may be misjudged\n");

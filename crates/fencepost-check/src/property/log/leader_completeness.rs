@@ -4,11 +4,14 @@
 //! A member that applies an entry knows that it is committed, in the member's current term or an
 //! earlier one. So every leader of a later term must have had the entry at its election, whether it
 //! was elected before or after this became known. Entries that a snapshot covers count as present.
+//!
+//! Such an election takes luck, so the states that allow one are violations too.
 
 use super::LEADER_COMPLETENESS;
+use super::acknowledgements::Acknowledgements;
 use super::logs::{Log, Logs, change_of};
 use crate::{EventSource, Findings, LockState, Property};
-use fencepost_model::{Event, Evidence, LogChange, NodeId, Roster};
+use fencepost_model::{Event, Evidence, LogChange, NodeId, ProtocolFlaw, Roster};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
@@ -19,6 +22,9 @@ pub struct LeaderCompleteness {
     committed: BTreeMap<u64, Committed>,
     /// By term: each leader, with its log at the time of its election.
     leaders: BTreeMap<u64, Vec<(NodeId, Log)>>,
+    acknowledgements: Acknowledgements,
+    /// Whether a disk was damaged. Its server must then keep out of elections, whatever its log says.
+    has_damage: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -49,10 +55,37 @@ impl Property for LeaderCompleteness {
             let how = "disagree: the second leads without what the first had committed, at place";
             findings.violated(state, Evidence::Disagreement { first: by, second: leader, how, at }, &[]);
         }
+        let majority = state.rules().needs.majority();
+        let forgotten = self.acknowledgements.apply(node, change, majority).map(|flaw| (node, flaw));
+        if let Some((node, flaw)) = forgotten.or_else(|| self.risk_after(node, change, majority)) {
+            findings.violated(state, Evidence::Protocol { node, flaw }, &[]);
+        }
     }
 }
 
 impl LeaderCompleteness {
+    /// A member that lacks the last committed entry, and could be elected by Raft's rule.
+    fn risk_after(
+        &mut self,
+        node: NodeId,
+        change: LogChange,
+        majority: usize,
+    ) -> Option<(NodeId, ProtocolFlaw)> {
+        self.has_damage |= change == LogChange::Damaged;
+        let (&index, committed) =
+            self.committed.last_key_value().filter(|_| !self.has_damage && majority > 1)?;
+        match change {
+            LogChange::Applied { index: applied, .. } if (applied, node) == (index, committed.by) => {}
+            LogChange::Stored { .. } => {}
+            _ => return None,
+        }
+        let votes =
+            |candidate: &Log| self.logs.all().filter(|(_, voter)| voter.last() <= candidate.last()).count();
+        let (member, _) =
+            self.logs.all().find(|(_, log)| !has(log, index, committed.chain) && votes(log) >= majority)?;
+        Some((*member, ProtocolFlaw::CouldLeadWithout { index }))
+    }
+
     /// Checks that a new leader has all entries committed in earlier terms. If an entry is missing, returns
     /// the member that applied it, the new leader, and the entry's index.
     fn elected(&mut self, node: NodeId, term: u64) -> Option<(NodeId, NodeId, u64)> {

@@ -22,7 +22,10 @@ pub(super) struct Log {
     start: u64,
     /// The digest of all entries that the snapshot has replaced; `None` if the checker has not seen them.
     before: Option<u64>,
-    links: Vec<Chain>,
+    /// The term of the entry at `start`.
+    start_term: u64,
+    /// The term and the digest of each later entry.
+    links: Vec<(u64, Chain)>,
 }
 
 impl Log {
@@ -30,7 +33,12 @@ impl Log {
     /// replaced it.
     pub fn at(&self, index: u64) -> Option<Chain> {
         let place = index.checked_sub(self.start + 1)?;
-        self.links.get(place as usize).copied()
+        self.links.get(place as usize).map(|(_, chain)| *chain)
+    }
+
+    /// The term and the index of the last entry, by which a voter compares logs.
+    pub fn last(&self) -> (u64, u64) {
+        (self.links.last().map_or(self.start_term, |(term, _)| *term), self.start + self.links.len() as u64)
     }
 
     /// Whether a snapshot covers the entry at an index.
@@ -42,12 +50,12 @@ impl Log {
         let place = index.checked_sub(self.start + 1)? as usize;
         self.links.truncate(place);
         let before = match self.links.last() {
-            Some(chain) => *chain,
+            Some((_, chain)) => *chain,
             None if self.start == 0 => Some(0),
             None => self.before,
         };
         let chain = before.map(|before| chained(before, term, digest));
-        self.links.push(chain);
+        self.links.push((term, chain));
         chain
     }
 }
@@ -78,11 +86,16 @@ impl Logs {
             }
             LogChange::Found { index, term } | LogChange::Installed { index, term } => {
                 let before = self.known.get(&(index, term)).copied();
-                *log = Log { start: index, before, links: Vec::new() };
+                *log = Log { start: index, start_term: term, before, links: Vec::new() };
             }
-            LogChange::Elected { .. } | LogChange::Applied { .. } => {}
+            LogChange::Stored { last } => log.links.truncate(last.saturating_sub(log.start) as usize),
+            _ => {}
         }
         false
+    }
+
+    pub fn all(&self) -> impl Iterator<Item = (&NodeId, &Log)> {
+        self.logs.iter()
     }
 
     pub fn of(&self, node: NodeId) -> Option<&Log> {

@@ -163,6 +163,12 @@ fn trace_step(
             }
         }
         TraceEvent::HeldUp { .. } => return None,
+        TraceEvent::File { process, ref what } => (
+            StepKind::Event,
+            process,
+            format!("{} {}", run.roster.process(process), crate::width::one_line(what)).into(),
+            None,
+        ),
         TraceEvent::LeadsAtFirst { process } => (StepKind::Event, process, "leads at the start".into(), None),
         TraceEvent::Broken { at: process, peer, how } => {
             let [name, peer] = [process, peer].map(|it| run.roster.process(it));

@@ -86,17 +86,12 @@ fn store(roster: &Roster, event: &StoreEvent) -> Option<Described> {
         StoreEvent::NodeDown { node } => (Detail, node, "is down".to_owned()),
         StoreEvent::Promoted { node } => (Main, node, "becomes the leader".to_owned()),
         StoreEvent::Demoted { node } => (Main, node, "steps down".to_owned()),
-        StoreEvent::Log { node, change } => match change {
-            LogChange::Elected { term } => (Main, node, format!("becomes the leader of term {term}")),
-            LogChange::Appended { index, term, .. } => {
-                (Detail, node, format!("appends entry {index} of term {term}"))
-            }
-            LogChange::Applied { index, .. } => (Detail, node, format!("applies entry {index}")),
-            LogChange::Found { .. } => (Detail, node, "reads its log from disk".to_owned()),
-            LogChange::Installed { index, .. } => {
-                (Main, node, format!("installs a snapshot up to entry {index}"))
-            }
-        },
+        StoreEvent::Log { node, change } => {
+            let is_main = matches!(change, LogChange::Elected { .. } | LogChange::Installed { .. });
+            (if is_main { Main } else { Detail }, node, crate::sentence::log_change(change, roster))
+        }
+        StoreEvent::Invariant { failure: None, .. } => return None,
+        StoreEvent::Invariant { node, name, .. } => (Main, node, format!("breaks the invariant `{name}`")),
     };
     by(roster, kind, node, &predicate)
 }

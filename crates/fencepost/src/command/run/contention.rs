@@ -24,7 +24,7 @@ pub(super) fn monitored(selection: &Selection, rows: &[Row]) -> Vec<MonitoredLoc
             labels: vec![("scenario", row.called.clone()), ("variant", row.variant.clone())],
             metrics: row.tally.contention.clone(),
             is_store_visible: true,
-            rules: Rules::of(&variant.descriptor, &plan),
+            rules: Rules::of_kind(variant.kind, &variant.descriptor, &plan),
             longest_work: work.hold.max().saturating_mul(locks)
                 + work.patience.saturating_mul(locks.saturating_sub(1)),
         }

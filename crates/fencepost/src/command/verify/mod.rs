@@ -117,7 +117,7 @@ fn answer(
 ) -> Result<LockAnswer, String> {
     let (name, watch, progress) =
         (&verifier.subject.variant.name, Stopwatch::start(), Progress::with_message());
-    let limit = TimeLimit::start(args.time, stop, verifier.subject.variant.descriptor.is_real());
+    let limit = TimeLimit::start(args.time, stop, verifier.subject.variant.kind.is_real());
     let is_enough = |tally: &Tally, batches, end: &StopFlag| {
         let (done, all) = match args.time {
             Some(time) => (watch.elapsed().as_millis() as u64, time.as_millis()),
