@@ -1,9 +1,9 @@
 //! Tells violations apart, and orders them by their harm.
 
-use fencepost_model::{Evidence, OwnerId, ProcessRole, Roster, Violation, property_name};
+use fencepost_model::{Evidence, Finding, OwnerId, ProcessRole, Roster, Violation, property_name};
 use fencepost_sim::RunResult;
 use fencepost_sweep::StandingKind;
-use std::mem::{Discriminant, discriminant};
+use serde_json::json;
 
 /// The violation that every smaller run must still show.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,8 +15,8 @@ pub struct ViolationSignature {
     /// run. Shrinking must not bring in the probe, because real systems have none.
     pub needs_probe: bool,
     /// Tells apart different ways to violate one property. Holds the kind of evidence (such as a dead holder)
-    /// and a code for its details (such as which call gave a false reply).
-    symptom: (Discriminant<Evidence>, u8),
+    /// and its details (such as which call gave a false reply).
+    symptom: String,
 }
 
 impl ViolationSignature {
@@ -31,6 +31,11 @@ impl ViolationSignature {
         }
     }
 
+    /// The way in which the property was violated, such as `dead-holder`.
+    pub fn symptom(&self) -> &str {
+        &self.symptom
+    }
+
     /// The same violation in another run; `None` if that run does not show it.
     #[doc(hidden)]
     pub fn violation<'a>(&self, result: &'a RunResult) -> Option<&'a Violation> {
@@ -41,15 +46,35 @@ impl ViolationSignature {
     }
 }
 
-fn symptom(evidence: &Evidence) -> (Discriminant<Evidence>, u8) {
-    let case = match *evidence {
-        Evidence::Foreign { ended, .. } => u8::from(ended),
-        Evidence::FalseReply { call, .. } => call as u8,
-        Evidence::Lease { flaw, .. } => flaw as u8,
-        Evidence::Blocked { kept_for, .. } => u8::from(kept_for.is_some()),
-        _ => evidence.site() as u8,
+fn symptom(evidence: &Evidence) -> String {
+    let word = |value: serde_json::Value| match value {
+        serde_json::Value::Object(fields) => {
+            fields.into_iter().next().map(|(name, _)| name).unwrap_or_default()
+        }
+        other => other.as_str().unwrap_or_default().to_owned(),
     };
-    (discriminant(evidence), case)
+    let detail = match evidence {
+        Evidence::Foreign { ended, .. } => if *ended { "ended" } else { "extended" }.to_owned(),
+        Evidence::FalseReply { call, .. } => word(json!(call)),
+        Evidence::Lease { flaw, .. } => word(json!(flaw)),
+        Evidence::Blocked { kept_for: Some(_), .. } => "kept".to_owned(),
+        Evidence::Protocol { flaw, .. } => flaw.word().to_owned(),
+        Evidence::Misbehaviour {
+            finding: Finding::Panicked(text) | Finding::ServerPanicked(text), ..
+        } => origin_of_panic(text),
+        Evidence::Misbehaviour { finding, .. } => word(json!(finding)),
+        _ if evidence.site().is_resource() => String::new(),
+        _ => evidence.site().name().to_owned(),
+    };
+    format!("{} {detail}", word(json!(evidence)["kind"].take())).trim_end().to_owned()
+}
+
+/// The file and the line of a panic, or else the first words of its text without their numbers.
+fn origin_of_panic(text: &str) -> String {
+    match text.split_once(": ") {
+        Some((place, _)) if place.contains(".rs:") => place.to_owned(),
+        _ => text.chars().filter(|letter| !letter.is_ascii_digit()).take(60).collect(),
+    }
 }
 
 /// Whether one of two overlapping tenures belongs to the probe, the client that requests every lock at the

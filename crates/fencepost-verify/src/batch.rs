@@ -4,7 +4,7 @@ use crate::finished_run::FinishedRun;
 use crate::situation::Situation;
 use crate::tally::Tally;
 use crate::verifier::Verifier;
-use crate::world::{Dice, World, WorldKind};
+use crate::world::{Dice, REHEARSAL, WORLDS_PER_BATCH, World, WorldKind};
 use fencepost_explore::search::{PlaceScope, SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
 use fencepost_model::{EndOfRun, Plan, Span, StopFlag};
 use fencepost_sim::{INTERRUPTED, RunResult};
@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex};
 
 pub(crate) const STEPS_PER_BATCH: u64 = 100_000;
 /// The steps that take about as long as drawing a world.
-const STEPS_TO_DRAW: u64 = 500;
+const STEPS_TO_DRAW: u64 = STEPS_PER_BATCH / WORLDS_PER_BATCH;
 /// A world gets further seeds until it has used this many steps, or has had [`MAX_SEEDS`].
 const STEPS_PER_WORLD: u64 = 3_000;
 const MAX_SEEDS: u64 = 4;
@@ -44,7 +44,8 @@ impl Batch<'_> {
 
     fn run_worlds(&mut self, number: u64) -> Result<(), String> {
         let Verifier { catalogue, subject, runtime, .. } = *self.verifier;
-        for number in number * (STEPS_PER_BATCH / STEPS_TO_DRAW).. {
+        let has_finding = number == 0 && !subject.is_real() && self.verifier.rehearsal()?.has_finding;
+        for number in has_finding.then_some(REHEARSAL).into_iter().chain(number * WORLDS_PER_BATCH..) {
             let (world, before) = (self.verifier.world(number)?, self.tally.steps);
             self.tally.coverage.worlds += 1;
             self.tally.steps += STEPS_TO_DRAW;
@@ -102,12 +103,12 @@ impl Batch<'_> {
         mut plan: Arc<Plan>,
     ) -> Result<u64, String> {
         let Verifier { catalogue, subject, runtime, .. } = *self.verifier;
-        let mut run = run_guarded(catalogue, &plan, runtime, subject.is_real())?;
+        let mut run = self.verifier.run(&plan, subject.is_real())?;
         let mut floods = self.floods(&plan, &run)?;
         if floods {
             // A burst of work looks the same at first, but ends.
             Arc::make_mut(&mut plan).budget.steps = plan.budget.steps.max(FLOOD_STEPS);
-            run = run_guarded(catalogue, &plan, runtime, subject.is_real())?;
+            run = self.verifier.run(&plan, subject.is_real())?;
             floods = self.floods(&plan, &run)?;
         }
         let is_cut_short = run.end == EndOfRun::OutOfBudget && !floods;

@@ -1,20 +1,26 @@
 //! Turns the failing runs of a search into small scenarios, one for each distinct broken promise.
 
+use crate::cause::{FaultFamily, FindingCause};
 use crate::tally::{Example, Tally};
 use crate::verifier::Verifier;
-use fencepost_explore::{ScenarioDraft, Shrunk, harm_rank, shrink_only};
-use fencepost_model::{Budget, Plan, StopFlag, Violation};
+use fencepost_explore::{ScenarioDraft, Shrunk, ViolationSignature, harm_rank, shrink_only};
+use fencepost_model::property_name::WELL_BEHAVED;
+use fencepost_model::{Budget, Plan, StopFlag, Verdict, Violation};
 use fencepost_scenario::parse;
 use fencepost_sim::INTERRUPTED;
+use fencepost_sweep::store::is_safety;
 use fencepost_sweep::{FaultRole, ReplayError, Replayed, RowStatus, StandingKind, record_if_short};
 
 /// A longer run is kept as it is, because the steps for shrinking would last for one attempt.
 const MAX_SHRUNK_STEPS: u64 = 1_000_000;
+/// The number of runs that are shrunk for further causes of promises that are known to be broken.
+const MAX_FURTHER: usize = 3;
 
 /// A broken promise, with the smallest run that shows it.
 pub struct BrokenPromise {
     pub property: &'static str,
     pub violation: Violation,
+    pub cause: FindingCause,
     /// The other promises that the same run breaks.
     pub also: Vec<&'static str>,
     pub run: Replayed,
@@ -24,25 +30,76 @@ pub struct BrokenPromise {
     pub text: Option<String>,
 }
 
+impl BrokenPromise {
+    /// Whether its run has the symptom of this example.
+    fn shows(&self, Example { signature, .. }: &Example) -> bool {
+        let (run, property) = (&self.run.result, signature.property);
+        let mut all = run.judgement.of(property).into_iter().flat_map(Verdict::violations);
+        all.any(|it| ViolationSignature::of(property, it, &run.roster).symptom() == signature.symptom())
+    }
+}
+
 impl Verifier<'_> {
-    /// Shrinks the worst broken promise first, and leaves out those that an earlier small run breaks too. After
-    /// `stop`, runs keep their size. Fails if fencepost itself does.
+    /// Shrinks the worst broken promise first, and leaves out those that an earlier small run breaks too. Further causes
+    /// follow. After `stop`, runs keep their size. Fails if fencepost itself does.
     pub fn broken_promises(&self, tally: &Tally, stop: &StopFlag) -> Result<Vec<BrokenPromise>, String> {
-        let mut examples = Vec::from_iter(&tally.examples);
-        examples.sort_by_key(|(property, _)| harm_rank(property));
-        let mut all: Vec<BrokenPromise> = Vec::new();
-        for (property, example) in examples {
-            if all.iter().all(|known| !known.also.contains(property)) {
-                all.extend(self.shrink(example, stop)?);
+        let mut examples = Vec::from_iter(tally.examples.values().flat_map(|by_cause| by_cause.values()));
+        // A lock is often stuck because something else broke first.
+        let rank =
+            |property| (harm_rank(property), !is_safety(property) && property != WELL_BEHAVED, property);
+        examples.sort_by_key(|it| (rank(it.signature.property), it.result.steps));
+        let (mut all, mut further): (Vec<BrokenPromise>, _) = (Vec::new(), Vec::new());
+        for example in examples {
+            let property = example.signature.property;
+            match all.iter().any(|known| known.property == property || known.also.contains(&property)) {
+                true => further.push(example),
+                false => all.extend(self.shrink(example, stop)?),
+            }
+        }
+        further.sort_by_key(|example| all.iter().any(|known| known.shows(example)));
+        let mut shrunk = 0;
+        for example in further {
+            let known = Vec::from_iter(
+                all.iter().filter(|known| known.shows(example)).map(|known| known.cause.clone()),
+            );
+            if shrunk < MAX_FURTHER
+                && !stop.is_raised()
+                && let Some(other) = self.apart_from(&known, example)
+            {
+                shrunk += 1;
+                all.extend(
+                    self.shrink(&other, stop)?
+                        .filter(|new| known.iter().all(|it| !it.has_faults_like(&new.cause))),
+                );
             }
         }
         Ok(all)
     }
 
+    /// The example without the faults that the `known` causes of its symptom need; `None` unless it then still fails.
+    fn apart_from(&self, known: &[FindingCause], example: &Example) -> Option<Example> {
+        if known.is_empty() {
+            return Some(example.clone());
+        } else if self.subject.is_real() || example.result.steps > MAX_SHRUNK_STEPS / 10 {
+            return None;
+        }
+        let failing =
+            |plan: &Plan| self.run(plan, false).ok().filter(|run| example.signature.violation(run).is_some());
+        let mut plan = (*example.plan).clone();
+        plan.faults.retain(|fault| known.iter().all(|it| !it.faults.contains(&FaultFamily::of(&fault.what))));
+        if known.iter().any(|it| it.faults.is_empty())
+            && failing(&Plan { faults: Vec::new(), ..plan.clone() }).is_some()
+        {
+            return None;
+        }
+        Some(Example { result: failing(&plan)?, plan: plan.into(), ..example.clone() })
+    }
+
     /// `None` if the violation does not occur again.
     fn shrink(&self, example: &Example, stop: &StopFlag) -> Result<Option<BrokenPromise>, String> {
         let (Example { plan, signature, .. }, name) = (example, &self.subject.variant.name);
-        let (mut world, property) = (self.world(example.world)?, signature.property);
+        let (world, mut scenario, property) =
+            (self.world(example.world)?, self.alone(example.world)?, signature.property);
         // The small budget of a world stays only with a run that has used it up.
         let budget = if example.result.steps > plan.budget.steps { plan.budget } else { Budget::default() };
         let plan = &Plan { budget, ..(**plan).clone() };
@@ -51,17 +108,17 @@ impl Verifier<'_> {
         let is_claimed = signature.standing == StandingKind::Inside;
         let fails_by_itself = is_claimed && !self.subject.variant.is_planted();
         tolerated.retain(|other| fails_by_itself || *other != property);
-        world.scenario.expect.may_break.insert(name.clone(), tolerated);
-        world.scenario.follows.clone_from(&self.subject.origin);
+        scenario.expect.may_break.insert(name.clone(), tolerated);
+        scenario.follows.clone_from(&self.subject.origin);
         let can_shrink = example.result.steps <= MAX_SHRUNK_STEPS;
         let stays_tame = |run: &_| is_claimed || world.is_tame(run);
-        let shrunk = match can_shrink.then(|| {
-            shrink_only(self.catalogue, &world.scenario, plan, signature, &stays_tame, self.runtime, stop)
-        }) {
+        let shrunk = match can_shrink
+            .then(|| shrink_only(self.catalogue, &scenario, plan, signature, &stays_tame, self.runtime, stop))
+        {
             Some(Err(ReplayError::Internal(message))) if message != INTERRUPTED => return Err(message),
             result => result.and_then(Result::ok),
         };
-        let small = shrunk.as_ref().map(|it| parse(&world.scenario.id, name, &it.text, &self.vocabulary));
+        let small = shrunk.as_ref().map(|it| parse(&scenario.id, name, &it.text, &self.vocabulary));
         let small = small.transpose().map_err(|it| it.render(false))?;
         let small = small.map_or_else(|| plan.clone(), |it| it.plan(name, 0));
         let (plan, result, shrunk) = match record_if_short(self.catalogue, &small, self.runtime) {
@@ -70,7 +127,7 @@ impl Verifier<'_> {
         };
         let text = match &shrunk {
             Some(shrunk) => Some(shrunk.text.clone()),
-            None => ScenarioDraft::unshrunk_regression(self.catalogue, &world.scenario, &plan),
+            None => ScenarioDraft::unshrunk_regression(self.catalogue, &scenario, &plan),
         };
         let fault_roles = vec![FaultRole::Cause; if shrunk.is_some() { plan.faults.len() } else { 0 }];
         let run = Replayed {
@@ -89,6 +146,15 @@ impl Verifier<'_> {
         };
         let properties = run.result.judgement.properties.iter().map(|report| report.property);
         let also = properties.filter(|other| *other != property && blamed(other).is_some()).collect();
-        Ok(blamed(property).map(|violation| BrokenPromise { property, violation, also, run, shrunk, text }))
+        let cause = FindingCause::of(signature, &run.plan, &run.result);
+        Ok(blamed(property).map(|violation| BrokenPromise {
+            property,
+            violation,
+            cause,
+            also,
+            run,
+            shrunk,
+            text,
+        }))
     }
 }

@@ -1,7 +1,7 @@
 //! The account of what a lock was put through, and of what broke it without a broken promise.
 
 use crate::situation::Situation;
-use fencepost_model::{Assumption, Exceeded};
+use fencepost_model::{Assumption, Exceeded, ServerReport};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,6 +33,9 @@ pub struct Coverage {
     /// Empty in results of format 1.
     #[serde(default)]
     pub inside: InsideClaims,
+    /// The optional reports that the servers of a service have made.
+    #[serde(default)]
+    pub reported: BTreeSet<ServerReport>,
 }
 
 /// The runs that could have broken a promise, because their faults kept its assumptions. Those of the systematic search
@@ -65,6 +68,7 @@ impl Coverage {
         self.survived.extend(other.survived);
         self.promises.extend(other.promises);
         self.reached.extend(other.reached);
+        self.reported.extend(other.reported);
         self.inside.runs += other.inside.runs;
         for (promise, runs) in other.inside.promises {
             *self.inside.promises.entry(promise).or_default() += runs;

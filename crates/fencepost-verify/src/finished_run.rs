@@ -1,5 +1,6 @@
 //! Sorts the verdicts of one run into broken promises, limits of the lock, and open questions.
 
+use crate::cause::is_flood;
 use crate::coverage::Excess;
 use crate::limit_cause::LimitCause;
 use crate::situation::{fired, with_fired_faults};
@@ -39,6 +40,10 @@ impl FinishedRun<'_> {
             tally.coverage.survived.extend(self.fault_kinds());
         }
         tally.coverage.runs += 1;
+        tally
+            .coverage
+            .reported
+            .extend(self.result.judgement.reported.iter().filter(|_| self.subject.is_service()));
         tally.coverage.cut_short += u64::from(self.is_cut_short);
         tally.coverage.simulated_millis += self.result.ended_at.since(Instant::START).as_millis();
         tally.steps += if self.subject.is_real() { 0 } else { self.result.steps };
@@ -48,8 +53,9 @@ impl FinishedRun<'_> {
             .iter()
             .try_for_each(|it| self.add_verdict(it.property, &it.verdict, tally))?;
         let (at_stake, inside) = (self.promises_at_stake(), &mut tally.coverage.inside);
-        // Code can fail in any run, so that promise says nothing about this one.
-        let could_blame = at_stake.iter().any(|promise| *promise != WELL_BEHAVED);
+        // These promises count in any run, so they say nothing about this one.
+        let could_blame =
+            at_stake.iter().any(|promise| *promise != WELL_BEHAVED && !self.subject.always_promises(promise));
         at_stake.into_iter().for_each(|promise| *inside.promises.entry(promise.to_owned()).or_default() += 1);
         if could_blame {
             inside.runs += 1;
@@ -76,7 +82,10 @@ impl FinishedRun<'_> {
             }
             Verdict::Holds => match claims.iter().find(|claim| claim.property == report.property) {
                 Some(claim) => claim.alternatives.iter().any(|assumed| known.contains(&(assumed, true))),
-                None => is_tame && subject.usually_promises(report.property),
+                None => {
+                    subject.always_promises(report.property)
+                        || is_tame && subject.usually_promises(report.property)
+                }
             },
             _ => false,
         };
@@ -145,16 +154,13 @@ impl FinishedRun<'_> {
 
     fn is_promised(&self, property: &str) -> bool {
         self.claims.iter().any(|it| it.property == property)
+            || self.subject.always_promises(property)
             || self.world.is_tame(self.result) && self.subject.usually_promises(property)
     }
 
     fn fault_kinds(&self) -> BTreeSet<String> {
         fired(self.plan, self.result).map(|fault| fault.word().to_owned()).collect()
     }
-}
-
-fn is_flood(violation: &Violation) -> bool {
-    matches!(violation.evidence, Evidence::Misbehaviour { finding: Finding::Flooded(_), .. })
 }
 
 /// Whether the lock's code uses up real time in a way that steps do not measure or bound.

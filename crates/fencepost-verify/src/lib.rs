@@ -8,12 +8,14 @@
 
 mod batch;
 mod broken;
+mod cause;
 mod coverage;
 mod finished_run;
 mod limit_cause;
 mod limits;
 mod search;
 mod situation;
+mod slowness;
 mod subject;
 mod tally;
 mod usual;
@@ -21,6 +23,7 @@ mod verifier;
 mod world;
 
 pub use broken::BrokenPromise;
+pub use cause::{FaultFamily, FindingCause};
 pub use coverage::{Coverage, Excess, InsideClaims};
 pub use limits::Limit;
 pub use search::{Effort, SearchLimits};

@@ -8,7 +8,7 @@ use fencepost_explore::{ScenarioDraft, harm_rank};
 use fencepost_model::{Exceeded, Plan, Standing, StopFlag};
 use fencepost_scenario::parse;
 use fencepost_sim::RunResult;
-use fencepost_sweep::{Replayed, RowStatus, run_guarded};
+use fencepost_sweep::{Replayed, RowStatus};
 
 /// The steps that may go into removing needless faults from one example.
 const STEPS: u64 = 100_000;
@@ -41,7 +41,7 @@ impl Verifier<'_> {
     }
 
     fn recorded(&self, plan: &Plan) -> Option<Replayed> {
-        let result = run_guarded(self.catalogue, plan, self.runtime, true).ok()?;
+        let result = self.run(plan, true).ok()?;
         Some(Replayed {
             called: self.subject.variant.name.clone(),
             plan: plan.clone(),
@@ -57,7 +57,7 @@ impl Verifier<'_> {
         let Example { plan, signature, result, .. } = example;
         let shows = |plan: &Plan| {
             let can_run = !stop.is_raised() && !self.subject.is_real() && result.steps <= STEPS;
-            let run = can_run.then(|| run_guarded(self.catalogue, plan, self.runtime, false))?.ok();
+            let run = can_run.then(|| self.run(plan, false))?.ok();
             run.filter(|run| signature.violation(run).is_some())
         };
         let (mut small, mut run) = ((**plan).clone(), result.clone());
@@ -89,7 +89,7 @@ impl Verifier<'_> {
 
     /// A scenario file that expects the violations of this run, and its plan.
     fn written(&self, world: u64, plan: &Plan, run: &RunResult) -> Option<(String, Plan)> {
-        let (mut scenario, name) = (self.world(world).ok()?.scenario, &self.subject.variant.name);
+        let (mut scenario, name) = (self.alone(world).ok()?, &self.subject.variant.name);
         scenario.title = format!("A limit of {name}");
         let broken =
             run.judgement.properties.iter().filter(|it| it.verdict.is_violated()).map(|it| it.property);

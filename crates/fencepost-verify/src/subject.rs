@@ -3,16 +3,17 @@
 use crate::usual;
 use fencepost_explore::ScenarioDraft;
 use fencepost_explore::job::Job;
-use fencepost_model::property_name::NO_LOST_UPDATE;
+use fencepost_model::property_name::{NO_LOST_UPDATE, is_added};
 use fencepost_model::{
-    Alternative, Assumption, Claim, ClaimContext, FaultKind, Features, MachineSpec, Quantity, SettingValue,
-    Span, Standing, WorkloadPlan,
+    Alternative, Assumption, Claim, ClaimContext, FaultKind, Features, MachineSpec, Quantity, ServerReport,
+    SettingValue, Span, Standing, WorkloadPlan,
 };
 use fencepost_scenario::{ExternalLock, Scenario, Variant, parse};
 use fencepost_sim::SimSystem;
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::selection::origin::origin_of;
 use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
+use std::collections::BTreeSet;
 
 /// A lock with its settings and its gate.
 #[derive(Clone)]
@@ -35,6 +36,10 @@ pub struct Subject {
     pub contradictions: Vec<String>,
     /// The file and the name of the variant, which its regressions follow; `None` if they need a copy.
     pub(crate) origin: Option<String>,
+    /// The names of a service's own invariants.
+    pub invariants: Vec<&'static str>,
+    /// The faults of files that a service has to survive.
+    pub(crate) file_faults: Vec<FaultKind>,
     pub(crate) features: Features,
     pub(crate) servers: Vec<MachineSpec>,
     claims: Vec<Claim>,
@@ -67,6 +72,8 @@ impl Subject {
             not_taken: Vec::new(),
             contradictions: Job::default().contradictions(catalogue, variant),
             origin: origin_of(catalogue, scenario, &variant.name),
+            invariants: stated.invariants.iter().map(|it| it.name).collect(),
+            file_faults: stated.file_faults,
             features: variant.features(),
             servers,
             claims,
@@ -150,6 +157,18 @@ impl Subject {
     /// Whether the lock is held to this property only in worlds that keep the usual assumptions.
     pub(crate) fn usually_promises(&self, property: &str) -> bool {
         self.has_usual_promises && self.promises.contains(&property)
+    }
+
+    /// Whether the lock is held to this property in every run, although its data sheet does not list it.
+    pub(crate) fn always_promises(&self, property: &str) -> bool {
+        self.is_service() && is_added(property)
+    }
+
+    /// The reports that would let more of a service be judged. Without a leader, it has no log.
+    pub fn possible_reports(&self) -> BTreeSet<ServerReport> {
+        let all = ServerReport::ALL.iter().map(|(report, ..)| *report);
+        all.filter(|report| self.is_service() && (self.has_leader() || *report == ServerReport::Holder))
+            .collect()
     }
 
     /// Whether a tame world may have this fault. The usual assumptions are kept by reducing faults instead.

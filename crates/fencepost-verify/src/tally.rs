@@ -1,5 +1,6 @@
 //! The results of the runs so far.
 
+use crate::cause::FindingCause;
 use crate::coverage::Coverage;
 use crate::limit_cause::{ExampleRank, LimitCause};
 use fencepost_explore::ViolationSignature;
@@ -7,6 +8,9 @@ use fencepost_model::{Plan, UnclearReason};
 use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+
+/// The most runs that are kept for one promise. Panics can have any number of texts.
+const MAX_CAUSES: usize = 24;
 
 #[derive(Default)]
 pub struct Tally {
@@ -17,8 +21,8 @@ pub struct Tally {
     pub has_diverged: bool,
     /// The property of the first broken promise, and the number of its run.
     pub first: Option<(&'static str, u64)>,
-    /// The shortest run that breaks each promise.
-    pub(crate) examples: BTreeMap<&'static str, Example>,
+    /// The shortest run that breaks each promise, for each cause.
+    pub(crate) examples: BTreeMap<&'static str, BTreeMap<FindingCause, Example>>,
     /// The run that shows each limit best.
     pub(crate) limits: BTreeMap<LimitCause, (ExampleRank, Example)>,
     /// The work done, in steps of the simulator.
@@ -27,6 +31,7 @@ pub struct Tally {
     pub(crate) is_final: bool,
 }
 
+#[derive(Clone)]
 pub(crate) struct Example {
     pub world: u64,
     pub plan: Arc<Plan>,
@@ -43,8 +48,15 @@ impl Tally {
     pub(crate) fn add_example(&mut self, example: Example) {
         let property = example.signature.property;
         self.first.get_or_insert((property, self.coverage.runs));
-        if self.examples.get(property).is_none_or(|known| example.result.steps < known.result.steps) {
-            self.examples.insert(property, example);
+        let (known, cause) = (
+            self.examples.entry(property).or_default(),
+            FindingCause::of(&example.signature, &example.plan, &example.result),
+        );
+        if known
+            .get(&cause)
+            .map_or(known.len() < MAX_CAUSES, |known| example.result.steps < known.result.steps)
+        {
+            known.insert(cause, example);
         }
     }
 
@@ -66,7 +78,11 @@ impl Tally {
         self.coverage.merge(later.coverage);
         self.unjudged = self.unjudged.take().or(later.unjudged);
         self.has_diverged |= later.has_diverged;
-        later.examples.into_values().for_each(|example| self.add_example(example));
+        later
+            .examples
+            .into_values()
+            .flat_map(BTreeMap::into_values)
+            .for_each(|example| self.add_example(example));
         later.limits.into_iter().for_each(|(cause, (rank, example))| self.add_limit(cause, rank, || example));
         self.steps += later.steps;
         self.is_final |= later.is_final;

@@ -6,7 +6,7 @@ use crate::formatting::{as_set, counted, list};
 use crate::grid::safety::Safety;
 use crate::sentence;
 use fencepost_explore::harm_rank;
-use fencepost_model::{Assumption, Gate, Span};
+use fencepost_model::{Assumption, Gate, ServerReport, Span};
 use fencepost_sweep::{Exit, Partition};
 use fencepost_verify::{BrokenPromise, Coverage, Limit, Situation, Subject, Tally};
 use serde::{Deserialize, Serialize};
@@ -53,6 +53,12 @@ pub struct LockAnswer {
     /// The harms that are no bugs, the worst first.
     #[serde(default)]
     pub limits: Vec<LimitReport>,
+    /// The optional reports that a service could make.
+    #[serde(default)]
+    pub possible_reports: BTreeSet<ServerReport>,
+    /// A service's own invariants. Some run has to check each.
+    #[serde(default)]
+    pub invariants: BTreeSet<String>,
 }
 
 fn settings_of(Subject { variant, job, .. }: &Subject) -> String {
@@ -99,6 +105,8 @@ impl LockAnswer {
             repeats: !is_lost && !tally.has_diverged,
             stopped: false,
             settings: settings_of(subject),
+            possible_reports: subject.possible_reports(),
+            invariants: subject.invariants.iter().map(|it| (*it).to_owned()).collect(),
             gate: subject.variant.gate,
             assumed_for_data: subject.assumed_for_data(),
             contradictions: subject.contradictions.clone(),
@@ -119,7 +127,7 @@ impl LockAnswer {
         !self.broken.is_empty() || !self.contradictions.is_empty()
     }
 
-    /// Adds another part's answer for the same lock. Of each broken promise, the run with the fewest faults stays.
+    /// Adds another part's answer for the same lock. Of each cause, the run with the fewest faults stays.
     pub fn merge(&mut self, other: LockAnswer) {
         self.coverage.merge(other.coverage);
         self.doubts.extend(other.doubts);
@@ -128,12 +136,11 @@ impl LockAnswer {
         let limits = self.limits.drain(..).chain(other.limits).filter(|_| self.broken.is_empty());
         self.limits = worst_first(limits.collect());
         self.broken.sort_by_key(|it| (harm_rank(&it.property), it.property.clone(), it.needs.len()));
-        let mut shown = BTreeSet::new();
-        self.broken.retain(|it| {
-            let is_new = shown.insert(it.property.clone());
-            shown.extend(it.also.iter().filter(|_| is_new).cloned());
-            is_new
-        });
+        for found in std::mem::take(&mut self.broken) {
+            if !self.broken.iter().any(|known| known.covers(&found)) {
+                self.broken.push(found);
+            }
+        }
     }
 
     /// The reasons why the lock has not earned a pass. A part leaves the situations to the whole.
@@ -155,7 +162,14 @@ impl LockAnswer {
                 format!("no run reached {}; search longer with `--effort` or `--for`", list(missing))
             }),
         ];
-        own.into_iter().flatten().chain(self.doubts.iter().cloned()).collect()
+        let unchecked = self
+            .invariants
+            .difference(&self.coverage.promises)
+            .filter(|_| self.partition.is_none() && self.broken.is_empty());
+        let unchecked = unchecked.map(|name| {
+            format!("the invariant `{name}` was never checked; pass a value of its type to `report_state`")
+        });
+        own.into_iter().flatten().chain(unchecked).chain(self.doubts.iter().cloned()).collect()
     }
 
     pub fn exit(&self) -> Exit {

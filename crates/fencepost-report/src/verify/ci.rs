@@ -25,9 +25,7 @@ pub fn junit(answers: &[LockAnswer]) -> String {
                 status = TestCaseStatus::skipped();
                 status.set_message(why);
             }
-            if let Some(broken) =
-                answer.broken.iter().find(|it| it.property == *property || it.also.contains(property))
-            {
+            if let Some(broken) = answer.broken.iter().find(|it| it.breaks(property)) {
                 status = TestCaseStatus::non_success(NonSuccessKind::Failure);
                 status
                     .set_message(broken.title())

@@ -96,6 +96,8 @@ impl LockAnswer {
             let lead = if is_counted { "with the number of runs that could have broken each: " } else { "" };
             let promises =
                 line(list(coverage.promises.iter().map(promise))).into_iter().map(|it| format!("{lead}{it}"));
+            let unseen = self.possible_reports.difference(&coverage.reported);
+            let unseen = list(unseen.map(|it| format!("{} (`{}`)", it.meaning(), it.word())));
             all.extend([
                 facts("Promises", "", promises.collect()),
                 facts("Faults", "", names(&faults, true)),
@@ -104,6 +106,11 @@ impl LockAnswer {
                     "Untested",
                     "these occurred only in runs that could not have broken a promise:",
                     names(&[faults, reached].concat(), false),
+                ),
+                facts(
+                    "Unseen",
+                    "the servers did not report these, so a bug there is found only if a client notices it:",
+                    line(unseen),
                 ),
             ]);
         }

@@ -6,7 +6,7 @@ use crate::replay::{ReplayOptions, StepLimits, described, diagram_and_account, s
 use crate::{sentence, shrunk};
 use fencepost_model::property_name::plain_description;
 use fencepost_model::{Plan, Span};
-use fencepost_verify::BrokenPromise;
+use fencepost_verify::{BrokenPromise, FindingCause};
 use serde::{Deserialize, Serialize};
 
 /// Longer lists of faults are cut off. They occur only in runs that were not shrunk.
@@ -18,6 +18,9 @@ const ORDINARY_TIME: Span = Span::from_millis(20);
 #[serde(rename_all = "kebab-case")]
 pub struct PromiseReport {
     pub property: String,
+    /// Empty in results of format 1.
+    #[serde(default)]
+    pub cause: FindingCause,
     /// The other promises that the same run breaks.
     pub also: Vec<String>,
     pub sentence: String,
@@ -44,6 +47,7 @@ impl PromiseReport {
         let scenario = broken.shrunk.as_ref().map(shrunk::regression_file).or(broken.text.clone());
         PromiseReport {
             property: (*property).to_owned(),
+            cause: broken.cause.clone(),
             also: broken.also.iter().map(|it| (*it).to_owned()).collect(),
             sentence: sentence::violation(property, violation, &run.result.roster),
             needs: needs(&run.plan),
@@ -56,7 +60,20 @@ impl PromiseReport {
     }
 
     pub(super) fn title(&self) -> String {
-        format!("{} ({})", plain_description(&self.property), self.property)
+        match plain_description(&self.property) {
+            own if own == self.property => format!("its own invariant ({own})"),
+            plain => format!("{plain} ({})", self.property),
+        }
+    }
+
+    pub(super) fn breaks(&self, property: &String) -> bool {
+        self.property == *property || self.also.contains(property)
+    }
+
+    /// Whether the other finding adds nothing to this one.
+    pub(super) fn covers(&self, other: &PromiseReport) -> bool {
+        let is_alike = self.property != other.property || self.cause.symptom == other.cause.symptom;
+        self.breaks(&other.property) && is_alike && self.cause.has_faults_like(&other.cause)
     }
 
     /// The command to type next; `None` if the run has no file.

@@ -14,7 +14,10 @@ const MARGIN: &str = "          ";
 
 pub fn text(answer: &LockAnswer) -> String {
     let mut text = format!("{} · {}\n\n", paint(HEAD, &answer.name), answer.effort());
-    text.extend(answer.broken.iter().map(promise));
+    for (index, broken) in answer.broken.iter().enumerate() {
+        text +=
+            &promise(broken, answer.broken[..index].iter().any(|earlier| earlier.breaks(&broken.property)));
+    }
     for Facts { label, lead, items } in answer.facts() {
         if lead.is_empty() {
             text += &rows(HEAD, label, &items);
@@ -75,13 +78,21 @@ fn limits(answer: &LockAnswer) -> String {
     text
 }
 
-fn promise(broken: &PromiseReport) -> String {
-    let title = format!("{}, although everything that the lock assumes was true", broken.title());
+/// A further cause of a broken promise leaves its story to `replay`.
+fn promise(broken: &PromiseReport, is_further: bool) -> String {
+    let remark = if is_further {
+        "in another way, which may be another bug"
+    } else {
+        "although everything that the lock assumes was true"
+    };
+    let title = format!("{}, {remark}", broken.title());
     let also = (!broken.also.is_empty()).then(|| format!("the same run breaks {}", list(&broken.also)));
     let mut text =
         rows(BAD, "BROKEN", &[title]) + &rows(HEAD, "What", std::slice::from_ref(&broken.sentence));
     text += &(rows(HEAD, "Also", also.as_slice()) + &rows(HEAD, "Needs", &broken.needs));
-    text += &format!("\n{}\n", broken.story);
+    if !is_further || broken.kept.is_none() {
+        text += &format!("\n{}\n", broken.story);
+    }
     if let Some((path, next)) = broken.kept.as_ref().zip(broken.next()) {
         text +=
             &format!("{}{path}\n{}{}\n\n", label(HEAD, "Kept"), label(HEAD, "Next"), paint(COMMAND, next));

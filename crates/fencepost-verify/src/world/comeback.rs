@@ -3,18 +3,20 @@
 //! The network is healthy, so this failover loses no write, and the usual promises apply. A client that reconnects
 //! to the old leader breaks them.
 
-use super::dice::percent;
-use super::frame::{Frame, range};
-use fencepost_model::{EventKind, Instant, ProcessRole, Span, StoreEvent, WorldEvent};
+use super::TimedFault;
+use super::dice::{percent, range};
+use super::frame::Frame;
+use super::targets::role;
+use fencepost_model::{EventKind, Fault, Instant, ProcessRole, Span, StoreEvent, WorldEvent};
+use fencepost_scenario::drawn::Timing;
 use fencepost_sim::RunResult;
 
 /// The time after a failover within which all healthy servers are assumed to know the new leader.
 pub(super) const NEWS_SPREADS: Span = Span::from_secs(5);
 
-/// Returns the table `[[fault]]`.
-pub(super) fn fault(Frame { lease, downtime, .. }: &Frame<'_>) -> String {
-    let at = range(percent(*lease, 50), percent(*lease, 200));
-    format!("[[fault]]\nat = {at}\nkill = {{ who = \"leader\", restart-after = \"{downtime}\" }}\n")
+pub(super) fn fault(&Frame { lease, downtime, .. }: &Frame<'_>) -> TimedFault {
+    let at = range(percent(lease, 50), percent(lease, 200));
+    (Timing::At(at), Fault::Kill { who: role("leader"), restart_after: Some(range(downtime, downtime)) })
 }
 
 /// Whether the old leader stayed down until all servers knew the new one. Before that, a monitor may still send a

@@ -1,6 +1,6 @@
 //! The random choices of one world. They use whole numbers only, so that every machine draws the same.
 
-use fencepost_model::{Cause, DrawKey, DrawPurpose, Origin, Span};
+use fencepost_model::{Cause, Distribution, DrawKey, DrawPurpose, Origin, Span};
 use std::cell::Cell;
 
 pub(crate) struct Dice {
@@ -42,6 +42,15 @@ impl Dice {
     pub fn percent_of(&self, time: Span, low: u64, high: u64) -> Span {
         percent(time, self.spread(low, high))
     }
+
+    /// Draws a range of times that ends at `most`.
+    pub fn up_to(&self, most: Span) -> Distribution {
+        range(percent(most, self.pick(&[1, 30, 60, 90])).min(most), most)
+    }
+}
+
+pub(super) fn range(min: Span, max: Span) -> Distribution {
+    if min == max { Distribution::constant(min) } else { Distribution::uniform(min, max) }
 }
 
 /// A share of a time, cut to three digits. It is at least a microsecond.

@@ -2,6 +2,7 @@
 
 use super::comeback::NEWS_SPREADS;
 use super::dice::{Dice, percent};
+use super::rehearsal::Rehearsal;
 use crate::subject::Subject;
 use fencepost_model::{FaultKind, Quantity, SettingValue, Span};
 
@@ -25,10 +26,13 @@ pub(crate) enum WorldKind {
     Comeback,
     /// One fault after another, under a lock that is always held and wanted. They share one start of real servers.
     Series,
+    /// Faults at the steps of the servers' protocol. These worlds have no [`Frame`].
+    Protocol,
 }
 
 pub(super) struct Frame<'a> {
     pub subject: &'a Subject,
+    pub rehearsal: &'a Rehearsal,
     pub dice: Dice,
     pub kind: WorldKind,
     /// Whether the world is meant to keep what the lock assumes.
@@ -60,7 +64,7 @@ const SERIES_LEASES: u64 = 12;
 const MILLISECOND: Span = Span::from_millis(1);
 
 impl<'a> Frame<'a> {
-    pub fn draw(subject: &'a Subject, number: u64) -> Frame<'a> {
+    pub fn draw(subject: &'a Subject, rehearsal: &'a Rehearsal, number: u64) -> Frame<'a> {
         let (dice, is_model) = (Dice::new(number), !subject.is_real());
         let kind = draw_kind(subject, &dice);
         // The usual promises count only in tame worlds, and a service can afford those of every kind.
@@ -123,6 +127,7 @@ impl<'a> Frame<'a> {
             extends,
             asks_status,
             subject,
+            rehearsal,
             dice,
             kind,
             is_tame,
@@ -172,15 +177,6 @@ impl<'a> Frame<'a> {
             _ => self.dice.percent_of(self.pace, 2, 200),
         }
     }
-
-    /// Writes a random time of at most `most`.
-    pub fn up_to(&self, most: Span) -> String {
-        range(percent(most, self.dice.pick(&[1, 30, 60, 90])).min(most), most)
-    }
-}
-
-pub(super) fn range(min: Span, max: Span) -> String {
-    format!("{{ min = \"{min}\", max = \"{max}\" }}")
 }
 
 fn draw_kind(subject: &Subject, dice: &Dice) -> WorldKind {
@@ -203,7 +199,7 @@ fn draw_kind(subject: &Subject, dice: &Dice) -> WorldKind {
 }
 
 /// The longest latency of a network for which the lock is set up: a request on a new connection fits its time-outs.
-fn ordinary_latency(subject: &Subject) -> Span {
+pub(super) fn ordinary_latency(subject: &Subject) -> Span {
     let timeouts =
         time_settings(subject).filter(|(name, time)| name.ends_with("timeout") && *time > Span::ZERO);
     timeouts.map(|(_, time)| percent(time, 20)).fold(Span::from_millis(10), Span::min)

@@ -6,15 +6,22 @@ mod comeback;
 mod dice;
 mod faults;
 mod frame;
+mod protocol;
+mod rehearsal;
+mod targets;
+mod triggers;
 mod workload;
 
 pub(crate) use dice::Dice;
 pub(crate) use frame::WorldKind;
+pub(crate) use rehearsal::Rehearsal;
 
 use crate::subject::Subject;
 use crate::usual;
-use fencepost_model::{Alternative, Claim, Plan, Span};
-use fencepost_scenario::{ClaimLimits, SCENARIO_FORMAT, Scenario, Vocabulary, parse};
+use dice::range;
+use fencepost_model::{Alternative, Claim, Plan, Span, WorkloadPlan};
+use fencepost_scenario::drawn::{Conditions, FaultAction, Timing};
+use fencepost_scenario::{ClaimLimits, Scenario, Vocabulary};
 use fencepost_sim::RunResult;
 use fencepost_sweep::store::is_safety;
 use frame::Frame;
@@ -27,6 +34,13 @@ const LEAST_REAL_BUDGET: u64 = 1_000_000;
 /// The longest sync of a disk that is not slow.
 const EASY_SYNC: Span = Span::from_millis(10);
 
+/// The numbers of worlds that each batch may use.
+pub(crate) const WORLDS_PER_BATCH: u64 = 200;
+/// The number of the worlds that are not drawn.
+pub(crate) const REHEARSAL: u64 = u64::MAX;
+
+type TimedFault = (Timing, FaultAction);
+
 pub(crate) struct World {
     pub number: u64,
     pub kind: WorldKind,
@@ -37,25 +51,43 @@ pub(crate) struct World {
 }
 
 impl World {
-    /// Fails if the drawn text is no valid scenario, which is a bug in this module.
-    pub fn draw(subject: &Subject, vocabulary: &Vocabulary, number: u64) -> Result<World, String> {
-        let frame = Frame::draw(subject, number);
-        let Frame { kind, length, clients, owners, is_tame, ref dice, .. } = frame;
-        let mut text =
-            format!("format = {SCENARIO_FORMAT}\ntitle = \"World {number}\"\nlength = \"{length}\"\n");
-        text += &format!("[clients]\ncount = {clients}\nowners-per-client = {owners}\n");
-        text += &format!("[network]\nlatency = {}\n", frame.up_to(frame.latency));
-        if kind == WorldKind::Storm && !dice.one_in(3) {
-            let slowest = if frame.is_easy() { EASY_SYNC } else { dice.percent_of(frame.pace, 2, 50) };
-            text += &format!("[disk]\nsync = {}\n", frame.up_to(slowest));
-        }
-        text.extend(
-            [&workload::draw(&frame, vocabulary), &subject.table, &faults::draw(&frame)].map(String::as_str),
-        );
-        let id = format!("world-{number}");
-        let scenario = parse(&id, &id, &text, vocabulary).map_err(|mistakes| mistakes.render(false))?;
+    /// `alone` is a scenario with only the lock.
+    pub fn draw(
+        subject: &Subject,
+        alone: Scenario,
+        rehearsal: &Rehearsal,
+        vocabulary: &Vocabulary,
+        number: u64,
+    ) -> World {
+        let usual = |conditions| (WorldKind::Protocol, subject.has_usual_promises, conditions);
+        let (kind, is_meant_tame, conditions) = match number {
+            REHEARSAL => (WorldKind::Protocol, false, Rehearsal::conditions(subject, vocabulary)),
+            _ if aims_at_protocol(subject, rehearsal, number) => {
+                usual(protocol::draw(subject, rehearsal, vocabulary, number))
+            }
+            _ => {
+                let frame = Frame::draw(subject, rehearsal, number);
+                (frame.kind, frame.is_tame, conditions_in(&frame, vocabulary))
+            }
+        };
         let needs_order = kind == WorldKind::Comeback && subject.tolerates.is_none();
-        Ok(World { number, kind, is_meant_tame: is_tame, needs_order, scenario })
+        World { number, kind, is_meant_tame, needs_order, scenario: conditions.around(alone) }
+    }
+
+    /// One client and no fault, with this time for each message and each sync.
+    pub fn calm(
+        subject: &Subject,
+        alone: Scenario,
+        vocabulary: &Vocabulary,
+        [latency, sync]: [Span; 2],
+    ) -> World {
+        let workload = WorkloadPlan { per_owner: Some(1), ..workload::plain(subject, vocabulary) };
+        let (length, latency, sync) =
+            (Span::from_millis(1), range(latency, latency), Some(range(sync, sync)));
+        let scenario =
+            Conditions { length, clients: 1, owners: 1, latency, sync, workload, faults: Vec::new() }
+                .around(alone);
+        World { number: REHEARSAL, kind: WorldKind::Tiny, is_meant_tame: false, needs_order: false, scenario }
     }
 
     /// Whether this run of the world is known to keep what the lock assumes.
@@ -88,5 +120,32 @@ impl World {
         let turn = self.number + seed;
         let is_wanted = self.kind == WorldKind::Harsh && turn.is_multiple_of(3) && !all.is_empty();
         is_wanted.then(|| all[(turn / 3) as usize % all.len()])
+    }
+}
+
+/// Whole batches aim at the protocol, so that their share of the steps does not depend on the lease.
+fn aims_at_protocol(subject: &Subject, rehearsal: &Rehearsal, world: u64) -> bool {
+    let one_in = match (subject.is_service(), rehearsal.election.is_some()) {
+        (true, true) => 2,
+        (true, false) => 4,
+        (false, true) => 8,
+        (false, false) => return false,
+    };
+    world / WORLDS_PER_BATCH % one_in == 1
+}
+
+fn conditions_in(frame: &Frame<'_>, vocabulary: &Vocabulary) -> Conditions {
+    let Frame { kind, length, clients, owners, ref dice, .. } = *frame;
+    let latency = dice.up_to(frame.latency);
+    let slowest = || if frame.is_easy() { EASY_SYNC } else { dice.percent_of(frame.pace, 2, 50) };
+    let sync = (kind == WorldKind::Storm && !dice.one_in(3)).then(|| dice.up_to(slowest()));
+    Conditions {
+        length,
+        clients,
+        owners,
+        latency,
+        sync,
+        workload: workload::draw(frame, vocabulary),
+        faults: faults::draw(frame),
     }
 }

@@ -2,7 +2,8 @@
 
 use super::dice::percent;
 use super::frame::{Frame, WorldKind};
-use fencepost_model::{Span, UseCase};
+use crate::subject::Subject;
+use fencepost_model::{Span, UseCase, WorkloadPlan};
 use fencepost_scenario::Vocabulary;
 
 /// Pairs of lock names. After the plain one come those that a careless key confuses: by a prefix, by case, and by
@@ -16,13 +17,21 @@ const NAMES: [[&str; 2]; 6] = [
     ["costarring", "liquid"],
 ];
 
-/// Returns the table `[workload]`.
-pub(super) fn draw(frame: &Frame<'_>, vocabulary: &Vocabulary) -> String {
+/// The default work for this lock.
+pub(super) fn plain(subject: &Subject, vocabulary: &Vocabulary) -> WorkloadPlan {
+    let fitting = subject.features.permits.map(|_| UseCase::Pool);
+    let name = vocabulary.workloads.iter().map(|it| it.name).find(|name| UseCase::of(name) == fitting);
+    WorkloadPlan { name: name.unwrap_or_default().to_owned(), ..WorkloadPlan::default() }
+}
+
+pub(super) fn draw(frame: &Frame<'_>, vocabulary: &Vocabulary) -> WorkloadPlan {
     let Frame { dice, kind, pace, subject, .. } = frame;
-    let mut text = "[workload]\n".to_owned();
-    let mut set = |key: &str, value: String| text += &format!("{key} = {value}\n");
-    set("hold", frame.up_to(frame.hold));
-    set("think", frame.up_to(frame.think));
+    let mut work = WorkloadPlan {
+        hold: dice.up_to(frame.hold),
+        think: dice.up_to(frame.think),
+        datagrams: frame.has_datagrams,
+        ..WorkloadPlan::default()
+    };
     let patience = match dice.between(1, 8) {
         1 => frame.size(),
         // The lock stays wanted through the longest fault and the queue after it.
@@ -31,42 +40,30 @@ pub(super) fn draw(frame: &Frame<'_>, vocabulary: &Vocabulary) -> String {
         _ => dice.percent_of(frame.lease, 100, 600).max(frame.size().saturating_mul(2)),
     };
     let least = if frame.is_easy() { percent(frame.lease, 25) } else { Span::ZERO };
-    set("patience", at_least_a_millisecond(patience.max(least)));
-    if matches!(kind, WorldKind::Crowd | WorldKind::Tiny) {
-        set("per-owner", dice.between(1, 2).to_string());
-    }
-    if !frame.is_tame && dice.one_in(5) {
-        set("obeys-deadline", "false".to_owned());
-    }
+    work.patience = at_least_a_millisecond(patience.max(least));
+    work.per_owner = matches!(kind, WorldKind::Crowd | WorldKind::Tiny).then(|| dice.between(1, 2) as u32);
+    work.obeys_deadline = frame.is_tame || !dice.one_in(5);
     if frame.extends {
-        set(
-            "extend-every",
-            at_least_a_millisecond(percent(
-                dice.pick(&[*pace, frame.hold.min(*pace)]),
-                dice.pick(&[10, 33, 50, 90, 99, 120]),
-            )),
-        );
+        let interval =
+            percent(dice.pick(&[*pace, frame.hold.min(*pace)]), dice.pick(&[10, 33, 50, 90, 99, 120]));
+        work.extend_every = Some(at_least_a_millisecond(interval));
     }
     if frame.asks_status {
-        set("ask-status", dice.pick(&["\"30%\"", "\"100%\""]).to_owned());
+        work.ask_status = dice.pick(&[300_000, 1_000_000]);
     }
     if subject.features.shared && !dice.one_in(3) {
-        set("readers", format!("\"{}%\"", dice.pick(&[20, 50, 80])));
-    }
-    if frame.has_datagrams {
-        set("transport", "\"datagram\"".to_owned());
+        work.readers = dice.pick(&[200_000, 500_000, 800_000]);
     }
     if dice.one_in(4) {
-        set(dice.pick(&["locks", "takes"]), format!("{:?}", dice.pick(&NAMES)));
+        (work.takes, work.locks) = (dice.pick(&[1, 2]), dice.pick(&NAMES).map(str::to_owned).into());
         // Owners that take locks in different orders deadlock with any lock.
-        set("ordered", "true".to_owned());
+        work.ordered = true;
     }
-    set("use", format!("{:?}", draw_use(frame, vocabulary)));
-    text
+    WorkloadPlan { name: draw_use(frame, vocabulary).to_owned(), ..work }
 }
 
-fn at_least_a_millisecond(time: Span) -> String {
-    format!("\"{}\"", time.max(Span::from_millis(1)))
+pub(super) fn at_least_a_millisecond(time: Span) -> Span {
+    time.max(Span::from_millis(1))
 }
 
 fn draw_use(Frame { dice, subject, .. }: &Frame<'_>, vocabulary: &Vocabulary) -> &'static str {
