@@ -41,7 +41,10 @@ fn a_pass_needs_every_situation_and_comes_with_its_limits() {
         .run("verify locks.toml/sound --effort 0.04")
         .expect(0, &["HELD", "a server's restart", "a pause past the"]);
     let faults = text.split_once("Faults").unwrap().1.split_once("Reached").unwrap().0;
-    FaultKind::ALL.iter().for_each(|(_, word, _)| assert!(faults.contains(word), "{word}: {faults}"));
+    FaultKind::ALL
+        .iter()
+        .filter(|(kind, ..)| !FaultKind::OF_FILES.contains(kind))
+        .for_each(|(_, word, _)| assert!(faults.contains(word), "{word}: {faults}"));
     assert!(!project.path("scenarios").exists());
 }
 

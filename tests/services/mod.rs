@@ -2,13 +2,16 @@
 
 #![expect(clippy::disallowed_types, reason = "these tests are about code that uses them")]
 
+mod causes;
 mod like_tokio;
 mod on_raft;
 mod on_tokio;
 mod openraft;
 mod ordinary_rust;
 mod protocol_only;
-mod template;
+pub mod template;
+mod together;
+mod worlds;
 
 use fencepost::Catalogue;
 use fencepost::model::{Evidence, Finding, UnclearReason, Verdict};

@@ -79,7 +79,7 @@ impl Lock for Client {
     }
 }
 
-fn service(checks_owner: bool) -> Service {
+pub fn service(checks_owner: bool) -> Service {
     raft::service(3, move |env, log, setup| Client { env, log, ttl: setup.ttl, checks_owner })
         .without_extend()
 }

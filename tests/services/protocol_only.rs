@@ -17,6 +17,7 @@ pub struct Twist {
     pub stamp: fn() -> u64,
     /// The milliseconds between two attempts.
     pub pause: fn(&SimEnv) -> u64,
+    pub timeout: Span,
     pub waits_after_restart: bool,
     pub checks_owner: bool,
     pub reports: bool,
@@ -28,6 +29,7 @@ pub const SOUND: Twist = Twist {
     server_time: |world, _| world.mono().0,
     stamp: || 0,
     pause: |env| 20 + env.random() % 40,
+    timeout: Span::from_millis(500),
     waits_after_restart: true,
     checks_owner: true,
     reports: false,
@@ -90,7 +92,7 @@ struct LeaseClient {
 impl LeaseClient {
     async fn send(&self, label: MessageLabel, ticket: &Ticket) -> Reply<bool> {
         let body = (label.ask, ticket.clone(), (self.twist.stamp)());
-        self.env.request(self.server, label, body, self.env.mono() + Span::from_millis(500)).await
+        self.env.request(self.server, label, body, self.env.mono() + self.twist.timeout).await
     }
 
     fn deadline(&self) -> Mono {

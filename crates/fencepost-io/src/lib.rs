@@ -31,8 +31,8 @@ pub use cluster::Cluster;
 pub use fencepost_lock::{AcquireRequest, Acquired, Extended, Grant, Lease, Lock, Released};
 pub use fencepost_model::{Mode, Mono, Refusal, Token};
 pub use reports::{
-    report_ack, report_applied, report_holder, report_leader, report_log, report_recovered, report_snapshot,
-    report_state, report_vote,
+    report_ack, report_applied, report_freed, report_holder, report_leader, report_log, report_recovered,
+    report_snapshot, report_state, report_vote,
 };
 #[cfg(feature = "simulator")]
 pub use simulated::service;

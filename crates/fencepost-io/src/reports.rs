@@ -1,7 +1,7 @@
 //! The optional calls through which fencepost judges all servers together. Without the feature `simulator`, they are empty.
 //!
 //! A *term* is any number that grows from one leader to the next: a term of Raft, a ballot of Paxos, or a view. The
-//! *index* of the first entry of a log is 1. Quorums are majorities.
+//! *index* of the first entry of a log is 1. A log may have gaps. Quorums are majorities.
 #![cfg_attr(not(feature = "simulator"), expect(unused_variables, reason = "only the simulator listens"))]
 
 #[cfg(feature = "simulator")]
@@ -30,6 +30,13 @@ pub fn report_holder(lock: &str, holder: Option<u64>) {
         holder.into_iter().for_each(|id| world.on_behalf_of_named((id, 0)));
         world.report_holder(&lock, holder);
     });
+}
+
+/// Like [`report_holder`] with `None`, but does nothing if the lock has another holder by now. So a leader may call it
+/// while it replays its log.
+#[inline]
+pub fn report_freed(lock: &str, holder: u64) {
+    report!(lock = lock.to_owned(), |world| world.report_freed(&lock, holder));
 }
 
 /// Reports that this server has begun to lead. No other may lead in the same term.

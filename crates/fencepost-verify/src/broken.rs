@@ -5,9 +5,9 @@ use crate::tally::{Example, Tally};
 use crate::verifier::Verifier;
 use fencepost_explore::{ScenarioDraft, Shrunk, ViolationSignature, harm_rank, shrink_only};
 use fencepost_model::property_name::WELL_BEHAVED;
-use fencepost_model::{Budget, Plan, StopFlag, Verdict, Violation};
+use fencepost_model::{Budget, Evidence, Plan, Span, StopFlag, Verdict, Violation};
 use fencepost_scenario::parse;
-use fencepost_sim::INTERRUPTED;
+use fencepost_sim::{INTERRUPTED, RunResult};
 use fencepost_sweep::store::is_safety;
 use fencepost_sweep::{FaultRole, ReplayError, Replayed, RowStatus, StandingKind, record_if_short};
 
@@ -15,6 +15,8 @@ use fencepost_sweep::{FaultRole, ReplayError, Replayed, RowStatus, StandingKind,
 const MAX_SHRUNK_STEPS: u64 = 1_000_000;
 /// The number of runs that are shrunk for further causes of promises that are known to be broken.
 const MAX_FURTHER: usize = 3;
+/// Shrinking makes no overlap of two holders shorter than this, because it would look like noise.
+const VISIBLE_OVERLAP: Span = Span::from_millis(10);
 
 /// A broken promise, with the smallest run that shows it.
 pub struct BrokenPromise {
@@ -111,10 +113,17 @@ impl Verifier<'_> {
         scenario.expect.may_break.insert(name.clone(), tolerated);
         scenario.follows.clone_from(&self.subject.origin);
         let can_shrink = example.result.steps <= MAX_SHRUNK_STEPS;
-        let stays_tame = |run: &_| is_claimed || world.is_tame(run);
-        let shrunk = match can_shrink
-            .then(|| shrink_only(self.catalogue, &scenario, plan, signature, &stays_tame, self.runtime, stop))
-        {
+        let overlap = |run: &RunResult| match signature.violation(run).map(|it| &it.evidence) {
+            Some(Evidence::Overlap { from, until: Some(until), .. }) => {
+                until.since(*from).min(VISIBLE_OVERLAP)
+            }
+            _ => VISIBLE_OVERLAP,
+        };
+        let still_tells =
+            |run: &_| (is_claimed || world.is_tame(run)) && overlap(run) >= overlap(&example.result);
+        let shrunk = match can_shrink.then(|| {
+            shrink_only(self.catalogue, &scenario, plan, signature, &still_tells, self.runtime, stop)
+        }) {
             Some(Err(ReplayError::Internal(message))) if message != INTERRUPTED => return Err(message),
             result => result.and_then(Result::ok),
         };

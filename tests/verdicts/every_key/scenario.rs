@@ -23,6 +23,8 @@ fn fault(kind: &str) -> String {
     let parameters = match kind {
         "kill" | "restart" | "power-cut" | "cancel" => "who = 'c1'",
         "evict" => "who = 'redis'",
+        "disk-error" => "who = 'node-1', hold = '3s'",
+        "corrupt" | "wipe" => "who = 'node-1'",
         "stall" => "who = 'redis', hold = '1s'",
         "pause" | "suspend" | "hang" | "partition" => "who = 'c1', hold = '3s'",
         "flap" => "who = 'c1', turn = '500ms', hold = '3s'",
@@ -69,6 +71,9 @@ fn preparation(path: &str) -> &'static [(&'static str, &'static str)] {
             &[("workload.obeys-deadline", "false"), ("workload.hold", "'2s'")]
         }
         "fault.skew.by" => &[("variant.it", BY_CLIENT_CLOCKS), ("fault.skew.who", "'c1'")],
+        _ if is_about_files(path) => {
+            &[("variant.it", "{ lock = 'with-files' }"), ("workload.hold", "'100ms'"), ("length", "'2s'")]
+        }
         "clock.skew" => &[("variant.it", BY_CLIENT_CLOCKS)],
         "fault.every" | "fault.on" | "fault.at-point" => &[("fault.at", "")],
         "fault.message.lose" | "fault.message.duplicate" => &[("fault.message.delay", "")],
@@ -77,11 +82,16 @@ fn preparation(path: &str) -> &'static [(&'static str, &'static str)] {
     }
 }
 
+fn is_about_files(path: &str) -> bool {
+    fencepost::model::FaultKind::OF_FILES.iter().any(|kind| path.split('.').nth(1) == Some(kind.word()))
+}
+
 /// Two values for a key; an empty one leaves it out.
 fn values(path: &str) -> [&'static str; 2] {
     let key = path.rsplit('.').next().unwrap_or(path);
     match (path, key) {
         ("fault.evict.who" | "fault.stall.who", _) => ["'node-1'", "'node-2'"],
+        (_, "who") if is_about_files(path) => ["'node-1'", "'node-2'"],
         ("workload.lock", _) => ["'a'", "'b'"],
         ("workload.locks" | "workload.takes", _) => ["", "['a', 'b']"],
         ("variant.it.workload", _) => ["", "{ hold = '7ms' }"],
@@ -130,7 +140,10 @@ fn values(path: &str) -> [&'static str; 2] {
 /// The results of a scenario, and the keys that it names as unused.
 fn outcome(file: &Table) -> (String, Vec<String>) {
     let text = file.to_string();
-    let catalogue = fencepost::catalogue().with_scenario("mine/keys.toml", text.clone().leak());
+    let with_files = crate::services::template::system().tolerating_corruption().tolerating_wipe();
+    let catalogue = fencepost::catalogue()
+        .with("with-files", with_files)
+        .with_scenario("mine/keys.toml", text.clone().leak());
     let selection =
         Selection::resolve(&catalogue, &ScenarioIndex::built_in(&catalogue), &RunRequest::of(&["mine"]));
     let selection = selection.unwrap_or_else(|refused| panic!("{text}\n{refused}"));

@@ -10,8 +10,8 @@ use crate::formatting::distinct;
 use crate::sentence;
 use fencepost_check::{TenurePeriod, Timeline};
 use fencepost_model::{
-    BeliefEnd, ClientEvent, Event, EventKind, Evidence, Instant, Judgement, LogChange, OwnerId, ProcessId,
-    ProcessRole, Roster, StoreEvent, TenureId, Verdict, Violation,
+    BeliefEnd, ClientEvent, Event, EventKind, Evidence, Finding, Instant, Judgement, LogChange, OwnerId,
+    ProcessId, ProcessRole, Roster, StoreEvent, TenureId, Verdict, Violation, WorldEvent,
 };
 use fencepost_sweep::FaultRole;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,6 +20,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_TENURES: usize = 6;
 /// The maximum number of tenures (single holdings of a lock) to show if nothing was violated.
 const SAMPLE_TENURES: usize = 3;
+/// The maximum number of faults and elections in a story about servers, beside those that it needs.
+const MAX_TURNS: usize = 10;
 
 /// The part of a run that is shown.
 pub(super) struct Focus {
@@ -37,6 +39,8 @@ pub(super) struct Focus {
     pub proof: Proof,
     /// The numbers of the events of faults that make no difference.
     idle: BTreeSet<u64>,
+    /// Whether no owner has a part in the worst violation.
+    pub is_about_servers: bool,
 }
 
 impl Focus {
@@ -56,7 +60,10 @@ impl Focus {
             owners.extend(sentence::owners(&violation.evidence));
             tenures.extend(related_tenures(violation, periods));
         }
-        if tenures.is_empty() {
+        let is_about_servers = worst.is_some_and(|(_, it)| is_about_servers(&it.evidence));
+        if is_about_servers {
+            (tenures, owners) = Default::default();
+        } else if tenures.is_empty() {
             tenures = sample(periods);
         }
         tenures = distinct(tenures);
@@ -69,6 +76,9 @@ impl Focus {
         let violated = || violations.iter().map(|violation| violation.at);
         let from = shown().map(|period| period.first).min().or(violated().min()).unwrap_or(Instant::START);
         let to = shown().map(|period| period.last).chain(violated()).max().unwrap_or(Instant::NEVER);
+        let (from, to) = worst
+            .filter(|_| is_about_servers)
+            .map_or((from, to), |(_, it)| (recent_past(run.history, it.at), it.at));
         let asked = first_acquire(run.history, &tenures).map_or(from, |at| at.min(from));
         let mut idle = BTreeSet::new();
         let last = violated().max();
@@ -81,7 +91,17 @@ impl Focus {
                 _ => {}
             }
         }
-        Focus { tenures, owners, left_out, window: (from, to), asked, timeline, proof, idle }
+        Focus {
+            tenures,
+            owners,
+            left_out,
+            window: (from, to),
+            asked,
+            timeline,
+            proof,
+            idle,
+            is_about_servers,
+        }
     }
 
     pub fn owner_of(&self, tenure: TenureId) -> Option<OwnerId> {
@@ -101,8 +121,7 @@ impl Focus {
 
     /// Whether the event is an election during the story.
     pub fn is_election_to_show(&self, event: &Event) -> bool {
-        matches!(event.kind, EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }))
-            && (self.is_in_window(event) || self.proof.spans(event))
+        is_election(event) && (self.is_in_window(event) || self.proof.spans(event))
     }
 
     /// The position of an owner among the lanes; `None` if it has no lane.
@@ -132,6 +151,35 @@ impl Focus {
         let others = all.filter(|owner| !self.owners.contains(owner) && !self.left_out.contains(owner));
         others.map(|owner| roster.owner(owner)).collect()
     }
+}
+
+const fn is_about_servers(evidence: &Evidence) -> bool {
+    matches!(
+        evidence,
+        Evidence::Disagreement { .. }
+            | Evidence::Protocol { .. }
+            | Evidence::Invariant { .. }
+            | Evidence::Misbehaviour { finding: Finding::ServerPanicked(_), .. }
+    )
+}
+
+const fn is_election(event: &Event) -> bool {
+    matches!(event.kind, EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }))
+}
+
+/// The time of the last few faults and elections up to `until`.
+fn recent_past(history: &[Event], until: Instant) -> Instant {
+    let is_turn = |event: &&Event| {
+        is_election(event) || matches!(event.kind, EventKind::World(WorldEvent::Fired { .. }))
+    };
+    history
+        .iter()
+        .rev()
+        .filter(|event| event.at <= until)
+        .filter(is_turn)
+        .take(MAX_TURNS)
+        .last()
+        .map_or(until, |event| event.at)
 }
 
 /// The instant at which the acquire was called that first got one of these tenures.

@@ -62,6 +62,11 @@ impl Marker<'_> {
                 true => self.proof_mark(index, event, states.all()),
                 false => self.mark(index, event, states.all()),
             };
+            // Without the lanes of owners, the servers have the whole width.
+            let is_wide = self.focus.is_about_servers || self.focus.is_election_to_show(event);
+            let mark = mark.map(|it| {
+                if is_wide && it.lane == Lane::Service { Mark { lane: Lane::Across, ..it } } else { it }
+            });
             states.step(index, event);
             visit(index, mark, states.all());
         }

@@ -1,5 +1,6 @@
 //! A limit of a sound lock in words: its fault, harm, size and cure.
 
+use super::promise::ORDINARY_TIME;
 use crate::assumption_cure::fault_and_cure;
 use crate::formatting::{distinct, in_words, list};
 use crate::replay::{StepLimits, fault_size, story_in_a_page};
@@ -48,8 +49,16 @@ impl LimitReport {
                 None => Quantity::Times(plan.faults.len() as u64).to_string(),
             };
             let faults = match plan.faults.is_empty() {
+                true if plan.disk.sync.max() > ORDINARY_TIME => {
+                    format!("disk syncs of {}", in_words(plan.disk.sync.max()))
+                }
                 true => format!("work of {work} with a latency of {latency}"),
                 false => list(distinct(plan.faults.iter().map(|fault| fault.what.facts().noun))),
+            };
+            let faults = if plan.workload.obeys_deadline {
+                faults
+            } else {
+                faults + ", with owners that ignore their deadline"
             };
             return LimitReport { run, picture, size, ..LimitReport::not_promised(property, faults) };
         };

@@ -4,7 +4,7 @@ use crate::formatting::{in_words, list};
 use crate::page::format::counted;
 use crate::replay::{ReplayOptions, StepLimits, described, diagram_and_account, story_in_a_page};
 use crate::{sentence, shrunk};
-use fencepost_model::property_name::plain_description;
+use fencepost_model::property_name::{WELL_BEHAVED, is_added, plain_description};
 use fencepost_model::{Plan, Span};
 use fencepost_verify::{BrokenPromise, FindingCause};
 use serde::{Deserialize, Serialize};
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 /// Longer lists of faults are cut off. They occur only in runs that were not shrunk.
 const MAX_FAULTS: usize = 6;
 /// Messages and syncs up to this time are not worth a mention.
-const ORDINARY_TIME: Span = Span::from_millis(20);
+pub(super) const ORDINARY_TIME: Span = Span::from_millis(20);
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -41,6 +41,11 @@ pub struct PromiseReport {
 impl PromiseReport {
     pub(super) fn of(broken: &BrokenPromise) -> PromiseReport {
         let BrokenPromise { property, violation, run, .. } = broken;
+        // A story is about the worst violation, which may be a late result of one among the servers.
+        let run = &mut run.clone();
+        if is_added(property) || *property == WELL_BEHAVED {
+            run.result.judgement.properties.retain(|it| it.property == *property);
+        }
         let has_story = !run.result.history.is_empty();
         let story =
             if has_story { diagram_and_account(run, &ReplayOptions::default()) } else { String::new() };

@@ -202,6 +202,13 @@ impl<'a> ServerContext<'a> {
         }
     }
 
+    /// Like `report_holder` with `None`, but does nothing if the lock has another holder by now.
+    pub fn report_freed(&mut self, lock: &str, holder: u64) {
+        if self.state.is_holder(self.process, lock, holder.saturating_add(1)) {
+            self.report_holder(lock, None);
+        }
+    }
+
     /// Reports a change of the server's part of a replicated log.
     pub fn report_log_change(&mut self, change: LogChange) {
         self.state.change_log(self.process, change);

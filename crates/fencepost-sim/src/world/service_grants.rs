@@ -96,6 +96,18 @@ impl WorldState {
         Ok(())
     }
 
+    /// Whether the last grant of the lock that counts for this server is this one. An unknown lock has every holder, so that
+    /// `change_holder` gets to name the mistake.
+    pub fn is_holder(&self, node: ProcessId, name: &str, entry: u64) -> bool {
+        let lock = self.roster.locks.iter().position(|lock| *lock.name == *name);
+        self.service.as_ref().zip(lock).is_none_or(|(service, lock)| {
+            service
+                .holders
+                .get(&(LockId(lock as u16), service.counts_votes.then_some(node)))
+                .is_some_and(|it| it.entry == entry)
+        })
+    }
+
     /// The reason why a grant is gone. Unless it was released, it counts to the end of its lease.
     ///
     /// A crash can come between a release and its report. So what the owner has done decides, and not the reports.

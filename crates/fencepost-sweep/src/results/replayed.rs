@@ -6,6 +6,7 @@ use fencepost_scenario::Scenario;
 use fencepost_sim::RunResult;
 
 /// A case that was run twice: once to record its history, and once to check that it repeats.
+#[derive(Clone)]
 pub struct Replayed {
     /// The name of the run as the user typed it, such as `scenario/variant@seed`.
     pub called: String,

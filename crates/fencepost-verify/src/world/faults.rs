@@ -69,7 +69,9 @@ impl<'a> Incident<'a> {
         let moment = match (kind, world) {
             (Skew, _) => Timing::Implied,
             (Message, _) => {
-                return (0..dice.between(1, 10)).map(|_| (Timing::Implied, self.fault(kind, false))).collect();
+                return (0..dice.between(1, 10))
+                    .map(|_| (Timing::Implied, self.fault(kind, false)))
+                    .collect();
             }
             _ if kind == Drift
                 || *world == WorldKind::Lasting

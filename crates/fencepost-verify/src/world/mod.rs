@@ -117,7 +117,7 @@ impl World {
         let all =
             claims.iter().filter(|claim| is_safety(claim.property)).flat_map(|claim| &claim.alternatives);
         let all = Vec::from_iter(all.filter(|assumed| !assumed.is_empty()));
-        let turn = self.number + seed;
+        let turn = self.number.wrapping_add(seed);
         let is_wanted = self.kind == WorldKind::Harsh && turn.is_multiple_of(3) && !all.is_empty();
         is_wanted.then(|| all[(turn / 3) as usize % all.len()])
     }

@@ -140,6 +140,7 @@ fn fault_triggers() -> Vec<Page> {
         let whom = if is_there { "at the resource" } else { "of the lock" };
         let call = if what.starts_with(['a', 'e']) { "an" } else { "a" };
         let about = match what {
+            "data" => "any message between two servers".to_owned(),
             "open" | "accept" | "close" => format!("the packet that {what}s a connection"),
             _ => format!("{way} {call} {what} {whom}"),
         };
